@@ -97,19 +97,18 @@ const rules: readonly Rule[] = [
       /\bsending (ip|address|domain|host|server|mta|mail (of|from))\b/i,
       /\b(messages|mail) ?from\b(?! command)|\bfrom (address|domain)\b/i,
       /\bto send (mail )?from\b|\bmismatche[sd]\b/i,
-      /\bblock-?send-?er\b|\bcustomized-block\b/i,
     ],
   },
   {
     kind: 'a mail or a sender that is blocked; a mailbox or its owner may be, too',
     isAboutUs: true,
-    words: [/(?<!\b(account|mailbox|recipient|user|domain)s?\b.{0,40})\bblocked\b/i],
+    words: [/(?<!\b(account|mailbox|recipient|user|domain)\b.{0,40})\bblocked\b|\bblock\b/i],
   },
   {
     kind: 'an abuser, or a policy against where the mail comes from',
     isAboutUs: true,
     words: [
-      /\babuse\b|\breject(ed|ion)? (due to policy|by (the )?recipients?)\b|:blocked\)/i,
+      /\babuse\b|\breject(ed|ion)? (due to policy|by (the )?recipients?)\b/i,
       /\buse (a|the|your) (smtp|mail) ?(server|gateway|relay)\b/i,
     ],
   },
@@ -172,9 +171,9 @@ const rules: readonly Rule[] = [
     words: [wordsInTurn(12, 'e?mail|message', 'rejected'), wordsInTurn(20, 'reject\\w*', 'e?mail|message')],
   },
   {
-    kind: 'a policy, or a demand on the session',
+    kind: 'a policy, or a demand on the session (RFC 3463: X.7, X.5)',
     isAboutUs: true,
-    status: /^[45]\.7\.\d+$/,
+    status: /^[45]\.(7\.\d+|5\.[124])$/,
     words: [
       /\bpolic(y|ies)\b|\badministrative prohibition\b|\bstarttls\b|\btls (is )?required\b/i,
       /\b(protocol|synchronization) (error|violation)\b|ipcheck|\bip=/i,

@@ -42,6 +42,8 @@ describe('a refusal', () => {
     ['5.2.0', 'Your message was rejected'],
     [undefined, 'Rejected by the recipient'],
     [undefined, 'Too many wrong recipients'],
+    ['5.7.1', 'Recipient address rejected: country-block'],
+    ['5.5.1', 'Commands out of turn'],
   ])('is about us: %s %s', (status, words) => {
     expect(isAboutUs(status, words)).toBe(true)
   })
