@@ -59,7 +59,7 @@ export async function startProbe(options: ProbeOptions): Promise<RunningProbe> {
   const inbox = createInbox(options, store, tester.receive)
 
   await openInbox(inbox)
-  tester.onRecord(() => coordination.wake())
+  tester.onRecord((isRoutine) => coordination.wake(isRoutine))
   tester.start()
   coordination.start({
     health: () => healthOf(tester, inbox, coordination),

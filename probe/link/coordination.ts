@@ -33,7 +33,7 @@ export type Coordination = {
   /** Dials. */
   start(parts: Parts): void
   /** Records were put into the spool. */
-  wake(): void
+  wake(isRoutine?: boolean): void
   isConnected(): boolean
   /** Why no coordinator will talk to us until somebody fixes it here; undefined if nothing is known. */
   trouble(): string | undefined
@@ -116,7 +116,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
       parts = given
       link.start()
     },
-    wake: () => reporter.wake(),
+    wake: (isRoutine) => reporter.wake(isRoutine),
     isConnected: () => link.isOpen(),
     trouble: () => link.trouble(),
     ordersVersion: () => orders.version(),

@@ -2,7 +2,7 @@
  * Sends what is in the spool to the coordinator: in batches, sealed when they are sent and kept until
  * they are acknowledged.
  *
- *   put ─► wake ─► at most 20 ms ─► batch, with the probe's health ─► ack ─► settled
+ *   put ─► wake ─► gather ─► batch, with the probe's health ─► ack ─► settled
  *
  * A batch without an answer ends the session. The next one sends everything unsettled again; the coordinator
  * knows each record by its id.
@@ -20,6 +20,8 @@ import type { Spool } from './spool.ts'
 
 /** Records of one moment travel together. No person notices the delay. */
 const gatherMs = 20
+/** Signing, sending and committing a batch cost the same for one result as for many. */
+const gatherRoutineMs = 1000
 const healthMs = 30_000
 const acknowledgementMsMax = 30_000
 /** Two, so that the next batch is sealed and sent while the coordinator commits the last. */
@@ -51,7 +53,7 @@ export class Reporter {
   #healthDue = false
   #pumping = false
   #asked = false
-  #cancelWake: (() => void) | undefined
+  #wake: { atMs: number; cancel: () => void } | undefined
   #cancelHealth = (): void => {}
   #idle: (() => void)[] = []
   readonly #counts = { batches: 0, acknowledged: 0, refused: 0, malformed: 0 }
@@ -65,12 +67,17 @@ export class Reporter {
   }
 
   /** Something was put into the spool. */
-  wake(): void {
-    if (this.#session === undefined || this.#cancelWake !== undefined) return
-    this.#cancelWake = this.#options.runtime.setTimer(gatherMs, () => {
-      this.#cancelWake = undefined
+  wake(isRoutine = false): void {
+    const { runtime } = this.#options
+    const waitMs = isRoutine ? gatherRoutineMs : gatherMs
+    const atMs = runtime.monotonicMs() + waitMs
+    if (this.#session === undefined || (this.#wake !== undefined && this.#wake.atMs <= atMs)) return
+    this.#wake?.cancel()
+    const cancel = runtime.setTimer(waitMs, () => {
+      this.#wake = undefined
       void this.#pump()
     })
+    this.#wake = { atMs, cancel }
   }
 
   /** A session is open: sends again whatever the last one left without an answer, and our health with it. */
@@ -86,8 +93,8 @@ export class Reporter {
     this.#sentSeq = 0
     for (const batch of this.#inFlight.values()) batch.cancelTimeout()
     this.#inFlight.clear()
-    this.#cancelWake?.()
-    this.#cancelWake = undefined
+    this.#wake?.cancel()
+    this.#wake = undefined
     this.#cancelHealth()
     this.#tellIdle()
   }

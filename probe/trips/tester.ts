@@ -66,7 +66,7 @@ export class Tester {
   readonly #testRoutes: (job: Job) => void
   readonly #matcher: OnMail
   readonly #mails: Partial<Record<MailFate, number>> = {}
-  readonly #listeners = new Set<() => void>()
+  readonly #listeners = new Set<(isRoutine: boolean) => void>()
   readonly #started = Promise.withResolvers<void>()
 
   constructor(options: TesterOptions) {
@@ -74,8 +74,8 @@ export class Tester {
     const { testsMax = testsMaxDefault } = options
     const { courier, survey } = { ...mailAccess(options), ...options }
     const journal = createJournal({ store, bootId: runtime.bootId })
-    const onRecord = () => {
-      for (const callback of this.#listeners) callback()
+    const onRecord = (isRoutine = false) => {
+      for (const callback of this.#listeners) callback(isRoutine)
     }
     this.#options = options
     this.#sequences = new Sequences(journal)
@@ -163,7 +163,7 @@ export class Tester {
   }
 
   /** Calls back whenever something new is in the spool; the returned function ends that. */
-  onRecord(callback: () => void): () => void {
+  onRecord(callback: (isRoutine: boolean) => void): () => void {
     this.#listeners.add(callback)
     return () => this.#listeners.delete(callback)
   }

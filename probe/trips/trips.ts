@@ -29,8 +29,8 @@ export type TripsOptions = {
   /** Called in the transaction that ends a trip, to write down what follows from it. */
   onEnd: (trip: Trip, afterCommit: AfterCommit) => void
   onControlWanted: (sinceMs: number, testTimeoutMs: number) => void
-  /** Something new is in the spool. */
-  onRecord: () => void
+  /** Something new is in the spool. `isRoutine`: nobody is waiting for it. */
+  onRecord: (isRoutine: boolean) => void
   /** `nextWakeAt` may have changed. */
   onChange: () => void
   logger: Pick<Logger, 'error'>
@@ -38,6 +38,13 @@ export type TripsOptions = {
 
 /** `isWait`: it looks for a mail, which may take minutes, and may be cut off at any time. */
 type Dialogue = { abort: AbortController; done: PromiseLike<void>; isWait: boolean }
+
+/** The timetable's own test has passed, and a second is nothing beside its period. */
+const isRoutine = ({ order, state }: Trip): boolean =>
+  order.kind === 'test' &&
+  order.cause === 'slot' &&
+  order.plan.period_s >= 60 &&
+  state.ending?.outcome === 'ok'
 
 export class Trips {
   readonly #options: TripsOptions
@@ -132,7 +139,7 @@ export class Trips {
     else this.#schedule(trip)
     this.#perform(trip, next.effects)
     if (next.effects.some(({ kind }) => kind === 'report_result' || kind === 'report_overdue'))
-      this.#options.onRecord()
+      this.#options.onRecord(isRoutine(trip))
     this.#options.onChange()
   }
 
@@ -167,6 +174,8 @@ export class Trips {
   #write(trip: Trip, next: Step): void {
     const { store, journal, spool, clock, onEnd, runtime } = this.#options
     const { order } = trip
+    // After a power failure a trip whose mail is not back counts as not run, however far it had come.
+    const through = next.state.phase === 'over' || next.state.back !== null ? 'power' : 'process'
     store.transaction((afterCommit) => {
       afterCommit(() => {
         trip.state = next.state
@@ -179,7 +188,7 @@ export class Trips {
       spool.put(recordOf(ended, clock(), runtime.bootId))
       journal.end(order.id, next.state.back !== null, this.#now().wallMs)
       onEnd(ended, afterCommit)
-    })
+    }, through)
   }
 
   #perform(trip: Trip, effects: readonly TripEffect[]): void {

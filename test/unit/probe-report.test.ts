@@ -98,6 +98,23 @@ describe('reporting', () => {
     expect((await sent()).body.results).toEqual([])
   })
 
+  it('gathers routine results for a second, and takes them along with news', async () => {
+    const { greet, put, tell, reporter, runtime, sent, acknowledge } = openReporter()
+    await greet()
+    for (const n of [1, 2]) {
+      put(resultOf(n))
+      reporter.wake(true)
+      runtime.advance(500)
+    }
+    const routine = await sent()
+    expect(routine.body.results).toHaveLength(2)
+    acknowledge(routine)
+    put(resultOf(3))
+    reporter.wake(true)
+    tell(resultOf(4))
+    expect((await sent()).body.results).toHaveLength(2)
+  })
+
   it('sends what happens together in one batch, 20 ms after the first', async () => {
     const { greet, put, reporter, runtime, sent, spool } = openReporter()
     await greet()
