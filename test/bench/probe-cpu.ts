@@ -1,6 +1,6 @@
 /**
  * `probe-cpu-round-trip`: the CPU time that a round trip costs the testing machine, in all processes there,
- * beside Nagios check_email_delivery. Both send to the same customer's Postfix at the same time, where a
+ * beside Nagios check_email_delivery. Both send to the same customer's Postfix in turn, where a
  * .forward sends the mail on: ours to the responder, which returns it to the probe's own SMTP inbox; theirs
  * to a mailbox that the plugin reads over IMAPS.
  */
@@ -29,7 +29,7 @@ const settings = { period_s: 60, timeout_s: 30, slow_s: 10, retest_wait_s: 30, o
 /** A new monitor tests at once, so the first minute has twice as many. */
 const warmUpTests = 600
 const measuredTests = 240
-const peerRuns = 20
+const peerRuns = 9
 const withinMs = 150_000
 const ratioMax = 1 / 40
 /**
@@ -63,6 +63,12 @@ export async function benchProbeCpu(): Promise<Row | string> {
 }
 
 async function measure(lab: Lab, mailscout: Mailscout): Promise<Row> {
+  // Alone, before the machine has anything else to do: on busy cores the same work counts for more time.
+  const peer = await preparePeer(lab)
+  await peer()
+  const peerMs: number[] = []
+  while (peerMs.length < peerRuns) peerMs.push(await peer())
+
   const customer_id = mailscout.parts.customerId
   for (let i = 1; i <= addresses; i++) {
     const user = `bench${i}`
@@ -78,12 +84,8 @@ async function measure(lab: Lab, mailscout: Mailscout): Promise<Row> {
     everyMs: 1000,
   })
 
-  const peer = await preparePeer(lab)
-  await peer()
   const startedMs = Date.now()
   const before = cpuMsOf(mailscout)
-  const peerMs: number[] = []
-  while (peerMs.length < peerRuns) peerMs.push(await peer())
   const enough = async () => (await returnsIn(lab, region, startedMs)) >= measuredTests
   await until(`${measuredTests} round trips`, enough, { withinMs, everyMs: 1000 })
   const after = cpuMsOf(mailscout)
