@@ -1,16 +1,20 @@
 /** Structured logs, one JSON object a line. The redaction is a second guard: no secret should get here. */
-import { type Logger, pino } from 'pino'
+import { type Logger, type LoggerOptions, pino } from 'pino'
 
 export type { Logger } from 'pino'
 
 // If the reader of the log is gone, lines are lost but the process goes on.
 process.stdout.on('error', () => {})
 
-export function createLogger(part: string, level: string): Logger {
+/** Decides whether a line is written. */
+export type LogFilter = NonNullable<NonNullable<LoggerOptions['hooks']>['logMethod']>
+
+export function createLogger(part: string, level: string, filter?: LogFilter): Logger {
   return pino(
     {
       base: { part },
       level,
+      ...(filter && { hooks: { logMethod: filter } }),
       timestamp: pino.stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },
       redact: {

@@ -85,7 +85,14 @@ async function startOnce(options: CoordinatorOptions): Promise<RunningCoordinato
     stops.push(await startHeartbeat(context))
     await ensureBasics(context, options)
     await tellUnreadableSecrets(context, secretKeys)
-    stops.push(await startWorkers({ ...context, gateways, outgoing: new Outgoing() }))
+    stops.push(
+      await startWorkers({
+        ...context,
+        gateways,
+        outgoing: new Outgoing(),
+        retentionDays: config.retentionDays,
+      }),
+    )
     await serve(context, { config, keys, secretKeys, gateways }, stops)
     return { stop }
   } catch (error) {

@@ -29,6 +29,8 @@ export type CoordinatorConfig = {
   gateways: GatewaySettings[]
   operatorPhone: string | null
   operatorWaitMs: number
+  /** For how long results are kept; null: the installation's default. */
+  retentionDays: number | null
   /** Somebody watches the terminal, as with `npm start`, so SMS that the console prints reach a person. */
   trial: boolean
   unread: UnreadSetting[]
@@ -65,6 +67,7 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
     gateways: settings.parsed('MAILSCOUT_SMS_GATEWAYS', defaultGateways, parseGateways),
     operatorPhone: settings.parsed('MAILSCOUT_OPERATOR_PHONE', null, parsePhone),
     operatorWaitMs: settings.integer('MAILSCOUT_OPERATOR_WAIT_S', 600, { min: 0, max: 3600 }) * 1000,
+    retentionDays: settings.parsed<number | null>('MAILSCOUT_RETENTION_DAYS', null, parseRetention),
     trial: settings.oneOf('MAILSCOUT_TRIAL', ['on', 'off'], 'off') === 'on',
     unread: unreadSettings(environment),
   }
@@ -77,6 +80,14 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
 function parseDatabaseUrl(text: string): string {
   if (/^postgres(ql)?:$/.test(URL.canParse(text) ? new URL(text).protocol : '')) return text
   throw new Error('must look like postgres://user:password@host:5432/database')
+}
+
+/** Late results are taken for a week, and their roll-ups are made anew from the others. */
+function parseRetention(text: string): number {
+  if (/^for ?ever$/i.test(text)) return Number.POSITIVE_INFINITY
+  const days = Number(/^(\d{1,5}) ?(d|days)?$/i.exec(text)?.[1])
+  if (days >= 14) return days
+  throw new Error(`must be 14 days or more, or forever, not ${JSON.stringify(text)}`)
 }
 
 function parsePublicUrl(text: string): string {

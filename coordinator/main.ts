@@ -10,6 +10,7 @@ import { unreadWords } from '../common/setting-names.ts'
 import { type CoordinatorOptions, type RunningCoordinator, startCoordinator } from './app.ts'
 import { readCommand } from './commands.ts'
 import { readCoordinatorConfig } from './config.ts'
+import { outageInOneLine } from './outage-log.ts'
 import { isUnheardFault } from './store/faults.ts'
 
 /** Whoever waits for us to stop is given up on after this. */
@@ -41,7 +42,7 @@ try {
   // A command that is cut short has not done its work.
   for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => void end(command ? 1 : 0))
   const config = readCoordinatorConfig(process.env)
-  const logger = createLogger('coordinator', config.logLevel)
+  const logger = createLogger('coordinator', config.logLevel, outageInOneLine(systemRuntime))
   for (const setting of config.unread) logger.warn(unreadWords(setting))
   // Readable by others, because the embedded server runs as another user; the keys are in a folder of their
   // own.

@@ -2,7 +2,7 @@
 import { collectDefaultMetrics, Gauge, Registry } from 'prom-client'
 import type { Readiness } from './core/readiness/readiness.ts'
 import type { Hub } from './hub/server.ts'
-import { readBacklog } from './store/backlog.ts'
+import { type Backlog, readBacklog } from './store/backlog.ts'
 import type { Database } from './store/database.ts'
 
 export type Metrics = { registry: Registry; watch(hub: Pick<Hub, 'sessions'>): void }
@@ -31,52 +31,63 @@ export function createMetrics(database: Database, readReadiness: () => Promise<R
       for (const { id, status } of items) this.set({ item: id }, unreadiness[status])
     },
   })
-  const monitors = new Gauge({
-    name: 'mailscout_monitors',
-    help: 'Monitors by decision',
-    labelNames: ['decision'],
-    registers: [registry],
-  })
-  const pages = new Gauge({
-    name: 'mailscout_pages',
-    help: 'Pages of the last 24 h by state',
-    labelNames: ['state'],
-    registers: [registry],
-  })
-  const blocked = new Gauge({
-    name: 'mailscout_blocked_monitors',
-    help: 'Monitors whose mail server refuses the address of this probe by policy',
-    labelNames: ['probe'],
-    registers: [registry],
-  })
-  const junk = new Gauge({
-    name: 'mailscout_junk_monitors',
-    help: 'Monitors whose mail comes back to this probe, but is filed as junk',
-    labelNames: ['probe'],
-    registers: [registry],
-  })
-  new Gauge({
-    name: 'mailscout_due_work_oldest_seconds',
-    help: 'Age of the oldest overdue work, by kind',
-    labelNames: ['kind'],
-    registers: [registry],
-    async collect() {
-      const backlog = await readBacklog(database.system)
-      for (const [kind, seconds] of Object.entries(backlog.oldest_s)) this.set({ kind }, seconds)
-      monitors.reset()
-      for (const { decision, count } of backlog.monitors) monitors.set({ decision }, count)
-      blocked.reset()
-      for (const { probe, count } of backlog.blocked) blocked.set({ probe }, count)
-      junk.reset()
-      for (const { probe, count } of backlog.junk) junk.set({ probe }, count)
-      pages.reset()
-      for (const { state, count } of backlog.pages) pages.set({ state }, count)
-    },
-  })
+  addBacklog(registry, database)
   return {
     registry,
     watch(started) {
       hub = started
     },
   }
+}
+
+/** The gauges of a scrape are collected side by side, and all wait for the same reading. */
+function addBacklog(registry: Registry, database: Database): void {
+  let reading: Promise<Backlog> | undefined
+  const read = () => {
+    reading ??= readBacklog(database.system).finally(() => {
+      reading = undefined
+    })
+    return reading
+  }
+  const gauge = (
+    name: string,
+    help: string,
+    label: string,
+    values: (backlog: Backlog) => [string, number][],
+  ) =>
+    new Gauge({
+      name: `mailscout_${name}`,
+      help,
+      labelNames: [label],
+      registers: [registry],
+      async collect() {
+        const backlog = await read()
+        this.reset()
+        for (const [key, value] of values(backlog)) this.inc({ [label]: key }, value)
+      },
+    })
+  gauge('monitors', 'Monitors by decision', 'decision', ({ monitors }) =>
+    monitors.map((count) => [count.decision, count.monitors]),
+  )
+  gauge('pages', 'Pages of the last 24 h by state', 'state', ({ pages }) =>
+    pages.map(({ state, count }) => [state, count]),
+  )
+  gauge(
+    'blocked_monitors',
+    'Monitors whose mail server refuses the address of this probe by policy',
+    'probe',
+    ({ blocked }) => blocked.map(({ probe, count }) => [probe, count]),
+  )
+  gauge(
+    'junk_monitors',
+    'Monitors whose mail comes back to this probe, but is filed as junk',
+    'probe',
+    ({ junk }) => junk.map(({ probe, count }) => [probe, count]),
+  )
+  gauge('due_work_oldest_seconds', 'Age of the oldest overdue work, by kind', 'kind', ({ oldest_s }) =>
+    Object.entries(oldest_s),
+  )
+  gauge('rollup_age_seconds', 'Time since the end of the newest roll-ups', 'period', ({ rollup_age_s }) => [
+    ['hour', rollup_age_s],
+  ])
 }

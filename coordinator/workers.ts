@@ -5,6 +5,7 @@ import { assignNext, reviewAssignments } from './flow/assign.ts'
 import type { DatabaseContext } from './flow/context.ts'
 import { escalateNext } from './flow/escalate.ts'
 import { reviewFleet } from './flow/fleet.ts'
+import { rollUpNext, turnWeeks } from './flow/history.ts'
 import { judgeNext } from './flow/judge.ts'
 import { type SendContext, sendNextPage } from './flow/send-pages.ts'
 import { reviewSmsAllowances } from './flow/sms-allowance.ts'
@@ -18,7 +19,6 @@ import { nextStepDue } from './store/incident-steps.ts'
 import { nextJudgementDue } from './store/judging.ts'
 import { nextPageDue } from './store/outbox.ts'
 import { beat, signOff } from './store/probe-link.ts'
-import { nextSurveyDue } from './store/surveys.ts'
 
 /** Ends what was started, and resolves once it is over. */
 export type Stop = () => Promise<void>
@@ -34,18 +34,24 @@ const pagesAtOnce = 8
 export async function startHeartbeat(context: DatabaseContext): Promise<Stop> {
   const { database, runtime, coordinatorId, logger } = context
   await beat(database.system, coordinatorId)
-  const stopBeating = repeat(runtime, beatMs, () =>
-    beat(database.system, coordinatorId).catch((error: unknown) =>
-      logger.error({ reason: errorMessage(error) }, 'no heartbeat'),
-    ),
-  )
+  let wasAway = false
+  const stopBeating = repeat(runtime, beatMs, async () => {
+    try {
+      await beat(database.system, coordinatorId)
+      if (wasAway) logger.info('the database is back')
+      wasAway = false
+    } catch (error) {
+      wasAway = true
+      logger.error({ err: error }, 'no heartbeat')
+    }
+  })
   return async () => {
     await stopBeating()
     await signOff(database.system, coordinatorId)
   }
 }
 
-type WorkContext = DatabaseContext & SendContext
+type WorkContext = DatabaseContext & SendContext & { retentionDays: number | null }
 
 export async function startWorkers(context: WorkContext): Promise<Stop> {
   const { database, runtime, logger } = context
@@ -68,7 +74,9 @@ export async function startWorkers(context: WorkContext): Promise<Stop> {
     judge: start('judge', 2, judgeNext, nextJudgementDue),
     escalate: start('escalate', 1, escalateNext, nextStepDue),
     pages: start('pages', pagesAtOnce, sendNextPage, nextPageDue),
-    surveys: start('surveys', 1, surveyNext, nextSurveyDue),
+    // These can wait for the next poll, and then share a transaction.
+    surveys: start('surveys', 1, surveyNext, async () => null),
+    rollups: start('rollups', 1, rollUpNext, async () => null),
   }
   const stopWorkers = () => stopAll(Object.values(workers).map((worker) => worker.stop))
   const wakeOnNotice = (channel: 'assign' | 'judge' | 'pages'): Promise<Stop> => {
@@ -89,7 +97,7 @@ export async function startWorkers(context: WorkContext): Promise<Stop> {
   }
 }
 
-function startReviews(context: DatabaseContext): Stop {
+function startReviews(context: WorkContext): Stop {
   const { database, runtime, logger } = context
   const every = (pauseMs: number, what: string, work: () => Promise<void>): Stop =>
     repeat(runtime, pauseMs, () =>
@@ -99,6 +107,7 @@ function startReviews(context: DatabaseContext): Stop {
     every(reviewMs, 'reviewing assignments', () => reviewAssignments(context)),
     every(reviewMs, 'reviewing the fleet', () => reviewFleet(context)),
     every(reviewMs, 'counting SMS', () => reviewSmsAllowances(context)),
+    every(tidyMs, 'turning the weeks of results', () => turnWeeks(context, context.retentionDays)),
     every(tidyMs, 'tidying up', async () =>
       logger.debug({ removed: await tidyUp(database.system) }, 'tidied up'),
     ),
@@ -110,18 +119,18 @@ async function stopAll(stops: readonly Stop[]): Promise<void> {
   await Promise.all(stops.map((stop) => stop()))
 }
 
-/** Runs `work` again and again, with a pause of `pauseMs` before each run. */
+/** Runs `work` again and again, `pauseMs` apart. The first run comes within a minute. */
 function repeat(runtime: Runtime, pauseMs: number, work: () => Promise<void>): Stop {
   let stopped = false
   let cancel = () => {}
   let running = Promise.resolve()
-  const next = () => {
+  const next = (waitMs = pauseMs) => {
     if (stopped) return
-    cancel = runtime.setTimer(pauseMs, () => {
+    cancel = runtime.setTimer(waitMs, () => {
       running = work().finally(next)
     })
   }
-  next()
+  next(Math.min(pauseMs, 60_000))
   return async () => {
     stopped = true
     cancel()

@@ -6,7 +6,6 @@
  *
  * A stream that might miss something is ended instead: its reader connects again and loads everything.
  */
-import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { LiveKind } from '../store/announce.ts'
@@ -152,7 +151,7 @@ class Audiences {
           for (const stream of [...audience.streams]) stream.send(kind, data)
       }
     } catch (error) {
-      logger.warn({ reason: errorMessage(error) }, 'live changes could not be read; the streams are ended')
+      logger.warn({ err: error }, 'live changes could not be read; the streams are ended')
       end(audience)
     }
   }

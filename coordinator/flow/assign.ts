@@ -1,171 +1,94 @@
-/**
- * Giving a monitor to its probes: choose vantages, start successors before predecessors end, tell the probes.
- * Two may test at once for a while, but there is never a gap.
- */
+/** Giving monitors to their probes (core/fleet/succession.ts), many in each statement. */
 import { jobStartMsMax } from '../../common/limits.ts'
 import { uuidv7 } from '../../common/runtime.ts'
-import { firstSlotFrom } from '../../common/timetable.ts'
-import { knowsPlan } from '../../common/wire/knows.ts'
-import { fillPositions, phaseMs } from '../core/fleet/placement.ts'
-import { announce } from '../store/announce.ts'
+import { sha256 } from '../../common/wire/keys.ts'
+import { type ProbeCandidate, succession } from '../core/fleet/succession.ts'
+import { announce, announceAll } from '../store/announce.ts'
 import {
+  type ChangedOrder,
   claimMonitorsToAssign,
-  endAssignment,
-  insertAssignment,
-  type MonitorToAssign,
-  type ProbeCandidate,
+  endAssignments,
+  insertAssignments,
   readCandidates,
   readStanding,
   reassignLost,
-  reassignUnderstaffed,
-  type StandingAssignment,
+  reassignShort,
   setAssigned,
   withdrawEnded,
 } from '../store/assignments.ts'
 import type { Sql } from '../store/connection.ts'
-import { insertJob } from '../store/judging.ts'
+import { insertJobs } from '../store/judging.ts'
 import type { DatabaseContext } from './context.ts'
 
 /** Enough to share a commit, and few enough that nobody waits long for their locks. */
-const monitorsAtOnce = 50
+const monitorsAtOnce = 100
+/** More do not fit into a notification. */
+const spotsMax = 1000
 
 /** Brings the assignments of the next monitors up to date; false where none is waiting. */
-export async function assignNext(context: DatabaseContext): Promise<boolean> {
-  return await context.database.system.begin(async (sql) => {
+export async function assignNext({ database, runtime, logger }: DatabaseContext): Promise<boolean> {
+  return await database.system.begin(async (sql) => {
     const monitors = await claimMonitorsToAssign(sql, monitorsAtOnce)
     if (monitors.length === 0) return false
     const probes = await readCandidates(sql)
-    const changed = new Set<string>()
-    // Side by side, so that their statements share the way to the database.
-    const work = monitors.map(async (monitor) => {
-      const standing = await readStanding(sql, monitor.customer_id, monitor.id)
-      const { given, ended } = monitor.deleted
-        ? await endAll(sql, monitor, standing)
-        : await assign(context, sql, monitor, standing, probes)
-      await setAssigned(sql, monitor)
-      if (given.size + ended.size === 0) return
-      for (const probeId of given.union(ended)) changed.add(probeId)
-      const moves = { given_to: [...given], taken_from: [...ended.difference(given)] }
-      context.logger.info({ monitor: monitor.id, generation: monitor.generation, ...moves }, 'assigned')
-      await announce(sql, 'live', { kind: 'monitor', customer_id: monitor.customer_id, id: monitor.id })
+    const standing = await readStanding(sql, monitors)
+    const planned = monitors.map((monitor) => {
+      const { customer_id, generation, plan } = monitor
+      const { monitor_id } = plan
+      return {
+        customer_id,
+        monitor_id,
+        generation,
+        ...succession(monitor, standing.get(monitor_id) ?? [], probes),
+      }
     })
-    // None may go on after the rollback.
-    await Promise.all(work).finally(() => Promise.allSettled(work))
-    await announceOrders(sql, changed)
+    const given = planned.flatMap(({ customer_id, given }) =>
+      given.map((assignment) => ({ ...assignment, customer_id, id: uuidv7(runtime) })),
+    )
+    const ended = planned.flatMap(({ customer_id, ended }) => ended.map((end) => ({ ...end, customer_id })))
+    const jobs = planned.flatMap(({ customer_id, monitor_id, given, testsAtOnce }) =>
+      testsAtOnce
+        ? given.map(({ probe_id }) => ({ id: uuidv7(runtime), customer_id, monitor_id, probe_id }))
+        : [],
+    )
+    await insertJobs(sql, jobs, 'test_now', jobStartMsMax)
+    await announceOrders(sql, [
+      ...(await insertAssignments(sql, given)),
+      ...(await endAssignments(sql, ended)),
+    ])
+    await setAssigned(sql, planned, markOf(probes))
+
+    const changed = planned.filter(({ given, ended }) => given.length + ended.length > 0)
+    for (const { monitor_id, generation, given, ended } of changed) {
+      const given_to = given.map(({ probe_id }) => probe_id)
+      const taken_from = ended.map(({ probe_id }) => probe_id).filter((id) => !given_to.includes(id))
+      logger.info({ monitor: monitor_id, generation, given_to, taken_from }, 'assigned')
+    }
+    await announceAll(
+      sql,
+      'live',
+      changed.map(({ customer_id, monitor_id }) => ({ kind: 'monitor', customer_id, id: monitor_id })),
+    )
     return true
   })
 }
 
-async function announceOrders(sql: Sql, probeIds: Iterable<string>): Promise<void> {
-  for (const probe_id of probeIds) await announce(sql, 'probe', { probe_id, orders: true })
+/** Changes whenever other vantages could be chosen. */
+const markOf = (probes: readonly ProbeCandidate[]): string =>
+  sha256(JSON.stringify(probes.filter(({ healthy }) => healthy)))
+
+async function announceOrders(sql: Sql, changed: readonly ChangedOrder[]): Promise<void> {
+  for (const [probe_id, its] of Map.groupBy(changed, ({ probe_id }) => probe_id))
+    await announce(sql, 'probe', {
+      probe_id,
+      orders: its.length > spotsMax ? 'all' : its.map(({ spot }) => spot),
+    })
 }
 
 /** Looks for monitors that should be assigned anew: too few vantages, or a lost one that can be replaced. */
-export async function reviewAssignments(context: DatabaseContext): Promise<void> {
-  await context.database.system.begin(async (sql) => {
-    const waiting = (await reassignUnderstaffed(sql)) + (await reassignLost(sql))
-    await announceOrders(sql, await withdrawEnded(sql))
-    if (waiting > 0) await announce(sql, 'assign')
-  })
-}
-
-/**
- * By probe: who has a new assignment, and whose has an end. Of who is given another in its place, both are
- * true.
- */
-type Changes = { given: Set<string>; ended: Set<string> }
-
-async function assign(
-  context: DatabaseContext,
-  sql: Sql,
-  monitor: MonitorToAssign,
-  standing: StandingAssignment[],
-  probes: readonly ProbeCandidate[],
-): Promise<Changes> {
-  const candidates = probes
-    .filter(({ version }) => knowsPlan(version, monitor.plan))
-    .map(({ probe_id, healthy, version: _, ...domain }) => ({ probe_id, healthy, domain }))
-  const positionOf = ({ phase_ms, period_s }: StandingAssignment) =>
-    Math.round((phase_ms * monitor.vantages) / (period_s * 1000))
-  const holders = standing.map((assignment) => ({
-    probe_id: assignment.probe_id,
-    position: positionOf(assignment),
-  }))
-  const wanted = fillPositions(monitor.id, monitor.vantages, distinctPositions(holders), candidates)
-  const given = new Set<string>()
-  const ended = new Set<string>()
-  const isOfOldTarget = ({ generation }: StandingAssignment) => generation < monitor.target_generation
-  for (const { probe_id, position } of wanted) {
-    const phase = phaseMs(monitor.plan.period_s, position, monitor.vantages)
-    const same = standing.find(
-      (held) =>
-        held.probe_id === probe_id && held.generation === monitor.generation && held.phase_ms === phase,
-    )
-    if (same !== undefined) continue
-    const rate = { epoch_ms: monitor.epoch_ms, period_s: monitor.plan.period_s, phase_ms: phase }
-    const first_slot = Math.max(0, firstSlotFrom(rate, monitor.now_ms))
-    await insertAssignment(sql, monitor.customer_id, probe_id, {
-      id: uuidv7(context.runtime),
-      generation: monitor.generation,
-      epoch_ms: monitor.epoch_ms,
-      phase_ms: phase,
-      first_slot,
-      last_slot: null,
-      plan: monitor.plan,
-    })
-    given.add(probe_id)
-    if (standing.every(isOfOldTarget)) await testAtOnce(context, sql, monitor, probe_id)
-  }
-  for (const held of standing) {
-    const stays = wanted.some(
-      ({ probe_id, position }) =>
-        probe_id === held.probe_id &&
-        held.generation === monitor.generation &&
-        held.phase_ms === phaseMs(monitor.plan.period_s, position, monitor.vantages),
-    )
-    if (stays) continue
-    // One period more, the longer of the two: by then the successor has started, wherever it is. An old
-    // target is mailed no longer.
-    const startedMs = monitor.now_ms + Math.max(held.period_s, monitor.plan.period_s) * 1000
-    const lastSlot = isOfOldTarget(held)
-      ? firstSlotFrom(held, monitor.now_ms) - 1
-      : firstSlotFrom(held, startedMs)
-    await endAssignment(sql, monitor.customer_id, held.id, lastSlot)
-    ended.add(held.probe_id)
-  }
-  return { given, ended }
-}
-
-/**
- * A new monitor, or a new target, does not wait for its first slot: its first verified return is what
- * everything else waits for.
- */
-async function testAtOnce(
-  context: DatabaseContext,
-  sql: Sql,
-  monitor: MonitorToAssign,
-  probeId: string,
-): Promise<void> {
-  const { customer_id, id: monitor_id } = monitor
-  await insertJob(sql, {
-    id: uuidv7(context.runtime),
-    customer_id,
-    monitor_id,
-    probe_id: probeId,
-    cause: 'test_now',
-    expires_in_ms: jobStartMsMax,
-  })
-}
-
-async function endAll(sql: Sql, monitor: MonitorToAssign, standing: StandingAssignment[]): Promise<Changes> {
-  for (const held of standing)
-    await endAssignment(sql, monitor.customer_id, held.id, firstSlotFrom(held, monitor.now_ms) - 1)
-  return { given: new Set(), ended: new Set(standing.map((held) => held.probe_id)) }
-}
-
-/** After a change of the number of vantages two may round to one position: the first keeps it. */
-function distinctPositions<T extends { position: number }>(holders: T[]): T[] {
-  return holders.filter(
-    (holder, index) => holders.findIndex((other) => other.position === holder.position) === index,
-  )
+export async function reviewAssignments({ database: { system } }: DatabaseContext): Promise<void> {
+  const waiting =
+    (await reassignShort(system, markOf(await readCandidates(system)))) + (await reassignLost(system))
+  if (waiting > 0) await announce(system, 'assign')
+  await system.begin(async (sql) => announceOrders(sql, await withdrawEnded(sql)))
 }

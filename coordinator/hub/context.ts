@@ -14,8 +14,8 @@ export type HubContext = DatabaseContext & {
   references: Reference[]
 }
 
-/** By the mark of each shelf: its signed pages, by their hash. */
-export type Shelves = ReadonlyMap<string, ReadonlyMap<string, string>>
+/** Its signed pages are deflated: those of a million monitors would take 2 GB. */
+export type Shelf = { size: number; mark: string | null; pages: [hash: string, page: Buffer][] }
 
 export type Session = {
   id: string
@@ -24,11 +24,13 @@ export type Session = {
   version: string
   send(frame: CoordinatorFrame): void
   /** Of the last manifest. The probe asks for the pages that it lacks. */
-  shelves: Shelves
+  shelves: readonly Shelf[]
+  /** The manifest that is being made. The next one starts from its shelves. */
+  making?: Promise<void>
   /** The version of the manifest last sent. */
   manifestVersion: number
-  /** Jobs sent in this session, so that none is sent twice before the probe answers. */
-  jobsSent: Set<string>
+  /** Jobs sent of late, with their expiry, so that none is sent twice before the probe answers. */
+  jobsSent: Map<string, number>
   /** Where more jobs wait than are sent at once: how many the probe must take before the next follow. */
   takenUntilMore: number
 }

@@ -40,6 +40,7 @@ export function keepAlive(context: HubContext, socket: WebSocket, connection: Co
   }
   let cancel = () => {}
   const next = () => {
+    if (socket.readyState === socket.CLOSED) return
     cancel = runtime.setTimer(heartbeatMs, () => {
       beat()
         .catch((error: unknown) => logger.error({ err: error }, `heartbeat: ${errorMessage(error)}`))

@@ -1,39 +1,89 @@
 /**
- * The signed pages of a probe's orders. Assignments are spread over shelves by their id, so that one change
- * touches one shelf, and only that is read and signed again.
+ * The signed pages of a probe's orders. Each assignment has a random spot, and a shelf holds a range of
+ * spots, so that one change touches one shelf, and only that is read and signed again.
  */
+import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import { assignmentsPerPageMax } from '../../common/limits.ts'
+import type { Assignment } from '../../common/wire/assignment.ts'
 import { sha256 } from '../../common/wire/keys.ts'
 import { knowsPlan } from '../../common/wire/knows.ts'
 import { seal } from '../../common/wire/seal.ts'
-import { countOrders, markShelves, readShelves } from '../store/assignments.ts'
-import type { Sql } from '../store/connection.ts'
-import type { HubContext, Session, Shelves } from './context.ts'
+import type { Spots } from '../store/announce.ts'
+import { countOrders, markShelves, readShelves } from '../store/orders.ts'
+import type { HubContext, Session, Shelf } from './context.ts'
 
+const spots = 2 ** 16
 /** Half of what a page takes, because shelves fill unevenly. One that is fuller gets a second page. */
 const assignmentsPerShelf = assignmentsPerPageMax / 2
+/** Few, so that other work has its turn in between. */
+const shelvesAtOnce = 4
 
-export async function currentShelves({ keys }: HubContext, sql: Sql, session: Session): Promise<Shelves> {
-  const { probe, version, shelves: known } = session
-  // A power of two, so that growth rarely moves assignments.
-  const count = powerOfTwoFrom((await countOrders(sql, probe.id)) / assignmentsPerShelf)
-  const marks = await markShelves(sql, probe.id, count)
-  const changed = marks.filter(({ mark }) => !known.has(mark)).map(({ shelf }) => shelf)
-  const signer = { key: keys.signing, issuer: keys.installation, audience: probe.id }
-  const signed = new Map<number, Map<string, string>>()
-  for await (const { shelf, assignments } of readShelves(sql, probe.id, count, changed)) {
-    const left = assignments.filter(({ plan }) => knowsPlan(version, plan))
-    const pages = new Map<string, string>()
-    while (left.length > 0) {
-      const page = await seal('page', { assignments: left.splice(0, assignmentsPerPageMax) }, signer)
-      pages.set(sha256(page), page)
-    }
-    signed.set(shelf, pages)
+/** A power of two, so that growth rarely moves assignments. */
+const shelvesFor = (assignments: number): number =>
+  2 ** Math.ceil(Math.log2(Math.max(1, assignments / assignmentsPerShelf)))
+
+export async function currentShelves(
+  context: HubContext,
+  session: Session,
+  changed: Spots,
+): Promise<Shelf[]> {
+  const known = session.shelves
+  if (changed !== 'all' && known.length > 0) {
+    const touched = new Set(changed.map((spot) => Math.floor((spot * known.length) / spots)))
+    const shelves = await refill(context, session, known, [...touched])
+    if (shelvesFor(shelves.reduce((sum, { size }) => sum + size, 0)) === known.length) return shelves
   }
-  return new Map(marks.map(({ shelf, mark }) => [mark, known.get(mark) ?? signed.get(shelf) ?? new Map()]))
+  const count = shelvesFor(await countOrders(context.database.system, session.probe.id))
+  const before = count === known.length ? known : Array<Shelf>(count).fill(emptyShelf)
+  return await refill(context, session, before, [...before.keys()])
 }
 
-export const pagesOn = (shelves: Shelves): Map<string, string> =>
-  new Map([...shelves.values()].flatMap((pages) => [...pages]))
+const emptyShelf: Shelf = { size: 0, mark: null, pages: [] }
 
-const powerOfTwoFrom = (atLeast: number): number => 2 ** Math.ceil(Math.log2(Math.max(1, atLeast)))
+async function refill(
+  context: HubContext,
+  session: Session,
+  before: readonly Shelf[],
+  places: number[],
+): Promise<Shelf[]> {
+  const { system } = context.database
+  const shelves = [...before]
+  const width = spots / shelves.length
+  const of = { probeId: session.probe.id, width }
+  while (places.length > 0) {
+    const next = places.splice(0, shelvesAtOnce).map((place) => place * width)
+    const marks = await markShelves(system, { ...of, shelves: next })
+    const changed = marks.filter(({ shelf, mark }) => mark !== shelves[shelf / width]?.mark)
+    if (changed.length === 0) continue
+    const read = await readShelves(system, { ...of, shelves: changed.map(({ shelf }) => shelf) })
+    for (const { shelf, size, mark } of changed) {
+      const assignments = read.find((row) => row.shelf === shelf)?.assignments ?? []
+      shelves[shelf / width] = { size, mark, pages: await sign(context, session, assignments) }
+    }
+  }
+  return shelves
+}
+
+async function sign({ keys }: HubContext, { probe, version }: Session, assignments: Assignment[]) {
+  const signer = { key: keys.signing, issuer: keys.installation, audience: probe.id }
+  const left = assignments.filter(({ plan }) => knowsPlan(version, plan))
+  const pages: Shelf['pages'] = []
+  while (left.length > 0) {
+    const page = await seal('page', { assignments: left.splice(0, assignmentsPerPageMax) }, signer)
+    pages.push([sha256(page), deflateRawSync(page, { level: 1 })])
+  }
+  return pages
+}
+
+export const hashesOn = (shelves: readonly Shelf[]): string[] =>
+  shelves.flatMap(({ pages }) => pages.map(([hash]) => hash))
+
+/** Those of the pages that are still there. */
+export function* pagesOn(
+  shelves: readonly Shelf[],
+  hashes: string[],
+): Iterable<{ hash: string; page: string }> {
+  const wanted = new Set(hashes)
+  for (const [hash, packed] of shelves.flatMap(({ pages }) => pages))
+    if (wanted.has(hash)) yield { hash, page: inflateRawSync(packed).toString() }
+}

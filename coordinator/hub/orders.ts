@@ -1,31 +1,38 @@
 /** The orders that a connected probe is sent: its manifest and pages, and its jobs. */
+
+import { setImmediate } from 'node:timers/promises'
 import { manifestValidMs } from '../../common/limits.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
 import { sha256 } from '../../common/wire/keys.ts'
 import { seal } from '../../common/wire/seal.ts'
-import { lockManifest, saveManifest } from '../store/assignments.ts'
+import type { Spots } from '../store/announce.ts'
+import { versionManifest } from '../store/orders.ts'
 import { markJobsSent, markJobTaken, readJobsToSend, testsNowAtOnce } from '../store/probe-link.ts'
 import type { HubContext, Session } from './context.ts'
-import { currentShelves, pagesOn } from './order-pages.ts'
+import { currentShelves, hashesOn, pagesOn } from './order-pages.ts'
 
-/** Sends the manifest: a new version if the orders have changed, else the old one with a later end. */
-export async function sendManifest(
+/**
+ * Sends the manifest: a new version if the orders have changed, else the old one with a later end. With
+ * `changed`, only those spots are looked at, and only a new version is sent.
+ */
+export function sendManifest(context: HubContext, session: Session, changed?: Spots): Promise<void> {
+  const make = () => makeManifest(context, session, changed)
+  session.making = session.making?.then(make, make) ?? make()
+  return session.making
+}
+
+async function makeManifest(
   context: HubContext,
   session: Session,
-  when: 'always' | 'if changed' = 'always',
+  changed: Spots | undefined,
 ): Promise<void> {
   const { keys, runtime, references, database } = context
-  const { shelves, page_hashes, version } = await database.system.begin(async (sql) => {
-    const last = await lockManifest(sql, session.probe.id)
-    const shelves = await currentShelves(context, sql, session)
-    const page_hashes = [...pagesOn(shelves).keys()]
-    const hash = sha256(JSON.stringify([page_hashes, references]))
-    const version = hash === last.hash ? last.version : last.version + 1
-    if (version !== last.version) await saveManifest(sql, session.probe.id, { version, hash })
-    return { shelves, page_hashes, version }
-  })
+  const shelves = await currentShelves(context, session, changed ?? 'all')
+  const page_hashes = hashesOn(shelves)
+  const hash = sha256(JSON.stringify([page_hashes, references]))
+  const version = await versionManifest(database.system, session.probe.id, hash)
   session.shelves = shelves
-  if (when === 'if changed' && version === session.manifestVersion) return
+  if (changed !== undefined && version === session.manifestVersion) return
   session.manifestVersion = version
   const nowMs = runtime.wallMs()
   const manifest = await seal(
@@ -42,11 +49,11 @@ export async function sendManifest(
   session.send({ v: wireVersion, type: 'manifest', manifest })
 }
 
-export function sendPages(session: Session, hashes: string[]): void {
-  const pages = pagesOn(session.shelves)
-  for (const hash of hashes) {
-    const page = pages.get(hash)
-    if (page !== undefined) session.send({ v: wireVersion, type: 'page', hash, page })
+export async function sendPages(session: Session, hashes: string[]): Promise<void> {
+  for (const page of pagesOn(session.shelves, hashes)) {
+    session.send({ v: wireVersion, type: 'page', ...page })
+    // There may be thousands, and others are waiting.
+    await setImmediate()
   }
 }
 
@@ -57,7 +64,12 @@ export async function sendJobs(context: HubContext, session: Session): Promise<v
   session.takenUntilMore = waiting.length < testsNowAtOnce ? Number.POSITIVE_INFINITY : testsNowAtOnce / 2
   const jobs = waiting.filter((job) => !session.jobsSent.has(job.id))
   // Before the first await: otherwise a second call could send them again.
-  for (const { id } of jobs) session.jobsSent.add(id)
+  for (const { id, expires_at } of jobs) session.jobsSent.set(id, expires_at)
+  const newestMs = Math.max(...jobs.map(({ created_at }) => created_at))
+  for (const [id, expiresMs] of session.jobsSent) {
+    if (expiresMs >= newestMs) break
+    session.jobsSent.delete(id)
+  }
   for (const { id, cause, plan, created_at, expires_at } of jobs) {
     const job = await seal(
       'job',

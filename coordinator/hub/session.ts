@@ -10,7 +10,7 @@ import { openSession, saveHealth } from '../store/probe-link.ts'
 import { version as ownVersion } from '../version.ts'
 import type { HubContext, Session } from './context.ts'
 import { type Challenged, challenge, checkProof, currentCertificate, enrol, signedBy } from './handshake.ts'
-import { noteJobTaken, sendJobs, sendManifest, sendPages } from './orders.ts'
+import { noteJobTaken, sendJobs, sendPages } from './orders.ts'
 import { sendSecrets } from './secrets.ts'
 
 export type Connection = {
@@ -40,7 +40,6 @@ export function createConnection(
       await checkProof(context, challenged, frame)
       session = await welcome(context, challenged, send)
       onOpen(session)
-      await sendManifest(context, session)
       return await sendJobs(context, session)
     }
     throw new MailscoutError(
@@ -62,9 +61,9 @@ async function welcome(
     probe,
     version,
     send,
-    shelves: new Map(),
+    shelves: [],
     manifestVersion: 0,
-    jobsSent: new Set(),
+    jobsSent: new Map(),
     takenUntilMore: Number.POSITIVE_INFINITY,
   }
   const certificate = await database.system.begin(async (sql) => {
@@ -83,7 +82,7 @@ async function receiveReport(context: HubContext, session: Session, frame: Probe
     case 'batch':
       return await receiveBatch(context, session, frame)
     case 'want_pages':
-      return sendPages(session, frame.hashes)
+      return await sendPages(session, frame.hashes)
     case 'want_secrets':
       return await sendSecrets(context, session, frame)
     case 'job_taken':

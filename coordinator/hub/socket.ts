@@ -5,6 +5,7 @@ import { type CoordinatorFrame, readProbeFrame, wireVersion, writeFrame } from '
 import { closeCodes } from './close-codes.ts'
 import type { HubContext, Session } from './context.ts'
 import { keepAlive } from './heartbeat.ts'
+import { sendManifest } from './orders.ts'
 import { type Connection, createConnection } from './session.ts'
 
 /** Frames that may wait while one is handled. Probes wait for acknowledgements and never come near this. */
@@ -18,9 +19,14 @@ export function serveSocket(
   const send = (frame: CoordinatorFrame) => {
     if (socket.readyState === socket.OPEN) socket.send(writeFrame(frame))
   }
-  const connection = createConnection(context, send, onOpen)
+  const fail = (error: unknown) => refuse(context, error, connection, socket, send)
+  const connection = createConnection(context, send, (session) => {
+    onOpen(session)
+    // Beside the frames: large orders take longer to sign than a batch may wait for its answer.
+    sendManifest(context, session).catch(fail)
+  })
   const stopHeart = keepAlive(context, socket, connection)
-  readInOrder(socket, connection, (error) => refuse(context, error, connection, socket, send))
+  readInOrder(socket, connection, fail)
   socket.on('error', (error) => context.logger.debug({ reason: error.message }, 'probe link'))
   socket.on('close', stopHeart)
   return connection

@@ -1,7 +1,7 @@
 /** Tells a probe of its new orders as soon as the database says that something changed for it. */
 import { errorMessage } from '../../common/errors.ts'
 import { sleep } from '../../common/runtime.ts'
-import type { Channels } from '../store/announce.ts'
+import type { Channels, Spots } from '../store/announce.ts'
 import { findProbe } from '../store/probe-link.ts'
 import { closeCodes } from './close-codes.ts'
 import type { HubContext, OpenSession, Session } from './context.ts'
@@ -13,7 +13,7 @@ export async function wakeSessions(
   sessions: ReadonlyMap<string, OpenSession>,
 ): Promise<() => Promise<void>> {
   const { database, logger } = context
-  const stale = new WeakSet<Session>()
+  const stale = new WeakMap<Session, Spots>()
   const stopping = new AbortController()
   const updateManifest = manifestUpdates(context, stale, stopping.signal)
   const fail = (error: unknown) => logger.error({ err: error }, `probe link: ${errorMessage(error)}`)
@@ -23,19 +23,22 @@ export async function wakeSessions(
     const session = sessions.get(probe_id)
     // Another coordinator may hold its session.
     if (session === undefined) return
-    if (orders) stale.add(session)
+    if (orders !== undefined) stale.set(session, joined(stale.get(session) ?? [], orders))
+    await wake(session)
+  }
+  const wake = async (session: OpenSession) => {
     // The probe was retired, or its key was taken away so that it can enrol again.
-    if ((await findProbe(database.system, probe_id))?.key_id !== session.probe.key_id)
+    if ((await findProbe(database.system, session.probe.id))?.key_id !== session.probe.key_id)
       return session.socket.close(closeCodes.policy, 'PROBE_UNKNOWN')
     await sendJobs(context, session)
     await updateManifest(session)
   }
   // Notifications may have been missed before the connection that listens was made.
   const onListening = () => {
-    for (const session of sessions.values())
-      sendJobs(context, session)
-        .then(() => sendManifest(context, session))
-        .catch(fail)
+    for (const session of sessions.values()) {
+      stale.set(session, 'all')
+      wake(session).catch(fail)
+    }
   }
   const unlisten = await database.listen(
     'probe',
@@ -48,6 +51,12 @@ export async function wakeSessions(
   }
 }
 
+/** Beyond this nearly every shelf is touched. */
+const spotsMax = 10_000
+
+const joined = (some: Spots, more: Spots): Spots =>
+  typeof some !== 'object' || typeof more !== 'object' || some.length > spotsMax ? 'all' : [...some, ...more]
+
 /** After an update, changes gather for this many times as long as it took. */
 const restFactor = 10
 const restMsMax = 30_000
@@ -55,7 +64,7 @@ const restMsMax = 30_000
 /** A session stays stale until its update has succeeded, so that the next notice of any kind tries again. */
 function manifestUpdates(
   context: HubContext,
-  stale: WeakSet<Session>,
+  stale: WeakMap<Session, Spots>,
   stopping: AbortSignal,
 ): (session: Session) => Promise<void> {
   const { runtime } = context
@@ -64,14 +73,16 @@ function manifestUpdates(
     if (updating.has(session)) return
     updating.add(session)
     try {
-      while (!stopping.aborted && stale.delete(session)) {
+      while (!stopping.aborted && stale.has(session)) {
+        const changed = stale.get(session)
+        stale.delete(session)
         const startedMs = runtime.monotonicMs()
-        await sendManifest(context, session, 'if changed')
+        await sendManifest(context, session, changed)
         const restMs = Math.min(restFactor * (runtime.monotonicMs() - startedMs), restMsMax)
         await sleep(runtime, restMs, AbortSignal.any([stopping])).catch(() => {})
       }
     } catch (error) {
-      stale.add(session)
+      stale.set(session, 'all')
       throw error
     } finally {
       updating.delete(session)

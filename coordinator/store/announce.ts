@@ -6,6 +6,9 @@ import type { Sql } from './connection.ts'
 
 export type LiveKind = 'result' | 'monitor' | 'incident' | 'page' | 'probe'
 
+/** Where assignments have changed (hub/order-pages.ts). */
+export type Spots = readonly number[] | 'all'
+
 export type Channels = {
   /** Monitors are marked for judging. */
   judge: undefined
@@ -14,7 +17,7 @@ export type Channels = {
   /** Monitors need assignments. */
   assign: undefined
   /** A probe or its jobs have changed, with `orders` its assignments too: its session reads them again. */
-  probe: { probe_id: string; orders?: true }
+  probe: { probe_id: string; orders?: Spots }
   /** Something that the dashboards show has changed. */
   live:
     | { kind: LiveKind; customer_id: string | null; id: string; monitor_id?: string }
@@ -27,6 +30,12 @@ export async function announce<C extends keyof Channels>(
   ...payload: Channels[C] extends undefined ? [] : [Channels[C]]
 ) {
   await sql`select pg_notify(${channel}, ${payload.length === 0 ? '' : JSON.stringify(payload[0])})`
+}
+
+export async function announceAll<C extends keyof Channels>(sql: Sql, channel: C, payloads: Channels[C][]) {
+  if (payloads.length === 0) return
+  const texts = payloads.map((payload) => JSON.stringify(payload))
+  await sql`select pg_notify(${channel}, payload) from unnest(${texts}::text[]) payload`
 }
 
 /** A payload may have up to 8,000 bytes, and a result takes 97. */

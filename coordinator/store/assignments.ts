@@ -1,55 +1,33 @@
 /** Who tests what, now and before. */
-import type { Assignment, TestPlan } from '../../common/wire/assignment.ts'
-import type { FailureDomain } from '../core/judgement/failure-domain.ts'
+import type { Assignment } from '../../common/wire/assignment.ts'
+import type { MonitorToAssign, ProbeCandidate, StandingAssignment } from '../core/fleet/succession.ts'
 import { type Due, earliestDue } from './clock.ts'
-import type { Part, Sql } from './connection.ts'
+import type { Sql } from './connection.ts'
 import { planColumns } from './monitors.ts'
-
-export type MonitorToAssign = {
-  customer_id: string
-  id: string
-  generation: number
-  target_generation: number
-  epoch_ms: number
-  vantages: number
-  deleted: boolean
-  plan: TestPlan
-  now_ms: number
-}
+import { isConnected, isLost } from './probes.ts'
 
 /** Locks the monitors whose assignments have been out of date the longest. */
-export async function claimMonitorsToAssign(sql: Sql, limit: number): Promise<MonitorToAssign[]> {
-  const rows = await sql<(Omit<MonitorToAssign, 'plan'> & Omit<TestPlan, 'monitor_id'>)[]>`
-    select customer_id, id, generation, target_generation, vantages, deleted_at is not null as deleted,
+export const claimMonitorsToAssign = (sql: Sql, limit: number): Promise<MonitorToAssign[]> =>
+  sql<MonitorToAssign[]>`
+    select customer_id, generation, target_generation, vantages, deleted_at is not null as idle,
       (extract(epoch from epoch_at) * 1000)::int8 as epoch_ms, clock_timestamp() as now_ms,
-      ${planColumns(sql)}
+      (select to_json(plan) from (select m.id as monitor_id, ${planColumns(sql)}) plan) as plan
     from monitors m where assign_at <= now() order by assign_at limit ${limit} for update skip locked`
-  return rows.map((row) => {
-    const { customer_id, id, generation, target_generation, epoch_ms, vantages, deleted, now_ms, ...plan } =
-      row
-    return {
-      customer_id,
-      id,
-      generation,
-      target_generation,
-      epoch_ms,
-      vantages,
-      deleted,
-      now_ms,
-      plan: { monitor_id: id, ...plan },
-    }
-  })
-}
 
-export async function setAssigned(sql: Sql, monitor: { customer_id: string; id: string }): Promise<void> {
-  await sql`update monitors set assign_at = null where customer_id = ${monitor.customer_id}
-    and id = ${monitor.id}`
+/** `among`: marks the probes that they were chosen from. */
+export async function setAssigned(
+  sql: Sql,
+  monitors: readonly { monitor_id: string; isShort: boolean }[],
+  among: string,
+): Promise<void> {
+  const short = monitors.filter(({ isShort }) => isShort).map(({ monitor_id }) => monitor_id)
+  await sql`
+    update monitors set assign_at = null, short_among = case when id = any(${short}::uuid[]) then ${among} end
+    where id = any(${monitors.map(({ monitor_id }) => monitor_id)}::uuid[])`
 }
 
 export const nextAssignmentDue = (sql: Sql): Promise<Due | null> =>
   earliestDue(sql, sql`assign_at`, sql`monitors where assign_at is not null`)
-
-export type ProbeCandidate = { probe_id: string; version: string; healthy: boolean } & FailureDomain
 
 /** Every probe that has enrolled and is not retired; healthy means connected within the last minute. */
 export function readCandidates(sql: Sql): Promise<ProbeCandidate[]> {
@@ -59,155 +37,102 @@ export function readCandidates(sql: Sql): Promise<ProbeCandidate[]> {
     from probes where enrolled_at is not null and retired_at is null order by id`
 }
 
-export type StandingAssignment = {
-  id: string
-  probe_id: string
-  generation: number
-  phase_ms: number
-  epoch_ms: number
-  period_s: number
-}
-
-/** The assignments without an end. */
-export function readStanding(sql: Sql, customerId: string, monitorId: string): Promise<StandingAssignment[]> {
-  return sql<StandingAssignment[]>`
-    select id, probe_id, generation, phase_ms, epoch_ms, (plan->>'period_s')::int as period_s from assignments
-    where customer_id = ${customerId} and monitor_id = ${monitorId} and last_slot is null
-      and withdrawn_at is null
-    order by phase_ms, id`
-}
-
-export async function endAssignment(
+/** By monitor. */
+export async function readStanding(
   sql: Sql,
-  customerId: string,
-  id: string,
-  lastSlot: number,
-): Promise<void> {
-  await sql`update assignments set last_slot = greatest(${lastSlot}, first_slot - 1)
-    where customer_id = ${customerId} and id = ${id}`
+  monitors: readonly MonitorToAssign[],
+): Promise<Map<string, StandingAssignment[]>> {
+  const rows = await sql<(StandingAssignment & { monitor_id: string })[]>`
+    select a.*
+    from unnest(${monitors.map(({ customer_id }) => customer_id)}::uuid[],
+      ${monitors.map(({ plan }) => plan.monitor_id)}::uuid[]) as m (customer_id, id)
+    cross join lateral (
+      select id, monitor_id, probe_id, generation, phase_ms, epoch_ms, (plan->>'period_s')::int as period_s
+      from assignments
+      where customer_id = m.customer_id and monitor_id = m.id and last_slot is null and withdrawn_at is null
+      order by phase_ms, id) a`
+  return Map.groupBy(rows, ({ monitor_id }) => monitor_id)
 }
 
-export async function insertAssignment(
+/** Where the orders of a probe have changed. */
+export type ChangedOrder = { probe_id: string; spot: number }
+
+export const endAssignments = (
   sql: Sql,
-  customerId: string,
-  probeId: string,
-  assignment: Assignment,
-): Promise<void> {
-  const { id, generation, epoch_ms, phase_ms, first_slot, last_slot, plan } = assignment
-  await sql`
+  ends: { customer_id: string; id: string; last_slot: number }[],
+): Promise<ChangedOrder[]> =>
+  sql<ChangedOrder[]>`
+    update assignments a set last_slot = greatest(e.last_slot, a.first_slot - 1)
+    from jsonb_populate_recordset(null::assignments, ${sql.json(ends)}) e
+    where a.customer_id = e.customer_id and a.id = e.id
+    returning a.probe_id, a.spot`
+
+export const insertAssignments = (
+  sql: Sql,
+  assignments: (Assignment & { customer_id: string; probe_id: string })[],
+): Promise<ChangedOrder[]> =>
+  sql<ChangedOrder[]>`
     insert into assignments (customer_id, id, monitor_id, probe_id, generation, phase_ms, first_slot,
       last_slot, epoch_ms, plan)
-    values (${customerId}, ${id}, ${plan.monitor_id}, ${probeId}, ${generation}, ${phase_ms}, ${first_slot},
-      ${last_slot}, ${epoch_ms}, ${sql.json(plan)})`
-}
+    select customer_id, id, (plan->>'monitor_id')::uuid, probe_id, generation, phase_ms, first_slot,
+      last_slot, epoch_ms, plan
+    from jsonb_populate_recordset(null::assignments, ${sql.json(assignments)})
+    returning probe_id, spot`
 
-/** Takes assignments whose last slot is an hour past out of the manifests; returns the probes concerned. */
-export async function withdrawEnded(sql: Sql): Promise<string[]> {
-  const rows = await sql<{ probe_id: string }[]>`
+/** What one review takes on. The next one goes on from there. */
+const reviewedMax = 20_000
+
+/** Takes assignments whose last slot is an hour past out of the manifests. */
+export const withdrawEnded = (sql: Sql): Promise<ChangedOrder[]> =>
+  sql<ChangedOrder[]>`
     update assignments set withdrawn_at = now()
-    where withdrawn_at is null and last_slot is not null
-      and to_timestamp((epoch_ms + phase_ms + last_slot * (plan->>'period_s')::int * 1000) / 1000.0)
-        < now() - interval '1 hour'
-    returning probe_id`
-  return [...new Set(rows.map((row) => row.probe_id))]
-}
+    where ctid = any(array(
+      select ctid from assignments
+      where withdrawn_at is null and last_slot is not null
+        and to_timestamp((epoch_ms + phase_ms + last_slot * (plan->>'period_s')::int * 1000) / 1000.0)
+          < now() - interval '1 hour'
+      limit ${reviewedMax}))
+    returning probe_id, spot`
 
-const ordersOf = (sql: Sql, probeId: string): Part =>
-  sql`assignments where probe_id = ${probeId} and withdrawn_at is null`
-/** The last eight digits of a UUIDv7 are random. */
-const shelfOf = (sql: Sql, count: number): Part => sql`('x' || right(id::text, 8))::bit(32)::int8 % ${count}`
-
-export async function countOrders(sql: Sql, probeId: string): Promise<number> {
-  const [row] = await sql<{ count: number }[]>`select count(*) from ${ordersOf(sql, probeId)}`
-  return row?.count ?? 0
-}
-
-/** A mark changes with what is on its shelf. Nothing but its end ever changes in an assignment. */
-export const markShelves = (
-  sql: Sql,
-  probeId: string,
-  count: number,
-): Promise<{ shelf: number; mark: string }[]> =>
-  sql<{ shelf: number; mark: string }[]>`
-    select ${shelfOf(sql, count)} as shelf,
-      concat(${count}::int, ' ', sum(hashtextextended(concat(id, last_slot), 0))) as mark
-    from ${ordersOf(sql, probeId)} group by 1 order by 1`
-
-type Shelf = { shelf: number; assignments: Assignment[] }
-
-/** One after the other, so that other work has its turn in between. */
-export async function* readShelves(
-  sql: Sql,
-  probeId: string,
-  count: number,
-  wanted: number[],
-): AsyncIterable<Shelf> {
-  if (wanted.length === 0) return
-  const shelves = sql<Shelf[]>`
-    select ${shelfOf(sql, count)} as shelf, json_agg(a order by id) as assignments
-    from (
-      select id, generation, epoch_ms, phase_ms, first_slot, last_slot, plan
-      from ${ordersOf(sql, probeId)} and ${shelfOf(sql, count)} = any(${wanted}::int8[])) a
-    group by 1`
-  for await (const rows of shelves.cursor(4)) yield* rows
-}
-
-/** The number and content hash of the last manifest; the row is locked. */
-export async function lockManifest(
-  sql: Sql,
-  probeId: string,
-): Promise<{ version: number; hash: string | null }> {
-  const [row] = await sql<{ version: number; hash: string | null }[]>`
-    select manifest_version as version, manifest_hash as hash from probes
-      where id = ${probeId} for no key update`
-  return row ?? { version: 0, hash: null }
-}
-
-export async function saveManifest(
-  sql: Sql,
-  probeId: string,
-  manifest: { version: number; hash: string },
-): Promise<void> {
-  await sql`update probes set manifest_version = ${manifest.version}, manifest_hash = ${manifest.hash}
-    where id = ${probeId}`
-}
-
-/** Monitors that want more vantages than they have, where there is a probe that could be one more. */
-export async function reassignUnderstaffed(sql: Sql): Promise<number> {
+/** Monitors that were short of vantages among other probes than these. */
+export async function reassignShort(sql: Sql, among: string): Promise<number> {
   const { count } = await sql`
-    with there as (
-      select id from probes where enrolled_at is not null and retired_at is null
-        and last_seen_at > now() - interval '60 seconds'
-    )
-    update monitors m set assign_at = now()
-    where m.deleted_at is null and m.assign_at is null and (
-      -- For each monitor by the index: as a join it takes quadratic time while the statistics are behind.
-      select m.vantages > count(*)
-        and (select count(*) from there) > count(*) filter (where a.probe_id in (select id from there))
-      from assignments a
-      where a.customer_id = m.customer_id and a.monitor_id = m.id and a.last_slot is null
-        and a.withdrawn_at is null)`
+    update monitors set assign_at = least(assign_at, now()), short_among = null
+    where id = any(array(
+      select id from monitors where short_among < ${among} or short_among > ${among} limit ${reviewedMax}))`
   return count
 }
 
 /**
  * Monitors with a vantage that has been lost for a minute, or retired, where a probe that is there could take
- * its place.
+ * its place. They are looked at again only when other probes are there.
  */
 export async function reassignLost(sql: Sql): Promise<number> {
-  const { count } = await sql`
-    with lost as (
-      select distinct a.customer_id, a.monitor_id from probes p join assignments a on a.probe_id = p.id
-      where (p.retired_at is not null or p.last_seen_at < now() - interval '60 seconds')
-        and a.last_slot is null and a.withdrawn_at is null
-    )
-    update monitors m set assign_at = now() from lost
-    where m.customer_id = lost.customer_id and m.id = lost.monitor_id and m.deleted_at is null
-      and m.assign_at is null and exists (
-      select 1 from probes p where p.enrolled_at is not null and p.retired_at is null
-        and p.last_seen_at > now() - interval '45 seconds'
-        and not exists (select 1 from assignments a where a.customer_id = m.customer_id
-          and a.monitor_id = m.id and a.probe_id = p.id
-          and a.last_slot is null and a.withdrawn_at is null))`
-  return count
+  const there = sql`
+    select id from probes where enrolled_at is not null and retired_at is null and ${isConnected(sql)}`
+  const lost = await sql<{ id: string; mark: string }[]>`
+    select id, mark from probes p, md5(concat(p.last_seen_at, array(${there} order by id))) mark
+    where (retired_at is not null or last_seen_at is not null and ${isLost(sql)})
+      and offered_to is distinct from mark`
+  let marked = 0
+  for (const { id, mark } of lost) {
+    const standing = sql`assignments a where a.last_slot is null and a.withdrawn_at is null`
+    const { count } = await sql`
+      update monitors set assign_at = now()
+      where id = any(array(
+        select m.id from monitors m
+        where (m.customer_id, m.id) in (select customer_id, monitor_id from ${standing}
+          and a.probe_id = ${id})
+          and m.deleted_at is null and m.assign_at is null and m.short_among is null
+          and not array(${there}) <@ array(
+            select a.probe_id from ${standing} and a.customer_id = m.customer_id and a.monitor_id = m.id)
+        limit ${reviewedMax}))`
+    marked += count
+    // Not at once: a monitor may have been given to it in its last second, and not be committed yet.
+    if (count === 0)
+      await sql`
+        update probes set offered_to = ${mark}
+        where id = ${id} and least(last_seen_at, retired_at) < now() - interval '90 seconds'`
+  }
+  return marked
 }

@@ -3,10 +3,13 @@ import { countBlocked } from './blocks.ts'
 import type { Sql } from './connection.ts'
 import { mailIsGone } from './incident-steps.ts'
 import { countJunk } from './junk-returns.ts'
+import { countMonitors } from './monitor-counts.ts'
 
 export type Backlog = {
   oldest_s: { judgement: number; escalation_step: number; page: number; assignment: number }
-  monitors: { decision: string; count: number }[]
+  monitors: { decision: string; monitors: number }[]
+  /** Since the end of the last hour that is rolled up. */
+  rollup_age_s: number
   pages: { state: string; count: number }[]
   blocked: { probe: string; count: number }[]
   junk: { probe: string; count: number }[]
@@ -33,19 +36,16 @@ export async function readBacklog(sql: Sql): Promise<Backlog> {
       coalesce((
         select extract(epoch from now() - min(assign_at)) from monitors
         where assign_at <= now()), 0)::float8 as assignment`
-  const monitors = await sql<Backlog['monitors']>`
-    select s.decision, count(*) as count
-    from monitor_states s
-    join monitors m on m.customer_id = s.customer_id and m.id = s.monitor_id
-    where m.deleted_at is null
-    group by s.decision`
   const pages = await sql<Backlog['pages']>`
     select state, count(*) as count from pages
     where created_at > now() - interval '1 day'
     group by state`
+  const [history] = await sql<{ age_s: number }[]>`
+    select extract(epoch from now() - rolled_up_until)::float8 as age_s from history`
   return {
+    rollup_age_s: history?.age_s ?? 0,
     oldest_s: oldest ?? { judgement: 0, escalation_step: 0, page: 0, assignment: 0 },
-    monitors,
+    monitors: await countMonitors(sql, null),
     pages,
     blocked: await countBlocked(sql),
     junk: await countJunk(sql),

@@ -59,12 +59,16 @@ export async function loadSnapshot(sql: Sql, snapshot: Snapshot): Promise<void> 
   const tables = await listTables(sql)
   // Some migrations write a first row.
   for (const table of tables.keys()) await sql`truncate ${sql(table)}`
+  // What triggers keep is in the snapshot too.
+  for (const table of tables.keys()) await sql`alter table ${sql(table)} disable trigger user`
   for await (const { table, rows } of snapshot.rows) {
+    if (table === 'results' && tables.has('rollups')) await addWeeksOf(sql, rows)
     const columns = sql.unsafe(tables.get(table) ?? '')
     await sql`
       insert into ${sql(table)} (${columns})
       select ${columns} from unnest(${rows}::text[]::${sql(table)}[])`
   }
+  for (const table of tables.keys()) await sql`alter table ${sql(table)} enable trigger user`
   for (const table of tables.keys()) await sql`analyze ${sql(table)}`
   for (const { add } of foreignKeys) await sql.unsafe(add)
 
@@ -72,6 +76,13 @@ export async function loadSnapshot(sql: Sql, snapshot: Snapshot): Promise<void> 
   // Probes refuse orders that are older than those they have, and versions grow more slowly than the clock.
   await sql`
     update probes set manifest_version = greatest(manifest_version, extract(epoch from now()) * 1000)`
+}
+
+async function addWeeksOf(sql: Sql, results: string[]): Promise<void> {
+  await sql`
+    select add_result_week(week)
+    from (select distinct date_trunc('week', started_at) as week
+      from unnest(${results}::text[]::results[])) w`
 }
 
 async function becomeOwner(sql: Sql): Promise<void> {

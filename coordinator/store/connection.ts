@@ -59,6 +59,8 @@ export function connect(address: DatabaseAddress, session: Session): SqlPool {
       application_name: `mailscout ${session.name}`,
       TimeZone: 'UTC',
       DateStyle: 'ISO',
+      // Compiling takes longer than any of our statements, and large tables make the planner want it.
+      jit: 'off',
       statement_timeout: session.statementMsMax,
       lock_timeout: session.lockMsMax,
       idle_in_transaction_session_timeout: idleInTransactionMsMax,

@@ -1,7 +1,7 @@
 /**
  * The database as the rest of the coordinator sees it.
  *
- *   wait until it is there → roles → migrations → pools that work as `mailscout_app`
+ *   wait until it is there → roles → migrations → pools with the rights of `mailscout_app`
  *
  * How values look in rows and parameters: connection.ts. `now()` in SQL is the durable clock; several
  * coordinators share it.
@@ -13,6 +13,7 @@ import { connect, type DatabaseAddress, describeAddress, type Sql, type SqlPool 
 import { isConnectionFault } from './faults.ts'
 import { migrate } from './migrate.ts'
 import { appRole, prepareRoles } from './roles.ts'
+import { prepareServerRole } from './server-role.ts'
 
 export type Database = {
   /** Sees the rows of all customers. For the flows. */
@@ -70,18 +71,19 @@ const closeSecondsMax = 5
  */
 export async function openDatabase(options: DatabaseOptions): Promise<Database> {
   const migrations = options.migrations === undefined ? {} : { folder: options.migrations }
-  await asAdministrator(options, async (pool) => {
+  const systemRole = await asAdministrator(options, async (pool) => {
     await prepareRoles(pool)
     await migrate(pool, { ...migrations, logger: options.logger })
+    return await prepareServerRole(pool, options.logger)
   })
-  return assemble(options)
+  return assemble(options, systemRole)
 }
 
 /** Works on one connection, as the user of the address, with all rows in sight and without a time limit. */
-export async function asAdministrator(
+export async function asAdministrator<T>(
   options: DatabaseOptions,
-  work: (pool: SqlPool) => Promise<void>,
-): Promise<void> {
+  work: (pool: SqlPool) => Promise<T>,
+): Promise<T> {
   const { address } = options
   if (typeof address === 'string' && !URL.canParse(address)) {
     throw new MailscoutError(
@@ -98,17 +100,18 @@ export async function asAdministrator(
   })
   try {
     await waitUntilThere(preparing, options)
-    await work(preparing)
+    return await work(preparing)
   } finally {
     await preparing.end({ timeout: closeSecondsMax })
   }
 }
 
-function assemble({ address, runtime, ...limits }: DatabaseOptions): Database {
+function assemble({ address, runtime, ...limits }: DatabaseOptions, systemRole: string): Database {
   const session = { role: appRole, lockMsMax }
   const system = connect(address, {
     ...session,
     name: 'system',
+    role: systemRole,
     customer: '*',
     connectionsMax: limits.systemConnectionsMax ?? 10,
     statementMsMax: systemStatementMsMax,

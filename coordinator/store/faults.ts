@@ -35,6 +35,11 @@ const errorCode = (error: unknown): string => {
 export const isConnectionFault = (error: unknown): boolean =>
   connectionFaults.has(errorCode(error)) || errorCode(error).startsWith('08')
 
+/** Among errors of any origin: the codes of the system mean the database only if a statement has them. */
+export const isDatabaseAway = (error: unknown): boolean =>
+  errorCode(error) === 'DATABASE_UNAVAILABLE' ||
+  (isConnectionFault(error) && (!errorCode(error).startsWith('E') || 'query' in (error as object)))
+
 /**
  * postgres.js queries the array types on each new connection, and nobody handles the error if that fails (see
  * fetchArrayTypes in its connection.js). Nothing is lost: the statement that needed the connection fails or

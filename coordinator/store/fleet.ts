@@ -55,7 +55,7 @@ export async function saveBlindSpell(sql: Sql, spell: BlindSpell | null): Promis
   await sql`update fleet set blind_spell = ${spell === null ? null : sql.json(spell)}`
 }
 
-/** Counts the watched mail domains again, at most every ten minutes. */
+/** Counts the watched mail domains again, every ten minutes. Very many change their share more slowly. */
 export async function countWatchedDomains(sql: Sql): Promise<void> {
   await sql`
     update fleet set counted_at = now(),
@@ -64,7 +64,7 @@ export async function countWatchedDomains(sql: Sql): Promise<void> {
         from monitors m
         join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
         where m.deleted_at is null and s.watched_since is not null)
-    where counted_at is null or counted_at < now() - interval '10 minutes'`
+    where counted_at is null or counted_at < now() - greatest(600, watched / 20) * interval '1 second'`
 }
 
 /** How many of a probe's newest failures are read: enough for `failsWidely` in core/judgement/verdict.ts. */

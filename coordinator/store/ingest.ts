@@ -2,6 +2,7 @@
 import type { ControlTrip, LateReturn, Overdue, Reach, TestResult } from '../../common/wire/results.ts'
 import type { GivenJob, Holding } from '../core/fleet/admission.ts'
 import { referenceAnswers, sameMomentMs } from '../core/fleet/probe-health.ts'
+import { lateAfterMs } from '../core/history.ts'
 import { isPass } from '../core/judgement/verdict.ts'
 import type { Sql } from './connection.ts'
 import { domainOf, ofTarget, servicePort, targetDomain } from './monitors.ts'
@@ -49,7 +50,7 @@ export async function findMonitorOwners(
       where probe_id = ${probeId} and monitor_id = any(${monitorIds}::uuid[])
       union all
       select monitor_id, customer_id from jobs
-      where probe_id = ${probeId} and monitor_id = any(${monitorIds}::uuid[])) as told`
+      where probe_id = ${probeId} and monitor_id = any(${monitorIds}::uuid[]) and cause <> 'routes') as told`
   return new Map(rows.map((row) => [row.monitor_id, row.customer_id]))
 }
 
@@ -65,6 +66,7 @@ export async function insertResults(
   const column = (name: Exclude<keyof AdmittedResult, 'stages' | 'detail' | 'reached'>) =>
     `{${results.map((result) => result[name] ?? 'null').join(',')}}`
   return await sql<{ customer_id: string; monitor_id: string }[]>`
+    with added as (
     insert into results (customer_id, id, monitor_id, probe_id, region, generation, cause, job_id, attempt,
       first_test_id, slot_at, started_at, sent_at, returned_at, finished_at, outcome, rtt_ms, stages,
       stamp_at, clock_offset_ms, boot_id, started_uptime_ms, finished_uptime_ms, detail)
@@ -86,7 +88,13 @@ export async function insertResults(
       started_at, sent_at, returned_at, finished_at, outcome, rtt_ms, stages, stamp_at, clock_offset_ms,
       boot_id, started_uptime_ms, finished_uptime_ms, detail)
     on conflict do nothing
-    returning customer_id, monitor_id`
+    returning customer_id, id, monitor_id, started_at),
+    stale as (
+      insert into stale_rollups (customer_id, monitor_id, hour)
+      select distinct customer_id, monitor_id, date_trunc('hour', started_at) from added
+      where started_at < (select date_trunc('hour', now() - ${lateAfterMs} * interval '1 millisecond'))
+        or is_stray(id, started_at))
+    select customer_id, monitor_id from added`
 }
 
 /** Returns those that are new. */

@@ -96,21 +96,25 @@ export async function postponeJudgement(sql: Sql, monitor: ClaimedMonitor, delay
 export const nextJudgementDue = (sql: Sql): Promise<Due | null> =>
   earliestDue(sql, sql`judge_at`, sql`monitor_states where judge_at is not null`)
 
-export async function insertJob(
+type NewJob = { id: string; customer_id: string; monitor_id: string; probe_id: string }
+
+export const insertJob = (
   sql: Sql,
-  job: {
-    id: string
-    customer_id: string
-    monitor_id: string
-    probe_id: string
-    cause: JobCause
-    expires_in_ms: number
-  },
+  job: NewJob & { cause: JobCause; expires_in_ms: number },
+): Promise<void> => insertJobs(sql, [job], job.cause, job.expires_in_ms)
+
+export async function insertJobs(
+  sql: Sql,
+  jobs: NewJob[],
+  cause: JobCause,
+  expiresInMs: number,
 ): Promise<void> {
+  if (jobs.length === 0) return
   await sql`
     insert into jobs (customer_id, id, monitor_id, probe_id, cause, expires_at, generation)
-    select customer_id, ${job.id}, id, ${job.probe_id}, ${job.cause},
-      now() + ${job.expires_in_ms} * interval '1 millisecond', generation
-    from monitors
-    where customer_id = ${job.customer_id} and id = ${job.monitor_id}`
+    select j.customer_id, j.id, j.monitor_id, j.probe_id, ${cause},
+      now() + ${expiresInMs} * interval '1 millisecond', m.generation
+    from jsonb_populate_recordset(null::jobs, ${sql.json(jobs)}) j
+    cross join lateral (
+      select generation from monitors where customer_id = j.customer_id and id = j.monitor_id limit 1) m`
 }

@@ -2,7 +2,7 @@
  * How many monitors stand how. The dashboard shows this for all monitors, whichever of them it has loaded.
  */
 import type { Standing } from '../core/monitor-standing.ts'
-import type { Sql } from './connection.ts'
+import type { Part, Sql } from './connection.ts'
 import { ofCustomer, only, type Whose } from './listing.ts'
 import { readMaintained } from './maintenance.ts'
 import { asDecided, isMaintained, standingOf } from './monitor-search.ts'
@@ -16,6 +16,10 @@ export type MonitorCount = {
   /** How many of them are flapping. */
   flapping: number
 }
+
+/** How many monitors there are. Triggers keep the count of each customer. */
+export const monitorsOf = (sql: Sql, whose: Whose): Part =>
+  sql`(select coalesce(sum(monitors), 0)::int from monitor_counts where ${ofCustomer(sql, whose)})`
 
 /** By decision and standing. Few monitors are not up, so only those are looked at one by one. */
 export async function countMonitors(sql: Sql, whose: Whose): Promise<MonitorCount[]> {
@@ -37,7 +41,7 @@ export async function countMonitors(sql: Sql, whose: Whose): Promise<MonitorCoun
           count(*) filter (where flapping) as flapping
         from other
         group by decision, standing)
-      select (select count(*) from monitors m where ${present}) as all,
+      select ${monitorsOf(sql, whose)} as all,
         (select count(*) from monitors m
           where ${present} and ${isMaintained(sql, maintained)}) as all_maintained,
         (select coalesce(jsonb_agg(counted), '[]') from counted) as others`,

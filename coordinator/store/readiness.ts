@@ -10,6 +10,7 @@ import type { Named, Some } from '../core/readiness/item.ts'
 import type { ContactPhone, SilentStep, UsedPolicy } from '../core/readiness/rung-phones.ts'
 import type { Sql } from './connection.ts'
 import { only } from './listing.ts'
+import { monitorsOf } from './monitor-counts.ts'
 import { isConnected } from './probes.ts'
 
 /** How many are named. */
@@ -61,7 +62,7 @@ export async function readProbeFacts(sql: Sql): Promise<ProbeFact[]> {
 export async function readMonitorFacts(sql: Sql): Promise<ReadinessFacts['monitors']> {
   const { count, quorum_max } = only(
     await sql<{ count: number; quorum_max: number }[]>`
-      select count(*)::int as count, coalesce(max(quorum), 0)::int as quorum_max from monitors
+      select ${monitorsOf(sql, null)} as count, coalesce(max(quorum), 0)::int as quorum_max from monitors
       where deleted_at is null`,
   )
   const unpaged = await sql<
@@ -94,8 +95,8 @@ export async function readNewest(sql: Sql): Promise<ReadinessFacts['newest']> {
  */
 export async function listUsedPolicies(sql: Sql): Promise<UsedPolicy[]> {
   return await sql<UsedPolicy[]>`
-    select id, steps from escalation_policies
-    where id in (select escalation_policy_id from monitors where deleted_at is null)
+    select id, steps from escalation_policies p
+    where (select true from monitors where escalation_policy_id = p.id and deleted_at is null limit 1)
     order by id desc`
 }
 

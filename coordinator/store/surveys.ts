@@ -1,7 +1,6 @@
 /** Which surveys of routes are due. */
 import type { Decision } from '../core/judgement/evidence.ts'
 import { nextSurveyMs, type SurveyCase } from '../core/surveys.ts'
-import { type Due, earliestDue } from './clock.ts'
 import type { Sql } from './connection.ts'
 import { isLost } from './probes.ts'
 
@@ -9,7 +8,7 @@ type Named = { customer_id: string; monitor_id: string }
 export type DueSurvey = Named & SurveyCase & { now_ms: number }
 
 /** How many surveys are ordered in one transaction. */
-const claimedMax = 50
+export const surveysAtOnce = 500
 
 /** Locks the surveys that have been due longest, skipping those that another coordinator is ordering. */
 export async function claimDueSurveys(sql: Sql): Promise<DueSurvey[]> {
@@ -21,7 +20,7 @@ export async function claimDueSurveys(sql: Sql): Promise<DueSurvey[]> {
     with due as (
       select customer_id, monitor_id, due_at, probe_id from route_surveys
       where due_at <= now()
-      order by due_at limit ${claimedMax} for update skip locked)
+      order by due_at limit ${surveysAtOnce} for update skip locked)
     select due.customer_id, due.monitor_id, due.due_at as due_ms, due.probe_id as last_probe_id, s.decision,
       jsonb_typeof(s.state->'suspicion') = 'object' as suspected, s.incident_id is not null as has_incident,
       clock_timestamp() as now_ms, (
@@ -35,20 +34,18 @@ export async function claimDueSurveys(sql: Sql): Promise<DueSurvey[]> {
   return rows.map(({ vantages, ...row }) => ({ ...row, vantages: vantages ?? [] }))
 }
 
-/** `probeId`: the probe that makes the survey that was due; null: none does. */
-export async function setNextSurvey(
+/** `probe_id`: the probe that makes the survey that was due; null: none does. */
+export async function setNextSurveys(
   sql: Sql,
-  survey: Named,
-  dueMs: number,
-  probeId: string | null,
+  surveys: (Named & { next_ms: number; probe_id: string | null })[],
 ): Promise<void> {
   await sql`
-    update route_surveys set due_at = ${dueMs}, probe_id = coalesce(${probeId}, probe_id)
-    where customer_id = ${survey.customer_id} and monitor_id = ${survey.monitor_id}`
+    update route_surveys s set due_at = to_timestamp(next_ms / 1000), probe_id = coalesce(n.probe_id,
+      s.probe_id)
+    from jsonb_to_recordset(${sql.json(surveys)})
+      as n (customer_id uuid, monitor_id uuid, next_ms float8, probe_id uuid)
+    where s.customer_id = n.customer_id and s.monitor_id = n.monitor_id`
 }
-
-export const nextSurveyDue = (sql: Sql): Promise<Due | null> =>
-  earliestDue(sql, sql`due_at`, sql`route_surveys`)
 
 export async function insertSurvey(
   sql: Sql,

@@ -45,8 +45,8 @@ async function connect() {
   const session = {
     probe: await findProbe(own.admin, monitor.probe('eu').id),
     version: '0.2.0',
-    shelves: new Map(),
-    jobsSent: new Set(),
+    shelves: [],
+    jobsSent: new Map(),
     send(frame: Parameters<OpenSession['send']>[0]) {
       if (frame.type === 'manifest') manifests.push(bodyOf(frame.manifest))
       if (frame.type === 'job') jobs.push(bodyOf(frame.job))
@@ -54,8 +54,8 @@ async function connect() {
   } as unknown as OpenSession
   await sendManifest(context, session)
   const assignments = () =>
-    (manifests.at(-1)?.page_hashes ?? []).flatMap(
-      (hash) => bodyOf<Page>(pagesOn(session.shelves).get(hash) ?? '').assignments,
+    [...pagesOn(session.shelves, manifests.at(-1)?.page_hashes ?? [])].flatMap(
+      ({ page }) => bodyOf<Page>(page).assignments,
     )
   return { session, manifests, jobs, assignments }
 }
@@ -74,8 +74,9 @@ test('a confirmation goes first, and first tests follow as the probe takes them,
 test('an assignment that ends has one page signed again, and a new session gets the same orders', async () => {
   const { session, manifests, assignments } = await connect()
   const before = new Set(session.shelves.values())
-  await own.admin`update assignments set last_slot = 7 where monitor_id = ${monitor.id}`
-  for (let times = 0; times < 2; times++) await sendManifest(context, session, 'if changed')
+  const ended = await own.admin`
+    update assignments set last_slot = 7 where monitor_id = ${monitor.id} returning spot`
+  for (let times = 0; times < 2; times++) await sendManifest(context, session, [ended[0]?.spot])
   expect(manifests).toHaveLength(2)
   expect([before.size, new Set(session.shelves.values()).difference(before).size]).toEqual([4, 1])
   expect(assignments()).toHaveLength(many + 1)

@@ -107,7 +107,7 @@ describe('the running program has no more rights than it needs', () => {
   test('it is neither superuser nor exempt from row-level security', async () => {
     const [row] = await own.database.system`
       select current_user::text as name, rolsuper, rolbypassrls from pg_roles where rolname = current_user`
-    expect(row).toEqual({ name: 'mailscout_app', rolsuper: false, rolbypassrls: false })
+    expect(row).toEqual({ name: 'mailscout_server', rolsuper: false, rolbypassrls: false })
   })
 })
 

@@ -125,7 +125,8 @@ describe.concurrent('the embedded database', () => {
     expect(
       await run(
         connection,
-        "select datlocprovider, datlocale, current_setting('fsync') as fsync from pg_database where datname = 'postgres'",
+        "select datlocprovider, datlocale, current_setting('fsync') as fsync from pg_database where " +
+          "datname = 'postgres'",
       ),
     ).toEqual([{ datlocprovider: 'b', datlocale: 'C.UTF-8', fsync: 'on' }])
   })
@@ -322,7 +323,7 @@ describe.concurrent('the database and its server', () => {
     const address = { ...connection, user: 'operator', database: 'mailscout' }
     const database = await openDatabase({ address, logger: silentLogger, runtime: systemRuntime })
     expect([...(await database.system`select current_user::text as name`)]).toEqual([
-      { name: 'mailscout_app' },
+      { name: 'mailscout_server' },
     ])
     await database.close()
   })

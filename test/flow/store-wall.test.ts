@@ -1,7 +1,7 @@
 /** Checks all real tables, so that a table that is added later must keep customers apart too. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
-import { connect } from '../../coordinator/store/connection.ts'
+import { connect, type Sql } from '../../coordinator/store/connection.ts'
 import { freshDatabase, type TestDatabase } from '../support/database.ts'
 
 /**
@@ -21,6 +21,7 @@ beforeAll(async () => {
       (select count(*) from pg_policy where polrelid = c.oid) as policies
     from pg_class c
     where relnamespace = 'public'::regnamespace and relkind in ('r', 'p')
+      and has_table_privilege('mailscout_app', c.oid, 'select, insert, update, delete')
       and (relname = 'customers' or exists (select from pg_attribute
       where attrelid = c.oid and attname = 'customer_id'))
     order by 1`
@@ -35,6 +36,12 @@ describe('the wall between customers', () => {
       .map(({ name }) => name)
     expect(open).toEqual(shared)
     expect(tables.length).toBeGreaterThan(10)
+  })
+
+  test("is in a customer's plans, and not in those of the coordinator's own work", async () => {
+    const plan = async (sql: Sql) => JSON.stringify(await sql`explain select from results, monitors`)
+    expect(await own.database.asCustomer(uuidv7(systemRuntime), plan)).toContain('app.customer')
+    expect(await plan(own.database.system)).not.toContain('Filter')
   })
 
   test('the program owns none of them', () => {

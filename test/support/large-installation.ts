@@ -35,7 +35,7 @@ export async function addLargeInstallation(sql: Sql, size: Size): Promise<void> 
   await addTroubles(sql, size, probes, nowMs)
 }
 
-async function addCustomers(sql: Sql, { customers }: Size): Promise<void> {
+export async function addCustomers(sql: Sql, { customers }: Size): Promise<void> {
   await sql`
     insert into customers (id, name, service_level_id)
     select ${idOf(sql, 'c', sql`n`)}, 'Customer ' || n, (select id from service_levels
@@ -49,7 +49,7 @@ async function addCustomers(sql: Sql, { customers }: Size): Promise<void> {
 const customerOf = (sql: Sql, { customers }: Size, place: unknown) =>
   idOf(sql, 'c', sql`1 + (${place as number}::int - 1) % ${customers}::int`)
 
-async function addMonitors(sql: Sql, size: Size, nowMs: number): Promise<void> {
+export async function addMonitors(sql: Sql, size: Size, nowMs: number): Promise<void> {
   const state = { ...initialMonitorState(nowMs), watched: true, decision: 'up', reason: 'all_well' }
   const places = sql`generate_series(1, ${size.monitors}::int) as n`
   await sql`
@@ -59,7 +59,8 @@ async function addMonitors(sql: Sql, size: Size, nowMs: number): Promise<void> {
     select ${customerOf(sql, size, sql`n`)}, ${idOf(sql, 'a', sql`n`)}, 'Mail system ' || n,
       'roundtrip', jsonb_build_object('address', 'scout@mail' || n || '.example'), ${periodS}, 600, 120, 30,
         180, 300, 3, 2, 'seed', false,
-      ${customerOf(sql, size, sql`n`)}, now(), null, now() - interval '200 days' + n * interval '1 minute'
+      ${customerOf(sql, size, sql`n`)}, now() - random() * ${periodS} * interval '1 second', null,
+      now() - interval '200 days' + n * interval '1 second'
     from ${places}`
   await sql`
     insert into monitor_states (customer_id, monitor_id, state, decision, decision_reason, decision_since,

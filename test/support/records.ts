@@ -9,7 +9,7 @@ import { createKeyPair } from '../../common/wire/keys.ts'
 import type { Outcome } from '../../common/wire/results.ts'
 import { initialMonitorState } from '../../coordinator/core/judgement/judgement.ts'
 import { newIncident } from '../../coordinator/core/judgement/suspicion.ts'
-import { insertAssignment } from '../../coordinator/store/assignments.ts'
+import { insertAssignments } from '../../coordinator/store/assignments.ts'
 import type { Sql } from '../../coordinator/store/connection.ts'
 import { insertIncident, insertIncidentEvent } from '../../coordinator/store/incident-log.ts'
 import { insertResults } from '../../coordinator/store/ingest.ts'
@@ -45,7 +45,9 @@ export async function addAssignment(
 ): Promise<void> {
   const plan = testPlan({ monitor_id: monitor.id, target: { address: 'scout@x.example' } })
   const rate = { generation: 1, epoch_ms: systemRuntime.wallMs(), phase_ms, first_slot: 0, last_slot: null }
-  await insertAssignment(sql, monitor.customer_id, probeId, { id: newId(), ...rate, plan })
+  await insertAssignments(sql, [
+    { id: newId(), customer_id: monitor.customer_id, probe_id: probeId, ...rate, plan },
+  ])
 }
 
 export async function addResult(

@@ -14,7 +14,7 @@ import type { DatabaseContext } from '../../coordinator/flow/context.ts'
 import { ingestBatch, withClockKnown } from '../../coordinator/flow/ingest.ts'
 import { judgeNext } from '../../coordinator/flow/judge.ts'
 import type { MonitorSettings } from '../../coordinator/monitor-settings.ts'
-import { insertAssignment } from '../../coordinator/store/assignments.ts'
+import { insertAssignments } from '../../coordinator/store/assignments.ts'
 import type { SqlPool } from '../../coordinator/store/connection.ts'
 import { flowStore } from '../../coordinator/store/flow-store.ts'
 import { insertMonitor } from '../../coordinator/store/monitors.ts'
@@ -370,14 +370,18 @@ export class WatchedMonitor {
 
   async #assign(probe: KnownProbe): Promise<void> {
     const { epoch_ms, phase_ms } = this.rate
-    await insertAssignment(this.sql, this.customerId, probe.id, {
-      id: newId(),
-      generation: 1,
-      epoch_ms,
-      phase_ms,
-      first_slot: 0,
-      last_slot: null,
-      plan: testPlan({ monitor_id: this.id, period_s: periodS, target: this.#target }),
-    })
+    await insertAssignments(this.sql, [
+      {
+        customer_id: this.customerId,
+        probe_id: probe.id,
+        id: newId(),
+        generation: 1,
+        epoch_ms,
+        phase_ms,
+        first_slot: 0,
+        last_slot: null,
+        plan: testPlan({ monitor_id: this.id, period_s: periodS, target: this.#target }),
+      },
+    ])
   }
 }

@@ -1,0 +1,100 @@
+/**
+ * Which assignments of a monitor begin and end. Successors start before predecessors end: two may test at
+ * once for a while, but there is never a gap.
+ */
+import { firstSlotFrom } from '../../../common/timetable.ts'
+import type { Assignment, TestPlan } from '../../../common/wire/assignment.ts'
+import { knowsPlan } from '../../../common/wire/knows.ts'
+import type { FailureDomain } from '../judgement/failure-domain.ts'
+import { fillPositions, type Holder, phaseMs } from './placement.ts'
+
+export type ProbeCandidate = { probe_id: string; version: string; healthy: boolean } & FailureDomain
+
+/** An assignment without an end. */
+export type StandingAssignment = {
+  id: string
+  probe_id: string
+  generation: number
+  phase_ms: number
+  epoch_ms: number
+  period_s: number
+}
+
+export type MonitorToAssign = {
+  customer_id: string
+  generation: number
+  target_generation: number
+  epoch_ms: number
+  vantages: number
+  /** Nobody is to test it. */
+  idle: boolean
+  plan: TestPlan
+  now_ms: number
+}
+
+export type Succession = {
+  given: (Omit<Assignment, 'id'> & { probe_id: string })[]
+  ended: { id: string; probe_id: string; last_slot: number }[]
+  /** A new monitor, or a new target, does not wait for its first slot: all waits for its first return. */
+  testsAtOnce: boolean
+  /** It wants more healthy vantages than there are. */
+  isShort: boolean
+}
+
+export function succession(
+  monitor: MonitorToAssign,
+  standing: readonly StandingAssignment[],
+  probes: readonly ProbeCandidate[],
+): Succession {
+  const { generation, epoch_ms, vantages, idle, plan, now_ms } = monitor
+  const wanted = (idle ? [] : chooseHolders(monitor, standing, probes)).map(({ probe_id, position }) => ({
+    probe_id,
+    phase_ms: phaseMs(plan.period_s, position, vantages),
+  }))
+  const holds = (held: StandingAssignment, { probe_id, phase_ms }: (typeof wanted)[number]) =>
+    held.probe_id === probe_id && held.generation === generation && held.phase_ms === phase_ms
+  const isOfOldTarget = (held: StandingAssignment) => held.generation < monitor.target_generation
+  const firstSlot = (phase_ms: number) =>
+    Math.max(0, firstSlotFrom({ epoch_ms, period_s: plan.period_s, phase_ms }, now_ms))
+  // One period more, the longer of the two: by then the successor has started, wherever it is. An old target
+  // is mailed no longer.
+  const lastSlot = (held: StandingAssignment) =>
+    idle || isOfOldTarget(held)
+      ? firstSlotFrom(held, now_ms) - 1
+      : firstSlotFrom(held, now_ms + Math.max(held.period_s, plan.period_s) * 1000)
+  const healthy = wanted.filter((place) => probes.some((p) => p.probe_id === place.probe_id && p.healthy))
+  return {
+    given: wanted
+      .filter((place) => !standing.some((held) => holds(held, place)))
+      .map((place) => ({
+        ...place,
+        generation,
+        epoch_ms,
+        first_slot: firstSlot(place.phase_ms),
+        last_slot: null,
+        plan,
+      })),
+    ended: standing
+      .filter((held) => !wanted.some((place) => holds(held, place)))
+      .map((held) => ({ id: held.id, probe_id: held.probe_id, last_slot: lastSlot(held) })),
+    testsAtOnce: standing.every(isOfOldTarget),
+    isShort: !idle && healthy.length < vantages,
+  }
+}
+
+function chooseHolders(
+  { plan, vantages }: MonitorToAssign,
+  standing: readonly StandingAssignment[],
+  probes: readonly ProbeCandidate[],
+): Holder[] {
+  const candidates = probes
+    .filter(({ version }) => knowsPlan(version, plan))
+    .map(({ probe_id, healthy, version: _, ...domain }) => ({ probe_id, healthy, domain }))
+  const holders = standing.map(({ probe_id, phase_ms, period_s }) => ({
+    probe_id,
+    position: Math.round((phase_ms * vantages) / (period_s * 1000)),
+  }))
+  // After a change of the number of vantages two may round to one position: the first keeps it.
+  const distinct = holders.filter((one) => holders.find((other) => other.position === one.position) === one)
+  return fillPositions(plan.monitor_id, vantages, distinct, candidates)
+}
