@@ -209,7 +209,8 @@ async function prove(
  * ended.
  */
 function greetingsIn(admitted: Admitted[], bootId: string): Answered[] {
-  const answered = admitted.flatMap(({ port, target_domain, reached = [], ...test }) =>
+  const ofServices = admitted.filter(({ port }) => port !== null)
+  const answered = ofServices.flatMap(({ port, target_domain, reached = [], ...test }) =>
     port !== null && target_domain !== null && reached.includes('ehlo') && test.boot_id === bootId
       ? [{ ...test, port, domain: target_domain, reached }]
       : [],

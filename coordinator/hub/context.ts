@@ -30,7 +30,7 @@ export type Session = {
   /** The version of the manifest last sent. */
   manifestVersion: number
   /** Jobs sent of late, with their expiry, so that none is sent twice before the probe answers. */
-  jobsSent: Map<string, number>
+  jobsSent?: Map<string, number>
   /** Where more jobs wait than are sent at once: how many the probe must take before the next follow. */
   takenUntilMore: number
 }

@@ -47,7 +47,7 @@ async function refill(
   places: number[],
 ): Promise<Shelf[]> {
   const { system } = context.database
-  const shelves = [...before]
+  const shelves = before.slice()
   const width = spots / shelves.length
   const of = { probeId: session.probe.id, width }
   while (places.length > 0) {

@@ -62,7 +62,9 @@ export async function sendJobs(context: HubContext, session: Session): Promise<v
   const { keys, database } = context
   const waiting = await readJobsToSend(database.system, session.probe.id)
   session.takenUntilMore = waiting.length < testsNowAtOnce ? Number.POSITIVE_INFINITY : testsNowAtOnce / 2
-  const jobs = waiting.filter((job) => !session.jobsSent.has(job.id))
+  const jobs = waiting.filter((job) => !session.jobsSent?.has(job.id))
+  if (jobs.length === 0) return
+  session.jobsSent ??= new Map()
   // Before the first await: otherwise a second call could send them again.
   for (const { id, expires_at } of jobs) session.jobsSent.set(id, expires_at)
   const newestMs = Math.max(...jobs.map(({ created_at }) => created_at))
@@ -85,11 +87,10 @@ export async function sendJobs(context: HubContext, session: Session): Promise<v
     )
     session.send({ v: wireVersion, type: 'job', job })
   }
-  if (jobs.length > 0)
-    await markJobsSent(
-      database.system,
-      jobs.map((job) => job.id),
-    )
+  await markJobsSent(
+    database.system,
+    jobs.map((job) => job.id),
+  )
 }
 
 export async function noteJobTaken(context: HubContext, session: Session, jobId: string): Promise<void> {

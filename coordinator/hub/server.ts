@@ -1,12 +1,13 @@
 /** Accepts probes as WebSockets on `/probe`, and knows the session of each. */
 import type { IncomingMessage, Server } from 'node:http'
 import type { Duplex } from 'node:stream'
-import { type WebSocket, WebSocketServer } from 'ws'
+import { WebSocketServer } from 'ws'
 import { frameBytesMax } from '../../common/limits.ts'
 import { announce } from '../store/announce.ts'
 import { closeCodes } from './close-codes.ts'
-import type { HubContext, OpenSession, Session } from './context.ts'
-import { serveSocket } from './socket.ts'
+import type { HubContext, Session } from './context.ts'
+import { keepAlive } from './heartbeat.ts'
+import { type Open, ProbeSocket } from './socket.ts'
 import { wakeSessions } from './wake.ts'
 
 export type Hub = {
@@ -20,28 +21,35 @@ const strangersMax = 500
 /** A stopping coordinator waits no longer for a probe to close its side: the host may be gone. */
 const goodbyeMsMax = 2_000
 
-/** The open connections: sessions by probe, and those who have not proved who they are. */
-type Open = { sessions: Map<string, OpenSession>; strangers: Set<WebSocket> }
-
 export async function startHub(context: HubContext, httpServer: Server): Promise<Hub> {
   const { database, logger, runtime } = context
-  const sockets = new WebSocketServer({ noServer: true, maxPayload: frameBytesMax, perMessageDeflate: false })
-  const open: Open = { sessions: new Map(), strangers: new Set() }
+  const sockets = new WebSocketServer({
+    WebSocket: ProbeSocket,
+    noServer: true,
+    maxPayload: frameBytesMax,
+    perMessageDeflate: false,
+  })
+  const open: Open = { context, sessions: new Map(), strangers: new Set() }
 
+  const note = (error: Error) => logger.debug({ reason: error.message }, 'probe link')
   const onUpgrade = (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     // Node leaves this socket to us. Without a listener, a reset by a stranger would end the coordinator.
-    socket.on('error', (error) => logger.debug({ reason: error.message }, 'probe link'))
+    socket.on('error', note)
     if (request.url?.split('?', 1)[0] !== '/probe') return dismiss(socket, '404 Not Found')
     if (open.strangers.size >= strangersMax)
       return dismiss(socket, '503 Service Unavailable\r\nRetry-After: 10')
-    sockets.handleUpgrade(request, socket, head, (webSocket) => accept(context, open, webSocket))
+    // From here on `ws` listens.
+    socket.off('error', note)
+    sockets.handleUpgrade(request, socket, head, (webSocket) => webSocket.serve(open))
   }
   httpServer.on('upgrade', onUpgrade)
   const stopWaking = await wakeSessions(context, open.sessions)
+  const stopBeating = keepAlive(context, sockets.clients)
   return {
     sessions: open.sessions,
     async close() {
       httpServer.off('upgrade', onUpgrade)
+      stopBeating()
       await stopWaking()
       for (const socket of sockets.clients) {
         socket.close(closeCodes.goingAway, 'the coordinator stops')
@@ -55,25 +63,6 @@ export async function startHub(context: HubContext, httpServer: Server): Promise
         await announce(database.system, 'live', { kind: 'probe', customer_id: null, id: session.probe.id })
     },
   }
-}
-
-/** A probe has one session: a new one ends the one before. */
-function accept(context: HubContext, { sessions, strangers }: Open, socket: WebSocket): void {
-  const { logger } = context
-  strangers.add(socket)
-  const connection = serveSocket(context, socket, (session) => {
-    strangers.delete(socket)
-    sessions.get(session.probe.id)?.socket.close(closeCodes.superseded, 'a newer session has taken over')
-    sessions.set(session.probe.id, Object.assign(session, { socket }))
-    logger.info({ probe: session.probe.id, name: session.probe.name }, 'probe connected')
-  })
-  socket.on('close', () => {
-    strangers.delete(socket)
-    const session = connection.session()
-    if (session === null || sessions.get(session.probe.id)?.socket !== socket) return
-    sessions.delete(session.probe.id)
-    logger.info({ probe: session.probe.id, name: session.probe.name }, 'probe disconnected')
-  })
 }
 
 function dismiss(socket: Duplex, status: string): void {

@@ -14,40 +14,31 @@ import { noteJobTaken, sendJobs, sendPages } from './orders.ts'
 import { sendSecrets } from './secrets.ts'
 
 export type Connection = {
-  /** Handles one frame. Throws a coded error for the other side. */
-  receive(frame: ProbeFrame): Promise<void>
+  challenged: Challenged | null
   /** Null until the probe has proved its identity. */
-  session(): Session | null
+  session: Session | null
+  sendFrame(frame: CoordinatorFrame): void
+  opened(session: Session): void
 }
 
-export function createConnection(
-  context: HubContext,
-  send: (frame: CoordinatorFrame) => void,
-  onOpen: (session: Session) => void,
-): Connection {
-  let challenged: Challenged | null = null
-  let session: Session | null = null
-
-  async function receive(frame: ProbeFrame): Promise<void> {
-    if (session !== null) return await receiveReport(context, session, frame)
-    if (frame.type === 'enrol') return send(await enrol(context, frame))
-    if (frame.type === 'hello') {
-      const { challenged: next, answer } = await challenge(context, frame)
-      challenged = next
-      return send(answer)
-    }
-    if (frame.type === 'prove' && challenged !== null) {
-      await checkProof(context, challenged, frame)
-      session = await welcome(context, challenged, send)
-      onOpen(session)
-      return await sendJobs(context, session)
-    }
-    throw new MailscoutError(
-      'FRAME_UNEXPECTED',
-      `A frame ${frame.type} comes after hello, challenge and prove`,
-    )
+/** Handles one frame. Throws a coded error for the other side. */
+export async function receive(context: HubContext, connection: Connection, frame: ProbeFrame): Promise<void> {
+  const { session, challenged } = connection
+  if (session !== null) return await receiveReport(context, session, frame)
+  if (frame.type === 'enrol') return connection.sendFrame(await enrol(context, frame))
+  if (frame.type === 'hello') {
+    const { challenged: next, answer } = await challenge(context, frame)
+    connection.challenged = next
+    return connection.sendFrame(answer)
   }
-  return { receive, session: () => session }
+  if (frame.type === 'prove' && challenged !== null) {
+    await checkProof(context, challenged, frame)
+    connection.challenged = null
+    connection.session = await welcome(context, challenged, connection.sendFrame.bind(connection))
+    connection.opened(connection.session)
+    return await sendJobs(context, connection.session)
+  }
+  throw new MailscoutError('FRAME_UNEXPECTED', `A frame ${frame.type} comes after hello, challenge and prove`)
 }
 
 async function welcome(
@@ -63,7 +54,6 @@ async function welcome(
     send,
     shelves: [],
     manifestVersion: 0,
-    jobsSent: new Map(),
     takenUntilMore: Number.POSITIVE_INFINITY,
   }
   const certificate = await database.system.begin(async (sql) => {

@@ -1,71 +1,107 @@
-/** One connection to a probe: reads its frames in order, and refuses bad ones. */
-import type { WebSocket } from 'ws'
+/**
+ * One connection to a probe: reads its frames in order, and refuses bad ones. There may be thousands, so they
+ * share their functions and have no timer of their own.
+ */
+import { type RawData, WebSocket } from 'ws'
 import { errorMessage, isMailscoutError } from '../../common/errors.ts'
 import { type CoordinatorFrame, readProbeFrame, wireVersion, writeFrame } from '../../common/wire/frames.ts'
 import { closeCodes } from './close-codes.ts'
-import type { HubContext, Session } from './context.ts'
-import { keepAlive } from './heartbeat.ts'
+import type { HubContext, OpenSession, Session } from './context.ts'
+import type { Challenged } from './handshake.ts'
 import { sendManifest } from './orders.ts'
-import { type Connection, createConnection } from './session.ts'
+import { type Connection, receive } from './session.ts'
 
-/** Frames that may wait while one is handled. Probes wait for acknowledgements and never come near this. */
-const framesQueuedMax = 200
+/** Frames that may wait while one is handled. Each job is answered, and 600 may be sent at once. */
+const framesQueuedMax = 2000
+const strangersFramesMax = 200
 
-export function serveSocket(
-  context: HubContext,
-  socket: WebSocket,
-  onOpen: (session: Session) => void,
-): Connection {
-  const send = (frame: CoordinatorFrame) => {
-    if (socket.readyState === socket.OPEN) socket.send(writeFrame(frame))
+/** The open connections: sessions by probe, and those who have not proved who they are. */
+export type Open = { context: HubContext; sessions: Map<string, OpenSession>; strangers: Set<ProbeSocket> }
+
+export class ProbeSocket extends WebSocket implements Connection {
+  challenged: Challenged | null = null
+  session: Session | null = null
+  /** On the monotonic clock, for heartbeat.ts. */
+  heardMs = 0
+  beatMs = 0
+  renewedMs = 0
+  #open!: Open
+  #queue: Promise<void> | undefined
+  #waiting = 0
+
+  serve(open: Open): void {
+    this.#open = open
+    open.strangers.add(this)
+    this.#hear()
+    this.beatMs = this.heardMs
+    this.renewedMs = this.heardMs
+    // An emitter calls its listeners as methods.
+    this.on('message', this.#read).on('pong', this.#hear).on('error', this.#note).on('close', this.#leave)
   }
-  const fail = (error: unknown) => refuse(context, error, connection, socket, send)
-  const connection = createConnection(context, send, (session) => {
-    onOpen(session)
+
+  sendFrame(frame: CoordinatorFrame): void {
+    if (this.readyState === this.OPEN) this.send(writeFrame(frame))
+  }
+
+  /** A probe has one session: a new one ends the one before. */
+  opened(session: Session): void {
+    if (this.readyState === this.CLOSED) return
+    const { context, sessions, strangers } = this.#open
+    strangers.delete(this)
+    sessions.get(session.probe.id)?.socket.close(closeCodes.superseded, 'a newer session has taken over')
+    sessions.set(session.probe.id, Object.assign(session, { socket: this }))
+    context.logger.info({ probe: session.probe.id, name: session.probe.name }, 'probe connected')
     // Beside the frames: large orders take longer to sign than a batch may wait for its answer.
-    sendManifest(context, session).catch(fail)
-  })
-  const stopHeart = keepAlive(context, socket, connection)
-  readInOrder(socket, connection, fail)
-  socket.on('error', (error) => context.logger.debug({ reason: error.message }, 'probe link'))
-  socket.on('close', stopHeart)
-  return connection
-}
+    sendManifest(context, session).catch((error: unknown) => this.#refuse(error))
+  }
 
-/** Handles one frame after the other, so that no acknowledgement overtakes what it acknowledges. */
-function readInOrder(socket: WebSocket, connection: Connection, onError: (error: unknown) => void): void {
-  let queue: Promise<void> = Promise.resolve()
-  let waiting = 0
-  socket.on('message', (data, isBinary) => {
-    if (isBinary || ++waiting > framesQueuedMax)
-      return socket.close(closeCodes.policy, isBinary ? 'frames are text' : 'too many frames')
+  #hear(): void {
+    this.heardMs = this.#open.context.runtime.monotonicMs()
+  }
+
+  #note(error: Error): void {
+    this.#open.context.logger.debug({ reason: error.message }, 'probe link')
+  }
+
+  #leave(): void {
+    const { context, sessions, strangers } = this.#open
+    const probe = this.session?.probe
+    strangers.delete(this)
+    if (probe === undefined || sessions.get(probe.id)?.socket !== this) return
+    sessions.delete(probe.id)
+    context.logger.info({ probe: probe.id, name: probe.name }, 'probe disconnected')
+  }
+
+  /** Handles one frame after the other, so that no acknowledgement overtakes what it acknowledges. */
+  #read(data: RawData, isBinary: boolean): void {
+    this.#hear()
+    if (isBinary || ++this.#waiting > (this.session === null ? strangersFramesMax : framesQueuedMax)) {
+      this.close(closeCodes.policy, isBinary ? 'frames are text' : 'too many frames')
+      return
+    }
     // Frames that a stranger sent before it was refused are not handled any more.
-    const heard = () => connection.session() !== null || socket.readyState === socket.OPEN
-    queue = queue
-      .then(() => (heard() ? connection.receive(readProbeFrame(data.toString())) : undefined))
-      .catch(onError)
-      .finally(() => waiting--)
-  })
-}
+    const isHeard = () => this.session !== null || this.readyState === this.OPEN
+    this.#queue = Promise.resolve(this.#queue)
+      .then(() =>
+        isHeard() ? receive(this.#open.context, this, readProbeFrame(data.toString())) : undefined,
+      )
+      .catch((error: unknown) => this.#refuse(error))
+      .finally(() => {
+        if (--this.#waiting === 0) this.#queue = undefined
+      })
+  }
 
-function refuse(
-  { logger }: HubContext,
-  error: unknown,
-  connection: Connection,
-  socket: WebSocket,
-  send: (frame: CoordinatorFrame) => void,
-): void {
-  const known = isMailscoutError(error)
-  const code = known ? error.code : 'INTERNAL'
-  const probe = connection.session()?.probe.id
-  logger.warn(
-    { probe, code, ...(known ? {} : { err: error }) },
-    `a frame was refused: ${errorMessage(error)}`,
-  )
-  const detail = known ? error.message.slice(0, 1000) : 'The coordinator failed; send it again'
-  send({ v: wireVersion, type: 'error', code, detail })
-  // An open session survives a bad frame. It ends if the fault is ours, and the probe sends again over a new
-  // one. A stranger that fails to prove itself gets no second try.
-  if (connection.session() === null || !known)
-    socket.close(known ? closeCodes.policy : closeCodes.fault, code)
+  #refuse(error: unknown): void {
+    const known = isMailscoutError(error)
+    const code = known ? error.code : 'INTERNAL'
+    this.#open.context.logger.warn(
+      { probe: this.session?.probe.id, code, ...(known ? {} : { err: error }) },
+      `a frame was refused: ${errorMessage(error)}`,
+    )
+    const detail = known ? error.message.slice(0, 1000) : 'The coordinator failed; send it again'
+    this.sendFrame({ v: wireVersion, type: 'error', code, detail })
+    // An open session survives a bad frame. It ends if the fault is ours, and the probe sends again over a
+    // new one. A stranger that fails to prove itself gets no second try.
+    if (this.session === null || !known) this.close(known ? closeCodes.policy : closeCodes.fault, code)
+  }
 }

@@ -47,6 +47,8 @@ export async function endJunkReturns(
   tests: readonly ReturnedTest[],
 ): Promise<Named[]> {
   if (tests.length === 0) return []
+  // Nearly always there is none, and asking is cheaper than sending every test.
+  if ((await sql`select from junk_returns where probe_id = ${probeId} limit 1`).length === 0) return []
   const { customers, monitors, starts } = columns(tests)
   return await sql<Named[]>`
     delete from junk_returns j

@@ -8,7 +8,7 @@ import { systemRuntime } from '../../common/runtime.ts'
 import type { CoordinatorFrame, ProbeFrame } from '../../common/wire/frames.ts'
 import { createKeyPair, type KeyPair } from '../../common/wire/keys.ts'
 import { seal } from '../../common/wire/seal.ts'
-import { createConnection } from '../../coordinator/hub/session.ts'
+import { type Connection, receive } from '../../coordinator/hub/session.ts'
 import { type CoordinatorKeys, loadCoordinatorKeys } from '../../coordinator/keys.ts'
 import { saveEnrolment } from '../../coordinator/store/probe-link.ts'
 import { findProbe, insertProbe } from '../../coordinator/store/probes.ts'
@@ -70,14 +70,15 @@ async function meet(identity: Identity, aheadMs: () => number) {
     secretKeys: secretKeysOf('key of the tests'),
     references: [],
   }
-  const connection = createConnection(
-    context,
-    (frame) => heard.push(frame),
-    () => {},
-  )
+  const connection: Connection = {
+    challenged: null,
+    session: null,
+    sendFrame: (frame) => heard.push(frame),
+    opened: () => {},
+  }
   const wallMs = (): number => systemRuntime.wallMs() + aheadMs()
   const hello = greet(identity, 'n'.repeat(32), 'test', 'boot-1')
-  await connection.receive(hello.send as ProbeFrame)
+  await receive(context, connection, hello.send as ProbeFrame)
   const proved = await step(
     hello.state as SessionState,
     heard.splice(0)[0] as CoordinatorFrame,
@@ -86,13 +87,13 @@ async function meet(identity: Identity, aheadMs: () => number) {
   )
   return {
     heard,
-    prove: () => connection.receive(proved.send as ProbeFrame),
+    prove: () => receive(context, connection, proved.send as ProbeFrame),
     report: async () => {
       const id = newId()
       const body = { boot_id: 'boot-1', health: healthy, results: [], overdues: [], lates: [], controls: [] }
       const options = { key: identity.keyPair, issuer: identity.probeId, audience: identity.installation, id }
       const batch = await seal('result_batch', body, { ...options, issuedAtMs: wallMs() })
-      await connection.receive({ v: 1, type: 'batch', id, batch })
+      await receive(context, connection, { v: 1, type: 'batch', id, batch })
     },
   }
 }
