@@ -50,18 +50,28 @@ async function refill(
   const shelves = before.slice()
   const width = spots / shelves.length
   const of = { probeId: session.probe.id, width }
-  while (places.length > 0) {
+  const refillNext = async () => {
     const next = places.splice(0, shelvesAtOnce).map((place) => place * width)
     const marks = await markShelves(system, { ...of, shelves: next })
     const changed = marks.filter(({ shelf, mark }) => mark !== shelves[shelf / width]?.mark)
-    if (changed.length === 0) continue
+    if (changed.length === 0) return
     const read = await readShelves(system, { ...of, shelves: changed.map(({ shelf }) => shelf) })
     for (const { shelf, size, mark } of changed) {
       const assignments = read.find((row) => row.shelf === shelf)?.assignments ?? []
       shelves[shelf / width] = { size, mark, pages: await sign(context, session, assignments) }
     }
   }
+  while (places.length > 0) await inTurn(context, refillNext)
   return shelves
+}
+
+const turns = new WeakMap<HubContext, Promise<void>>()
+
+/** After a start all probes want their orders at once, and would take every connection to the database. */
+function inTurn(context: HubContext, work: () => Promise<void>): Promise<void> {
+  const turn = turns.get(context)?.then(work, work) ?? work()
+  turns.set(context, turn)
+  return turn
 }
 
 async function sign({ keys }: HubContext, { probe, version }: Session, assignments: Assignment[]) {

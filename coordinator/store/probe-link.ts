@@ -137,12 +137,17 @@ export async function readJobsToSend(sql: Sql, probeId: string): Promise<JobToSe
   }))
 }
 
+/** What a crash forgets is sent again, and the probe knows a job by its id. */
+const withoutWaitingForDisk = (sql: Sql): Part => sql`returning set_config('synchronous_commit', 'off', true)`
+
 export async function markJobsSent(sql: Sql, jobIds: string[]): Promise<void> {
-  await sql`update jobs set sent_at = now() where id = any(${jobIds}::uuid[])`
+  await sql`update jobs set sent_at = now() where id = any(${jobIds}::uuid[]) ${withoutWaitingForDisk(sql)}`
 }
 
 export async function markJobTaken(sql: Sql, probeId: string, jobId: string): Promise<void> {
-  await sql`update jobs set taken_at = now() where id = ${jobId} and probe_id = ${probeId}`
+  await sql`
+    update jobs set taken_at = now() where id = ${jobId} and probe_id = ${probeId}
+    ${withoutWaitingForDisk(sql)}`
 }
 
 /**

@@ -19,7 +19,7 @@ import { ingestBatch } from '../../coordinator/flow/ingest.ts'
 import { connect, type DatabaseAddress } from '../../coordinator/store/connection.ts'
 import { type Database, openDatabase } from '../../coordinator/store/database.ts'
 import { startEmbeddedPostgres } from '../../coordinator/store/embedded/embedded.ts'
-import { uptimeOf } from '../support/uptime.ts'
+import { passedTest } from './passed-test.ts'
 import { median, type Row } from './report.ts'
 
 const batchSize = 200
@@ -132,46 +132,15 @@ async function sealedFrame(world: World, { key }: BenchProbe): Promise<string> {
 type BenchProbe = { id: string; key: KeyPair }
 type World = { customerId: string; probes: BenchProbe[]; monitorIds: string[]; epochMs: number; next: number }
 
-const periodMs = 1_200_000
+/** So short that a slot has just begun whenever a result is made. */
+const periodMs = 1000
 
 function makeResults(world: World): TestResult[] {
   return Array.from({ length: batchSize }, (): TestResult => {
     const n = world.next++
-    const slot = Math.floor(n / monitors)
+    const slot = Math.floor((systemRuntime.wallMs() - world.epochMs) / periodMs)
     const startedMs = world.epochMs + slot * periodMs
-    return {
-      id: uuidv7(systemRuntime),
-      monitor_id: world.monitorIds[n % monitors] ?? '',
-      generation: 1,
-      cause: 'slot',
-      job_id: null,
-      attempt: 1,
-      first_test_id: null,
-      slot,
-      slot_at: startedMs,
-      started_at: startedMs,
-      sent_at: startedMs + 40,
-      returned_at: startedMs + 900,
-      finished_at: startedMs + 901,
-      outcome: 'ok',
-      rtt_ms: 900.25,
-      stages: ['connect', 'banner', 'ehlo', 'starttls', 'tls', 'ehlo2', 'mail', 'rcpt', 'data', 'accept'].map(
-        (name) => ({
-          name,
-          ms: 3.5,
-        }),
-      ),
-      stamp_at: startedMs + 450,
-      clock_offset_ms: 0.4,
-      ...uptimeOf(startedMs, startedMs + 901),
-      detail: {
-        mx: 'mx.customer.example',
-        address: '192.0.2.1',
-        attempts: 1,
-        via: 'smtp',
-        responder_version: '0.1.0',
-      },
-    }
+    return passedTest(world.monitorIds[n % monitors] ?? '', slot, startedMs)
   })
 }
 

@@ -1,7 +1,10 @@
 /**
  * `npm run bench [-- --json] [row …]`: every figure as a ratio to a floor or a peer measured in the same run.
  */
+
+import { benchConnectionMemory } from './connection-memory.ts'
 import { benchDashboardQueries } from './dashboard-queries.ts'
+import { benchGrowth } from './growth.ts'
 import { benchIngest } from './ingest.ts'
 import { benchOrders } from './orders.ts'
 import { benchProbeCpu } from './probe-cpu.ts'
@@ -16,6 +19,8 @@ const benches: Record<string, Bench> = {
   'probe-cpu-round-trip': benchProbeCpu,
   'responder-cpu': benchResponderCpu,
   orders: benchOrders,
+  growth: benchGrowth,
+  'probe-connection-memory': benchConnectionMemory,
   ingest: benchIngest,
   'dashboard-queries': benchDashboardQueries,
   ...serviceBenches,

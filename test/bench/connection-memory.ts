@@ -1,0 +1,52 @@
+/**
+ * `probe-connection-memory`: by how much the resident memory of a coordinator grows for a probe with an open
+ * session and no monitors, beside a bare `ws` server. The first connections warm both up and are not counted.
+ */
+import { once } from 'node:events'
+import { WebSocket } from 'ws'
+import { startCoordinator, startMeasured, type Usage } from './coordinator.ts'
+import type { Row } from './report.ts'
+import { type Enrolled, enrolProbes, SimulatedProbe } from './simulated-probe.ts'
+
+const [warmUps, counted, atOnce] = [2000, 8000, 10]
+
+async function kibEach(
+  name: string,
+  usage: () => Promise<Usage>,
+  open: () => Promise<unknown>,
+): Promise<number> {
+  const after = async (count: number) => {
+    for (let n = 0; n < count; n += atOnce) await Promise.all(Array.from({ length: atOnce }, open))
+    await usage()
+    return await usage()
+  }
+  const [few, many] = [await after(warmUps), await after(counted)]
+  const each = (what: 'rss' | 'heap') => (many[what] - few[what]) / counted / 1024
+  console.error(`probe-connection-memory: ${each('heap').toFixed(1)} KiB of it are JavaScript in ${name}`)
+  return each('rss')
+}
+
+export async function benchConnectionMemory(): Promise<Row> {
+  const bare = await startMeasured('test/bench/inside/bare-ws.ts', 'ready')
+  const floor = await kibEach('ws', bare.usage, async () => {
+    const socket = new WebSocket(`ws://127.0.0.1:${bare.port}`)
+    await once(socket, 'open')
+    socket.send('hello')
+    await once(socket, 'message')
+  }).finally(bare.stop)
+  const { admin, port, usage, stop } = await startCoordinator()
+  const probes = await admin.begin((sql) => enrolProbes(sql, warmUps + counted))
+  const open = () => new SimulatedProbe(probes.pop() as Enrolled, port).connected
+  const ours = await kibEach('the coordinator', usage, open).finally(stop)
+  const ratio = ours / floor
+  return {
+    row: 'probe-connection-memory',
+    ours,
+    floor,
+    ratio,
+    goal: 'at most 1.5 times',
+    met: ratio <= 1.5,
+    unit: 'KiB',
+    runs: 1,
+  }
+}

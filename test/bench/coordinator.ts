@@ -1,0 +1,73 @@
+/** A real coordinator in a process of its own, on its embedded PostgreSQL, and what both of them cost. */
+import { chmodSync, readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { createApi } from '../../bin/api.ts'
+import { startChild } from '../../bin/trial-child.ts'
+import { silentLogger as logger } from '../../common/log.ts'
+import { systemRuntime as runtime } from '../../common/runtime.ts'
+import { connect } from '../../coordinator/store/connection.ts'
+import { runningConnection } from '../../coordinator/store/embedded/embedded.ts'
+import { adminSession } from '../support/database-address.ts'
+import { freePort } from '../support/free-port.ts'
+import { temporaryDirectory } from '../support/probe-parts.ts'
+
+const key = 'the-key-of-the-operator-of-this-measurement'
+
+export type Usage = { pid: number; rss: number; heap: number }
+
+/** `main`: a program that listens on PORT and then says `ready`. */
+export async function startMeasured(main: string, ready: string) {
+  const directory = temporaryDirectory()
+  chmodSync(directory.path, 0o755)
+  const [port, usagePort] = [await freePort(), await freePort()]
+  const child = startChild({
+    name: main,
+    root: join(import.meta.dirname, '../..'),
+    args: ['--expose-gc', '--import', './test/bench/inside/tell-usage.ts', main],
+    environment: {
+      ...{ DATA_DIR: directory.path, DATABASE_URL: '', MAILSCOUT_OPERATOR_KEY: key },
+      ...{ HOST: '127.0.0.1', PORT: String(port), USAGE_PORT: String(usagePort) },
+    },
+    logFile: join(directory.path, 'log'),
+  })
+  await child.ready(ready)
+  return {
+    port,
+    dataDir: directory.path,
+    usage: async () => (await (await fetch(`http://127.0.0.1:${usagePort}`)).json()) as Usage,
+    stop: () => child.stop().then(directory.remove),
+  }
+}
+
+export async function startCoordinator() {
+  const measured = await startMeasured('coordinator/main.ts', 'coordinator ready')
+  const address = await runningConnection({ dataDir: measured.dataDir, logger, runtime })
+  const admin = connect(address, { ...adminSession, statementMsMax: 0, lockMsMax: 0 })
+  const { pid } = await measured.usage()
+  return {
+    ...measured,
+    admin,
+    api: createApi(`http://127.0.0.1:${measured.port}`, key),
+    cpuMs: () => cpuMsWithChildren(pid),
+    stop: () => admin.end().then(measured.stop),
+  }
+}
+export type Coordinator = Awaited<ReturnType<typeof startCoordinator>>
+
+function cpuMsWithChildren(root: number): number {
+  const processes = readdirSync('/proc').flatMap((pid) => {
+    try {
+      // proc(5): the parent is field 4; its own ticks and those of children that have ended are 14 to 17.
+      const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
+        .replace(/^.*\) /, '')
+        .split(' ')
+        .map(Number)
+      return { pid: Number(pid), parent: fields[1], ms: 10 * fields.slice(11, 15).reduce((a, b) => a + b) }
+    } catch {
+      return []
+    }
+  })
+  const of = (pid: number): number =>
+    processes.reduce((sum, one) => sum + (one.pid === pid ? one.ms : one.parent === pid ? of(one.pid) : 0), 0)
+  return of(root)
+}

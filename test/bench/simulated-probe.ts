@@ -1,0 +1,139 @@
+/** A probe that speaks the real link but sends no mail: every slot and every job passes. */
+import { decodeJwt } from 'jose'
+import { WebSocket } from 'ws'
+import { resultsPerBatchMax } from '../../common/limits.ts'
+import { systemRuntime as runtime, uuidv7 } from '../../common/runtime.ts'
+import type { Job } from '../../common/wire/assignment.ts'
+import type { Manifest, Page } from '../../common/wire/documents.ts'
+import type { CoordinatorFrame } from '../../common/wire/frames.ts'
+import { createKeyPair, type KeyPair } from '../../common/wire/keys.ts'
+import type { TestResult } from '../../common/wire/results.ts'
+import { seal } from '../../common/wire/seal.ts'
+import type { Sql } from '../../coordinator/store/connection.ts'
+import { version } from '../../coordinator/version.ts'
+import { healthy } from '../support/probe-parts.ts'
+import { passedTest } from './passed-test.ts'
+
+export type Enrolled = { id: string; key: KeyPair }
+
+export async function enrolProbes(sql: Sql, count: number): Promise<Enrolled[]> {
+  const probes = Array.from({ length: count }, () => ({ id: uuidv7(runtime), key: createKeyPair() }))
+  for (const [n, { id, key }] of probes.entries())
+    await sql`
+      insert into probes (id, name, region, public_key, key_id, return_address, version, enrolled_at)
+      values (${id}, ${`probe-${n}`}, ${`r${n}`}, ${key.x}, ${key.kid}, ${`rt@r${n}.example`}, ${version}, now())`
+  return probes
+}
+
+const periodMs = 1_200_000
+const bodyOf = <T>(signed: string): T => decodeJwt<{ body: T }>(signed).body
+
+export class SimulatedProbe {
+  /** Resolves with the first manifest. */
+  readonly connected: Promise<void>
+  /** Results that were acknowledged, and refused. */
+  readonly counts = { taken: 0, refused: 0 }
+  readonly #self: Enrolled
+  readonly #socket: WebSocket
+  readonly #sent = new Map<string, number>()
+  readonly #waiting: TestResult[] = []
+  #pages = new Map<string, { monitors: string[]; originsMs: number[] } | undefined>()
+  #installation = ''
+
+  constructor(self: Enrolled, port: number) {
+    this.#self = self
+    this.#socket = new WebSocket(`ws://127.0.0.1:${port}/probe`)
+    this.#socket.on('open', () =>
+      this.#send({ type: 'hello', probe_id: self.id, nonce: 'n'.repeat(32), version, boot_id: 'boot' }),
+    )
+    this.connected = new Promise((resolve, reject) => {
+      this.#socket.on('close', (_, why) => reject(new Error(`closed: ${why}`)))
+      this.#socket.on('message', (text) => {
+        const frame = JSON.parse(String(text)) as CoordinatorFrame
+        void this.#receive(frame)
+        if (frame.type === 'manifest') resolve()
+      })
+    })
+  }
+
+  get assignments(): number {
+    return [...this.#pages.values()].reduce((sum, page) => sum + (page?.monitors.length ?? 0), 0)
+  }
+
+  get unreported(): number {
+    return this.#waiting.length
+  }
+
+  /** Reports the slots that began in this span. */
+  test(fromMs: number, toMs: number): void {
+    for (const page of this.#pages.values())
+      page?.originsMs.forEach((originMs, n) => {
+        const slot = Math.ceil((fromMs - originMs) / periodMs)
+        const startMs = originMs + slot * periodMs
+        if (startMs < toMs) this.#waiting.push(passedTest(page.monitors[n] ?? '', slot, startMs))
+      })
+    void this.report()
+  }
+
+  async report(): Promise<void> {
+    if (this.#sent.size >= 2 || this.#waiting.length === 0) return
+    const [id, results] = [uuidv7(runtime), this.#waiting.splice(0, resultsPerBatchMax)]
+    this.#sent.set(id, results.length)
+    const health = { ...healthy, version, clock_offset_ms: 0 }
+    const body = { boot_id: 'boot', health, results, overdues: [], lates: [], controls: [] }
+    this.#send({ type: 'batch', id, batch: await seal('result_batch', body, { ...this.#signer(), id }) })
+  }
+
+  close(): void {
+    this.#socket.terminate()
+  }
+
+  async #receive(frame: CoordinatorFrame): Promise<void> {
+    switch (frame.type) {
+      case 'challenge':
+        this.#installation = decodeJwt(frame.proof).iss ?? ''
+        return this.#send({
+          type: 'prove',
+          proof: await seal('probe_proof', { nonce: frame.nonce }, this.#signer()),
+        })
+      case 'manifest': {
+        const { page_hashes } = bodyOf<Manifest>(frame.manifest)
+        this.#pages = new Map(page_hashes.map((hash) => [hash, this.#pages.get(hash)]))
+        return this.#send({
+          type: 'want_pages',
+          hashes: page_hashes.filter((hash) => !this.#pages.get(hash)),
+        })
+      }
+      case 'page': {
+        const { assignments } = bodyOf<Page>(frame.page)
+        const monitors = assignments.map(({ plan }) => plan.monitor_id)
+        const originsMs = assignments.map(({ epoch_ms, phase_ms }) => epoch_ms + phase_ms)
+        if (this.#pages.has(frame.hash)) this.#pages.set(frame.hash, { monitors, originsMs })
+        return
+      }
+      case 'job': {
+        const { id, cause, plan } = bodyOf<Job>(frame.job)
+        const asJob = { cause: 'job', job_id: id, generation: null, slot: null, slot_at: null } as const
+        if (cause !== 'routes')
+          this.#waiting.push({ ...passedTest(plan.monitor_id, 0, runtime.wallMs()), ...asJob })
+        return this.#send({ type: 'job_taken', job_id: id })
+      }
+      case 'ack':
+        this.counts.taken += (this.#sent.get(frame.batch_id) ?? 0) - frame.refused.length
+        this.counts.refused += frame.refused.length
+        this.#sent.delete(frame.batch_id)
+        return this.#waiting.length < resultsPerBatchMax ? undefined : this.report()
+      case 'error':
+        throw new Error(`${frame.code}: ${frame.detail}`)
+    }
+  }
+
+  #signer() {
+    const { key, id } = this.#self
+    return { key, issuer: id, audience: this.#installation, issuedAtMs: runtime.wallMs() }
+  }
+
+  #send(frame: object): void {
+    this.#socket.send(JSON.stringify({ v: 1, ...frame }))
+  }
+}
