@@ -14,6 +14,12 @@ type Command = {
   data?: string
 }
 
+const [name = '--help', ...words] = process.argv.slice(2)
+/** Whom the doctor examines. */
+const patient =
+  ['probe', 'coordinator'].find((part) => part === words[0]) ??
+  (process.env.MAILSCOUT_COORDINATORS ? 'probe' : 'coordinator')
+
 const root = join(import.meta.dirname, '..')
 const ofTrial = { program: 'bin/trial-signal.ts', named: true, data: 'trial' } as const
 const ofCoordinator = { program: 'coordinator/main.ts', named: true, data: 'coordinator' } as const
@@ -51,6 +57,15 @@ ${databaseUrl}
     data: 'probe',
   },
   responder: { usage: '…', summary: 'returns test mails', program: 'dist/mailscout-responder.cjs' },
+  doctor: {
+    usage: '[PART]',
+    summary: 'examines the probe or the coordinator of this machine, and says what to do',
+    help: `  and all others, as that part has them.
+
+mailscout doctor probe ADDRESS …  also tries the inboxes of other probes from here`,
+    program: 'bin/doctor.ts',
+    data: patient,
+  },
   backup: {
     usage: 'FILE',
     summary: 'writes the database and the keys into one file, while the coordinator runs',
@@ -83,7 +98,7 @@ ${Object.entries(commands)
 
 mailscout COMMAND --help names its settings. The manual is ${manual('README.md')}`
 
-const [name = '--help', ...words] = process.argv.slice(2)
+if (name === 'doctor' && words.length === 0) words.push(patient)
 const command = Object.hasOwn(commands, name) ? commands[name] : undefined
 const isHelp = (word: string) => ['--help', '-h', 'help'].includes(word)
 if (name === '--version') console.log(version)

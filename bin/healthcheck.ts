@@ -1,21 +1,24 @@
 /**
- * A container's health check: `healthcheck.ts [URL]`. A part with a web port must report that it is ready
- * (the default is the coordinator's own port); a mail system (`smtp://HOST:PORT`) must greet. Otherwise it
+ * A container's health check: `healthcheck.ts [URL]`. Its coordinator or probe must be
+ * ready; a mail system (`smtp://HOST:PORT`) must greet. Otherwise it
  * prints what is wrong, which `docker inspect` shows, and exits with 1.
  */
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { causeMessage } from '../common/errors.ts'
+import { askLocalStatus } from '../probe/local-status.ts'
 
 /** Less than the limit in the Dockerfile, so that the reason is still printed. */
 const signal = AbortSignal.timeout(4_000)
 
 const [target = `http://127.0.0.1:${process.env.PORT ?? 8080}/readyz`] = process.argv.slice(2)
 const url = new URL(target)
+const isProbe = process.argv.length === 2 && Boolean(process.env.MAILSCOUT_COORDINATORS) && !process.env.PORT
 try {
-  await (url.protocol === 'smtp:' ? greeted(url) : ready(url))
+  if (isProbe) await askLocalStatus(process.env.DATA_DIR ?? './data', signal)
+  else await (url.protocol === 'smtp:' ? greeted(url) : ready(url))
 } catch (error) {
-  console.error(`${target}: ${causeMessage(error)}`)
+  console.error(`${isProbe ? 'probe' : target}: ${causeMessage(error)}`)
   process.exit(1)
 }
 process.exit(0)

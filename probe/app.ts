@@ -21,6 +21,7 @@ import { createSmtpInbox } from './inbox/smtp.ts'
 import { type Coordination, createCoordination } from './link/coordination.ts'
 import { enrol } from './link/enrol.ts'
 import { type Identity, loadIdentity, loadProbeKey } from './link/identity.ts'
+import { serveLocalStatus } from './local-status.ts'
 import { readStatus } from './status.ts'
 import { startStatusServer } from './status-server.ts'
 import { openStore, type Store } from './store.ts'
@@ -67,6 +68,7 @@ export async function startProbe(options: ProbeOptions): Promise<RunningProbe> {
   })
   const parts = { identity, coordination, tester, inbox, runtime }
   const status = config.status && (await startStatusServer(config.status, () => readStatus(parts)))
+  const closeLocalStatus = serveLocalStatus(config.dataDir, () => readStatus(parts).reasons)
   const { probeId, returnAddress } = identity
   logger.info(
     { probe: probeId, return_address: returnAddress, inbox: inbox.state().detail, status: status?.address },
@@ -81,6 +83,7 @@ export async function startProbe(options: ProbeOptions): Promise<RunningProbe> {
       await Promise.race([coordination.drained(), sleep(runtime, farewellMsMax)])
       const untold = spool.depth()
       coordination.stop()
+      closeLocalStatus()
       await status?.close()
       store.close()
       logger.info({ untold }, 'the probe has stopped')

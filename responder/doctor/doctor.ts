@@ -2,8 +2,9 @@
  * mail server → lines that pipe mail into the responder → each line run as the server would, where the
  * responder looks at itself.
  */
+
+import { type Finding, fault, passed, remark } from '../../common/doctor/finding.ts'
 import { plainText } from '../../common/mail/headers.ts'
-import { type Finding, fault, passed, remark } from './finding.ts'
 import {
   findMailServer,
   findPipes,

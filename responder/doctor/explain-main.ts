@@ -1,5 +1,6 @@
 /** What `explain` does with a mail: configuration → memory, only read → explain → words. It sends nothing. */
 import { existsSync } from 'node:fs'
+import { fault, findingLines } from '../../common/doctor/finding.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { uuidv7 } from '../../common/runtime.ts'
 import { readResponderConfig } from '../config.ts'
@@ -8,7 +9,6 @@ import { drain } from '../pipe.ts'
 import { type AnswerOptions, deliveryOf } from '../pipe-answer.ts'
 import { responderVersion } from '../version.ts'
 import { explain } from './explain.ts'
-import { fault, findingLines } from './finding.ts'
 
 /** `status`: 0 with an explanation, else 75. Somebody may try this in an alias, and no mail may bounce. */
 export type Explained = { words: string; status: 0 | 75 }

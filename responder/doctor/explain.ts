@@ -1,4 +1,6 @@
 /** The decision about a mail in words for its administrator: every check in its order, and what to do. */
+
+import { type Finding, fault, passed, remark } from '../../common/doctor/finding.ts'
 import { plainText } from '../../common/mail/headers.ts'
 import {
   answersPerHourMax,
@@ -9,7 +11,6 @@ import {
   probeAnswersPerHourMax,
   type Question,
 } from '../decide.ts'
-import { type Finding, fault, passed, remark } from './finding.ts'
 
 /** `answered`: whether the responder would answer this mail. */
 export type Explanation = { answered: boolean; findings: readonly Finding[] }

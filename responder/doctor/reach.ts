@@ -1,5 +1,6 @@
 /** Greets the servers by which answers leave, as an answer would, and hands no mail over. */
 import { DialogueFailure, formatWords } from '../../common/dialogue/failure.ts'
+import { type Finding, fault, passed, remark } from '../../common/doctor/finding.ts'
 import { errorMessage, isMailscoutError } from '../../common/errors.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { encodeBody } from '../../common/smtp/commands.ts'
@@ -15,7 +16,6 @@ import { atHosts } from '../../common/smtp/submit.ts'
 import type { ResponderConfig } from '../config.ts'
 import { findSendmail } from '../sendmail.ts'
 import { heloName } from '../submit.ts'
-import { type Finding, fault, passed, remark } from './finding.ts'
 
 type Config = Pick<ResponderConfig, 'submission' | 'dns' | 'envelopeFrom' | 'returnDomains'>
 type Way = { name: string; port: number; tls: TlsMode; findHosts: () => Promise<MailHost[]> }

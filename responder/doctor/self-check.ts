@@ -6,12 +6,12 @@ import { accessSync, constants, existsSync, readFileSync, rmSync, writeFileSync 
 import { userInfo } from 'node:os'
 import { dirname, join } from 'node:path'
 import type { Environment } from '../../common/config.ts'
+import { type Finding, fault, passed, remark } from '../../common/doctor/finding.ts'
 import { errorMessage } from '../../common/errors.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { type ResponderConfig, readResponderConfig, responderConfigPath } from '../config.ts'
 import { journalPath } from '../journal.ts'
 import { stateDirs } from '../memory.ts'
-import { type Finding, fault, passed, remark } from './finding.ts'
 import { reachSubmission } from './reach.ts'
 
 const nodeMajorMin = 18

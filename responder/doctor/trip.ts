@@ -2,13 +2,14 @@
  * A mail of our own: out as answers go, in by the mail server, and through the pipe. Its token is signed by
  * nobody and its sender is that of answers, so no responder answers it and nobody gets a bounce.
  */
+
+import { type Finding, fault, passed, remark } from '../../common/doctor/finding.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { domainOf } from '../../common/mail/headers.ts'
 import { buildTestMail } from '../../common/mail/test-mail.ts'
 import { type Runtime, sleep, uuidv7 } from '../../common/runtime.ts'
 import type { ResponderConfig } from '../config.ts'
 import type { Submit } from '../submit.ts'
-import { type Finding, fault, passed, remark } from './finding.ts'
 import { readPlainFile } from './read-plain-file.ts'
 
 export type TripParts = {

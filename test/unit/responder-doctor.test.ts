@@ -1,5 +1,6 @@
 /** The doctor on mail hosts that are tables of files, with a responder that says what the table says. */
 import { describe, expect, test } from 'vitest'
+import { findingLines } from '../../common/doctor/finding.ts'
 import {
   asSelfCheck,
   type DoctorParts,
@@ -7,7 +8,6 @@ import {
   examine,
   type Section,
 } from '../../responder/doctor/doctor.ts'
-import { findingLines } from '../../responder/doctor/finding.ts'
 import { readPlainFile } from '../../responder/doctor/read-plain-file.ts'
 
 type Host = Record<string, string | { text: string; uid?: number; mode?: number }>
@@ -246,8 +246,10 @@ test.each([
   ['mailscout-responder', 'mailscout-responder doctor --here'],
   ['/opt/mailscout-responder.cjs pipe || exit 75', '/opt/mailscout-responder.cjs doctor --here || exit 75'],
   [
-    'env MAILSCOUT_RESPONDER_CONFIG=/etc/mailscout-responder/a.json mailscout-responder 2>>/tmp/mailscout-responder.log',
-    'env MAILSCOUT_RESPONDER_CONFIG=/etc/mailscout-responder/a.json mailscout-responder doctor --here 2>>/tmp/mailscout-responder.log',
+    'env MAILSCOUT_RESPONDER_CONFIG=/etc/mailscout-responder/a.json mailscout-responder ' +
+      '2>>/tmp/mailscout-responder.log',
+    'env MAILSCOUT_RESPONDER_CONFIG=/etc/mailscout-responder/a.json mailscout-responder doctor --here ' +
+      '2>>/tmp/mailscout-responder.log',
   ],
   ['/usr/bin/node --jitless /opt/r.cjs', '/usr/bin/node --jitless /opt/r.cjs doctor --here'],
 ])('%s looks at itself as %s', (command, expected) => {

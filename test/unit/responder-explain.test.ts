@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
+import { findingLines } from '../../common/doctor/finding.ts'
 import { type Decision, decide, type Memory, type Question } from '../../responder/decide.ts'
 import { explain } from '../../responder/doctor/explain.ts'
-import { findingLines } from '../../responder/doctor/finding.ts'
 import {
   type Changes,
   makeKeys,

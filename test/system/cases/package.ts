@@ -2,10 +2,11 @@
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
-import { test } from 'node:test'
+import { before, describe, test } from 'node:test'
 import { promisify } from 'node:util'
 import { Box } from '../lab/box.ts'
 import { useLab } from '../lab/current.ts'
+import { install } from '../lab/install.ts'
 
 const expected = `installed: round trips from three regions
 PORT=8081 mailscout start
@@ -16,8 +17,10 @@ moved: round trips from three regions
 the result from before the backup: 1
 `
 
-test('an ordinary user runs what root has installed without scripts, and loses no history', async () => {
-  const box = new Box(useLab(), 'package')
+let box: Box
+
+async function installPackage(): Promise<void> {
+  box = new Box(useLab(), 'package')
   const npm = (cwd: string, ...words: string[]) => promisify(execFile)('npm', words, { cwd })
   const { stdout } = await npm(
     join(import.meta.dirname, '../../..'),
@@ -35,5 +38,47 @@ test('an ordinary user runs what root has installed without scripts, and loses n
     '--prefix=prefix',
     stdout.trim(),
   )
-  assert.equal(await box.run('installed-package.sh', {}), expected)
+}
+
+const ofNewOperator = `probes connected: 2
+ok disk
+ok probe
+ok coordinator wss://mailscout.local/probe
+ok clock
+ok DNS
+ok reverse DNS
+ok SPF
+ok way out to scout@reference.example
+ok inbox rt@eu.probe.example
+ok inbox rt@us.probe.example
+ok disk
+ok keys
+ok database
+ok clock
+ok coordinator http://127.0.0.1:8080
+ok public address https://mailscout.local
+monitor: up
+FAULT probe
+FAULT reverse DNS
+FAULT SPF
+FAULT way out to scout@reference.example
+FAULT inbox rt@us.probe.example
+FAULT database
+`
+
+describe('the package', () => {
+  before(installPackage)
+
+  test('an ordinary user runs what root has installed without scripts, and loses no history', async () => {
+    assert.equal(await box.run('installed-package.sh', {}), expected)
+  })
+
+  test('its units run an installation behind a proxy, and the doctor finds what is broken', async () => {
+    install([
+      ['systemd', '/lib/systemd/systemd'],
+      ['caddy', '/usr/bin/caddy'],
+      ['jq', '/usr/bin/jq'],
+    ])
+    assert.equal(await box.run('new-operator.sh', { systemd: true }), ofNewOperator)
+  })
 })

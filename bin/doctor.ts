@@ -1,0 +1,23 @@
+/** `doctor probe [ADDRESS …]` and `doctor coordinator`, with the settings of that part. Status 1: a fault. */
+import { tellFindings } from '../common/doctor/examine.ts'
+import { type Finding, fault } from '../common/doctor/finding.ts'
+import { errorMessage } from '../common/errors.ts'
+import { systemRuntime } from '../common/runtime.ts'
+import { readCoordinatorConfig } from '../coordinator/config.ts'
+import { examineCoordinator } from '../coordinator/doctor.ts'
+import { readProbeConfig } from '../probe/config.ts'
+import { examineProbe } from '../probe/doctor/doctor.ts'
+
+async function examinePart([part, ...addresses]: string[]): Promise<Finding[]> {
+  if (part === 'probe') return await examineProbe(readProbeConfig(process.env), systemRuntime, addresses)
+  if (part === 'coordinator')
+    return await examineCoordinator(readCoordinatorConfig(process.env), systemRuntime)
+  return [
+    fault('which part is to be examined?', 'Say: doctor probe, doctor coordinator or responder doctor.'),
+  ]
+}
+
+const findings = await examinePart(process.argv.slice(2)).catch((error: unknown) => [
+  fault(errorMessage(error), 'Run this with the environment of the service.'),
+])
+process.exit(tellFindings(findings, (text) => process.stdout.write(text)))

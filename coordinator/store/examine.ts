@@ -1,0 +1,21 @@
+/** What the doctor asks a database. It migrates nothing. */
+import type { Sql } from './connection.ts'
+import { only } from './listing.ts'
+import { migrationsFolder, readMigrations, readRecorded, refuseForeignHistory } from './migrate.ts'
+import { ownerRole } from './roles.ts'
+
+type Facts = { version: string; size: string; now_ms: number }
+
+/** `sql`: a transaction. Throws where this program would refuse the database. */
+export async function examineDatabase(sql: Sql): Promise<Facts & { migrationsDue: number }> {
+  const known = await readMigrations(migrationsFolder)
+  const isMade = (await sql`select from pg_class where relname = 'schema_migrations'`).length > 0
+  if (isMade) await sql`set local role ${sql(ownerRole)}`
+  const recorded = isMade ? await readRecorded(sql) : []
+  refuseForeignHistory(recorded, known)
+  await sql`reset role`
+  const facts = await sql<Facts[]>`
+    select current_setting('server_version') as version,
+      pg_size_pretty(pg_database_size(current_database())) as size, clock_timestamp() as now_ms`
+  return { ...only(facts), migrationsDue: known.length - recorded.length }
+}

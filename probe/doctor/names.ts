@@ -1,0 +1,61 @@
+/** What mail servers look up about a probe before they take its mail. */
+import { Resolver } from 'node:dns/promises'
+import { isIPv6 } from 'node:net'
+import { networkInterfaces } from 'node:os'
+import { examine } from '../../common/doctor/examine.ts'
+import { type Finding, fault, passed, remark } from '../../common/doctor/finding.ts'
+import { checkTarget, createAddressPolicy } from '../../common/smtp/address-policy.ts'
+import { checkSpf, type SpfRecords } from './spf.ts'
+
+export async function examineNames(domain: string, servers: readonly string[]): Promise<Finding[]> {
+  const resolver = new Resolver({ timeout: 3000, tries: 1 })
+  if (servers.length > 0) resolver.setServers(servers)
+  const dns = recordsOf(resolver)
+  const exchangers = await dns.exchangers(domain)
+  const named = [...new Set((await Promise.all([domain, ...exchangers].map(dns.addresses))).flat())]
+  if (named.length === 0)
+    return [
+      fault(
+        `DNS: ${resolver.getServers().join(', ')} gives no address for mail to ${domain}`,
+        'Give it an MX and an A record. If it has them, check MAILSCOUT_DNS or /etc/resolv.conf.',
+      ),
+    ]
+  const findings = [passed(`DNS: ${domain} leads to ${named.join(', ')}`)]
+  const own = Object.values(networkInterfaces())
+    .flatMap((addresses = []) => addresses.map(({ address }) => address))
+    .filter((ip) => named.includes(ip) || checkTarget(ip, 25, createAddressPolicy()).allowed)
+  if (own.length === 0)
+    findings.push(remark(`this machine has no public address: it is taken to send from that of ${domain}`))
+  for (const ip of own.length > 0 ? own : named)
+    findings.push(await examineReverse(ip, domain, resolver), await examineSpf(ip, domain, dns))
+  return findings
+}
+
+const recordsOf = (resolver: Resolver): SpfRecords => ({
+  texts: async (name) => (await resolver.resolveTxt(name).catch(() => [])).map((parts) => parts.join('')),
+  exchangers: async (name) =>
+    (await resolver.resolveMx(name).catch(() => [])).map(({ exchange }) => exchange),
+  addresses: async (name) => [
+    ...(await resolver.resolve4(name).catch(() => [])),
+    ...(await resolver.resolve6(name).catch(() => [])),
+  ],
+})
+
+const examineReverse = (ip: string, domain: string, resolver: Resolver) =>
+  examine('reverse DNS', `Let your provider set the PTR of ${ip} to ${domain}.`, async () => {
+    const [name] = await resolver.reverse(ip).catch(() => [])
+    if (name === undefined) throw new Error(`${ip} has no name`)
+    if ((await recordsOf(resolver).addresses(name)).includes(ip)) return `${ip} is ${name}`
+    throw new Error(`${ip} is called ${name}, which does not lead back to it`)
+  })
+
+async function examineSpf(ip: string, domain: string, dns: SpfRecords): Promise<Finding> {
+  const advice = `Publish one TXT record for ${domain}, like "v=spf1 ip${isIPv6(ip) ? 6 : 4}:${ip} -all".`
+  return {
+    pass: passed(`SPF: ${ip} may send for ${domain}`),
+    fail: fault(`SPF: ${ip} may not send for ${domain}`, advice),
+    none: fault(`SPF: ${domain} has no record`, advice),
+    invalid: fault(`SPF: the record of ${domain} is doubled, malformed or too deep`, advice),
+    unknown: remark(`SPF: the record of ${domain} has terms that are not checked here`),
+  }[await checkSpf(domain, ip, dns)]
+}

@@ -1,0 +1,88 @@
+/**
+ * The compose files of deploy/, each in a folder of its own as on a host of its own, joined by one network.
+ */
+import { execFile } from 'node:child_process'
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import type { Api } from '../../bin/api.ts'
+import { type DemoRegion, returnAddress } from '../../bin/demo.ts'
+
+export const root = join(import.meta.dirname, '../..')
+export const folder = mkdtempSync(join(tmpdir(), 'mailscout-compose-'))
+export const prefix = `scout${process.pid}`
+export const network = `${prefix}centre_default`
+/** For such a name Caddy is its own authority, and asks nobody. */
+const domain = 'mailscout.local'
+const key = 'the-key-of-the-operator-of-this-test-run'
+const authority = join(folder, 'root.crt')
+const removals: (() => Promise<unknown>)[] = []
+
+export const sh = async (line: string, cwd = folder): Promise<string> =>
+  (await promisify(execFile)('sh', ['-ec', line], { cwd, maxBuffer: 2 ** 28 })).stdout.trim()
+
+function project(name: string, kind: string, settings: Record<string, string>, override?: object) {
+  const place = join(folder, prefix + name)
+  cpSync(join(root, 'deploy', kind), place, { recursive: true })
+  writeFileSync(
+    join(place, '.env'),
+    Object.entries(settings)
+      .map((pair) => `${pair.join('=')}\n`)
+      .join(''),
+  )
+  writeFileSync(join(place, 'docker-compose.override.yml'), JSON.stringify({ version: '3.9', ...override }))
+  const compose = (words: string) => sh(`docker-compose ${words}`, place)
+  removals.push(() => compose('down -v -t 1'))
+  return compose
+}
+
+export const centre = project('centre', 'coordinator', {
+  DOMAIN: domain,
+  LISTEN: '127.0.0.1',
+  POSTGRES_PASSWORD: 'of-this-run',
+  MAILSCOUT_OPERATOR_KEY: key,
+  MAILSCOUT_REFERENCES: 'scout@reference.example=reference:2525',
+})
+
+export const trustProxy = () =>
+  centre(`exec -T proxy cat /data/caddy/pki/authorities/local/root.crt >${authority}`)
+
+const curl = `curl -sS --fail-with-body -m 15 --noproxy '*' --cacert ${authority} --resolve ${domain}:443:127.0.0.1`
+const call = async (path: string, more = '') =>
+  JSON.parse(await sh(`${curl} -H 'authorization: Bearer ${key}' ${more} 'https://${domain}${path}'`))
+export const api: Api = { get: call, post: (path, body) => call(path, `--json '${JSON.stringify(body)}'`) }
+
+/** Returns its container. */
+export async function startProbe(region: DemoRegion, token: string, listen: string): Promise<string> {
+  const container_name = `${prefix}-${region}`
+  const settings = {
+    LISTEN: listen,
+    MAILSCOUT_COORDINATORS: `wss://${domain}/probe`,
+    MAILSCOUT_ENROLMENT_TOKEN: token,
+    MAILSCOUT_RETURN_ADDRESS: returnAddress(region),
+    MAILSCOUT_ALLOW_TARGETS: '10.0.0.0/8,172.16.0.0/12,192.168.0.0/16',
+    MAILSCOUT_NTP: 'off',
+    NODE_EXTRA_CA_CERTS: '/root.crt',
+  }
+  await project(region, 'probe', settings, {
+    services: { probe: { container_name, volumes: [`${authority}:/root.crt:ro`] } },
+    networks: { default: { external: true, name: network } },
+  })('up -d')
+  return container_name
+}
+
+/** Returns its container. */
+export async function startMailSystem(name: string, config: object): Promise<string> {
+  const file = join(folder, `${name}.json`)
+  writeFileSync(file, JSON.stringify({ ...config, state_dir: '/data' }))
+  const container = await sh(`docker run -d --no-healthcheck --network ${network} --network-alias ${name} \
+    -v ${file}:/etc/mailscout/responder.json:ro mailscout node responder/main.ts sink --listen 0.0.0.0:2525`)
+  removals.push(() => sh(`docker rm -f ${container}`))
+  return container
+}
+
+export async function removeAll(): Promise<void> {
+  for (const remove of removals.toReversed()) await remove()
+  rmSync(folder, { recursive: true })
+}
