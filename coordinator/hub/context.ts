@@ -25,8 +25,6 @@ export type Session = {
   send(frame: CoordinatorFrame): void
   /** Of the last manifest. The probe asks for the pages that it lacks. */
   shelves: readonly Shelf[]
-  /** The manifest that is being made. The next one starts from its shelves. */
-  making?: Promise<void>
   /** The version of the manifest last sent. */
   manifestVersion: number
   /** Jobs sent of late, with their expiry, so that none is sent twice before the probe answers. */

@@ -11,6 +11,7 @@ import { seal } from '../../common/wire/seal.ts'
 import type { Spots } from '../store/announce.ts'
 import { countOrders, markShelves, readShelves } from '../store/orders.ts'
 import type { HubContext, Session, Shelf } from './context.ts'
+import { inTurn } from './in-turn.ts'
 
 const spots = 2 ** 16
 /** Half of what a page takes, because shelves fill unevenly. One that is fuller gets a second page. */
@@ -61,17 +62,9 @@ async function refill(
       shelves[shelf / width] = { size, mark, pages: await sign(context, session, assignments) }
     }
   }
+  // After a start all probes want their orders at once, and would take every connection to the database.
   while (places.length > 0) await inTurn(context, refillNext)
   return shelves
-}
-
-const turns = new WeakMap<HubContext, Promise<void>>()
-
-/** After a start all probes want their orders at once, and would take every connection to the database. */
-function inTurn(context: HubContext, work: () => Promise<void>): Promise<void> {
-  const turn = turns.get(context)?.then(work, work) ?? work()
-  turns.set(context, turn)
-  return turn
 }
 
 async function sign({ keys }: HubContext, { probe, version }: Session, assignments: Assignment[]) {

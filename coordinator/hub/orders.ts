@@ -9,6 +9,7 @@ import type { Spots } from '../store/announce.ts'
 import { versionManifest } from '../store/orders.ts'
 import { markJobsSent, markJobTaken, readJobsToSend, testsNowAtOnce } from '../store/probe-link.ts'
 import type { HubContext, Session } from './context.ts'
+import { inTurn } from './in-turn.ts'
 import { currentShelves, hashesOn, pagesOn } from './order-pages.ts'
 
 /**
@@ -16,9 +17,8 @@ import { currentShelves, hashesOn, pagesOn } from './order-pages.ts'
  * `changed`, only those spots are looked at, and only a new version is sent.
  */
 export function sendManifest(context: HubContext, session: Session, changed?: Spots): Promise<void> {
-  const make = () => makeManifest(context, session, changed)
-  session.making = session.making?.then(make, make) ?? make()
-  return session.making
+  // Each starts from the shelves of the one before.
+  return inTurn(session, () => makeManifest(context, session, changed))
 }
 
 async function makeManifest(

@@ -26,10 +26,11 @@ export async function startHub(context: HubContext, httpServer: Server): Promise
   const sockets = new WebSocketServer({
     WebSocket: ProbeSocket,
     noServer: true,
+    clientTracking: false,
     maxPayload: frameBytesMax,
     perMessageDeflate: false,
   })
-  const open: Open = { context, sessions: new Map(), strangers: new Set() }
+  const open: Open = { context, all: new Set(), sessions: new Map(), strangers: new Set() }
 
   const note = (error: Error) => logger.debug({ reason: error.message }, 'probe link')
   const onUpgrade = (request: IncomingMessage, socket: Duplex, head: Buffer) => {
@@ -44,14 +45,14 @@ export async function startHub(context: HubContext, httpServer: Server): Promise
   }
   httpServer.on('upgrade', onUpgrade)
   const stopWaking = await wakeSessions(context, open.sessions)
-  const stopBeating = keepAlive(context, sockets.clients)
+  const stopBeating = keepAlive(context, open.all)
   return {
     sessions: open.sessions,
     async close() {
       httpServer.off('upgrade', onUpgrade)
       stopBeating()
       await stopWaking()
-      for (const socket of sockets.clients) {
+      for (const socket of open.all) {
         socket.close(closeCodes.goingAway, 'the coordinator stops')
         socket.once(
           'close',

@@ -8,6 +8,7 @@ import { type CoordinatorFrame, readProbeFrame, wireVersion, writeFrame } from '
 import { closeCodes } from './close-codes.ts'
 import type { HubContext, OpenSession, Session } from './context.ts'
 import type { Challenged } from './handshake.ts'
+import { inTurn } from './in-turn.ts'
 import { sendManifest } from './orders.ts'
 import { type Connection, receive } from './session.ts'
 
@@ -16,7 +17,12 @@ const framesQueuedMax = 2000
 const strangersFramesMax = 200
 
 /** The open connections: sessions by probe, and those who have not proved who they are. */
-export type Open = { context: HubContext; sessions: Map<string, OpenSession>; strangers: Set<ProbeSocket> }
+export type Open = {
+  context: HubContext
+  all: Set<ProbeSocket>
+  sessions: Map<string, OpenSession>
+  strangers: Set<ProbeSocket>
+}
 
 export class ProbeSocket extends WebSocket implements Connection {
   challenged: Challenged | null = null
@@ -26,17 +32,25 @@ export class ProbeSocket extends WebSocket implements Connection {
   beatMs = 0
   renewedMs = 0
   #open!: Open
-  #queue: Promise<void> | undefined
   #waiting = 0
 
   serve(open: Open): void {
     this.#open = open
+    open.all.add(this)
     open.strangers.add(this)
     this.#hear()
     this.beatMs = this.heardMs
     this.renewedMs = this.heardMs
-    // An emitter calls its listeners as methods.
-    this.on('message', this.#read).on('pong', this.#hear).on('error', this.#note).on('close', this.#leave)
+  }
+
+  /** In the place of four listeners on each socket. */
+  override emit(event: string | symbol, ...values: unknown[]): boolean {
+    if (event === 'message') this.#read(values[0] as RawData, values[1] === true)
+    if (event === 'pong') this.#hear()
+    if (event === 'close') this.#leave()
+    if (event !== 'error') return super.emit(event, ...values)
+    this.#open.context.logger.debug({ reason: errorMessage(values[0]) }, 'probe link')
+    return true
   }
 
   sendFrame(frame: CoordinatorFrame): void {
@@ -59,13 +73,10 @@ export class ProbeSocket extends WebSocket implements Connection {
     this.heardMs = this.#open.context.runtime.monotonicMs()
   }
 
-  #note(error: Error): void {
-    this.#open.context.logger.debug({ reason: error.message }, 'probe link')
-  }
-
   #leave(): void {
-    const { context, sessions, strangers } = this.#open
+    const { context, all, sessions, strangers } = this.#open
     const probe = this.session?.probe
+    all.delete(this)
     strangers.delete(this)
     if (probe === undefined || sessions.get(probe.id)?.socket !== this) return
     sessions.delete(probe.id)
@@ -81,14 +92,14 @@ export class ProbeSocket extends WebSocket implements Connection {
     }
     // Frames that a stranger sent before it was refused are not handled any more.
     const isHeard = () => this.session !== null || this.readyState === this.OPEN
-    this.#queue = Promise.resolve(this.#queue)
-      .then(() =>
-        isHeard() ? receive(this.#open.context, this, readProbeFrame(data.toString())) : undefined,
-      )
-      .catch((error: unknown) => this.#refuse(error))
-      .finally(() => {
-        if (--this.#waiting === 0) this.#queue = undefined
-      })
+    void inTurn(this, async () => {
+      try {
+        if (isHeard()) await receive(this.#open.context, this, readProbeFrame(data.toString()))
+      } catch (error) {
+        this.#refuse(error)
+      }
+      this.#waiting--
+    })
   }
 
   #refuse(error: unknown): void {
