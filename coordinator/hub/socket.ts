@@ -12,9 +12,8 @@ import { inTurn } from './in-turn.ts'
 import { sendManifest } from './orders.ts'
 import { type Connection, receive } from './session.ts'
 
-/** Frames that may wait while one is handled. Each job is answered, and 600 may be sent at once. */
-const framesQueuedMax = 2000
-const strangersFramesMax = 200
+/** Frames that may wait while one is handled. Beyond that a probe has to wait, and a stranger to go. */
+const framesQueuedMax = 200
 
 /** The open connections: sessions by probe, and those who have not proved who they are. */
 export type Open = {
@@ -86,10 +85,12 @@ export class ProbeSocket extends WebSocket implements Connection {
   /** Handles one frame after the other, so that no acknowledgement overtakes what it acknowledges. */
   #read(data: RawData, isBinary: boolean): void {
     this.#hear()
-    if (isBinary || ++this.#waiting > (this.session === null ? strangersFramesMax : framesQueuedMax)) {
+    const isFull = ++this.#waiting > framesQueuedMax
+    if (isBinary || (isFull && this.session === null)) {
       this.close(closeCodes.policy, isBinary ? 'frames are text' : 'too many frames')
       return
     }
+    if (isFull) this.pause()
     // Frames that a stranger sent before it was refused are not handled any more.
     const isHeard = () => this.session !== null || this.readyState === this.OPEN
     void inTurn(this, async () => {
@@ -98,7 +99,7 @@ export class ProbeSocket extends WebSocket implements Connection {
       } catch (error) {
         this.#refuse(error)
       }
-      this.#waiting--
+      if (--this.#waiting < framesQueuedMax / 2 && this.isPaused) this.resume()
     })
   }
 

@@ -6,6 +6,7 @@ import { lateAfterMs } from '../core/history.ts'
 import { isPass } from '../core/judgement/verdict.ts'
 import type { Sql } from './connection.ts'
 import { domainOf, ofTarget, servicePort, targetDomain } from './monitors.ts'
+import { isJobOf } from './probe-link.ts'
 
 export type AdmittedResult = TestResult & { customer_id: string }
 
@@ -32,7 +33,7 @@ export async function findGivenJobs(
       ${servicePort(sql, sql`m.kind`, sql`m.target`)} as port
     from jobs j
     join monitors m on m.customer_id = j.customer_id and m.id = j.monitor_id
-    where j.id = any(${jobIds}::uuid[]) and j.probe_id = ${probeId}`
+    where j.id = any(${jobIds}::uuid[]) and ${isJobOf(sql, probeId)}`
   return new Map(rows.map((job) => [job.id, job]))
 }
 

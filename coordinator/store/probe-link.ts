@@ -137,6 +137,9 @@ export async function readJobsToSend(sql: Sql, probeId: string): Promise<JobToSe
   }))
 }
 
+/** For jobs that are named by id. As text, or in a burst the planner reads all jobs of the probe for each. */
+export const isJobOf = (sql: Sql, probeId: string): Part => sql`probe_id::text = ${probeId}`
+
 /** What a crash forgets is sent again, and the probe knows a job by its id. */
 const withoutWaitingForDisk = (sql: Sql): Part => sql`returning set_config('synchronous_commit', 'off', true)`
 
@@ -146,7 +149,7 @@ export async function markJobsSent(sql: Sql, jobIds: string[]): Promise<void> {
 
 export async function markJobTaken(sql: Sql, probeId: string, jobId: string): Promise<void> {
   await sql`
-    update jobs set taken_at = now() where id = ${jobId} and probe_id = ${probeId}
+    update jobs set taken_at = now() where id = ${jobId} and ${isJobOf(sql, probeId)}
     ${withoutWaitingForDisk(sql)}`
 }
 

@@ -65,6 +65,7 @@ export async function benchDashboardQueries(): Promise<Row> {
       lockMsMax: 0,
     } as const
     const owner = connect(embedded.connection, session)
+    await owner`select add_result_week(now() - n * interval '1 week') from generate_series(1, 13) n`
     await addLargeInstallation(owner, size)
     // As autovacuum would do within minutes.
     await owner`analyze`

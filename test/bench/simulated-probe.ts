@@ -37,14 +37,14 @@ export class SimulatedProbe {
   readonly #socket: WebSocket
   readonly #sent = new Map<string, number>()
   readonly #waiting: TestResult[] = []
-  #pages = new Map<string, { monitors: string[]; originsMs: number[] } | undefined>()
+  #pages = new Map<string, { monitors: string[]; originsMs: number[]; firstsMs: number[] } | undefined>()
   #installation = ''
 
   constructor(self: Enrolled, port: number) {
     this.#self = self
     this.#socket = new WebSocket(`ws://127.0.0.1:${port}/probe`)
     this.#socket.on('open', () =>
-      this.#send({ type: 'hello', probe_id: self.id, nonce: 'n'.repeat(32), version, boot_id: 'boot' }),
+      this.send({ type: 'hello', probe_id: self.id, nonce: 'n'.repeat(32), version, boot_id: 'boot' }),
     )
     this.connected = new Promise((resolve, reject) => {
       this.#socket.on('close', (_, why) => reject(new Error(`closed: ${why}`)))
@@ -57,6 +57,7 @@ export class SimulatedProbe {
   }
 
   get assignments(): number {
+    if (this.#socket.readyState === WebSocket.CLOSED) throw new Error('a probe was cut off')
     return [...this.#pages.values()].reduce((sum, page) => sum + (page?.monitors.length ?? 0), 0)
   }
 
@@ -70,7 +71,8 @@ export class SimulatedProbe {
       page?.originsMs.forEach((originMs, n) => {
         const slot = Math.ceil((fromMs - originMs) / periodMs)
         const startMs = originMs + slot * periodMs
-        if (startMs < toMs) this.#waiting.push(passedTest(page.monitors[n] ?? '', slot, startMs))
+        if (startMs < toMs && startMs >= (page.firstsMs[n] ?? 0))
+          this.#waiting.push(passedTest(page.monitors[n] ?? '', slot, startMs))
       })
     void this.report()
   }
@@ -81,7 +83,7 @@ export class SimulatedProbe {
     this.#sent.set(id, results.length)
     const health = { ...healthy, version, clock_offset_ms: 0 }
     const body = { boot_id: 'boot', health, results, overdues: [], lates: [], controls: [] }
-    this.#send({ type: 'batch', id, batch: await seal('result_batch', body, { ...this.#signer(), id }) })
+    this.send({ type: 'batch', id, batch: await seal('result_batch', body, { ...this.#signer(), id }) })
   }
 
   close(): void {
@@ -92,14 +94,14 @@ export class SimulatedProbe {
     switch (frame.type) {
       case 'challenge':
         this.#installation = decodeJwt(frame.proof).iss ?? ''
-        return this.#send({
+        return this.send({
           type: 'prove',
           proof: await seal('probe_proof', { nonce: frame.nonce }, this.#signer()),
         })
       case 'manifest': {
         const { page_hashes } = bodyOf<Manifest>(frame.manifest)
         this.#pages = new Map(page_hashes.map((hash) => [hash, this.#pages.get(hash)]))
-        return this.#send({
+        return this.send({
           type: 'want_pages',
           hashes: page_hashes.filter((hash) => !this.#pages.get(hash)),
         })
@@ -108,7 +110,8 @@ export class SimulatedProbe {
         const { assignments } = bodyOf<Page>(frame.page)
         const monitors = assignments.map(({ plan }) => plan.monitor_id)
         const originsMs = assignments.map(({ epoch_ms, phase_ms }) => epoch_ms + phase_ms)
-        if (this.#pages.has(frame.hash)) this.#pages.set(frame.hash, { monitors, originsMs })
+        const firstsMs = assignments.map((one) => one.epoch_ms + one.phase_ms + one.first_slot * periodMs)
+        if (this.#pages.has(frame.hash)) this.#pages.set(frame.hash, { monitors, originsMs, firstsMs })
         return
       }
       case 'job': {
@@ -116,7 +119,7 @@ export class SimulatedProbe {
         const asJob = { cause: 'job', job_id: id, generation: null, slot: null, slot_at: null } as const
         if (cause !== 'routes')
           this.#waiting.push({ ...passedTest(plan.monitor_id, 0, runtime.wallMs()), ...asJob })
-        return this.#send({ type: 'job_taken', job_id: id })
+        return this.send({ type: 'job_taken', job_id: id })
       }
       case 'ack':
         this.counts.taken += (this.#sent.get(frame.batch_id) ?? 0) - frame.refused.length
@@ -133,7 +136,7 @@ export class SimulatedProbe {
     return { key, issuer: id, audience: this.#installation, issuedAtMs: runtime.wallMs() }
   }
 
-  #send(frame: object): void {
+  send(frame: object): void {
     this.#socket.send(JSON.stringify({ v: 1, ...frame }))
   }
 }

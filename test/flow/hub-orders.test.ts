@@ -1,4 +1,7 @@
 /** The orders of a probe with many monitors: what is signed again, and which jobs go first. */
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { decodeJwt } from 'jose'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import type { Job } from '../../common/wire/assignment.ts'
@@ -7,10 +10,12 @@ import { assignNext } from '../../coordinator/flow/assign.ts'
 import type { HubContext, OpenSession } from '../../coordinator/hub/context.ts'
 import { pagesOn } from '../../coordinator/hub/order-pages.ts'
 import { noteJobTaken, sendJobs, sendManifest } from '../../coordinator/hub/orders.ts'
+import { startHub } from '../../coordinator/hub/server.ts'
 import { wakeSessions } from '../../coordinator/hub/wake.ts'
 import { loadCoordinatorKeys } from '../../coordinator/keys.ts'
 import { insertJob } from '../../coordinator/store/judging.ts'
 import { findProbe, testsNowAtOnce } from '../../coordinator/store/probe-link.ts'
+import { type Enrolled, enrolProbes, SimulatedProbe } from '../bench/simulated-probe.ts'
 import { secretKeysOf } from '../support/api.ts'
 import { freshDatabase, type TestDatabase } from '../support/database.ts'
 import { addNewMonitors } from '../support/large-installation.ts'
@@ -92,4 +97,22 @@ test('a burst of new monitors reaches the probe whole, though its pages are spre
   await vi.waitFor(() => expect(assignments()).toHaveLength(2 * many + 1), 40_000)
   await stop()
   expect(new Set(assignments().map(({ plan }) => plan.monitor_id)).size).toBe(2 * many + 1)
+})
+
+test('a probe that sends thousands of frames at once is made to wait, and not cut off', async () => {
+  const server = createServer().listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const hub = await startHub(context, server)
+  const [enrolled] = await enrolProbes(own.admin, 1)
+  const probe = new SimulatedProbe(enrolled as Enrolled, (server.address() as AddressInfo).port)
+  await probe.connected
+  for (let n = 0; n < 2500; n++) probe.send({ type: 'applied', manifest_version: 1 })
+  const about = { customer_id: monitor.customerId, monitor_id: monitor.id, probe_id: enrolled?.id ?? '' }
+  await insertJob(own.admin, { id: uuidOf(2), ...about, cause: 'confirm', expires_in_ms: 90_000 })
+  probe.send({ type: 'job_taken', job_id: uuidOf(2) })
+  const taken = () => own.admin`select from jobs where id = ${uuidOf(2)} and taken_at is not null`
+  await vi.waitFor(async () => expect(await taken()).toHaveLength(1), 20_000)
+  expect([...hub.sessions.values()]).toMatchObject([{ socket: { readyState: 1 } }])
+  await hub.close()
+  server.close()
 })
