@@ -1,4 +1,7 @@
-/** `npm run test:compose`: the files of deploy/ on a real Docker, with each container killed and cut off. */
+/**
+ * `npm run test:compose`: the files of deploy/ on a real Docker, with each kind of container killed and cut
+ * off.
+ */
 import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
 import { demoRegions, responderConfig, setUpMonitor, setUpProbe } from '../../bin/demo.ts'
