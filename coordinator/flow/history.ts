@@ -43,10 +43,9 @@ export async function turnWeeks({ database, logger }: Context, retentionDays: nu
   await addComingWeeks(system)
   const days = retentionDays ?? (await defaultRetentionDays(system))
   if (!Number.isFinite(days)) return
-  for (
-    let table = await dropOldestWeek(system, days);
-    table !== null;
-    table = await dropOldestWeek(system, days)
-  )
+  for (;;) {
+    const table = await dropOldestWeek(system, days)
+    if (table === null) return
     logger.info({ table, days }, 'a week of old results was dropped')
+  }
 }

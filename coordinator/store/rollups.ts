@@ -30,12 +30,8 @@ export async function customersAfter(sql: Sql, after: string | null, limit: numb
 }
 
 /** The bin of a row of `results`. */
-export const binOf = (sql: Sql): Part =>
+const binOf = (sql: Sql): Part =>
   sql`concat_ws(' ', outcome, round(${stepsPerDoubling}::int * ln(rtt_ms + 1) / ln(2::float8)))`
-
-/** What `rollups u` hold, as `p.key` (probe), `b.key` (bin) and `b.value` (tests). */
-export const binsOfRollups = (sql: Sql): Part =>
-  sql`cross join jsonb_each(u.histograms) p cross join jsonb_each(p.value) b`
 
 /** `tests` selects customer_id, monitor_id, at, probe_id, bin and count. */
 async function write(sql: Sql, period: Period, tests: Part): Promise<void> {
@@ -76,7 +72,7 @@ const writeDay = (sql: Sql, monitors: Part, fromMs: number) =>
       select u.customer_id, u.monitor_id, u.start_at as at, p.key as probe_id, b.key as bin,
         b.value::int as count
       from ${rollupsOf(sql, monitors, 'hour', sql`start_at >= ${fromMs} and start_at < ${fromMs + dayMs}`)}
-      ${binsOfRollups(sql)}`,
+      cross join jsonb_each(u.histograms) p cross join jsonb_each(p.value) b`,
   )
 
 /** Results are found by their ids. Strays are missed, and follow as stale. */

@@ -10,7 +10,7 @@ import { only } from './listing.ts'
 import { lockMigrations } from './migrate.ts'
 import { appRole, ownerRole } from './roles.ts'
 
-export const serverRole = 'mailscout_server'
+const serverRole = 'mailscout_server'
 
 /** Returns the role to work as. */
 export async function prepareServerRole(pool: SqlPool, logger: Logger): Promise<string> {
