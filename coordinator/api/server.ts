@@ -73,7 +73,7 @@ const bodyBytesMax = 256 * 1024
 /** The longest path parameter is a UUID. */
 const parameterLengthMax = 64
 const requestMsMax = 30_000
-/** Longer than the pings of event stream and probe link, so that only dead connections are cut off. */
+/** Longer than the pings of the event stream, so that only dead connections are cut off. */
 const socketIdleMsMax = 120_000
 /** More than the 60 s of common proxies: otherwise a proxy may reuse a connection while we close it. */
 const keepAliveMs = 72_000
@@ -94,6 +94,8 @@ export async function buildServer(options: ServerOptions): Promise<ApiServer> {
     testNow: new TokenBuckets(testNowRate),
   }
   const app: ApiServer = Fastify(frameworkOptions(options)).withTypeProvider()
+  // Not for every connection: each probe would keep a timer. One that never asks ends by Node's time limit.
+  app.server.on('request', ({ socket }) => socket.setTimeout(socketIdleMsMax))
   app.setValidatorCompiler(validatorCompiler)
   app.setErrorHandler(handleError)
   refuseUnknownRoutes(app)
@@ -167,7 +169,6 @@ function frameworkOptions({ logger, runtime }: DatabaseContext): FastifyServerOp
     bodyLimit: bodyBytesMax,
     routerOptions: { maxParamLength: parameterLengthMax },
     requestTimeout: requestMsMax,
-    connectionTimeout: socketIdleMsMax,
     keepAliveTimeout: keepAliveMs,
     forceCloseConnections: true,
     genReqId: (request) => safeRequestId(request.headers['x-request-id']) ?? uuidv7(runtime),

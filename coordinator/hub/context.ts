@@ -22,7 +22,7 @@ export type Session = {
   probe: LinkedProbe
   /** Of its program. */
   version: string
-  send(frame: CoordinatorFrame): void
+  socket: Pick<WebSocket, 'close'> & { sendFrame(frame: CoordinatorFrame): void }
   /** Of the last manifest. The probe asks for the pages that it lacks. */
   shelves: readonly Shelf[]
   /** The version of the manifest last sent. */
@@ -32,5 +32,3 @@ export type Session = {
   /** Where more jobs wait than are sent at once: how many the probe must take before the next follow. */
   takenUntilMore: number
 }
-
-export type OpenSession = Session & { socket: WebSocket }

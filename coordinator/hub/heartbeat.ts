@@ -42,6 +42,6 @@ async function beat(context: HubContext, socket: ProbeSocket, nowMs: number): Pr
 
 async function renew(context: HubContext, session: Session): Promise<void> {
   const certificate = await currentCertificate(context, context.database.system, session.probe)
-  session.send({ v: wireVersion, type: 'certificate', certificate })
+  session.socket.sendFrame({ v: wireVersion, type: 'certificate', certificate })
   await sendManifest(context, session)
 }

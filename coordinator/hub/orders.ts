@@ -46,12 +46,12 @@ async function makeManifest(
       expiresAtMs: nowMs + manifestValidMs,
     },
   )
-  session.send({ v: wireVersion, type: 'manifest', manifest })
+  session.socket.sendFrame({ v: wireVersion, type: 'manifest', manifest })
 }
 
 export async function sendPages(session: Session, hashes: string[]): Promise<void> {
   for (const page of pagesOn(session.shelves, hashes)) {
-    session.send({ v: wireVersion, type: 'page', ...page })
+    session.socket.sendFrame({ v: wireVersion, type: 'page', ...page })
     // There may be thousands, and others are waiting.
     await setImmediate()
   }
@@ -85,7 +85,7 @@ export async function sendJobs(context: HubContext, session: Session): Promise<v
         id,
       },
     )
-    session.send({ v: wireVersion, type: 'job', job })
+    session.socket.sendFrame({ v: wireVersion, type: 'job', job })
   }
   await markJobsSent(
     database.system,

@@ -39,7 +39,7 @@ export async function sendSecrets(
     audience: probe.id,
     issuedAtMs: runtime.wallMs(),
   })
-  session.send({ v: wireVersion, type: 'secrets', secrets })
+  session.socket.sendFrame({ v: wireVersion, type: 'secrets', secrets })
 }
 
 /** By secret. What cannot be decrypted is left out, and the log says why. */

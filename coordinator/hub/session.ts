@@ -1,7 +1,7 @@
 /** The frames of one connection: first the handshake, then reports. Each handler checks who may send it. */
 import { type ErrorCode, MailscoutError } from '../../common/errors.ts'
 import { uuidv7 } from '../../common/runtime.ts'
-import { type CoordinatorFrame, type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
+import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { knowsMembersOf02 } from '../../common/wire/knows.ts'
 import { open } from '../../common/wire/seal.ts'
 import { ingestBatch, withClockKnown } from '../flow/ingest.ts'
@@ -13,11 +13,10 @@ import { type Challenged, challenge, checkProof, currentCertificate, enrol, sign
 import { noteJobTaken, sendJobs, sendPages } from './orders.ts'
 import { sendSecrets } from './secrets.ts'
 
-export type Connection = {
+export type Connection = Session['socket'] & {
   challenged: Challenged | null
   /** Null until the probe has proved its identity. */
   session: Session | null
-  sendFrame(frame: CoordinatorFrame): void
   opened(session: Session): void
 }
 
@@ -34,7 +33,7 @@ export async function receive(context: HubContext, connection: Connection, frame
   if (frame.type === 'prove' && challenged !== null) {
     await checkProof(context, challenged, frame)
     connection.challenged = null
-    connection.session = await welcome(context, challenged, connection.sendFrame.bind(connection))
+    connection.session = await welcome(context, challenged, connection)
     connection.opened(connection.session)
     return await sendJobs(context, connection.session)
   }
@@ -44,14 +43,14 @@ export async function receive(context: HubContext, connection: Connection, frame
 async function welcome(
   context: HubContext,
   { probe, version }: Challenged,
-  send: Session['send'],
+  socket: Session['socket'],
 ): Promise<Session> {
   const { database, runtime, coordinatorId } = context
   const session: Session = {
     id: uuidv7(runtime),
     probe,
     version,
-    send,
+    socket,
     shelves: [],
     manifestVersion: 0,
     takenUntilMore: Number.POSITIVE_INFINITY,
@@ -63,7 +62,7 @@ async function welcome(
     return await currentCertificate(context, sql, probe)
   })
   const known = knowsMembersOf02(version) ? { version: ownVersion } : {}
-  send({ v: wireVersion, type: 'welcome', server_time: runtime.wallMs(), certificate, ...known })
+  socket.sendFrame({ v: wireVersion, type: 'welcome', server_time: runtime.wallMs(), certificate, ...known })
   return session
 }
 
@@ -105,5 +104,5 @@ async function receiveBatch(
   const batch = await withClockKnown(context.database.system, body, issuedAtMs)
   const refused: { id: string; code: ErrorCode; detail: string }[] = await ingestBatch(context, probe, batch)
   await saveHealth(context.database.system, probe.id, batch.health)
-  session.send({ v: wireVersion, type: 'ack', batch_id: frame.id, refused })
+  session.socket.sendFrame({ v: wireVersion, type: 'ack', batch_id: frame.id, refused })
 }

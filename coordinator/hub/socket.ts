@@ -6,7 +6,7 @@ import { type RawData, WebSocket } from 'ws'
 import { errorMessage, isMailscoutError } from '../../common/errors.ts'
 import { type CoordinatorFrame, readProbeFrame, wireVersion, writeFrame } from '../../common/wire/frames.ts'
 import { closeCodes } from './close-codes.ts'
-import type { HubContext, OpenSession, Session } from './context.ts'
+import type { HubContext, Session } from './context.ts'
 import type { Challenged } from './handshake.ts'
 import { inTurn } from './in-turn.ts'
 import { sendManifest } from './orders.ts'
@@ -19,7 +19,7 @@ const framesQueuedMax = 200
 export type Open = {
   context: HubContext
   all: Set<ProbeSocket>
-  sessions: Map<string, OpenSession>
+  sessions: Map<string, Session>
   strangers: Set<ProbeSocket>
 }
 
@@ -62,7 +62,7 @@ export class ProbeSocket extends WebSocket implements Connection {
     const { context, sessions, strangers } = this.#open
     strangers.delete(this)
     sessions.get(session.probe.id)?.socket.close(closeCodes.superseded, 'a newer session has taken over')
-    sessions.set(session.probe.id, Object.assign(session, { socket: this }))
+    sessions.set(session.probe.id, session)
     context.logger.info({ probe: session.probe.id, name: session.probe.name }, 'probe connected')
     // Beside the frames: large orders take longer to sign than a batch may wait for its answer.
     sendManifest(context, session).catch((error: unknown) => this.#refuse(error))

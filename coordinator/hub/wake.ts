@@ -4,13 +4,13 @@ import { sleep } from '../../common/runtime.ts'
 import type { Channels, Spots } from '../store/announce.ts'
 import { findProbe } from '../store/probe-link.ts'
 import { closeCodes } from './close-codes.ts'
-import type { HubContext, OpenSession, Session } from './context.ts'
+import type { HubContext, Session } from './context.ts'
 import { sendJobs, sendManifest } from './orders.ts'
 
 /** Returns how to stop it. */
 export async function wakeSessions(
   context: HubContext,
-  sessions: ReadonlyMap<string, OpenSession>,
+  sessions: ReadonlyMap<string, Session>,
 ): Promise<() => Promise<void>> {
   const { database, logger } = context
   const stale = new WeakMap<Session, Spots>()
@@ -26,7 +26,7 @@ export async function wakeSessions(
     if (orders !== undefined) stale.set(session, joined(stale.get(session) ?? [], orders))
     await wake(session)
   }
-  const wake = async (session: OpenSession) => {
+  const wake = async (session: Session) => {
     // The probe was retired, or its key was taken away so that it can enrol again.
     if ((await findProbe(database.system, session.probe.id))?.key_id !== session.probe.key_id)
       return session.socket.close(closeCodes.policy, 'PROBE_UNKNOWN')

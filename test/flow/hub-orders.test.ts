@@ -1,4 +1,5 @@
 /** The orders of a probe with many monitors: what is signed again, and which jobs go first. */
+
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -6,8 +7,9 @@ import { decodeJwt } from 'jose'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import type { Job } from '../../common/wire/assignment.ts'
 import type { Manifest, Page } from '../../common/wire/documents.ts'
+import type { CoordinatorFrame } from '../../common/wire/frames.ts'
 import { assignNext } from '../../coordinator/flow/assign.ts'
-import type { HubContext, OpenSession } from '../../coordinator/hub/context.ts'
+import type { HubContext, Session } from '../../coordinator/hub/context.ts'
 import { pagesOn } from '../../coordinator/hub/order-pages.ts'
 import { noteJobTaken, sendJobs, sendManifest } from '../../coordinator/hub/orders.ts'
 import { startHub } from '../../coordinator/hub/server.ts'
@@ -52,11 +54,13 @@ async function connect() {
     version: '0.2.0',
     shelves: [],
     jobsSent: new Map(),
-    send(frame: Parameters<OpenSession['send']>[0]) {
-      if (frame.type === 'manifest') manifests.push(bodyOf(frame.manifest))
-      if (frame.type === 'job') jobs.push(bodyOf(frame.job))
+    socket: {
+      sendFrame(frame: CoordinatorFrame) {
+        if (frame.type === 'manifest') manifests.push(bodyOf(frame.manifest))
+        if (frame.type === 'job') jobs.push(bodyOf(frame.job))
+      },
     },
-  } as unknown as OpenSession
+  } as unknown as Session
   await sendManifest(context, session)
   const assignments = () =>
     [...pagesOn(session.shelves, manifests.at(-1)?.page_hashes ?? [])].flatMap(

@@ -75,6 +75,7 @@ async function meet(identity: Identity, aheadMs: () => number) {
     session: null,
     sendFrame: (frame) => heard.push(frame),
     opened: () => {},
+    close: () => {},
   }
   const wallMs = (): number => systemRuntime.wallMs() + aheadMs()
   const hello = greet(identity, 'n'.repeat(32), 'test', 'boot-1')
