@@ -11,7 +11,6 @@ import type { Sql } from '../store/connection.ts'
 import { claimIdempotencyKey, type IdempotencyKey, keepAnswer } from '../store/idempotency.ts'
 import type { Whose } from '../store/listing.ts'
 import { withRetry } from '../store/retry.ts'
-import { actorOf } from './auth.ts'
 import type { ApiContext } from './context.ts'
 import { fieldFault } from './problem.ts'
 
@@ -56,7 +55,8 @@ export async function change<T>(
     await insertAudit(sql, {
       id: uuidv7(runtime),
       customer_id: changed.customer_id,
-      actor: actorOf(request.identity),
+      actor: request.identity.name,
+      api_key_id: request.identity.key_id,
       action,
       object: changed.object,
       detail: changed.detail ?? {},
@@ -88,8 +88,9 @@ function idempotencyKeyOf(request: FastifyRequest): IdempotencyKey | undefined {
   if (request.method !== 'POST' || header === undefined) return undefined
   if (typeof header !== 'string' || !keyPattern.test(header))
     throw fieldFault('Idempotency-Key', 'must be 1 to 255 printable characters without spaces, like a UUID')
+  const secret = request.headers[request.identity.bySession ? 'cookie' : 'authorization']
+  const body = JSON.stringify(request.body ?? {}, hidePasswords(secret ?? ''))
   // Ids in capitals are the same ids.
-  const body = JSON.stringify(request.body ?? {}, hidePasswords(request.headers.authorization ?? ''))
   const text = `${request.method} ${request.url.toLowerCase()}\n${body}`
   return {
     api_key_id: request.identity.key_id,
@@ -99,8 +100,8 @@ function idempotencyKeyOf(request: FastifyRequest): IdempotencyKey | undefined {
 }
 
 /**
- * A plain hash would tell a stolen database whether a password was guessed. The API key of the request is not
- * in there, and a repeated request has the same.
+ * A plain hash would tell a stolen database whether a password was guessed. The key or cookie of the request
+ * is not in there, and a repeated request has the same.
  */
 const hidePasswords = (apiKey: string) => (name: string, value: unknown) =>
   name === 'password' ? createHmac('sha256', apiKey).update(String(value)).digest('base64url') : value

@@ -24,6 +24,6 @@ export function addSecurityHeaders(app: FastifyInstance): void {
     reply.header('x-request-id', request.id)
     if (request.url.startsWith('/docs')) reply.header('content-security-policy', referencePolicy)
     // What the API answers depends on the key and the moment.
-    if (request.url.startsWith('/v1')) reply.header('cache-control', 'no-store')
+    if (/^\/(v1|session)/.test(request.url)) reply.header('cache-control', 'no-store')
   })
 }

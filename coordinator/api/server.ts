@@ -6,6 +6,7 @@
  *
  * The probe link attaches itself to `app.server` and takes the WebSocket upgrades at /probe.
  */
+
 import type { Socket } from 'node:net'
 import Fastify, {
   type FastifyReply,
@@ -50,9 +51,11 @@ import { registerResponder } from './routes/responder.ts'
 import { registerResponderFiles } from './routes/responder-files.ts'
 import { registerResults } from './routes/results.ts'
 import { registerServiceLevels } from './routes/service-levels.ts'
+import { registerSession } from './routes/session.ts'
 import { registerSmsTests } from './routes/sms-tests.ts'
 import { registerStream } from './routes/stream.ts'
 import { addSecurityHeaders } from './security-headers.ts'
+import { requireOwnOrigin } from './session-cookie.ts'
 import { validatorCompiler } from './validation.ts'
 
 export type ServerOptions = DatabaseContext & {
@@ -90,7 +93,7 @@ export async function buildServer(options: ServerOptions): Promise<ApiServer> {
     ...options,
     live,
     backing,
-    authenticator: createAuthenticator(database, runtime),
+    authenticator: createAuthenticator(database, runtime, options.keys.rootKid),
     testNow: new TokenBuckets(testNowRate),
   }
   const app: ApiServer = Fastify(frameworkOptions(options)).withTypeProvider()
@@ -108,6 +111,7 @@ export async function buildServer(options: ServerOptions): Promise<ApiServer> {
   await app.register(async (v1) => registerV1(v1.withTypeProvider(), context, options.requestRate), {
     prefix: '/v1',
   })
+  registerSession(app, context)
   registerResponderFiles(app, context)
   registerPhonePages(app, context)
   await serveReference(app)
@@ -153,11 +157,13 @@ function guard(app: ApiServer, context: ApiContext, rate: TokenBuckets): void {
     if (route.config?.needs === undefined) throw new Error(`${route.url} does not say what key it needs`)
   })
   app.addHook('onRequest', async (request) => {
-    request.identity = await context.authenticator.authenticate(request.headers.authorization)
+    request.identity = await context.authenticator.authenticate(request.headers)
+    const onlyReads = request.method === 'GET' || request.method === 'HEAD'
+    if (request.identity.bySession && !onlyReads) requireOwnOrigin(request.headers, context.setup.publicUrl)
     const allowed = rate.take(request.identity.key_id, context.runtime.monotonicMs())
     if (!allowed.taken) throw new RateLimited('This key sends too many requests', allowed.retryAfterS)
     const { needs } = request.routeOptions.config
-    if (needs !== undefined) requireRights(request.identity, needs)
+    if (needs !== undefined) requireRights(request.identity, needs, onlyReads)
   })
 }
 

@@ -134,6 +134,7 @@ export async function resolveOpenIncident(
   incidentId: string,
   { votes, well_since_ms }: Resolution,
   by: Ending = 'resolved',
+  person?: string,
 ): Promise<void> {
   const { customer_id, now_ms } = monitor
   if (!(await tx.closeIncident(customer_id, incidentId, now_ms, by !== 'resolved'))) return
@@ -143,6 +144,7 @@ export async function resolveOpenIncident(
   await logIncidentEvent(tx, { customer_id, id: incidentId }, now_ms, by, {
     votes,
     pages_cancelled: cancelled.length,
+    ...(person !== undefined && { by: person }),
   })
   for (const id of cancelled) await tx.announce('live', { kind: 'page', customer_id, id })
   const incident = await tx.readIncident(customer_id, incidentId)
@@ -219,9 +221,10 @@ export async function endOpenIncident(
   tx: Transaction,
   { customer_id, monitor_id }: { customer_id: string; monitor_id: string },
   by: Exclude<Ending, 'resolved'>,
+  person?: string,
 ): Promise<void> {
   const id = (await tx.lockMonitor(customer_id, monitor_id))?.incident_id ?? null
-  if (id !== null) await endIncidentByHand(tx, { customer_id, id, monitor_id }, by)
+  if (id !== null) await endIncidentByHand(tx, { customer_id, id, monitor_id }, by, person)
 }
 
 /**
@@ -232,10 +235,11 @@ export async function endIncidentByHand(
   tx: Transaction,
   incident: { customer_id: string; id: string; monitor_id: string },
   by: Exclude<Ending, 'resolved'>,
+  person?: string,
 ): Promise<boolean> {
   const monitor = await tx.lockMonitor(incident.customer_id, incident.monitor_id)
   if (monitor === null || monitor.incident_id !== incident.id) return false
-  await resolveOpenIncident(tx, monitor, incident.id, { votes: [], well_since_ms: null }, by)
+  await resolveOpenIncident(tx, monitor, incident.id, { votes: [], well_since_ms: null }, by, person)
   await startAfresh(tx, monitor, resolveByHand(monitor.state, monitor.now_ms))
   await tx.announce('judge')
   await tx.announce('live', { kind: 'monitor', customer_id: incident.customer_id, id: incident.monitor_id })

@@ -1,19 +1,19 @@
 /** API keys. Only a hash of the key is stored; the key itself is shown once. */
+import type { KeyScope } from '../core/roles.ts'
 import type { Sql } from './connection.ts'
 import { ofCustomer, olderThan, only, type Paging, type Whose } from './listing.ts'
-
-export type KeyScope = 'operator' | 'customer' | 'read'
 
 export type ApiKeyRow = {
   id: string
   customer_id: string | null
   scope: KeyScope
+  name: string | null
   created_at: number
   last_used_at: number | null
   revoked_at: number | null
 }
 
-const columns = (sql: Sql) => sql`id, customer_id, scope, created_at, last_used_at, revoked_at`
+const columns = (sql: Sql) => sql`id, customer_id, scope, name, created_at, last_used_at, revoked_at`
 
 export async function listApiKeys(sql: Sql, whose: Whose, paging: Paging): Promise<ApiKeyRow[]> {
   return sql<ApiKeyRow[]>`
@@ -31,9 +31,13 @@ export async function findApiKey(sql: Sql, whose: Whose, id: string): Promise<Ap
 
 export async function insertApiKey(
   sql: Sql,
-  key: { id: string; customer_id: string | null; scope: KeyScope; secret_hash: string },
+  key: { id: string; customer_id: string | null; scope: KeyScope; secret_hash: string; name: string | null },
 ): Promise<ApiKeyRow> {
   return only(await sql<ApiKeyRow[]>`insert into api_keys ${sql({ ...key })} returning ${columns(sql)}`)
+}
+
+export async function renameApiKey(sql: Sql, id: string, name: string | null): Promise<void> {
+  await sql`update api_keys set name = ${name} where id = ${id}`
 }
 
 /** Revoking twice keeps the first time. */
@@ -49,6 +53,7 @@ export type StoredKey = {
   id: string
   customer_id: string | null
   scope: KeyScope
+  name: string | null
   secret_hash: string
   use_is_old: boolean
 }
@@ -56,7 +61,7 @@ export type StoredKey = {
 /** The keys with these ids that are in force. `use_is_old`: the last recorded use is over a minute ago. */
 export async function findKeysInForce(sql: Sql, ids: string[]): Promise<StoredKey[]> {
   return sql<StoredKey[]>`
-    select id, customer_id, scope, secret_hash,
+    select id, customer_id, scope, name, secret_hash,
       (last_used_at is null or last_used_at < now() - interval '1 minute') as use_is_old
     from api_keys
     where id = any(${ids}::uuid[]) and revoked_at is null`

@@ -7,6 +7,7 @@ export type AuditRow = {
   at: number
   customer_id: string | null
   actor: string
+  api_key_id: string | null
   action: string
   object: string
   detail: Record<string, unknown>
@@ -14,14 +15,14 @@ export type AuditRow = {
 
 export async function insertAudit(sql: Sql, row: Omit<AuditRow, 'at'>): Promise<void> {
   await sql`
-    insert into audit_log (id, customer_id, actor, action, object, detail)
-    values (${row.id}, ${row.customer_id}, ${row.actor}, ${row.action}, ${row.object},
+    insert into audit_log (id, customer_id, actor, api_key_id, action, object, detail)
+    values (${row.id}, ${row.customer_id}, ${row.actor}, ${row.api_key_id}, ${row.action}, ${row.object},
       ${sql.json(row.detail as never)})`
 }
 
 export async function listAudit(sql: Sql, whose: Whose, paging: Paging): Promise<AuditRow[]> {
   return sql<AuditRow[]>`
-    select id, at, customer_id, actor, action, object, detail from audit_log
+    select id, at, customer_id, actor, api_key_id, action, object, detail from audit_log
     where ${ofCustomer(sql, whose)} and ${olderThan(sql, paging)}
     order by id desc limit ${paging.limit + 1}`
 }

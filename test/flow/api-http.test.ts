@@ -155,6 +155,9 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'GET /healthz',
       'GET /metrics',
       'GET /readyz',
+      'GET /session',
+      'POST /session',
+      'DELETE /session',
       ...[
         'event-sink.vbs',
         'install-event-sink.vbs',
@@ -205,6 +208,7 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'DELETE /v1/monitors/{id}',
       'DELETE /v1/probes/{id}',
       'DELETE /v1/service-levels/{id}',
+      'PATCH /v1/api-keys/{id}',
       'PATCH /v1/contacts/{id}',
       'PATCH /v1/customers/{id}',
       'PATCH /v1/escalation-policies/{id}',

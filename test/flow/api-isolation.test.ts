@@ -220,7 +220,9 @@ test('a key that may only read changes nothing, and only an operator sees probes
   const { body } = await acme.ask('POST', '/v1/api-keys', { scope: 'read' })
   const reader = api.as(body.key)
   expect((await reader('GET', '/v1/monitors')).body.data).toHaveLength(1)
-  for (const { method, url } of (await everyRoute(acme)).filter(({ method }) => method !== 'GET'))
+  for (const { method, url } of (await everyRoute(acme)).filter(
+    ({ method, url }) => method !== 'GET' && url !== '/session',
+  ))
     expect(await reader(method, url, method === 'DELETE' ? undefined : {}), `${method} ${url}`).toMatchObject(
       {
         status: 403,

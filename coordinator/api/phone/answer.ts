@@ -34,6 +34,7 @@ export async function carryOut(
     id: uuidv7(context.runtime),
     customer_id,
     actor: link.is_operator ? 'operator by SMS' : `contact ${who} by SMS`,
+    api_key_id: null,
     action: answer.kind === 'have' ? 'incident.acknowledge' : 'incident.call_next',
     object: `incident ${incident_id}`,
     detail: {},

@@ -5,7 +5,7 @@ import type { Sql } from '../../store/connection.ts'
 import { transactionOn } from '../../store/flow-store.ts'
 import { findIncident, listIncidentEvents, listIncidents, type ReadIncident } from '../../store/incidents.ts'
 import type { Whose } from '../../store/listing.ts'
-import { actorOf, rightsOf } from '../auth.ts'
+import { rightsOf } from '../auth.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
 import { limitOf, pageOf, readIdCursor } from '../cursor.ts'
@@ -133,12 +133,7 @@ function addChanges(app: ApiServer, context: ApiContext): void {
       return change(context, { request, reply, action: 'incident.acknowledge', whose }, async (sql) => {
         const incident = await known(sql, whose, request.params.id)
         const { identity } = request
-        await acknowledge(
-          { ...context, ...transactionOn(sql) },
-          incident,
-          actorOf(identity),
-          rightsOf(identity),
-        )
+        await acknowledge({ ...context, ...transactionOn(sql) }, incident, identity.name, rightsOf(identity))
         return answer(sql, whose, incident)
       })
     },
@@ -161,7 +156,12 @@ function addChanges(app: ApiServer, context: ApiContext): void {
       const whose = request.identity.customer_id
       return change(context, { request, reply, action: 'incident.resolve', whose }, async (sql) => {
         const incident = await known(sql, whose, request.params.id)
-        await endIncidentByHand({ ...context, ...transactionOn(sql) }, incident, 'resolved_by_hand')
+        await endIncidentByHand(
+          { ...context, ...transactionOn(sql) },
+          incident,
+          'resolved_by_hand',
+          request.identity.name,
+        )
         return answer(sql, whose, incident)
       })
     },

@@ -99,7 +99,7 @@ const SmsTest = Type.Object({
 
 const show = (request: FastifyRequest, row: SmsTestRow): Static<typeof SmsTest> => ({
   ...row,
-  attempts: request.identity.scope === 'operator' ? row.attempts : [],
+  attempts: request.identity.customer_id === null ? row.attempts : [],
   created_at: isoTime(row.created_at),
   answered_at: isoOrNull(row.answered_at),
 })

@@ -1,11 +1,12 @@
-/** `GET /v1/stream`: Server-Sent Events, over fetch with the Authorization header. */
-import type { ServerResponse } from 'node:http'
-import { isMailscoutError } from '../../../common/errors.ts'
+/** `GET /v1/stream`: Server-Sent Events, over fetch. */
+import type { IncomingHttpHeaders, ServerResponse } from 'node:http'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { RateLimited } from '../problem.ts'
 import { field, Text } from '../schemas.ts'
 
-const pingMs = 15_000
+/** How often the key is looked at again. Most times the cache answers. */
+const checkMs = 1000
+const checksPerPing = 15
 /** A stream that leaves more than this unread is cut off. Its reader connects again and loads everything. */
 const unreadBytesMax = 1024 * 1024
 
@@ -34,7 +35,7 @@ export function registerStream(app: ApiServer, context: ApiContext): void {
     },
     async (request, reply) => {
       const response = reply.raw
-      const stream = openStream(context, response, request.headers.authorization)
+      const stream = openStream(context, response, request.headers)
       const leave = context.live.join(request.identity.customer_id, stream)
       if (leave === undefined) {
         stream.cancel()
@@ -57,11 +58,11 @@ export function registerStream(app: ApiServer, context: ApiContext): void {
   )
 }
 
-function openStream(context: ApiContext, response: ServerResponse, authorization: string | undefined) {
+function openStream(context: ApiContext, response: ServerResponse, headers: IncomingHttpHeaders) {
   const { runtime, authenticator } = context
-  let cancelPing = () => {}
+  let cancelCheck = () => {}
   const end = () => {
-    cancelPing()
+    cancelCheck()
     response.destroy()
   }
   const write = (text: string) => {
@@ -69,21 +70,18 @@ function openStream(context: ApiContext, response: ServerResponse, authorization
     response.write(text)
     if (response.writableLength > unreadBytesMax) end()
   }
-  const ping = async () => {
+  const check = async (count: number) => {
     // Only a revoked key ends the stream; a database that does not answer does not.
-    const revoked = await authenticator.authenticate(authorization).then(
-      () => false,
-      (error: unknown) => isMailscoutError(error, 'UNAUTHENTICATED'),
-    )
+    const accepted = await authenticator.identify(headers).then(Boolean, () => true)
     if (response.destroyed) return
-    if (revoked) return end()
-    write(': ping\n\n')
-    cancelPing = runtime.setTimer(pingMs, () => void ping())
+    if (!accepted) return end()
+    if (count % checksPerPing === 0) write(': ping\n\n')
+    cancelCheck = runtime.setTimer(checkMs, () => void check(count + 1))
   }
-  cancelPing = runtime.setTimer(pingMs, () => void ping())
+  cancelCheck = runtime.setTimer(checkMs, () => void check(1))
   return {
     send: (event: string, data: string) => write(`event: ${event}\ndata: ${data}\n\n`),
     end,
-    cancel: () => cancelPing(),
+    cancel: () => cancelCheck(),
   }
 }
