@@ -1,4 +1,5 @@
 /** What a coordinator does by itself: the heartbeat, the workers for due work, and regular reviews. */
+
 import { errorMessage } from '../common/errors.ts'
 import type { Runtime } from '../common/runtime.ts'
 import { assignNext, reviewAssignments } from './flow/assign.ts'
@@ -7,6 +8,7 @@ import { escalateNext } from './flow/escalate.ts'
 import { reviewFleet } from './flow/fleet.ts'
 import { rollUpNext, turnWeeks } from './flow/history.ts'
 import { judgeNext } from './flow/judge.ts'
+import { resumeNext } from './flow/pause.ts'
 import { type SendContext, sendNextPage } from './flow/send-pages.ts'
 import { reviewSmsAllowances } from './flow/sms-allowance.ts'
 import { surveyNext } from './flow/surveys.ts'
@@ -76,6 +78,7 @@ export async function startWorkers(context: WorkContext): Promise<Stop> {
     pages: start('pages', pagesAtOnce, sendNextPage, nextPageDue),
     // These can wait for the next poll, and then share a transaction.
     surveys: start('surveys', 1, surveyNext, async () => null),
+    pauses: start('pauses', 1, resumeNext, async () => null),
     rollups: start('rollups', 1, rollUpNext, async () => null),
   }
   const stopWorkers = () => stopAll(Object.values(workers).map((worker) => worker.stop))

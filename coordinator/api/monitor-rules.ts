@@ -25,7 +25,15 @@ const modes: readonly Mode[] = ['seed', 'fast', 'hedged']
 export const modesGranted = (level: Pick<ServiceLevel, 'mode'>): Mode[] =>
   modes.slice(0, modes.indexOf(level.mode) + 1)
 
-export function completeMonitor(request: MonitorRequest, level: ServiceLevel): MonitorSettings {
+export const completeMonitor = (request: MonitorRequest, level: ServiceLevel): MonitorSettings => ({
+  ...completeTiming(request, level),
+  name: request.name,
+  target: completeTarget(request.kind, request.target),
+})
+
+type Timing = Omit<MonitorSettings, 'name' | 'target'>
+
+export function completeTiming(request: Partial<Timing> & Pick<Timing, 'kind'>, level: ServiceLevel): Timing {
   const usual = usualTimes(request.kind)
   const period_s = request.period_s ?? Math.max(usual.period_s, level.period_min_s)
   const vantages = request.vantages ?? level.vantages
@@ -36,14 +44,18 @@ export function completeMonitor(request: MonitorRequest, level: ServiceLevel): M
     quorum: vantages === 1 ? 1 : Math.min(Math.max(2, level.quorum), vantages),
     mode: vantages === 1 ? 'seed' : level.mode,
     ...request,
-    target: completeTarget(request.kind, request.target),
     period_s,
     vantages,
   }
 }
 
 /** Faults where settings contradict each other. */
-export function contradictions(monitor: MonitorSettings): FieldFault[] {
+export const contradictions = (monitor: MonitorSettings): FieldFault[] => [
+  ...timingFaults(monitor),
+  ...targetFaults(monitor),
+]
+
+export function timingFaults(monitor: Timing): FieldFault[] {
   const faults: FieldFault[] = []
   const fault = (field: string, message: string) => faults.push({ field, message })
   if (monitor.slow_s >= monitor.timeout_s)
@@ -62,11 +74,11 @@ export function contradictions(monitor: MonitorSettings): FieldFault[] {
     fault('quorum', 'must be at least 2 where there are several vantages: one witness alone wakes nobody')
   if (monitor.vantages === 1 && monitor.mode !== 'seed')
     fault('mode', 'must be seed where there is one vantage: only its own second test can confirm the first')
-  return [...faults, ...targetFaults(monitor)]
+  return faults
 }
 
 /** Faults where settings ask for more than the contract grants. */
-export function beyondLevel(monitor: MonitorSettings, level: ServiceLevel): FieldFault[] {
+export function beyondLevel(monitor: Timing, level: ServiceLevel): FieldFault[] {
   const faults: FieldFault[] = []
   const fault = (field: string, message: string) =>
     faults.push({ field, message: `${message} by the service level ${level.name}` })

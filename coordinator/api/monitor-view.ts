@@ -4,8 +4,7 @@ import { isoTime } from '../../common/durations.ts'
 import { domainOfTarget } from '../core/judgement/contradiction.ts'
 import { standingVerdict } from '../core/judgement/verdict.ts'
 import { type Lack, lacks } from '../core/promise/lacks.ts'
-import { type Backing, type PromisedVantage, promise } from '../core/promise/promise.ts'
-import { phoneFault } from '../core/sms/phone-numbers.ts'
+import { type Backing, type PromisedVantage, promise, reachOf } from '../core/promise/promise.ts'
 import { monitorSettings } from '../monitor-settings.ts'
 import type { MonitorRow, StandingTest } from '../store/monitors.ts'
 import { showTarget } from './login.ts'
@@ -62,6 +61,12 @@ const InMaintenance = Type.Object({
   ),
 })
 
+const Pause = Type.Object({
+  since: field(Time, 'When it was paused', at('16:09:20.310')),
+  until: field(orNull(Time), 'When tests go on; null: when somebody resumes them', null),
+  by: field(Text, 'Who paused it', 'Ann Lee'),
+})
+
 const Recovery = Type.Object({
   since: field(Time, 'Since when mail has been back', at('16:09:20.310')),
   closes_at: field(Time, 'When the incident closes if mail stays', at('16:39:20.310')),
@@ -95,6 +100,10 @@ export const Monitor = Type.Object({
   incident_id: field(orNull(IncidentId), 'The open incident; null: there is none', null),
   maintenance: Type.Union([InMaintenance, Type.Null()], {
     description: 'The maintenance that is under way, in which nobody is paged; null: there is none',
+    examples: [null],
+  }),
+  pause: Type.Union([Pause, Type.Null()], {
+    description: 'It is not tested, and `decision` says nothing of the mail; null: it runs',
     examples: [null],
   }),
   recovery: Type.Union([Recovery, Type.Null()], {
@@ -138,7 +147,7 @@ export const Monitor = Type.Object({
         'the policy reaches a phone. `gateway`: none is set that reaches phones. `gateway_answer`: none ' +
         'takes messages, or they do not arrive. `return`: no mail has come back yet. `vantages`: too ' +
         'few are well for the quorum. `proof`: too few can prove their own health, which needs a ' +
-        'reference mail system that answers',
+        'reference mail system that answers. `running`: it is paused',
       examples: [[]],
     },
   ),
@@ -158,6 +167,8 @@ export function showMonitor(
     maintenance,
     recovery,
     steps,
+    pause,
+    resume_at,
     ...row
   }: MonitorRow,
   backing: Backing,
@@ -167,12 +178,14 @@ export function showMonitor(
     ...standingVerdict(vantage.test, vantage, row, now_ms),
   }))
   // Before the first return nobody is paged.
-  const watched = { ...row, domain: domainOfTarget(row.target), pending: decision === 'pending' }
-  const reach =
-    steps?.map((step) => ({ ...step, phones: step.phones.filter((phone) => phoneFault(phone) === null) })) ??
-    null
+  const watched = {
+    ...row,
+    domain: domainOfTarget(row.target),
+    pending: decision === 'pending',
+    paused: pause !== null,
+  }
   const certificates = metCertificates({ target: row.target, standing, routes })
-  const promised = promise(watched, vantages.map(promisedVantage), reach, backing)
+  const promised = promise(watched, vantages.map(promisedVantage), reachOf(steps), backing)
   return {
     ...row,
     target: showTarget(row.target),
@@ -180,6 +193,7 @@ export function showMonitor(
       maintenance === null
         ? null
         : { id: maintenance.id, ends_at: maintenance.endless ? null : isoTime(maintenance.ends_ms) },
+    pause: pause && { since: isoTime(pause.since_ms), until: isoOrNull(resume_at), by: pause.by },
     recovery:
       recovery === null
         ? null

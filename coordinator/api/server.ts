@@ -24,6 +24,7 @@ import { createAuthenticator, requireRights } from './auth.ts'
 import { takeJsonOnly } from './body.ts'
 import type { ApiContext, ApiServer } from './context.ts'
 import { serveDashboard } from './dashboard.ts'
+import { serveForms } from './forms.ts'
 import { startLive } from './live.ts'
 import { liveReaders } from './live-readers.ts'
 import { collectReference, serveReference } from './openapi.ts'
@@ -36,15 +37,18 @@ import { registerAvailability } from './routes/availability.ts'
 import { registerContacts } from './routes/contacts.ts'
 import { registerCustomers } from './routes/customers.ts'
 import { registerEscalationPolicies } from './routes/escalation-policies.ts'
+import { registerHistory } from './routes/history.ts'
 import { registerIncidents } from './routes/incidents.ts'
 import { registerLegs } from './routes/legs.ts'
 import { registerMailSystems } from './routes/mail-systems.ts'
 import { registerMaintenanceWindows } from './routes/maintenance-windows.ts'
 import { registerMe } from './routes/me.ts'
 import { registerMonitorMetrics } from './routes/monitor-metrics.ts'
+import { registerMonitorPreview } from './routes/monitor-preview.ts'
 import { registerMonitors } from './routes/monitors.ts'
 import { registerOperations } from './routes/operations.ts'
 import { registerPages } from './routes/pages.ts'
+import { registerPauses } from './routes/pauses.ts'
 import { registerProbes } from './routes/probes.ts'
 import { registerReadiness } from './routes/readiness.ts'
 import { registerResponder } from './routes/responder.ts'
@@ -107,6 +111,7 @@ export async function buildServer(options: ServerOptions): Promise<ApiServer> {
   measure(app, options.registry)
 
   await collectReference(app, options.version)
+  serveForms(app)
   registerOperations(app, { ready: () => database.ping(), registry: options.registry })
   await app.register(async (v1) => registerV1(v1.withTypeProvider(), context, options.requestRate), {
     prefix: '/v1',
@@ -135,10 +140,13 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerContacts(app, context)
   registerEscalationPolicies(app, context)
   registerMonitors(app, context)
+  registerMonitorPreview(app, context)
+  registerPauses(app, context)
   registerMailSystems(app, context)
   registerMonitorMetrics(app, context)
   registerResults(app, context)
   registerAvailability(app, context)
+  registerHistory(app, context)
   registerLegs(app, context)
   registerResponder(app, context)
   registerIncidents(app, context)

@@ -49,7 +49,7 @@ export function targetFaults({ kind, target }: Pick<MonitorSettings, 'kind' | 't
   return address === undefined ? faults : [...faults, { field: 'target.address', message: address }]
 }
 
-const waysOfTls: Record<MonitorSettings['kind'], readonly string[]> = {
+export const waysOfTls: Record<MonitorSettings['kind'], readonly string[]> = {
   roundtrip: ['opportunistic', 'required', 'never'],
   mailbox: ['opportunistic', 'required', 'never'],
   smtp: ['opportunistic', 'required', 'implicit', 'starttls', 'none'],

@@ -51,11 +51,12 @@ export type Availability = {
   max: number | null
   observed_ms: number
   /**
-   * Left out of the observed time: before the first verified return (of each target), during maintenance, and
-   * while too few healthy probes could decide.
+   * Left out of the observed time: before the first verified return (of each target), during maintenance and
+   * pauses, and while too few healthy probes could decide.
    */
   pending_ms: number
   maintenance_ms: number
+  paused_ms: number
   unconfirmed_ms: number
   /** The part of `unconfirmed_ms` in which every test failed: nobody may say that all was well. */
   unconfirmed_failing_ms: number
@@ -68,7 +69,7 @@ export type Availability = {
 export type Period = Span
 
 /**
- * `period` must not reach into the future. `maintenance` and `pendingAgain` must be merged. An open incident
+ * `period` must not reach into the future. The lists of spans must be merged. An open incident
  * is down until the period ends.
  */
 export function availability(
@@ -77,12 +78,14 @@ export function availability(
   incidents: readonly Incident[],
   maintenance: readonly Span[],
   pendingAgain: readonly Span[] = [],
+  paused: readonly Span[] = [],
 ): Availability {
   const everWatched = within(
     [{ start_ms: watchedSinceMs ?? Number.POSITIVE_INFINITY, end_ms: Number.POSITIVE_INFINITY }],
     period,
   )
-  const watched = without(everWatched, pendingAgain)
+  const running = without([period], paused)
+  const watched = without(without(everWatched, pendingAgain), paused)
   const announced = without(watched, maintenance)
   const outages = incidents.filter((incident) => incident.kind === 'down').map(outageBounds)
   // Where it turned out later that mail was gone during a silence, that part is known.
@@ -102,7 +105,8 @@ export function availability(
     min: observedMs === 0 ? null : 1 - downMaxMs / observedMs,
     max: observedMs === 0 ? null : 1 - downMinMs / observedMs,
     observed_ms: observedMs,
-    pending_ms: lengthMs([period]) - lengthMs(watched),
+    paused_ms: lengthMs([period]) - lengthMs(running),
+    pending_ms: lengthMs(running) - lengthMs(watched),
     maintenance_ms: lengthMs(watched) - lengthMs(announced),
     unconfirmed_ms: lengthMs(announced) - observedMs,
     unconfirmed_failing_ms: lengthMs(announced) - lengthMs(without(announced, failing)),
@@ -130,7 +134,7 @@ const touches = (observed: readonly Span[], { start_ms, end_ms }: Span): boolean
  * When nobody could tell: from the first failing test, or from the start of a silence, until the votes
  * decided.
  */
-function unconfirmedSpans({ kind, since_ms, opened_ms, resolved_ms }: Incident): Span[] {
+export function unconfirmedSpans({ kind, since_ms, opened_ms, resolved_ms }: Incident): Span[] {
   if (kind === 'unconfirmed') return [{ start_ms: since_ms, end_ms: resolved_ms ?? Number.POSITIVE_INFINITY }]
   // A silence that turned out to be an outage stays undecided up to its first failing test.
   return [{ start_ms: opened_ms, end_ms: since_ms }]

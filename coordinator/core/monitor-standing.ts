@@ -5,7 +5,7 @@ import type { Decision } from './judgement/evidence.ts'
  * `maintenance`: announced, whatever the decision. `recovering`: mail is back, and only the all-clear is
  * still to come.
  */
-export type Standing = Decision | 'recovering' | 'maintenance'
+export type Standing = Decision | 'recovering' | 'maintenance' | 'paused'
 
 /** Worst first: what needs a person's attention is on top. */
 export const standings = [
@@ -17,5 +17,6 @@ export const standings = [
   'slow',
   'maintenance',
   'pending',
+  'paused',
   'up',
 ] as const satisfies readonly Standing[]

@@ -214,8 +214,8 @@ export async function acknowledge(
 }
 
 /**
- * Ends the open incident of a monitor that is deleted. The lock comes first: a judgement may just be
- * opening one.
+ * Ends the open incident of a monitor that is deleted or paused. The lock comes first: a judgement may just
+ * be opening one.
  */
 export async function endOpenIncident(
   tx: Transaction,

@@ -3,7 +3,7 @@
  * mail has come back from there to prove that we may send to it. So the monitor is `pending` again, like a
  * new one.
  */
-import { initialMonitorState } from '../core/judgement/judgement.ts'
+import { initialMonitorState, isPaused, paused } from '../core/judgement/judgement.ts'
 import type { Transaction } from './context.ts'
 import { resolveOpenIncident, startAfresh } from './incident.ts'
 
@@ -17,7 +17,8 @@ export async function moveTarget(
   const { incident_id, now_ms } = monitor
   if (incident_id !== null)
     await resolveOpenIncident(tx, monitor, incident_id, { votes: [], well_since_ms: null }, 'target_changed')
-  await startAfresh(tx, monitor, initialMonitorState(now_ms))
+  const state = initialMonitorState(now_ms)
+  await startAfresh(tx, monitor, isPaused(monitor.state) ? paused(state, now_ms) : state)
   tx.logger.info(
     { monitor: named.monitor_id, incident: incident_id },
     'the target has changed: pending again',

@@ -41,7 +41,7 @@ export async function pageOperator(
  * Why an incident ends: mail is back by the votes or by a person's word, or nobody watches that target any
  * more.
  */
-export type Ending = 'resolved' | 'resolved_by_hand' | 'monitor_deleted' | 'target_changed'
+export type Ending = 'resolved' | 'resolved_by_hand' | 'monitor_deleted' | 'monitor_paused' | 'target_changed'
 
 type Recovery = {
   votes: VoteView[]

@@ -9,7 +9,8 @@ import { isConnected, isLost } from './probes.ts'
 /** Locks the monitors whose assignments have been out of date the longest. */
 export const claimMonitorsToAssign = (sql: Sql, limit: number): Promise<MonitorToAssign[]> =>
   sql<MonitorToAssign[]>`
-    select customer_id, generation, target_generation, vantages, deleted_at is not null as idle,
+    select customer_id, generation, target_generation, vantages,
+      deleted_at is not null or pause is not null as idle,
       (extract(epoch from epoch_at) * 1000)::int8 as epoch_ms, clock_timestamp() as now_ms,
       (select to_json(plan) from (select m.id as monitor_id, ${planColumns(sql)}) plan) as plan
     from monitors m where assign_at <= now() order by assign_at limit ${limit} for update skip locked`

@@ -10,23 +10,30 @@ export type CustomerRow = {
   /** Where its phone numbers are dialled without a country code. */
   country: Country | null
   created_at: number
+  monitors: number
+  /** How many of them were paused together. */
+  monitors_paused: number
 }
 
 const columns = (sql: Sql) => sql`
   customers.id, customers.name, customers.country, customers.created_at,
+  coalesce((select monitors from monitor_counts where customer_id = customers.id), 0) as monitors,
+  (select count(*) from monitors
+    where customer_id = customers.id and pause is not null and pause->>'with_customer' = 'true'
+  ) as monitors_paused,
   (select name from service_levels where service_levels.id = customers.service_level_id) as service_level`
 
 export async function listCustomers(sql: Sql, whose: Whose, paging: Paging): Promise<CustomerRow[]> {
   return sql<CustomerRow[]>`
     select ${columns(sql)} from customers
-    where ${ofCustomer(sql, whose, 'id')} and ${olderThan(sql, paging)}
+    where ${ofCustomer(sql, whose, 'id')} and ${olderThan(sql, paging)} and deleted_at is null
     order by id desc limit ${paging.limit + 1}`
 }
 
 export async function findCustomer(sql: Sql, whose: Whose, id: string): Promise<CustomerRow | undefined> {
   const [row] = await sql<CustomerRow[]>`
     select ${columns(sql)} from customers
-    where id = ${id} and ${ofCustomer(sql, whose, 'id')}`
+    where id = ${id} and ${ofCustomer(sql, whose, 'id')} and deleted_at is null`
   return row
 }
 
@@ -47,7 +54,29 @@ export async function updateCustomer(
   if (Object.keys(change).length === 0) return findCustomer(sql, null, id)
   const [row] = await sql<CustomerRow[]>`
     update customers set ${sql({ ...change })}
-    where id = ${id}
+    where id = ${id} and deleted_at is null
     returning ${columns(sql)}`
   return row
+}
+
+/** Keeps it from being deleted until the transaction ends; false if there is none. */
+export async function keepCustomer(sql: Sql, id: string): Promise<boolean> {
+  const rows = await sql`select from customers where id = ${id} and deleted_at is null for key share`
+  return rows.length > 0
+}
+
+/** Nothing is added to it until the transaction ends. */
+export async function lockCustomer(sql: Sql, id: string): Promise<void> {
+  await sql`select from customers where id = ${id} for update`
+}
+
+/** With all that is set up for it. Its monitors must have been deleted. */
+export async function deleteCustomer(sql: Sql, id: string): Promise<void> {
+  await sql`update monitors set escalation_policy_id = null, mail_system_id = null where customer_id = ${id}`
+  for (const table of ['escalation_policies', 'contacts', 'mail_systems'])
+    await sql`delete from ${sql(table)} where customer_id = ${id}`
+  await sql`update maintenance_windows set valid_until = now() where customer_id = ${id}
+    and valid_until is null`
+  await sql`update api_keys set revoked_at = now() where customer_id = ${id} and revoked_at is null`
+  await sql`update customers set deleted_at = now(), service_level_id = null where id = ${id}`
 }

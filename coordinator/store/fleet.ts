@@ -63,7 +63,7 @@ export async function countWatchedDomains(sql: Sql): Promise<void> {
         select count(distinct ${targetDomain(sql)})
         from monitors m
         join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
-        where m.deleted_at is null and s.watched_since is not null)
+        where m.deleted_at is null and m.pause is null and s.watched_since is not null)
     where counted_at is null or counted_at < now() - greatest(600, watched / 20) * interval '1 second'`
 }
 

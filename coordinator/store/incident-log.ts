@@ -32,6 +32,7 @@ export type IncidentEventType =
   | 'resolved'
   | 'resolved_by_hand'
   | 'monitor_deleted'
+  | 'monitor_paused'
   | 'target_changed'
 
 export type IncidentRow = {

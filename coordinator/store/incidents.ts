@@ -1,7 +1,9 @@
 /** Incidents as people read and acknowledge them. Opening and ending them is in incident-log.ts. */
+
 import type { VoteView } from '../core/judgement/evidence.ts'
+import { searchWords } from '../core/search-words.ts'
 import type { Cause } from '../core/sms/cause.ts'
-import type { Sql } from './connection.ts'
+import type { Part, Sql } from './connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from './listing.ts'
 
 export type ReadIncident = {
@@ -35,30 +37,48 @@ const columns = (sql: Sql) => sql`
 const joinMonitor = (sql: Sql) =>
   sql`join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id`
 
+export type IncidentFilter = {
+  monitor_id?: string
+  open?: boolean
+  acknowledged?: boolean
+  kind?: string
+  search?: string
+  from_ms: number | undefined
+  to_ms: number | undefined
+}
+
+function matches(sql: Sql, filter: IncidentFilter): Part {
+  const { monitor_id, open, acknowledged, kind, search = '', from_ms, to_ms } = filter
+  const isSet = (set: boolean) => (set ? sql`is not null` : sql`is null`)
+  return [
+    // The index begins with the customer, and an operator's query names none.
+    monitor_id !== undefined &&
+      sql`monitor_id = ${monitor_id}
+        and customer_id = (select customer_id from monitors where id = ${monitor_id})`,
+    open !== undefined && sql`resolved_at ${isSet(!open)}`,
+    acknowledged !== undefined && sql`acknowledged_at ${isSet(acknowledged)}`,
+    kind !== undefined && sql`kind = ${kind}`,
+    from_ms !== undefined && sql`(resolved_at is null or resolved_at >= ${from_ms})`,
+    to_ms !== undefined && sql`since_at < ${to_ms}`,
+    ...searchWords(search).map(
+      (word) => sql`(code = ${word.toUpperCase()}
+        or monitor_id in (select id from monitors where strpos(search_text, ${word}) > 0))`,
+    ),
+  ].reduce<Part>((all, one) => (one === false ? all : sql`${all} and ${one}`), sql`true`)
+}
+
 export async function listIncidents(
   sql: Sql,
   whose: Whose,
-  filter: { monitorId: string | undefined; open: boolean | undefined },
+  filter: IncidentFilter,
   paging: Paging,
 ): Promise<ReadIncident[]> {
-  // The index begins with the customer, and an operator's query names none.
-  const ofMonitor =
-    filter.monitorId === undefined
-      ? sql`true`
-      : sql`monitor_id = ${filter.monitorId}
-        and customer_id = (select customer_id from monitors where id = ${filter.monitorId})`
-  const open =
-    filter.open === undefined
-      ? sql`true`
-      : filter.open
-        ? sql`resolved_at is null`
-        : sql`resolved_at is not null`
   // Cut to the page before joining: the limit lets the primary key be read from its end.
   return sql<ReadIncident[]>`
     select ${columns(sql)}
     from (
       select * from incidents
-      where ${ofCustomer(sql, whose)} and ${ofMonitor} and ${open} and ${olderThan(sql, paging)}
+      where ${ofCustomer(sql, whose)} and ${matches(sql, filter)} and ${olderThan(sql, paging)}
       order by id desc limit ${paging.limit + 1}) i
     ${joinMonitor(sql)}
     order by i.id desc`

@@ -4,7 +4,7 @@ import type { Sql } from './connection.ts'
 
 type IncidentKey = { customer_id: string; id: string }
 
-/** The monitors of the system, by name. */
+/** The monitors of the system that are not paused, by name. */
 export async function readMembers(sql: Sql, customerId: string, systemId: string): Promise<Member[]> {
   return sql<Member[]>`
     select m.id as monitor_id, m.name, m.kind, m.escalation_policy_id, s.decision,
@@ -20,6 +20,7 @@ export async function readMembers(sql: Sql, customerId: string, systemId: string
     left join incidents i
       on i.customer_id = m.customer_id and i.monitor_id = m.id and i.resolved_at is null
     where m.customer_id = ${customerId} and m.mail_system_id = ${systemId} and m.deleted_at is null
+      and m.pause is null
     order by m.name, m.id`
 }
 

@@ -5,7 +5,7 @@ import type { Standing } from '../core/monitor-standing.ts'
 import type { Part, Sql } from './connection.ts'
 import { ofCustomer, only, type Whose } from './listing.ts'
 import { readMaintained } from './maintenance.ts'
-import { asDecided, isMaintained, standingOf } from './monitor-search.ts'
+import { asDecided, isMaintained, isNotUp, standingOf } from './monitor-search.ts'
 
 export type MonitorCount = {
   decision: string
@@ -30,12 +30,12 @@ export async function countMonitors(sql: Sql, whose: Whose): Promise<MonitorCoun
       with other as (
         select s.decision, ${standingOf(sql, asDecided(sql), maintained)} as standing,
           coalesce(i.flapping, false) as flapping,
-          coalesce((s.state #>> '{incident,well_since_ms}')::float8,
+          coalesce((m.pause->>'since_ms')::float8, (s.state #>> '{incident,well_since_ms}')::float8,
             extract(epoch from coalesce(i.since_at, s.decision_since)) * 1000) as since_ms
         from monitor_states s
         join monitors m on m.customer_id = s.customer_id and m.id = s.monitor_id
         left join incidents i on i.customer_id = s.customer_id and i.id = s.incident_id
-        where s.decision <> 'up' and ${present}),
+        where ${isNotUp(sql)} and ${present}),
       counted as (
         select decision, standing, count(*) as monitors, floor(min(since_ms)) as since_ms,
           count(*) filter (where flapping) as flapping
@@ -43,7 +43,7 @@ export async function countMonitors(sql: Sql, whose: Whose): Promise<MonitorCoun
         group by decision, standing)
       select ${monitorsOf(sql, whose)} as all,
         (select count(*) from monitors m
-          where ${present} and ${isMaintained(sql, maintained)}) as all_maintained,
+          where ${present} and m.pause is null and ${isMaintained(sql, maintained)}) as all_maintained,
         (select coalesce(jsonb_agg(counted), '[]') from counted) as others`,
   )
   const sum = (counts: readonly MonitorCount[]) => counts.reduce((total, { monitors }) => total + monitors, 0)

@@ -12,6 +12,7 @@ export type MeasuredMonitor = Pick<MonitorSettings, 'name' | 'target'> & {
   customer_name: string
   decision: string
   has_incident: boolean
+  is_paused: boolean
   vantages: MeasuredVantage[]
 }
 
@@ -35,7 +36,7 @@ export async function readMeasuredMonitors(
 ): Promise<MeasuredMonitor[]> {
   const monitors = await sql<Omit<MeasuredMonitor, 'vantages'>[]>`
     select m.id, m.customer_id, c.name as customer_name, m.name, m.target, s.decision,
-      s.incident_id is not null as has_incident
+      s.incident_id is not null as has_incident, m.pause is not null as is_paused
     from monitors m
     join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
     join customers c on c.id = m.customer_id

@@ -18,19 +18,28 @@ export type MonitorFilter = {
  * Conditions on `monitors m`, and on `monitor_states s` if that is joined. Nearly all monitors are up, and
  * for those the join is not needed.
  */
-type Stands = { decision: Part; recovering: Part }
+type Stands = { decision: Part; recovering: Part; paused: Part }
 export const asDecided = (sql: Sql): Stands => ({
   decision: sql`s.decision`,
+  paused: sql`s.decision_reason = 'paused'`,
   recovering: sql`s.decision = 'down' and s.state #>> '{incident,well_since_ms}' is not null`,
 })
-const up = (sql: Sql): Stands => ({ decision: sql`'up'::text`, recovering: sql`false` })
+const up = (sql: Sql): Stands => ({ decision: sql`'up'::text`, recovering: sql`false`, paused: sql`false` })
+
+/** As the index `monitor_states_not_up` has it. */
+export const isNotUp = (sql: Sql): Part => sql`(s.decision <> 'up' or ${asDecided(sql).paused})`
 
 export const isMaintained = (sql: Sql, { customer_ids, monitor_ids }: Maintained): Part =>
   sql`(m.customer_id = any(${customer_ids}::uuid[]) or m.id = any(${monitor_ids}::uuid[]))`
 
 /** One of the words in core/monitor-standing.ts. */
-export const standingOf = (sql: Sql, { decision, recovering }: Stands, maintained: Maintained): Part => sql`
-  case when ${isMaintained(sql, maintained)} then 'maintenance'
+export const standingOf = (
+  sql: Sql,
+  { decision, recovering, paused }: Stands,
+  maintained: Maintained,
+): Part => sql`
+  case when ${paused} then 'paused'
+  when ${isMaintained(sql, maintained)} then 'maintenance'
   when ${recovering} then 'recovering'
   else ${decision} end`
 
@@ -74,8 +83,8 @@ export type WorstPlace = { place: number; id: string }
 const placeOfUp = standings.indexOf('up') + 1
 
 /**
- * Up to one more than `limit`: first those that are not up, worst first, then the others; alike ones by
- * name.
+ * Up to one more than `limit`: first those that are not up, worst first, then the others, customer by
+ * customer; alike ones by name.
  */
 export async function findWorstFirst(
   sql: Sql,
@@ -87,7 +96,7 @@ export async function findWorstFirst(
   const from = {
     place: after?.place ?? 0,
     id: after?.id ?? firstId,
-    name: after === undefined ? '' : await nameOf(sql, whose, after.id),
+    ...(await namesOf(sql, whose, after?.id)),
   }
   const present = sql`${ofCustomer(sql, whose, 'm.customer_id')} and m.deleted_at is null`
   const place = sql`array_position(${[...standings]}::text[], ${standingOf(sql, asDecided(sql), maintained)})`
@@ -98,19 +107,23 @@ export async function findWorstFirst(
         select ${place} as place, m.id
         from monitor_states s
         join monitors m on m.customer_id = s.customer_id and m.id = s.monitor_id
-        where s.decision <> 'up' and ${present} and ${matches(sql, filter, maintained)}
+        where ${isNotUp(sql)} and ${present} and ${matches(sql, filter, maintained)}
           and (${place}, m.name collate "C", m.id) > (${from.place}, ${from.name}, ${from.id}::uuid)
         order by place, m.name collate "C", m.id limit ${limit + 1}`
   if (troubled.length > limit || !mayBeUp(filter)) return troubled
+  const byCustomer = sql`c.name collate "C", c.id`
   const later =
-    from.place < placeOfUp ? sql`true` : sql`(m.name collate "C", m.id) > (${from.name}, ${from.id}::uuid)`
+    from.place < placeOfUp
+      ? sql`true`
+      : sql`(${byCustomer}) >= (${from.customer_name}, ${from.customer_id}::uuid)
+        and (c.id <> ${from.customer_id} or (m.name collate "C", m.id) > (${from.name}, ${from.id}::uuid))`
   const others = await sql<WorstPlace[]>`
-    select ${placeOfUp}::int as place, m.id from monitors m
+    select ${placeOfUp}::int as place, m.id from customers c join monitors m on m.customer_id = c.id
     where ${present} and ${matches(sql, filter, maintained, up(sql))} and ${later}
       and not exists (
         select from monitor_states s
-        where s.customer_id = m.customer_id and s.monitor_id = m.id and s.decision <> 'up')
-    order by m.name collate "C", m.id limit ${limit + 1 - troubled.length}`
+        where s.customer_id = m.customer_id and s.monitor_id = m.id and ${isNotUp(sql)})
+    order by ${byCustomer}, m.name collate "C", m.id limit ${limit + 1 - troubled.length}`
   return [...troubled, ...others]
 }
 
@@ -121,9 +134,12 @@ const mayBeUp = ({ decisions, standings: wanted }: MonitorFilter): boolean =>
   (wanted?.some((each) => each === 'up' || each === 'maintenance') ?? true)
 
 /** Works for a deleted monitor too, so that the next page can begin behind it. */
-async function nameOf(sql: Sql, whose: Whose, id: string): Promise<string> {
-  const [row] = await sql<{ name: string }[]>`
-    select name from monitors
-    where id = ${id} and ${ofCustomer(sql, whose)}`
-  return row?.name ?? ''
+async function namesOf(sql: Sql, whose: Whose, id: string | undefined) {
+  const first = { name: '', customer_id: firstId, customer_name: '' }
+  if (id === undefined) return first
+  const [row] = await sql<(typeof first)[]>`
+    select m.name, customer_id, c.name as customer_name
+    from monitors m join customers c on c.id = customer_id
+    where m.id = ${id} and ${ofCustomer(sql, whose)}`
+  return row ?? first
 }

@@ -1,4 +1,5 @@
 /** Monitors: what is watched and, for those who look, how it stands. Judging them is in judging.ts. */
+
 import type { ResultDetail } from '../../common/wire/results.ts'
 import type { OwnTest } from '../core/fleet/probe-health.ts'
 import { healthOf } from '../core/fleet/service-health.ts'
@@ -19,6 +20,7 @@ import { ofCustomer, olderThan, type Paging, type Whose } from './listing.ts'
 import { type RouteRow, routesOfMonitors } from './mail-routes.ts'
 import { readMaintained, windowsOfMonitors } from './maintenance.ts'
 import { findWorstFirst, type MonitorFilter, matches, type WorstPlace } from './monitor-search.ts'
+import type { MonitorKey, Pause } from './pauses.ts'
 import { isLost } from './probes.ts'
 import { newestTrips, type StoredStep, stepsOfPolicies } from './promises.ts'
 import { type HealthRecord, readProbeRecords } from './proofs.ts'
@@ -61,6 +63,8 @@ export type MonitorRow = MonitorSettings & {
   incident_id: string | null
   /** Present: nobody is paged now. */
   maintenance: Maintenance | null
+  pause: Pause | null
+  resume_at: number | null
   recovery: Recovery | null
   standing: StandingTest[]
   /** The vantages whose address the target refuses by policy. */
@@ -156,7 +160,7 @@ export const servicePort = (sql: Sql, kind: Part, target: Part): Part =>
 export const ofTarget = (sql: Sql, row: Part, targetGeneration: Part): Part =>
   sql`coalesce(${row}.generation, 1) >= ${targetGeneration}`
 
-type BareMonitor = Omit<
+export type BareMonitor = Omit<
   MonitorRow,
   'standing' | 'maintenance' | 'recovery' | 'blocks' | 'junk' | 'routes' | 'steps'
 > & {
@@ -170,8 +174,15 @@ const bareMonitors = (sql: Sql) => sql`
       where y.customer_id = m.customer_id and y.id = m.mail_system_id) as mail_system_name,
     ${settingColumns(sql)}, generation, m.created_at, s.decision, s.decision_reason, s.decision_since,
     s.incident_id, s.state->'blocked' as blocked, s.state->'incident' as open_incident,
-    clock_timestamp() as now_ms
+    m.pause, m.resume_at, clock_timestamp() as now_ms
   from monitors m join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id`
+
+/** Without what its vantages say, which takes ten queries more. */
+export async function findBareMonitor(sql: Sql, whose: Whose, id: string): Promise<BareMonitor | undefined> {
+  const [row] = await sql<BareMonitor[]>`
+    ${bareMonitors(sql)} where m.id = ${id} and ${ofCustomer(sql, whose, 'm.customer_id')}`
+  return row
+}
 
 /** The newest test of every vantage comes by one index look-up each, however many results there are. */
 async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise<MonitorRow[]> {
@@ -270,8 +281,6 @@ function standingOf(
   return { ...standing, test: { ...test, ...healthOf(told, recordOf(probe_id), { domain, system, port }) } }
 }
 
-type MonitorKey = { id: string; customer_id: string }
-
 /** Adds the monitor with its state; it is marked to be assigned. */
 export async function insertMonitor(sql: Sql, monitor: MonitorSettings & MonitorKey): Promise<void> {
   const now_ms = await databaseNowMs(sql)
@@ -302,6 +311,12 @@ export async function lockMonitorForChange(
   return monitor
 }
 
+export const lockMonitorsOfCustomer = (sql: Sql, customerId: string) =>
+  sql<(MonitorSettings & MonitorKey & { pause: Pause | null })[]>`
+    select m.id, m.customer_id, m.pause, ${settingColumns(sql)} from monitors m
+    where m.customer_id = ${customerId} and deleted_at is null
+    order by m.id for no key update`
+
 /**
  * Writes all settings. `reassign`: what a probe must know has changed, so a new generation of assignments is
  * due. `moved`: mail goes elsewhere now, and what was seen of the old target counts for nothing
@@ -329,7 +344,8 @@ export async function deleteMonitor(sql: Sql, customerId: string, id: string): P
   await deleteSurvey(sql, { customer_id: customerId, monitor_id: id })
   await sql`delete from monitor_states where customer_id = ${customerId} and monitor_id = ${id}`
   await sql`
-    update monitors set deleted_at = now(), assign_at = now(), generation = generation + 1
+    update monitors set deleted_at = now(), assign_at = now(), generation = generation + 1,
+      pause = null, resume_at = null
     where customer_id = ${customerId} and id = ${id}`
 }
 

@@ -45,7 +45,13 @@ export type ToldEvent = { type: IncidentEventType; at: number; detail: Record<st
 /** The log entries that the page behind a link shows: who was paged, whether pages wait, and how it ended. */
 export function listToldEvents(sql: Sql, { customer_id, incident_id }: PhoneLink): Promise<ToldEvent[]> {
   const told: IncidentEventType[] = ['paged', 'page_held_by_fleet_guard', 'fleet_acknowledged']
-  const ends: IncidentEventType[] = ['resolved', 'resolved_by_hand', 'monitor_deleted', 'target_changed']
+  const ends: IncidentEventType[] = [
+    'resolved',
+    'resolved_by_hand',
+    'monitor_deleted',
+    'monitor_paused',
+    'target_changed',
+  ]
   return sql<ToldEvent[]>`
     select type, at, detail from incident_events
     where customer_id = ${customer_id} and incident_id = ${incident_id} and type = any(${[...told, ...ends]})

@@ -122,7 +122,7 @@ export async function readJobsToSend(sql: Sql, probeId: string): Promise<JobToSe
     from jobs j
     join monitors m on m.customer_id = j.customer_id and m.id = j.monitor_id
     where j.probe_id = ${probeId} and j.taken_at is null and j.expires_at > now() and m.deleted_at is null
-      and ${ofTarget(sql, sql`j`, sql`m.target_generation`)}
+      and m.pause is null and ${ofTarget(sql, sql`j`, sql`m.target_generation`)}
       and ${cause}
     order by j.expires_at, j.id limit ${limit}`
   const rows = await sql<(Omit<JobToSend, 'plan'> & Omit<TestPlan, 'monitor_id'> & { monitor_id: string })[]>`

@@ -84,7 +84,7 @@ export async function readNewest(sql: Sql): Promise<ReadinessFacts['newest']> {
     select c.id as customer_id,
       (select id from contacts where customer_id = c.id order by id desc limit 1) as contact_id,
       (select id from escalation_policies where customer_id = c.id order by id desc limit 1) as policy_id
-    from customers c
+    from customers c where deleted_at is null
     order by c.id desc limit 1`
   return row ?? { customer_id: null, contact_id: null, policy_id: null }
 }

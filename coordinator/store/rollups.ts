@@ -30,7 +30,7 @@ export async function customersAfter(sql: Sql, after: string | null, limit: numb
 }
 
 /** The bin of a row of `results`. */
-const binOf = (sql: Sql): Part =>
+export const binOf = (sql: Sql): Part =>
   sql`concat_ws(' ', outcome, round(${stepsPerDoubling}::int * ln(rtt_ms + 1) / ln(2::float8)))`
 
 /** `tests` selects customer_id, monitor_id, at, probe_id, bin and count. */

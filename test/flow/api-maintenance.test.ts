@@ -217,6 +217,7 @@ describe('availability', () => {
       availability_max: 1 - 3 / 200,
       outages: 2,
       observed_s: 200 * 3600,
+      paused_s: 0,
       pending_s: 40 * 3600,
       maintenance_s: 0,
       unconfirmed_s: 0,

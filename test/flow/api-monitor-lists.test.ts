@@ -119,8 +119,8 @@ describe('the order', () => {
     expect(await list({ decision: 'up' }, acme.ask)).toEqual(['Cairns', 'Hobart', 'Perth'])
   })
 
-  test('worst first: trouble, trouble that was announced, and then the others by name, page by page', async () => {
-    const expected = ['Sydney', 'Darwin', 'Bücher 100 %', 'Cairns', 'Hobart', 'Perth']
+  test('worst first: trouble, trouble that was announced, and then the others by customer, page by page', async () => {
+    const expected = ['Sydney', 'Darwin', 'Cairns', 'Hobart', 'Perth', 'Bücher 100 %']
     expect(await list({ order: 'worst_first' })).toEqual(expected)
     for (const limit of [1, 2, 4, 5]) {
       const seen: string[] = []
@@ -141,9 +141,9 @@ describe('the order', () => {
     expect(await list({ ...worst, standing: 'maintenance' })).toEqual(['Darwin', 'Cairns'])
     expect(await list({ ...worst, standing: 'up, down' })).toEqual([
       'Sydney',
-      'Bücher 100 %',
       'Hobart',
       'Perth',
+      'Bücher 100 %',
     ])
   })
 

@@ -181,5 +181,6 @@ const endings: Record<string, string> = {
   resolved: 'Well again since',
   resolved_by_hand: 'Closed by hand at',
   monitor_deleted: 'No longer monitored since',
+  monitor_paused: 'Monitoring was paused at',
   target_changed: 'Another address is monitored since',
 }

@@ -1,15 +1,11 @@
 import { type Static, Type } from 'typebox'
-import { dayMs, isoTime } from '../../../common/durations.ts'
+import { isoTime } from '../../../common/durations.ts'
 import { availability, type Availability as Found, type Period } from '../../core/availability.ts'
-import { maintenanceSpans } from '../../core/maintenance.ts'
-import { windowHistory } from '../../store/maintenance.ts'
-import { incidentsBetween, incidentsMax, watchedSince } from '../../store/outages.ts'
-import { pendingAgain } from '../../store/targets.ts'
+import { findBareMonitor } from '../../store/monitors.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
-import { fieldFault } from '../problem.ts'
-import { readTime } from '../read-time.ts'
-import { ById, field, Int, Num, orNull, query, Time } from '../schemas.ts'
-import { knownMonitor } from './monitors.ts'
+import { PeriodQuery, periodOf, readPast } from '../past.ts'
+import { found } from '../problem.ts'
+import { ById, field, Int, Num, orNull, Time } from '../schemas.ts'
 
 const Share = orNull(Num)
 const Availability = Type.Object({
@@ -23,9 +19,10 @@ const Availability = Type.Object({
   ),
   availability_max: field(Share, 'The largest possible share; null: nothing was observed', 0.999291),
   outages: field(Int, 'How many outages touch the observed time', 1),
-  observed_s: field(Num, 'The observed time: the period without the next three', 2_588_400),
+  observed_s: field(Num, 'The observed time: the period without the next four', 2_588_400),
   pending_s: field(Num, 'Left out: before the first mail came back, also after a change of the target', 0),
   maintenance_s: field(Num, 'Left out: maintenance', 3600),
+  paused_s: field(Num, 'Left out: the monitor was paused', 0),
   unconfirmed_s: field(Num, 'Left out: too few healthy probes could decide', 0),
   unconfirmed_failing_s: field(
     Num,
@@ -39,13 +36,6 @@ const Availability = Type.Object({
     3332,
   ),
 })
-const PeriodQuery = query({
-  from: Type.Optional(field(Time, 'Where the period begins. Left out: 30 days before its end')),
-  to: Type.Optional(field(Time, 'Where the period ends. Left out: now')),
-})
-
-const daysDefault = 30
-const daysMax = 366
 
 export function registerAvailability(app: ApiServer, context: ApiContext): void {
   app.get(
@@ -66,34 +56,20 @@ export function registerAvailability(app: ApiServer, context: ApiContext): void 
     async (request) => {
       const whose = request.identity.customer_id
       return read(context, whose, async (sql) => {
-        const { id, customer_id, now_ms } = await knownMonitor(sql, whose, request.params.id)
-        const period = periodOf(request.query, now_ms)
-        const incidents = await incidentsBetween(sql, customer_id, id, period.start_ms, period.end_ms)
-        if (incidents.length >= incidentsMax)
-          throw fieldFault(
-            'from',
-            `is too early: there are more than ${incidentsMax} incidents since; ask for a shorter period`,
-          )
-        const windows = await windowHistory(sql, customer_id, id, period.start_ms, period.end_ms)
-        const since = await watchedSince(sql, customer_id, id)
-        const pending = await pendingAgain(sql, customer_id, id)
+        const monitor = found(await findBareMonitor(sql, whose, request.params.id), 'monitor')
+        const period = periodOf(request.query, monitor.now_ms)
+        const { watched_since_ms, incidents, maintenance, pending_again, paused } = await readPast(
+          sql,
+          monitor,
+          period,
+        )
         return show(
           period,
-          availability(period, since, incidents, maintenanceSpans(windows, period), pending),
+          availability(period, watched_since_ms, incidents, maintenance, pending_again, paused),
         )
       })
     },
   )
-}
-
-/** The future is not known, so a period ends now at the latest. */
-function periodOf({ from, to }: { from?: string; to?: string }, nowMs: number): Period {
-  const end_ms = Math.min(to === undefined ? nowMs : readTime('to', to), nowMs)
-  const start_ms = from === undefined ? end_ms - daysDefault * dayMs : readTime('from', from)
-  if (start_ms >= end_ms) throw fieldFault('from', 'must be before to, and in the past')
-  if (end_ms - start_ms > daysMax * dayMs)
-    throw fieldFault('from', `must be at most ${daysMax} days before to`)
-  return { start_ms, end_ms }
 }
 
 const show = (period: Period, found: Found): Static<typeof Availability> => ({
@@ -105,6 +81,7 @@ const show = (period: Period, found: Found): Static<typeof Availability> => ({
   observed_s: found.observed_ms / 1000,
   pending_s: found.pending_ms / 1000,
   maintenance_s: found.maintenance_ms / 1000,
+  paused_s: found.paused_ms / 1000,
   unconfirmed_s: found.unconfirmed_ms / 1000,
   unconfirmed_failing_s: found.unconfirmed_failing_ms / 1000,
   down_min_s: found.down_min_ms / 1000,

@@ -3,9 +3,11 @@ import { isoTime } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { type Country as CountryCode, countries } from '../../core/sms/phone-numbers.ts'
+import { removeMonitor } from '../../flow/remove-monitor.ts'
 import type { Sql } from '../../store/connection.ts'
 import {
   type CustomerRow,
+  deleteCustomer,
   findCustomer,
   insertCustomer,
   listCustomers,
@@ -15,12 +17,14 @@ import { monitorsBeyond } from '../../store/monitors.ts'
 import { findServiceLevelByName, type ServiceLevelRow } from '../../store/service-levels.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
+import { lockWholeCustomer } from '../known-customer.ts'
 import { modesGranted, openPeriodMinS } from '../monitor-rules.ts'
 import { fieldFault, found } from '../problem.ts'
 import {
   ById,
   CustomerId,
   field,
+  Int,
   LevelName,
   ListQuery,
   listOf,
@@ -51,6 +55,8 @@ const Customer = Type.Object({
   id: field(CustomerId, 'The id of the customer'),
   ...required,
   country: field(orNull(Text), countryMeaning, 'AU'),
+  monitors: field(Int, 'How many monitors it has', 3),
+  monitors_paused: field(Int, 'How many of them were paused together, by pausing the customer', 0),
   created_at: field(Time, 'When it was created', '2026-10-05T08:12:30.331Z'),
 })
 
@@ -61,6 +67,7 @@ const schema = { tags: ['customers'] }
 export function registerCustomers(app: ApiServer, context: ApiContext): void {
   addReads(app, context)
   addChanges(app, context)
+  addDeletion(app, context)
 }
 
 function addReads(app: ApiServer, context: ApiContext): void {
@@ -141,6 +148,35 @@ function addChanges(app: ApiServer, context: ApiContext): void {
         const detail = level === undefined ? own : { ...request.body, service_level: level.name }
         return { body: show(row), object: `customer ${id}`, customer_id: id, detail }
       })
+    },
+  )
+}
+
+function addDeletion(app: ApiServer, context: ApiContext): void {
+  app.delete(
+    '/customers/:id',
+    {
+      config: { needs: 'operator' },
+      schema: {
+        ...schema,
+        summary: 'Delete a customer',
+        description:
+          'Its monitors, mail systems, contacts, policies and maintenance windows go with it, and its keys ' +
+          'are revoked. Results, incidents, pages and the audit log stay.',
+        params: ById,
+        response: { 204: Type.Null() },
+      },
+    },
+    async (request, reply) => {
+      const { id } = request.params
+      await change(context, { request, reply, action: 'customer.delete', whose: null }, async (sql) => {
+        for (const monitor of await lockWholeCustomer(sql, id))
+          await removeMonitor(context, sql, monitor, request.identity.name)
+        await deleteCustomer(sql, id)
+        return { body: null, object: `customer ${id}`, customer_id: id }
+      })
+      context.authenticator.forget(id)
+      return reply.code(204).send(null)
     },
   )
 }

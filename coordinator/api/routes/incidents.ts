@@ -11,6 +11,7 @@ import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
 import { limitOf, pageOf, readIdCursor } from '../cursor.ts'
 import { Incident, showIncident } from '../incident-view.ts'
 import { found } from '../problem.ts'
+import { readTime } from '../read-time.ts'
 import {
   ById,
   Detail,
@@ -20,6 +21,7 @@ import {
   listOf,
   MonitorId,
   OwnedListQuery,
+  oneOf,
   query,
   Text,
   Time,
@@ -31,6 +33,18 @@ const IncidentQuery = query({
   ...OwnedListQuery.properties,
   monitor_id: Type.Optional(field(MonitorId, 'Show only what belongs to this monitor')),
   open: Type.Optional(field(Truth, 'true: show open incidents only; false: resolved ones only')),
+  acknowledged: Type.Optional(field(Truth, 'true: show those that somebody took on; false: the others')),
+  kind: Type.Optional(field(oneOf('down', 'unconfirmed'), 'Show only this kind')),
+  from: Type.Optional(field(Time, 'Leave out those that ended before')),
+  to: Type.Optional(field(Time, 'Leave out those that began from then on')),
+  search: Type.Optional(
+    Type.String({
+      maxLength: 400,
+      expects: 'a few words',
+      description: "Show those with all of these words as their code, or in their monitor's name or target",
+      examples: ['acme'],
+    }),
+  ),
 })
 const Event = Type.Object({
   id: field(Id, 'The id of the event', '01a2091d-8c3a-779e-830c-71c2cdcc6929'),
@@ -64,11 +78,14 @@ function addReads(app: ApiServer, context: ApiContext): void {
       },
     },
     async (request) => {
-      const { monitor_id: monitorId, open } = request.query
+      const [from_ms, to_ms] = (['from', 'to'] as const).map((name) => {
+        const time = request.query[name]
+        return time === undefined ? undefined : readTime(name, time)
+      })
       return showList(
         context,
         request,
-        (sql, whose, paging) => listIncidents(sql, whose, { monitorId, open }, paging),
+        (sql, whose, paging) => listIncidents(sql, whose, { ...request.query, from_ms, to_ms }, paging),
         showIncident,
       )
     },

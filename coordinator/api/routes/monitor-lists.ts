@@ -40,7 +40,7 @@ const MonitorsQuery = query({
   order: Type.Optional(
     field(
       oneOf('newest', 'worst_first'),
-      '`worst_first`: first those that are not up, the worst on top, then the others, all by name. Left ' +
+      '`worst_first`: first those that are not up, the worst on top, then the others by customer. Left ' +
         'out: newest',
     ),
   ),
@@ -71,8 +71,8 @@ const Counts = Type.Object({
   decisions: Type.Object(decisionCounts, { description: 'How many there are by decision' }),
   standings: Type.Array(StandingCount, {
     description:
-      'How they stand, worst first. That is their decision, except for `maintenance` (whatever the ' +
-      'decision) and `recovering` (mail is back, and only the all-clear is still to come)',
+      'How they stand, worst first. That is their decision, except for `paused` and `maintenance` ' +
+      '(whatever the decision) and `recovering` (mail is back, and only the all-clear is still to come)',
   }),
 })
 type Decision = (typeof decisions)[number]

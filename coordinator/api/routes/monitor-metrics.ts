@@ -63,6 +63,7 @@ export function metricsOf(monitors: readonly MeasuredMonitor[], nowMs: number): 
   })
   const decision = metric('decision', 'Whether this is the decision about the monitor (0 or 1)')
   const incidents = metric('open_incidents', 'Open incidents of the monitor')
+  const paused = metric('paused', 'Whether it is paused, so that its decision says nothing (0 or 1)')
   const duration = metric('test_seconds', 'How long the last test took, if it passed')
   const passed = metric('last_pass_timestamp_seconds', 'When a test last passed, in Unix time')
   const certificate = metric('certificate_days_left', 'Days until the certificate ends')
@@ -72,6 +73,7 @@ export function metricsOf(monitors: readonly MeasuredMonitor[], nowMs: number): 
       lines.push(`${name}{${[own, written(labels)].filter((part) => part !== '').join()}} ${value}`)
     for (const one of decisions) add(decision, one === monitor.decision ? 1 : 0, { decision: one })
     add(incidents, monitor.has_incident ? 1 : 0)
+    add(paused, monitor.is_paused ? 1 : 0)
     // Two vantages in one region would be one series told twice, which Prometheus refuses.
     for (const { region, rtt_ms, passed_ms } of lastOf(vantages, ({ region }) => region)) {
       if (rtt_ms !== null) add(duration, rtt_ms / 1000, { region })
@@ -84,7 +86,7 @@ export function metricsOf(monitors: readonly MeasuredMonitor[], nowMs: number): 
     for (const { host, valid_until } of lastOf(lastToEnd, ({ host }) => host))
       add(certificate, (valid_until - nowMs) / dayMs, { host, port })
   }
-  return [decision, incidents, duration, passed, certificate]
+  return [decision, incidents, paused, duration, passed, certificate]
     .flatMap(({ name, help, lines }) => [`# HELP ${name} ${help}`, `# TYPE ${name} gauge`, ...lines, ''])
     .join('\n')
 }

@@ -3,7 +3,7 @@ import { MailscoutError } from '../../../common/errors.ts'
 import { jobStartMsMax } from '../../../common/limits.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { secretsOf } from '../../../common/wire/assignment.ts'
-import { endOpenIncident } from '../../flow/incident.ts'
+import { removeMonitor } from '../../flow/remove-monitor.ts'
 import { moveTarget } from '../../flow/target.ts'
 import { type MonitorSettings, monitorSettings } from '../../monitor-settings.ts'
 import { announce } from '../../store/announce.ts'
@@ -16,7 +16,6 @@ import type { Whose } from '../../store/listing.ts'
 import { keepMailSystem } from '../../store/mail-systems.ts'
 import {
   assignedProbes,
-  deleteMonitor,
   findMonitor,
   insertMonitor,
   lockMonitorForChange,
@@ -191,14 +190,7 @@ function addEndAndTest(app: ApiServer, context: ApiContext): void {
       await change(context, { request, reply, action: 'monitor.delete', whose }, async (sql) => {
         const monitor = await monitorForChange(sql, whose, request.params.id)
         const { id, customer_id } = monitor
-        await endOpenIncident(
-          { ...context, ...transactionOn(sql) },
-          { customer_id, monitor_id: id },
-          'monitor_deleted',
-        )
-        await deleteMonitor(sql, customer_id, id)
-        await deleteSecrets(sql, customer_id, secretsOf(monitor))
-        await announce(sql, 'assign')
+        await removeMonitor(context, sql, monitor, request.identity.name)
         return { body: null, object: `monitor ${id}`, customer_id }
       })
       return reply.code(204).send(null)
@@ -224,7 +216,8 @@ function addEndAndTest(app: ApiServer, context: ApiContext): void {
         context,
         { request, reply: reply.code(202), action: 'monitor.test', whose },
         async (sql) => {
-          const { id, customer_id } = await knownMonitor(sql, whose, request.params.id)
+          const { id, customer_id, pause } = await knownMonitor(sql, whose, request.params.id)
+          if (pause !== null) throw new MailscoutError('CONFLICT', 'This monitor is paused: resume it first')
           const allowed = context.testNow.take(id, context.runtime.monotonicMs())
           if (!allowed.taken)
             throw new RateLimited(
@@ -257,7 +250,7 @@ async function orderTests(context: ApiContext, sql: Sql, customer_id: string, mo
 export const knownMonitor = async (sql: Sql, whose: Whose, id: string): Promise<MonitorRow> =>
   found(await findMonitor(sql, whose, id), 'monitor')
 
-const monitorForChange = async (sql: Sql, whose: Whose, id: string) =>
+export const monitorForChange = async (sql: Sql, whose: Whose, id: string) =>
   found(await lockMonitorForChange(sql, whose, id), 'monitor')
 
 /** As it was asked for: the target may hold a password. */

@@ -144,6 +144,8 @@ export type JudgementReason =
   | 'flapping'
   | 'recovered'
   | 'resolved_by_hand'
+  | 'paused'
+  | 'resumed'
 
 /** One vantage's vote as it is shown: in the incident, in its events and on the dashboard. */
 export type VoteView = {

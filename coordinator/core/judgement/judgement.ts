@@ -66,6 +66,7 @@ export function judge(
   evidence: Evidence,
   nowMs: number,
 ): Judgement {
+  if (isPaused(state)) return { state, effects: [], wake_ms: null, votes: [] }
   const { blocked, effects } = findBlocked(state.blocked, evidence)
   const seen = withRefusals({ ...state, blocked }, { rules, evidence, nowMs })
   const [first, ...others] = judgeInTurns(state, rules, seen, nowMs)
@@ -175,6 +176,23 @@ export function resolveByHand(state: MonitorState, nowMs: number): MonitorState 
   const ended = { ...state, incident: null, suspicion: null, hedge: null, late: null, settled_all_ms: nowMs }
   return turn(ended, 'up', 'resolved_by_hand', nowMs)
 }
+
+/** Nothing is judged from here on, whatever results still arrive. */
+export const paused = (state: MonitorState, nowMs: number): MonitorState => ({
+  ...(state.watched ? resolveByHand(state, nowMs) : state),
+  blocked: {},
+  reason: 'paused',
+})
+
+export const isPaused = ({ reason }: MonitorState): boolean => reason === 'paused'
+
+/** What failed before counts for nothing. It is not pending again: an outage that lasts must page. */
+export const resumed = (state: MonitorState, nowMs: number): MonitorState => ({
+  ...state,
+  settled_all_ms: nowMs,
+  decision_since_ms: nowMs,
+  reason: state.watched ? 'resumed' : 'no_return_yet',
+})
 
 /** Nobody is paged before the first verified return, which also proves that we may send mail there. */
 function judgePending(state: MonitorState, { evidence, nowMs }: Moment): Judgement {

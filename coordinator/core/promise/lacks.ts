@@ -1,8 +1,9 @@
 /**
  * What may be missing for a promise (promise.ts). `return`: no mail has come back yet. `proof`: enough
- * vantages work, but too few can prove that a failure is not their own.
+ * vantages work, but too few can prove that a failure is not their own. `running`: it is paused.
  */
 export const lacks = [
+  'running',
   'policy',
   'contact',
   'gateway',

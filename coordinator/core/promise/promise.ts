@@ -4,6 +4,7 @@
  */
 
 import { failsWidely } from '../judgement/verdict.ts'
+import { phoneFault } from '../sms/phone-numbers.ts'
 import type { SmsWay } from '../sms/way.ts'
 import { boundS, detectionBoundS, type StandingVantage, type Timing, watchersNow } from './detection-bound.ts'
 import { type Lack, lacks } from './lacks.ts'
@@ -30,6 +31,10 @@ export type PromisedVantage = StandingVantage & {
 /** The steps of the escalation policy, with the phones that can ring; null: there is no policy. */
 export type Reach = readonly { after_s: number; phones: readonly string[] }[] | null
 
+export const reachOf = (steps: Reach): Reach =>
+  steps?.map((step) => ({ ...step, phones: step.phones.filter((phone) => phoneFault(phone) === null) })) ??
+  null
+
 export type Promised = {
   /** The bound while everything in the contract is well. */
   contract_s: number
@@ -39,7 +44,7 @@ export type Promised = {
 }
 
 export function promise(
-  monitor: Timing & { domain: string; pending: boolean },
+  monitor: Timing & { domain: string; pending: boolean; paused?: boolean },
   vantages: readonly PromisedVantage[],
   reach: Reach,
   backing: Backing,
@@ -55,21 +60,25 @@ export function promise(
     watchersNow(seats.map((vantage) => unlessProven(vantage, monitor.domain, backing))),
   )
   const missing: Record<Lack, boolean> = {
+    running: monitor.paused === true,
     policy: reach === null,
     contact: reach !== null && firstS === null,
     gateway: backing.sms === 'console',
     gateway_answer: backing.sms === 'failing',
     return: monitor.pending,
-    vantages: watching === null,
+    vantages: watching === null && !monitor.paused,
     proof: watching !== null && proving === null,
   }
   const found = lacks.filter((lack) => missing[lack])
   return {
-    contract_s: detectionBoundS(monitor) + (firstS ?? 0),
+    contract_s: contractS(monitor, reach),
     now_s: found.length > 0 || proving === null ? null : proving + (firstS ?? 0),
     lacks: found,
   }
 }
+
+export const contractS = (timing: Timing, reach: Reach): number =>
+  detectionBoundS(timing) + (firstPageS(reach) ?? 0)
 
 /** From the opening of the incident until the first step that reaches a phone; null: none does. */
 function firstPageS(reach: Reach): number | null {

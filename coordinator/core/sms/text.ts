@@ -134,6 +134,7 @@ export function blindOverText(spell: {
 const closings = {
   resolved_by_hand: 'closed by hand',
   monitor_deleted: 'no longer monitored',
+  monitor_paused: 'monitoring is paused',
   target_changed: 'another address is monitored now',
 }
 

@@ -52,16 +52,16 @@ const titles: Record<IncidentEventType, (detail: Detail) => Said> = {
     service: 'The service works again: the all-clear waits',
   }),
   fails_again: () => ({ mail: 'Mail fails again', service: 'The service fails again' }),
-  acknowledged: (detail) => `Acknowledged${word(detail.by) === null ? '' : ` by ${word(detail.by)}`}`,
-  next_called: (detail) =>
-    `Next person called at once${word(detail.by) === null ? '' : ` by ${word(detail.by)}`}`,
+  acknowledged: (detail) => `Acknowledged${byWhom(detail.by)}`,
+  next_called: (detail) => `Next person called at once${byWhom(detail.by)}`,
   fleet_acknowledged: () => 'The operator is looking into the many failures',
   resolved: (detail) =>
     detail.over_before_heard === true
       ? 'Over before we heard of it'
       : { mail: 'Resolved: mail comes back', service: 'Resolved: the service works again' },
-  resolved_by_hand: (detail) => `Resolved by hand${word(detail.by) === null ? '' : ` by ${word(detail.by)}`}`,
-  monitor_deleted: () => 'Closed, because the monitor was deleted',
+  resolved_by_hand: (detail) => `Resolved by hand${byWhom(detail.by)}`,
+  monitor_deleted: (detail) => `Closed, because the monitor was deleted${byWhom(detail.by)}`,
+  monitor_paused: (detail) => `Closed, because the monitor was paused${byWhom(detail.by)}`,
   target_changed: () => ({
     mail: 'Closed, because another address is monitored now',
     service: 'Closed, because another service is monitored now',
@@ -92,7 +92,7 @@ const texts: Partial<Record<IncidentEventType, (detail: Detail) => string | null
   nobody_to_page: (detail) =>
     detail.recipient === 'operator'
       ? 'Set MAILSCOUT_OPERATOR_PHONE on the coordinator.'
-      : 'The contacts of this step have no phone number. Add one under /v1/contacts.',
+      : 'The contacts of this step have no phone number. Add one under Contacts.',
   no_policy: () => 'The monitor has no escalation policy. Set its escalation_policy_id.',
   all_clear_waits: () =>
     'It is sent once all has worked for half an hour or more. Nobody else is paged unless it fails again.',
@@ -166,3 +166,5 @@ const names = (value: unknown): string | null =>
 
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
+
+const byWhom = (name: unknown): string => (word(name) === null ? '' : ` by ${word(name)}`)

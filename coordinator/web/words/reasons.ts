@@ -28,6 +28,8 @@ const decisionReasons: Record<JudgementReason, Said> = {
   },
   over_before_heard: 'Up; an outage was over before we heard of it',
   recovered: { mail: 'Mail comes back again', service: 'The service works again' },
+  paused: 'Nothing is tested, and nobody is paged',
+  resumed: 'Tested again after a pause',
   resolved_by_hand: 'Resolved by hand',
 }
 

@@ -1,0 +1,17 @@
+/** The schemas of all requests at /forms.json. The dashboard builds and checks its forms by them. */
+import type { FastifyInstance } from 'fastify'
+import { kinds } from '../../common/wire/assignment.ts'
+import { membersOf } from '../monitor-kinds.ts'
+import { waysOfTls } from './target-rules.ts'
+
+/** Call it before the routes are added: it collects them. */
+export function serveForms(app: FastifyInstance): void {
+  const requests: Record<string, unknown> = {}
+  app.addHook('onRoute', ({ method, routePath, schema }) => {
+    if (method !== 'HEAD') requests[`${method} ${routePath}`] = schema?.body ?? schema?.querystring
+  })
+  const targets = Object.fromEntries(
+    kinds.map((kind) => [kind, { ...membersOf(kind), tls: waysOfTls[kind] }]),
+  )
+  app.get('/forms.json', { schema: { hide: true } }, async () => ({ requests, targets }))
+}
