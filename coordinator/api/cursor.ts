@@ -45,7 +45,7 @@ export function readResultCursor(cursor: string): ResultsBefore {
   return { started_at: place, id }
 }
 
-export const readWorstCursor = (cursor: string): WorstPlace => decode(cursor, 'w', '\\d')
+export const readWorstCursor = (cursor: string): WorstPlace => decode(cursor, 'w', '\\d{1,2}')
 
 /** The id at the end of a cursor, and the number before it if its kind has one. */
 function decode(cursor: string, kind: string, number?: string): { place: number; id: string } {

@@ -8,6 +8,8 @@ import type { Typed } from './schemas.ts'
 /** The part of JSON Schema in which requests are described. */
 export type Node = Typed<never> & {
   type?: string
+  format?: string
+  description?: string
   anyOf?: Node[]
   enum?: unknown[]
   properties?: Record<string, Node>

@@ -21,6 +21,9 @@ export const securityHeaders: Record<string, string> = {
 export function addSecurityHeaders(app: FastifyInstance): void {
   app.addHook('onRequest', async (request, reply) => {
     reply.headers(securityHeaders)
+    // A browser that opens a page by plain http ignores this one, and logs an error.
+    if (request.headers['upgrade-insecure-requests'] && !request.headers['sec-fetch-site'])
+      reply.removeHeader('cross-origin-opener-policy')
     reply.header('x-request-id', request.id)
     if (request.url.startsWith('/docs')) reply.header('content-security-policy', referencePolicy)
     // What the API answers depends on the key and the moment.

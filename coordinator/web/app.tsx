@@ -1,78 +1,86 @@
 /** API key ► session ► the view that the address names. */
-import { useCallback, useEffect, useState } from 'preact/hooks'
-import { browser, keptKey, type Theme } from './browser.ts'
+import type { ComponentChildren } from 'preact'
+import { useEffect, useRef, useState } from 'preact/hooks'
+import { browser, keptZone } from './browser.ts'
 import badIcon from './icons/bad.svg'
 import goodIcon from './icons/good.svg'
 import idleIcon from './icons/idle.svg'
 import unsureIcon from './icons/unsure.svg'
 import warnIcon from './icons/warn.svg'
-import { keyFromHash, overviewHref, parseRoute, type Route } from './links.ts'
-import { Header, StaleNotice } from './parts/header.tsx'
+import { CurrentPage, Navigation } from './pages.tsx'
+import { Header, NoPhoneNotice, StaleNotice } from './parts/header.tsx'
 import { Waiting } from './parts/panel.tsx'
 import { ThemeContext, useTheme } from './parts/theme.ts'
-import { type Session, SessionProvider, useLiveSession } from './state/session.tsx'
-import { IncidentDetail } from './views/incident-detail.tsx'
-import { MonitorDetail } from './views/monitor-detail.tsx'
-import { Overview } from './views/overview.tsx'
+import { useEntrance } from './state/entrance.ts'
+import { type Opening, type Session, SessionProvider, useLiveSession } from './state/session.tsx'
 import { SignIn } from './views/sign-in.tsx'
 import { statusSentence, tabTitle } from './words/headline.ts'
+import { showTimesIn, type Zone } from './words/time.ts'
 import type { Tone } from './words/verdicts.ts'
 
-/** Takes a key out of the address, so that nobody bookmarks it or reads it over a shoulder. */
-function takeKey(): string | null {
-  const given = keyFromHash(location.hash)
-  if (given === undefined) return keptKey.read()
-  keptKey.write(given)
-  history.replaceState(null, '', overviewHref)
-  return given
-}
-
 export function App() {
-  const [key, setKey] = useState(takeKey)
-  const [sentence, setSentence] = useState<string | null>(null)
+  const { entrance, sentence, round, begin, onRead, signIn, signOut } = useEntrance()
   const { theme, shown, choose } = useTheme()
-  useEffect(() => {
-    const listener = () => keyFromHash(location.hash) !== undefined && setKey(takeKey())
-    addEventListener('hashchange', listener)
-    return () => removeEventListener('hashchange', listener)
-  }, [])
-  const signOut = useCallback((why?: string) => {
-    keptKey.forget()
-    setSentence(why ?? null)
-    setKey(null)
-  }, [])
-  const signIn = (accepted: string) => {
-    keptKey.write(accepted)
-    setKey(accepted)
+  const [zone, setZone] = useState(keptZone.read)
+  showTimesIn(zone)
+  const chooseZone = (chosen: Zone) => {
+    keptZone.write(chosen)
+    setZone(chosen)
   }
-  if (key === null) return <SignIn sentence={sentence} onKey={signIn} />
+  if (entrance === null) return <FirstLoad sentence={sentence} />
+  const { me, public_url, phones_ring } = entrance
+  const notice = !phones_ring && <NoPhoneNotice />
+  if (me === null)
+    return (
+      <>
+        {notice}
+        <SignIn key={round} sentence={sentence} signIn={signIn} />
+      </>
+    )
   return (
     <ThemeContext value={shown}>
-      <Dashboard key={key} apiKey={key} signOut={signOut} theme={theme} onTheme={choose} />
+      <Dashboard
+        key={`${round} ${me.key_id}`}
+        me={me}
+        publicUrl={public_url}
+        zone={zone}
+        onRead={onRead}
+        onRefused={begin}
+      >
+        <Header theme={theme} onTheme={choose} onZone={chooseZone} onSignOut={signOut} />
+        <Navigation />
+        {notice}
+        <StaleNotice />
+      </Dashboard>
     </ThemeContext>
   )
 }
 
-type DashboardProps = {
-  apiKey: string
-  signOut: (why?: string) => void
-  theme: Theme
-  onTheme: (theme: Theme) => void
-}
-
-function Dashboard({ apiKey, signOut, theme, onTheme }: DashboardProps) {
-  const session = useLiveSession(apiKey, signOut)
-  const route = useRoute()
+function Dashboard({ children, ...opening }: Opening & { children: ComponentChildren }) {
+  const session = useLiveSession(opening)
+  const { collection, id, action } = session.route
+  const place = `${collection}/${id}/${action}`
+  // Whoever goes by keyboard or screen reader begins at the new page, and not where the old one was.
+  const content = useRef<HTMLDivElement>(null)
+  const focus = () => content.current?.focus({ preventScroll: true })
+  useEffect(() => {
+    if (session.state.loaded && !content.current?.contains(document.activeElement)) focus()
+  }, [place])
   useTab(session)
   const { state } = session
   return (
     <SessionProvider value={session}>
-      <button type="button" class="skip button" onClick={skipToMain}>
+      <button type="button" class="skip button" onClick={focus}>
         Skip to the content
       </button>
-      <Header theme={theme} onTheme={onTheme} />
-      <StaleNotice />
-      {state.loaded ? <View route={route} /> : <FirstLoad session={session} />}
+      {children}
+      <div class="content" ref={content} tabIndex={-1}>
+        {state.loaded ? (
+          <CurrentPage key={place} />
+        ) : (
+          <FirstLoad sentence={state.link.state === 'lost' ? state.link.sentence : null} />
+        )}
+      </div>
       <div class="hidden" aria-live="assertive" role="log">
         <p key={state.announcement.serial}>{state.announcement.text}</p>
       </div>
@@ -80,50 +88,18 @@ function Dashboard({ apiKey, signOut, theme, onTheme }: DashboardProps) {
   )
 }
 
-function View({ route }: { route: Route }) {
-  switch (route.view) {
-    case 'monitor':
-      return <MonitorDetail id={route.id} key={route.id} />
-    case 'incident':
-      return <IncidentDetail id={route.id} key={route.id} />
-    case 'overview':
-      return <Overview />
-  }
-}
-
-function FirstLoad({ session }: { session: Session }) {
-  const { link } = session.state
+function FirstLoad({ sentence }: { sentence: string | null }) {
   return (
-    <main id="main" class="page first-load">
-      {link.state === 'lost' ? (
+    <main class="page first-load">
+      {sentence !== null ? (
         <p class="failure" role="alert">
-          {link.sentence}
+          {sentence}
         </p>
       ) : (
         <Waiting what="the monitors" />
       )}
     </main>
   )
-}
-
-function useRoute(): Route {
-  const [route, setRoute] = useState(() => parseRoute(location.hash))
-  useEffect(() => {
-    const listener = () => {
-      setRoute(parseRoute(location.hash))
-      scrollTo(0, 0)
-    }
-    addEventListener('hashchange', listener)
-    return () => removeEventListener('hashchange', listener)
-  }, [])
-  return route
-}
-
-/** Not a link to `#main`: the part after `#` names the view. */
-function skipToMain(): void {
-  const main = document.getElementById('main')
-  main?.setAttribute('tabindex', '-1')
-  main?.focus()
 }
 
 const icons: Record<Tone, string> = {

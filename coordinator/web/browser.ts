@@ -1,4 +1,6 @@
 /** The dashboard's runtime: only this module reads the clock, draws random numbers or stores anything. */
+import type { Zone } from './words/time.ts'
+
 export const browser = {
   wallMs: (): number => Date.now(),
   random: (): number => (crypto.getRandomValues(new Uint32Array(1))[0] ?? 0) / 2 ** 32,
@@ -15,14 +17,12 @@ export const browser = {
 }
 
 export type Theme = 'auto' | 'light' | 'dark'
-const keyItem = 'mailscout.key'
+const zoneItem = 'mailscout.zone'
 const themeItem = 'mailscout.theme'
 
-/** The key lasts as long as the tab: a shared screen forgets it when the tab is closed. */
-export const keptKey = {
-  read: (): string | null => read(() => sessionStorage.getItem(keyItem)),
-  write: (key: string): void => attempt(() => sessionStorage.setItem(keyItem, key)),
-  forget: (): void => attempt(() => sessionStorage.removeItem(keyItem)),
+export const keptZone = {
+  read: (): Zone => (read(() => localStorage.getItem(zoneItem)) === 'utc' ? 'utc' : 'local'),
+  write: (zone: Zone): void => attempt(() => localStorage.setItem(zoneItem, zone)),
 }
 
 export const keptTheme = {

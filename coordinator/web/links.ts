@@ -1,15 +1,22 @@
 /** Links within the dashboard: what the part of the address after the `#` means. */
 
-export type Route = { view: 'overview' } | { view: 'monitor'; id: string } | { view: 'incident'; id: string }
+export type Params = Record<string, string | undefined>
+/** `#/monitors/ID/settings?…`. Parts that are not there are empty. */
+export type Route = { collection: string; id: string; action: string; params: Params }
 
 export function parseRoute(hash: string): Route {
-  const [collection, id] = hash.replace(/^#\/?/, '').split('/')
-  if (id !== undefined && id !== '') {
-    if (collection === 'monitors') return { view: 'monitor', id: decode(id) }
-    if (collection === 'incidents') return { view: 'incident', id: decode(id) }
-  }
-  return { view: 'overview' }
+  const [, path = '', query] = /^#(?!key=)\/?([^?]*)(.*)/.exec(hash) ?? []
+  const [collection = '', id = '', action = ''] = path.split('/').map(decode)
+  return { collection, id, action, params: Object.fromEntries(given([...new URLSearchParams(query)])) }
 }
+
+export function withQuery(path: string, params: Params): string {
+  const query = new URLSearchParams(given(Object.entries(params)))
+  return query.size === 0 ? path : `${path}?${query}`
+}
+
+const given = (params: [string, string | undefined][]) =>
+  params.filter((param): param is [string, string] => (param[1] ?? '') !== '')
 
 export const monitorHref = (id: string): string => `#/monitors/${encodeURIComponent(id)}`
 export const incidentHref = (id: string): string => `#/incidents/${encodeURIComponent(id)}`

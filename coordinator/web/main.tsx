@@ -7,6 +7,8 @@ import './styles/parts.css'
 import './styles/monitors.css'
 import './styles/incidents.css'
 import './styles/chart.css'
+import './styles/history.css'
+import './styles/forms.css'
 import './styles/legs.css'
 import './styles/readiness.css'
 

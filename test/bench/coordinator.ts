@@ -16,7 +16,8 @@ const key = 'the-key-of-the-operator-of-this-measurement'
 export type Usage = { pid: number; rss: number; heap: number }
 
 /** `main`: a program that listens on PORT and then says `ready`. */
-export async function startMeasured(main: string, ready: string) {
+export async function startMeasured(main: string, ready: string, settings: Record<string, string> = {}) {
+  const printed: string[] = []
   const directory = temporaryDirectory()
   chmodSync(directory.path, 0o755)
   const [port, usagePort] = [await freePort(), await freePort()]
@@ -27,20 +28,24 @@ export async function startMeasured(main: string, ready: string) {
     environment: {
       ...{ DATA_DIR: directory.path, DATABASE_URL: '', MAILSCOUT_OPERATOR_KEY: key },
       ...{ HOST: '127.0.0.1', PORT: String(port), USAGE_PORT: String(usagePort) },
+      ...settings,
     },
+    show: (line) => printed.push(line),
     logFile: join(directory.path, 'log'),
   })
   await child.ready(ready)
   return {
     port,
+    key,
+    printed,
     dataDir: directory.path,
     usage: async () => (await (await fetch(`http://127.0.0.1:${usagePort}`)).json()) as Usage,
     stop: () => child.stop().then(directory.remove),
   }
 }
 
-export async function startCoordinator() {
-  const measured = await startMeasured('coordinator/main.ts', 'coordinator ready')
+export async function startCoordinator(settings: Record<string, string> = {}) {
+  const measured = await startMeasured('coordinator/main.ts', 'coordinator ready', settings)
   const address = await runningConnection({ dataDir: measured.dataDir, logger, runtime })
   const admin = connect(address, { ...adminSession, statementMsMax: 0, lockMsMax: 0 })
   const { pid } = await measured.usage()

@@ -26,7 +26,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     webRoot = await mkdtemp(join(tmpdir(), 'mailscout-web-'))
     await buildWeb(webRoot)
     browser = await launchChromium(chromiumPath ?? '')
-    page = await browser.newPage()
+    page = await browser.newPage({ timezoneId: 'UTC' })
     page.on('pageerror', (error) => faults.push(`error: ${error.message}`))
     page.on('console', (message) => {
       if (message.type() === 'error' && !message.text().startsWith('Failed to load resource'))
@@ -37,8 +37,6 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     })
   })
   afterEach(async () => {
-    // The next fixture may listen on the same port, and must not find the key there.
-    await page.evaluate('sessionStorage.clear(); localStorage.clear()')
     await page.goto('about:blank')
     await fixture?.close()
   })
@@ -267,7 +265,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     const { page, fixture } = await open('thousands')
     await headline(page, '1 monitor is down since 18 Nov 03:26 UTC (5 d)')
     await page.getByText('The other 1,999 are up').waitFor()
-    expect(new Set(fixture.requests.filter((request) => !request.includes('/results'))).size).toBe(8)
+    expect(new Set(fixture.requests.filter((request) => !/results|history/.test(request))).size).toBe(8)
     const rows = page.getByRole('list').locator('li.monitor')
     expect(await rows.count()).toBe(50)
     expect(await rows.first().innerText()).toContain('Mail system 1\n')
@@ -299,7 +297,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
   it('tells a new operator what to do', async () => {
     const { page } = await open('empty')
     await headline(page, 'Nothing is watched yet')
-    await page.getByText('POST /v1/probes').waitFor()
+    await page.getByRole('link', { name: 'Add probe' }).waitFor()
     await page
       .getByRole('heading', { name: 'Not ready: an outage may end in silence. 4 things to put right' })
       .waitFor()

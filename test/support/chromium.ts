@@ -14,6 +14,8 @@ export function launchChromium(executablePath: string): Promise<Browser> {
     '--disable-gpu',
     '--disable-quic',
     '--no-first-run',
+    '--no-proxy-server',
+    '--host-resolver-rules=MAP mailscout.test 127.0.0.1',
     '--disable-background-networking',
   ]
   return chromium.launch({ executablePath, args: [...args, '--disable-component-update', '--disable-sync'] })

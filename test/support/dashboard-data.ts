@@ -73,7 +73,7 @@ const probeId = (place: number) => fixtureId(1, place + 1)
 
 export function sceneData(scene: DashboardScene, nowMs: number): DashboardData {
   const base: DashboardData = {
-    me: { scope: 'operator', customer_id: null, version: '0.1.0' },
+    me: { scope: 'operator', customer_id: null, key_id: '', name: 'Operator' },
     monitors: [],
     incidents: [],
     events: {},
@@ -95,6 +95,7 @@ export function sceneData(scene: DashboardScene, nowMs: number): DashboardData {
     contacts: [
       {
         id: fixtureId(8, 2),
+        customer_id: '',
         name: 'Night shift',
         methods: [{ id: fixtureId(8, 3), kind: 'sms', address: '+61400000000' }],
       },
@@ -592,7 +593,8 @@ function thousands(base: DashboardData, nowMs: number): DashboardData {
  */
 function crowd(base: DashboardData, nowMs: number): DashboardData {
   const names = [
-    'Universitätsklinikum Musterstadt, Zentrale Postfächer der Verwaltung und Forschung (Exchange on-premises, DAG 2)',
+    'Universitätsklinikum Musterstadt, Zentrale Postfächer der Verwaltung und Forschung (Exchange ' +
+      'on-premises, DAG 2)',
     'Donaudampfschifffahrtselektrizitätenhauptbetriebswerkbauunterbeamtengesellschaft',
     'Branch Perth',
     'Hosting cluster 7',

@@ -2,11 +2,13 @@
  * The dashboard's files and an API of fixed data, on one port of the loopback: the surface without the
  * coordinator.
  */
+
 import { createReadStream, existsSync } from 'node:fs'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { extname, join, normalize } from 'node:path'
 import { securityHeaders } from '../../coordinator/api/security-headers.ts'
+import { figuresOf } from '../../coordinator/core/percentiles.ts'
 import { judgeReadiness } from '../../coordinator/core/readiness/readiness.ts'
 import type { Incident, Monitor } from '../../coordinator/web/api/resources.ts'
 import { type MonitorQuery, searchMonitors } from '../../coordinator/web/state/select.ts'
@@ -50,6 +52,7 @@ export async function startDashboardFixture(
   const requests: string[] = []
   const startedMs = performance.now()
   let refusing = false
+  let signedIn = false
 
   const emit = (kind: string, resource: object) => {
     for (const stream of streams) stream.write(`event: ${kind}\ndata: ${JSON.stringify(resource)}\n\n`)
@@ -65,12 +68,18 @@ export async function startDashboardFixture(
     const url = new URL(request.url ?? '/', 'http://fixture')
     response.setHeader('date', new Date(sceneStartMs + performance.now() - startedMs).toUTCString())
     for (const [name, value] of Object.entries(securityHeaders)) response.setHeader(name, value)
+    if (url.pathname === '/session') {
+      if (request.method !== 'GET') signedIn = request.headers.authorization === `Bearer ${key}`
+      const entrance = ok({ me: signedIn ? data.me : null, public_url: url.origin, phones_ring: true })
+      send(response, request.method === 'POST' && !signedIn ? unknownKey : entrance)
+      return
+    }
     if (!url.pathname.startsWith('/v1/')) {
       sendFile(response, webRoot, url.pathname)
       return
     }
     requests.push(`${request.method} ${url.pathname}${url.search}`)
-    if (request.headers.authorization !== `Bearer ${key}`) send(response, unknownKey)
+    if (!signedIn) send(response, unknownKey)
     else if (url.pathname !== '/v1/stream') send(response, answer(data, request.method ?? 'GET', url, emit))
     else if (refusing)
       send(
@@ -141,7 +150,6 @@ type Emit = (kind: string, resource: object) => void
 
 function answer(data: DashboardData, method: string, url: URL, emit: Emit): Answer {
   const [collection = '', id, under] = url.pathname.slice('/v1/'.length).split('/')
-  if (collection === 'me') return ok(data.me)
   if (collection === 'readiness') return ok(judgeReadiness(data.readiness))
   if (method === 'POST') return act(data, `${collection}/${under ?? ''}`, id ?? '', emit)
   const wanted = (name: string) => url.searchParams.get(name)
@@ -170,6 +178,8 @@ function answer(data: DashboardData, method: string, url: URL, emit: Emit): Answ
   if (item === undefined) return unknownId
   if (under === undefined) return ok(item)
   if (under === 'availability') return ok(data.availability)
+  if (under === 'history')
+    return ok({ ...data.availability, ...figuresOf([]), step_s: 60, regions: [], steps: [], gaps: [] })
   if (under === 'events') return list(url, data.events[id] ?? [])
   if (under === 'legs') return ok(data.legs[id] ?? noLegs(id))
   if (under === 'responder') return ok(responderGuide(wanted('system') ?? 'postfix'))

@@ -51,7 +51,6 @@ const picture = ({
   complete = true,
   pages = [],
 }: Told): Picture => ({
-  me: { scope: 'operator', customer_id: null, version: '0.1.0' },
   counts: countsOf(monitors, incidents, nightMs),
   list: { monitors, next },
   open: { incidents, complete },

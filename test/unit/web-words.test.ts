@@ -23,7 +23,14 @@ import { clockWords, healthWords } from '../../coordinator/web/words/probe-healt
 import { boundSentence, unpagedMark } from '../../coordinator/web/words/promise.ts'
 import { decisionReason } from '../../coordinator/web/words/reasons.ts'
 import { explanation } from '../../coordinator/web/words/results.ts'
-import { ago, clockOffset, howLong, measured, measuredShort, utc } from '../../coordinator/web/words/time.ts'
+import {
+  ago,
+  clockOffset,
+  howLong,
+  measured,
+  measuredShort,
+  moment,
+} from '../../coordinator/web/words/time.ts'
 import {
   decisionMark,
   humanise,
@@ -73,9 +80,9 @@ describe('times', () => {
 
   it('says never where there is no time', () => expect(ago(null, nightMs)).toBe('never'))
   it('names the day only when it is another one', () => {
-    expect(plain(utc(at(60), nightMs))).toBe('03:25 UTC')
-    expect(plain(utc(at(86_400), nightMs, true))).toBe('22 Nov 03:26:14 UTC')
-    expect(plain(utc(at(365 * 86_400), nightMs))).toBe('23 Nov 2025 03:26 UTC')
+    expect(plain(moment(at(60), nightMs))).toBe('03:25 UTC')
+    expect(plain(moment(at(86_400), nightMs, true))).toBe('22 Nov 03:26:14 UTC')
+    expect(plain(moment(at(365 * 86_400), nightMs))).toBe('23 Nov 2025 03:26 UTC')
   })
   it('leaves seconds out once they stop to matter', () => {
     expect(howLong(95_000)).toBe('1 min 35 s')
@@ -310,7 +317,8 @@ describe('a monitor and its parts', () => {
       'An outage is reported by SMS within 27 min 40 s, counted from its first second.',
     )
     expect(boundSentence(sampleMonitor({ detection_bound_now_s: 2060 }))).toBe(
-      'An outage that begins now is reported by SMS within 34 min 20 s, counted from its first second, because only 2 of 3 vantages have a probe. When all are well, it is within 27 min 40 s.',
+      'An outage that begins now is reported by SMS within 34 min 20 s, counted from its first second, ' +
+        'because only 2 of 3 vantages have a probe. When all are well, it is within 27 min 40 s.',
     )
     expect(boundSentence(sampleMonitor({ vantages: 2, detection_bound_now_s: 2060 }))).toContain(
       'because not all vantages are well. When all are well, it is within',
@@ -318,16 +326,21 @@ describe('a monitor and its parts', () => {
   })
   it('promises no time while too few vantages are well to agree, before the first return, and in maintenance', () => {
     expect(boundSentence(sampleMonitor({ detection_bound_now_s: null }))).toBe(
-      'No time can be promised at this moment: fewer than 2 vantages in different places are working, and 2 must agree. The operator is paged if a test fails or the silence lasts. When all 3 vantages are well, an outage is reported by SMS within 27 min 40 s.',
+      'No time can be promised at this moment: fewer than 2 vantages in different places are working, ' +
+        'and 2 must agree. The operator is paged if a test fails or the silence lasts. When all 3 ' +
+        'vantages are well, an outage is reported by SMS within 27 min 40 s.',
     )
     expect(boundSentence(sampleMonitor({ vantages: 1, quorum: 1, detection_bound_now_s: null }))).toBe(
-      'No time can be promised at this moment: the vantage is not working. The operator is paged if a test fails or the silence lasts. When the vantage is well, an outage is reported by SMS within 27 min 40 s.',
+      'No time can be promised at this moment: the vantage is not working. The operator is paged if a ' +
+        'test fails or the silence lasts. When the vantage is well, an outage is reported by SMS within ' +
+        '27 min 40 s.',
     )
     expect(
       boundSentence(sampleMonitor({ vantages: 1, quorum: 1, verdicts: [], detection_bound_now_s: null })),
     ).toContain('the vantage has no probe.')
     expect(boundSentence(sampleMonitor({ decision: 'pending', detection_bound_now_s: null }))).toBe(
-      'Nobody is paged before the first mail has come back. From then on an outage is reported by SMS within 27 min 40 s, counted from its first second.',
+      'Nobody is paged before the first mail has come back. From then on an outage is reported by SMS ' +
+        'within 27 min 40 s, counted from its first second.',
     )
     expect(boundSentence(sampleMonitor({ maintenance: { id: 'w1', ends_at: at(-600) } }))).toBe(
       'An outage is reported by SMS within 27 min 40 s, counted from the end of the maintenance.',
@@ -343,11 +356,13 @@ describe('a monitor and its parts', () => {
     [['gateway'], 'An outage is shown here only, and no SMS tells of it: no SMS gateway is set up.'],
     [
       ['policy', 'gateway'],
-      'An outage is shown here only, and no SMS tells of it: this monitor has no escalation policy, and no SMS gateway is set up.',
+      'An outage is shown here only, and no SMS tells of it: this monitor has no escalation policy, and ' +
+        'no SMS gateway is set up.',
     ],
     [
       ['contact', 'return'],
-      'An outage is shown here only, and no SMS tells of it: no step of its escalation policy reaches a phone.',
+      'An outage is shown here only, and no SMS tells of it: no step of its escalation policy reaches a ' +
+        'phone.',
     ],
     [
       ['gateway_answer'],
@@ -370,7 +385,8 @@ describe('a monitor and its parts', () => {
   it('promises no time where the probes could not prove their health', () => {
     const monitor = sampleMonitor({ detection_bound_now_s: null, detection_bound_lacks: ['proof'] })
     expect(boundSentence(monitor)).toContain(
-      'No time can be promised at this moment: too few probes can prove their own health, because no reference mail system answers them.',
+      'No time can be promised at this moment: too few probes can prove their own health, because no ' +
+        'reference mail system answers them.',
     )
   })
   it('explains a result by the words of the server, and a late return', () => {
@@ -470,15 +486,16 @@ describe('problems', () => {
 
 describe('addresses', () => {
   it.each([
-    ['', { view: 'overview' }],
-    ['#/', { view: 'overview' }],
-    ['#/monitors/a%2Fb', { view: 'monitor', id: 'a/b' }],
-    ['#/incidents/i1', { view: 'incident', id: 'i1' }],
-    ['#/monitors/', { view: 'overview' }],
-    ['#/monitors/%E0%A4%A', { view: 'monitor', id: '%E0%A4%A' }],
-  ])('reads %s', (hash, route) => expect(parseRoute(hash)).toEqual(route))
+    ['', { collection: '' }],
+    ['#/', { collection: '' }],
+    ['#/monitors/a%2Fb', { collection: 'monitors', id: 'a/b' }],
+    ['#/incidents/i1', { collection: 'incidents', id: 'i1' }],
+    ['#key=a', { collection: '' }],
+    ['#/?search=a%26b+c', { collection: '', params: { search: 'a&b c' } }],
+    ['#/monitors/%E0%A4%A', { collection: 'monitors', id: '%E0%A4%A' }],
+  ])('reads %s', (hash, route) => expect(parseRoute(hash)).toMatchObject(route))
   it('finds its way back', () =>
-    expect(parseRoute(monitorHref('a/b'))).toEqual({ view: 'monitor', id: 'a/b' }))
+    expect(parseRoute(monitorHref('a/b'))).toMatchObject({ collection: 'monitors', id: 'a/b' }))
   it('takes a key from the fragment only', () => {
     expect(keyFromHash('#key=ms_abc%2B1')).toBe('ms_abc+1')
     expect(keyFromHash('#key=')).toBeUndefined()

@@ -26,6 +26,19 @@ export const setting = (text: string, ...lines: string[]): Step =>
 /** The probe link has the same address as everything else. */
 export const probeLink = (publicUrl: string): string => `${publicUrl.replace(/^http/, 'ws')}/probe`
 
+/** `host`: the domain to which its test mails come back. */
+export const probeCommand = (publicUrl: string, token: string, host: string, program: string): string =>
+  [
+    `MAILSCOUT_COORDINATORS=${probeLink(publicUrl)}`,
+    `MAILSCOUT_ENROLMENT_TOKEN=${token}`,
+    `MAILSCOUT_RETURN_ADDRESS=rt@${host}`,
+    'MAILSCOUT_INBOX=smtp://0.0.0.0:25',
+    program,
+  ].join(' \\\n')
+
+export const probeRecords = (host: string): string =>
+  `${host}.  A    192.0.2.10\n${host}.  MX   10 ${host}.\n${host}.  TXT  "v=spf1 a -all"`
+
 /** Only this machine can open the address. */
 export function isLocal(publicUrl: string): boolean {
   const { hostname } = new URL(publicUrl)

@@ -2,7 +2,7 @@
 import { formatDuration, minuteMs, secondMs } from '../../../common/durations.ts'
 import { type FailureDomain, shareFate, witnesses } from '../judgement/failure-domain.ts'
 import { canProveItself, provingDomainsMin } from '../promise/promise.ts'
-import { call, probeLink, setting, withKey } from './commands.ts'
+import { call, probeCommand, probeRecords, setting, withKey } from './commands.ts'
 import type { ProbeFact, ReadinessFacts } from './facts.ts'
 import { ago, item, listed, plural, type ReadinessItem, type Status, type Step, some, step } from './item.ts'
 import { domainsToPin } from './return-domains.ts'
@@ -110,18 +110,12 @@ function newProbe({ probes, public_url }: ReadinessFacts, missing: number): Step
       "Test mails come back to the probe's own domain, which must point to its host. " +
         'Put this into the DNS, with the address of that host:',
       'DNS',
-      `${host}.  A    192.0.2.10\n${host}.  MX   10 ${host}.\n${host}.  TXT  "v=spf1 a -all"`,
+      probeRecords(host),
     ),
     step(
       'Start it there, as a user who may open port 25. The provider must allow that port in both directions:',
       'Command',
-      [
-        `MAILSCOUT_COORDINATORS=${probeLink(public_url)} \\`,
-        'MAILSCOUT_ENROLMENT_TOKEN=… \\',
-        `MAILSCOUT_RETURN_ADDRESS=rt@${host} \\`,
-        'MAILSCOUT_INBOX=smtp://0.0.0.0:25 \\',
-        'npm run probe',
-      ].join('\n'),
+      probeCommand(public_url, '…', host, 'npm run probe'),
     ),
   ]
 }

@@ -1,13 +1,12 @@
 /** The REST calls of the dashboard. Every failure is an `ApiError` whose message can be shown as it is. */
 import { ApiError, readProblem } from './problem.ts'
-import type { List } from './resources.ts'
+import type { Entrance, Forms, List } from './resources.ts'
 
 export type Clock = { wallMs(): number }
 
 export type ApiOptions = {
   /** Where the API lives, without a final slash; empty for the origin of the page. */
   base: string
-  key: string
   fetch: typeof fetch
   clock: Clock
   randomId(): string
@@ -18,6 +17,12 @@ export type ApiOptions = {
 export type Api = {
   get<T>(path: string): Promise<T>
   post<T>(path: string, body?: unknown): Promise<T>
+  /** `once`: a POST that is repeated with it has no second effect. */
+  send<T>(method: string, path: string, body?: unknown, once?: string): Promise<T>
+  entrance(): Promise<Entrance>
+  signIn(key: string, keep: boolean): Promise<Entrance>
+  signOut(): Promise<Entrance>
+  forms(): Promise<Forms>
   /**
    * Reads a list from `cursor` on, page by page, until it ends or `itemsMax` are read. `next` is the cursor
    * for the rest.
@@ -33,13 +38,16 @@ export type Api = {
 /** The API allows no more in one page of a list. */
 const pageItemsMax = 500
 const answerMsMax = 20_000
+const ofJson = { 'content-type': 'application/json' }
+const unanswered = 'The coordinator did not answer. Check the network, and try again'
+const refusal = (detail: string) => new ApiError(readProblem(401, { detail }))
 
 export function createApi(options: ApiOptions): Api {
   const call = async (path: string, init: RequestInit): Promise<Response> => {
     const sentMs = options.clock.wallMs()
-    const headers = { accept: 'application/json', authorization: `Bearer ${options.key}`, ...init.headers }
+    const headers = { accept: 'application/json', ...init.headers }
     const response = await options
-      .fetch(`${options.base}/v1${path}`, { ...init, headers, cache: 'no-store' })
+      .fetch(`${options.base}${path}`, { ...init, headers, cache: 'no-store' })
       .catch(() => {
         throw new ApiError(readProblem(0, null))
       })
@@ -58,28 +66,53 @@ export function createApi(options: ApiOptions): Api {
     })) as T
   }
 
+  const send = <T>(method: string, path: string, body?: unknown, once = options.randomId()) =>
+    json<T>(`/v1${path}`, {
+      method,
+      headers: { ...ofJson, 'idempotency-key': once },
+      body: JSON.stringify(body),
+    }).catch((error: ApiError) => {
+      // Unlike a read, a change is not repeated by the page itself.
+      throw error.status === 0 ? new ApiError(readProblem(0, { detail: unanswered })) : error
+    })
+  let forms: Forms | undefined
+
   return {
-    get: (path) => json(path, {}),
-    post: (path, body = {}) =>
-      json(path, {
+    get: (path) => json(`/v1${path}`, {}),
+    post: (path, body = {}) => send('POST', path, body),
+    send,
+    entrance: () => json('/session', {}),
+    async signIn(key, keep) {
+      // Fetch would throw as if the network were down.
+      if (/[^ -\xff]/.test(key)) throw refusal('This is not an API key')
+      await json('/session', {
         method: 'POST',
-        headers: { 'content-type': 'application/json', 'idempotency-key': options.randomId() },
-        body: JSON.stringify(body),
-      }),
+        headers: { ...ofJson, authorization: `Bearer ${key}` },
+        body: JSON.stringify({ keep }),
+      })
+      const entrance = await json<Entrance>('/session', {})
+      if (entrance.me === null) throw refusal('This browser refuses the cookie of the session: allow it')
+      return entrance
+    },
+    signOut: () => json('/session', { method: 'DELETE' }),
+    async forms() {
+      forms ??= await json<Forms>('/forms.json', {})
+      return forms
+    },
     async list<T>(path: string, itemsMax: number, from: string | null = null) {
       const items: T[] = []
       let cursor = from
       do {
         const limit = Math.min(pageItemsMax, itemsMax - items.length)
         const query = `limit=${limit}${cursor === null ? '' : `&cursor=${encodeURIComponent(cursor)}`}`
-        const page: List<T> = await json(`${path}${path.includes('?') ? '&' : '?'}${query}`, {})
+        const page: List<T> = await json(`/v1${path}${path.includes('?') ? '&' : '?'}${query}`, {})
         items.push(...page.data)
         cursor = page.next_cursor
       } while (cursor !== null && items.length < itemsMax)
       return { items, complete: cursor === null, next: cursor }
     },
     async stream(path, signal) {
-      const response = await call(path, { headers: { accept: 'text/event-stream' }, signal })
+      const response = await call(`/v1${path}`, { headers: { accept: 'text/event-stream' }, signal })
       if (response.body === null) throw new ApiError(readProblem(0, null))
       return response.body
     },

@@ -13,11 +13,13 @@ export class ApiError extends Error {
   override readonly name = 'ApiError'
   readonly status: number
   readonly code: string | null
+  readonly errors: Problem['errors']
 
   constructor(problem: Problem) {
     super(problemSentence(problem))
     this.status = problem.status
     this.code = problem.code
+    this.errors = problem.errors
   }
 }
 

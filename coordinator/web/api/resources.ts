@@ -2,18 +2,24 @@
  * The resources of the HTTP API as the dashboard reads them. Times are UTC in ISO 8601; `_s` means seconds,
  * `_ms` milliseconds.
  */
+
 import type { Outcome } from '../../../common/wire/results.ts'
+import type { Node } from '../../api/expectation.ts'
+import type { GapReason } from '../../core/gaps.ts'
 import type { Decision } from '../../core/judgement/evidence.ts'
 import type { Verdict as VerdictWord } from '../../core/judgement/verdict.ts'
 import type { Interval, LegsState } from '../../core/legs.ts'
 import type { WeeklySchedule } from '../../core/maintenance.ts'
 import type { Standing } from '../../core/monitor-standing.ts'
+import type { Figures } from '../../core/percentiles.ts'
 import type { Lack } from '../../core/promise/lacks.ts'
 import type { ReadinessItem, Status as ReadinessStatus, Testable } from '../../core/readiness/item.ts'
+import type { KeyScope } from '../../core/roles.ts'
 import type { Place } from '../../core/sms/diagnosis.ts'
 
 export type {
   Decision,
+  Figures,
   Interval,
   Lack,
   Outcome,
@@ -24,7 +30,9 @@ export type {
   VerdictWord,
 }
 
-export type Me = { scope: 'operator' | 'customer' | 'read'; customer_id: string | null; version: string }
+export type Me = { key_id: string; name: string; scope: KeyScope; customer_id: string | null }
+/** The answer of /session. */
+export type Entrance = { me: Me | null; public_url: string; phones_ring: boolean }
 
 export type Verdict = {
   probe_id: string
@@ -119,6 +127,7 @@ export type Monitor = {
   incident_id: string | null
   /** `ends_at` null: without end. */
   maintenance: { id: string; ends_at: string | null } | null
+  pause?: { since: string; until: string | null; by: string } | null
   /** Mail is back, and the open incident closes at `closes_at` if it stays back. */
   recovery: { since: string; closes_at: string } | null
   verdicts: Verdict[]
@@ -247,6 +256,8 @@ export type Probe = {
   fails_widely: boolean
   last_seen_at: string | null
   version: string | null
+  /** Only in the answer that makes it. */
+  enrolment_token?: string | null
 }
 
 export type LegsOfTest = {
@@ -291,6 +302,7 @@ export type Availability = {
   observed_s: number
   pending_s: number
   maintenance_s: number
+  paused_s?: number
   unconfirmed_s: number
   /** The part of `unconfirmed_s` in which every test failed. */
   unconfirmed_failing_s: number
@@ -305,7 +317,12 @@ export type ResponderGuide = {
   steps: string[]
 }
 
-export type Contact = { id: string; name: string; methods: { id: string; kind: string; address: string }[] }
+export type Contact = {
+  id: string
+  customer_id: string
+  name: string
+  methods: { id: string; kind: string; address: string; notice?: string | null }[]
+}
 
 export type EscalationPolicy = {
   id: string
@@ -326,3 +343,63 @@ export type SmsTest = {
 }
 
 export type List<T> = { data: T[]; next_cursor: string | null }
+
+export type Customer = {
+  id: string
+  name: string
+  service_level: string
+  monitors: number
+  monitors_paused: number
+}
+
+export type ServiceLevel = {
+  id: string
+  name: string
+  vantages: number
+  period_min_s: number
+  mode: string
+  sms_per_day: number
+}
+
+export type MailSystem = { id: string; name: string; monitors: Monitor[] }
+
+export type ApiKey = {
+  id: string
+  name: string | null
+  scope: KeyScope
+  customer_id: string | null
+  last_used_at: string | null
+  revoked_at: string | null
+  /** Only in the answer that makes it. */
+  key?: string | null
+}
+
+export type AuditLine = Record<'id' | 'at' | 'actor' | 'action' | 'object', string> & {
+  detail: Record<string, unknown>
+}
+
+export type Gap = { from: string; to: string; reason: GapReason }
+
+export type History = Figures & {
+  from: string
+  to: string
+  step_s: number
+  regions: (Figures & { region: string })[]
+  steps: (Figures & { from: string })[]
+  gaps: Gap[]
+}
+
+export type MonitorPreview = {
+  detection_bound_s: number | null
+  errors: { field: string; message: string }[]
+  service_level: string
+  period_min_s: number
+  vantages_max: number
+  modes: string[]
+}
+
+/** The answer of /forms.json. */
+export type Forms = {
+  requests: Record<string, Node>
+  targets: Record<Monitor['kind'], { known: string[]; tls: string[] }>
+}

@@ -26,11 +26,20 @@ export const windows: readonly Window[] = [
   { label: '1 h', name: 'the last hour', lengthS: 3600 },
   { label: '6 h', name: 'the last 6 hours', lengthS: 21_600 },
   { label: '24 h', name: 'the last 24 hours', lengthS: 86_400 },
+  ...[7, 30, 90].map((days) => ({
+    label: `${days} d`,
+    name: `the last ${days} days`,
+    lengthS: days * 86_400,
+  })),
+  { label: '1 y', name: 'the last year', lengthS: 365 * 86_400 },
 ]
+
+/** Up to here each test is drawn, and beyond it percentiles. */
+export const testsShownS = 86_400
 
 /** The shortest window that shows about twenty tests of each vantage. */
 export function windowFor(periodS: number): number {
-  return windows.find(({ lengthS }) => lengthS >= periodS * 18)?.lengthS ?? 86_400
+  return windows.find(({ lengthS }) => lengthS >= Math.min(testsShownS, periodS * 18))?.lengthS ?? testsShownS
 }
 
 /** Vantages in a stable order, by region and name, including former ones that still have results. */

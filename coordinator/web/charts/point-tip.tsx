@@ -2,7 +2,7 @@
 import { Mark } from '../parts/mark.tsx'
 import type { Kind } from '../words/kinds.ts'
 import { explanation } from '../words/results.ts'
-import { clockTime, measured } from '../words/time.ts'
+import { measured, zonedTime } from '../words/time.ts'
 import { humanise, outcomeMark } from '../words/verdicts.ts'
 import type { Point } from './chart-data.ts'
 
@@ -30,7 +30,7 @@ export function PointTip({ point, label, kind, at }: Props) {
         {result.rtt_ms !== null && <span class="num">{measured(result.rtt_ms)}</span>}
       </p>
       <p class="tip-time num">
-        {clockTime(result.sent_at ?? result.started_at, true)} UTC
+        {zonedTime(result.sent_at ?? result.started_at, true)}
         {result.attempt > 1 && ` · attempt ${result.attempt}`}
         {result.cause !== null && result.cause !== 'slot' && ` · ${humanise(result.cause).toLowerCase()}`}
       </p>

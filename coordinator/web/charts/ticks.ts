@@ -1,5 +1,5 @@
 /** Where the axes have their lines: in clock steps (1, 2, 5, 10, 30 s, 1 min …), not powers of ten. Pure. */
-import { clockTime, dayOf, measured } from '../words/time.ts'
+import { clockTime, dayOf, dayStart, measured, zoneOffsetMs } from '../words/time.ts'
 
 export type YScale = 'log' | 'linear'
 
@@ -15,7 +15,24 @@ const middleSteps = [
 const coarseSteps = [1, 10, 100, 1000, 10_000, 60_000, 600_000, 3_600_000, 43_200_000]
 /** In seconds. */
 const timeSteps = [
-  1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10_800, 21_600, 43_200, 86_400,
+  1,
+  2,
+  5,
+  10,
+  15,
+  30,
+  60,
+  120,
+  300,
+  600,
+  900,
+  1800,
+  3600,
+  7200,
+  10_800,
+  21_600,
+  43_200,
+  ...[1, 2, 4, 7, 14, 30, 61, 122].map((days) => days * 86_400),
 ]
 
 /** At most `countMax` lines between two round-trip times in milliseconds. */
@@ -38,7 +55,11 @@ function linearTicks(minMs: number, maxMs: number, countMax: number): number[] {
 /** Round instants between two times in seconds since the epoch, at most `countMax`. */
 export function timeTicks(minS: number, maxS: number, countMax: number): number[] {
   const step = timeSteps.find((candidate) => (maxS - minS) / candidate <= countMax) ?? 86_400
-  return multiples(minS, maxS, step)
+  const offsetS = (atS: number) => zoneOffsetMs(atS * 1000) / 1000
+  const shiftS = offsetS(maxS)
+  const ticks = multiples(minS + shiftS, maxS + shiftS, step).map((tick) => tick - shiftS)
+  // Days stay at midnight where summer time begins or ends.
+  return step < 86_400 ? ticks : ticks.map((tick) => tick + shiftS - offsetS(tick))
 }
 
 function multiples(min: number, max: number, step: number): number[] {
@@ -57,6 +78,6 @@ export const roundTripLabel = (ms: number): string =>
 export function timeLabels(ticksS: readonly number[], nowMs: number): string[] {
   const close = ticksS.some((tick) => tick % 60 !== 0)
   return ticksS.map((tick) =>
-    tick % 86_400 === 0 ? dayOf(tick * 1000, nowMs) : clockTime(tick * 1000, close),
+    dayStart(tick * 1000) === tick * 1000 ? dayOf(tick * 1000, nowMs) : clockTime(tick * 1000, close),
   )
 }

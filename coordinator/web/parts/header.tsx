@@ -1,16 +1,27 @@
 /** The bar at the top: whether the page is live, the time, the colours, and the way out. */
+import { roleOf } from '../../core/roles.ts'
 import type { Theme } from '../browser.ts'
 import { overviewHref } from '../links.ts'
-import { useNow } from '../state/hooks.ts'
+import { useAction, useNow } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
-import { clockTime, howLong } from '../words/time.ts'
+import { clockTime, howLong, type Zone, zonedTime, zoneName } from '../words/time.ts'
 import { StateShape } from './mark.tsx'
+import { ActionFault } from './panel.tsx'
 
 const nextTheme: Record<Theme, Theme> = { auto: 'dark', dark: 'light', light: 'auto' }
 const themeWord: Record<Theme, string> = { auto: 'Auto', dark: 'Dark', light: 'Light' }
 
-export function Header({ theme, onTheme }: { theme: Theme; onTheme: (theme: Theme) => void }) {
-  const { state, signOut } = useSession()
+type Props = {
+  theme: Theme
+  onTheme: (theme: Theme) => void
+  onZone: (zone: Zone) => void
+  onSignOut: () => Promise<void>
+}
+
+export function Header({ theme, onTheme, onZone, onSignOut }: Props) {
+  const { me, zone } = useSession()
+  const [leaving, signOut] = useAction(onSignOut)
+  const other = zone === 'utc' ? 'your own zone' : 'UTC'
   const now = useNow()
   return (
     <header class="top">
@@ -20,7 +31,15 @@ export function Header({ theme, onTheme }: { theme: Theme; onTheme: (theme: Them
       </a>
       <LinkState />
       <span class="top-space" />
-      <span class="top-clock num">{clockTime(now, true)} UTC</span>
+      <button
+        type="button"
+        class="button button-quiet num"
+        onClick={() => onZone(zone === 'utc' ? 'local' : 'utc')}
+        title={`Show times in ${other}`}
+      >
+        <span class="top-word">{clockTime(now, true)}</span> {zoneName(now)}
+        <span class="hidden">; show times in {other}</span>
+      </button>
       <button
         type="button"
         class="button button-quiet"
@@ -31,14 +50,13 @@ export function Header({ theme, onTheme }: { theme: Theme; onTheme: (theme: Them
         <span class="top-word">{themeWord[theme]}</span>
         <span class="hidden"> colours; change</span>
       </button>
-      <button
-        type="button"
-        class="button button-quiet"
-        onClick={() => signOut()}
-        title={state.me === null ? undefined : `Signed in as ${state.me.scope}`}
-      >
+      <span class="top-word top-name" title={roleOf(me)}>
+        {me.name}
+      </span>
+      <button type="button" class="button button-quiet" onClick={signOut} title={`${me.name}: ${roleOf(me)}`}>
         Sign out
       </button>
+      <ActionFault of={[leaving]} />
     </header>
   )
 }
@@ -77,14 +95,25 @@ export function StaleNotice() {
     <div class="stale" role="alert">
       <StateShape shape="alert" />
       <p>
-        <strong>Not live.</strong> You see the state of{' '}
-        <span class="num">{clockTime(liveAtMs, true)} UTC</span> ({age} old).{' '}
-        {link.state === 'lost' && <span>{link.sentence}</span>}{' '}
+        <strong>Not live.</strong> You see the state of <span class="num">{zonedTime(liveAtMs, true)}</span> (
+        {age} old). {link.state === 'lost' && <span>{link.sentence}</span>}{' '}
         <span aria-hidden="true" class="num">
           {waitS > 0 ? `Next try in ${waitS} s.` : 'Trying now.'}
         </span>
       </p>
     </div>
+  )
+}
+
+export function NoPhoneNotice() {
+  return (
+    <aside class="stale" aria-label="SMS">
+      <StateShape shape="alert" />
+      <p>
+        <strong>No phone will ring.</strong> SMS are only printed by the coordinator until its operator sets a
+        gateway.
+      </p>
+    </aside>
   )
 }
 

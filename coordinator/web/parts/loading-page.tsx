@@ -1,13 +1,14 @@
 /** What stands in place of a page while its subject is loading, or cannot be loaded. */
-import { overviewHref } from '../links.ts'
+
 import type { Loading } from '../state/hooks.ts'
+import { useSession } from '../state/session.tsx'
 import { Failure, Waiting } from './panel.tsx'
 
 type Props = { what: string; loading: Loading<unknown>; onRetry: () => void }
 
 export function LoadingPage({ what, loading, onRetry }: Props) {
   return (
-    <main id="main" class="page">
+    <main class="page">
       <BackLink />
       {loading.state === 'failed' ? (
         <Failure sentence={loading.sentence} onRetry={onRetry} />
@@ -21,7 +22,7 @@ export function LoadingPage({ what, loading, onRetry }: Props) {
 export function BackLink() {
   return (
     <p class="back">
-      <a href={overviewHref}>
+      <a href={useSession().backHref}>
         <span aria-hidden="true">← </span>Overview
       </a>
     </p>

@@ -1,7 +1,7 @@
 /** The frame of each part of a page, and what stands there while it is empty, loading or has failed. */
 import type { ComponentChildren } from 'preact'
 import { useId } from 'preact/hooks'
-import type { Doing } from '../state/hooks.ts'
+import type { Doing, Loading } from '../state/hooks.ts'
 
 type PanelProps = {
   title: string
@@ -65,5 +65,21 @@ export function Waiting({ what }: { what: string }) {
     <p class="waiting" role="status">
       Loading {what}…
     </p>
+  )
+}
+
+type LoadedProps<T> = {
+  of: [Loading<T>, () => void]
+  what: string
+  children: (value: T) => ComponentChildren
+}
+
+/** `of`: what `useLoad` returns. */
+export function Loaded<T>({ of: [loading, reload], what, children }: LoadedProps<T>) {
+  if (loading.state === 'loading') return <Waiting what={what} />
+  return loading.state === 'failed' ? (
+    <Failure sentence={loading.sentence} onRetry={reload} />
+  ) : (
+    children(loading.value)
   )
 }

@@ -4,7 +4,7 @@ import { incidentHref } from '../links.ts'
 import { measured, timeOf } from '../words/time.ts'
 import { pageMark, pageWord } from '../words/verdicts.ts'
 import { Mark } from './mark.tsx'
-import { Utc } from './time.tsx'
+import { Moment } from './time.tsx'
 
 export function SmsList({ pages }: { pages: readonly Page[] }) {
   return (
@@ -20,7 +20,7 @@ function Sms({ page }: { page: Page }) {
   return (
     <li class="sms">
       <p class="sms-head">
-        <Utc time={page.accepted_at ?? page.due_at} seconds />
+        <Moment time={page.accepted_at ?? page.due_at} seconds />
         <span>
           {page.incident_id === null ? (
             pageWord(page)

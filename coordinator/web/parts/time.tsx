@@ -1,6 +1,6 @@
-/** Times on the screen, as an age or in UTC. The tooltip has the full time. */
+/** Times on the screen, as an age or by the clock. The tooltip has the full time in UTC. */
 import { useNow } from '../state/hooks.ts'
-import { ago, timeOf, utc } from '../words/time.ts'
+import { ago, moment, timeOf } from '../words/time.ts'
 
 type Time = string | number | null | undefined
 
@@ -18,11 +18,11 @@ export function Age({ time }: { time: Time }) {
   )
 }
 
-export function Utc({ time, seconds = false }: { time: Time; seconds?: boolean }) {
+export function Moment({ time, seconds = false }: { time: Time; seconds?: boolean }) {
   const now = useNow()
   return (
     <time class="num" dateTime={iso(time)} title={iso(time)}>
-      {utc(time, now, seconds)}
+      {moment(time, now, seconds)}
     </time>
   )
 }

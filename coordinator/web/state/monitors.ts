@@ -1,8 +1,10 @@
 /** Monitors for views: one by its id, or those that match a search, whether already loaded or not. */
+
 import { useRef, useState } from 'preact/hooks'
 import type { Monitor } from '../api/resources.ts'
+import { withQuery } from '../links.ts'
 import { type Loading, useLoad, useNow, useSettled } from './hooks.ts'
-import { listedMonitors, type MonitorQuery, searchMonitors } from './select.ts'
+import { isAsked, listedMonitors, type MonitorQuery, searchMonitors } from './select.ts'
 import { useSession } from './session.tsx'
 
 /** Returns how to load a monitor into the state. */
@@ -49,7 +51,7 @@ export type MonitorList = {
 export function useMonitorList(query: MonitorQuery): MonitorList {
   const { api, state, dispatch } = useSession()
   const found = useFound(query)
-  if (query.search.trim() !== '' || query.standing !== null) return found
+  if (isAsked(query)) return found
   const { next } = state.listed
   const more = async () => {
     const { items, next: after } = await api.list<Monitor>('/monitors?order=worst_first', pageRows, next)
@@ -91,10 +93,14 @@ function useFound(query: MonitorQuery): MonitorList {
 }
 
 /** Empty without a query. */
-function searchPath({ search, standing }: MonitorQuery): string {
-  const asked = new URLSearchParams({
-    ...(search.trim() === '' ? {} : { search }),
-    ...(standing === null ? {} : { standing }),
-  })
-  return asked.size === 0 ? '' : `/monitors?order=worst_first&${asked}`
+function searchPath(query: MonitorQuery): string {
+  const { search, standing, customer } = query
+  return isAsked(query)
+    ? withQuery('/monitors', {
+        order: 'worst_first',
+        search,
+        standing: standing ?? '',
+        customer_id: customer,
+      })
+    : ''
 }

@@ -1,6 +1,8 @@
 /** How each action changes what the dashboard knows. Pure. */
+
 import type { Incident, Monitor, Result } from '../api/resources.ts'
 import { endedNews, incidentNews } from '../words/incidents.ts'
+import { isUp } from './select.ts'
 import type { Action, Announcement, Link, Picture, State, StreamEvent } from './state.ts'
 
 /** Enough for a day of tests every five seconds from one vantage. The oldest are dropped beyond that. */
@@ -59,7 +61,6 @@ function applyPicture(state: State, picture: Picture): State {
     ...state,
     loaded: true,
     loads: state.loads + 1,
-    me: picture.me,
     counts: picture.counts,
     monitors: byId(monitors),
     listed: { ids: new Set(monitors.map(({ id }) => id)), next },
@@ -112,7 +113,7 @@ function applyEvent(state: State, event: StreamEvent): State {
  */
 function applyMonitor(state: State, monitor: Monitor): State {
   const { ids, next } = state.listed
-  if (monitor.decision === 'up' && next !== null && !state.monitors.has(monitor.id)) return state
+  if (isUp(monitor) && next !== null && !state.monitors.has(monitor.id)) return state
   const listed =
     next === null && !ids.has(monitor.id) ? { ids: new Set(ids).add(monitor.id), next } : state.listed
   return { ...state, monitors: withOne(state.monitors, monitor), listed }

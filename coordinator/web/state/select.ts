@@ -1,29 +1,52 @@
 /** What views select from the state, and in which order. Pure. */
 import { standings } from '../../core/monitor-standing.ts'
 import { searchWords } from '../../core/search-words.ts'
-import type { Counts, Incident, Monitor, Page, Probe } from '../api/resources.ts'
+import type { Counts, Incident, Me, Monitor, Page, Probe } from '../api/resources.ts'
 import { inMaintenance } from '../words/maintenance.ts'
 import { standingOf } from '../words/verdicts.ts'
 import type { State, StreamEvent } from './state.ts'
 
 /** Which monitors a person wants to see; `standing` null: any. */
-export type MonitorQuery = { search: string; standing: Counts['standings'][number]['standing'] | null }
+export type MonitorQuery = {
+  search: string
+  standing: Counts['standings'][number]['standing'] | null
+  customer?: string | undefined
+}
+
+export const isAsked = ({ search, standing, customer }: MonitorQuery): boolean =>
+  search.trim() !== '' || standing !== null || customer !== undefined
+
+export const isUp = (monitor: Monitor): boolean => standingOf(monitor) === 'up'
 
 const countedStanding = (monitor: Monitor, nowMs: number) =>
-  inMaintenance(monitor, nowMs) ? 'maintenance' : standingOf(monitor)
+  !monitor.pause && inMaintenance(monitor, nowMs) ? 'maintenance' : standingOf(monitor)
 
 /** In the coordinator's order: monitors that are up come last, even in maintenance. */
 function severity(monitor: Monitor): number {
   const standing =
-    monitor.decision !== 'up' && monitor.maintenance !== null ? 'maintenance' : standingOf(monitor)
+    !isUp(monitor) && !monitor.pause && monitor.maintenance !== null ? 'maintenance' : standingOf(monitor)
   const place = standings.indexOf(standing)
   return place < 0 ? standings.length : place
 }
 
 export function monitorsInOrder(monitors: Iterable<Monitor>): Monitor[] {
   return [...monitors].sort(
-    (a, b) => severity(a) - severity(b) || compareText(a.name, b.name) || compareText(a.id, b.id),
+    (a, b) =>
+      severity(a) - severity(b) ||
+      (isUp(a) ? compareText(a.customer_name, b.customer_name) : 0) ||
+      compareText(a.name, b.name) ||
+      compareText(a.id, b.id),
   )
+}
+
+/** Customer by customer, but all trouble first: no healthy monitor stands above another's outage. */
+export function byCustomer(monitors: readonly Monitor[], nowMs: number): Monitor[][] {
+  const together = (troubled: boolean) =>
+    Map.groupBy(
+      monitors.filter((monitor) => isTroubled(monitor, nowMs) === troubled),
+      ({ customer_id }) => customer_id,
+    ).values()
+  return [...together(true), ...together(false)]
 }
 
 /** Monitors of one mail system stand together, in the place of the first of them. */
@@ -40,15 +63,15 @@ export const monitorsOfSystem = ({ monitors }: Pick<State, 'monitors'>, systemId
 /** The loaded part of the list, plus monitors in trouble as soon as we hear of them, up to a limit. */
 export const listedMonitors = ({ monitors, listed }: State): Monitor[] =>
   monitorsInOrder(
-    [...monitors.values()].filter(({ id, decision }) => decision !== 'up' || listed.ids.has(id)),
+    [...monitors.values()].filter((monitor) => !isUp(monitor) || listed.ids.has(monitor.id)),
   ).slice(0, listed.ids.size + troubledShownMax)
 
 /** Customers' names are shown only if there may be several customers. */
-export const showsCustomers = ({ me, monitors, listed }: State): boolean =>
-  me?.customer_id === null &&
+export const showsCustomers = (me: Me, { monitors, listed }: State): boolean =>
+  me.customer_id === null &&
   (listed.next !== null || new Set([...monitors.values()].map(({ customer_id }) => customer_id)).size > 1)
 
-const calm: readonly string[] = ['maintenance', 'pending', 'up']
+const calm: readonly string[] = ['maintenance', 'pending', 'paused', 'up']
 
 /** Whether somebody should look at it. */
 export const isTroubled = (monitor: Monitor, nowMs: number): boolean =>
@@ -79,7 +102,7 @@ export function changesCounts({ monitors }: State, { kind, resource }: StreamEve
   if (kind === 'incident') return true
   if (kind !== 'monitor') return false
   const known = monitors.get(resource.id)
-  if (known === undefined) return resource.decision !== 'up'
+  if (known === undefined) return !isUp(resource)
   return (
     standingOf(known) !== standingOf(resource) ||
     (known.maintenance === null) !== (resource.maintenance === null)
@@ -135,7 +158,7 @@ export const probesInOrder = (probes: Iterable<Probe>): Probe[] =>
 /** What the coordinator would find among the loaded monitors. */
 export function searchMonitors(
   { monitors, incidents }: Pick<State, 'monitors' | 'incidents'>,
-  { search, standing }: MonitorQuery,
+  { search, standing, customer }: MonitorQuery,
   nowMs: number,
 ): Monitor[] {
   const words = searchWords(search)
@@ -145,7 +168,11 @@ export function searchMonitors(
     const exact = [decision, ...(codes.get(id) ?? []).map(({ code }) => code.toLowerCase())]
     const text = [id, name, target.address ?? '', target.host ?? '', customer_name].join('\n').toLowerCase()
     const isWanted = standing === null || countedStanding(monitor, nowMs) === standing
-    return isWanted && words.every((word) => exact.includes(word) || text.includes(word))
+    return (
+      isWanted &&
+      (customer ?? monitor.customer_id) === monitor.customer_id &&
+      words.every((word) => exact.includes(word) || text.includes(word))
+    )
   })
   return monitorsInOrder(found)
 }

@@ -1,27 +1,42 @@
 /** The session of a signed-in person: state, API and connection, shared with the views by context. */
+
 import { createContext } from 'preact'
 import { useContext, useEffect, useMemo, useReducer, useRef, useState } from 'preact/hooks'
+import { standings } from '../../core/monitor-standing.ts'
 import { type Api, type ApiOptions, createApi } from '../api/client.ts'
 import { calmly, runLive } from '../api/live.ts'
-import { ApiError, errorSentence } from '../api/problem.ts'
-import type { Counts, Incident, Me, Monitor, Page, Probe } from '../api/resources.ts'
+import { errorSentence } from '../api/problem.ts'
+import type { Counts, Entrance, Incident, Me, Monitor, Page, Probe } from '../api/resources.ts'
 import { browser } from '../browser.ts'
+import type { Zone } from '../words/time.ts'
 import { reduce } from './reduce.ts'
+import { type Routing, useRouting } from './route.ts'
 import { changesCounts, isOutdated, type MonitorQuery, troubledCount, troubledShownMax } from './select.ts'
 import { type Action, initialState, type Picture, type State } from './state.ts'
 
-export type Session = {
-  api: Api
-  state: State
-  dispatch: (action: Action) => void
-  /** How far the coordinator's clock is ahead of this device's. */
-  serverOffsetMs: number
-  mayAct: boolean
-  signOut: (sentence?: string) => void
-  /** The search on the overview. It is kept while a monitor is open. */
-  query: MonitorQuery
-  setQuery: (query: MonitorQuery) => void
+/** What a session is opened with. */
+export type Opening = {
+  me: Me
+  publicUrl: string
+  zone: Zone
+  /** With each load: another tab may have signed in, or a gateway have been set. */
+  onRead: (entrance: Entrance) => void
+  onRefused: (sentence: string) => void
 }
+
+export type Session = Routing &
+  Opening & {
+    api: Api
+    state: State
+    dispatch: (action: Action) => void
+    /** How far the coordinator's clock is ahead of this device's. */
+    serverOffsetMs: number
+    mayAct: boolean
+    /** After a change that no event reports. */
+    reload: () => void
+    /** The search on the overview, from the address. */
+    query: MonitorQuery
+  }
 
 const SessionContext = createContext<Session | null>(null)
 export const SessionProvider = SessionContext.Provider
@@ -44,34 +59,40 @@ const reloadMs = 5 * 60_000
 const recountMs = 2000
 
 /** The API of the coordinator that served this page. */
-export const createBrowserApi = (key: string, onServerClock: ApiOptions['onServerClock'] = () => {}): Api =>
+export const createBrowserApi = (onServerClock: ApiOptions['onServerClock'] = () => {}): Api =>
   createApi({
     base: '.',
-    key,
     fetch: browser.fetch,
     clock: browser,
     randomId: browser.randomId,
     onServerClock,
   })
 
-export function useLiveSession(key: string, signOut: (sentence?: string) => void): Session {
+export function useLiveSession(opening: Opening): Session {
+  const { me, onRead, onRefused } = opening
   const [state, dispatch] = useReducer(reduce, initialState)
-  const [query, setQuery] = useState<MonitorQuery>({ search: '', standing: null })
+  const routing = useRouting()
+  const reload = useRef(() => {})
   const [serverOffsetMs, onServerClock] = useState(0)
   const latest = useRef({ state, serverOffsetMs })
   latest.current = { state, serverOffsetMs }
-  const api = useMemo(() => createBrowserApi(key, onServerClock), [key])
+  const api = useMemo(() => createBrowserApi(onServerClock), [])
   useEffect(() => {
     let loadedAtMs = 0
     const load = async () => {
       dispatch({ type: 'load_started' })
-      const picture = await loadPicture(api, latest.current.state).catch((error: unknown) => {
+      const [picture, entrance] = await Promise.all([
+        loadPicture(api, me, latest.current.state),
+        api.entrance(),
+      ]).catch((error: unknown) => {
         dispatch({ type: 'load_failed' })
         throw error
       })
       loadedAtMs = browser.wallMs()
       dispatch({ type: 'loaded', picture })
+      if (entrance.me !== null) onRead(entrance)
     }
+    reload.current = () => void load().catch(() => undefined)
     const recount = async (): Promise<Counts> => {
       const counts = await api.get<Counts>('/monitors/counts')
       dispatch({ type: 'counted', counts, nowMs: browser.wallMs() })
@@ -93,29 +114,38 @@ export function useLiveSession(key: string, signOut: (sentence?: string) => void
         dispatch({ type: 'events', events, nowMs: browser.wallMs() })
       },
       onLost: (error, retryAtMs) => dispatch({ type: 'lost', retryAtMs, sentence: errorSentence(error) }),
-      onRefused: (error) => signOut(error.message),
+      onRefused: (error) => onRefused(error.message),
     })
-  }, [api, signOut])
-  const mayAct = state.me !== null && state.me.scope !== 'read'
-  return { api, state, dispatch, serverOffsetMs, mayAct, signOut, query, setQuery }
+  }, [api])
+  const { search = '', standing, customer } = routing.route.params
+  const query = { search, customer, standing: standings.find((one) => one === standing) ?? null }
+  return {
+    ...opening,
+    ...routing,
+    api,
+    state,
+    dispatch,
+    serverOffsetMs,
+    query,
+    mayAct: me.scope !== 'read',
+    reload: () => reload.current(),
+  }
 }
 
 /** Loads at least as many monitors as were listed before, so that none vanishes while somebody reads. */
-async function loadPicture(api: Api, { listed, me: known }: State): Promise<Picture> {
+async function loadPicture(api: Api, me: Me, { listed }: State): Promise<Picture> {
   const worstFirst = '/monitors?order=worst_first'
-  const [me, counts, first, open, pages, probes] = await Promise.all([
-    known ?? api.get<Me>('/me'),
+  const [counts, first, open, pages, probes] = await Promise.all([
     api.get<Counts>('/monitors/counts'),
     api.list<Monitor>(worstFirst, Math.min(monitorsMax, Math.max(monitorsFirst, listed.ids.size))),
     api.list<Incident>('/incidents?open=true', incidentsMax),
     api.list<Page>('/pages', pagesShownMax),
-    allowed(api.list<Probe>('/probes', probesMax)),
+    me.customer_id === null ? api.list<Probe>('/probes', probesMax) : null,
   ])
   const missing = Math.min(troubledShownMax, troubledCount(counts)) - first.items.length
   const rest =
     missing > 0 && first.next !== null ? await api.list<Monitor>(worstFirst, missing, first.next) : null
   return {
-    me,
     counts,
     list: {
       monitors: [...first.items, ...(rest?.items ?? [])],
@@ -133,12 +163,4 @@ async function refreshProbes(api: Api, { probes }: State, dispatch: (action: Act
   const { items } = await api.list<Probe>('/probes', probesMax)
   const events = items.map((resource) => ({ kind: 'probe' as const, resource }))
   dispatch({ type: 'events', events, nowMs: browser.wallMs() })
-}
-
-/** null if this key may not see the list, which is no fault. */
-async function allowed<T>(list: Promise<T>): Promise<T | null> {
-  return list.catch((error: unknown) => {
-    if (error instanceof ApiError && (error.status === 403 || error.status === 404)) return null
-    throw error
-  })
 }

@@ -1,5 +1,5 @@
 /** What the dashboard knows, and what can happen to it. */
-import type { Counts, Incident, Me, Monitor, Page, Probe, Result } from '../api/resources.ts'
+import type { Counts, Incident, Monitor, Page, Probe, Result } from '../api/resources.ts'
 
 export type StreamEvent =
   | { kind: 'result'; resource: Result }
@@ -18,7 +18,6 @@ export type Link =
 export type MonitorPage = { monitors: Monitor[]; next: string | null }
 
 export type Picture = {
-  me: Me
   counts: Counts
   list: MonitorPage
   /** The open incidents, newest first. */
@@ -35,7 +34,6 @@ export type State = {
   loaded: boolean
   /** Counts complete loads. Results may be missing from before each, so views load theirs again. */
   loads: number
-  me: Me | null
   /** The coordinator's count of all monitors, most of which may not be loaded. */
   counts: Counts
   /** Monitors that were loaded or arrived as events, by id. */
@@ -77,7 +75,6 @@ export const initialState: State = {
   link: { state: 'connecting', liveAtMs: null },
   loaded: false,
   loads: 0,
-  me: null,
   counts: { monitors: 0, standings: [] },
   monitors: new Map(),
   listed: { ids: new Set(), next: null },

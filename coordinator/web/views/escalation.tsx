@@ -2,7 +2,7 @@
 import { secondMs } from '../../../common/durations.ts'
 import type { Contact, EscalationPolicy, Monitor, SmsTest } from '../api/resources.ts'
 import { Mark } from '../parts/mark.tsx'
-import { Failure, Panel, Waiting } from '../parts/panel.tsx'
+import { Loaded, Panel } from '../parts/panel.tsx'
 import { TestSms } from '../parts/test-sms.tsx'
 import { useLoad, useNow } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
@@ -11,7 +11,7 @@ import { awaitsAnswer, phoneMark, stepWords } from '../words/readiness.ts'
 type Escalation = { policy: EscalationPolicy; contacts: Map<string, Contact>; tests: SmsTest[] }
 
 /** A phone gets at most three a day, so older ones say little. */
-const testsRead = 500
+export const testsRead = 500
 
 export function EscalationPanel({ monitor }: { monitor: Monitor }) {
   const { api } = useSession()
@@ -30,10 +30,10 @@ export function EscalationPanel({ monitor }: { monitor: Monitor }) {
   // The page already says elsewhere that nobody is paged.
   if (policyId === null) return null
   return (
-    <Panel title="Who is paged">
-      {loading.state === 'loading' && <Waiting what="the escalation" />}
-      {loading.state === 'failed' && <Failure sentence={loading.sentence} onRetry={reload} />}
-      {loading.state === 'ready' && <Steps escalation={loading.value} onChange={reload} />}
+    <Panel title="Who is paged" tools={<a href={`#/escalation-policies/${policyId}`}>Policy</a>}>
+      <Loaded of={[loading, reload]} what="the escalation">
+        {(escalation) => <Steps escalation={escalation} onChange={reload} />}
+      </Loaded>{' '}
     </Panel>
   )
 }
@@ -52,26 +52,29 @@ function Steps({
           <p class="quiet small">{stepWords(index, step.after_s * secondMs)}</p>
           {step.contact_ids
             .flatMap((id) => contacts.get(id) ?? [])
-            .flatMap((contact) =>
-              contact.methods.map(({ id, address }) => (
-                <Phone
-                  key={id}
-                  contact={contact}
-                  address={address}
-                  tests={tests.filter((test) => test.address === address)}
-                  onChange={onChange}
-                />
-              )),
-            )}
+            .map((contact) => (
+              <Phones key={contact.id} contact={contact} tests={tests} onChange={onChange} />
+            ))}
         </li>
       ))}
     </ol>
   )
 }
 
-type PhoneProps = { contact: Contact; address: string; tests: readonly SmsTest[]; onChange: () => void }
+type PhonesProps = { contact: Contact; tests: readonly SmsTest[]; onChange: () => void }
 
-function Phone({ contact, address, tests, onChange }: PhoneProps) {
+export function Phones({ tests, ...props }: PhonesProps) {
+  return props.contact.methods.map((method) => (
+    <Phone
+      key={method.id}
+      {...props}
+      {...method}
+      tests={tests.filter(({ address }) => address === method.address)}
+    />
+  ))
+}
+
+function Phone({ contact, address, notice, tests, onChange }: PhonesProps & Contact['methods'][number]) {
   const now = useNow()
   const [newest] = tests
   const what = {
@@ -82,9 +85,10 @@ function Phone({ contact, address, tests, onChange }: PhoneProps) {
   return (
     <div class="paged-phone">
       <p>
-        {contact.name} <span class="num nowrap">{address}</span>
+        <a href={`#/contacts/${contact.id}`}>{contact.name}</a> <span class="num nowrap">{address}</span>
       </p>
       <Mark mark={phoneMark(tests, now)} />
+      {notice && <p class="small tone-warn strong">This number {notice}.</p>}
       <TestSms what={what} onChange={onChange} />
     </div>
   )

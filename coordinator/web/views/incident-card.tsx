@@ -5,7 +5,7 @@ import { incidentHref, monitorHref } from '../links.ts'
 import { IncidentActions } from '../parts/incident-actions.tsx'
 import { Way } from '../parts/mail-way.tsx'
 import { Badge } from '../parts/mark.tsx'
-import { Utc } from '../parts/time.tsx'
+import { Moment } from '../parts/time.tsx'
 import { VoteChips } from '../parts/votes.tsx'
 import { useNow } from '../state/hooks.ts'
 import { useMonitor } from '../state/monitors.ts'
@@ -86,7 +86,7 @@ export function Acknowledgement({ incident }: { incident: Incident }) {
   }
   return (
     <p class="quiet">
-      Acknowledged <Utc time={incident.acknowledged_at} />
+      Acknowledged <Moment time={incident.acknowledged_at} />
       {incident.acknowledged_by !== null && <> by {incident.acknowledged_by}</>}
     </p>
   )

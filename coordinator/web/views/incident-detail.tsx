@@ -47,7 +47,7 @@ function LoadedIncident({ incident }: { incident: Incident }) {
     dispatch({ type: 'pages_loaded', pages: items })
   }, incident.id)
   return (
-    <main id="main" class="page">
+    <main class="page">
       <BackLink />
       <header class="head">
         <div class="head-name">
@@ -151,7 +151,7 @@ function TimelineEvent({ event, kind, day }: EventProps) {
   const { title, text, votes } = eventWords(event, kind)
   return (
     <li>
-      <time class="num" dateTime={event.at}>
+      <time class="num" dateTime={event.at} title={event.at}>
         {day !== null && <span class="quiet">{day} </span>}
         {clockTime(event.at, true)}
       </time>

@@ -8,7 +8,15 @@ import { incidentSpan, recoverySentence } from '../words/incidents.ts'
 import { Acknowledgement, useIncidentMarks } from './incident-card.tsx'
 
 /** `named`: with the name of its monitor. */
-export function IncidentRow({ incident, named = false }: { incident: Incident; named?: boolean }) {
+export function IncidentRow({
+  incident,
+  named = false,
+  customer,
+}: {
+  incident: Incident
+  named?: boolean
+  customer?: string | undefined
+}) {
   const now = useNow()
   const { mark, maintenance, recovery, kind } = useIncidentMarks(incident)
   const shown =
@@ -19,7 +27,8 @@ export function IncidentRow({ incident, named = false }: { incident: Incident; n
       <div>
         {named && (
           <h3>
-            <a href={monitorHref(incident.monitor_id)}>{incident.monitor_name}</a>
+            <a href={monitorHref(incident.monitor_id)}>{incident.monitor_name}</a>{' '}
+            <span class="quiet small">{customer}</span>
           </h3>
         )}
         <p>

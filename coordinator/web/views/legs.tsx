@@ -4,7 +4,7 @@ import { asSentence } from '../api/problem.ts'
 import type { LegsOfTest, LegsReading, Monitor } from '../api/resources.ts'
 import { StateShape } from '../parts/mark.tsx'
 import { Failure, Panel } from '../parts/panel.tsx'
-import { Utc } from '../parts/time.tsx'
+import { Moment } from '../parts/time.tsx'
 import { useLoad, useNow } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
 import { clockWords, intervalWords, legsExplanation } from '../words/legs.ts'
@@ -57,7 +57,7 @@ function Clock({ reading }: { reading: LegsReading }) {
       {reading.step_ms !== null && reading.since !== null && (
         <p class="small quiet">
           It was set {reading.step_ms > 0 ? 'forward' : 'back'} by at least{' '}
-          {measured(Math.abs(reading.step_ms))} shortly before <Utc time={reading.since} />.
+          {measured(Math.abs(reading.step_ms))} shortly before <Moment time={reading.since} />.
         </p>
       )}
     </>
@@ -82,7 +82,7 @@ function LegRow({ test }: { test: LegsOfTest }) {
   return (
     <li class="leg-row">
       <p class="leg-head">
-        <Utc time={test.sent_at} seconds /> {test.region}
+        <Moment time={test.sent_at} seconds /> {test.region}
         {(out === null || back === null) && <span class="small quiet"> cannot be told apart</span>}
       </p>
       {out !== null && back !== null && (

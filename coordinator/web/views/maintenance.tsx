@@ -16,7 +16,7 @@ const windowsShown = 20
 
 /** Current and future windows, the next one first. */
 export function MaintenancePanel({ monitor }: { monitor: Monitor }) {
-  const { api } = useSession()
+  const { api, mayAct } = useSession()
   const now = useNow()
   const [loading, reload] = useLoad(
     () =>
@@ -39,18 +39,26 @@ export function MaintenancePanel({ monitor }: { monitor: Monitor }) {
     .filter(({ next }) => next !== null)
     .toSorted((a, b) => timeOf(a.window.next?.starts_at) - timeOf(b.window.next?.starts_at))
   return (
-    <Panel title="Maintenance">
+    <Panel
+      title="Maintenance"
+      tools={
+        mayAct && (
+          <a href={`#/maintenance-windows/new?customer=${monitor.customer_id}&monitor=${monitor.id}`}>
+            Announce
+          </a>
+        )
+      }
+    >
       {windows.length === 0 && (
-        <p class="quiet">
-          None is announced. During maintenance, tests run and nobody is paged. Windows are created under{' '}
-          <code>/v1/maintenance-windows</code>.
-        </p>
+        <p class="quiet">None is announced. During maintenance, tests run and nobody is paged.</p>
       )}
       {windows.length > 0 && (
         <dl class="facts">
           {windows.map(({ window, next }) => (
             <div key={window.id}>
-              <dt>{window.name}</dt>
+              <dt>
+                <a href={`#/maintenance-windows/${window.id}`}>{window.name}</a>
+              </dt>
               <dd>
                 {scheduleWords(window)}
                 <span class="fact-note num">{next}</span>

@@ -1,7 +1,17 @@
 /** The panel around the chart: it loads the results, and offers a choice of period and scale. */
+
 import { useContext, useMemo, useState } from 'preact/hooks'
 import type { Incident, Monitor, Result } from '../api/resources.ts'
-import { chartData, chartSummary, incidentSpans, seriesOf, windowFor, windows } from '../charts/chart-data.ts'
+import {
+  chartData,
+  chartSummary,
+  incidentSpans,
+  seriesOf,
+  testsShownS,
+  type Window,
+  windowFor,
+  windows,
+} from '../charts/chart-data.ts'
 import { RoundTripChart } from '../charts/round-trip-chart.tsx'
 import type { YScale } from '../charts/ticks.ts'
 import { Legend } from '../parts/chart-legend.tsx'
@@ -12,20 +22,45 @@ import { type Loading, useLoad, useNow } from '../state/hooks.ts'
 import { resultsPerMonitorMax, resultTimeMs } from '../state/reduce.ts'
 import { useSession } from '../state/session.tsx'
 import { labels, say } from '../words/kinds.ts'
-import { utc } from '../words/time.ts'
+import { moment } from '../words/time.ts'
+import { MonitorHistory } from './history.tsx'
 
 const noResults: readonly Result[] = []
 /** At most ten calls of the API. One is enough for a day of an ordinary monitor. */
 const loadedResultsMax = Math.min(5000, resultsPerMonitorMax)
 
-export function MonitorChart({ monitor, incidents }: { monitor: Monitor; incidents: readonly Incident[] }) {
+type Props = { monitor: Monitor; incidents: readonly Incident[] }
+
+const rangeOf = ({ label }: Window): string => label.replace(' ', '')
+
+export function MonitorChart({ monitor, incidents }: Props) {
+  const { route, setParams, zone } = useSession()
+  const [scale, setScale] = useState<YScale>('log')
+  const lengthS =
+    windows.find((one) => rangeOf(one) === route.params.range)?.lengthS ?? windowFor(monitor.period_s)
+  const choose = (chosenS: number) =>
+    setParams({ range: windows.filter((one) => one.lengthS === chosenS).map(rangeOf)[0] })
+  const isLong = lengthS > testsShownS
+  // The table of results needs them also where the chart does not.
+  const results = useResults(monitor.id, isLong ? windowFor(monitor.period_s) : lengthS)
+  const tools = <ChartTools lengthS={lengthS} onLength={choose} scale={scale} onScale={setScale} />
+  return (
+    <Panel key={zone} title={say(labels.durations, monitor.kind)} tools={tools} class="chart-panel">
+      {!isLong && (
+        <Tests monitor={monitor} incidents={incidents} lengthS={lengthS} scale={scale} of={results} />
+      )}
+      <MonitorHistory monitor={monitor} lengthS={lengthS} scale={isLong ? scale : null} />
+    </Panel>
+  )
+}
+
+type TestsProps = Props & { lengthS: number; scale: YScale; of: ReturnType<typeof useResults> }
+
+function Tests({ monitor, incidents, lengthS, scale, of: [loading, reload] }: TestsProps) {
   const { state } = useSession()
   const theme = useContext(ThemeContext)
   const now = useNow()
-  const [lengthS, setLengthS] = useState(() => windowFor(monitor.period_s))
-  const [scale, setScale] = useState<YScale>('log')
   const window = windows.find((candidate) => candidate.lengthS === lengthS)
-  const [loading, reload] = useResults(monitor.id, lengthS)
   const results = state.results.get(monitor.id) ?? noResults
   // The right edge moves about once per pixel, not every second.
   const stepMs = Math.max(1000, lengthS * 1.25)
@@ -51,9 +86,9 @@ export function MonitorChart({ monitor, incidents }: { monitor: Monitor; inciden
     [incidents.length, incidents[0], fromMs, toMs],
   )
   const summary = chartSummary(data, series, window?.name ?? '')
-  const tools = <ChartTools lengthS={lengthS} onLength={setLengthS} scale={scale} onScale={setScale} />
   return (
-    <Panel title={say(labels.durations, monitor.kind)} tools={tools} class="chart-panel">
+    <>
+      {' '}
       <Legend series={series} />
       <RoundTripChart
         data={data}
@@ -71,10 +106,10 @@ export function MonitorChart({ monitor, incidents }: { monitor: Monitor; inciden
         {summary}
         {loading.state === 'ready' &&
           loading.value !== null &&
-          ` Only the latest ${loadedResultsMax} tests are shown, since ${utc(loading.value, now)}.`}
+          ` Only the latest ${loadedResultsMax} tests are shown, since ${moment(loading.value, now)}.`}
       </p>
       {loading.state === 'failed' && <Failure sentence={loading.sentence} onRetry={reload} />}
-    </Panel>
+    </>
   )
 }
 

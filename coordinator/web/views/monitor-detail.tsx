@@ -1,21 +1,22 @@
 /** Everything about one monitor. */
+
 import { minuteMs } from '../../../common/durations.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Incident, Monitor } from '../api/resources.ts'
-import { BackLink, LoadingPage } from '../parts/loading-page.tsx'
+import { BackLink } from '../parts/loading-page.tsx'
 import { Badge, StateShape } from '../parts/mark.tsx'
-import { ActionFault, Empty, Failure, Panel, Waiting } from '../parts/panel.tsx'
-import { Utc } from '../parts/time.tsx'
+import { Empty, Failure, Panel, Waiting } from '../parts/panel.tsx'
+import { Moment } from '../parts/time.tsx'
 import { VerdictChips } from '../parts/votes.tsx'
-import { useAction, useLoad, useNow } from '../state/hooks.ts'
-import { useFetchMonitor, useMonitor } from '../state/monitors.ts'
+import { useLoad, useNow } from '../state/hooks.ts'
+import { useFetchMonitor } from '../state/monitors.ts'
 import { incidentsOf, showsCustomers } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 import { monitorFacts } from '../words/configuration.ts'
 import { targetName } from '../words/kinds.ts'
 import { boundExceptions, boundSentence, unpagedMark } from '../words/promise.ts'
 import { decisionReason } from '../words/reasons.ts'
-import { howLong, timeOf, utc } from '../words/time.ts'
+import { howLong, moment, timeOf } from '../words/time.ts'
 import { standingMark, standingOf } from '../words/verdicts.ts'
 import { AvailabilityLine } from './availability-line.tsx'
 import { EscalationPanel } from './escalation.tsx'
@@ -25,17 +26,12 @@ import { LegsPanel } from './legs.tsx'
 import { RoutesPanel } from './mail-routes.tsx'
 import { MailSystem } from './mail-system.tsx'
 import { MaintenanceBadge, MaintenancePanel } from './maintenance.tsx'
+import { MonitorActions } from './monitor-actions.tsx'
 import { MonitorChart } from './monitor-chart.tsx'
 import { ResponderGuidePanel } from './responder-guide.tsx'
 import { ResultsTable } from './results-table.tsx'
 
-export function MonitorDetail({ id }: { id: string }) {
-  const { monitor, loading, reload } = useMonitor(id)
-  if (monitor === undefined) return <LoadingPage what="the monitor" loading={loading} onRetry={reload} />
-  return <LoadedMonitor monitor={monitor} key={id} />
-}
-
-function LoadedMonitor({ monitor }: { monitor: Monitor }) {
+export function MonitorDetail({ monitor }: { monitor: Monitor }) {
   const { state } = useSession()
   const incidents = incidentsOf(state, monitor.id)
   const open = incidents.find((incident) => incident.resolved_at === null)
@@ -43,11 +39,12 @@ function LoadedMonitor({ monitor }: { monitor: Monitor }) {
   // Until the first mail is back, installing is what there is to do.
   const isPending = monitor.decision === 'pending'
   return (
-    <main id="main" class="page">
+    <main class="page">
       <BackLink />
       <MailSystem of={monitor} />
       <MonitorHead monitor={monitor} />
       {open !== undefined && <IncidentCard incident={open} />}
+      <PauseNotice monitor={monitor} />
       <UnpagedNotice monitor={monitor} />
       <Notices monitor={monitor} />
       {isPending && guide}
@@ -59,9 +56,11 @@ function LoadedMonitor({ monitor }: { monitor: Monitor }) {
           {!isPending && guide}
         </div>
         <div class="column column-side">
-          <Panel title="Vantages" note={monitor.verdicts.length > 1 ? monitor.verdicts.length : undefined}>
-            <VerdictChips verdicts={monitor.verdicts} kind={monitor.kind} />
-          </Panel>
+          {!monitor.pause && (
+            <Panel title="Vantages" note={monitor.verdicts.length > 1 ? monitor.verdicts.length : undefined}>
+              <VerdictChips verdicts={monitor.verdicts} kind={monitor.kind} />
+            </Panel>
+          )}
           <RoutesPanel monitor={monitor} />
           <Configuration monitor={monitor} />
           <EscalationPanel monitor={monitor} />
@@ -70,6 +69,18 @@ function LoadedMonitor({ monitor }: { monitor: Monitor }) {
         </div>
       </div>
     </main>
+  )
+}
+
+function PauseNotice({ monitor: { pause } }: { monitor: Monitor }) {
+  const now = useNow()
+  if (!pause) return null
+  return (
+    <p class="notice tone-idle" role="note">
+      <StateShape shape="pause" />
+      Paused by {pause.by} since {moment(pause.since, now)}, until{' '}
+      {pause.until === null ? 'somebody resumes it' : moment(pause.until, now)}.
+    </p>
   )
 }
 
@@ -98,7 +109,7 @@ function Notices({ monitor }: { monitor: Monitor }) {
       {asSentence(notice.text)}{' '}
       {saysSince.includes(notice.kind) || (
         <span class="nowrap">
-          since <Utc time={notice.since} />
+          since <Moment time={notice.since} />
         </span>
       )}
     </p>
@@ -106,7 +117,7 @@ function Notices({ monitor }: { monitor: Monitor }) {
 }
 
 function MonitorHead({ monitor }: { monitor: Monitor }) {
-  const { state } = useSession()
+  const { state, me } = useSession()
   const now = useNow()
   const mark = standingMark(standingOf(monitor), monitor.kind)
   return (
@@ -116,7 +127,7 @@ function MonitorHead({ monitor }: { monitor: Monitor }) {
         <p class="address">
           {monitor.kind !== 'roundtrip' && <span class="kind">{monitor.kind.toUpperCase()}</span>}
           {targetName(monitor)}
-          {showsCustomers(state) && <span class="customer"> · {monitor.customer_name}</span>}
+          {showsCustomers(me, state) && <span class="customer"> · {monitor.customer_name}</span>}
         </p>
         <AvailabilityLine monitor={monitor} />
       </div>
@@ -128,30 +139,13 @@ function MonitorHead({ monitor }: { monitor: Monitor }) {
             : decisionReason(monitor.decision_reason, monitor.kind)}
           {monitor.decision_since !== null &&
             monitor.incident_id === null &&
-            ` · since ${utc(monitor.decision_since, now)} (${howLong(now - timeOf(monitor.decision_since))})`}
+            !monitor.pause &&
+            ` · since ${moment(monitor.decision_since, now)} ` +
+              `(${howLong(now - timeOf(monitor.decision_since))})`}
         </p>
       </div>
-      <TestNow monitor={monitor} />
+      <MonitorActions monitor={monitor} />
     </header>
-  )
-}
-
-function TestNow({ monitor }: { monitor: Monitor }) {
-  const { api, mayAct } = useSession()
-  const [doing, start] = useAction(async () => {
-    await api.post(`/monitors/${encodeURIComponent(monitor.id)}/test`)
-  })
-  if (!mayAct) return null
-  return (
-    <div class="head-action">
-      <button type="button" class="button button-primary" disabled={doing.state === 'busy'} onClick={start}>
-        {doing.state === 'busy' ? 'Asking…' : 'Test now'}
-      </button>
-      <p class="small quiet" role="status">
-        {doing.state === 'done' && 'All vantages are testing; the results appear below.'}
-      </p>
-      <ActionFault of={[doing]} />
-    </div>
   )
 }
 

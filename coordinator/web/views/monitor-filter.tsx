@@ -1,6 +1,8 @@
 /** How a person finds monitors: by words, or by their standing. */
+
 import type { Counts } from '../api/resources.ts'
 import { Segments } from '../parts/segments.tsx'
+import { useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
 import { amount } from '../words/numbers.ts'
 import { type Standing, standingMark } from '../words/verdicts.ts'
@@ -8,7 +10,7 @@ import { type Standing, standingMark } from '../words/verdicts.ts'
 const searched = 'Name, address, customer, code'
 
 export function MonitorSearch() {
-  const { query, setQuery } = useSession()
+  const { query, setParams } = useSession()
   return (
     <label class="search">
       <span class="hidden">Search monitors: {searched.toLowerCase()}</span>
@@ -17,7 +19,7 @@ export function MonitorSearch() {
         placeholder={searched}
         maxLength={400}
         value={query.search}
-        onInput={(event) => setQuery({ ...query, search: event.currentTarget.value })}
+        onInput={(event) => setParams({ search: event.currentTarget.value })}
       />
     </label>
   )
@@ -29,15 +31,20 @@ const word = (choice: Choice): string => words[choice] ?? standingMark(choice as
 
 /** One choice for each standing that some monitor has. The chosen one stays even if no monitor has it now. */
 export function MonitorFilter() {
-  const { state, query, setQuery } = useSession()
-  const { monitors, standings } = state.counts
+  const { api, state, query, setParams } = useSession()
+  const { customer } = query
+  const [own] = useLoad(
+    () => api.get<Counts>(`/monitors/counts?customer_id=${customer}`),
+    customer ? customer + JSON.stringify(state.counts) : null,
+  )
+  const { monitors, standings } = customer && own.state === 'ready' ? own.value : state.counts
   const counted = new Map<Choice, number>([
     ['all', monitors],
     ...standings.map((count) => [count.standing, count.monitors] as const),
   ])
   const chosen = query.standing ?? 'all'
   if (!counted.has(chosen)) counted.set(chosen, 0)
-  if (counted.size < 3) return null
+  if (counted.size < 3 && chosen === 'all') return null
   return (
     <div class="filter">
       <Segments
@@ -45,7 +52,7 @@ export function MonitorFilter() {
         name="standing"
         options={[...counted].map(([value, count]) => ({ value, label: `${word(value)} ${amount(count)}` }))}
         value={chosen}
-        onChange={(choice) => setQuery({ ...query, standing: choice === 'all' ? null : choice })}
+        onChange={(choice) => setParams({ standing: choice === 'all' ? '' : choice })}
       />
     </div>
   )

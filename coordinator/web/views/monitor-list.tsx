@@ -1,20 +1,24 @@
 /** All monitors, the worst first, or those that match a search. */
+
 import { useEffect, useRef, useState } from 'preact/hooks'
 import type { Monitor, Result } from '../api/resources.ts'
-import { monitorHref } from '../links.ts'
+import { monitorHref, withQuery } from '../links.ts'
+import { CustomerFilter } from '../parts/filters.tsx'
 import { Badge } from '../parts/mark.tsx'
 import { ActionFault, Empty, Panel } from '../parts/panel.tsx'
 import { Spark } from '../parts/spark.tsx'
 import { VerdictChips } from '../parts/votes.tsx'
 import { useAction, useNow } from '../state/hooks.ts'
+import { useCustomers } from '../state/lists.ts'
 import { type MonitorList as List, pageRows, useMonitorList } from '../state/monitors.ts'
-import { bySystem, isTroubled, showsCustomers, troubledCount } from '../state/select.ts'
+import { byCustomer, bySystem, isAsked, isTroubled, showsCustomers, troubledCount } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 import { targetName } from '../words/kinds.ts'
 import { amount } from '../words/numbers.ts'
 import { unpagedMark } from '../words/promise.ts'
 import { decisionReason } from '../words/reasons.ts'
 import { standingMark, standingOf } from '../words/verdicts.ts'
+import { DayBars } from './day-bars.tsx'
 import { FirstMonitor } from './first-monitor.tsx'
 import { MaintenanceBadge } from './maintenance.tsx'
 import { MonitorFilter, MonitorSearch } from './monitor-filter.tsx'
@@ -23,10 +27,11 @@ import { MonitorFilter, MonitorSearch } from './monitor-filter.tsx'
 const searchFrom = 8
 
 export function MonitorList() {
-  const { state, query } = useSession()
+  const { state, query, me, mayAct } = useSession()
+  const customers = useCustomers()
+  const asked = isAsked(query)
   const list = useMonitorList(query)
   const all = state.counts.monitors
-  const isAsked = query.search.trim() !== '' || query.standing !== null
   const { monitors, more } = list
   const found =
     list.from === 'all'
@@ -35,20 +40,34 @@ export function MonitorList() {
   return (
     <Panel
       title="Monitors"
-      note={all > 1 ? (isAsked ? found : amount(all)) : undefined}
-      tools={all >= searchFrom && <MonitorSearch />}
+      note={all > 1 ? (asked ? found : amount(all)) : undefined}
+      tools={
+        mayAct && (
+          <a class="button button-primary" href={withQuery('#/monitors/new', { customer: query.customer })}>
+            Add monitor
+          </a>
+        )
+      }
     >
-      {all >= searchFrom && <MonitorFilter />}
+      {(all >= searchFrom || asked) && (
+        <div class="finder">
+          <MonitorSearch />
+          <CustomerFilter customers={customers} />
+          <MonitorFilter />
+        </div>
+      )}
       {all === 0 && monitors.length === 0 && <FirstMonitor />}
-      {isAsked && <Searched list={list} />}
+      {asked && <Searched list={list} />}
       {monitors.length > 0 && (
         <ul class="monitors">
-          {bySystem(monitors).map((together) => (
-            <Together key={together[0]?.mail_system_id ?? together[0]?.id} monitors={together} />
-          ))}
+          {showsCustomers(me, state) ? (
+            <ByCustomer monitors={monitors} />
+          ) : (
+            <BySystem monitors={monitors} />
+          )}{' '}
         </ul>
       )}
-      {more !== null && <More more={more} left={isAsked ? null : all - monitors.length} shown={monitors} />}
+      {more !== null && <More more={more} left={asked ? null : all - monitors.length} shown={monitors} />}
     </Panel>
   )
 }
@@ -102,16 +121,34 @@ function More({ more, left, shown }: MoreProps) {
   )
 }
 
+function ByCustomer({ monitors }: { monitors: readonly Monitor[] }) {
+  const now = useNow()
+  return byCustomer(monitors, now).map((its) => {
+    const [first] = its
+    return (
+      first && (
+        <li key={`${first.customer_id} ${isTroubled(first, now)}`}>
+          <p class="monitor-customer">
+            <a href={withQuery('#/', { customer: first.customer_id })}>{first.customer_name}</a>
+          </p>
+          <ul>
+            <BySystem monitors={its} />
+          </ul>
+        </li>
+      )
+    )
+  })
+}
+
+function BySystem({ monitors }: { monitors: readonly Monitor[] }) {
+  return bySystem(monitors).map((together) => (
+    <Together key={together[0]?.mail_system_id ?? together[0]?.id} monitors={together} />
+  ))
+}
+
 /** The monitors of one mail system below its name, or one that belongs to none. */
 function Together({ monitors }: { monitors: readonly Monitor[] }) {
-  const { state } = useSession()
-  const rows = monitors.map((monitor) => (
-    <MonitorRow
-      key={monitor.id}
-      monitor={monitor}
-      customer={showsCustomers(state) ? monitor.customer_name : ''}
-    />
-  ))
+  const rows = monitors.map((monitor) => <MonitorRow key={monitor.id} monitor={monitor} />)
   const name = monitors[0]?.mail_system_name
   if (!name) return rows
   return (
@@ -122,9 +159,10 @@ function Together({ monitors }: { monitors: readonly Monitor[] }) {
   )
 }
 
-function MonitorRow({ monitor, customer }: { monitor: Monitor; customer: string }) {
+function MonitorRow({ monitor }: { monitor: Monitor }) {
   const row = useRef<HTMLLIElement>(null)
-  const results = useRecentResults(monitor.id, row)
+  const seen = useSeen(row)
+  const results = useRecentResults(monitor.id, seen)
   const mark = standingMark(standingOf(monitor), monitor.kind)
   const unpaged = unpagedMark(monitor)
   return (
@@ -136,7 +174,6 @@ function MonitorRow({ monitor, customer }: { monitor: Monitor; customer: string 
         <p class="address">
           {monitor.kind !== 'roundtrip' && <span class="kind">{monitor.kind.toUpperCase()}</span>}
           {targetName(monitor)}
-          {customer !== '' && <span class="customer"> · {customer}</span>}
         </p>
       </div>
       <div class="monitor-state">
@@ -151,8 +188,9 @@ function MonitorRow({ monitor, customer }: { monitor: Monitor; customer: string 
       </div>
       <div class="monitor-spark">
         <Spark results={results} acceptEcho={monitor.accept_echo} />
+        <DayBars monitor={monitor} seen={seen} />
       </div>
-      <VerdictChips verdicts={monitor.verdicts} kind={monitor.kind} />
+      {!monitor.pause && <VerdictChips verdicts={monitor.verdicts} kind={monitor.kind} />}
     </li>
   )
 }
@@ -160,9 +198,8 @@ function MonitorRow({ monitor, customer }: { monitor: Monitor; customer: string 
 const none: readonly Result[] = []
 const sparkResults = 60
 
-/** A row loads its line only once it comes into view, because a list may be long. */
-function useRecentResults(monitorId: string, row: { current: HTMLLIElement | null }): readonly Result[] {
-  const { api, state, dispatch } = useSession()
+/** A row loads its line and bars only once it comes into view, because a list may be long. */
+function useSeen(row: { current: HTMLLIElement | null }): boolean {
   const [seen, setSeen] = useState(false)
   useEffect(() => {
     if (row.current === null) return
@@ -175,6 +212,11 @@ function useRecentResults(monitorId: string, row: { current: HTMLLIElement | nul
     observer.observe(row.current)
     return () => observer.disconnect()
   }, [row])
+  return seen
+}
+
+function useRecentResults(monitorId: string, seen: boolean): readonly Result[] {
+  const { api, state, dispatch } = useSession()
   const { loads } = state
   // Each new load may leave a gap to fill.
   useEffect(() => {

@@ -21,13 +21,15 @@ export function Overview() {
   const { state } = useSession()
   const pages = pagesInOrder(state.pages.values())
   return (
-    <main class="overview" id="main">
+    <main class="overview">
       <Status />
-      <ReadinessList />
+      {state.counts.monitors > 0 && <ReadinessList />}
       <div class="columns">
         <div class="column">
           <OpenIncidents />
           <MonitorList />
+          {/* On the first day, the way to begin comes before all that is missing. */}
+          {state.counts.monitors === 0 && <ReadinessList />}
         </div>
         <div class="column column-side">
           {state.probes !== null && <ProbeList />}

@@ -9,17 +9,24 @@ import { clockWords, healthWords } from '../words/probe-health.ts'
 import { probeMark } from '../words/verdicts.ts'
 
 export function ProbeList() {
-  const { state } = useSession()
+  const { state, mayAct } = useSession()
   const probes = probesInOrder(state.probes?.values() ?? [])
   const inService = probes.filter((probe) => probe.state !== 'retired').length
   return (
-    <Panel title="Probes" note={inService > 1 ? inService : undefined}>
+    <Panel
+      title="Probes"
+      note={inService > 1 ? inService : undefined}
+      tools={
+        mayAct && (
+          <a class="button" href="#/probes/new">
+            Add probe
+          </a>
+        )
+      }
+    >
       {probes.length === 0 ? (
         <Empty title="No probe yet.">
-          <p>
-            Create one with <code>POST /v1/probes</code> and start it with the enrolment token in the answer.
-            Confirming an outage takes at least two probes in different regions.
-          </p>
+          <p>Confirming an outage takes at least two probes in different regions.</p>
         </Empty>
       ) : (
         <ul class="probes">
@@ -46,7 +53,7 @@ function ProbeRow({ probe }: { probe: Probe }) {
   )
 }
 
-function ProbeFacts({ probe }: { probe: Probe }) {
+export function ProbeFacts({ probe }: { probe: Probe }) {
   const health = probe.fails_widely
     ? { tone: 'bad', text: 'fails for many mail systems that are well elsewhere: its failures do not count' }
     : healthWords(probe)

@@ -13,8 +13,7 @@ import { readinessHeadline, readinessMark } from '../words/readiness.ts'
 const reloadMs = 15_000
 
 export function ReadinessList() {
-  const { state } = useSession()
-  return state.me?.scope === 'operator' ? <Loaded /> : null
+  return useSession().me.customer_id === null ? <Loaded /> : null
 }
 
 function Loaded() {
@@ -77,8 +76,18 @@ function WellItems({ items }: { items: readonly ReadinessItem[] }) {
   )
 }
 
+/** Where it is put right by hand. */
+const pages: Record<string, { href: string; words: string }> = {
+  independent_probes: { href: '#/probes/new', words: 'Add a probe here, or by the commands below' },
+  monitors: { href: '#/monitors/new', words: 'Add a monitor here, or by the commands below' },
+  policies: { href: '#/escalation-policies', words: 'To the escalation policies' },
+  contacts: { href: '#/contacts', words: 'To the contacts' },
+  sms_per_day: { href: '#/service-levels', words: 'To the service levels' },
+}
+
 function OpenItem({ item, onChange }: { item: ReadinessItem; onChange: () => void }) {
   const mark = readinessMark(item.status)
+  const page = pages[item.id]
   const monitors = item.concerns.first.filter(({ kind }) => kind === 'monitor')
   return (
     <li>
@@ -100,6 +109,11 @@ function OpenItem({ item, onChange }: { item: ReadinessItem; onChange: () => voi
                   {name}
                 </a>
               ))}
+            </p>
+          )}
+          {page && (
+            <p>
+              <a href={page.href}>{page.words}</a>
             </p>
           )}
           {item.testable.map((what) => (

@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks'
 import type { ResponderGuide } from '../api/resources.ts'
 import { CopyBlock } from '../parts/copy.tsx'
-import { Failure, Panel, Waiting } from '../parts/panel.tsx'
+import { Loaded, Panel } from '../parts/panel.tsx'
 import { useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
 
@@ -41,32 +41,42 @@ export function ResponderGuidePanel({ monitorId }: { monitorId: string }) {
   )
 }
 
-function Guide({ monitorId }: { monitorId: string }) {
+const useSystem = (): string => useSession().route.params.system ?? 'postfix'
+
+export function SystemSelect() {
+  const { setParams } = useSession()
+  const system = useSystem()
+  return (
+    <label class="field">
+      Mail system
+      <select value={system} onChange={(event) => setParams({ system: event.currentTarget.value })}>
+        {Object.entries(families).map(([family, systems]) => (
+          <optgroup key={family} label={family}>
+            {Object.entries(systems).map(([value, label]) => (
+              <option key={value} value={value}>
+                {label}
+              </option>
+            ))}
+          </optgroup>
+        ))}
+      </select>
+    </label>
+  )
+}
+
+export function Guide({ monitorId }: { monitorId: string }) {
   const { api } = useSession()
-  const [system, setSystem] = useState('postfix')
-  const [loading, reload] = useLoad(
+  const system = useSystem()
+  const loading = useLoad(
     () => api.get<ResponderGuide>(`/monitors/${encodeURIComponent(monitorId)}/responder?system=${system}`),
     `${monitorId} ${system}`,
   )
   return (
     <div class="guide">
-      <label class="field">
-        Mail system
-        <select value={system} onChange={(event) => setSystem(event.currentTarget.value)}>
-          {Object.entries(families).map(([family, systems]) => (
-            <optgroup key={family} label={family}>
-              {Object.entries(systems).map(([value, label]) => (
-                <option key={value} value={value}>
-                  {label}
-                </option>
-              ))}
-            </optgroup>
-          ))}
-        </select>
-      </label>
-      {loading.state === 'loading' && <Waiting what="the steps" />}
-      {loading.state === 'failed' && <Failure sentence={loading.sentence} onRetry={reload} />}
-      {loading.state === 'ready' && <Steps guide={loading.value} />}
+      <SystemSelect />
+      <Loaded of={loading} what="the steps">
+        {(guide) => <Steps guide={guide} />}
+      </Loaded>{' '}
     </div>
   )
 }

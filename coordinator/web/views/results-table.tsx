@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks'
 import type { Monitor, Result, Stage } from '../api/resources.ts'
 import { Mark } from '../parts/mark.tsx'
 import { Empty, Panel } from '../parts/panel.tsx'
-import { Utc } from '../parts/time.tsx'
+import { Moment } from '../parts/time.tsx'
 import { useSession } from '../state/session.tsx'
 import { type Kind, labels, say } from '../words/kinds.ts'
 import { placeBeside, placeMeaning } from '../words/places.ts'
@@ -82,7 +82,7 @@ function ResultRow({ result, kind }: { result: Result; kind: Kind }) {
   return (
     <tr>
       <td class="result-time">
-        <Utc time={result.sent_at ?? result.started_at} seconds />
+        <Moment time={result.sent_at ?? result.started_at} seconds />
       </td>
       <td class="result-from">
         {result.region}

@@ -1,22 +1,26 @@
 /** Asks for the API key. */
 import { useState } from 'preact/hooks'
 import { errorSentence } from '../api/problem.ts'
-import type { Me } from '../api/resources.ts'
 import { Logo } from '../parts/header.tsx'
-import { createBrowserApi } from '../state/session.tsx'
 
-export function SignIn({ sentence, onKey }: { sentence: string | null; onKey: (key: string) => void }) {
+export function SignIn({
+  sentence,
+  signIn,
+}: {
+  sentence: string | null
+  signIn: (key: string, keep: boolean) => Promise<void>
+}) {
   const [key, setKey] = useState('')
+  const [keep, setKeep] = useState(false)
   const [busy, setBusy] = useState(false)
   const [fault, setFault] = useState(sentence)
   const submit = async (event: Event) => {
     event.preventDefault()
-    const typed = key.trim()
+    const typed = key.replace(/\p{Cf}/gu, '').trim()
     if (typed === '') return setFault('Enter an API key first.')
     setBusy(true)
     try {
-      await createBrowserApi(typed).get<Me>('/me')
-      onKey(typed)
+      await signIn(typed, keep)
     } catch (error) {
       setFault(errorSentence(error))
       setBusy(false)
@@ -43,6 +47,10 @@ export function SignIn({ sentence, onKey }: { sentence: string | null; onKey: (k
             aria-invalid={fault !== null}
           />
         </label>
+        <label class="check">
+          <input type="checkbox" checked={keep} onChange={() => setKeep(!keep)} />
+          Stay signed in for 30 days, not 12 hours
+        </label>
         {fault !== null && (
           <p class="field-fault" role="alert">
             {fault}
@@ -52,8 +60,8 @@ export function SignIn({ sentence, onKey }: { sentence: string | null; onKey: (k
           {busy ? 'Checking…' : 'Sign in'}
         </button>
         <p class="quiet small" id="key-help">
-          The operator’s key was printed when the coordinator first started. Keys for customers are created
-          under <code>/v1/api-keys</code>. The key is kept for this tab only.
+          The operator’s key was printed when the coordinator first started. Everybody else gets one from the
+          operator.
         </p>
       </form>
     </main>

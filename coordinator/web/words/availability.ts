@@ -1,7 +1,7 @@
 /** Availability as one line: an interval, because an outage begins and ends between two tests. */
 import { formatDuration, hourMs, minuteMs } from '../../../common/durations.ts'
 import type { Availability, Outage } from '../api/resources.ts'
-import { howLong, timeOf, utc } from './time.ts'
+import { howLong, moment, timeOf } from './time.ts'
 
 export type AvailabilityWords = {
   /** Time in which every test failed. Said first, so that the rest cannot sound like "all well". */
@@ -42,9 +42,15 @@ export function availabilityWords(found: Availability): AvailabilityWords {
   }
 }
 
-function leftOutWords({ maintenance_s, unconfirmed_s, unconfirmed_failing_s }: Availability): string | null {
+function leftOutWords({
+  maintenance_s,
+  paused_s = 0,
+  unconfirmed_s,
+  unconfirmed_failing_s,
+}: Availability): string | null {
   const parts: [number, string][] = [
     [maintenance_s, 'of maintenance'],
+    [paused_s, 'of pause'],
     [unconfirmed_s - unconfirmed_failing_s, 'that could not be judged'],
   ]
   const told = parts
@@ -66,8 +72,8 @@ function percent(min: number, max: number): string {
 export function outageWords(outage: Outage, nowMs: number): string {
   const between = (earliest: string | null, latest: string) =>
     earliest === null
-      ? `by ${utc(latest, nowMs, true)}`
-      : `between ${utc(earliest, nowMs, true)} and ${utc(latest, nowMs, true)}`
+      ? `by ${moment(latest, nowMs, true)}`
+      : `between ${moment(earliest, nowMs, true)} and ${moment(latest, nowMs, true)}`
   const began = `Began ${between(outage.earliest_start_at, outage.latest_start_at)}`
   return outage.latest_end_at === null
     ? began

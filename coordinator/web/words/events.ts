@@ -6,7 +6,7 @@ import type { IncidentEvent, IncidentVantage, Interval } from '../api/resources.
 import { type Kind, type Said, say } from './kinds.ts'
 import { intervalWords } from './legs.ts'
 import { plainFacts } from './plain-facts.ts'
-import { clockTime, dayOf, howLong, timeOf } from './time.ts'
+import { dayOf, howLong, timeOf, zonedTime } from './time.ts'
 import { humanise } from './verdicts.ts'
 
 export type EventWords = { title: string; text: string | null; votes: IncidentVantage[] }
@@ -87,7 +87,7 @@ const texts: Partial<Record<IncidentEventType, (detail: Detail) => string | null
     const until = word(detail.until)
     return until === null
       ? null
-      : `The fault may be ours. If it is still open at ${clockTime(until)}\u00a0UTC, customers are paged.`
+      : `The fault may be ours. If it is still open at ${zonedTime(until)}, customers are paged.`
   },
   nobody_to_page: (detail) =>
     detail.recipient === 'operator'
@@ -140,8 +140,7 @@ function causeText(detail: Detail): string | null {
 function returnText({ rtt_ms, stamp_at, place, return_ms, outbound_ms }: Detail): string {
   const after = typeof rtt_ms === 'number' ? `After ${howLong(rtt_ms)}` : 'After its deadline'
   const stamp = word(stamp_at)
-  const stamped =
-    stamp === null ? '' : `, stamped at ${clockTime(stamp, true)}\u00a0UTC by the clock of your server`
+  const stamped = stamp === null ? '' : `, stamped at ${zonedTime(stamp, true)} by the clock of your server`
   const legs = isInterval(outbound_ms) && isInterval(return_ms)
   const ways = legs ? ` Out: ${intervalWords(outbound_ms)}; back: ${intervalWords(return_ms)}.` : ''
   return `${after}${stamped}.${place === 'return_leg' ? ' It was held on its way back.' : ''}${ways}`
@@ -153,7 +152,7 @@ const isInterval = (value: unknown): value is Interval =>
 const untilText = (detail: Detail): string | null => {
   const until = word(detail.until)
   if (until === null) return null
-  const when = `${dayOf(until, timeOf(until))} ${clockTime(until)}\u00a0UTC`
+  const when = `${dayOf(until, timeOf(until))} ${zonedTime(until)}`
   return `If it is still open when maintenance ends, ${when}, the escalation starts then.`
 }
 

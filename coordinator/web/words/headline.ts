@@ -2,7 +2,7 @@
 import type { Counts, Incident, Monitor, Probe } from '../api/resources.ts'
 import { untilWords } from './maintenance.ts'
 import { amount } from './numbers.ts'
-import { ago, howLong, timeOf, utc } from './time.ts'
+import { ago, howLong, moment, timeOf } from './time.ts'
 import { type Standing, standingMark, type Tone } from './verdicts.ts'
 
 export type StatusSentence = { tone: Tone; standing: Standing | null; text: string; rest: string | null }
@@ -21,7 +21,8 @@ export function statusSentence(
   nowMs: number,
   only?: Pick<Monitor, 'maintenance'>,
 ): StatusSentence {
-  const [worst] = standings.filter(isAlarming)
+  const alarming = standings.filter(isAlarming)
+  const worst = alarming.find(({ standing }) => standing !== 'paused') ?? alarming[0]
   if (worst === undefined)
     return { tone: 'idle', standing: null, text: quietSentence(monitors, nowMs, only), rest: null }
   const { standing, monitors: affected, flapping } = worst
@@ -61,6 +62,7 @@ const noneCanBeJudged = (count: number): string =>
 const be = (count: number): string => (count === 1 ? 'is' : 'are')
 const clauses: Record<Standing, (count: number) => string> = {
   up: (count) => `${be(count)} up`,
+  paused: (count) => `${be(count)} paused`,
   slow: (count) => `${be(count)} slow`,
   suspected: (count) => `${be(count)} suspected; other regions are testing now`,
   partial: (count) => `${be(count)} reached from some regions only`,
@@ -80,7 +82,7 @@ function sinceWords({ standing, monitors, since }: Alarming, nowMs: number): str
   const firstMs = timeOf(since)
   if (Number.isNaN(firstMs)) return ''
   const unbroken = (words: string) => words.replaceAll(' ', '\u00a0')
-  const [start, duration] = [unbroken(utc(firstMs, nowMs)), unbroken(howLong(nowMs - firstMs))]
+  const [start, duration] = [unbroken(moment(firstMs, nowMs)), unbroken(howLong(nowMs - firstMs))]
   return `${monitors > 1 ? ', the first' : ''} since ${start} (${duration})`
 }
 

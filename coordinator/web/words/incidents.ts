@@ -2,7 +2,7 @@
 import { asSentence } from '../api/problem.ts'
 import type { Incident, Monitor } from '../api/resources.ts'
 import { type Kind, type Said, say } from './kinds.ts'
-import { howLong, timeOf, utc } from './time.ts'
+import { howLong, moment, timeOf } from './time.ts'
 import { decisionMark } from './verdicts.ts'
 
 /** `Down since 03:12 UTC (14 min)` or, once it is over, `Down from 03:12 UTC to 03:40 UTC (28 min)`. */
@@ -10,10 +10,10 @@ export function incidentSpan(incident: Incident, nowMs: number): string {
   const sinceMs = timeOf(incident.since_at)
   const kind = incident.flapping ? 'Down on and off' : decisionMark(incident.kind).word
   if (incident.resolved_at === null)
-    return `${kind} since ${utc(sinceMs, nowMs)} (${howLong(nowMs - sinceMs)})`
+    return `${kind} since ${moment(sinceMs, nowMs)} (${howLong(nowMs - sinceMs)})`
   // It may have ended long before we heard that it had.
   const endMs = timeOf(incident.outage?.latest_end_at ?? incident.resolved_at)
-  return `${kind} from ${utc(sinceMs, nowMs)} to ${utc(endMs, nowMs)} (${howLong(endMs - sinceMs)})`
+  return `${kind} from ${moment(sinceMs, nowMs)} to ${moment(endMs, nowMs)} (${howLong(endMs - sinceMs)})`
 }
 
 /**
@@ -34,7 +34,7 @@ export function recoverySentence(
   kind: Kind = 'roundtrip',
 ): string {
   const isBack = say({ mail: 'Mail has been back', service: 'The service has been well' }, kind)
-  return `${isBack} since ${utc(since, nowMs)}; closes at ${utc(closes_at, nowMs)} if it stays.`
+  return `${isBack} since ${moment(since, nowMs)}; closes at ${moment(closes_at, nowMs)} if it stays.`
 }
 
 /** What happens if nobody resolves the incident by hand. */

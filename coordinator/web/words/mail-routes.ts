@@ -1,6 +1,6 @@
 /** How each route to a target stands, in words. */
 import type { MonitorRoute } from '../api/resources.ts'
-import { ago, utc } from './time.ts'
+import { ago, moment } from './time.ts'
 import { type Mark, outcomeMark } from './verdicts.ts'
 
 const marks: Record<MonitorRoute['standing'], Mark> = {
@@ -35,6 +35,6 @@ export function routeNote(route: MonitorRoute, nowMs: number): string {
   if (standing === 'ok') return `mail passed ${ago(passed_at, nowMs)}`
   if (standing !== 'failing') return `last tested ${ago(tested_at, nowMs)}`
   const how = outcome === null ? 'no mail gets through' : outcomeMark(outcome).word
-  const since = `since ${utc(failing_since, nowMs)}: ${how}`
+  const since = `since ${moment(failing_since, nowMs)}: ${how}`
   return words === null ? since : `${since} (${words})`
 }

@@ -1,7 +1,5 @@
-/** Maintenance in words. */
-import { dayMs } from '../../../common/durations.ts'
 import type { MaintenanceWindow, Monitor } from '../api/resources.ts'
-import { clockTime, seconds, timeOf, utc } from './time.ts'
+import { dayStart, moment, seconds, timeOf, zonedTime } from './time.ts'
 import type { Mark } from './verdicts.ts'
 
 /** The end counts as soon as it has come, even if the coordinator has not yet announced it. */
@@ -11,7 +9,7 @@ export const inMaintenance = (monitor: Pick<Monitor, 'maintenance'>, nowMs: numb
 
 /** `until 04:00 UTC`, or `without end`. */
 export const untilWords = (endsAt: string | null, nowMs: number): string =>
-  endsAt === null ? 'without end' : `until ${utc(endsAt, nowMs)}`
+  endsAt === null ? 'without end' : `until ${moment(endsAt, nowMs)}`
 
 /** `Maintenance until 04:00 UTC` or `Maintenance without end`; null outside maintenance. */
 export function maintenanceMark(monitor: Pick<Monitor, 'maintenance'>, nowMs: number): Mark | null {
@@ -28,7 +26,7 @@ export function maintenanceMark(monitor: Pick<Monitor, 'maintenance'>, nowMs: nu
   }
 }
 
-const dayNames = {
+export const dayNames = {
   mon: 'Monday',
   tue: 'Tuesday',
   wed: 'Wednesday',
@@ -53,8 +51,8 @@ const joined = (names: string[]): string =>
 /** `now, until 04:00 UTC` · `next 28 Nov 11:00 UTC to 13:00 UTC`; null if none is still to come. */
 export function nextWords({ next }: MaintenanceWindow, nowMs: number): string | null {
   if (next === null || timeOf(next.ends_at) <= nowMs) return null
-  if (timeOf(next.starts_at) <= nowMs) return `now, until ${utc(next.ends_at, nowMs)}`
-  const sameDay = Math.floor(timeOf(next.starts_at) / dayMs) === Math.floor(timeOf(next.ends_at) / dayMs)
-  const end = sameDay ? `${clockTime(next.ends_at)}\u00a0UTC` : utc(next.ends_at, nowMs)
-  return `next ${utc(next.starts_at, nowMs)} to ${end}`
+  if (timeOf(next.starts_at) <= nowMs) return `now, until ${moment(next.ends_at, nowMs)}`
+  const sameDay = dayStart(timeOf(next.starts_at)) === dayStart(timeOf(next.ends_at))
+  const end = sameDay ? zonedTime(next.ends_at) : moment(next.ends_at, nowMs)
+  return `next ${moment(next.starts_at, nowMs)} to ${end}`
 }

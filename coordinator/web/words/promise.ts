@@ -13,7 +13,7 @@ export function unpagedMark(
     return {
       ...warn,
       word: 'Nobody is paged: no escalation policy',
-      meaning: 'An outage is shown here only. Set its escalation_policy_id to have somebody paged.',
+      meaning: 'An outage is shown here only. Choose a policy in its settings to have somebody paged.',
     }
   if (!monitor.detection_bound_lacks?.includes('contact')) return null
   return {
@@ -26,6 +26,7 @@ export function unpagedMark(
 /** Within what time an outage is reported: as things stand now, and as contracted where that differs. */
 export function boundSentence(monitor: Monitor): string {
   const { detection_bound_s: contractS, detection_bound_now_s: nowS, maintenance, decision } = monitor
+  if (monitor.pause) return 'Nobody is paged: the monitor is paused.'
   if (maintenance?.ends_at === null) return 'Nobody is paged: the maintenance is without end.'
   const silence = silenceSentence(monitor.detection_bound_lacks ?? [])
   if (silence !== null) return silence

@@ -1,4 +1,6 @@
-/** Times as the dashboard writes them: always UTC, and short enough to compare at a glance. */
+/**
+ * Times as the dashboard writes them: with their distance from UTC, and short enough to compare at a glance.
+ */
 import { dayMs, formatDuration, hourMs, minuteMs, secondMs } from '../../../common/durations.ts'
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec']
@@ -7,9 +9,44 @@ const two = (amount: number): string => String(amount).padStart(2, '0')
 export const timeOf = (time: string | number | null | undefined): number =>
   typeof time === 'number' ? time : time === null || time === undefined ? Number.NaN : Date.parse(time)
 
+export type Zone = 'local' | 'utc'
+/** One for the whole page, like its language. */
+let zone: Zone = 'utc'
+
+export function showTimesIn(chosen: Zone): void {
+  zone = chosen
+}
+
+export const zoneOffsetMs = (timeMs: number): number =>
+  zone === 'utc' ? 0 : -new Date(timeMs).getTimezoneOffset() * minuteMs
+
+/** Its UTC fields are what the clocks of the zone show. */
+export const shownDate = (timeMs: number): Date => new Date(timeMs + zoneOffsetMs(timeMs))
+
+/** When those clocks show `2026-11-23T03:12`. */
+export const fromShown = (text: string): number => Date.parse(zone === 'utc' ? `${text}Z` : text)
+
+export const dayStart = (timeMs: number): number =>
+  new Date(timeMs)[zone === 'utc' ? 'setUTCHours' : 'setHours'](0, 0, 0, 0)
+
+/** `UTC+5:30`, not the zone's own letters: an SMS speaks UTC, and the two must be easy to compare. */
+export function zoneName(timeMs: number): string {
+  const minutes = Math.abs(zoneOffsetMs(timeMs)) / minuteMs
+  if (!minutes) return 'UTC'
+  const sign = zoneOffsetMs(timeMs) < 0 ? '−' : '+'
+  return `UTC${sign}${Math.floor(minutes / 60)}${minutes % 60 ? `:${two(minutes % 60)}` : ''}`
+}
+
+export const clockTimeUtc = (timeMs: number): string =>
+  `${new Date(timeMs).toISOString().slice(-13, -8)}\u00a0UTC`
+
+/** `14:12 UTC+11`, never broken over two lines. */
+export const zonedTime = (time: string | number, seconds = false): string =>
+  `${clockTime(time, seconds)}\u00a0${zoneName(timeOf(time))}`
+
 /** `03:12`, or `03:12:09` with seconds. */
 export function clockTime(time: string | number, seconds = false): string {
-  const date = new Date(timeOf(time))
+  const date = shownDate(timeOf(time))
   if (Number.isNaN(date.getTime())) return '–'
   const minutes = `${two(date.getUTCHours())}:${two(date.getUTCMinutes())}`
   return seconds ? `${minutes}:${two(date.getUTCSeconds())}` : minutes
@@ -17,18 +54,18 @@ export function clockTime(time: string | number, seconds = false): string {
 
 /** `22 Nov`, with the year if it is not the current one. */
 export function dayOf(time: string | number, nowMs: number): string {
-  const date = new Date(timeOf(time))
+  const date = shownDate(timeOf(time))
   if (Number.isNaN(date.getTime())) return '–'
   const day = `${date.getUTCDate()} ${months[date.getUTCMonth()]}`
-  return date.getUTCFullYear() === new Date(nowMs).getUTCFullYear() ? day : `${day} ${date.getUTCFullYear()}`
+  return date.getUTCFullYear() === shownDate(nowMs).getUTCFullYear() ? day : `${day} ${date.getUTCFullYear()}`
 }
 
-/** `03:12 UTC` today, `22 Nov 03:12 UTC` on another day; the time never breaks before UTC. */
-export function utc(time: string | number | null | undefined, nowMs: number, seconds = false): string {
+/** `03:12 UTC` today, `22 Nov 03:12 UTC` on another day. */
+export function moment(time: string | number | null | undefined, nowMs: number, seconds = false): string {
   const timeMs = timeOf(time)
   if (Number.isNaN(timeMs)) return '–'
-  const sameDay = Math.floor(timeMs / dayMs) === Math.floor(nowMs / dayMs)
-  return `${sameDay ? '' : `${dayOf(timeMs, nowMs)} `}${clockTime(timeMs, seconds)}\u00a0UTC`
+  const sameDay = dayStart(timeMs) === dayStart(nowMs)
+  return `${sameDay ? '' : `${dayOf(timeMs, nowMs)} `}${zonedTime(timeMs, seconds)}`
 }
 
 /** `12 s ago`, in one unit. A time slightly in the future is `just now`, because clocks differ. */

@@ -71,10 +71,16 @@ const decisions: Record<Decision, MarkByKind> = {
 }
 
 /** How a monitor is shown: once mail is back it is `recovering`, though its decision is still `down`. */
-export type Standing = Decision | 'recovering'
+export type Standing = Decision | 'recovering' | 'paused'
 
-export const standingOf = ({ decision, recovery }: Pick<Monitor, 'decision' | 'recovery'>): Standing =>
-  recovery === null ? decision : 'recovering'
+export const standingOf = ({
+  decision,
+  recovery,
+  pause,
+}: Pick<Monitor, 'decision' | 'recovery' | 'pause'>): Standing =>
+  pause ? 'paused' : recovery === null ? decision : 'recovering'
+
+const paused = mark('idle', 'pause', 'Paused', 'Nothing is tested, and nobody is paged.')
 
 const recovering = byKind('warn', 'clock', 'Recovering', {
   mail: 'Mail is back. The incident closes once it has stayed for a while.',
@@ -184,7 +190,11 @@ const probeStates: Record<Probe['state'], Mark> = {
 export const decisionMark = (decision: Decision, kind: Kind = 'roundtrip'): Mark =>
   markOf(decisions[decision] ?? unknownMark(decision), kind)
 export const standingMark = (standing: Standing, kind: Kind = 'roundtrip'): Mark =>
-  standing === 'recovering' ? markOf(recovering, kind) : decisionMark(standing, kind)
+  standing === 'paused'
+    ? paused
+    : standing === 'recovering'
+      ? markOf(recovering, kind)
+      : decisionMark(standing, kind)
 export const verdictMark = (verdict: VerdictWord, kind: Kind = 'roundtrip'): Mark =>
   markOf(verdicts[verdict] ?? unknownMark(verdict), kind)
 export const outcomeMark = (outcome: Outcome, kind: Kind = 'roundtrip'): Mark =>

@@ -1,0 +1,180 @@
+/** The fields of a form. Kind, choices, hint and example come from the schema, unless they are given. */
+import type { ComponentChildren } from 'preact'
+import { useId, useState } from 'preact/hooks'
+import { type Node, withoutNull } from '../../api/expectation.ts'
+import { type Option, Options } from '../parts/select.tsx'
+import { clockTimeUtc, timeOf, zoneName } from '../words/time.ts'
+import { useForm } from './form.tsx'
+import { faultSentence, hintOf, isDuration, labelOf } from './labels.ts'
+import { count, dateAndTime, duration, type Notation, plain } from './typed.ts'
+import { nodeAt, valueAt } from './values.ts'
+
+type Props = { name: string; label?: string; hint?: string; options?: readonly Option[] }
+
+function useField({ name, label = labelOf(name), hint, options }: Props) {
+  const { schema, values, faults, set } = useForm()
+  const id = useId()
+  const whole = nodeAt(schema, name)
+  const node = withoutNull(whole)
+  const fault = faults.find(({ field }) => field === name)
+  return {
+    id,
+    label,
+    node,
+    options: options ?? optionsOf(node.items ?? node),
+    value: valueAt(values, name),
+    set: (value: unknown) => set(name, value),
+    attributes: { name, 'aria-invalid': fault !== undefined, 'aria-describedby': `${id}-note` },
+    note: (
+      <p id={`${id}-note`} class={fault ? 'field-fault' : 'field-hint'}>
+        {fault ? faultSentence(fault, label) : (hint ?? hintOf(whole.description))}
+      </p>
+    ),
+  }
+}
+
+const optionsOf = (node: Node): readonly Option[] | undefined =>
+  node.type === 'boolean'
+    ? [
+        { id: 'true', name: 'yes' },
+        { id: 'false', name: 'no' },
+      ]
+    : node.enum?.map((one) => ({ id: String(one), name: String(one) }))
+
+/** `none`: what to call the choice of nothing, where there is one. */
+export function Field({ none, ...props }: Props & { none?: string }) {
+  const field = useField(props)
+  const { id, label, node, options, value, set, attributes, note } = field
+  const choose = (chosen: string) =>
+    set(chosen === '' ? undefined : node.type === 'boolean' ? chosen === 'true' : chosen)
+  return (
+    <div class="field">
+      <label for={id}>{label}</label>
+      {options === undefined ? (
+        <Input {...field} />
+      ) : (
+        <select
+          id={id}
+          {...attributes}
+          value={String(value ?? '')}
+          onChange={(event) => choose(event.currentTarget.value)}
+        >
+          <Options options={options} none={none ?? (value === undefined ? 'Choose…' : undefined)} />
+        </select>
+      )}
+      {node.format === 'date-time' && <InUtc timeMs={timeOf(value as string)} />}
+      {note}
+    </div>
+  )
+}
+
+function InUtc({ timeMs }: { timeMs: number }) {
+  if (Number.isNaN(timeMs)) return null
+  const zone = zoneName(timeMs)
+  return (
+    <p class="field-hint">
+      In {zone}
+      {zone !== 'UTC' && `; that is ${clockTimeUtc(timeMs)}`}
+    </p>
+  )
+}
+
+function Input({ id, node, value, set, attributes }: ReturnType<typeof useField>) {
+  const isTime = node.format === 'date-time'
+  const number = isDuration(attributes.name) ? duration : count
+  const notation: Notation = isTime ? dateAndTime : node.type === 'integer' ? number : plain
+  const read = (text: string) => (text.trim() === '' ? undefined : notation.read(text))
+  const write = (one: unknown) =>
+    one === undefined ? '' : typeof one === 'string' && !isTime ? one : notation.write(one as never)
+  // What was typed stays as it was typed, for as long as it means the value.
+  const [typed, setTyped] = useState('')
+  return (
+    <input
+      id={id}
+      {...attributes}
+      type={(isTime ? 'datetime-local' : node.verbatim ? 'password' : 'text') as 'text'}
+      autoComplete={node.verbatim ? 'new-password' : 'off'}
+      autoCapitalize="off"
+      spellcheck={false}
+      placeholder={node.verbatim || !node.examples ? '' : `e.g. ${write(node.examples[0])}`}
+      value={read(typed) === value ? typed : write(value)}
+      onInput={({ currentTarget }) => {
+        setTyped(currentTarget.value)
+        set(read(currentTarget.value))
+      }}
+    />
+  )
+}
+
+/** Any number of choices. `partly`: there are more than are offered, and those that were chosen stay. */
+export function Choices({ partly = false, ...props }: Props & { partly?: boolean }) {
+  const { label, node, options = [], value = [], set, attributes, note } = useField(props)
+  const chosen = (value as string[]).filter((one) => partly || options.some(({ id }) => id === one))
+  const toggle = (id: string) => {
+    const next = chosen.includes(id) ? chosen.filter((one) => one !== id) : [...chosen, id]
+    set(next.length === 0 && node.minItems ? undefined : next)
+  }
+  return (
+    <fieldset class="field field-wide">
+      <legend>{label}</legend>
+      <div class="choices">
+        {options.map(({ id, name }) => (
+          <label key={id} class="check">
+            <input
+              type="checkbox"
+              {...attributes}
+              checked={chosen.includes(id)}
+              onChange={() => toggle(id)}
+            />
+            {name}
+          </label>
+        ))}
+      </div>
+      {note}
+    </fieldset>
+  )
+}
+
+export function Group({ title, children }: { title: string; children: ComponentChildren }) {
+  return (
+    <fieldset class="fields group">
+      <legend>{title}</legend>
+      {children}
+    </fieldset>
+  )
+}
+
+type ListProps = { name: string; one: string; blank: object; children: (name: string) => ComponentChildren }
+
+/** The same fields for each entry of a list. */
+export function Entries({ name, one, blank, children }: ListProps) {
+  const { node, value = [], set } = useField({ name })
+  const entries = value as unknown[]
+  return (
+    <>
+      {entries.map((_, index) => (
+        <Group key={index} title={`${labelOf(one)} ${index + 1}`}>
+          {children(`${name}.${index}`)}
+          {entries.length > 1 && (
+            <p class="field-wide">
+              <button
+                type="button"
+                class="button button-small"
+                onClick={() => set(entries.toSpliced(index, 1))}
+              >
+                Remove {one} {index + 1}
+              </button>
+            </p>
+          )}
+        </Group>
+      ))}
+      {entries.length !== node.maxItems && (
+        <p class="field-wide">
+          <button type="button" class="button" onClick={() => set([...entries, blank])}>
+            Add a {one}
+          </button>
+        </p>
+      )}
+    </>
+  )
+}

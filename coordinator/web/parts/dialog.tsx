@@ -1,0 +1,82 @@
+/** Buttons that ask before they act. */
+import type { ComponentChildren } from 'preact'
+import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { useAction } from '../state/hooks.ts'
+import { useSession } from '../state/session.tsx'
+import { ActionFault } from './panel.tsx'
+
+type Words = { button: string; title: string }
+
+export function Dialog({
+  button,
+  title,
+  children,
+}: Words & { children: (close: () => void) => ComponentChildren }) {
+  const id = useId()
+  const dialog = useRef<HTMLDialogElement>(null)
+  const [open, setOpen] = useState(false)
+  useLayoutEffect(() => dialog.current?.showModal(), [open])
+  if (!useSession().mayAct) return null
+  return (
+    <>
+      <button type="button" class="button" onClick={() => setOpen(true)}>
+        {button}
+      </button>
+      {open && (
+        <dialog ref={dialog} class="dialog" aria-labelledby={id} onClose={() => setOpen(false)}>
+          <div class="stack">
+            <h2 id={id}>{title}</h2>
+            {children(() => dialog.current?.close())}
+          </div>
+        </dialog>
+      )}
+    </>
+  )
+}
+
+type ConfirmProps = Words & { act: () => Promise<unknown>; no?: string; children: ComponentChildren }
+
+/** `children` say what follows from it. */
+export function Confirm({ act, no = 'Keep it', children, ...words }: ConfirmProps) {
+  return (
+    <Dialog {...words}>
+      {(close) => (
+        <>
+          {children}
+          <Answers yes={`${words.button} now`} no={no} act={() => act().then(close)} close={close} />
+        </>
+      )}
+    </Dialog>
+  )
+}
+
+function Answers({
+  yes,
+  no,
+  act,
+  close,
+}: {
+  yes: string
+  no: string
+  act: () => Promise<void>
+  close: () => void
+}) {
+  const [doing, start] = useAction(act)
+  return (
+    <div class="actions">
+      <button
+        type="button"
+        class="button button-danger"
+        aria-disabled={doing.state === 'busy'}
+        onClick={start}
+      >
+        {yes}
+      </button>
+      {/* biome-ignore lint/a11y/noAutofocus: with this one focused, a hasty Enter does no harm. */}
+      <button type="button" class="button" autoFocus onClick={close}>
+        {no}
+      </button>
+      <ActionFault of={[doing]} />
+    </div>
+  )
+}

@@ -1,0 +1,39 @@
+/** Filters whose values stand in the address. */
+import type { Customer } from '../api/resources.ts'
+import { useSession } from '../state/session.tsx'
+import { Select } from './select.tsx'
+
+export function CustomerFilter({
+  customers,
+  none = 'All customers',
+}: {
+  customers: readonly Customer[]
+  none?: string
+}) {
+  const { route, setParams } = useSession()
+  if (customers.length < 2 && !route.params.customer) return null
+  return (
+    <Select
+      label="Customer"
+      options={customers}
+      none={none}
+      value={route.params.customer}
+      onChange={(customer) => setParams({ customer })}
+    />
+  )
+}
+
+export function TextFilter({ name, label, type }: { name: string; label: string; type: 'search' | 'date' }) {
+  const { route, setParams } = useSession()
+  return (
+    <label class="field">
+      {label}
+      <input
+        type={type as 'search'}
+        maxLength={400}
+        value={route.params[name] ?? ''}
+        onInput={(event) => setParams({ [name]: event.currentTarget.value })}
+      />
+    </label>
+  )
+}

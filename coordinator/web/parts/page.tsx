@@ -1,0 +1,54 @@
+/** The frame of a page with a plain heading, and a list that is read part by part. */
+import type { ComponentChildren } from 'preact'
+import { useState } from 'preact/hooks'
+import { useAction, useLoad } from '../state/hooks.ts'
+import { useSession } from '../state/session.tsx'
+import { ActionFault, Empty, Loaded } from './panel.tsx'
+
+type Props = { title: string; about?: string; tools?: ComponentChildren; children?: ComponentChildren }
+
+export function Page({ title, about, tools, children }: Props) {
+  return (
+    <main class="page page-narrow">
+      <header class="page-head">
+        <div>
+          <h1>{title}</h1>
+          {about && <p class="quiet">{about}</p>}
+        </div>
+        {tools && <div class="actions">{tools}</div>}
+      </header>
+      {children}
+    </main>
+  )
+}
+
+type ListProps<T> = {
+  path: string
+  atOnce?: number | undefined
+  empty: string
+  children: (items: T[]) => ComponentChildren
+}
+
+/** Give it a new `key` with a new path. */
+export function PagedList<T>({ path, atOnce = 50, empty, children }: ListProps<T>) {
+  const { api } = useSession()
+  const [{ items, next }, setRead] = useState({ items: [] as T[], next: null as string | null })
+  const readOn = async () => {
+    const part = await api.list<T>(path, atOnce, next)
+    setRead({ items: [...items, ...part.items], next: part.next })
+  }
+  const [doing, more] = useAction(readOn)
+  return (
+    <div class="panel">
+      <Loaded of={useLoad(readOn, path)} what="the list">
+        {() => (items.length === 0 ? <Empty title={empty} /> : children(items))}
+      </Loaded>
+      {next !== null && (
+        <button type="button" class="button button-wide" onClick={more}>
+          Show more
+        </button>
+      )}
+      <ActionFault of={[doing]} />
+    </div>
+  )
+}

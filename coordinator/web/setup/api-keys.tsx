@@ -1,0 +1,82 @@
+import { roleOf, roles } from '../../core/roles.ts'
+import type { ApiKey } from '../api/resources.ts'
+import { Field } from '../forms/fields.tsx'
+import { useForm } from '../forms/form.tsx'
+import { CopyBlock } from '../parts/copy.tsx'
+import { Panel } from '../parts/panel.tsx'
+import { Select } from '../parts/select.tsx'
+import { Age, Moment } from '../parts/time.tsx'
+import { useCustomers } from '../state/lists.ts'
+import { useSession } from '../state/session.tsx'
+import type { Collection } from './collection.tsx'
+
+export const apiKeys: Collection<ApiKey> = {
+  path: 'api-keys',
+  title: 'Keys',
+  one: 'key',
+  about: 'One for each person and each program. It signs in here and opens the API, under its name.',
+  owned: 'maybe',
+  blank: ({ customer }) => ({ scope: 'read', customer_id: customer }),
+  Fields: ({ isNew }) => (
+    <>
+      <Field name="name" />
+      {isNew && <Role />}
+    </>
+  ),
+  Summary: ({ item }) => (
+    <>
+      {useSession().me.key_id === item.id && 'Yours · '}
+      {roleOf(item)} · last used <Age time={item.last_used_at} />
+      {item.revoked_at && (
+        <>
+          {' '}
+          · revoked <Moment time={item.revoked_at} />
+        </>
+      )}
+    </>
+  ),
+  Created: ({ item }) => (
+    <Panel
+      title={item.key ? 'Copy the key now: it is shown only once' : 'The key was made, but did not get here'}
+    >
+      {item.key ? <CopyBlock label="key" text={item.key} /> : <p>Revoke it, and add another.</p>}
+    </Panel>
+  ),
+  deletion: { verb: 'Revoke', isDone: ({ revoked_at }) => revoked_at !== null },
+  Loss: ({ item }) => (
+    <>
+      <p>
+        Programs that use it are refused, and browsers are signed out, within 5 seconds. What it has done
+        stays in the log.
+      </p>
+      {useSession().me.key_id === item.id && (
+        <p class="tone-bad strong">You are signed in with this key. Make sure that you have another.</p>
+      )}
+    </>
+  ),
+}
+
+function Role() {
+  const { values, set } = useForm()
+  const isOperator = useSession().me.customer_id === null
+  const customers = useCustomers()
+  const choose = (chosen: string) => {
+    const role = roles.find(({ name }) => name === chosen)
+    set('scope', role?.scope)
+    set('customer_id', role?.hasCustomer ? (values.customer_id ?? undefined) : null)
+  }
+  const offered = roles.filter(({ hasCustomer }) => isOperator || hasCustomer)
+  return (
+    <>
+      <Select
+        label="Role"
+        options={offered.map(({ name }) => ({ id: name, name }))}
+        value={roleOf(values as ApiKey)}
+        onChange={choose}
+      />
+      {isOperator && values.customer_id !== null && (
+        <Field name="customer_id" label="Customer" options={customers} hint="The key sees no other" />
+      )}
+    </>
+  )
+}

@@ -1,0 +1,240 @@
+/** The three pages of everything that is set up: its list, a new one, and one to change or delete. */
+import type { ComponentChildren, ComponentType } from 'preact'
+import { useState } from 'preact/hooks'
+import type { Customer } from '../api/resources.ts'
+import { Form } from '../forms/form.tsx'
+import { type Params, withQuery } from '../links.ts'
+import { Confirm } from '../parts/dialog.tsx'
+import { CustomerFilter, TextFilter } from '../parts/filters.tsx'
+import { Page, PagedList } from '../parts/page.tsx'
+import { Empty, Loaded } from '../parts/panel.tsx'
+import { useLoad, useNow } from '../state/hooks.ts'
+import { useAll, useCustomers } from '../state/lists.ts'
+import { useSession } from '../state/session.tsx'
+
+type Item = { id: string; name: string | null; customer_id?: string | null }
+export type FieldsProps = { customerId: string | undefined; isNew: boolean }
+
+export type Collection<T extends Item> = {
+  /** Below /v1, and in the dashboard's address. */
+  path: string
+  title: string
+  one: string
+  about: string
+  /** Whether each belongs to a customer. */
+  owned: 'always' | 'maybe' | 'never'
+  /** How many are listed at once, if fewer than usual. */
+  atOnce?: number
+  blank: (params: Params, nowMs: number) => object
+  Fields: ComponentType<FieldsProps>
+  Summary: ComponentType<{ item: T }>
+  /** Below the form. Its page is then the one that follows saving. */
+  Extra?: ComponentType<{ item: T; reload: () => void }>
+  /** For a secret that is shown once. */
+  Created?: ComponentType<{ item: T }>
+  /** Where it is not "Delete". */
+  deletion?: { verb: string; isDone?: (item: T) => boolean }
+  /** What goes with it. */
+  Loss: ComponentType<{ item: T }>
+}
+
+type Of<T extends Item> = { of: Collection<T> }
+
+export function CollectionPages<T extends Item>({ of }: Of<T>) {
+  const { id } = useSession().route
+  return id === '' ? <List of={of} /> : id === 'new' ? <New of={of} /> : <One of={of} id={id} />
+}
+
+const nameOf = ({ name, id }: Item): string => name ?? `Without a name (…${id.slice(-6)})`
+
+/** The chosen customer goes along. */
+function useHref({ path }: { path: string }) {
+  const { customer } = useSession().route.params
+  return (id = '') => withQuery(`#/${path}${id && `/${id}`}`, { customer })
+}
+
+function List<T extends Item>({ of }: Of<T>) {
+  const { route, mayAct } = useSession()
+  const customers = useCustomers()
+  const href = useHref(of)
+  const path = withQuery(`/${of.path}`, of.owned !== 'never' ? { customer_id: route.params.customer } : {})
+  const ownerOf = (item: T) =>
+    customers.length > 1 && customers.find(({ id }) => id === item.customer_id)?.name
+  // Customers are loaded whole, for their names, and so can be searched here.
+  const isOfCustomers = of.path === 'customers'
+  const sought = route.params.search?.trim().toLowerCase() ?? ''
+  const found = customers.filter(({ name }) => name.toLowerCase().includes(sought))
+  const rows = (items: T[]) => (
+    <ul class="rows">
+      {items.map((item) => (
+        <li key={item.id}>
+          <p>
+            <a href={href(item.id)}>{nameOf(item)}</a> <span class="quiet">{ownerOf(item)}</span>
+          </p>
+          <p class="quiet">
+            <of.Summary item={item} />
+          </p>
+        </li>
+      ))}
+    </ul>
+  )
+  return (
+    <Page
+      title={of.title}
+      about={of.about}
+      tools={
+        mayAct && (
+          <a class="button button-primary" href={href('new')}>
+            Add {of.one}
+          </a>
+        )
+      }
+    >
+      <div class="filters">
+        {of.owned !== 'never' && <CustomerFilter customers={customers} />}
+        {isOfCustomers && customers.length > 1 && <TextFilter name="search" label="Search" type="search" />}
+      </div>
+      {isOfCustomers && sought !== '' ? (
+        <div class="panel">
+          {found.length === 0 ? <Empty title="No customer matches." /> : rows(found as Item[] as T[])}
+        </div>
+      ) : (
+        <PagedList<T> key={path} path={path} atOnce={of.atOnce} empty={`There is no ${of.one} yet.`}>
+          {rows}
+        </PagedList>
+      )}
+    </Page>
+  )
+}
+
+function New<T extends Item>({ of }: Of<T>) {
+  const { route } = useSession()
+  const now = useNow()
+  const href = useHref(of)
+  const [created, setCreated] = useState<T | null>(null)
+  if (created !== null && of.Created)
+    return (
+      <Page title={nameOf(created)}>
+        <of.Created item={created} />
+        <p class="actions">
+          <a class="button button-primary" href={href()}>
+            Done
+          </a>
+          <button type="button" class="button" onClick={() => setCreated(null)}>
+            Add another {of.one}
+          </button>
+        </p>
+      </Page>
+    )
+  const form = (customer_id?: string) => (
+    <div class="panel" key={customer_id}>
+      <Form<T>
+        request={`POST /${of.path}`}
+        initial={{ customer_id, ...of.blank(route.params, now) }}
+        submit={`Add ${of.one}`}
+        onDone={(item) => (of.Created ? setCreated(item) : location.replace(href(of.Extra && item.id)))}
+        beside={
+          <a class="button" href={href()}>
+            Cancel
+          </a>
+        }
+      >
+        <of.Fields customerId={customer_id} isNew />
+      </Form>
+    </div>
+  )
+  return (
+    <Page title={`Add ${of.one}`} about={of.about}>
+      {of.owned === 'always' ? <ForCustomer>{form}</ForCustomer> : form()}
+    </Page>
+  )
+}
+
+/** Asks for whom, unless there is only one. */
+function ForCustomer({ children }: { children: (customerId: string) => ComponentChildren }) {
+  const { route } = useSession()
+  return (
+    <Loaded of={useAll<Customer>('/customers')} what="the customers">
+      {(customers) => {
+        const id = route.params.customer ?? (customers.length === 1 ? customers[0]?.id : undefined)
+        if (customers.length === 0)
+          return (
+            <Empty title="There is no customer yet.">
+              <a href="#/customers/new">Add a customer</a>
+            </Empty>
+          )
+        return (
+          <>
+            <div class="filters">
+              <CustomerFilter customers={customers} none="Choose…" />
+            </div>
+            {id && children(id)}
+          </>
+        )
+      }}
+    </Loaded>
+  )
+}
+
+function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
+  const { api, reload: reloadAll } = useSession()
+  const href = useHref(of)
+  const path = `/${of.path}/${encodeURIComponent(id)}`
+  const [loading, reload] = useLoad(() => api.get<T>(path), path)
+  const [saved, setSaved] = useState(false)
+  if (loading.state !== 'ready')
+    return (
+      <Page title={of.title}>
+        <Loaded of={[loading, reload]} what={`the ${of.one}`}>
+          {() => null}
+        </Loaded>
+      </Page>
+    )
+  const item = loading.value
+  const { verb, isDone } = of.deletion ?? { verb: 'Delete' }
+  const remove = async () => {
+    await api.send('DELETE', path)
+    location.replace(href())
+    reloadAll()
+  }
+  const onSaved = () => {
+    reloadAll()
+    if (!of.Extra) return location.assign(href())
+    setSaved(true)
+    reload()
+  }
+  return (
+    <Page
+      title={nameOf(item)}
+      tools={
+        !isDone?.(item) && (
+          <Confirm button={verb} title={`${verb} ${nameOf(item)}?`} act={remove}>
+            <of.Loss item={item} />
+          </Confirm>
+        )
+      }
+    >
+      <div class="panel stack" onInput={() => setSaved(false)}>
+        <Form
+          key={JSON.stringify(item)}
+          request={`PATCH /${of.path}/:id`}
+          id={id}
+          initial={item}
+          submit="Save"
+          onDone={onSaved}
+          beside={
+            <a class="button" href={href()}>
+              Back to the list
+            </a>
+          }
+        >
+          <of.Fields customerId={item.customer_id ?? undefined} isNew={false} />
+        </Form>
+        <p class={saved ? 'tone-good strong' : 'hidden'} role="status">
+          {saved && 'Saved.'}
+        </p>
+      </div>
+      {of.Extra && <of.Extra item={item} reload={reload} />}
+    </Page>
+  )
+}

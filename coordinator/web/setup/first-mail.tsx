@@ -1,0 +1,75 @@
+/** The last step of "Add monitor": what to install, and the wait for the first test that passes. */
+import type { Monitor, Result } from '../api/resources.ts'
+import { monitorHref } from '../links.ts'
+import { Panel } from '../parts/panel.tsx'
+import { useLoad, useNow } from '../state/hooks.ts'
+import { useSession } from '../state/session.tsx'
+import { EscalationPanel } from '../views/escalation.tsx'
+import { TestNow } from '../views/monitor-actions.tsx'
+import { Guide } from '../views/responder-guide.tsx'
+import { whyStillWaiting } from '../words/first-mail.ts'
+import { say } from '../words/kinds.ts'
+import { boundSentence } from '../words/promise.ts'
+import { Progress, Step } from './steps.tsx'
+
+export function FirstMail({ monitor }: { monitor: Monitor }) {
+  const { id, kind, decision, verdicts } = monitor
+  const done = decision !== 'pending'
+  const title = done
+    ? { mail: 'The first mail has come through', service: 'The first test has passed' }
+    : { mail: 'Waiting for the first mail…', service: 'Waiting for the first test…' }
+  return (
+    <Step at="First test">
+      <Progress done={done} title={say(title, kind)}>
+        {done ? <p>{boundSentence(monitor)}</p> : <Reasons monitor={monitor} />}
+        <div class="actions">
+          {!done && <Remedies monitor={monitor} />}
+          <a class={done ? 'button button-primary' : 'button'} href={monitorHref(id)}>
+            Open the monitor
+          </a>
+        </div>
+      </Progress>
+      {/* The steps name the probes' domains. */}
+      {!done && kind === 'roundtrip' && verdicts.length > 0 && (
+        <Panel title="Install the responder">
+          <Guide key={verdicts.length} monitorId={id} />
+        </Panel>
+      )}
+      <EscalationPanel monitor={monitor} />
+    </Step>
+  )
+}
+
+function Remedies({ monitor }: { monitor: Monitor }) {
+  const { me } = useSession()
+  return (
+    <>
+      {monitor.verdicts.length > 0 && <TestNow monitor={monitor} />}
+      {monitor.verdicts.length < monitor.quorum && me.scope === 'operator' && (
+        <a class="button" href="#/probes/new">
+          Add probe
+        </a>
+      )}
+      <a class="button" href={`${monitorHref(monitor.id)}/settings`}>
+        Settings
+      </a>
+    </>
+  )
+}
+
+function Reasons({ monitor }: { monitor: Monitor }) {
+  const { api, state, dispatch } = useSession()
+  useLoad(async () => {
+    // From here on the stream adds to them.
+    dispatch({ type: 'results_loaded', monitorId: monitor.id, results: [] })
+    const { items } = await api.list<Result>(`/monitors/${monitor.id}/results`, 50)
+    dispatch({ type: 'results_loaded', monitorId: monitor.id, results: items })
+  }, String(state.loads))
+  return (
+    <ul aria-live="polite">
+      {whyStillWaiting(monitor, state.results.get(monitor.id) ?? [], useNow()).map((reason) => (
+        <li key={reason}>{reason}</li>
+      ))}
+    </ul>
+  )
+}

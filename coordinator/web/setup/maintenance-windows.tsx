@@ -1,0 +1,85 @@
+import { hourMs, isoTime, minuteMs } from '../../../common/durations.ts'
+import type { MaintenanceWindow, Monitor } from '../api/resources.ts'
+import { Choices, Field } from '../forms/fields.tsx'
+import { useForm } from '../forms/form.tsx'
+import { Loaded } from '../parts/panel.tsx'
+import { optionsFrom, Select } from '../parts/select.tsx'
+import { useNow } from '../state/hooks.ts'
+import { useAll } from '../state/lists.ts'
+import { dayNames, nextWords, scheduleWords } from '../words/maintenance.ts'
+import { several } from '../words/numbers.ts'
+import type { Collection, FieldsProps } from './collection.tsx'
+
+export const maintenanceWindows: Collection<MaintenanceWindow> = {
+  path: 'maintenance-windows',
+  title: 'Maintenance',
+  one: 'maintenance',
+  about: 'Announced times in which tests go on and nobody is paged.',
+  owned: 'always',
+  blank: ({ monitor }, nowMs) => ({ ...comingHour(nowMs), monitor_ids: monitor && [monitor] }),
+  Fields,
+  Summary({ item }) {
+    const monitors = item.monitor_ids ? several(item.monitor_ids.length, 'monitor') : 'all monitors'
+    return `${scheduleWords(item)} · ${nextWords(item, useNow()) ?? 'over'} · ${monitors}`
+  },
+  Loss: () => (
+    <p>
+      If it is under way it ends now, and whatever is down then pages at once. Past maintenance remains
+      maintenance.
+    </p>
+  ),
+}
+
+function comingHour(nowMs: number) {
+  const startMs = nowMs - (nowMs % minuteMs)
+  return { starts_at: isoTime(startMs), ends_at: isoTime(startMs + hourMs) }
+}
+
+/** As many as a window can name. */
+const monitorsMax = 500
+
+function Fields({ customerId }: FieldsProps) {
+  const { values, set, drop } = useForm()
+  const now = useNow()
+  const choose = (how: string) => {
+    const weekly = {
+      start_time: '02:00',
+      duration_s: 3600,
+      time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
+    }
+    for (const name of ['starts_at', 'ends_at', 'weekly']) drop(name)
+    for (const [name, value] of Object.entries(how === 'once' ? comingHour(now) : { weekly }))
+      set(name, value)
+  }
+  return (
+    <>
+      <Field name="name" />
+      <Select
+        label="How often"
+        options={optionsFrom({ once: 'Once', weekly: 'Every week' })}
+        value={values.weekly ? 'weekly' : 'once'}
+        onChange={choose}
+      />
+      {values.weekly ? (
+        <>
+          <Choices name="weekly.days" label="Day" options={optionsFrom(dayNames)} />
+          <Field name="weekly.start_time" hint="By the 24-hour clock" />
+          <Field name="weekly.time_zone" hint="It follows summer time there" />
+          <Field name="weekly.duration_s" />
+        </>
+      ) : (
+        ['starts_at', 'ends_at'].map((name) => <Field key={name} name={name} hint="" />)
+      )}
+      <Loaded of={useAll<Monitor>('/monitors', customerId, monitorsMax)} what="the monitors">
+        {(monitors) => (
+          <Choices
+            name="monitor_ids"
+            options={monitors}
+            partly={monitors.length === monitorsMax}
+            hint="With none ticked it holds for all of the customer, also future ones"
+          />
+        )}
+      </Loaded>
+    </>
+  )
+}

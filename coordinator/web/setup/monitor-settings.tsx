@@ -1,0 +1,96 @@
+/** Every setting of a monitor, and its end. */
+import type { EscalationPolicy, MailSystem, Monitor } from '../api/resources.ts'
+import { Field, Group } from '../forms/fields.tsx'
+import { Form, useForm } from '../forms/form.tsx'
+import { monitorHref } from '../links.ts'
+import { Confirm } from '../parts/dialog.tsx'
+import { Page } from '../parts/page.tsx'
+import { Loaded } from '../parts/panel.tsx'
+import { useAll } from '../state/lists.ts'
+import { useSession } from '../state/session.tsx'
+import { Preview } from './preview.tsx'
+import { TargetFields } from './target-fields.tsx'
+
+export function MonitorSettings({ monitor }: { monitor: Monitor }) {
+  const { api, dispatch, reload, backHref } = useSession()
+  const { id, name, kind } = monitor
+  const onSaved = (changed: Monitor) => {
+    dispatch({ type: 'monitors_loaded', monitors: [changed] })
+    location.assign(`${monitorHref(id)}${changed.decision === 'pending' ? '/install' : ''}`)
+  }
+  const remove = async () => {
+    await api.send('DELETE', `/monitors/${id}`)
+    location.replace(backHref)
+    reload()
+  }
+  const deletion = (
+    <Confirm button="Delete" title={`Delete ${name}?`} act={remove}>
+      <p>
+        Its tests end, and its settings, password and charts go with it.
+        {monitor.incident_id !== null && ' Its open incident is closed, and whoever was paged is told.'} Past
+        incidents stay.
+        {kind === 'roundtrip' && ' The responder stays on the mail system until you remove it.'}
+      </p>
+    </Confirm>
+  )
+  return (
+    <Page
+      title={`Settings of ${name}`}
+      about="With another address, host or port it is pending again, and an open incident is closed."
+      tools={deletion}
+    >
+      <div class="panel">
+        <Form
+          request="PATCH /monitors/:id"
+          id={id}
+          initial={monitor}
+          submit="Save"
+          onDone={onSaved}
+          beside={
+            <a class="button" href={monitorHref(id)}>
+              Back to the monitor
+            </a>
+          }
+        >
+          <Fields monitor={monitor} />
+        </Form>
+      </div>
+    </Page>
+  )
+}
+
+/** Every other setting of the schema has a plain field, also one that is added later. */
+const placed = ['name', 'kind', 'target', 'escalation_policy_id', 'mail_system_id']
+
+function Fields({ monitor: { kind, customer_id, detection_bound_s } }: { monitor: Monitor }) {
+  const rules = Object.keys(useForm().schema.properties ?? {}).filter(
+    (name) => !placed.includes(name) && (name !== 'accept_echo' || kind === 'roundtrip'),
+  )
+  return (
+    <>
+      <Field name="name" />
+      <TargetFields kind={kind} />
+      <Group title="Who is woken">
+        <Loaded of={useAll<EscalationPolicy>('/escalation-policies', customer_id)} what="the policies">
+          {(policies) => <Field name="escalation_policy_id" options={policies} none="Nobody" hint="" />}
+        </Loaded>
+        <Loaded of={useAll<MailSystem>('/mail-systems', customer_id)} what="the mail systems">
+          {(systems) => (
+            <Field
+              name="mail_system_id"
+              options={systems}
+              none="None"
+              hint="An outage of several of its monitors makes one SMS"
+            />
+          )}
+        </Loaded>
+      </Group>
+      <Group title="Tests and judgement">
+        {rules.map((name) => (
+          <Field key={name} name={name} />
+        ))}
+      </Group>
+      <Preview customerId={customer_id} beforeS={detection_bound_s} />
+    </>
+  )
+}

@@ -1,0 +1,46 @@
+/** What the settings in a monitor's form would promise, and what the contract grants. */
+import type { MonitorPreview } from '../api/resources.ts'
+import { useForm } from '../forms/form.tsx'
+import { faultSentence } from '../forms/labels.ts'
+import { faultsOf, settable } from '../forms/values.ts'
+import { type Params, withQuery } from '../links.ts'
+import { Loaded } from '../parts/panel.tsx'
+import { useLoad, useSettled } from '../state/hooks.ts'
+import { useSession } from '../state/session.tsx'
+import { several } from '../words/numbers.ts'
+import { seconds } from '../words/time.ts'
+
+export function Preview({ customerId, beforeS }: { customerId: string; beforeS?: number }) {
+  const { api } = useSession()
+  const { forms, values } = useForm()
+  const schema = forms.requests['GET /monitors/preview'] ?? {}
+  const asked = settable(schema, { ...values, customer_id: customerId })
+  const faults = faultsOf(schema, asked)
+  const path = useSettled(faults.length > 0 ? '' : withQuery('/monitors/preview', asked as Params), 200)
+  const within = (boundS: number) => seconds(Math.ceil(boundS))
+  return (
+    <div class="promise field-wide" role="status">
+      <Loaded of={useLoad(() => api.get<MonitorPreview>(path), path || null)} what="the detection time">
+        {({ detection_bound_s: boundS, errors, service_level, vantages_max, period_min_s, modes }) => (
+          <>
+            {boundS === null || faults.length > 0 ? (
+              <p class="field-fault">
+                {(faults.length > 0 ? faults : errors).map((fault) => faultSentence(fault)).join(' ')}
+              </p>
+            ) : (
+              <p>
+                Detection time: {within(boundS)} at most
+                {beforeS !== undefined && beforeS !== boundS && `, in place of ${within(beforeS)}`}.
+              </p>
+            )}
+            <p class="fact-note">
+              From the first second of an outage to the SMS, with all vantages well. The service level{' '}
+              {service_level} grants {several(vantages_max, 'vantage')}, a period no shorter than{' '}
+              {seconds(period_min_s)}, and the mode {modes.join(' or ')}.
+            </p>
+          </>
+        )}
+      </Loaded>
+    </div>
+  )
+}

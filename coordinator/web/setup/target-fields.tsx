@@ -1,0 +1,56 @@
+/** What is tested. The coordinator says which members the target of each kind has. */
+import { useState } from 'preact/hooks'
+import { Field, Group } from '../forms/fields.tsx'
+import { useForm } from '../forms/form.tsx'
+import { labelOf } from '../forms/labels.ts'
+import { nodeAt, valueAt } from '../forms/values.ts'
+import { isService, type Kind } from '../words/kinds.ts'
+
+const addressHints: Partial<Record<Kind, string>> = {
+  roundtrip: 'An address of its own on the mail system, which the responder answers',
+  mailbox: 'The address whose mail arrives in the mailbox below',
+  smtp: 'The server is asked whether it takes mail for it',
+}
+
+export function TargetFields({ kind }: { kind: Kind }) {
+  const { forms, values } = useForm()
+  const { known, tls } = forms.targets[kind]
+  const first = isService(kind) ? ['host', 'auth'] : ['address', 'mailbox']
+  const rest = known.filter((name) => !first.includes(name))
+  const [open, setOpen] = useState(rest.some((name) => valueAt(values, `target.${name}`) !== undefined))
+  const member = (name: string) => {
+    if (name === 'address')
+      return <Field key={name} name="target.address" label="Test address" hint={addressHints[kind] ?? ''} />
+    if (name === 'tls')
+      return (
+        <Field key={name} name="target.tls" none="As usual" options={tls.map((id) => ({ id, name: id }))} />
+      )
+    return <Member key={name} name={`target.${name}`} />
+  }
+  return (
+    <>
+      {first.filter((name) => known.includes(name)).map(member)}
+      <details
+        class="disclose field-wide"
+        open={open}
+        onToggle={(event) => setOpen(event.currentTarget.open)}
+      >
+        <summary>Server, port and more</summary>
+        <div class="fields">{rest.map(member)}</div>
+      </details>
+    </>
+  )
+}
+
+function Member({ name }: { name: string }) {
+  const { properties } = nodeAt(useForm().schema, name)
+  if (properties === undefined)
+    return name.endsWith('tls') ? <Field name={name} none="As usual" /> : <Field name={name} />
+  return (
+    <Group title={labelOf(name)}>
+      {Object.keys(properties).map((inner) => (
+        <Member key={inner} name={`${name}.${inner}`} />
+      ))}
+    </Group>
+  )
+}

@@ -1,0 +1,62 @@
+/**
+ * Signing in and out. The key goes to the coordinator once, and a cookie that no script sees stands for it.
+ */
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
+import { ApiError, errorSentence } from '../api/problem.ts'
+import type { Entrance } from '../api/resources.ts'
+import { browser } from '../browser.ts'
+import { keyFromHash, overviewHref } from '../links.ts'
+import { createBrowserApi } from './session.tsx'
+
+const retryMs = 3000
+
+export function useEntrance() {
+  const [entrance, setEntrance] = useState<Entrance | null>(null)
+  const [sentence, setSentence] = useState<string | null>(null)
+  /** The key of a link stays in memory, so that a screen on the wall outlasts its session. */
+  const linked = useRef<string | undefined>(undefined)
+  const [round, setRound] = useState(0)
+  const acts = useMemo(() => {
+    const api = createBrowserApi()
+    const enter = (entered: Entrance, why: string | null = null) => {
+      setEntrance(entered)
+      setSentence(why)
+      setRound((count) => count + 1)
+    }
+    const begin = async (why: string | null = null): Promise<void> => {
+      try {
+        enter(await (linked.current === undefined ? api.entrance() : api.signIn(linked.current, false)), why)
+      } catch (error) {
+        const isRefused = error instanceof ApiError && error.status === 401 && linked.current !== undefined
+        if (isRefused) linked.current = undefined
+        setSentence(errorSentence(error))
+        browser.setTimer(isRefused ? 0 : retryMs, () => void begin(isRefused ? errorSentence(error) : why))
+      }
+    }
+    return {
+      begin,
+      onRead: setEntrance,
+      signIn: async (key: string, keep: boolean) => enter(await api.signIn(key, keep)),
+      async signOut() {
+        linked.current = undefined
+        enter(await api.signOut())
+      },
+    }
+  }, [])
+  useEffect(() => {
+    /** Takes a key out of the address, so that nobody bookmarks it or reads it over a shoulder. */
+    const takeKey = () => {
+      const key = keyFromHash(location.hash)
+      if (key === undefined) return false
+      linked.current = key
+      location.replace(overviewHref)
+      return true
+    }
+    const listener = () => takeKey() && void acts.begin()
+    takeKey()
+    void acts.begin()
+    addEventListener('hashchange', listener)
+    return () => removeEventListener('hashchange', listener)
+  }, [acts])
+  return { entrance, sentence, round, ...acts }
+}

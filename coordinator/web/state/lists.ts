@@ -1,0 +1,31 @@
+/** Whole lists to choose from. */
+import type { Customer } from '../api/resources.ts'
+import { withQuery } from '../links.ts'
+import { useLoad } from './hooks.ts'
+import { useSession } from './session.tsx'
+
+/** More are no use in a menu. */
+const choicesMax = 5000
+const { compare } = new Intl.Collator('en', { numeric: true })
+
+/** By name. */
+export function useAll<T extends { name: string }>(
+  path: string,
+  customer_id?: string,
+  itemsMax = choicesMax,
+) {
+  const { api } = useSession()
+  const asked = withQuery(path, { customer_id })
+  return useLoad(
+    async () => (await api.list<T>(asked, itemsMax)).items.sort((a, b) => compare(a.name, b.name)),
+    asked,
+  )
+}
+
+const none: readonly Customer[] = []
+
+/** For names and filters: none until they are loaded. */
+export function useCustomers(): readonly Customer[] {
+  const [loading] = useAll<Customer>('/customers')
+  return loading.state === 'ready' ? loading.value : none
+}

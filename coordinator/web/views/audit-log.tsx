@@ -1,0 +1,55 @@
+/** Who did what. */
+import type { AuditLine } from '../api/resources.ts'
+import { withQuery } from '../links.ts'
+import { CustomerFilter } from '../parts/filters.tsx'
+import { Page, PagedList } from '../parts/page.tsx'
+import { Moment } from '../parts/time.tsx'
+import { useCustomers } from '../state/lists.ts'
+import { useSession } from '../state/session.tsx'
+
+export function AuditLog() {
+  const path = withQuery('/audit-log', { customer_id: useSession().route.params.customer })
+  return (
+    <Page title="Log" about="Who changed what: here, by the API or from a phone.">
+      <div class="filters">
+        <CustomerFilter customers={useCustomers()} />
+      </div>
+      <PagedList<AuditLine> key={path} path={path} empty="Nothing has been changed yet.">
+        {(lines) => (
+          <ul class="rows">
+            {lines.map((line) => (
+              <Line key={line.id} {...line} />
+            ))}
+          </ul>
+        )}
+      </PagedList>
+    </Page>
+  )
+}
+
+const spoken = (name: string) =>
+  name.replaceAll('_', ' ').replace(/^(api|sms)\b/, (word) => word.toUpperCase())
+
+function Line({ at, actor, action, object, detail }: AuditLine) {
+  const [kind = '', id = ''] = object.split(' ')
+  const verb = action.split('.')[1] ?? action
+  const what = `${spoken(kind)} ${typeof detail.name === 'string' ? detail.name : `…${id.slice(-6)}`}`
+  const href = `#/${kind.replaceAll('_', '-').replace(/cy$/, 'cie')}s/${id}`
+  return (
+    <li>
+      <div>
+        <strong>{actor}</strong> {verb.includes('_') ? `· ${spoken(verb)} ·` : verb.replace(/e?$/, 'ed')}{' '}
+        {verb === 'delete' || kind === 'sms_test' ? what : <a href={href}>{what}</a>}
+        {Object.keys(detail).length > 0 && (
+          <details class="quiet">
+            <summary class="small">Details</summary>
+            <p class="words">{JSON.stringify(detail, null, 1)}</p>
+          </details>
+        )}
+      </div>
+      <p class="quiet">
+        <Moment time={at} />
+      </p>
+    </li>
+  )
+}

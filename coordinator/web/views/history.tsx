@@ -1,0 +1,112 @@
+/** A period of a monitor: its percentiles by region, and its gaps. */
+import { isoTime, minuteMs } from '../../../common/durations.ts'
+import type { Gap, History, Monitor } from '../api/resources.ts'
+import { HistoryChart } from '../charts/history-chart.tsx'
+import type { YScale } from '../charts/ticks.ts'
+import { Mark } from '../parts/mark.tsx'
+import { Loaded } from '../parts/panel.tsx'
+import { Moment } from '../parts/time.tsx'
+import { useLoad, useNow } from '../state/hooks.ts'
+import { useSession } from '../state/session.tsx'
+import { gapMarks } from '../words/history.ts'
+import { amount } from '../words/numbers.ts'
+import { howLong, measured, timeOf } from '../words/time.ts'
+
+/** With a `scale` it draws them too. */
+export function MonitorHistory({
+  monitor,
+  lengthS,
+  scale,
+}: {
+  monitor: Monitor
+  lengthS: number
+  scale: YScale | null
+}) {
+  const { api } = useSession()
+  const now = useNow()
+  const loading = useLoad(
+    () => api.get<History>(`/monitors/${monitor.id}/history?from=${isoTime(now - lengthS * 1000)}`),
+    [lengthS, monitor.decision, monitor.pause?.since, Math.floor(now / minuteMs)].join(),
+  )
+  return (
+    <Loaded of={loading} what="the history">
+      {(history) => (
+        <>
+          {scale && <HistoryChart history={history} scale={scale} />}
+          <div class="history-facts">
+            <Percentiles history={history} />
+            <Gaps gaps={history.gaps.toReversed()} />
+          </div>
+        </>
+      )}
+    </Loaded>
+  )
+}
+
+function Percentiles({ history }: { history: History }) {
+  return (
+    <table class="figures num" aria-label="Percentiles">
+      <thead>
+        <tr>
+          {['Region', 'Tests', 'Failed', 'Median', '95\u00a0%', '99\u00a0%'].map((word) => (
+            <th key={word} scope="col">
+              {word}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {[{ ...history, region: 'All' }, ...history.regions].map(
+          ({ region, tests, failed, p50_ms, p95_ms, p99_ms }) => (
+            <tr key={region}>
+              <th scope="row">{region}</th>
+              {[amount(tests), amount(failed), ...[p50_ms, p95_ms, p99_ms].map(measured)].map((figure, n) => (
+                <td key={n}>{figure}</td>
+              ))}
+            </tr>
+          ),
+        )}
+      </tbody>
+    </table>
+  )
+}
+
+const gapsFirst = 5
+
+function Gaps({ gaps }: { gaps: readonly Gap[] }) {
+  const list = (some: readonly Gap[]) => (
+    <ul class="gaps">
+      {some.map(({ from, to, reason }) => (
+        <li key={from}>
+          <Mark mark={gapMarks[reason]} />
+          <span>
+            {reason === 'not_created' ? (
+              <>
+                until <Moment time={to} />
+              </>
+            ) : (
+              <>
+                {howLong(timeOf(to) - timeOf(from))} from <Moment time={from} />
+              </>
+            )}
+          </span>
+        </li>
+      ))}
+    </ul>
+  )
+  return (
+    <section aria-label="Gaps">
+      {gaps.length === 0 ? (
+        <p class="quiet">No outage and no gap in this time.</p>
+      ) : (
+        list(gaps.slice(0, gapsFirst))
+      )}
+      {gaps.length > gapsFirst && (
+        <details class="disclose">
+          <summary>{gaps.length - gapsFirst} earlier</summary>
+          {list(gaps.slice(gapsFirst))}
+        </details>
+      )}
+    </section>
+  )
+}

@@ -1,0 +1,48 @@
+/** What can be done to a monitor. */
+import type { Monitor } from '../api/resources.ts'
+import { monitorHref } from '../links.ts'
+import { ActionFault } from '../parts/panel.tsx'
+import { PauseButtons } from '../setup/pause.tsx'
+import { useAction } from '../state/hooks.ts'
+import { useFetchMonitor } from '../state/monitors.ts'
+import { useSession } from '../state/session.tsx'
+
+export function MonitorActions({ monitor }: { monitor: Monitor }) {
+  const { id, name, pause = null } = monitor
+  return (
+    <div class="actions head-tools">
+      {pause === null && <TestNow monitor={monitor} />}
+      <PauseButtons of="monitors" id={id} name={name} pause={pause} onChange={useFetchMonitor(id)} />
+      <a class="button" href={`${monitorHref(id)}/settings`}>
+        Settings
+      </a>
+      {monitor.decision === 'pending' && (
+        <a class="button" href={`${monitorHref(id)}/${monitor.escalation_policy_id ? 'install' : 'woken'}`}>
+          Go on setting up
+        </a>
+      )}
+    </div>
+  )
+}
+
+export function TestNow({ monitor }: { monitor: Monitor }) {
+  const { api, mayAct } = useSession()
+  const [doing, start] = useAction(() => api.post(`/monitors/${monitor.id}/test`))
+  if (!mayAct) return null
+  return (
+    <>
+      <button
+        type="button"
+        class="button button-primary"
+        aria-disabled={doing.state === 'busy'}
+        onClick={start}
+      >
+        Test now
+      </button>
+      <p class="small quiet action-note" role="status">
+        {doing.state === 'done' && 'All vantages are testing.'}
+      </p>
+      <ActionFault of={[doing]} />
+    </>
+  )
+}

@@ -1,0 +1,64 @@
+/** The past of a monitor in words, and day by day. */
+import { dayMs } from '../../../common/durations.ts'
+import type { Figures, Gap, History } from '../api/resources.ts'
+import { amount, several } from './numbers.ts'
+import { dayOf, dayStart, howLong, measured, timeOf } from './time.ts'
+import type { Mark, Tone } from './verdicts.ts'
+
+export const gapMarks: Record<Gap['reason'], Mark> = {
+  down: { tone: 'bad', shape: 'cross', word: 'down', meaning: 'An outage.' },
+  unconfirmed: {
+    tone: 'unsure',
+    shape: 'question',
+    word: 'unconfirmed',
+    meaning: 'Too few healthy probes could tell.',
+  },
+  no_tests: {
+    tone: 'warn',
+    shape: 'dots',
+    word: 'no probe reported',
+    meaning: 'No test is known of this time.',
+  },
+  maintenance: { tone: 'idle', shape: 'pause', word: 'maintenance', meaning: 'Nobody was paged.' },
+  paused: { tone: 'idle', shape: 'pause', word: 'paused', meaning: 'Nothing was tested.' },
+  pending: { tone: 'idle', shape: 'ring', word: 'pending', meaning: 'No test had passed yet.' },
+  not_created: { tone: 'idle', shape: 'dash', word: 'not yet added', meaning: 'The monitor did not exist.' },
+}
+
+export const figuresWords = ({ tests, failed, p50_ms, p95_ms, p99_ms }: Figures): string =>
+  `${several(tests, 'test')}, ${failed === 0 ? 'none' : amount(failed)} failed` +
+  (p50_ms === null
+    ? ''
+    : `; median ${measured(p50_ms)}, 95 % within ${measured(p95_ms)}, 99 % within ${measured(p99_ms)}`)
+
+/** How long each reason held between the two times, the worst first. */
+export function gapsBetween(gaps: readonly Gap[], fromMs: number, toMs: number) {
+  const shared = ({ from, to }: Gap) =>
+    Math.max(0, Math.min(toMs, timeOf(to)) - Math.max(fromMs, timeOf(from)))
+  return Object.entries(gapMarks).flatMap(([reason, { tone, word }]) => {
+    const ms = gaps.reduce((sum, gap) => sum + (gap.reason === reason ? shared(gap) : 0), 0)
+    return ms === 0 ? [] : { tone, ms, words: ms === toMs - fromMs ? word : `${word} for ${howLong(ms)}` }
+  })
+}
+
+export const daysShown = 30
+
+/** The last days in the zone that is shown, oldest first. */
+export function daysOf({ gaps, to }: Pick<History, 'gaps' | 'to'>): { tone: Tone; words: string }[] {
+  const nowMs = timeOf(to)
+  // From noon, because a day may have 23 hours or 25.
+  const startOf = (daysAgo: number) => dayStart(dayStart(nowMs) + (0.5 - daysAgo) * dayMs)
+  return Array.from({ length: daysShown }, (_, index) => {
+    const [fromMs, toMs] = [startOf(daysShown - 1 - index), Math.min(nowMs, startOf(daysShown - 2 - index))]
+    const its = gapsBetween(gaps, fromMs, toMs)
+    const wasUp = its.reduce((sum, { ms }) => sum + ms, 0) < toMs - fromMs
+    const said = [
+      ...its.map(({ words }) => words),
+      ...(wasUp ? [its.length > 0 ? 'otherwise up' : 'up'] : []),
+    ]
+    return {
+      tone: its.find(({ tone }) => tone !== 'idle')?.tone ?? (wasUp ? 'good' : 'idle'),
+      words: `${dayOf(fromMs, nowMs)}: ${said.join(', ')}`,
+    }
+  })
+}

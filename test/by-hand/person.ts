@@ -1,0 +1,84 @@
+/** Somebody in Sydney at a browser, who has a keyboard and no mouse. */
+import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import axe from 'axe-core'
+import type { Browser, Page } from 'playwright-core'
+
+const looks = { light: ['light', 1280], dark: ['dark', 1280], phone: ['light', 390] } as const
+
+export class Person {
+  readonly page: Page
+  /** Errors on the console, requests to others, and what `look` found. */
+  readonly faults: string[] = []
+  readonly #shots: string | undefined
+
+  private constructor(page: Page, shots: string | undefined) {
+    this.page = page
+    this.#shots = shots
+  }
+
+  /** `shots`: the folder for screenshots, if any are wanted. */
+  static async at(browser: Browser, port: number, shots?: string): Promise<Person> {
+    // Not localhost, which browsers trust like https: plain http is the harder case for cookies.
+    const baseURL = `http://mailscout.test:${port}`
+    const page = await browser.newPage({ baseURL, timezoneId: 'Australia/Sydney', reducedMotion: 'reduce' })
+    const person = new Person(page, shots)
+    page.on('pageerror', (error) => person.faults.push(error.message))
+    page.on('console', (message) => message.type() === 'error' && person.faults.push(message.text()))
+    page.on('request', (request) => request.url().startsWith(baseURL) || person.faults.push(request.url()))
+    await page.addInitScript(axe.source)
+    return person
+  }
+
+  field = (label: string) => this.page.getByLabel(label, { exact: true }).last()
+  see = (text: string | RegExp, timeout = 30_000) =>
+    this.page.getByText(text).filter({ visible: true }).first().waitFor({ timeout })
+  copy = (name: string) => this.page.getByRole('region', { name, exact: true }).innerText()
+  choose = (name: string, label: string) => this.page.getByRole('combobox', { name }).selectOption({ label })
+  open = (summary: string) => this.page.locator('summary', { hasText: summary }).press('Enter')
+
+  /** Buttons or links, one after the other. */
+  async press(...names: string[]): Promise<void> {
+    for (const name of names) {
+      const control = (role: 'button' | 'link') => this.page.getByRole(role, { name, exact: true })
+      await control('button').or(control('link')).first().press('Enter')
+      await this.#drawn()
+    }
+  }
+
+  async fill(values: Record<string, string>): Promise<void> {
+    for (const [label, value] of Object.entries(values)) await this.field(label).fill(value)
+  }
+
+  /** The browser itself logs each refusal of the coordinator. This one is meant. */
+  async isRefused(words: string): Promise<void> {
+    await this.see(words)
+    assert.match(this.faults.pop() ?? '', /status of 4\d\d/)
+  }
+
+  /** Examines the page as it stands: light, dark, and as narrow as a phone. */
+  async look(name: string): Promise<void> {
+    const { page, faults } = this
+    await page.locator('.waiting').first().waitFor({ state: 'detached' })
+    await this.see('No phone will ring.')
+    for (const [look, [colorScheme, width]] of Object.entries(looks).reverse()) {
+      await page.emulateMedia({ colorScheme })
+      await page.setViewportSize({ width, height: 800 })
+      await page.evaluate('scrollTo(0, 0)')
+      await this.#drawn()
+      const violations = await page.evaluate<axe.Result[]>(
+        'axe.run({ resultTypes: ["violations"] }).then((found) => found.violations)',
+      )
+      for (const { id, impact, nodes } of violations)
+        if (impact === 'serious' || impact === 'critical')
+          faults.push(`${name}, ${look}: ${id}: ${nodes[0]?.html}`)
+      if ((await page.evaluate<number>('document.documentElement.scrollWidth')) > width)
+        faults.push(`${name}, ${look}: too wide`)
+      if (this.#shots)
+        await page.screenshot({ path: join(this.#shots, `${name}-${look}.png`), fullPage: true })
+    }
+  }
+
+  #drawn = () =>
+    this.page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))')
+}

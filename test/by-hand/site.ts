@@ -1,0 +1,62 @@
+/**
+ * An empty coordinator on the loopback, and what a person does beside the browser: start probes and
+ * responders with what the pages gave them. Ports stand in for DNS and port 25.
+ */
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { buildResponder } from '../../bin/build-responder.ts'
+import { buildWeb } from '../../bin/build-web.ts'
+import { type DemoRegion, responderConfig } from '../../bin/demo.ts'
+import { type Child, startChild } from '../../bin/trial-child.ts'
+import { startCoordinator } from '../bench/coordinator.ts'
+import { freePort } from '../support/free-port.ts'
+
+export type Site = Awaited<ReturnType<typeof startSite>>
+
+export async function startSite() {
+  await Promise.all([buildWeb(), buildResponder()])
+  const ports = { eu: 0, us: 0, ap: 0, reference: 0, customer: 0 }
+  for (const name of Object.keys(ports)) Object.assign(ports, { [name]: await freePort() })
+  const coordinator = await startCoordinator({
+    MAILSCOUT_REFERENCES: `scout@reference.example=127.0.0.1:${ports.reference}`,
+    MAILSCOUT_OPERATOR_PHONE: '+61400000001',
+  })
+  const children: Child[] = []
+  const pathOf = (name: string) => join(coordinator.dataDir, name)
+  const run = async (name: string, args: string[], ready: string, environment: Record<string, string>) => {
+    const root = join(import.meta.dirname, '../..')
+    const child = startChild({ name, args, environment, root, logFile: pathOf(`${name}.log`) })
+    children.push(child)
+    await child.ready(ready)
+    return child
+  }
+  const routed = await responderConfig(coordinator.api, (region) => `127.0.0.1:${ports[region]}`)
+  const startResponder = (name: 'customer' | 'reference', config: object) => {
+    const { submit } = routed as { submit: object }
+    writeFileSync(pathOf(`${name}.json`), JSON.stringify({ ...config, submit, state_dir: pathOf(name) }))
+    return run(name, ['responder/main.ts', 'sink', '--listen', `127.0.0.1:${ports[name]}`], 'listening', {
+      MAILSCOUT_RESPONDER_CONFIG: pathOf(`${name}.json`),
+    })
+  }
+  await startResponder('reference', routed)
+  return {
+    ...coordinator,
+    ports,
+    startResponder,
+    startProbe(region: DemoRegion, command: string) {
+      const settings = command.replace('mailscout.test', '127.0.0.1').matchAll(/(\w+)=(\S+)/g)
+      return run(region, ['probe/main.ts'], 'probe ready', {
+        ...Object.fromEntries([...settings].map((setting) => setting.slice(1))),
+        DATA_DIR: pathOf(region),
+        PORT: '',
+        MAILSCOUT_INBOX: `smtp://127.0.0.1:${ports[region]}`,
+        MAILSCOUT_ALLOW_TARGETS: '127.0.0.0/8',
+        MAILSCOUT_NTP: 'off',
+      })
+    },
+    async stop() {
+      await Promise.all(children.map((child) => child.stop()))
+      await coordinator.stop()
+    },
+  }
+}
