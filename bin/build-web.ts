@@ -1,5 +1,8 @@
 /** Builds the dashboard into dist/web, from where the coordinator serves it. */
+import { globSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { gzipSync } from 'node:zlib'
 import { build } from 'vite'
 
 const root = fileURLToPath(new URL('../coordinator/web', import.meta.url))
@@ -25,6 +28,8 @@ export async function buildWeb(outDir: string = webDirectory): Promise<void> {
       reportCompressedSize: false,
     },
   })
+  for (const name of globSync('assets/*.{js,css}', { cwd: outDir }))
+    writeFileSync(join(outDir, `${name}.gz`), gzipSync(readFileSync(join(outDir, name))))
 }
 
 if (import.meta.main) await buildWeb()

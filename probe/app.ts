@@ -54,9 +54,18 @@ export async function startProbe(options: ProbeOptions): Promise<RunningProbe> {
   const identity = await identify(options)
   const { coordinators } = config
   const coordination = await createCoordination({ runtime, coordinators, identity, store, version, logger })
-  const { spool, orders } = coordination
-  const { passwordOf } = coordination
-  const tester = createTester({ runtime, config, identity, store, spool, orders, passwordOf, logger })
+  const { spool, orders, passwordOf, tellProgress } = coordination
+  const tester = createTester({
+    runtime,
+    config,
+    identity,
+    store,
+    spool,
+    orders,
+    passwordOf,
+    tellProgress,
+    logger,
+  })
   const inbox = createInbox(options, store, tester.receive)
 
   await openInbox(inbox)

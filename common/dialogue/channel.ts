@@ -277,5 +277,7 @@ export class Channel<Reply> {
 /** OpenSSL's messages carry file names and line ends. The code, if there is one, says it shorter. */
 function tlsProblem(error: Error): string {
   const code = 'code' in error && typeof error.code === 'string' ? `${error.code}: ` : ''
-  return printable(`${code}${error.message}`).trim().replace(/\.$/, '').slice(0, 300)
+  // The message of OpenSSL has a thread and a source file around its reason.
+  const words = 'library' in error && 'reason' in error ? error.reason : error.message
+  return printable(`${code}${words}`).trim().replace(/\.$/, '').slice(0, 300)
 }

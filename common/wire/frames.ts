@@ -14,14 +14,16 @@
  *   batch                         ──►
  *                                 ◄──    ack
  *                                 ◄──    job
- *   job_taken                     ──►
+ *   job_taken, job_progress       ──►
  *   want_secrets                  ──►
  *                                 ◄──    secrets
  *   either side: error
  */
+
 import { type Static, type TSchema, Type } from 'typebox'
 import { MailscoutError } from '../errors.ts'
 import { frameBytesMax } from '../limits.ts'
+import { Progress } from './results.ts'
 import {
   CompactJws,
   checker,
@@ -60,7 +62,8 @@ export const probeFrames = {
   applied: frame('applied', { manifest_version: Type.Integer({ minimum: 1 }) }),
   batch: frame('batch', { id: Uuid, batch: CompactJws }),
   job_taken: frame('job_taken', { job_id: Uuid }),
-  /** Only to coordinators that know it (knows.ts). */
+  /** This and the next only to coordinators that know them (knows.ts). */
+  job_progress: frame('job_progress', { job_id: Uuid, progress: Progress }),
   want_secrets: frame('want_secrets', { request: CompactJws }),
   error: errorFrame,
 } as const

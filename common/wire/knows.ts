@@ -11,8 +11,8 @@ const isFrom = (version: string | undefined, [major, minor]: readonly [number, n
 }
 
 /**
- * Those are `reached` of results, `filed_as_junk`, `certificate` and `mailbox_wait_ms` of their detail, and
- * `version` of the welcome.
+ * Those are `reached` of results, `filed_as_junk`, `certificate` and `mailbox_wait_ms` of their detail,
+ * `version` of the welcome, and the frame `job_progress`.
  */
 export const knowsMembersOf02 = (version: string | undefined): boolean => isFrom(version, [0, 2])
 

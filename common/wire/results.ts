@@ -111,6 +111,10 @@ export const ResultDetail = strict({
 })
 export type ResultDetail = Static<typeof ResultDetail>
 
+/** How far a test is. An outcome is that of its last attempt. */
+export const Progress = strict({ so_far: literals('sending', 'sent', ...outcomes), detail: ResultDetail })
+export type Progress = Static<typeof Progress>
+
 /**
  * What a mail proved of its probe's own connection, however the test ended: DNS found a mail server's name,
  * the dialogue got past EHLO, or TLS came about with a good certificate.

@@ -19,6 +19,7 @@ export async function serveDashboard(app: FastifyInstance, webRoot: string): Pro
     root: webRoot,
     prefix: '/',
     schemaHide: true,
+    preCompressed: true,
     cacheControl: false,
     dotfiles: 'ignore',
     // Files under assets/ get another name whenever their content changes. index.html names the current ones.

@@ -39,6 +39,7 @@ import { registerCustomers } from './routes/customers.ts'
 import { registerEscalationPolicies } from './routes/escalation-policies.ts'
 import { registerHistory } from './routes/history.ts'
 import { registerIncidents } from './routes/incidents.ts'
+import { registerJobProgress } from './routes/job-progress.ts'
 import { registerLegs } from './routes/legs.ts'
 import { registerMailSystems } from './routes/mail-systems.ts'
 import { registerMaintenanceWindows } from './routes/maintenance-windows.ts'
@@ -145,6 +146,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerMailSystems(app, context)
   registerMonitorMetrics(app, context)
   registerResults(app, context)
+  registerJobProgress(app, context)
   registerAvailability(app, context)
   registerHistory(app, context)
   registerLegs(app, context)

@@ -1,4 +1,5 @@
 /** The frames of one connection: first the handshake, then reports. Each handler checks who may send it. */
+
 import { type ErrorCode, MailscoutError } from '../../common/errors.ts'
 import { uuidv7 } from '../../common/runtime.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
@@ -6,6 +7,7 @@ import { knowsMembersOf02 } from '../../common/wire/knows.ts'
 import { open } from '../../common/wire/seal.ts'
 import { ingestBatch, withClockKnown } from '../flow/ingest.ts'
 import { announce } from '../store/announce.ts'
+import { saveJobProgress } from '../store/job-progress.ts'
 import { openSession, saveHealth } from '../store/probe-link.ts'
 import { version as ownVersion } from '../version.ts'
 import type { HubContext, Session } from './context.ts'
@@ -76,6 +78,8 @@ async function receiveReport(context: HubContext, session: Session, frame: Probe
       return await sendSecrets(context, session, frame)
     case 'job_taken':
       return await noteJobTaken(context, session, frame.job_id)
+    case 'job_progress':
+      return await saveJobProgress(context.database.system, session.probe.id, frame.job_id, frame.progress)
     case 'applied':
       return context.logger.debug(
         { probe: session.probe.id, version: frame.manifest_version },

@@ -3,10 +3,13 @@
  *
  *   link ─► frames ─► orders, jobs, secrets          spool ─► reporter ─► link
  */
+
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { Job } from '../../common/wire/assignment.ts'
-import type { Health } from '../../common/wire/results.ts'
+import { wireVersion } from '../../common/wire/frames.ts'
+import { knowsMembersOf02 } from '../../common/wire/knows.ts'
+import type { Health, Progress } from '../../common/wire/results.ts'
 import type { Store } from '../store.ts'
 import { OrderBook, type Orders } from './assignments.ts'
 import { createCoordinatorKeys } from './coordinator-keys.ts'
@@ -30,6 +33,8 @@ export type Coordination = {
   readonly orders: Orders
   /** The password of a login, for which it waits so long. Rejects with a reason for people. */
   passwordOf(secret: string, waitMs: number): Promise<string>
+  /** Lost if no coordinator listens. */
+  tellProgress(jobId: string, progress: Progress): void
   /** Dials. */
   start(parts: Parts): void
   /** Records were put into the spool. */
@@ -96,12 +101,15 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     send: (answer) => link.send(answer),
     logger,
   })
+  let hearsProgress = false
   const closed = (): void => {
+    hearsProgress = false
     reporter.closed()
     orders.abandon()
     secrets.closed()
   }
   const opened = (coordinatorVersion: string | undefined): void => {
+    hearsProgress = knowsMembersOf02(coordinatorVersion)
     reporter.opened(coordinatorVersion)
     secrets.opened(coordinatorVersion)
   }
@@ -112,6 +120,9 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     spool,
     orders,
     passwordOf: (secret, waitMs) => secrets.passwordOf(secret, waitMs),
+    tellProgress(job_id, progress) {
+      if (hearsProgress) link.send({ v: wireVersion, type: 'job_progress', job_id, progress })
+    },
     start(given) {
       parts = given
       link.start()

@@ -4,6 +4,7 @@
  *   slots, jobs, re-tests, control trips ─► scheduler ─► trips ─► send-mail ─► the mail world
  *   the mail world ─► inbox ─► match-mail ─► trips ─► spool
  */
+
 import type { Logger } from '../../common/log.ts'
 import { instantNow, type Runtime, uuidv7 } from '../../common/runtime.ts'
 import { createAddressPolicy } from '../../common/smtp/address-policy.ts'
@@ -21,6 +22,7 @@ import { machineTimeServers } from '../machine-time-servers.ts'
 import type { AfterCommit, Store } from '../store.ts'
 import { ControlTurns } from './control-trips.ts'
 import { type Courier, createCourier } from './courier.ts'
+import { followJobs, type TellProgress } from './job-progress.ts'
 import { createJournal } from './journal.ts'
 import { createMatcher, type MailFate } from './match-mail.ts'
 import { Sequences } from './retest-sequences.ts'
@@ -39,6 +41,7 @@ export type TesterOptions = {
   orders: Orders
   passwordOf: CheckerOptions['passwordOf']
   logger: Logger
+  tellProgress?: TellProgress
   /** Carries the mails; by default SMTP to the target's mail servers. */
   courier?: Courier
   /** Finds the routes of a target; by default from DNS and this machine's network. */
@@ -64,6 +67,7 @@ export class Tester {
   readonly #trips: Trips
   readonly #scheduler: Scheduler
   readonly #testRoutes: (job: Job) => void
+  readonly #progress: ReturnType<typeof followJobs> | undefined
   readonly #matcher: OnMail
   readonly #mails: Partial<Record<MailFate, number>> = {}
   readonly #listeners = new Set<(isRoutine: boolean) => void>()
@@ -71,7 +75,7 @@ export class Tester {
 
   constructor(options: TesterOptions) {
     const { runtime, config, identity, store, spool, orders, logger } = options
-    const { testsMax = testsMaxDefault } = options
+    const { testsMax = testsMaxDefault, tellProgress: tell } = options
     const { courier, survey } = { ...mailAccess(options), ...options }
     const journal = createJournal({ store, bootId: runtime.bootId })
     const onRecord = (isRoutine = false) => {
@@ -114,6 +118,7 @@ export class Tester {
       logger,
     }
     this.#testRoutes = (job) => void testRoutes(routes, job)
+    this.#progress = tell && followJobs({ runtime, stateOf: (id) => trips.stateOf(id), tell })
     this.#matcher = createMatcher({
       runtime,
       store,
@@ -143,6 +148,7 @@ export class Tester {
   async stop(): Promise<void> {
     this.#scheduler.stop()
     this.#clock.stop()
+    this.#progress?.stop()
     await this.#trips.stop(stopMsMax)
   }
 
@@ -151,9 +157,14 @@ export class Tester {
     const { runtime } = this.#options
     const isLate = runtime.wallMs() >= startBeforeMs
     const refusal = isLate ? 'The job arrived after the time by which it had to start.' : undefined
-    if (job.cause !== 'routes') this.#scheduler.begin(jobOrder(uuidv7(runtime), job), refusal)
-    // A survey that arrives too late is dropped without a report: the next one is due in an hour.
-    else if (!isLate) this.#testRoutes(job)
+    if (job.cause === 'routes') {
+      // A survey that arrives too late is dropped without a report: the next one is due in an hour.
+      if (!isLate) this.#testRoutes(job)
+      return
+    }
+    const order = jobOrder(uuidv7(runtime), job)
+    this.#scheduler.begin(order, refusal)
+    if (job.cause === 'test_now') this.#progress?.follow(job.id, order.id)
   }
 
   /** Takes a mail from the inbox; before the start it waits. Rejects if the mail could not be recorded. */

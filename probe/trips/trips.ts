@@ -73,6 +73,10 @@ export class Trips {
     return count
   }
 
+  stateOf(id: string): Trip['state'] | undefined {
+    return this.#trips.get(id)?.state
+  }
+
   isUnderWay(id: string): boolean {
     return this.#trips.has(id)
   }

@@ -1,32 +1,45 @@
 /**
- * `dashboard-queries`: the requests that the dashboard makes before it shows anything, and a search, with
- * 10,000 monitors of 400 customers, nearly all of them well. The figure is the p99 of the slowest request,
- * from the request to the complete answer, without the network. There is no floor to compare with, so the
- * goal takes its place.
+ * `dashboard-queries`: what the pages of the dashboard ask, with 10,000 monitors of 400 customers, nearly all
+ * of them well, and the roll-ups of a year. The figure is the p99 of the slowest request, from the request to
+ * the complete answer, without the network. Each run asks about another monitor and customer.
  */
+
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Registry } from 'prom-client'
+import { buildWeb } from '../../bin/build-web.ts'
+import { dayMs, hourMs, isoTime } from '../../common/durations.ts'
 import { silentLogger } from '../../common/log.ts'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
 import { ensureOperatorKey } from '../../coordinator/api/auth.ts'
 import { ensureServiceLevels } from '../../coordinator/api/presets.ts'
 import { buildServer } from '../../coordinator/api/server.ts'
+import { keptMs } from '../../coordinator/core/history.ts'
 import { connect } from '../../coordinator/store/connection.ts'
 import { openDatabase } from '../../coordinator/store/database.ts'
 import { startEmbeddedPostgres } from '../../coordinator/store/embedded/embedded.ts'
 import { flowStore } from '../../coordinator/store/flow-store.ts'
 import { secretKeysOf, testSetup } from '../support/api.ts'
-import { addLargeInstallation } from '../support/large-installation.ts'
-import type { Row } from './report.ts'
+import { addLargeInstallation, addSetUp } from '../support/large-installation.ts'
+import { addMadeUpYear } from '../support/made-up-year.ts'
+import { benchOverview } from './dashboard-browser.ts'
+import { againstGoal, type Row } from './report.ts'
 
 const size = { monitors: 10_000, customers: 400, resultsPerVantage: 10, pastIncidents: 20_000 }
 const goalMs = 50
 const runs = 200
 const warmUps = 20
 
+const ago = (days: number) => isoTime(systemRuntime.wallMs() - days * dayMs)
+
 const questions = [
+  '/session',
+  '/forms.json',
+  '/v1/readiness',
+  '/v1/customers?limit=500',
+  '/v1/customers/{customer}',
+  '/v1/service-levels',
   '/v1/monitors/counts',
   '/v1/monitors?order=worst_first&limit=50',
   '/v1/incidents?open=true&limit=500',
@@ -35,9 +48,40 @@ const questions = [
   '/v1/monitors?order=worst_first&limit=50&search=scout@mail1.example',
   '/v1/monitors?order=worst_first&limit=50&search=customer',
   '/v1/monitors?order=worst_first&limit=50&standing=down',
+  '/v1/monitors?order=worst_first&limit=50&customer_id={customer}',
+  '/v1/monitors?limit=500&customer_id={customer}',
+  '/v1/monitors/counts?customer_id={customer}',
+  '/v1/monitors/preview?customer_id={customer}&escalation_policy_id={customer}',
+  ...[
+    '',
+    '/results?limit=500',
+    '/availability',
+    '/legs',
+    '/responder',
+    '/progress',
+    '/history?daily=true',
+  ].map((part) => `/v1/monitors/{monitor}${part}`),
+  ...[1 / 24, 1, 7, 30, 90, 365].map((days) => `/v1/monitors/{monitor}/history?from=${ago(days)}`),
+  ...[
+    '',
+    'monitor_id={monitor}',
+    'customer_id={customer}',
+    'search=mail1.example',
+    'kind=unconfirmed',
+    `to=${ago(179)}`,
+  ].map((filter) => `/v1/incidents?${filter}`),
+  '/v1/incidents/{incident}',
+  '/v1/incidents/{incident}/events',
+  '/v1/pages?incident_id={incident}',
+  '/v1/mail-systems?limit=12',
+  '/v1/mail-systems/{customer}',
+  '/v1/maintenance-windows?monitor_id={monitor}',
+  ...['contacts', 'escalation-policies', 'maintenance-windows', 'sms-tests', 'api-keys', 'audit-log'].flatMap(
+    (list) => [`/v1/${list}`, `/v1/${list}?customer_id={customer}`],
+  ),
 ]
 
-export async function benchDashboardQueries(): Promise<Row> {
+export async function benchDashboardQueries(): Promise<Row[]> {
   const folder = mkdtempSync(join(tmpdir(), 'mailscout-bench-'))
   const embedded = await startEmbeddedPostgres({
     dataDir: folder,
@@ -67,8 +111,14 @@ export async function benchDashboardQueries(): Promise<Row> {
     const owner = connect(embedded.connection, session)
     await owner`select add_result_week(now() - n * interval '1 week') from generate_series(1, 13) n`
     await addLargeInstallation(owner, size)
+    await addSetUp(owner)
+    await addMadeUpYear(owner, keptMs.hour / hourMs)
+    const subjects = await owner`
+      select id as incident, monitor_id as monitor, customer_id as customer from incidents order by random()`
+    await buildWeb(join(folder, 'web'))
     // As autovacuum would do within minutes.
-    await owner`analyze`
+    await owner`vacuum analyze`
+    await owner`checkpoint`
     await owner.end()
     const { created } = await ensureOperatorKey(context, undefined)
     const app = await buildServer({
@@ -82,20 +132,24 @@ export async function benchDashboardQueries(): Promise<Row> {
       keys: { rootX: '', rootKid: '' },
       secretKeys: secretKeysOf('key of the measurement'),
       registry: new Registry(),
-      webRoot: folder,
+      webRoot: join(folder, 'web'),
       responderPath: join(folder, 'mailscout-responder.cjs'),
       requestRate: { burst: 100_000, perSecond: 100_000 },
     })
-    const ask = async (url: string): Promise<number> => {
+    const ask = async (question: string): Promise<number> => {
+      const subject = subjects.pop()
+      const url = question.replace(/{(\w+)}/g, (_, name) => subject?.[name])
       const startedMs = systemRuntime.monotonicMs()
       const { statusCode } = await app.inject({ url, headers: { authorization: `Bearer ${created}` } })
       if (statusCode !== 200) throw new Error(`${url}: ${statusCode}`)
       return systemRuntime.monotonicMs() - startedMs
     }
     const slowest = await slowestP99(ask)
+    const overview = await benchOverview(
+      `${await app.listen({ host: '127.0.0.1', port: 0 })}/#key=${created}`,
+    )
     await app.close()
-    const figures = { ours: slowest, floor: goalMs, ratio: slowest / goalMs, met: slowest <= goalMs }
-    return { row: 'dashboard-queries', ...figures, goal: `${goalMs} ms at p99`, unit: 'ms', runs }
+    return [againstGoal('dashboard-queries', slowest, goalMs, 'ms', 'at p99'), ...overview]
   } finally {
     await database.close()
     await embedded.stop()

@@ -36,3 +36,15 @@ export function print(rows: readonly Row[], asJson: boolean): void {
 
 const show = (value: number): string =>
   value >= 100 ? Math.round(value).toLocaleString('en') : value.toPrecision(3)
+
+/** Where there is no floor to compare with, the goal takes its place. */
+export const againstGoal = (row: string, ours: number, most: number, unit: string, how: string): Row => ({
+  row,
+  ours,
+  floor: most,
+  ratio: ours / most,
+  met: ours <= most,
+  goal: `${most} ${unit} ${how}`,
+  unit,
+  runs: 1,
+})

@@ -80,7 +80,7 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
     await ann.fill({ 'Phone number': '0491 570 156' })
     await ann.look('add-monitor-3')
     await ann.press('Next')
-    await ann.see(/No address answers|Nothing has come yet/, 60_000)
+    await ann.see('From ap, eu, us: No connection to the mail server.')
     await ann.look('add-monitor-4')
     world.mailSystem = await site.startResponder(
       'customer',
@@ -275,7 +275,7 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
       const titles = await other.page.getByRole('navigation').getByRole('link').allInnerTexts()
       assert.equal(titles.length, pages)
       await other.press('Acme mail', 'Settings', ...titles, 'Contacts', 'Night shift')
-      await other.see('never tested')
+      await other.see('nobody has said whether it arrived')
       assert.equal(await other.field('Name').isEnabled(), adds === 1)
       assert.deepEqual(other.faults, [])
       await ann.press('Done', role, 'Revoke', 'Revoke now')

@@ -92,7 +92,7 @@ test('the same reads show each customer its own', async () => {
     // What shows no name and no id; another customer's is refused above.
     if (
       ['probes', 'readiness', 'service-levels', 'me'].includes(collection) ||
-      /\/(availability|counts|history|preview)$/.test(url)
+      /\/(availability|counts|history|preview|progress)$/.test(url)
     )
       continue
     const answer = await other.ask('GET', url)

@@ -1,7 +1,9 @@
-/** The history of a monitor, the filters of incidents, and the preview of settings. */
+/** The history of a monitor, the filters of incidents, the preview of settings, and tests under way. */
+
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { dayMs, hourMs, isoTime } from '../../common/durations.ts'
 import { rollUpNext } from '../../coordinator/flow/history.ts'
+import { saveJobProgress } from '../../coordinator/store/job-progress.ts'
 import { startTestApi, type TestApi } from '../support/api.ts'
 import { addResult } from '../support/records.ts'
 import { WatchedMonitor } from '../support/watched-monitor.ts'
@@ -70,4 +72,23 @@ test('a preview says what the change then gives', async () => {
     detection_bound_s: null,
     errors: (await change({ slow_s: 900 })).errors,
   })
+})
+
+test('only its own probe says how far a test is, and only until there is a result', async () => {
+  const monitor = await WatchedMonitor.create(api)
+  await api.operator('POST', `/v1/monitors/${monitor.id}/test`)
+  const job = await monitor.job('eu')
+  await saveJobProgress(api.admin, monitor.probe('eu').id, job.job_id, { so_far: 'sent', detail: {} })
+  await saveJobProgress(api.admin, monitor.probe('us').id, job.job_id, { so_far: 'dns', detail: {} })
+  expect((await get(`monitors/${monitor.id}/progress`)).tests).toMatchObject([
+    { region: 'eu', so_far: 'sent' },
+  ])
+  await monitor.report('eu', [{ outcome: 'ok', agoS: 0, tookS: 0, ...job }])
+  expect((await get(`monitors/${monitor.id}/progress`)).tests).toEqual([])
+})
+
+test('a service without an address is found by name and host', async () => {
+  const { ask } = await api.customer('Acme')
+  await ask('POST', '/v1/monitors', { name: 'Boxes', kind: 'imap', target: { host: 'imap.acme.example' } })
+  expect((await get('monitors?search=boxes imap.acme')).data).toHaveLength(1)
 })

@@ -227,3 +227,22 @@ export async function addNewMonitors(sql: Sql, count: number): Promise<void> {
     insert into monitor_states (customer_id, monitor_id, state, decision, decision_reason, decision_since)
     select customer_id, id, ${sql.json(state as never)}, ${state.decision}, ${state.reason}, now() from made`
 }
+
+/** What people have set up for each customer, and the log of it. */
+export async function addSetUp(sql: Sql): Promise<void> {
+  await sql`insert into contacts (customer_id, id, name) select id, id, 'Night shift' from customers`
+  await sql`
+    insert into contact_methods select id, id, id, 'sms', '+614' || 12000000 + row_number() over ()
+    from customers`
+  await sql`
+    update escalation_policies
+    set steps = jsonb_build_array(jsonb_build_object('after_s', 0, 'contact_ids', array[id]))`
+  await sql`insert into mail_systems (customer_id, id, name) select id, id, 'Head office' from customers`
+  await sql`
+    update monitors set mail_system_id = customer_id
+    where id in (select id from monitors order by id limit (select 3 * count(*) from customers))`
+  await sql`insert into api_keys (id, customer_id, scope, secret_hash) select id, id, 'read', '' from customers`
+  await sql`
+    insert into audit_log (id, customer_id, actor, action, object, detail)
+    select id, customer_id, 'Onboarding', 'monitor.create', 'monitor ' || id, to_jsonb(m) from monitors m`
+}

@@ -3,7 +3,7 @@
  * `_ms` milliseconds.
  */
 
-import type { Outcome } from '../../../common/wire/results.ts'
+import type { Outcome, Progress } from '../../../common/wire/results.ts'
 import type { Node } from '../../api/expectation.ts'
 import type { GapReason } from '../../core/gaps.ts'
 import type { Decision } from '../../core/judgement/evidence.ts'
@@ -188,6 +188,8 @@ export type Result = {
   place: Place | null
   detail: ResultDetail | null
 }
+
+export type TestUnderWay = Progress & { region: string }
 
 export type IncidentVantage = {
   probe_id: string

@@ -1,8 +1,10 @@
 /** The last step of "Add monitor": what to install, and the wait for the first test that passes. */
-import type { Monitor, Result } from '../api/resources.ts'
+
+import type { Monitor, Result, TestUnderWay } from '../api/resources.ts'
 import { monitorHref } from '../links.ts'
 import { Panel } from '../parts/panel.tsx'
 import { useLoad, useNow } from '../state/hooks.ts'
+import { useFetchMonitor } from '../state/monitors.ts'
 import { useSession } from '../state/session.tsx'
 import { EscalationPanel } from '../views/escalation.tsx'
 import { TestNow } from '../views/monitor-actions.tsx'
@@ -57,17 +59,27 @@ function Remedies({ monitor }: { monitor: Monitor }) {
   )
 }
 
+/** No event tells how far a test is. */
+const askMs = 2000
+
 function Reasons({ monitor }: { monitor: Monitor }) {
-  const { api, state, dispatch } = useSession()
-  useLoad(async () => {
-    // From here on the stream adds to them.
-    dispatch({ type: 'results_loaded', monitorId: monitor.id, results: [] })
-    const { items } = await api.list<Result>(`/monitors/${monitor.id}/results`, 50)
-    dispatch({ type: 'results_loaded', monitorId: monitor.id, results: items })
-  }, String(state.loads))
+  const { api } = useSession()
+  const fetchMonitor = useFetchMonitor(monitor.id)
+  const path = `/monitors/${monitor.id}`
+  const [loading] = useLoad(
+    () =>
+      Promise.all([
+        api.list<Result>(`${path}/results`, 20),
+        api.get<{ tests: TestUnderWay[] }>(`${path}/progress`),
+        fetchMonitor(),
+      ]),
+    String(Math.floor(useNow() / askMs)),
+  )
+  const [results, progress] = loading.state === 'ready' ? loading.value : []
+  const reasons = whyStillWaiting(monitor, results?.items.toReversed() ?? [], progress?.tests ?? [])
   return (
     <ul aria-live="polite">
-      {whyStillWaiting(monitor, state.results.get(monitor.id) ?? [], useNow()).map((reason) => (
+      {reasons.map((reason) => (
         <li key={reason}>{reason}</li>
       ))}
     </ul>

@@ -9,6 +9,7 @@ import { errorSentence } from '../api/problem.ts'
 import type { Counts, Entrance, Incident, Me, Monitor, Page, Probe } from '../api/resources.ts'
 import { browser } from '../browser.ts'
 import type { Zone } from '../words/time.ts'
+import { standingOf } from '../words/verdicts.ts'
 import { reduce } from './reduce.ts'
 import { type Routing, useRouting } from './route.ts'
 import { changesCounts, isOutdated, type MonitorQuery, troubledCount, troubledShownMax } from './select.ts'
@@ -72,7 +73,7 @@ export function useLiveSession(opening: Opening): Session {
   const { me, onRead, onRefused } = opening
   const [state, dispatch] = useReducer(reduce, initialState)
   const routing = useRouting()
-  const reload = useRef(() => {})
+  const anew = useRef({ load() {}, count() {} })
   const [serverOffsetMs, onServerClock] = useState(0)
   const latest = useRef({ state, serverOffsetMs })
   latest.current = { state, serverOffsetMs }
@@ -92,13 +93,13 @@ export function useLiveSession(opening: Opening): Session {
       dispatch({ type: 'loaded', picture })
       if (entrance.me !== null) onRead(entrance)
     }
-    reload.current = () => void load().catch(() => undefined)
     const recount = async (): Promise<Counts> => {
       const counts = await api.get<Counts>('/monitors/counts')
       dispatch({ type: 'counted', counts, nowMs: browser.wallMs() })
       return counts
     }
     const recountSoon = calmly(browser, recountMs, () => void recount().catch(() => undefined))
+    anew.current = { load: () => void load().catch(() => undefined), count: recountSoon }
     return runLive(api, browser, {
       onConnecting: () => dispatch({ type: 'connecting' }),
       load,
@@ -117,6 +118,15 @@ export function useLiveSession(opening: Opening): Session {
       onRefused: (error) => onRefused(error.message),
     })
   }, [api])
+  // A view may learn of a change before its event, which then brings nothing new.
+  const notUp = [...state.monitors.values()]
+    .map(standingOf)
+    .filter((standing) => standing !== 'up')
+    .sort()
+    .join()
+  useEffect(() => {
+    if (state.loaded) anew.current.count()
+  }, [notUp])
   const { search = '', standing, customer } = routing.route.params
   const query = { search, customer, standing: standings.find((one) => one === standing) ?? null }
   return {
@@ -128,7 +138,7 @@ export function useLiveSession(opening: Opening): Session {
     serverOffsetMs,
     query,
     mayAct: me.scope !== 'read',
-    reload: () => reload.current(),
+    reload: () => anew.current.load(),
   }
 }
 

@@ -23,10 +23,10 @@ export function Overview() {
   return (
     <main class="overview">
       <Status />
-      {state.counts.monitors > 0 && <ReadinessList />}
       <div class="columns">
         <div class="column">
           <OpenIncidents />
+          {state.counts.monitors > 0 && <ReadinessList />}
           <MonitorList />
           {/* On the first day, the way to begin comes before all that is missing. */}
           {state.counts.monitors === 0 && <ReadinessList />}

@@ -1,43 +1,49 @@
 /** Why no test of a new monitor has passed yet. */
 import { asSentence } from '../api/problem.ts'
-import type { Monitor, Result } from '../api/resources.ts'
-import { placeMeaning } from './places.ts'
+import type { Monitor, Result, TestUnderWay } from '../api/resources.ts'
+import type { Kind } from './kinds.ts'
 import { explanation } from './results.ts'
-import { seconds, timeOf } from './time.ts'
+import { seconds } from './time.ts'
 import { outcomeMark } from './verdicts.ts'
 
-/** Most mail is back by then, and the timeout is many minutes away. */
-const usualMs = 20_000
-
-/** `results`: oldest first. */
-export function whyStillWaiting(monitor: Monitor, results: readonly Result[], nowMs: number): string[] {
-  const { kind, verdicts, decision_since, timeout_s, pause } = monitor
+/** One line for all regions that say the same. `results`: oldest first. */
+export function whyStillWaiting(
+  monitor: Monitor,
+  results: readonly Result[],
+  underWay: readonly TestUnderWay[],
+): string[] {
+  const { kind, verdicts, timeout_s, pause } = monitor
   if (pause) return ['The monitor is paused.']
   if (verdicts.length === 0) return ['No probe has this monitor yet. It needs one that is connected.']
-  const sinceMs = timeOf(decision_since)
-  // Earlier ones went to another target.
-  const current = results.filter(
-    (result) => timeOf(result.started_at) + (result.clock_offset_ms ?? 0) >= sinceMs - 1000,
+  // A vantage without a verdict has only tested an earlier target.
+  const ended = results.filter((result) =>
+    verdicts.some(({ probe_id, at }) => probe_id === result.probe_id && at !== null),
   )
-  const newest = new Map(current.map((result) => [result.region, result]))
-  const why = (result: Result) =>
-    [
-      result.place ? placeMeaning(result.place, kind) : outcomeMark(result.outcome, kind).meaning,
-      explanation(result),
-    ]
-      .flatMap((words) => (words ? asSentence(words) : []))
-      .join(' ')
-  if (newest.size > 0)
-    return [...Map.groupBy(newest.values(), why)].map(
-      ([words, its]) =>
-        `From ${its
-          .map(({ region }) => region)
-          .sort()
-          .join(', ')}: ${words}`,
-    )
-  if (nowMs - sinceMs < usualMs) return ['The first tests are on their way.']
-  const silence = `Nothing has come yet, not even a refusal. A test may take ${seconds(timeout_s)}.`
-  return kind === 'roundtrip'
-    ? [silence, 'A mail that arrived before the responder was installed gets no answer: test again then.']
-    : [silence]
+  const said = new Map([
+    ...ended.map((result) => [result.region, failure(result, kind)] as const),
+    ...underWay.map((test) => [test.region, soFar(test, kind)] as const),
+  ])
+  if (said.size === 0) return [`The first tests are on their way. They may take ${seconds(timeout_s)}.`]
+  const alike = Map.groupBy([...said.keys()].sort(), (region) => said.get(region))
+  return [...alike].map(([words, regions]) => `From ${regions.join(', ')}: ${words}`)
+}
+
+function failure(test: Pick<Result, 'outcome' | 'detail'>, kind: Kind): string {
+  const more = explanation(test)
+  return `${outcomeMark(test.outcome, kind).meaning}${more === null ? '' : ` ${asSentence(more)}`}`
+}
+
+function soFar({ so_far, detail }: TestUnderWay, kind: Kind): string {
+  switch (so_far) {
+    case 'sending':
+      return 'The server has not answered in full yet. Is its port open to the probe?'
+    case 'sent':
+      return kind === 'mailbox'
+        ? 'The server has the mail, but it is not in the mailbox yet.'
+        : 'The server has the mail, but nothing has come back. Install the responder, then test again.'
+    case 'deferred':
+      return `The server asks to try later, and the probe will: ${explanation({ outcome: so_far, detail })}`
+    default:
+      return failure({ outcome: so_far, detail }, kind)
+  }
 }

@@ -3,15 +3,17 @@ import type { Result } from '../api/resources.ts'
 import { howLong, timeOf } from './time.ts'
 import { outcomeMark } from './verdicts.ts'
 
+type Explained = Pick<Result, 'outcome' | 'detail'> & Partial<Result>
+
 /** A mail that came back after its deadline: it is noted, and changes no verdict. */
-export function lateWords(result: Result): string | null {
+export function lateWords(result: Explained): string | null {
   if (result.late_returned_at === null || result.late_returned_at === undefined) return null
   const tookMs = timeOf(result.late_returned_at) - timeOf(result.sent_at)
   return Number.isNaN(tookMs) ? 'Came back late.' : `Came back late, after ${howLong(tookMs)}.`
 }
 
 /** What the mail server said, or whatever else explains an outcome; null if there is nothing to explain. */
-export function explanation(result: Result): string | null {
+export function explanation(result: Explained): string | null {
   const { detail, outcome } = result
   if (detail?.mailbox_wait_ms !== undefined)
     return `About ${howLong(detail.mailbox_wait_ms)} of it in the mailbox, until the agent looked.`
@@ -26,7 +28,7 @@ export function explanation(result: Result): string | null {
 }
 
 /** When a refused login is tried again, after what the server said of it. */
-function loginWords({ outcome, detail }: Result): string | null {
+function loginWords({ outcome, detail }: Explained): string | null {
   const { server_words, reason } = detail ?? {}
   if (outcome !== 'auth' || !server_words || !reason || reason.includes(server_words)) return null
   return reason

@@ -1,0 +1,29 @@
+import { Type } from 'typebox'
+import { readJobProgress } from '../../store/job-progress.ts'
+import { findBareMonitor } from '../../store/monitors.ts'
+import { type ApiContext, type ApiServer, read } from '../context.ts'
+import { found } from '../problem.ts'
+import { ById, Detail, field, Region, Text } from '../schemas.ts'
+
+const Test = Type.Object({
+  region: Region,
+  so_far: field(Text, '`sending`, `sent`, `echo`, or the outcome of an attempt that is repeated', 'deferred'),
+  detail: field(Detail, 'As in a result', { server_words: '450 4.2.0 Greylisted' }),
+})
+const Progress = Type.Object({ tests: Type.Array(Test, { description: 'The newest of each vantage' }) })
+
+export function registerJobProgress(app: ApiServer, context: ApiContext): void {
+  const schema = {
+    tags: ['monitors'],
+    summary: 'Show how far tests on demand are',
+    description: 'First tests too. They are listed from their fifth second until they have a result.',
+    params: ById,
+    response: { 200: Progress },
+  }
+  app.get('/monitors/:id/progress', { config: { needs: 'read' }, schema }, async ({ identity, params }) => {
+    const whose = identity.customer_id
+    return read(context, whose, async (sql) => ({
+      tests: await readJobProgress(sql, found(await findBareMonitor(sql, whose, params.id), 'monitor')),
+    }))
+  })
+}

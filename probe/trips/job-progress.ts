@@ -1,0 +1,50 @@
+/**
+ * Tells how far the tests are that a person has asked for. Their results may be ten minutes away, and whoever
+ * sets up a monitor wants to know before. Nothing is judged by it, so nothing of it is kept.
+ */
+import type { Runtime } from '../../common/runtime.ts'
+import type { Progress } from '../../common/wire/results.ts'
+import type { RoundTrip } from './round-trip-state.ts'
+
+export type TellProgress = (jobId: string, progress: Progress) => void
+
+type Options = {
+  runtime: Pick<Runtime, 'setTimer'>
+  /** Undefined once the trip is over. */
+  stateOf: (tripId: string) => Pick<RoundTrip, 'sent' | 'failure' | 'echo'> | undefined
+  tell: TellProgress
+}
+
+/** A mail system that is well has answered by then. */
+const lookMs = 5000
+/** The newest. Where thousands of monitors are added at once, nobody watches each. */
+const followedMax = 20
+
+export function followJobs({ runtime, stateOf, tell }: Options) {
+  const timers = new Map<string, () => void>()
+  const leave = (jobId = '') => {
+    timers.get(jobId)?.()
+    timers.delete(jobId)
+  }
+  const follow = (jobId: string, tripId: string, told = ''): void => {
+    const look = () => {
+      const state = stateOf(tripId)
+      if (state === undefined) return leave(jobId)
+      const { sent, failure, echo } = state
+      const progress: Progress = {
+        so_far: echo ? 'echo' : sent ? 'sent' : (failure?.outcome ?? 'sending'),
+        detail: (sent ?? failure)?.detail ?? {},
+      }
+      if (progress.so_far !== told) tell(jobId, progress)
+      follow(jobId, tripId, progress.so_far)
+    }
+    timers.set(jobId, runtime.setTimer(lookMs, look))
+    if (timers.size > followedMax) leave(timers.keys().next().value)
+  }
+  return {
+    follow,
+    stop() {
+      for (const jobId of timers.keys()) leave(jobId)
+    },
+  }
+}

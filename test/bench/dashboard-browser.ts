@@ -1,0 +1,36 @@
+/** The overview in Chromium with an empty cache: when it can be used, and how much script that took. */
+import { chromiumPath, launchChromium, noChromium } from '../support/chromium.ts'
+import { againstGoal, type Row } from './report.ts'
+
+const runs = 10
+
+export async function benchOverview(link: string): Promise<Row[]> {
+  if (chromiumPath === undefined) {
+    console.error(`dashboard-overview: skipped: ${noChromium}`)
+    return []
+  }
+  const browser = await launchChromium(chromiumPath)
+  const [usableMs, scriptKb]: [number[], number[]] = [[], []]
+  for (let run = 0; run < runs; run++) {
+    const page = await browser.newPage()
+    await page.goto(link, { waitUntil: 'commit' })
+    await page.waitForFunction(
+      () => Reflect.get(globalThis, 'document').querySelectorAll('.monitor').length >= 50,
+    )
+    // After the next frame the rows are drawn, and keys are heard again.
+    usableMs.push(
+      await page.evaluate('new Promise((done) => requestAnimationFrame(() => done(performance.now())))'),
+    )
+    // All pages share the one script.
+    scriptKb.push(
+      await page.evaluate(`performance.getEntriesByType('resource').filter(({ name }) => name.endsWith('.js'))
+      .reduce((sum, { encodedBodySize }) => sum + encodedBodySize / 1000, 0)`),
+    )
+    await page.close()
+  }
+  await browser.close()
+  return [
+    againstGoal('dashboard-overview', Math.max(...usableMs), 1000, 'ms', `in the slowest of ${runs}`),
+    againstGoal('dashboard-script', Math.max(...scriptKb), 150, 'kB', 'gzipped'),
+  ]
+}
