@@ -51,6 +51,11 @@ export async function setUpProbe(
  * Creates the demo customer and monitor; `server` is the customer's mail system. Returns the monitor's id.
  */
 export async function setUpMonitor(api: Api, server: { host: string; port: number }): Promise<string> {
+  // By its address, because whoever tries the dashboard may have renamed it.
+  const {
+    data: [known],
+  } = await api.get<{ data: Named[] }>(`/v1/monitors?search=scout@${demoDomains.customer}`)
+  if (known !== undefined) return known.id
   await findOrCreate(api, '/v1/service-levels', 'demo', {
     vantages: 3,
     quorum: 2,

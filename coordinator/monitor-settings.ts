@@ -48,7 +48,7 @@ export const monitorSettings = {
     examples: [2],
     description: 'How many independent vantages must agree that mail is down',
   }),
-  mode: field(Mode, 'How soon the other vantages are asked'),
+  mode: Mode,
   accept_echo: field(
     Type.Boolean(),
     'true: a mail also counts if it comes back without the stamp of a responder, as from a plain forward',

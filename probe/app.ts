@@ -118,7 +118,7 @@ async function identify({ config, runtime, logger, signal }: ProbeOptions): Prom
     throw new MailscoutError(
       'CONFIG_INVALID',
       `MAILSCOUT_ENROLMENT_TOKEN is missing: this probe is not enrolled yet (there is no identity.json in ` +
-        `${dataDir}). Create the probe (POST /v1/probes) and set the token from the answer`,
+        `${dataDir}). Create the probe (in the dashboard, or by POST /v1/probes) and set its token`,
     )
   }
   logger.info({ key: keyPair.kid, coordinators }, 'enrolling')

@@ -65,6 +65,7 @@ export const Incident = Type.Object({
   customer_id: CustomerId,
   monitor_id: MonitorId,
   monitor_name: field(Text, "The monitor's name", 'Acme'),
+  monitor_kind: field(Text, "The monitor's kind", 'roundtrip'),
   code: field(Text, 'The short code in its SMS, to name it on the phone', 'K7QX'),
   kind: field(
     oneOf('down', 'unconfirmed'),

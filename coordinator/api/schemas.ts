@@ -131,6 +131,15 @@ export const listOf = <T extends TSchema>(item: T) =>
 
 export const ById = Type.Object({ id: field(Id, 'The id, as the list shows it') })
 
+export const Search = (description: string) =>
+  Type.String({
+    maxLength: 400,
+    pattern: '^\\P{Cc}*$',
+    expects: 'a few words',
+    description,
+    examples: ['acme'],
+  })
+
 export const listQueryMax = 500
 export const pagingQuery = {
   limit: Type.Optional(

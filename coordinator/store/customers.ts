@@ -23,10 +23,16 @@ const columns = (sql: Sql) => sql`
   ) as monitors_paused,
   (select name from service_levels where service_levels.id = customers.service_level_id) as service_level`
 
-export async function listCustomers(sql: Sql, whose: Whose, paging: Paging): Promise<CustomerRow[]> {
+export async function listCustomers(
+  sql: Sql,
+  whose: Whose,
+  paging: Paging,
+  search = '',
+): Promise<CustomerRow[]> {
   return sql<CustomerRow[]>`
     select ${columns(sql)} from customers
     where ${ofCustomer(sql, whose, 'id')} and ${olderThan(sql, paging)} and deleted_at is null
+      and strpos(lower(name), lower(${search})) > 0
     order by id desc limit ${paging.limit + 1}`
 }
 

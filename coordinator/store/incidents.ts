@@ -11,6 +11,7 @@ export type ReadIncident = {
   customer_id: string
   monitor_id: string
   monitor_name: string
+  monitor_kind: string
   code: string
   kind: 'down' | 'unconfirmed'
   since_at: number
@@ -32,7 +33,7 @@ export type IncidentEventRow = { id: string; at: number; type: string; detail: R
 const columns = (sql: Sql) => sql`
   i.id, i.customer_id, i.monitor_id, m.name as monitor_name, i.code, i.kind, i.since_at, i.last_good_at,
   i.last_fail_at, i.first_pass_at, i.opened_at, i.flapping, i.acknowledged_at, i.acknowledged_by,
-  i.resolved_at, i.joined_incident_id, i.cause, i.vantages`
+  i.resolved_at, i.joined_incident_id, i.cause, i.vantages, m.kind as monitor_kind`
 
 const joinMonitor = (sql: Sql) =>
   sql`join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id`

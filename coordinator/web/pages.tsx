@@ -1,4 +1,5 @@
 /** Which pages there are, and for whom. */
+import { useEffect, useRef } from 'preact/hooks'
 import type { Me } from './api/resources.ts'
 import { LoadingPage } from './parts/loading-page.tsx'
 import { Page } from './parts/page.tsx'
@@ -53,8 +54,13 @@ const sections = [
 
 export function Navigation() {
   const { me, route } = useSession()
+  // On a phone they do not all fit.
+  const bar = useRef<HTMLElement>(null)
+  useEffect(() => {
+    bar.current?.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' })
+  }, [route.collection])
   return (
-    <nav class="sections" aria-label="Pages">
+    <nav ref={bar} class="sections" aria-label="Pages">
       {sections
         .filter(({ isFor }) => isFor(me))
         .map(({ path, title }) => (

@@ -4,7 +4,7 @@
  * the complete answer, without the network. Each run asks about another monitor and customer.
  */
 
-import { mkdtempSync, rmSync } from 'node:fs'
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Registry } from 'prom-client'
@@ -83,6 +83,8 @@ const questions = [
 
 export async function benchDashboardQueries(): Promise<Row[]> {
   const folder = mkdtempSync(join(tmpdir(), 'mailscout-bench-'))
+  // Otherwise the database of root would go elsewhere, and be left there.
+  chmodSync(folder, 0o755)
   const embedded = await startEmbeddedPostgres({
     dataDir: folder,
     logger: silentLogger,

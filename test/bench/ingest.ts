@@ -4,7 +4,7 @@
  * CONFLICT, batch size and concurrency. Each lane is a separate probe, because the frames of one probe are
  * handled one after the other.
  */
-import { mkdtempSync, rmSync } from 'node:fs'
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { silentLogger } from '../../common/log.ts'
@@ -33,6 +33,8 @@ const audience = { issuer: 'probe', audience: installation }
 
 export async function benchIngest(): Promise<Row> {
   const folder = mkdtempSync(join(tmpdir(), 'mailscout-bench-'))
+  // Otherwise the database of root would go elsewhere, and be left there.
+  chmodSync(folder, 0o755)
   const embedded =
     process.env.DATABASE_URL === undefined
       ? await startEmbeddedPostgres({ dataDir: folder, logger: silentLogger, runtime: systemRuntime })

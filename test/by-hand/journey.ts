@@ -14,7 +14,11 @@ async function addKey(ann: Person, name: string, role: string): Promise<string> 
   await ann.press('Keys', 'Add key')
   await ann.fill({ Name: name })
   await ann.choose('Role', role)
-  if (role.startsWith('Customer')) await ann.choose('Customer', 'Acme')
+  if (role.startsWith('Customer')) {
+    await ann.press('Add key')
+    await ann.isRefused('Customer is missing')
+    await ann.choose('Customer', 'Acme')
+  }
   await ann.press('Add key')
   return await ann.copy('key')
 }
@@ -198,6 +202,7 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
     await ann.see('33 d from')
     await ann.page.getByRole('slider').press('Home')
     await ann.see('216 tests, none failed; median')
+    await ann.page.getByRole('slider').blur()
     await ann.look('monitor-year')
   },
 
@@ -253,7 +258,7 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
       }
     }
     await ann.press('Log')
-    await ann.see('Ann Lee paused monitor')
+    await ann.see('Ann Lee paused monitor Acme mail')
     await ann.look('log')
     await ann.press('Incidents')
     await ann.look('incidents')
@@ -292,6 +297,9 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
     await ann.look('customer-delete')
     await ann.press('Delete now')
     await ann.see('There is no customer yet.')
+    await ann.press('Incidents')
+    await ann.page.locator('a.code').press('Enter')
+    await ann.see('Incident opened')
     await ann.press('Probes', 'eu-1', 'Retire', 'Retire now')
     await ann.see(/^eu retired/)
     await ann.press('Overview')

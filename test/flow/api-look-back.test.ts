@@ -92,3 +92,9 @@ test('a service without an address is found by name and host', async () => {
   await ask('POST', '/v1/monitors', { name: 'Boxes', kind: 'imap', target: { host: 'imap.acme.example' } })
   expect((await get('monitors?search=boxes imap.acme')).data).toHaveLength(1)
 })
+
+test('a customer is found by a part of its name', async () => {
+  await api.customer('Ärzte 100 %')
+  expect((await get(`customers?search=${encodeURIComponent(' äRZTE ')}`)).data).toHaveLength(1)
+  expect((await get('customers?search=%00')).status).toBe(400)
+})

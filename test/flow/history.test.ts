@@ -1,14 +1,17 @@
 /** Results of the first release through the upgrade, their roll-ups, and their end. One story, in order. */
+
 import { cpSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { dayMs, hourMs } from '../../common/durations.ts'
 import { silentLogger as logger } from '../../common/log.ts'
 import { systemRuntime as runtime, uuidv7 } from '../../common/runtime.ts'
+import { figuresOf } from '../../coordinator/core/percentiles.ts'
 import { rollUpNext, turnWeeks } from '../../coordinator/flow/history.ts'
 import { loadSnapshot, openSnapshot } from '../../coordinator/store/backup.ts'
 import type { Sql } from '../../coordinator/store/connection.ts'
 import { openDatabase } from '../../coordinator/store/database.ts'
+import { readHistograms } from '../../coordinator/store/histograms.ts'
 import { tidyUp } from '../../coordinator/store/housekeeping.ts'
 import { migrationsFolder } from '../../coordinator/store/migrate.ts'
 import { defaultRetentionDays } from '../../coordinator/store/result-weeks.ts'
@@ -83,6 +86,15 @@ test('the old table is attached as it is, a wrong clock has its place, and no te
   expect(
     await system`select pg_relation_filenode(tableoid) as file from results where id = ${first}`,
   ).toEqual(oldFile)
+})
+
+test('its results are in the charts before any roll-up is made', async () => {
+  const period = { start_ms: daysAgo(365), end_ms: daysAgo(0) }
+  const rows = await readHistograms(upgraded.database.system, { id, customer_id: id }, period, dayMs)
+  expect(figuresOf(rows.flatMap((row) => Object.values(row.histograms)))).toMatchObject({
+    tests: 3,
+    failed: 1,
+  })
 })
 
 test('its results are rolled up, and again after one that comes late', async () => {

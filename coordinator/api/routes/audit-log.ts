@@ -13,6 +13,7 @@ const AuditLine = Type.Object({
   api_key_id: field(orNull(Id), 'With which key; null: with none, or it is not known', null),
   action: field(Text, 'What was done', 'incident.acknowledge'),
   object: field(Text, 'To what, with its id', 'incident 01a2091d-8c3a-7739-b734-d7c1c7fde805'),
+  object_name: field(orNull(Text), 'Its name or code; null: it has none, or is gone', 'K7QX'),
   detail: field(Detail, 'What was asked for, without secrets', {}),
 })
 

@@ -32,6 +32,7 @@ import {
   orNull,
   partial,
   query,
+  Search,
   Text,
   Time,
 } from '../schemas.ts'
@@ -79,11 +80,15 @@ function addReads(app: ApiServer, context: ApiContext): void {
         ...schema,
         summary: 'List customers',
         description: "A customer's key sees its own customer.",
-        querystring: ListQuery,
+        querystring: query({
+          ...ListQuery.properties,
+          search: Type.Optional(Search('Show those with this in their name')),
+        }),
         response: { 200: listOf(Customer) },
       },
     },
-    async (request) => showList(context, request, listCustomers, show),
+    async (request) =>
+      showList(context, request, (...asked) => listCustomers(...asked, request.query.search), show),
   )
 
   app.get(

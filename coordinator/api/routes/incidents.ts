@@ -23,6 +23,7 @@ import {
   OwnedListQuery,
   oneOf,
   query,
+  Search,
   Text,
   Time,
   Truth,
@@ -38,12 +39,7 @@ const IncidentQuery = query({
   from: Type.Optional(field(Time, 'Leave out those that ended before')),
   to: Type.Optional(field(Time, 'Leave out those that began from then on')),
   search: Type.Optional(
-    Type.String({
-      maxLength: 400,
-      expects: 'a few words',
-      description: "Show those with all of these words as their code, or in their monitor's name or target",
-      examples: ['acme'],
-    }),
+    Search("Show those with all of these words as their code, or in their monitor's name or target"),
   ),
 })
 const Event = Type.Object({

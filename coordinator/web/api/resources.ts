@@ -211,6 +211,7 @@ export type Incident = {
   customer_id: string
   monitor_id: string
   monitor_name: string
+  monitor_kind?: Monitor['kind']
   code: string
   kind: 'down' | 'unconfirmed'
   since_at: string
@@ -377,6 +378,7 @@ export type ApiKey = {
 }
 
 export type AuditLine = Record<'id' | 'at' | 'actor' | 'action' | 'object', string> & {
+  object_name: string | null
   detail: Record<string, unknown>
 }
 

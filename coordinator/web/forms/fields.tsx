@@ -15,7 +15,7 @@ function useField({ name, label = labelOf(name), hint, options }: Props) {
   const { schema, values, faults, set } = useForm()
   const id = useId()
   const whole = nodeAt(schema, name)
-  const node = withoutNull(whole)
+  const node = { ...withoutNull(whole), ...whole }
   const fault = faults.find(({ field }) => field === name)
   return {
     id,

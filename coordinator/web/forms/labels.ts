@@ -24,6 +24,7 @@ const labels: Record<string, string> = {
   oldest_s: 'Age of the oldest message',
   quota_percent: 'Quota in percent',
   verify_tls: 'Verify the certificate',
+  target: 'Test address or host',
   tls: 'TLS',
   asn: 'Network (ASN)',
   auth: 'Login',
@@ -57,5 +58,5 @@ export function faultSentence({ field, message }: Fault, label = labelOf(field))
         .replace('a whole number', 'a time with its unit,')
         .replace(/(?<=from |to |like |least |\()\d+/g, (s) => duration.write(Number(s)))
     : message
-  return `${label} ${withLabels(said)}.`
+  return `${label} ${withLabels(said.replace(`${field} is `, 'is '))}.`
 }

@@ -1,6 +1,6 @@
 /** The three pages of everything that is set up: its list, a new one, and one to change or delete. */
 import type { ComponentChildren, ComponentType } from 'preact'
-import { useState } from 'preact/hooks'
+import { useRef, useState } from 'preact/hooks'
 import type { Customer } from '../api/resources.ts'
 import { Form } from '../forms/form.tsx'
 import { type Params, withQuery } from '../links.ts'
@@ -8,7 +8,7 @@ import { Confirm } from '../parts/dialog.tsx'
 import { CustomerFilter, TextFilter } from '../parts/filters.tsx'
 import { Page, PagedList } from '../parts/page.tsx'
 import { Empty, Loaded } from '../parts/panel.tsx'
-import { useLoad, useNow } from '../state/hooks.ts'
+import { useLoad, useNow, useSettled } from '../state/hooks.ts'
 import { useAll, useCustomers } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 
@@ -25,6 +25,7 @@ export type Collection<T extends Item> = {
   owned: 'always' | 'maybe' | 'never'
   /** How many are listed at once, if fewer than usual. */
   atOnce?: number
+  searchable?: true
   blank: (params: Params, nowMs: number) => object
   Fields: ComponentType<FieldsProps>
   Summary: ComponentType<{ item: T }>
@@ -57,13 +58,13 @@ function List<T extends Item>({ of }: Of<T>) {
   const { route, mayAct } = useSession()
   const customers = useCustomers()
   const href = useHref(of)
-  const path = withQuery(`/${of.path}`, of.owned !== 'never' ? { customer_id: route.params.customer } : {})
+  const search = useSettled(of.searchable ? (route.params.search ?? '') : '', 250)
+  const path = withQuery(`/${of.path}`, {
+    search,
+    customer_id: of.owned === 'never' ? '' : route.params.customer,
+  })
   const ownerOf = (item: T) =>
     customers.length > 1 && customers.find(({ id }) => id === item.customer_id)?.name
-  // Customers are loaded whole, for their names, and so can be searched here.
-  const isOfCustomers = of.path === 'customers'
-  const sought = route.params.search?.trim().toLowerCase() ?? ''
-  const found = customers.filter(({ name }) => name.toLowerCase().includes(sought))
   const rows = (items: T[]) => (
     <ul class="rows">
       {items.map((item) => (
@@ -92,17 +93,16 @@ function List<T extends Item>({ of }: Of<T>) {
     >
       <div class="filters">
         {of.owned !== 'never' && <CustomerFilter customers={customers} />}
-        {isOfCustomers && customers.length > 1 && <TextFilter name="search" label="Search" type="search" />}
+        {of.searchable && <TextFilter name="search" label="Search" type="search" />}
       </div>
-      {isOfCustomers && sought !== '' ? (
-        <div class="panel">
-          {found.length === 0 ? <Empty title="No customer matches." /> : rows(found as Item[] as T[])}
-        </div>
-      ) : (
-        <PagedList<T> key={path} path={path} atOnce={of.atOnce} empty={`There is no ${of.one} yet.`}>
-          {rows}
-        </PagedList>
-      )}
+      <PagedList<T>
+        key={path}
+        path={path}
+        atOnce={of.atOnce}
+        empty={search ? 'Nothing matches.' : `There is no ${of.one} yet.`}
+      >
+        {rows}
+      </PagedList>
     </Page>
   )
 }
@@ -182,6 +182,7 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
   const path = `/${of.path}/${encodeURIComponent(id)}`
   const [loading, reload] = useLoad(() => api.get<T>(path), path)
   const [saved, setSaved] = useState(false)
+  const status = useRef<HTMLParagraphElement>(null)
   if (loading.state !== 'ready')
     return (
       <Page title={of.title}>
@@ -201,6 +202,8 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
     reloadAll()
     if (!of.Extra) return location.assign(href())
     setSaved(true)
+    // The form is made anew, and would take the focus with it.
+    status.current?.focus()
     reload()
   }
   return (
@@ -230,7 +233,7 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
         >
           <of.Fields customerId={item.customer_id ?? undefined} isNew={false} />
         </Form>
-        <p class={saved ? 'tone-good strong' : 'hidden'} role="status">
+        <p class={saved ? 'tone-good strong' : 'hidden'} role="status" ref={status} tabIndex={-1}>
           {saved && 'Saved.'}
         </p>
       </div>

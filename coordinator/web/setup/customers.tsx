@@ -20,6 +20,7 @@ export const customers: Collection<Customer> = {
   one: 'customer',
   about: 'Whose mail is watched. Each has its own monitors, contacts and keys, and sees no other.',
   owned: 'never',
+  searchable: true,
   blank: () => blankCustomer,
   Fields: CustomerFields,
   Summary: ({ item }) => `${item.service_level}, ${monitorWords(item)}`,

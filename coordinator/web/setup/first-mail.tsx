@@ -1,7 +1,7 @@
 /** The last step of "Add monitor": what to install, and the wait for the first test that passes. */
 
 import type { Monitor, Result, TestUnderWay } from '../api/resources.ts'
-import { monitorHref } from '../links.ts'
+import { monitorHref, withQuery } from '../links.ts'
 import { Panel } from '../parts/panel.tsx'
 import { useLoad, useNow } from '../state/hooks.ts'
 import { useFetchMonitor } from '../state/monitors.ts'
@@ -43,7 +43,7 @@ export function FirstMail({ monitor }: { monitor: Monitor }) {
 }
 
 function Remedies({ monitor }: { monitor: Monitor }) {
-  const { me } = useSession()
+  const { me, route } = useSession()
   return (
     <>
       {monitor.verdicts.length > 0 && <TestNow monitor={monitor} />}
@@ -52,7 +52,7 @@ function Remedies({ monitor }: { monitor: Monitor }) {
           Add probe
         </a>
       )}
-      <a class="button" href={`${monitorHref(monitor.id)}/settings`}>
+      <a class="button" href={withQuery(`${monitorHref(monitor.id)}/settings`, route.params)}>
         Settings
       </a>
     </>

@@ -2,7 +2,7 @@
 import type { EscalationPolicy, MailSystem, Monitor } from '../api/resources.ts'
 import { Field, Group } from '../forms/fields.tsx'
 import { Form, useForm } from '../forms/form.tsx'
-import { monitorHref } from '../links.ts'
+import { monitorHref, withQuery } from '../links.ts'
 import { Confirm } from '../parts/dialog.tsx'
 import { Page } from '../parts/page.tsx'
 import { Loaded } from '../parts/panel.tsx'
@@ -12,11 +12,13 @@ import { Preview } from './preview.tsx'
 import { TargetFields } from './target-fields.tsx'
 
 export function MonitorSettings({ monitor }: { monitor: Monitor }) {
-  const { api, dispatch, reload, backHref } = useSession()
+  const { api, dispatch, reload, backHref, route } = useSession()
   const { id, name, kind } = monitor
   const onSaved = (changed: Monitor) => {
     dispatch({ type: 'monitors_loaded', monitors: [changed] })
-    location.assign(`${monitorHref(id)}${changed.decision === 'pending' ? '/install' : ''}`)
+    location.assign(
+      `${monitorHref(id)}${changed.decision === 'pending' ? withQuery('/install', route.params) : ''}`,
+    )
   }
   const remove = async () => {
     await api.send('DELETE', `/monitors/${id}`)

@@ -16,8 +16,11 @@ export function useFetchMonitor(id: string): () => Promise<void> {
   }
 }
 
-/** A monitor by its id; loads it if needed. */
-export function useMonitor(id: string): {
+/** A monitor by its id; loads it if it is `needed` and not there. */
+export function useMonitor(
+  id: string,
+  needed = true,
+): {
   monitor: Monitor | undefined
   loading: Loading<void>
   reload: () => void
@@ -29,7 +32,7 @@ export function useMonitor(id: string): {
   if (known !== undefined) last.current = known
   const [loading, reload] = useLoad(
     useFetchMonitor(id),
-    state.loaded && known === undefined ? `${id} ${state.loads}` : null,
+    needed && state.loaded && known === undefined ? `${id} ${state.loads}` : null,
   )
   return { monitor: known ?? (loading.state === 'failed' ? undefined : last.current), loading, reload }
 }

@@ -118,15 +118,7 @@ export function useLiveSession(opening: Opening): Session {
       onRefused: (error) => onRefused(error.message),
     })
   }, [api])
-  // A view may learn of a change before its event, which then brings nothing new.
-  const notUp = [...state.monitors.values()]
-    .map(standingOf)
-    .filter((standing) => standing !== 'up')
-    .sort()
-    .join()
-  useEffect(() => {
-    if (state.loaded) anew.current.count()
-  }, [notUp])
+  useRecount(state, anew.current.count)
   const { search = '', standing, customer } = routing.route.params
   const query = { search, customer, standing: standings.find((one) => one === standing) ?? null }
   return {
@@ -140,6 +132,18 @@ export function useLiveSession(opening: Opening): Session {
     mayAct: me.scope !== 'read',
     reload: () => anew.current.load(),
   }
+}
+
+/**
+ * A view may learn of a change before its event, which then brings nothing new. A load has its own counts.
+ */
+function useRecount({ monitors, loads }: State, recount: () => void): void {
+  const notUp = [...monitors.values()].map(standingOf).filter((standing) => standing !== 'up')
+  const counted = useRef(-1)
+  useEffect(() => {
+    if (counted.current === loads) recount()
+    counted.current = loads
+  }, [notUp.sort().join(), loads])
 }
 
 /** Loads at least as many monitors as were listed before, so that none vanishes while somebody reads. */

@@ -30,10 +30,10 @@ export function AuditLog() {
 const spoken = (name: string) =>
   name.replaceAll('_', ' ').replace(/^(api|sms)\b/, (word) => word.toUpperCase())
 
-function Line({ at, actor, action, object, detail }: AuditLine) {
+function Line({ at, actor, action, object, object_name, detail }: AuditLine) {
   const [kind = '', id = ''] = object.split(' ')
   const verb = action.split('.')[1] ?? action
-  const what = `${spoken(kind)} ${typeof detail.name === 'string' ? detail.name : `…${id.slice(-6)}`}`
+  const what = `${spoken(kind)} ${object_name ?? `…${id.slice(-6)}`}`
   const href = `#/${kind.replaceAll('_', '-').replace(/cy$/, 'cie')}s/${id}`
   return (
     <li>

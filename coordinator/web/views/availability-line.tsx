@@ -6,8 +6,8 @@ import { availabilityWords } from '../words/availability.ts'
 
 const meaning =
   'A range, because an outage begins and ends at unknown moments between two tests. ' +
-  'Time before the first test passed, maintenance, and time that could not be judged do not count. ' +
-  '“Not confirmed” means that every test failed, but too few healthy probes could agree on an outage.'
+  'Time before the first test passed, maintenance, pauses, and time that could not be judged do not ' +
+  'count. “Not confirmed” means that every test failed, but too few healthy probes could agree on an outage.'
 
 export function AvailabilityLine({ monitor }: { monitor: Monitor }) {
   const { api, state } = useSession()

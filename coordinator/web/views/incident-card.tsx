@@ -24,7 +24,7 @@ export function useIncidentMarks(incident: Incident): {
 } {
   const now = useNow()
   const { state } = useSession()
-  const { monitor } = useMonitor(incident.monitor_id)
+  const { monitor } = useMonitor(incident.monitor_id, incident.resolved_at === null)
   const recovery = recoveryOf(state, incident)
   const maintenance =
     monitor === undefined || incident.resolved_at !== null ? null : maintenanceMark(monitor, now)

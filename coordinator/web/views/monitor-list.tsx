@@ -188,7 +188,10 @@ function MonitorRow({ monitor }: { monitor: Monitor }) {
       </div>
       <div class="monitor-spark">
         <Spark results={results} acceptEcho={monitor.accept_echo} />
-        <DayBars monitor={monitor} seen={seen} />
+        <div class="days-row">
+          <span aria-hidden="true">30 d</span>
+          <DayBars monitor={monitor} seen={seen} />
+        </div>
       </div>
       {!monitor.pause && <VerdictChips verdicts={monitor.verdicts} kind={monitor.kind} />}
     </li>

@@ -1,5 +1,7 @@
 /** What to install on the mail system so that test mails come back. */
+
 import { useState } from 'preact/hooks'
+import { isLocal } from '../../core/readiness/commands.ts'
 import type { ResponderGuide } from '../api/resources.ts'
 import { CopyBlock } from '../parts/copy.tsx'
 import { Loaded, Panel } from '../parts/panel.tsx'
@@ -65,7 +67,7 @@ export function SystemSelect() {
 }
 
 export function Guide({ monitorId }: { monitorId: string }) {
-  const { api } = useSession()
+  const { api, publicUrl } = useSession()
   const system = useSystem()
   const loading = useLoad(
     () => api.get<ResponderGuide>(`/monitors/${encodeURIComponent(monitorId)}/responder?system=${system}`),
@@ -74,6 +76,12 @@ export function Guide({ monitorId }: { monitorId: string }) {
   return (
     <div class="guide">
       <SystemSelect />
+      {isLocal(publicUrl) && (
+        <p class="notice tone-warn">
+          These steps download from {publicUrl}, which no other machine can open. For a mail server elsewhere
+          the operator sets PUBLIC_URL first.
+        </p>
+      )}
       <Loaded of={loading} what="the steps">
         {(guide) => <Steps guide={guide} />}
       </Loaded>{' '}
