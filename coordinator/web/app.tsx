@@ -1,6 +1,6 @@
 /** API key ► session ► the view that the address names. */
 import type { ComponentChildren } from 'preact'
-import { useEffect, useRef, useState } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { browser, keptZone } from './browser.ts'
 import badIcon from './icons/bad.svg'
 import goodIcon from './icons/good.svg'
@@ -63,7 +63,7 @@ function Dashboard({ children, ...opening }: Opening & { children: ComponentChil
   // Whoever goes by keyboard or screen reader begins at the new page, and not where the old one was.
   const content = useRef<HTMLDivElement>(null)
   const focus = () => content.current?.focus({ preventScroll: true })
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (session.state.loaded && !content.current?.contains(document.activeElement)) focus()
   }, [place])
   useTab(session)

@@ -57,7 +57,8 @@ export function Navigation() {
   // On a phone they do not all fit.
   const bar = useRef<HTMLElement>(null)
   useEffect(() => {
-    bar.current?.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' })
+    const left = bar.current?.querySelector<HTMLElement>('[aria-current]')?.offsetLeft ?? 0
+    bar.current?.scrollTo(left - innerWidth / 3, 0)
   }, [route.collection])
   return (
     <nav ref={bar} class="sections" aria-label="Pages">

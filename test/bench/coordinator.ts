@@ -20,7 +20,7 @@ export async function startMeasured(main: string, ready: string, settings: Recor
   const printed: string[] = []
   const directory = temporaryDirectory()
   chmodSync(directory.path, 0o755)
-  const [port, usagePort] = [await freePort(), await freePort()]
+  const [port, usagePort] = [Number(settings.PORT ?? (await freePort())), await freePort()]
   const child = startChild({
     name: main,
     root: join(import.meta.dirname, '../..'),

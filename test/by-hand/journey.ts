@@ -301,6 +301,7 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
     await ann.page.locator('a.code').press('Enter')
     await ann.see('Incident opened')
     await ann.press('Probes', 'eu-1', 'Retire', 'Retire now')
+    await ann.see('Add probe')
     await ann.see(/^eu retired/)
     await ann.press('Overview')
     await ann.see('Nothing is watched yet')

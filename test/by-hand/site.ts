@@ -15,9 +15,11 @@ export type Site = Awaited<ReturnType<typeof startSite>>
 
 export async function startSite() {
   await Promise.all([buildWeb(), buildResponder()])
-  const ports = { eu: 0, us: 0, ap: 0, reference: 0, customer: 0 }
+  const ports = { web: 0, eu: 0, us: 0, ap: 0, reference: 0, customer: 0 }
   for (const name of Object.keys(ports)) Object.assign(ports, { [name]: await freePort() })
   const coordinator = await startCoordinator({
+    PORT: String(ports.web),
+    PUBLIC_URL: `http://mailscout.test:${ports.web}`,
     MAILSCOUT_REFERENCES: `scout@reference.example=127.0.0.1:${ports.reference}`,
     MAILSCOUT_OPERATOR_PHONE: '+61400000001',
   })

@@ -5,7 +5,12 @@ import { useAction, useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
 import { ActionFault, Empty, Loaded } from './panel.tsx'
 
-type Props = { title: string; about?: string; tools?: ComponentChildren; children?: ComponentChildren }
+type Props = {
+  title: string
+  about?: ComponentChildren
+  tools?: ComponentChildren
+  children?: ComponentChildren
+}
 
 export function Page({ title, about, tools, children }: Props) {
   return (

@@ -181,6 +181,7 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
   const href = useHref(of)
   const path = `/${of.path}/${encodeURIComponent(id)}`
   const [loading, reload] = useLoad(() => api.get<T>(path), path)
+  const customers = useCustomers()
   const [saved, setSaved] = useState(false)
   const status = useRef<HTMLParagraphElement>(null)
   if (loading.state !== 'ready')
@@ -192,6 +193,7 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
       </Page>
     )
   const item = loading.value
+  const owner = customers.find((customer) => customer.id === item.customer_id)
   const { verb, isDone } = of.deletion ?? { verb: 'Delete' }
   const remove = async () => {
     await api.send('DELETE', path)
@@ -209,6 +211,12 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
   return (
     <Page
       title={nameOf(item)}
+      about={
+        <>
+          {owner && `${owner.name} · `}
+          <of.Summary item={item} />
+        </>
+      }
       tools={
         !isDone?.(item) && (
           <Confirm button={verb} title={`${verb} ${nameOf(item)}?`} act={remove}>

@@ -25,7 +25,7 @@ export const customers: Collection<Customer> = {
   Fields: CustomerFields,
   Summary: ({ item }) => `${item.service_level}, ${monitorWords(item)}`,
   Extra: ({ item, reload }) => (
-    <Panel title={monitorWords(item)}>
+    <Panel title="Monitors">
       <div class="actions">
         <a class="button" href={withQuery('#/', { customer: item.id })}>
           Show monitors

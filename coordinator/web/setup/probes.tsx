@@ -50,7 +50,6 @@ function Extra({ item }: { item: Probe }) {
   return (
     <Panel
       title="State"
-      note={<Mark mark={probeMark(probe.state)} />}
       tools={
         <Confirm button="Enrol anew" title={`Enrol ${item.name} anew?`} act={enrol}>
           <p>

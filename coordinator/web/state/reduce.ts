@@ -44,6 +44,8 @@ export function reduce(state: State, action: Action): State {
     }
     case 'monitors_loaded':
       return { ...state, monitors: withAll(state.monitors, action.monitors) }
+    case 'monitor_deleted':
+      return { ...state, monitors: new Map([...state.monitors].filter(([id]) => id !== action.id)) }
     case 'results_loaded':
       return { ...state, results: withResults(state.results, action.monitorId, action.results) }
     case 'incidents_loaded':

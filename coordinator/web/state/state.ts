@@ -67,6 +67,7 @@ export type Action =
   | { type: 'list_continued'; page: MonitorPage }
   /** For a view that shows them, whether listed or not. */
   | { type: 'monitors_loaded'; monitors: readonly Monitor[] }
+  | { type: 'monitor_deleted'; id: string }
   | { type: 'results_loaded'; monitorId: string; results: readonly Result[] }
   | { type: 'incidents_loaded'; incidents: readonly Incident[] }
   | { type: 'pages_loaded'; pages: readonly Page[] }

@@ -30,6 +30,12 @@ export function AuditLog() {
 const spoken = (name: string) =>
   name.replaceAll('_', ' ').replace(/^(api|sms)\b/, (word) => word.toUpperCase())
 
+const irregular: Record<string, string> = {
+  send: 'sent',
+  enrolment_token: 'made a new token for',
+  call_next: 'had the next person called for',
+}
+
 function Line({ at, actor, action, object, object_name, detail }: AuditLine) {
   const [kind = '', id = ''] = object.split(' ')
   const verb = action.split('.')[1] ?? action
@@ -38,7 +44,7 @@ function Line({ at, actor, action, object, object_name, detail }: AuditLine) {
   return (
     <li>
       <div>
-        <strong>{actor}</strong> {verb.includes('_') ? `· ${spoken(verb)} ·` : verb.replace(/e?$/, 'ed')}{' '}
+        <strong>{actor}</strong> {irregular[verb] ?? verb.replace(/e?$/, 'ed')}{' '}
         {verb === 'delete' || kind === 'sms_test' ? what : <a href={href}>{what}</a>}
         {Object.keys(detail).length > 0 && (
           <details class="quiet">
