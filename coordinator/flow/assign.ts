@@ -1,8 +1,7 @@
 /** Giving monitors to their probes (core/fleet/succession.ts), many in each statement. */
 import { jobStartMsMax } from '../../common/limits.ts'
 import { uuidv7 } from '../../common/runtime.ts'
-import { sha256 } from '../../common/wire/keys.ts'
-import { type ProbeCandidate, succession } from '../core/fleet/succession.ts'
+import { succession } from '../core/fleet/succession.ts'
 import { announce, announceAll } from '../store/announce.ts'
 import {
   type ChangedOrder,
@@ -30,7 +29,7 @@ export async function assignNext({ database, runtime, logger }: DatabaseContext)
   return await database.system.begin(async (sql) => {
     const monitors = await claimMonitorsToAssign(sql, monitorsAtOnce)
     if (monitors.length === 0) return false
-    const probes = await readCandidates(sql)
+    const { probes, mark } = await readCandidates(sql)
     const standing = await readStanding(sql, monitors)
     const planned = monitors.map((monitor) => {
       const { customer_id, generation, plan } = monitor
@@ -56,7 +55,7 @@ export async function assignNext({ database, runtime, logger }: DatabaseContext)
       ...(await insertAssignments(sql, given)),
       ...(await endAssignments(sql, ended)),
     ])
-    await setAssigned(sql, planned, markOf(probes))
+    await setAssigned(sql, planned, mark)
 
     const changed = planned.filter(({ given, ended }) => given.length + ended.length > 0)
     for (const { monitor_id, generation, given, ended } of changed) {
@@ -73,10 +72,6 @@ export async function assignNext({ database, runtime, logger }: DatabaseContext)
   })
 }
 
-/** Changes whenever other vantages could be chosen. */
-const markOf = (probes: readonly ProbeCandidate[]): string =>
-  sha256(JSON.stringify(probes.filter(({ healthy }) => healthy)))
-
 async function announceOrders(sql: Sql, changed: readonly ChangedOrder[]): Promise<void> {
   for (const [probe_id, its] of Map.groupBy(changed, ({ probe_id }) => probe_id))
     await announce(sql, 'probe', {
@@ -87,8 +82,7 @@ async function announceOrders(sql: Sql, changed: readonly ChangedOrder[]): Promi
 
 /** Looks for monitors that should be assigned anew: too few vantages, or a lost one that can be replaced. */
 export async function reviewAssignments({ database: { system } }: DatabaseContext): Promise<void> {
-  const waiting =
-    (await reassignShort(system, markOf(await readCandidates(system)))) + (await reassignLost(system))
+  const waiting = (await reassignShort(system)) + (await reassignLost(system))
   if (waiting > 0) await announce(system, 'assign')
   await system.begin(async (sql) => announceOrders(sql, await withdrawEnded(sql)))
 }

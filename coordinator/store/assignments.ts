@@ -1,8 +1,10 @@
 /** Who tests what, now and before. */
+
 import type { Assignment } from '../../common/wire/assignment.ts'
 import type { MonitorToAssign, ProbeCandidate, StandingAssignment } from '../core/fleet/succession.ts'
 import { type Due, earliestDue } from './clock.ts'
 import type { Sql } from './connection.ts'
+import { only } from './listing.ts'
 import { planColumns } from './monitors.ts'
 import { isConnected, isLost } from './probes.ts'
 
@@ -31,12 +33,20 @@ export const nextAssignmentDue = (sql: Sql): Promise<Due | null> =>
   earliestDue(sql, sql`assign_at`, sql`monitors where assign_at is not null`)
 
 /** Every probe that has enrolled and is not retired; healthy means connected within the last minute. */
-export function readCandidates(sql: Sql): Promise<ProbeCandidate[]> {
-  return sql<ProbeCandidate[]>`
-    select id as probe_id, version, region, asn, split_part(return_address, '@', 2) as return_domain,
-      coalesce(last_seen_at > now() - interval '60 seconds', false) as healthy
-    from probes where enrolled_at is not null and retired_at is null order by id`
-}
+const candidates = (sql: Sql) => sql`(
+  select id as probe_id, version, region, asn, split_part(return_address, '@', 2) as return_domain,
+    coalesce(last_seen_at > now() - interval '60 seconds', false) as healthy
+  from probes where enrolled_at is not null and retired_at is null) c`
+
+/** Changes whenever other vantages could be chosen. */
+const markOf = (sql: Sql) => sql`md5(concat(array_agg(c order by probe_id) filter (where healthy)))`
+
+export const readCandidates = async (sql: Sql) =>
+  only(
+    await sql<{ probes: ProbeCandidate[]; mark: string }[]>`
+      select coalesce(json_agg(c order by probe_id), '[]') as probes, ${markOf(sql)} as mark
+      from ${candidates(sql)}`,
+  )
 
 /** By monitor. */
 export async function readStanding(
@@ -95,8 +105,11 @@ export const withdrawEnded = (sql: Sql): Promise<ChangedOrder[]> =>
       limit ${reviewedMax}))
     returning probe_id, spot`
 
-/** Monitors that were short of vantages among other probes than these. */
-export async function reassignShort(sql: Sql, among: string): Promise<number> {
+/** Monitors that were short of vantages among other probes than there are now. */
+export async function reassignShort(sql: Sql): Promise<number> {
+  const { among } = only(
+    await sql<{ among: string }[]>`select ${markOf(sql)} as among from ${candidates(sql)}`,
+  )
   const { count } = await sql`
     update monitors set assign_at = least(assign_at, now()), short_among = null
     where id = any(array(
