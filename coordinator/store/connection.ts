@@ -30,6 +30,7 @@ export type DatabaseAddress =
   | { readonly host: string; readonly port: number; readonly user: string; readonly database: string }
 
 export type Session = {
+  /** For single statements, and as many again for transactions. With 1, both share it. */
   connectionsMax: number
   /** What `pg_stat_activity` shows. */
   name: string
@@ -68,8 +69,15 @@ export function connect(address: DatabaseAddress, session: Session): SqlPool {
       ...(session.customer === undefined ? {} : { 'app.customer': session.customer }),
     },
   }
-  const pool = typeof address === 'string' ? postgres(address, options) : postgres({ ...options, ...address })
-  return Object.assign(pool, { begin: careful(pool.begin) })
+  const open = () =>
+    typeof address === 'string' ? postgres(address, options) : postgres({ ...options, ...address })
+  const pool = open()
+  // postgres.js 3.4.9 does not reserve the connection for a `begin` that fills its pipeline. That transaction
+  // would stay open, and swallow the statements of others. In a pool of its own no `begin` has any ahead.
+  const transactions = session.connectionsMax === 1 ? pool : open()
+  const ends = [...new Set([pool.end, transactions.end])]
+  const end: SqlPool['end'] = async (how) => void (await Promise.all(ends.map((one) => one(how))))
+  return Object.assign(pool, { begin: careful(transactions.begin), end })
 }
 
 /** The object identifiers of PostgreSQL's own types (pg_type.dat) never change. */

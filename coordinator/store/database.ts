@@ -113,7 +113,7 @@ function assemble({ address, runtime, ...limits }: DatabaseOptions, systemRole: 
     name: 'system',
     role: systemRole,
     customer: '*',
-    connectionsMax: limits.systemConnectionsMax ?? 10,
+    connectionsMax: limits.systemConnectionsMax ?? 7,
     statementMsMax: systemStatementMsMax,
   })
   const customers = connect(address, {

@@ -5,10 +5,12 @@
 import { once } from 'node:events'
 import { WebSocket } from 'ws'
 import { startCoordinator, startMeasured, type Usage } from './coordinator.ts'
-import type { Row } from './report.ts'
+import { median, type Row } from './report.ts'
 import { type Enrolled, enrolProbes, SimulatedProbe } from './simulated-probe.ts'
 
 const [warmUps, counted, atOnce] = [2000, 8000, 10]
+/** Both figures differ by a tenth from run to run. */
+const runs = 5
 
 async function kibEach(
   name: string,
@@ -26,7 +28,7 @@ async function kibEach(
   return each('rss')
 }
 
-export async function benchConnectionMemory(): Promise<Row> {
+async function measure() {
   const bare = await startMeasured('test/bench/inside/bare-ws.ts', 'ready')
   const floor = await kibEach('ws', bare.usage, async () => {
     const socket = new WebSocket(`ws://127.0.0.1:${bare.port}`)
@@ -38,6 +40,17 @@ export async function benchConnectionMemory(): Promise<Row> {
   const probes = await admin.begin((sql) => enrolProbes(sql, warmUps + counted))
   const open = () => new SimulatedProbe(probes.pop() as Enrolled, port).connected
   const ours = await kibEach('the coordinator', usage, open).finally(stop)
+  return { ours, floor }
+}
+
+export async function benchConnectionMemory(): Promise<Row> {
+  const pairs = []
+  for (let run = 0; run < runs; run++) pairs.push(await measure())
+  console.error(
+    'probe-connection-memory:',
+    pairs.map(({ ours, floor }) => (ours / floor).toFixed(2)).join(', '),
+  )
+  const [ours, floor] = [median(pairs.map((pair) => pair.ours)), median(pairs.map((pair) => pair.floor))]
   const ratio = ours / floor
   return {
     row: 'probe-connection-memory',
@@ -47,6 +60,6 @@ export async function benchConnectionMemory(): Promise<Row> {
     goal: 'at most 1.5 times',
     met: ratio <= 1.5,
     unit: 'KiB',
-    runs: 1,
+    runs,
   }
 }

@@ -85,3 +85,21 @@ test('a transaction that fails by itself is rolled back, and its error is the on
   await expect(transaction).rejects.toThrow('changed my mind')
   expect(await own.admin`select mark from marks where mark = 'rolled back'`).toEqual([])
 })
+
+test('a transaction that begins behind a full pipeline takes no other statement with it', async () => {
+  const pool = connect(own.address, {
+    connectionsMax: 2,
+    name: 'busy',
+    statementMsMax: 10_000,
+    lockMsMax: 10_000,
+  })
+  onTestFinished(() => pool.end({ timeout: 1 }))
+  const reads = (count: number) => Array.from({ length: count }, () => pool`select 1`.execute())
+  await Promise.all(reads(10))
+  // postgres.js sends a hundred ahead on each connection.
+  for (const ahead of [199, 200, 201]) {
+    await Promise.all([...reads(ahead), pool.begin((sql) => mark(sql, 'busy'))])
+    await Promise.all([mark(pool, 'busy'), mark(pool, 'busy')])
+  }
+  expect(await own.admin`select from marks where mark = 'busy'`).toHaveLength(9)
+})
