@@ -1,7 +1,7 @@
 import { errorMessage } from '../../common/errors.ts'
 import { heartbeatMs, linkSilenceMsMax, manifestRenewMs } from '../../common/limits.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
-import { touchSession } from '../store/probe-link.ts'
+import { touchSessions } from '../store/probe-link.ts'
 import { closeCodes } from './close-codes.ts'
 import type { HubContext, Session } from './context.ts'
 import { currentCertificate } from './handshake.ts'
@@ -15,29 +15,42 @@ export function keepAlive(context: HubContext, sockets: ReadonlySet<ProbeSocket>
   const { logger, runtime } = context
   const look = () => {
     const nowMs = runtime.monotonicMs()
-    for (const socket of sockets) {
-      if (nowMs - socket.beatMs < heartbeatMs) continue
-      socket.beatMs = nowMs
-      beat(context, socket, nowMs).catch((error: unknown) =>
-        logger.error({ err: error }, `heartbeat: ${errorMessage(error)}`),
-      )
-    }
+    const due = [...sockets.values().filter(({ beatMs }) => nowMs - beatMs >= heartbeatMs)]
+    beat(context, due, nowMs).catch((error: unknown) =>
+      logger.error({ err: error }, `heartbeat: ${errorMessage(error)}`),
+    )
     cancel = runtime.setTimer(lookMs, look)
   }
   let cancel = runtime.setTimer(lookMs, look)
   return () => cancel()
 }
 
-async function beat(context: HubContext, socket: ProbeSocket, nowMs: number): Promise<void> {
-  const { session, heardMs, renewedMs } = socket
-  // Whoever has not proved its identity by its first beat is cut off.
-  if (session === null || nowMs - heardMs > linkSilenceMsMax) return socket.terminate()
-  socket.ping()
-  const ours = await touchSession(context.database.system, session.probe.id, session.id, nowMs - heardMs)
-  if (!ours) return socket.close(closeCodes.superseded, 'a newer session has taken over')
-  if (nowMs - renewedMs <= manifestRenewMs) return
-  socket.renewedMs = nowMs
-  await renew(context, session)
+/** One statement for all of them: one each would crowd out other work where there are thousands. */
+async function beat(context: HubContext, due: ProbeSocket[], nowMs: number): Promise<void> {
+  const alive: [ProbeSocket, Session][] = []
+  for (const socket of due) {
+    socket.beatMs = nowMs
+    // Whoever has not proved its identity by its first beat is cut off.
+    if (socket.session === null || nowMs - socket.heardMs > linkSilenceMsMax) socket.terminate()
+    else alive.push([socket, socket.session])
+  }
+  if (alive.length === 0) return
+  for (const [socket] of alive) socket.ping()
+  const heard = alive.map(([{ heardMs }, { id, probe }]) => ({
+    id,
+    probe_id: probe.id,
+    silent_ms: nowMs - heardMs,
+  }))
+  const ours = await touchSessions(context.database.system, heard)
+  const renewals: Promise<void>[] = []
+  for (const [socket, session] of alive) {
+    if (!ours.has(session.id)) socket.close(closeCodes.superseded, 'a newer session has taken over')
+    else if (nowMs - socket.renewedMs > manifestRenewMs) {
+      socket.renewedMs = nowMs
+      renewals.push(renew(context, session))
+    }
+  }
+  await Promise.all(renewals)
 }
 
 async function renew(context: HubContext, session: Session): Promise<void> {

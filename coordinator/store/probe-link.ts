@@ -79,17 +79,17 @@ export async function openSession(
     where id = ${probeId}`
 }
 
-/** Notes that the probe was last heard `silentMs` ago; false if a newer session has replaced this one. */
-export async function touchSession(
+/** Notes how long ago each probe was last heard. Returns the sessions that no newer one has replaced. */
+export async function touchSessions(
   sql: Sql,
-  probeId: string,
-  sessionId: string,
-  silentMs: number,
-): Promise<boolean> {
-  const { count } = await sql`
-    update probes set last_seen_at = greatest(last_seen_at, now() - ${silentMs} * interval '1 millisecond')
-    where id = ${probeId} and session_id = ${sessionId}`
-  return count > 0
+  heard: { probe_id: string; id: string; silent_ms: number }[],
+): Promise<Set<string>> {
+  const rows = await sql<{ id: string }[]>`
+    update probes p set last_seen_at = greatest(last_seen_at, now() - silent_ms * interval '1 millisecond')
+    from jsonb_to_recordset(${sql.json(heard)}) as h (probe_id uuid, id uuid, silent_ms float8)
+    where p.id = h.probe_id and p.session_id = h.id
+    returning h.id`
+  return new Set(rows.map(({ id }) => id))
 }
 
 export async function saveHealth(sql: Sql, probeId: string, health: Health): Promise<void> {

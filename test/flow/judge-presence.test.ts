@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { loadEvidence } from '../../coordinator/store/evidence.ts'
 import { claimDueMonitor } from '../../coordinator/store/judging.ts'
-import { beat, touchSession } from '../../coordinator/store/probe-link.ts'
+import { beat, touchSessions } from '../../coordinator/store/probe-link.ts'
 import { freshDatabase, type TestDatabase } from '../support/database.ts'
 import { newId, WatchedMonitor } from '../support/watched-monitor.ts'
 
@@ -52,6 +52,9 @@ describe('observing', () => {
 })
 
 describe('a probe', () => {
+  const touch = async (id: string, silent_ms: number) =>
+    (await touchSessions(own.database.system, [{ probe_id: monitor.probe('eu').id, id, silent_ms }])).has(id)
+
   const session = newId()
   const lost = async () => (await evidence()).vantages.find(({ region }) => region === 'eu')?.lost
   const heard = (agoS: number) =>
@@ -61,17 +64,17 @@ describe('a probe', () => {
 
   test('is lost a minute after it was last heard, however long its link looks open', async () => {
     await heard(90)
-    expect(await touchSession(own.database.system, monitor.probe('eu').id, session, 70_000)).toBe(true)
+    expect(await touch(session, 70_000)).toBe(true)
     expect(await lost()).toBe(true)
-    await touchSession(own.database.system, monitor.probe('eu').id, session, 1_000)
+    await touch(session, 1_000)
     expect(await lost()).toBe(false)
-    await touchSession(own.database.system, monitor.probe('eu').id, session, 70_000)
+    await touch(session, 70_000)
     expect(await lost()).toBe(false)
   })
 
   test('is not touched by a session that another has superseded', async () => {
     await heard(90)
-    expect(await touchSession(own.database.system, monitor.probe('eu').id, newId(), 0)).toBe(false)
+    expect(await touch(newId(), 0)).toBe(false)
     expect(await lost()).toBe(true)
   })
 })
