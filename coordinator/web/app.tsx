@@ -43,6 +43,7 @@ export function App() {
         key={`${round} ${me.key_id}`}
         me={me}
         publicUrl={public_url}
+        phonesRing={phones_ring}
         zone={zone}
         onRead={onRead}
         onRefused={begin}

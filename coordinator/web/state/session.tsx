@@ -19,6 +19,7 @@ import { type Action, initialState, type Picture, type State } from './state.ts'
 export type Opening = {
   me: Me
   publicUrl: string
+  phonesRing: boolean
   zone: Zone
   /** With each load: another tab may have signed in, or a gateway have been set. */
   onRead: (entrance: Entrance) => void

@@ -17,7 +17,7 @@ export function ReadinessList() {
 }
 
 function Loaded() {
-  const { api } = useSession()
+  const { api, phonesRing } = useSession()
   const now = useNow()
   const [loading, reload] = useLoad(
     () => api.get<Readiness>('/readiness'),
@@ -37,7 +37,7 @@ function Loaded() {
         <summary>
           <span class="mark tone-good">
             <StateShape shape={mark.shape} />
-            {readinessHeadline(known.current)}
+            {phonesRing ? readinessHeadline(known.current) : 'Ready for a trial: SMS appear in the terminal'}
           </span>
         </summary>
         <WellItems items={well} />
