@@ -143,7 +143,13 @@ export const JobCause = literals('confirm', 'open', 'test_now', 'routes')
 export type JobCause = Static<typeof JobCause>
 
 /** A one-off order. It must start before the document's `exp`. */
-export const Job = strict({ id: Uuid, cause: JobCause, plan: TestPlan })
+export const Job = strict({
+  id: Uuid,
+  cause: JobCause,
+  plan: TestPlan,
+  /** Another location has logged in since this one failed: end the back-off. Capability `login_backoff`. */
+  retry_login: Type.Optional(Type.Literal(true)),
+})
 export type Job = Static<typeof Job>
 
 /** Where a control trip goes. */

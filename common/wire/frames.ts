@@ -23,6 +23,7 @@
 import { type Static, type TSchema, Type } from 'typebox'
 import { MailscoutError } from '../errors.ts'
 import { frameBytesMax } from '../limits.ts'
+import { CapabilityNames } from './capabilities.ts'
 import { Progress } from './results.ts'
 import {
   CompactJws,
@@ -57,7 +58,8 @@ export const probeFrames = {
     version: Version,
     boot_id: Type.String({ maxLength: 64 }),
   }),
-  prove: frame('prove', { proof: CompactJws }),
+  /** `capabilities` only if the challenge had some. */
+  prove: frame('prove', { proof: CompactJws, capabilities: Type.Optional(CapabilityNames) }),
   want_pages: frame('want_pages', { hashes: Type.Array(Thumbprint, { maxItems: 10_000 }) }),
   applied: frame('applied', { manifest_version: Type.Integer({ minimum: 1 }) }),
   batch: frame('batch', { id: Uuid, batch: CompactJws }),
@@ -75,7 +77,13 @@ export const coordinatorFrames = {
     return_address: MailAddress,
     certificate: ProbeCertificate,
   }),
-  challenge: frame('challenge', { nonce: Nonce, coordinator_certificate: CompactJws, proof: CompactJws }),
+  /** `capabilities` only for probes that know the member (knows.ts). */
+  challenge: frame('challenge', {
+    nonce: Nonce,
+    coordinator_certificate: CompactJws,
+    proof: CompactJws,
+    capabilities: Type.Optional(CapabilityNames),
+  }),
   /** `version` only for probes that know it (knows.ts): older ones refuse unknown members. */
   welcome: frame('welcome', {
     server_time: TimeMs,

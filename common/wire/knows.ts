@@ -19,6 +19,9 @@ export const knowsMembersOf02 = (version: string | undefined): boolean => isFrom
 /** Whether a coordinator of this version gives out passwords: it knows the frame `want_secrets`. */
 export const knowsSecrets = (version: string | undefined): boolean => isFrom(version, [0, 2])
 
+/** Whether a probe of this version accepts `capabilities` in the challenge. Later additions use those. */
+export const knowsCapabilities = (version: string | undefined): boolean => isFrom(version, [0, 3])
+
 /** Whether a probe of this version can carry out the plan. */
 export const knowsPlan = (version: string | undefined, plan: Pick<TestPlan, 'kind' | 'target'>): boolean =>
   isFrom(version, [0, 2]) || (isOfKind(plan, 'roundtrip') && !isAddressLiteral(plan.target.address))

@@ -108,6 +108,13 @@ export const ResultDetail = strict({
   findings: Type.Optional(Type.Array(Finding, { maxItems: 3 })),
   /** Left out for a coordinator that does not know it. */
   certificate: Type.Optional(Certificate),
+  /**
+   * Of a `not_run`: the server answered, but no login was tried or allowed. `backoff`: after a failed login.
+   * `delay`: the server limits how often one may log in (RFC 2449 §6.5). Capability `login_backoff`.
+   */
+  login_skipped: Type.Optional(literals('backoff', 'delay')),
+  /** The least time between two logins, as the server announces it. Capability `login_backoff`. */
+  login_delay_s: Type.Optional(Type.Integer({ minimum: 1, maximum: 86_400 })),
 })
 export type ResultDetail = Static<typeof ResultDetail>
 

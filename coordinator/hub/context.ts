@@ -1,6 +1,7 @@
 /** What the probe link works with, and the session of a probe. */
 import type { WebSocket } from 'ws'
 import type { Reference } from '../../common/wire/assignment.ts'
+import type { Capabilities } from '../../common/wire/capabilities.ts'
 import type { CoordinatorFrame } from '../../common/wire/frames.ts'
 import type { DatabaseContext } from '../flow/context.ts'
 import type { CoordinatorKeys } from '../keys.ts'
@@ -22,6 +23,8 @@ export type Session = {
   probe: LinkedProbe
   /** Of its program. */
   version: string
+  /** Those that both sides understand. */
+  capabilities: Capabilities
   socket: Pick<WebSocket, 'close'> & { sendFrame(frame: CoordinatorFrame): void }
   /** Of the last manifest. The probe asks for the pages that it lacks. */
   shelves: readonly Shelf[]

@@ -5,9 +5,11 @@
 import { MailscoutError } from '../../common/errors.ts'
 import { batchAgeMsMax, certificateRenewMs, clockToleranceMs } from '../../common/limits.ts'
 import { publicKeyFromX, thumbprint } from '../../common/mail/jws.ts'
+import { capabilities } from '../../common/wire/capabilities.ts'
 import { readEnrolmentToken } from '../../common/wire/enrolment-token.ts'
 import { type CoordinatorFrame, type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { sha256 } from '../../common/wire/keys.ts'
+import { knowsCapabilities } from '../../common/wire/knows.ts'
 import { datedAheadMs, type OpenOptions, open, seal } from '../../common/wire/seal.ts'
 import { announce } from '../store/announce.ts'
 import type { Sql } from '../store/connection.ts'
@@ -108,6 +110,7 @@ export async function challenge(
       nonce,
       coordinator_certificate: await keys.certificate(),
       proof,
+      ...(knowsCapabilities(frame.version) ? { capabilities: [...capabilities] } : {}),
     },
   }
 }

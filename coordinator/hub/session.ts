@@ -2,6 +2,7 @@
 
 import { type ErrorCode, MailscoutError } from '../../common/errors.ts'
 import { uuidv7 } from '../../common/runtime.ts'
+import { type Capabilities, sharedCapabilities } from '../../common/wire/capabilities.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { knowsMembersOf02 } from '../../common/wire/knows.ts'
 import { open } from '../../common/wire/seal.ts'
@@ -35,7 +36,12 @@ export async function receive(context: HubContext, connection: Connection, frame
   if (frame.type === 'prove' && challenged !== null) {
     await checkProof(context, challenged, frame)
     connection.challenged = null
-    connection.session = await welcome(context, challenged, connection)
+    connection.session = await welcome(
+      context,
+      challenged,
+      sharedCapabilities(frame.capabilities),
+      connection,
+    )
     connection.opened(connection.session)
     return await sendJobs(context, connection.session)
   }
@@ -45,6 +51,7 @@ export async function receive(context: HubContext, connection: Connection, frame
 async function welcome(
   context: HubContext,
   { probe, version }: Challenged,
+  capabilities: Capabilities,
   socket: Session['socket'],
 ): Promise<Session> {
   const { database, runtime, coordinatorId } = context
@@ -52,6 +59,7 @@ async function welcome(
     id: uuidv7(runtime),
     probe,
     version,
+    capabilities,
     socket,
     shelves: [],
     manifestVersion: 0,

@@ -1,6 +1,8 @@
 /** From the rows of the spool to the body of a batch. Pure. */
 import { isMailscoutError } from '../../common/errors.ts'
+import type { Capabilities } from '../../common/wire/capabilities.ts'
 import type { ResultBatch } from '../../common/wire/documents.ts'
+import { knowsMembersOf02 } from '../../common/wire/knows.ts'
 import {
   ControlTrip,
   LateReturn,
@@ -42,13 +44,25 @@ export function sortRecords(records: readonly SpooledRecord[]): SortedRecords {
   return { body, seqs, malformed }
 }
 
-/** For a coordinator of version 0.1, which refuses a batch with members that it does not know. */
-export const asOf01 = ({
-  results,
-  controls,
-  routes,
-  ...body
-}: SortedRecords['body']): SortedRecords['body'] => ({
+/** The coordinator of a session. */
+export type Receiver = { version: string | undefined; capabilities: Capabilities }
+
+/** Leaves out the members that this coordinator does not know, because it would reject the whole batch. */
+export function understoodBy(
+  { version, capabilities }: Receiver,
+  body: SortedRecords['body'],
+): SortedRecords['body'] {
+  const known = knowsMembersOf02(version) ? body : asOf01(body)
+  if (capabilities.includes('login_backoff')) return known
+  return { ...known, results: known.results.map(withoutLoginDetail) }
+}
+
+function withoutLoginDetail(result: TestResult): TestResult {
+  const { login_skipped: _, login_delay_s: __, ...detail } = result.detail
+  return { ...result, detail }
+}
+
+const asOf01 = ({ results, controls, routes, ...body }: SortedRecords['body']): SortedRecords['body'] => ({
   ...body,
   results: results.map(({ reached: _, ...result }) => withKnownDetail(result)),
   controls: controls.map(({ reached: _, ...trip }) => trip),

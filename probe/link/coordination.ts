@@ -7,6 +7,7 @@
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { Job } from '../../common/wire/assignment.ts'
+import type { Capabilities } from '../../common/wire/capabilities.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
 import { knowsMembersOf02 } from '../../common/wire/knows.ts'
 import type { Health, Progress } from '../../common/wire/results.ts'
@@ -108,9 +109,9 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     orders.abandon()
     secrets.closed()
   }
-  const opened = (coordinatorVersion: string | undefined): void => {
+  const opened = (coordinatorVersion: string | undefined, capabilities: Capabilities): void => {
     hearsProgress = knowsMembersOf02(coordinatorVersion)
-    reporter.opened(coordinatorVersion)
+    reporter.opened(coordinatorVersion, capabilities)
     secrets.opened(coordinatorVersion)
   }
   const handlers = { opened, closed, frame }

@@ -7,6 +7,7 @@
 import { type ErrorCode, isMailscoutError, type MailscoutError } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import { type Runtime, randomFraction } from '../../common/runtime.ts'
+import type { Capabilities } from '../../common/wire/capabilities.ts'
 import {
   type CoordinatorFrame,
   type ProbeFrame,
@@ -25,7 +26,7 @@ const greetingMsMax = 15_000
 
 export type LinkHandlers = {
   /** A session is open; its welcome follows. `version` is the coordinator's, if it tells it. */
-  opened(version: string | undefined): void
+  opened(version: string | undefined, capabilities: Capabilities): void
   /** The open session has ended. */
   closed(): void
   /** One frame of an open session. If this throws a coded error, the coordinator is sent an error frame. */
@@ -46,6 +47,7 @@ type Session = {
   address: string
   socket: Socket
   state: SessionState
+  capabilities: Capabilities
   openedMs: number | undefined
   end: ErrorCode
 }
@@ -115,6 +117,7 @@ export class Link {
       address,
       socket,
       state: { phase: 'greeting', nonce: '' },
+      capabilities: [],
       openedMs: undefined,
       end: 'LINK_LOST',
     }
@@ -154,13 +157,14 @@ export class Link {
     const { runtime, logger, handlers } = this.#options
     const opens = session.state.phase !== 'open' && next.state.phase === 'open'
     session.state = next.state
+    session.capabilities = next.capabilities ?? session.capabilities
     if (next.send !== undefined) session.socket.send(writeFrame(next.send))
     if (!opens) return
     this.#cancelTimer()
     session.openedMs = runtime.monotonicMs()
     this.#trouble = undefined
     logger.info({ coordinator: session.address }, 'session open: the coordinator has proved itself')
-    handlers.opened(next.deliver?.type === 'welcome' ? next.deliver.version : undefined)
+    handlers.opened(next.deliver?.type === 'welcome' ? next.deliver.version : undefined, session.capabilities)
   }
 
   /** In an open session a fault concerns one frame. Before that, it concerns the coordinator itself. */

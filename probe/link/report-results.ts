@@ -10,11 +10,11 @@
 import { resultsPerBatchMax } from '../../common/limits.ts'
 import type { Logger } from '../../common/log.ts'
 import { type Runtime, uuidv7 } from '../../common/runtime.ts'
+import type { Capabilities } from '../../common/wire/capabilities.ts'
 import { type CoordinatorFrame, type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
-import { knowsMembersOf02 } from '../../common/wire/knows.ts'
 import type { Health } from '../../common/wire/results.ts'
 import { seal } from '../../common/wire/seal.ts'
-import { asOf01, sortRecords } from './batch.ts'
+import { type Receiver, sortRecords, understoodBy } from './batch.ts'
 import type { Identity } from './identity.ts'
 import type { Spool } from './spool.ts'
 
@@ -47,7 +47,7 @@ export class Reporter {
   readonly #options: ReporterOptions
   readonly #inFlight = new Map<string, Batch>()
   /** The open session: a new object each time, so that work left over from the last one is recognised. */
-  #session: { knowsMembersOf02: boolean } | undefined
+  #session: Receiver | undefined
   /** Everything up to here has been sent in this session. */
   #sentSeq = 0
   #healthDue = false
@@ -81,9 +81,9 @@ export class Reporter {
   }
 
   /** A session is open: sends again whatever the last one left without an answer, and our health with it. */
-  opened(coordinatorVersion: string | undefined): void {
+  opened(version: string | undefined, capabilities: Capabilities = []): void {
     this.closed()
-    this.#session = { knowsMembersOf02: knowsMembersOf02(coordinatorVersion) }
+    this.#session = { version, capabilities }
     this.#healthDue = true
     void this.#pump()
   }
@@ -154,7 +154,7 @@ export class Reporter {
     const id = uuidv7(runtime)
     const batch = await seal(
       'result_batch',
-      { boot_id: runtime.bootId, health: health(), ...(session.knowsMembersOf02 ? body : asOf01(body)) },
+      { boot_id: runtime.bootId, health: health(), ...understoodBy(session, body) },
       {
         key: identity.keyPair,
         issuer: identity.probeId,

@@ -8,6 +8,7 @@
  * nonce.
  */
 import { type ErrorCode, errorCodes, MailscoutError } from '../../common/errors.ts'
+import { type Capabilities, capabilities, sharedCapabilities } from '../../common/wire/capabilities.ts'
 import { type CoordinatorFrame, type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { open, seal } from '../../common/wire/seal.ts'
 import { type CertifiedKey, verifyCoordinatorCertificate } from './coordinator-keys.ts'
@@ -27,6 +28,8 @@ export type Step = {
   deliver?: Delivery
   /** The certificate of the coordinator that has just proved itself. */
   coordinatorCertificate?: string
+  /** What that coordinator and this probe both understand. */
+  capabilities?: Capabilities
 }
 
 type Self = Pick<Identity, 'probeId' | 'keyPair' | 'root' | 'installation'>
@@ -67,10 +70,13 @@ async function answerChallenge(
     { nonce: frame.nonce },
     { key: self.keyPair, issuer: self.probeId, audience: self.installation, issuedAtMs: nowMs },
   )
+  // An older coordinator rejects a frame with a member that it does not know.
+  const announced = frame.capabilities === undefined ? {} : { capabilities: [...capabilities] }
   return {
     state: { phase: 'proving' },
-    send: { v: wireVersion, type: 'prove', proof },
+    send: { v: wireVersion, type: 'prove', proof, ...announced },
     coordinatorCertificate: frame.coordinator_certificate,
+    capabilities: sharedCapabilities(frame.capabilities),
   }
 }
 

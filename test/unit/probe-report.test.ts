@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { secondMs } from '../../common/durations.ts'
+import type { Capabilities } from '../../common/wire/capabilities.ts'
 import type { ResultBatch } from '../../common/wire/documents.ts'
 import { type ProbeFrame, readProbeFrame, writeFrame } from '../../common/wire/frames.ts'
 import { createKeyPair } from '../../common/wire/keys.ts'
@@ -150,6 +151,18 @@ describe('reporting', () => {
     reporter.opened(version)
     runtime.advance(20)
     expect((await sent()).body.results).toEqual([resultOf(1, known)])
+  })
+
+  const skipped: TestResult['detail'] = { stage: 'auth', login_skipped: 'delay', login_delay_s: 60 }
+  it.each<[Capabilities, TestResult['detail']]>([
+    [['login_backoff'], skipped],
+    [[], { stage: 'auth' }],
+  ])('reports a skipped login to a coordinator with capabilities %j as %j', async (capabilities, detail) => {
+    const { reporter, runtime, sent, put } = openReporter()
+    put(resultOf(1, { detail: skipped }))
+    reporter.opened('0.3.0', capabilities)
+    runtime.advance(20)
+    expect((await sent()).body.results).toEqual([resultOf(1, { detail })])
   })
 
   it('keeps a record until it is acknowledged', async () => {

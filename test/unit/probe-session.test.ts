@@ -66,6 +66,20 @@ describe('the session', () => {
     })
   })
 
+  it('announces no capabilities to a coordinator that has announced none', async () => {
+    const { send, capabilities } = await step(greeting, genuine, self, nowMs)
+    expect(send).not.toHaveProperty('capabilities')
+    expect(capabilities).toEqual([])
+  })
+
+  it('answers with its own capabilities, and uses those that both sides know', async () => {
+    const announcing = { ...genuine, capabilities: ['from_the_future', 'login_backoff'] } as CoordinatorFrame
+    expect(await step(greeting, announcing, self, nowMs)).toMatchObject({
+      send: { capabilities: expect.arrayContaining(['login_backoff']) },
+      capabilities: ['login_backoff'],
+    })
+  })
+
   const day = 86_400_000
   it.each([
     [

@@ -1,0 +1,18 @@
+/**
+ * Additions to the probe link since version 0.2. Each side announces the ones that it understands during the
+ * handshake, and uses only those that the other side has announced. Unknown names are ignored.
+ */
+import { Type } from 'typebox'
+
+export const capabilities = [
+  // `login_skipped` and `login_delay_s` in a result's detail, and `retry_login` in a job.
+  'login_backoff',
+] as const
+export type Capability = (typeof capabilities)[number]
+export type Capabilities = readonly Capability[]
+
+export const CapabilityNames = Type.Array(Type.String({ maxLength: 40 }), { maxItems: 100 })
+
+/** What both sides understand. A side older than 0.3 announces nothing. */
+export const sharedCapabilities = (announced: readonly string[] = []): Capabilities =>
+  capabilities.filter((name) => announced.includes(name))
