@@ -25,20 +25,25 @@ const plain = (text: string): string => unquoted(oneLine(text.normalize('NFKC'))
 
 /** Makes `scout@acme.example` of `Scout <scout@Acme.example>` or `mailto:scout@acme.example.` */
 export function readMailbox(text: string): string {
-  const copied = plain(text).replace(/[\s;,.]+$/, '')
+  const copied = plain(text).replace(/(?<![\s;,.])[\s;,.]+$/, '')
   const address = (/<([^<>]*)>$/.exec(copied)?.[1] ?? copied)
     .trim()
     .replace(/^mailto:/i, '')
-    .replace(/(@[^?]*)\?.*$/, '$1')
+    .replace(/^([^@]*@[^?]*)\?.*$/, '$1')
     .replace(/\.$/, '')
   const at = address.lastIndexOf('@')
   const domain = inAscii(address.slice(at + 1)).toLowerCase()
   return address.slice(0, at + 1) + domain.replace(/^\[(?:ipv6:)?(?=[^\]]*:)/, '[IPv6:')
 }
 
+/** RFC 1035 §2.3.4. Punycode takes quadratic time, so longer text is not converted. */
+const domainLengthMax = 255
+
 /** Of `zürich.example`: xn--zrich-kva.example, which is how DNS and mail servers know it. */
 const inAscii = (domain: string): string =>
-  foreignLetter.test(domain) && !/[\s\p{Cc}]/u.test(domain) ? domainToASCII(domain) || domain : domain
+  domain.length <= domainLengthMax && foreignLetter.test(domain) && !/[\s\p{Cc}]/u.test(domain)
+    ? domainToASCII(domain) || domain
+    : domain
 
 const foreignLetter = /(?![A-Za-z])\p{L}/u
 

@@ -6,13 +6,10 @@
 import { oneLine } from '../../common/typed.ts'
 import { type Node, withoutNull } from './expectation.ts'
 
-/** Longer than any schema allows. Such a text is refused anyway, so it is not worth reading. */
-const readLengthMax = 1000
-
 export function asMeant(schema: Node, value: unknown): unknown {
   const node = withoutNull(schema)
   const read = (node.read ?? ((plain: unknown) => plain)) as (plain: unknown) => unknown
-  if (typeof value === 'string' && (node.verbatim || value.length > readLengthMax)) return value
+  if (typeof value === 'string' && node.verbatim) return value
   if (typeof value === 'string') return node.type === 'object' ? value : read(chosen(node, oneLine(value)))
   if (Array.isArray(value)) return value.map((item) => asMeant(node.items ?? {}, item))
   if (typeof value !== 'object' || value === null) return value

@@ -55,7 +55,7 @@ const unfitForNames = '\\p{Cc}\\p{Cs}\\p{Zl}\\p{Zp}\\u202a-\\u202e\\u2066-\\u206
 export const Name = Type.String({
   minLength: 1,
   maxLength: 120,
-  pattern: `^[^${unfitForNames}]*[^\\s${unfitForNames}][^${unfitForNames}]*$`,
+  pattern: `^(?!\\s*$)[^${unfitForNames}]+$`,
   expects: 'a name of 1 to 120 characters on one line',
   examples: ['Acme'],
   fault: nameFault,

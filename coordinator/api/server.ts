@@ -1,7 +1,7 @@
 /**
  * The HTTP server of a coordinator.
  *
- *   request ─► id and headers ─► who is asking, may they, how often ─► schema ─► route
+ *   request ─► id and headers ─► who is asking, may they, how often ─► size ─► schema ─► route
  *                                              └► change or read ─► answer or problem
  *
  * The probe link attaches itself to `app.server` and takes the WebSocket upgrades at /probe.
@@ -31,6 +31,7 @@ import { collectReference, serveReference } from './openapi.ts'
 import { registerPhonePages } from './phone/routes.ts'
 import { describeProblem, handleError, RateLimited, sendProblem } from './problem.ts'
 import { TokenBuckets } from './rate-limit.ts'
+import { limitRequestSize } from './request-size.ts'
 import { registerApiKeys } from './routes/api-keys.ts'
 import { registerAuditLog } from './routes/audit-log.ts'
 import { registerAvailability } from './routes/availability.ts'
@@ -108,6 +109,7 @@ export async function buildServer(options: ServerOptions): Promise<ApiServer> {
   app.setErrorHandler(handleError)
   refuseUnknownRoutes(app)
   takeJsonOnly(app, bodyBytesMax)
+  limitRequestSize(app)
   addSecurityHeaders(app)
   measure(app, options.registry)
 

@@ -1,0 +1,41 @@
+/**
+ * Limits on the size and depth of a request, checked before its schema. Validation recurses, and it looks for
+ * all faults at once, so it also runs patterns and `uniqueItems` on values that it knows to be too large.
+ */
+import type { ApiServer } from './context.ts'
+import { type FieldFault, RequestFault } from './problem.ts'
+
+/** The deepest valid value has 6 levels: `monitors.0.target.mailbox.auth.user`. */
+const depthMax = 16
+/** The largest valid request, a mail system with 20 monitors, has about 700. */
+const valuesMax = 2000
+/** In UTF-16 code units. The longest valid text is a search of 400 characters. */
+const textLengthMax = 1000
+
+export function limitRequestSize(app: ApiServer): void {
+  app.addHook('preValidation', async ({ query, body }) => {
+    const fault = sizeFault(query, 'query') ?? sizeFault(body, 'body')
+    if (fault !== undefined) throw new RequestFault([fault])
+  })
+}
+
+/** The first place where `whole` exceeds a limit. `name` is what a fault of the whole is called. */
+function sizeFault(whole: unknown, name: string): FieldFault | undefined {
+  let values = 0
+  const visit = (value: unknown, path: readonly string[]): FieldFault | undefined => {
+    const fault = (message: string) => ({ field: path.join('.') || name, message })
+    if (typeof value === 'string' && value.length > textLengthMax)
+      return fault(`is too long: no text in a request may have more than ${textLengthMax} characters`)
+    if (typeof value !== 'object' || value === null) return undefined
+    if (path.length >= depthMax) return fault(`is nested too deeply: a request may have ${depthMax} levels`)
+    values += Array.isArray(value) ? value.length : Object.keys(value).length
+    if (values > valuesMax) return fault(`has too many entries: a request may have ${valuesMax} in all`)
+    for (const [key, member] of Object.entries(value)) {
+      if (key.length > textLengthMax) return fault('has a member whose name is too long')
+      const inside = visit(member, [...path, key])
+      if (inside !== undefined) return inside
+    }
+    return undefined
+  }
+  return visit(whole, [])
+}
