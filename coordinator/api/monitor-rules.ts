@@ -1,6 +1,4 @@
 /** The rules for a monitor's settings: defaults, contradictions, and what the contract grants. */
-import { readServer } from '../../common/typed.ts'
-import type { MonitorTarget } from '../../common/wire/assignment.ts'
 import type { Mode } from '../core/judgement/judgement.ts'
 import { completeTarget, usualTimes } from '../monitor-kinds.ts'
 import { type MonitorSettings, monitorDefaults, planSettings } from '../monitor-settings.ts'
@@ -94,33 +92,6 @@ export function beyondLevel(monitor: Timing, level: ServiceLevel): FieldFault[] 
 /** Whether assignments must be made anew: probes need other orders, or other places in the timetable. */
 export const needsReassignment = (before: MonitorSettings, after: MonitorSettings): boolean =>
   [...planSettings, 'vantages' as const].some((name) => canonical(before[name]) !== canonical(after[name]))
-
-/** Whether something else is tested than before. How it is encrypted, and the limits, do not matter. */
-export const goesElsewhere = (before: MonitorTarget, after: MonitorTarget): boolean =>
-  JSON.stringify(destination(before)) !== JSON.stringify(destination(after))
-
-type Place = Partial<Record<'address' | 'host' | 'folder', string>> & {
-  port?: number
-  auth?: { user: string }
-  mailbox?: Place
-}
-
-function destination(target: MonitorTarget | Place): unknown[] {
-  const { address, host, port, folder, auth, mailbox } = target as Place
-  const [local, domain = ''] = address?.split('@') ?? []
-  const server = host === undefined ? undefined : readServer(host)
-  return [
-    local,
-    domain.toLowerCase(),
-    server?.host ?? null,
-    port ?? server?.port ?? smtpPort,
-    folder,
-    auth?.user,
-    mailbox && destination(mailbox),
-  ]
-}
-
-const smtpPort = 25
 
 /** jsonb returns the members of a target, and what is in them, in an order of its own. */
 const canonical = (value: unknown): string =>

@@ -237,3 +237,13 @@ describe('a mail that is deferred until the deadline', () => {
     expect((await monitor.state()).decision).toBe(decision)
   })
 })
+
+test('saving the default folder leaves an open incident open', async () => {
+  const login = { host: 'imap.customer.example', port: 993, tls: 'implicit' } as const
+  const target = { ...login, auth: { user: 'scout', secret: newId() } }
+  const incidentId = await monitor.goDown()
+  await api.admin`update monitors set kind = 'imap', target = ${api.admin.json(target)} where id = ${monitor.id}`
+  const saved = { ...login, auth: { user: 'scout' }, folder: 'INBOX' }
+  await moveTo(saved)
+  expect(await shown()).toMatchObject({ decision: 'down', incident_id: incidentId })
+})

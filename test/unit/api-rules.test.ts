@@ -11,13 +11,13 @@ import {
   beyondLevel,
   completeMonitor,
   contradictions,
-  goesElsewhere,
   modesGranted,
   needsReassignment,
 } from '../../coordinator/api/monitor-rules.ts'
 import { presetServiceLevels } from '../../coordinator/api/presets.ts'
 import { problemOf } from '../../coordinator/api/problem.ts'
 import { TokenBuckets } from '../../coordinator/api/rate-limit.ts'
+import { goesElsewhere } from '../../coordinator/api/target-identity.ts'
 import type { MonitorSettings } from '../../coordinator/monitor-settings.ts'
 
 const request = { name: 'M', kind: 'roundtrip', target: { address: 'scout@x.example' } } as const
@@ -118,6 +118,42 @@ test.each<[string, Partial<Target>, Partial<Target>, boolean]>([
 ])('whether mail goes elsewhere: %s', (_, before, after, elsewhere) => {
   const address = 'scout@x.example'
   expect(goesElsewhere({ address, ...before }, { address, ...after })).toBe(elsewhere)
+})
+
+describe('another spelling of a target', () => {
+  const auth = { user: 'scout@x.example', secret: '0192f0c1-0000-7000-8000-000000000000' }
+  const imap = { host: 'imap.x.example', port: 993, tls: 'implicit', auth } as const
+  const sentTo = (mailbox: object) =>
+    ({ address: 'scout@x.example', mailbox: { protocol: 'imap', ...mailbox } }) as MonitorTarget
+
+  test.each<[string, object, object, boolean]>([
+    ['the default folder written out', {}, { folder: 'INBOX' }, false],
+    ['INBOX in small letters', { folder: 'INBOX' }, { folder: 'Inbox' }, false],
+    ['another folder', {}, { folder: 'Tests' }, true],
+    ['another folder in small letters', { folder: 'Tests' }, { folder: 'tests' }, true],
+    ['a folder that is never opened', { auth: undefined }, { auth: undefined, folder: 'Tests' }, false],
+    ['an IPv6 address in full', { host: '2001:db8::1' }, { host: '2001:0DB8:0:0:0:0:0:1' }, false],
+    ['another IPv6 address', { host: '2001:db8::1' }, { host: '2001:db8::2' }, true],
+    ["capitals in the user's domain", {}, { auth: { ...auth, user: 'scout@X.example' } }, false],
+    ['another user', {}, { auth: { ...auth, user: 'other@x.example' } }, true],
+    ['verify_tls written out', {}, { verify_tls: true }, false],
+  ])('%s', (_, before, after, elsewhere) => {
+    const [one, other] = [before, after].map((changes) => ({ ...imap, ...changes }))
+    expect(goesElsewhere(one as MonitorTarget, other as MonitorTarget)).toBe(elsewhere)
+    expect(goesElsewhere(sentTo({ ...one }), sentTo({ ...other }))).toBe(elsewhere)
+  })
+
+  test.each<[Target, Target]>([
+    [{ address: 'scout@[IPv6:2001:db8::1]' }, { address: 'scout@[IPv6:2001:db8:0:0:0:0:0:1]' }],
+    [{ address: 'scout@[192.0.2.1]' }, { address: 'scout@[192.0.2.1]', host: '192.0.2.1' }],
+    [{ address: 'scout@x.example.' }, { address: 'scout@x.example' }],
+  ])('%j is %j', (before, after) => {
+    expect(goesElsewhere(before, after)).toBe(false)
+  })
+
+  test('another protocol on the same port is another target', () => {
+    expect(goesElsewhere(sentTo(imap), sentTo({ ...imap, protocol: 'pop3' }))).toBe(true)
+  })
 })
 
 describe('a monitor of a mailbox', () => {

@@ -31,7 +31,6 @@ import {
   beyondLevel,
   completeMonitor,
   contradictions,
-  goesElsewhere,
   type MonitorRequest,
   needsReassignment,
 } from '../monitor-rules.ts'
@@ -39,6 +38,7 @@ import { Monitor, showMonitor } from '../monitor-view.ts'
 import { type FieldFault, fieldFault, found, RateLimited, RequestFault } from '../problem.ts'
 import { ById, field, Id, NewOwner, ProbeId, partial, query } from '../schemas.ts'
 import type { ApiTarget } from '../target.ts'
+import { goesElsewhere } from '../target-identity.ts'
 import { registerMonitorLists } from './monitor-lists.ts'
 
 const { name, kind, target, ...optional } = monitorSettings
@@ -127,8 +127,9 @@ function addChange(app: ApiServer, context: ApiContext): void {
         ...schema,
         summary: 'Change a monitor',
         description:
-          '`target` replaces the whole target. If mail then goes to another address, host or port, the ' +
-          'monitor is `pending` again. An open incident follows a new escalation policy at once.',
+          '`target` replaces the whole target. With another address, host, port, account or folder the ' +
+          'monitor is `pending` again; another spelling of the same one changes nothing. An open incident ' +
+          'follows a new escalation policy at once.',
         params: ById,
         body: MonitorChange,
         response: { 200: Monitor },
