@@ -18,9 +18,17 @@ export type StageTime = { name: string; ms: number }
 /**
  * `connection`: the network or a closed connection · `tls`: no (trustworthy) TLS · `temporary`: refused for
  * now, as by a 4xx reply · `permanent`: refused, as by a 5xx reply · `protocol`: the server did not speak its
- * protocol · `deadline`: the time given for the attempt was over.
+ * protocol · `deadline`: the time given for the attempt was over · `unsupported`: the server accepts none of
+ * our login methods, so it has not checked the password.
  */
-export type FailureCategory = 'connection' | 'tls' | 'temporary' | 'permanent' | 'protocol' | 'deadline'
+export type FailureCategory =
+  | 'connection'
+  | 'tls'
+  | 'temporary'
+  | 'permanent'
+  | 'protocol'
+  | 'deadline'
+  | 'unsupported'
 
 const codes: Record<FailureCategory, ErrorCode> = {
   connection: 'SMTP_CONNECTION_FAILED',
@@ -29,6 +37,7 @@ const codes: Record<FailureCategory, ErrorCode> = {
   permanent: 'SMTP_REFUSED',
   protocol: 'SMTP_PROTOCOL',
   deadline: 'SMTP_DEADLINE',
+  unsupported: 'SMTP_REFUSED',
 }
 
 /** Why a dialogue cannot go on. Whoever leads it adds the stage. */
@@ -41,6 +50,14 @@ export class Fault extends Error {
     this.category = category
     this.reply = details.reply
   }
+}
+
+/** `offered`: what the server announces about logins, in its own words. */
+export function noLoginMethod(offered: readonly string[]): Fault {
+  const text = offered.join(' ').slice(0, 200)
+  const offers = text === '' ? 'offers no login here' : `offers only ${text}`
+  const message = `The server ${offers}. A password login needs PLAIN or LOGIN.`
+  return new Fault('unsupported', message, text === '' ? {} : { reply: { text } })
 }
 
 /** One try at one address, as a person reads it in a list of what was tried. */

@@ -1,7 +1,7 @@
 /** An IMAP session from its greeting to the login, and then command by command (RFC 9051). */
 
 import { type Credentials, quoted, redactor, saslOf } from '../dialogue/credentials.ts'
-import { type FailureCategory, Fault } from '../dialogue/failure.ts'
+import { type FailureCategory, Fault, noLoginMethod } from '../dialogue/failure.ts'
 import { isForNow } from '../dialogue/for-now.ts'
 import { Talk, type TalkOptions } from '../dialogue/talk.ts'
 import { serverWordsMax } from '../limits.ts'
@@ -58,9 +58,15 @@ export class ImapSession {
       else await this.command(`AUTHENTICATE ${mechanism}`, response)
       return
     }
-    if (this.offers('LOGINDISABLED'))
-      throw new Fault('permanent', 'The server takes no password here (LOGINDISABLED).')
-    await this.command(`LOGIN "${quoted(login.user)}" "${quoted(login.password)}"`)
+    const offered = [...this.#capabilities].filter((name) => /^(AUTH=|LOGINDISABLED$)/.test(name))
+    if (this.offers('LOGINDISABLED')) throw noLoginMethod(offered)
+    await this.command(`LOGIN "${quoted(login.user)}" "${quoted(login.password)}"`).catch(
+      (error: unknown) => {
+        // Exchange announces no LOGINDISABLED and answers BAD, which is about the command, not the password.
+        const isUnknown = error instanceof Fault && /^BAD\b/i.test(error.reply?.text ?? '')
+        throw isUnknown && offered.length > 0 ? noLoginMethod(offered) : error
+      },
+    )
   }
 
   async askCapabilities(): Promise<void> {

@@ -1,7 +1,7 @@
 /** The commands of an SMTP session, each waiting for the complete reply to the one before (RFC 5321). */
 
 import { base64, type Credentials, redactor, saslOf } from '../dialogue/credentials.ts'
-import { type FailureCategory, Fault, formatWords } from '../dialogue/failure.ts'
+import { type FailureCategory, Fault, formatWords, noLoginMethod } from '../dialogue/failure.ts'
 import { isForNow } from '../dialogue/for-now.ts'
 import { Talk, type TalkOptions } from '../dialogue/talk.ts'
 import { MailscoutError } from '../errors.ts'
@@ -137,8 +137,8 @@ export class SmtpDialogue {
   #mustBe(replyClass: 2 | 3, reply: SmtpReply): SmtpReply {
     if (Math.floor(reply.code / 100) === replyClass) return reply
     const words = serverWords(reply)
-    const isTrouble = this.talk.stage === 'auth' && isForNow(words.text)
-    throw new Fault(isTrouble ? 'temporary' : categoryOf(words), this.#refusal(words), { reply: words })
+    const category = this.talk.stage === 'auth' ? loginCategoryOf(words) : categoryOf(words)
+    throw new Fault(category, this.#refusal(words), { reply: words })
   }
 
   #refusal(words: ServerWords): string {
@@ -185,8 +185,7 @@ export class SmtpDialogue {
         await this.#answer(2, `AUTH ${mechanism} ${response}`)
         return
       }
-      if (!offered.auth.includes('LOGIN'))
-        throw new Fault('permanent', 'The server offers neither AUTH PLAIN nor AUTH LOGIN.')
+      if (!offered.auth.includes('LOGIN')) throw noLoginMethod(offered.auth)
       await this.#answer(3, 'AUTH LOGIN')
       await this.#answer(3, base64(auth.user))
       await this.#answer(2, base64(auth.password))
@@ -211,4 +210,12 @@ function checkCredentials({ auth, tls, verify, address }: SessionOptions): void 
 function categoryOf({ code }: ServerWords): FailureCategory {
   if (code >= 500) return 'permanent'
   return code >= 400 ? 'temporary' : 'protocol'
+}
+
+/** The command or its mechanism is not accepted, at all or without TLS (RFC 4954 §6). */
+const unsupportedCodes = [500, 502, 503, 504, 530, 538]
+
+function loginCategoryOf(words: ServerWords): FailureCategory {
+  if (isForNow(words.text)) return 'temporary'
+  return unsupportedCodes.includes(words.code) ? 'unsupported' : categoryOf(words)
 }

@@ -20,6 +20,8 @@ export type CheckOptions = {
   signal: AbortSignal
   /** Undefined: the check goes as far as it can without logging in. */
   login: Credentials | undefined
+  /** If given, a POP3 server is asked for its LOGIN-DELAY. Called with 0 if it has none. */
+  onLoginDelay?: (seconds: number) => void
 }
 
 export type Checked = Tried<

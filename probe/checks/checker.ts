@@ -1,6 +1,8 @@
 /** Carries out the check of a service, and says what it means for the test. */
+
+import type { Credentials } from '../../common/dialogue/credentials.ts'
 import { formatDuration } from '../../common/durations.ts'
-import { instantNow, type Runtime } from '../../common/runtime.ts'
+import { instantNow, type Runtime, randomFraction, sleep } from '../../common/runtime.ts'
 import { type AddressPolicy, checkTarget } from '../../common/smtp/address-policy.ts'
 import type { MailResolver } from '../../common/smtp/mx.ts'
 import { isOfKind, type TestPlan } from '../../common/wire/assignment.ts'
@@ -11,8 +13,9 @@ import type { Failure, Instant, Sent } from '../trips/round-trip-state.ts'
 import type { Checked, CheckOptions } from './check.ts'
 import { findingsOf, type Limits } from './findings.ts'
 import { checkImap } from './imap.ts'
+import { Logins } from './logins.ts'
+import { MailboxTurns } from './mailbox-turns.ts'
 import { checkPop3 } from './pop3.ts'
-import { RefusedLogins } from './refused-logins.ts'
 import { checkSmtp } from './smtp.ts'
 
 export type CheckerOptions = {
@@ -26,50 +29,100 @@ export type CheckerOptions = {
 
 export type CheckOutcome = { kind: 'checked'; sent: Sent } | { kind: 'failed'; failure: Failure }
 
+/** `startedAt`: of the test. `forced`: somebody asked for it, so it logs in despite a back-off. */
+export type CheckHow = { budgetMs: number; signal: AbortSignal; startedAt?: Instant; forced?: boolean }
+
 export type Checker = {
-  readonly refused: RefusedLogins
+  readonly logins: Logins
+  readonly turns: MailboxTurns
   /** Never rejects. Ends after `budgetMs`, or soon after `signal` is aborted. */
-  check(plan: TestPlan, how: { budgetMs: number; signal: AbortSignal }): Promise<CheckOutcome>
+  check(plan: TestPlan, how: CheckHow): Promise<CheckOutcome>
 }
 
 /** A probe that has just started gets its passwords within this time. */
 export const passwordMsMax = 3000
+/** How long a test waits for another session on its mailbox, of this probe or of anybody else. */
+export const turnMsMax = 5000
+const lockedRetries = 2
+
+/** POP3 (RFC 2449 §8.1) and IMAP (RFC 9051 §7.1). */
+const lockedCode = /\[IN-?USE\]/i
+export const loginDelayCode = /\[LOGIN-DELAY\]/i
+const anyCode = /\[[\w/-]+\]/
 
 export function createChecker({ runtime, identity, resolver, policy, passwordOf }: CheckerOptions): Checker {
-  const refused = new RefusedLogins(runtime)
-  return {
-    refused,
-    async check(plan, { budgetMs, signal }) {
-      const orderedMs = runtime.monotonicMs()
-      const login = 'auth' in plan.target ? plan.target.auth : undefined
-      const refusal = login && refused.find(login.secret)
-      // The wait counts as part of the test: it must not make a service seem slow.
-      const waitMs = Math.min(passwordMsMax, (plan.slow_s * 1000) / 2)
+  const [logins, turns] = [new Logins(runtime), new MailboxTurns(runtime)]
+
+  const attempt = async (plan: TestPlan, endMs: number, signal: AbortSignal, login?: Credentials) => {
+    const begunAt = instantNow(runtime)
+    const asksDelay = login !== undefined && logins.delayS(plan) === undefined
+    const checked = await ask(plan, {
+      ...{ runtime, resolver, signal, login, sender: identity.returnAddress },
+      admit: (address, port) => checkTarget(address, port, policy),
+      deadlineMs: endMs - begunAt.monotonicMs,
+      ...(asksDelay ? { onLoginDelay: (seconds: number) => logins.noteDelay(plan, seconds) } : {}),
+    })
+    return { checked, begunAt }
+  }
+
+  /** A locked mailbox is usually in use by another of our locations or by its owner, and only briefly. */
+  const attemptInTurn = async (plan: TestPlan, endMs: number, signal: AbortSignal, login: Credentials) => {
+    const waitMsMax = Math.min(turnMsMax, (endMs - runtime.monotonicMs()) / 4)
+    const session = () => attempt(plan, endMs, signal, login)
+    for (let retries = 0; ; retries += 1) {
       try {
-        const credentials =
-          login === undefined || refusal !== undefined
-            ? undefined
-            : { user: login.user, password: await passwordOf(login.secret, waitMs) }
-        const begunAt = instantNow(runtime)
-        const checked = await ask(plan, {
-          runtime,
-          resolver,
-          signal,
-          sender: identity.returnAddress,
-          admit: (address, port) => checkTarget(address, port, policy),
-          deadlineMs: budgetMs - (begunAt.monotonicMs - orderedMs),
-          login: credentials,
-        })
-        if (refusal !== undefined) return failed({ ...refusal, stages: [...checked.stages] })
+        if (!isOfKind(plan, 'pop3')) return await session()
+        return await turns.run({ ...plan.target, user: login.user }, waitMsMax, session)
+      } catch (error) {
+        if (retries === lockedRetries || !lockedCode.test(failureOf(error).detail.server_words ?? ''))
+          throw error
+        await sleep(runtime, ((1 + randomFraction(runtime)) * waitMsMax) / 2, signal)
+      }
+    }
+  }
+
+  return {
+    logins,
+    turns,
+    async check(plan, { budgetMs, signal, startedAt = instantNow(runtime), forced = false }) {
+      const endMs = runtime.monotonicMs() + budgetMs
+      const auth = 'auth' in plan.target ? plan.target.auth : undefined
+      const skipReason = auth && logins.skipReason(plan, { forced })
+      try {
+        if (auth === undefined || skipReason !== undefined) {
+          const { checked, begunAt } = await attempt(plan, endMs, signal)
+          if (skipReason === undefined) return verdictOf(plan, checked, begunAt, instantNow(runtime))
+          const detail = { ...serverAt(checked), ...skipReason }
+          return skipped({ stages: [...checked.stages], detail, reached: reachOf(checked) })
+        }
+        // The wait counts as part of the test: it must not make a service seem slow.
+        const password = await passwordOf(auth.secret, Math.min(passwordMsMax, (plan.slow_s * 1000) / 2))
+        const { checked, begunAt } = await attemptInTurn(plan, endMs, signal, { user: auth.user, password })
+        logins.succeeded(plan)
         return verdictOf(plan, checked, begunAt, instantNow(runtime))
       } catch (error) {
         const failure = failureOf(error)
-        if (login !== undefined && failure.outcome === 'auth') refused.add(login.secret, failure)
-        return failed(failure)
+        if (failure.outcome === 'auth') logins.failed(plan, startedAt.monotonicMs)
+        return failure.detail.stage === 'auth' ? loginFailed(failure, logins.delayS(plan)) : failed(failure)
       }
     },
   }
 }
+
+/**
+ * The response code for a login that comes too early is optional. Without any code, only the coordinator can
+ * tell whether the delay was the cause: it knows when the other locations logged in.
+ */
+function loginFailed(failure: Failure, delayS: number | undefined): CheckOutcome {
+  const words = failure.detail.server_words ?? ''
+  const detail = { ...failure.detail, ...(delayS ? { login_delay_s: delayS } : {}) }
+  if (loginDelayCode.test(words))
+    return skipped({ ...failure, detail: { ...detail, login_skipped: 'delay' } })
+  return failed(words === '' || anyCode.test(words) ? failure : { ...failure, detail })
+}
+
+const skipped = (seen: Pick<Failure, 'stages' | 'detail' | 'reached'>): CheckOutcome =>
+  failed({ ...seen, outcome: 'not_run', permanent: true })
 
 function ask(plan: TestPlan, options: CheckOptions): Promise<Checked> {
   if (isOfKind(plan, 'smtp')) return checkSmtp(plan.target, options)

@@ -14,7 +14,7 @@ import { failureOf } from '../trips/failed-attempt.ts'
 import type { Failure, TripEvent } from '../trips/round-trip-state.ts'
 import type { Mailer, SendingOutcome } from '../trips/send-mail.ts'
 import type { MailboxOrder } from '../trips/trip-order.ts'
-import { type Checker, type CheckerOptions, passwordMsMax } from './checker.ts'
+import { type Checker, type CheckerOptions, loginDelayCode, passwordMsMax, turnMsMax } from './checker.ts'
 import { ImapReader } from './mailbox-imap.ts'
 import { Pop3Reader } from './mailbox-pop3.ts'
 import { claimOf } from './own-mail.ts'
@@ -36,15 +36,17 @@ const lookMsMax = 60_000
 
 export function createMailboxes({ mailer, checker, ...parts }: Parts): {
   send(order: MailboxOrder, startedAt: Instant, how: How): Promise<SendingOutcome>
-  look(order: MailboxOrder, how: How): Promise<LookOutcome | undefined>
+  look(order: MailboxOrder, how: How & { startedAt: Instant }): Promise<LookOutcome | undefined>
 } {
   const { runtime } = parts
   return {
     async send(order, startedAt, { budgetMs, signal }) {
       const begunAt = instantNow(runtime)
       const { mailbox } = order.plan.target
-      const login = await checker.check(loginPlan(order.plan), { budgetMs, signal })
-      if (login.kind === 'failed') {
+      const forced = order.login === 'forced'
+      const login = await checker.check(loginPlan(order.plan), { budgetMs, signal, startedAt, forced })
+      // A login that has to wait for the server's delay follows one that succeeded.
+      if (login.kind === 'failed' && login.failure.detail.login_skipped !== 'delay') {
         const failure = inMailbox(mailbox, login.failure)
         // The last attempt may have no time left: then what an earlier one met says more.
         return { kind: 'failed', failure: { ...failure, permanent: failure.permanent && !failure.cutOff } }
@@ -60,16 +62,32 @@ export function createMailboxes({ mailer, checker, ...parts }: Parts): {
         return { kind: 'failed', failure: { ...failure, stages: [stage, ...failure.stages] } }
       }
       const { sent } = outcome
-      const { reached = [] } = login.sent
+      const { reached = [] } = login.kind === 'checked' ? login.sent : login.failure
       return { kind: 'sent', sent: { ...sent, startedAt: begunAt, stages: [stage, ...sent.stages], reached } }
     },
 
     async look(order, how) {
       const { mailbox } = order.plan.target
+      const { logins, turns } = checker
       try {
         const reader = await openReader(parts, order, how.signal)
         try {
-          const foundAt = await lookUntil(reader, order.plan, { ...how, runtime })
+          const session = async (deadlineMs: number) => {
+            const foundAt = await reader.look(deadlineMs)
+            logins.succeeded(order.plan)
+            return foundAt
+          }
+          const address = { ...mailbox, user: mailbox.auth.user }
+          const look = (deadlineMs: number) =>
+            mailbox.protocol === 'imap'
+              ? session(deadlineMs)
+              : turns.run(address, Math.min(turnMsMax, deadlineMs / 4), () => session(deadlineMs))
+          const delay = {
+            everyMs: (logins.delayS(order.plan) ?? 0) * 1000,
+            leftMs: logins.delayLeftMs(order.plan),
+          }
+          const rest = (ms: number) => reader.rest(ms)
+          const foundAt = await lookUntil({ look, rest }, order.plan, delay, { ...how, runtime })
           const back = { stampAtMs: null, detail: { port: mailbox.port } }
           return foundAt && { kind: 'returned', back: { at: foundAt, ...back } }
         } finally {
@@ -77,8 +95,12 @@ export function createMailboxes({ mailer, checker, ...parts }: Parts): {
         }
       } catch (error) {
         const failure = failureOf(error)
-        if (failure.outcome === 'auth') checker.refused.add(mailbox.auth.secret, failure)
-        return { kind: 'unread', failure: inMailbox(mailbox, failure) }
+        if (failure.outcome === 'auth') logins.failed(order.plan, how.startedAt.monotonicMs)
+        const isEarly = loginDelayCode.test(failure.detail.server_words ?? '')
+        return {
+          kind: 'unread',
+          failure: inMailbox(mailbox, isEarly ? { ...failure, outcome: 'not_run' } : failure),
+        }
       }
     },
   }
@@ -118,17 +140,25 @@ async function openReader(
 
 /**
  * Looks again and again, and for the last time just before the end; undefined: the mail was not there even
- * then. Throws why the mailbox cannot be read, where that is so at the end.
+ * then. Throws why the mailbox cannot be read, where that is so at the end. `delay`: the server's
+ * LOGIN-DELAY, and how much of it is left since our last login.
  */
 async function lookUntil(
-  reader: Reader,
+  reader: Pick<Reader, 'look' | 'rest'>,
   { target, timeout_s, slow_s }: PlanOf<'mailbox'>,
+  delay: { everyMs: number; leftMs: number },
   { runtime, budgetMs, signal }: How & Pick<Parts, 'runtime'>,
 ): Promise<Instant | undefined> {
   const endMs = runtime.monotonicMs() + budgetMs
   const beforeMs = Math.min(beforeMarkMsMax, budgetMs / 10)
   // A mail that is there by the slow mark must be seen by then, or our pauses would make it slow.
   const marks = [endMs - (timeout_s - slow_s) * 1000, endMs].map((markMs) => markMs - beforeMs)
+  /** A look that would keep the last one from logging in waits for that one. */
+  const rest = (restMs: number) => {
+    const untilLastMs = Math.max(0, endMs - beforeMs - runtime.monotonicMs())
+    return reader.rest(restMs + delay.everyMs > untilLastMs ? untilLastMs : restMs)
+  }
+  if (delay.leftMs > 0) await rest(delay.leftMs)
   let fault: unknown
   for (let looks = 0; ; looks += 1) {
     const nowMs = runtime.monotonicMs()
@@ -149,6 +179,6 @@ async function lookUntil(
       return undefined
     }
     const restMs = Math.min(restMsMin * 2 ** looks, restMsMax[target.mailbox.protocol])
-    await reader.rest(Math.max(0, Math.min(restMs, nextMark - runtime.monotonicMs())))
+    await rest(Math.max(delay.everyMs, Math.min(restMs, nextMark - runtime.monotonicMs())))
   }
 }

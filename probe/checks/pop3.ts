@@ -10,6 +10,11 @@ import type { Pop3Target } from '../../common/wire/assignment.ts'
 import { atService, type Check } from './check.ts'
 import { isOk, Pop3Parser } from './pop3-replies.ts'
 
+/** CAPA is optional, and a server that ignores it must not fail the check. */
+const capabilitiesMsMax = 1000
+const loginDelaySMax = 86_400
+const commandRejected = /\b(command|plain ?text|clear ?text)\b/i
+
 export const checkPop3: Check<'pop3'> = (target, options) =>
   atService(target, options, async (turn) => {
     const { login, runtime, signal } = options
@@ -18,8 +23,16 @@ export const checkPop3: Check<'pop3'> = (target, options) =>
     return await talk.run(async () => {
       const words = await talk.opening(() => session.open(target))
       if (login === undefined) return { ...talk.report, words }
-      await talk.during('auth', () => session.logIn(login))
+      const askDelay = async () => options.onLoginDelay?.(await session.loginDelayS())
+      await talk
+        .during('auth', () => session.logIn(login))
+        .catch(async (error: unknown) => {
+          if (error instanceof Fault && error.reply !== undefined) await askDelay()
+          throw error
+        })
       const status = await talk.during('stat', () => session.ask('STAT'))
+      // Only now does the server know the user, whose delay may differ from that of others.
+      await askDelay()
       const messages = Number(/^\+OK (\d+)/i.exec(status)?.[1] ?? 0)
       return { ...talk.report, words, measures: { messages } }
     })
@@ -57,8 +70,22 @@ export class Pop3Session {
   }
 
   async logIn({ user, password }: Credentials): Promise<void> {
-    await this.ask(`USER ${user}`)
+    await this.ask(`USER ${user}`).catch((error: unknown) => {
+      // Exchange answers so where it accepts only NTLM or OAuth. The password has not been sent.
+      if (!(error instanceof Fault) || error.reply === undefined || !commandRejected.test(error.reply.text))
+        throw error
+      throw new Fault('unsupported', `${error.message} A password login needs USER and PASS.`, {
+        reply: error.reply,
+      })
+    })
     await this.ask(`PASS ${password}`)
+  }
+
+  /** The least time between logins that the server announces (RFC 2449 §6.5); 0: none, or no answer. */
+  async loginDelayS(): Promise<number> {
+    const capabilities = await this.talk.within(capabilitiesMsMax, () => this.list('CAPA')).catch(() => [])
+    const seconds = /^LOGIN-DELAY (\d+)/im.exec(capabilities.join('\n'))?.[1]
+    return Math.min(Number(seconds ?? 0), loginDelaySMax)
   }
 
   async ask(line: string): Promise<string> {

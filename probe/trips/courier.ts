@@ -20,7 +20,7 @@ export type Courier = {
    */
   look(
     order: MailboxOrder,
-    how: { budgetMs: number; signal: AbortSignal },
+    how: { budgetMs: number; signal: AbortSignal; startedAt: Instant },
   ): PromiseLike<LookOutcome | undefined>
 }
 
@@ -29,7 +29,9 @@ export function createCourier(options: MailerOptions & CheckerOptions & Mailboxe
   const mailboxes = createMailboxes({ ...options, mailer, checker })
   return {
     send(order, startedAt, how) {
-      if (!isMailOrder(order)) return checker.check(order.plan, how)
+      if (order.kind === 'test' && order.login === 'cleared') checker.logins.endBackoff(order.plan)
+      if (!isMailOrder(order))
+        return checker.check(order.plan, { ...how, startedAt, forced: order.login === 'forced' })
       return (isMailboxOrder(order) ? mailboxes : mailer).send(order, startedAt, how)
     },
     look: mailboxes.look,

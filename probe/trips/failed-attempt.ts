@@ -42,6 +42,8 @@ function judgementOf(error: DialogueFailure): Pick<Failure, 'outcome' | 'permane
     case 'permanent':
       if (stage === 'auth') return { outcome: 'auth', permanent: false }
       return { outcome: aboutUs ? 'blocked' : 'refused', permanent: true }
+    case 'unsupported':
+      return { outcome: 'refused', permanent: true }
     case 'temporary':
       return { outcome: aboutUs ? 'blocked' : 'deferred', permanent: false }
     case 'tls':

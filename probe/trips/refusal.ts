@@ -136,8 +136,6 @@ const rules: readonly Rule[] = [
       wordsInTurn(40, 'too (many|much)', 'from|this (ip|hour)|per connection|errors?|\\w+ recipients'),
       /\bper (connection|session|minute|hour|day)\b|\bunexpected volume\b/i,
       /^(421 )?(4\.7\.0 )?(error: )?too many connections$/i,
-      // POP3 (RFC 2449 §8.1.1).
-      /\[login-delay\]/i,
     ],
   },
   {

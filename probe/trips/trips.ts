@@ -218,10 +218,11 @@ export class Trips {
     this.#dialogues.set(order.id, { abort, done, isWait: false })
   }
 
-  #look({ order }: Trip, budgetMs: number): void {
+  #look({ order, state }: Trip, budgetMs: number): void {
     if (!isMailboxOrder(order) || this.#stopping) return
     const abort = new AbortController()
-    const done = this.#options.courier.look(order, { budgetMs, signal: abort.signal }).then((outcome) => {
+    const how = { budgetMs, signal: abort.signal, startedAt: state.startedAt }
+    const done = this.#options.courier.look(order, how).then((outcome) => {
       this.#dialogues.delete(order.id)
       if (outcome !== undefined && !abort.signal.aborted) this.dispatch(order.id, outcome)
     })

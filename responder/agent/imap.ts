@@ -8,6 +8,7 @@ import { minuteMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { type ImapData, internalDateMs, textIn } from '../../common/imap/reply.ts'
 import { ImapSession } from '../../common/imap/session.ts'
+import { afterFailedLogin, type LoginBackoff } from '../../common/login-backoff.ts'
 import { messageBytesMax } from '../../common/mail/message.ts'
 import { type AccessTokens, accessTokensOf } from '../../common/oauth.ts'
 import type { Runtime } from '../../common/runtime.ts'
@@ -26,8 +27,8 @@ import {
   subjectMark,
 } from './mailbox.ts'
 
-/** Accounts lock after a few wrong passwords within half an hour. */
-const refusedRestMs = 30 * minuteMs
+/** The default of `hard_confirm_s`: a shorter fault delays a test message, but does not lose it. */
+const confirmAfterMs = 3 * minuteMs
 const smtpTls = { implicit: 'implicit', starttls: 'required', none: 'never' } as const
 
 /** A UID names a mail only as long as its folder keeps its UIDVALIDITY. */
@@ -40,6 +41,8 @@ export class ImapMailbox implements Mailbox {
   readonly #secret: string | AccessTokens
   #session: ImapSession | undefined
   #folders: Folders = {}
+  /** By server: one may accept a password that the other rejects. */
+  readonly #backoffs = new Map<Server, LoginBackoff>()
 
   constructor(account: ImapAccount, runtime: Runtime) {
     const { secret, smtp } = account
@@ -134,6 +137,7 @@ export class ImapMailbox implements Mailbox {
           await talk.during('auth', () => session.logIn(login))
           await session.askCapabilities()
         })
+        this.#backoffs.delete(imap)
         return session
       } catch (error) {
         talk.channel.quit()
@@ -160,6 +164,7 @@ export class ImapMailbox implements Mailbox {
     }).catch((error: unknown) => {
       throw error instanceof DialogueFailure && error.stage === 'auth' ? this.#loginFault(smtp, error) : error
     })
+    this.#backoffs.delete(smtp)
   }
 
   async #credentials(): Promise<Credentials> {
@@ -168,11 +173,15 @@ export class ImapMailbox implements Mailbox {
     return { user, password: (await this.#secret.current()).text, isToken: true }
   }
 
-  #loginFault({ host, port }: Server, { category, message }: Fault | DialogueFailure): Error {
-    const words = `${this.#account.user} cannot log in at ${host} port ${port}. ${message}`
+  #loginFault(server: Server, { category, message }: Fault | DialogueFailure): Error {
+    const words = `${this.#account.user} cannot log in at ${server.host} port ${server.port}. ${message}`
     if (typeof this.#secret !== 'string') this.#secret.forget()
-    else if (category === 'permanent') return new Rest(words, refusedRestMs)
-    return new Error(words)
+    if (typeof this.#secret !== 'string' || category !== 'permanent') return new Error(words)
+    const startedMs = this.#runtime.monotonicMs()
+    const attempt = { startedMs, confirmAtMs: startedMs + confirmAfterMs }
+    const backoff = afterFailedLogin(this.#backoffs.get(server), attempt)
+    this.#backoffs.set(server, backoff)
+    return new Rest(words, Math.round(backoff.nextAtMs - startedMs))
   }
 }
 

@@ -122,10 +122,8 @@ describe('an IMAP server', () => {
     const again = await check('imap', target, { by })
     expect(again).toMatchObject({
       failure: {
-        outcome: 'auth',
-        detail: {
-          reason: expect.stringMatching(/^The login was refused at ..:.. UTC. It is tried again at /),
-        },
+        outcome: 'not_run',
+        detail: { login_skipped: 'backoff', reason: expect.stringMatching(/tried from ..:.. UTC/) },
       },
     })
     expect(server.received.filter((line) => line.includes('AUTHENTICATE'))).toHaveLength(1)
@@ -228,6 +226,7 @@ describe('a POP3 server', () => {
     { expect: /^USER scout$/, say: '+OK' },
     { expect: /^PASS /, say },
   ]
+  const noCapabilities: Step = { expect: /^CAPA$/, say: '-ERR what?' }
 
   test.each([
     '-ERR [SYS/TEMP] Temporary authentication failure.',
@@ -239,7 +238,7 @@ describe('a POP3 server', () => {
     '-ERR Maximum number of connections from user+IP exceeded',
   ])('in trouble is asked with the password again: %s', async (words) => {
     const well: Step[] = [...login('+OK in'), { expect: /^STAT$/, say: '+OK 0 0' }]
-    await using server = await scriptServer(login(words), well)
+    await using server = await scriptServer([...login(words), noCapabilities], well)
     const by = newChecker()
     const target = { ...access(server.port), auth }
     expect(await check('pop3', target, { by })).toMatchObject({ failure: { outcome: 'deferred' } })
@@ -252,11 +251,11 @@ describe('a POP3 server', () => {
     '-ERR Account temporarily locked after too many failed attempts, try again later',
     '-ERR Logon failure: unknown user name or bad password.',
   ])('that refuses the password is not asked with it again: %s', async (words) => {
-    await using server = await scriptServer(login(words), [{ say: '+OK ready' }])
+    await using server = await scriptServer([...login(words), noCapabilities], [{ say: '+OK ready' }])
     const by = newChecker()
     const target = { ...access(server.port), auth }
     await check('pop3', target, { by })
-    expect(await check('pop3', target, { by })).toMatchObject({ failure: { outcome: 'auth' } })
+    expect(await check('pop3', target, { by })).toMatchObject({ failure: { outcome: 'not_run' } })
     expect(server.received.filter((line) => line.startsWith('PASS'))).toHaveLength(1)
   })
 

@@ -17,6 +17,7 @@ import { createDovecot, type Dovecot, hasPop3, whyNoDovecot } from '../support/d
 import { Installation } from '../support/installation.ts'
 import { loopbackProbe } from '../support/loopback-probe.ts'
 import { testPlan, uuidOf } from '../support/plans.ts'
+import { pop3Server } from '../support/pop3-server.ts'
 import { enrolledIdentity, temporaryDirectory } from '../support/probe-parts.ts'
 import { acceptingScript, type Step, scriptServer } from '../support/smtp-script-server.ts'
 
@@ -52,14 +53,15 @@ describe('a test with a mailbox', () => {
     }
     const order = jobOrder(uuidOf(3), {
       id: uuidOf(4),
-      cause: 'test_now',
+      cause: 'confirm',
       plan: testPlan({ kind: 'mailbox', target, timeout_s: 10, slow_s: 5 }),
     })
     if (!isMailboxOrder(order)) throw new Error('this is no test of a mailbox')
     const how = (budgetMs: number) => ({ budgetMs, signal: new AbortController().signal })
     return {
       send: (budgetMs = 5000) => courier.send(order, instantNow(systemRuntime), how(budgetMs)),
-      look: (budgetMs: number) => courier.look(order, how(budgetMs)),
+      look: (budgetMs: number) =>
+        courier.look(order, { ...how(budgetMs), startedAt: instantNow(systemRuntime) }),
     }
   }
 
@@ -76,9 +78,21 @@ describe('a test with a mailbox', () => {
       failure: { outcome: 'auth', permanent: true, detail: { port: server.port } },
     }
     expect(await send()).toMatchObject(refused)
-    expect(await send()).toMatchObject(refused)
+    expect(await send()).toMatchObject({
+      failure: { outcome: 'not_run', detail: { login_skipped: 'backoff' } },
+    })
     expect(server.received.filter((line) => line.includes('LOGIN'))).toHaveLength(1)
     expect(mailServer.connections()).toBe(0)
+  })
+
+  test('keeps to the LOGIN-DELAY of a POP3 server, and still looks at the end', async () => {
+    await using mailServer = await scriptServer(acceptingScript(), acceptingScript())
+    await using server = await pop3Server({ loginDelayS: 1 })
+    const { send, look } = testOf({ protocol: 'pop3', port: server.port }, mailServer.port)
+    expect([await send(), await send()]).toMatchObject([{ kind: 'sent' }, { kind: 'sent' }])
+    expect(server.attempts).toBe(1)
+    expect(await look(1500)).toBeUndefined()
+    expect(server.attempts).toBe(2)
   })
 
   test('does not blame the mailbox where the last attempt has no time left to log in', async () => {

@@ -159,7 +159,7 @@ describe.skipIf(obstacle !== undefined)('the agent by IMAP', () => {
   test('rests after a wrong password, and gives none to a server that it cannot trust', async () => {
     await start()
     await expect(agentWith({ password: 'wrong' }).agent.look()).rejects.toMatchObject({
-      restMs: 1_800_000,
+      restMs: 180_000,
       message: expect.stringMatching(/cannot log in at 127.0.0.1 .*AUTHENTICATIONFAILED/),
     })
     await expect(agentWith({ password, ca_file: undefined }).agent.look()).rejects.toThrow(/certificate/)

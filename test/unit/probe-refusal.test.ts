@@ -26,7 +26,6 @@ describe('a refusal', () => {
     ['5.1.8', 'Domain of sender address does not exist'],
     ['4.7.0', 'Too many connections from 192.0.2.1'],
     [undefined, 'This IP has sent too many messages this hour'],
-    [undefined, '-ERR [LOGIN-DELAY] minimum time between mail checks violation'],
     ['5.7.1', 'Client not accepted, see https://lists.example/query?ip=192.0.2.1'],
     ['5.7.1', 'Message looks like spam'],
     [undefined, 'Rejected: virus found'],

@@ -1,0 +1,98 @@
+/** What a probe remembers about each monitor's logins, to decide whether the next test may try one. */
+import { dayMs, hourMs, isoTime } from '../../common/durations.ts'
+import { afterFailedLogin, type LoginBackoff } from '../../common/login-backoff.ts'
+import type { Runtime } from '../../common/runtime.ts'
+import { secretsOf, type TestPlan } from '../../common/wire/assignment.ts'
+import type { ResultDetail } from '../../common/wire/results.ts'
+
+type Memory = {
+  /** A new password is another secret, and starts afresh. */
+  secret: string | undefined
+  usedMs: number
+  backoff?: LoginBackoff | undefined
+  loggedInMs?: number
+  /** What the server announced as LOGIN-DELAY when it was last asked; 0: none. */
+  delay?: { seconds: number; askedMs: number }
+}
+
+/** Kept by monitor: monitors may share a password, and a rejection by IMAP says nothing about POP3. */
+export class Logins {
+  readonly #clock: Pick<Runtime, 'monotonicMs' | 'wallMs'>
+  readonly #byMonitor = new Map<string, Memory>()
+  #prunedMs = 0
+
+  constructor(clock: Pick<Runtime, 'monotonicMs' | 'wallMs'>) {
+    this.#clock = clock
+  }
+
+  /** Why this test must not log in, as the detail of its result; undefined: it may. */
+  skipReason(plan: TestPlan, { forced }: { forced: boolean }): ResultDetail | undefined {
+    const { backoff, delay } = this.#of(plan)
+    const waitMs = forced ? 0 : (backoff?.nextAtMs ?? 0) - this.#clock.monotonicMs()
+    if (waitMs > 0) {
+      const nextAt = isoTime(this.#clock.wallMs() + waitMs).slice(11, 16)
+      const reason =
+        'The last login failed, so this one was skipped to protect the account. ' +
+        `The next is tried from ${nextAt} UTC, on "Test now", or when the password is saved again.`
+      return { login_skipped: 'backoff', reason }
+    }
+    if (delay === undefined || this.delayLeftMs(plan) === 0) return undefined
+    const reason = `The login was skipped: the server allows only one every ${delay.seconds} s (LOGIN-DELAY).`
+    return { login_skipped: 'delay', login_delay_s: delay.seconds, reason }
+  }
+
+  succeeded(plan: TestPlan): void {
+    Object.assign(this.#of(plan), { backoff: undefined, loggedInMs: this.#clock.monotonicMs() })
+  }
+
+  /** The early retry is due at the same time as the re-test (trips/retest.ts). */
+  failed(plan: TestPlan, testStartedMs: number): void {
+    const memory = this.#of(plan)
+    const confirmAtMs = Math.max(
+      testStartedMs + plan.hard_confirm_s * 1000,
+      this.#clock.monotonicMs() + plan.retest_wait_s * 1000,
+    )
+    memory.backoff = afterFailedLogin(memory.backoff, { startedMs: testStartedMs, confirmAtMs })
+  }
+
+  /** The password works from another location. */
+  endBackoff(plan: TestPlan): void {
+    this.#of(plan).backoff = undefined
+  }
+
+  /** Undefined: the server has not been asked today. */
+  delayS(plan: TestPlan): number | undefined {
+    const { delay } = this.#of(plan)
+    return delay !== undefined && this.#clock.monotonicMs() < delay.askedMs + dayMs
+      ? delay.seconds
+      : undefined
+  }
+
+  noteDelay(plan: TestPlan, seconds: number): void {
+    this.#of(plan).delay = { seconds, askedMs: this.#clock.monotonicMs() }
+  }
+
+  /** How long the server's LOGIN-DELAY still runs after this probe's own last login. */
+  delayLeftMs(plan: TestPlan): number {
+    const { loggedInMs, delay } = this.#of(plan)
+    if (loggedInMs === undefined || delay === undefined) return 0
+    return Math.max(0, loggedInMs + delay.seconds * 1000 - this.#clock.monotonicMs())
+  }
+
+  #of(plan: TestPlan): Memory {
+    const nowMs = this.#clock.monotonicMs()
+    this.#prune(nowMs)
+    const [secret] = secretsOf(plan)
+    const known = this.#byMonitor.get(plan.monitor_id)
+    const memory = known !== undefined && known.secret === secret ? known : { secret, usedMs: nowMs }
+    memory.usedMs = nowMs
+    this.#byMonitor.set(plan.monitor_id, memory)
+    return memory
+  }
+
+  #prune(nowMs: number): void {
+    if (nowMs < this.#prunedMs + hourMs) return
+    this.#prunedMs = nowMs
+    for (const [id, { usedMs }] of this.#byMonitor) if (usedMs < nowMs - 2 * dayMs) this.#byMonitor.delete(id)
+  }
+}
