@@ -136,6 +136,7 @@ const createContext = (
   coordinatorId: uuidv7(runtime),
   operatorPhone: config.operatorPhone,
   operatorWaitMs: config.operatorWaitMs,
+  withoutReferences: config.references.length === 0,
   publicUrl: urlForPhones(config),
 })
 

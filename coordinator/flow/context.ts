@@ -12,6 +12,8 @@ type Surroundings = {
   operatorPhone: string | null
   /** How long the operator has an outage that nobody can confirm to himself, before its customer is told. */
   operatorWaitMs: number
+  /** True: no reference mail system is configured, so no probe can prove its health by one. */
+  withoutReferences?: boolean
   /** Where a phone finds our pages; null: nowhere. */
   publicUrl: string | null
 }

@@ -6,12 +6,12 @@
 import type { Logger } from '../../common/log.ts'
 import { domainOf } from '../../common/mail/headers.ts'
 import type { ResultBatch } from '../../common/wire/documents.ts'
-import { type ControlTrip, isFailure, type TestResult } from '../../common/wire/results.ts'
+import type { ControlTrip, TestResult } from '../../common/wire/results.ts'
 import { admit, type Refusal, type ReportingProbe, type ServicePort } from '../core/fleet/admission.ts'
 import { estimateLackMs } from '../core/fleet/probe-clock.ts'
 import { mailSystemOf } from '../core/judgement/contradiction.ts'
 import { isLateNews } from '../core/judgement/past-outage.ts'
-import { isPass } from '../core/judgement/verdict.ts'
+import { isPass, mayFail } from '../core/judgement/verdict.ts'
 import { announce, announceResults } from '../store/announce.ts'
 import { databaseNowMs } from '../store/clock.ts'
 import type { Sql } from '../store/connection.ts'
@@ -89,7 +89,7 @@ export async function ingestBatch(
       writeNotes(sql, probe, batch, refused),
       prove(sql, probe, admitted, batch),
     ])
-    const failures = admitted.filter(({ outcome }) => isFailure(outcome))
+    const failures = admitted.filter(({ outcome }) => mayFail(outcome))
     // After the others, so that rows are always locked in the same order.
     await recordFailures(sql, probe.id, failures.map(withMailSystem))
     // Put right as for the votes. By a clock that is ahead, the other vantages' tests of that time would be
@@ -147,7 +147,7 @@ async function admitResults(
 }
 
 const tellsOfPast = ({ outcome, finished_at, clock_offset_ms }: TestResult, nowMs: number): boolean =>
-  isFailure(outcome) && isLateNews(finished_at + (clock_offset_ms ?? 0), nowMs)
+  mayFail(outcome) && isLateNews(finished_at + (clock_offset_ms ?? 0), nowMs)
 
 /** Writes late returns and overdue mails. Returns the overdue ones, and the late returns that are new. */
 async function writeNotes(sql: Sql, probe: ReportingProbe, batch: ResultBatch, refused: Refusal[]) {

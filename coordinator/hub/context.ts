@@ -34,4 +34,6 @@ export type Session = {
   jobsSent?: Map<string, number>
   /** Where more jobs wait than are sent at once: how many the probe must take before the next follow. */
   takenUntilMore: number
+  /** Of the timer for the next job that waits for its turn. */
+  cancelNextTurn?: () => void
 }

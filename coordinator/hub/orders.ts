@@ -1,13 +1,20 @@
 /** The orders that a connected probe is sent: its manifest and pages, and its jobs. */
 
 import { setImmediate } from 'node:timers/promises'
+import { errorMessage } from '../../common/errors.ts'
 import { manifestValidMs } from '../../common/limits.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
 import { sha256 } from '../../common/wire/keys.ts'
 import { seal } from '../../common/wire/seal.ts'
 import type { Spots } from '../store/announce.ts'
 import { versionManifest } from '../store/orders.ts'
-import { markJobsSent, markJobTaken, readJobsToSend, testsNowAtOnce } from '../store/probe-link.ts'
+import {
+  type JobToSend,
+  markJobsSent,
+  markJobTaken,
+  readJobsToSend,
+  testsNowAtOnce,
+} from '../store/probe-link.ts'
 import type { HubContext, Session } from './context.ts'
 import { inTurn } from './in-turn.ts'
 import { currentShelves, hashesOn, pagesOn } from './order-pages.ts'
@@ -62,7 +69,8 @@ export async function sendJobs(context: HubContext, session: Session): Promise<v
   const { keys, database } = context
   const waiting = await readJobsToSend(database.system, session.probe.id)
   session.takenUntilMore = waiting.length < testsNowAtOnce ? Number.POSITIVE_INFINITY : testsNowAtOnce / 2
-  const jobs = waiting.filter((job) => !session.jobsSent?.has(job.id))
+  sendAtNextTurn(context, session, waiting)
+  const jobs = waiting.filter((job) => job.wait_ms === 0 && !session.jobsSent?.has(job.id))
   if (jobs.length === 0) return
   session.jobsSent ??= new Map()
   // Before the first await: otherwise a second call could send them again.
@@ -72,10 +80,11 @@ export async function sendJobs(context: HubContext, session: Session): Promise<v
     if (expiresMs >= newestMs) break
     session.jobsSent.delete(id)
   }
-  for (const { id, cause, plan, created_at, expires_at } of jobs) {
+  for (const { id, cause, plan, retry_login, created_at, expires_at } of jobs) {
+    const retry = retry_login && session.capabilities.includes('login_backoff')
     const job = await seal(
       'job',
-      { id, cause, plan },
+      { id, cause, plan, ...(retry ? { retry_login: true } : {}) },
       {
         key: keys.signing,
         issuer: keys.installation,
@@ -91,6 +100,21 @@ export async function sendJobs(context: HubContext, session: Session): Promise<v
     database.system,
     jobs.map((job) => job.id),
   )
+}
+
+/** Turns that are this close together are served by one query. */
+const turnGatherMs = 100
+
+/** The job itself is a row: if this timer is lost with its session, the next session sends it. */
+function sendAtNextTurn(context: HubContext, session: Session, waiting: readonly JobToSend[]): void {
+  const waits = waiting.flatMap(({ wait_ms }) => (wait_ms > 0 ? wait_ms : []))
+  if (waits.length === 0) return
+  session.cancelNextTurn?.()
+  session.cancelNextTurn = context.runtime.setTimer(Math.min(...waits) + turnGatherMs, () => {
+    sendJobs(context, session).catch((error: unknown) =>
+      context.logger.error({ err: error }, `probe link: ${errorMessage(error)}`),
+    )
+  })
 }
 
 export async function noteJobTaken(context: HubContext, session: Session, jobId: string): Promise<void> {

@@ -75,6 +75,7 @@ export class ProbeSocket extends WebSocket implements Connection {
   #leave(): void {
     const { context, all, sessions, strangers } = this.#open
     const probe = this.session?.probe
+    this.session?.cancelNextTurn?.()
     all.delete(this)
     strangers.delete(this)
     if (probe === undefined || sessions.get(probe.id)?.socket !== this) return

@@ -94,6 +94,7 @@ export async function loadFailures(sql: Sql, windowMs: number): Promise<ProbeFai
     cross join lateral (
       select * from probe_failures
       where probe_id = q.id and started_at > now() - ${windowMs} * interval '1 millisecond'
+        and outcome is distinct from 'blocked'
       order by started_at desc limit ${failuresMax}) f
     where q.retired_at is null`
 }

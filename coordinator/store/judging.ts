@@ -96,13 +96,22 @@ export async function postponeJudgement(sql: Sql, monitor: ClaimedMonitor, delay
 export const nextJudgementDue = (sql: Sql): Promise<Due | null> =>
   earliestDue(sql, sql`judge_at`, sql`monitor_states where judge_at is not null`)
 
-type NewJob = { id: string; customer_id: string; monitor_id: string; probe_id: string }
+type NewJob = { id: string; customer_id: string; monitor_id: string; probe_id: string; retry_login?: boolean }
 
 export const insertJob = (
   sql: Sql,
   job: NewJob & { cause: JobCause; expires_in_ms: number },
 ): Promise<void> => insertJobs(sql, [job], job.cause, job.expires_in_ms)
 
+/**
+ * Jobs that log in to one mailbox start this far apart. A POP3 session locks its mailbox, and IMAP servers
+ * limit the sessions of a user: locations that start together would make each other fail.
+ */
+const turnS = 5
+/** However many jobs are in line, none waits longer for its turn. */
+const turnWaitSMax = 30
+
+/** `expiresInMs` counts from the job's turn. */
 export async function insertJobs(
   sql: Sql,
   jobs: NewJob[],
@@ -110,11 +119,20 @@ export async function insertJobs(
   expiresInMs: number,
 ): Promise<void> {
   if (jobs.length === 0) return
+  const turn = sql`${turnS} * interval '1 second'`
   await sql`
-    insert into jobs (customer_id, id, monitor_id, probe_id, cause, expires_at, generation)
-    select j.customer_id, j.id, j.monitor_id, j.probe_id, ${cause},
-      now() + ${expiresInMs} * interval '1 millisecond', m.generation
-    from jsonb_populate_recordset(null::jobs, ${sql.json(jobs)}) j
-    cross join lateral (
-      select generation from monitors where customer_id = j.customer_id and id = j.monitor_id limit 1) m`
+    insert into jobs (customer_id, id, monitor_id, probe_id, cause, retry_login, generation, turn_at,
+      expires_at)
+    select customer_id, id, monitor_id, probe_id, ${cause}, coalesce(retry_login, false), generation, turn_at,
+      coalesce(turn_at, now()) + ${expiresInMs} * interval '1 millisecond'
+    from (
+      select j.customer_id, j.id, j.monitor_id, j.probe_id, j.retry_login, m.generation,
+        case when m.takes_turns then least(
+          greatest(now(), (select max(turn_at) from jobs where monitor_id = j.monitor_id) + ${turn})
+            + (row_number() over (partition by j.monitor_id order by j.id) - 1) * ${turn},
+          now() + ${turnWaitSMax} * interval '1 second') end as turn_at
+      from jsonb_populate_recordset(null::jobs, ${sql.json(jobs)}) j
+      cross join lateral (
+        select generation, kind = 'mailbox' or (kind in ('imap', 'pop3') and target ? 'auth') as takes_turns
+        from monitors where customer_id = j.customer_id and id = j.monitor_id limit 1) m) timed`
 }

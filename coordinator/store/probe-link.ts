@@ -108,8 +108,12 @@ export type JobToSend = {
   id: string
   cause: JobCause
   plan: TestPlan
+  retry_login: boolean
+  /** When it was given, or when its turn comes. */
   created_at: number
   expires_at: number
+  /** Until its turn; 0: it may be sent. */
+  wait_ms: number
 }
 
 /** With thousands of new monitors, a confirmation must not stand in line behind their first tests. */
@@ -118,7 +122,9 @@ export const testsNowAtOnce = 100
 /** Jobs that the probe has not taken yet and may still start. Those for an earlier target are left out. */
 export async function readJobsToSend(sql: Sql, probeId: string): Promise<JobToSend[]> {
   const oldest = (cause: Part, limit: number) => sql`
-    select j.id, j.cause, j.created_at, j.expires_at, j.monitor_id, ${planColumns(sql)}
+    select j.id, j.cause, j.retry_login, coalesce(j.turn_at, j.created_at) as created_at, j.expires_at,
+      greatest(0, extract(epoch from j.turn_at - now()) * 1000)::float8 as wait_ms,
+      j.monitor_id, ${planColumns(sql)}
     from jobs j
     join monitors m on m.customer_id = j.customer_id and m.id = j.monitor_id
     where j.probe_id = ${probeId} and j.taken_at is null and j.expires_at > now() and m.deleted_at is null
@@ -128,11 +134,8 @@ export async function readJobsToSend(sql: Sql, probeId: string): Promise<JobToSe
   const rows = await sql<(Omit<JobToSend, 'plan'> & Omit<TestPlan, 'monitor_id'> & { monitor_id: string })[]>`
     (${oldest(sql`j.cause <> 'test_now'`, 500)})
     union all (${oldest(sql`j.cause = 'test_now'`, testsNowAtOnce)})`
-  return rows.map(({ id, cause, created_at, expires_at, ...plan }) => ({
-    id,
-    cause,
-    created_at,
-    expires_at,
+  return rows.map(({ id, cause, retry_login, created_at, expires_at, wait_ms, ...plan }) => ({
+    ...{ id, cause, retry_login, created_at, expires_at, wait_ms },
     plan,
   }))
 }

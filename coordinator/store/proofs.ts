@@ -106,7 +106,7 @@ function readFailures(sql: Sql, boots: readonly Boot[]): Promise<(OtherFailure &
     from ${bootRows(sql, boots)}
     cross join lateral (
       select domain, port, started_uptime_ms, outcome from probe_failures
-      where probe_id = b.probe_id and boot_id = b.boot_id
+      where probe_id = b.probe_id and boot_id = b.boot_id and outcome is distinct from 'blocked'
       order by started_at desc limit ${failuresMax}) as f`
 }
 

@@ -15,11 +15,12 @@ import { noteJobTaken, sendJobs, sendManifest } from '../../coordinator/hub/orde
 import { startHub } from '../../coordinator/hub/server.ts'
 import { wakeSessions } from '../../coordinator/hub/wake.ts'
 import { loadCoordinatorKeys } from '../../coordinator/keys.ts'
-import { insertJob } from '../../coordinator/store/judging.ts'
+import { insertJob, insertJobs } from '../../coordinator/store/judging.ts'
 import { findProbe, testsNowAtOnce } from '../../coordinator/store/probe-link.ts'
 import { type Enrolled, enrolProbes, SimulatedProbe } from '../bench/simulated-probe.ts'
 import { secretKeysOf } from '../support/api.ts'
 import { freshDatabase, type TestDatabase } from '../support/database.ts'
+import { FakeRuntime } from '../support/fake-runtime.ts'
 import { addNewMonitors } from '../support/large-installation.ts'
 import { uuidOf } from '../support/plans.ts'
 import { temporaryDirectory } from '../support/probe-parts.ts'
@@ -78,6 +79,36 @@ test('a confirmation goes first, and first tests follow as the probe takes them,
   expect([jobs[0]?.cause, jobs.length]).toEqual(['confirm', testsNowAtOnce + 1])
   for (const { id } of jobs) await noteJobTaken(context, session, id)
   expect([jobs.length, new Set(jobs.map(({ id }) => id)).size]).toEqual([many + 1, many + 1])
+})
+
+test('locations take turns on one mailbox: the next job is sent 5 s later', async () => {
+  const auth = { user: 'scout', secret: uuidOf(9) }
+  const target = { host: 'mail.acme.example', port: 995, tls: 'implicit', auth } as const
+  const probes = [monitor.probe('eu')]
+  const pop3 = await WatchedMonitor.create(own, {
+    regions: ['eu'],
+    probes,
+    settings: { kind: 'pop3', target },
+  })
+  const { session, jobs } = await connect()
+  const about = { customer_id: pop3.customerId, monitor_id: pop3.id, probe_id: session.probe.id }
+  const job = (id: number) => ({ ...about, id: uuidOf(id), retry_login: true })
+  await insertJobs(own.admin, [job(11), job(12)], 'confirm', 90_000)
+  await insertJobs(own.admin, [job(13)], 'test_now', 90_000)
+  const turns =
+    await own.admin`select turn_at, expires_at from jobs where monitor_id = ${pop3.id} order by id`
+  expect(turns.map(({ turn_at }) => turn_at - turns[0]?.turn_at)).toEqual([0, 5000, 10_000])
+  expect(turns.map(({ turn_at, expires_at }) => expires_at - turn_at)).toEqual([90_000, 90_000, 90_000])
+
+  const runtime = new FakeRuntime()
+  await sendJobs({ ...context, runtime }, Object.assign(session, { capabilities: [] }))
+  expect(jobs).toEqual([{ id: uuidOf(11), cause: 'confirm', plan: expect.anything() }])
+  await own.admin`update jobs set turn_at = now() where id = ${uuidOf(12)}`
+  session.capabilities = ['login_backoff']
+  runtime.advance(5100)
+  await vi.waitFor(() => expect(jobs).toMatchObject([{}, { id: uuidOf(12), retry_login: true }]))
+  await own.admin`delete from jobs where monitor_id = ${pop3.id}`
+  await own.admin`update assignments set withdrawn_at = now() where monitor_id = ${pop3.id}`
 })
 
 test('an assignment that ends has one page signed again, and a new session gets the same orders', async () => {

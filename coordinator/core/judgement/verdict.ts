@@ -3,7 +3,7 @@
  * `abstain`.
  */
 import { dayMs } from '../../../common/durations.ts'
-import type { Outcome } from '../../../common/wire/results.ts'
+import { isFailure, type Outcome } from '../../../common/wire/results.ts'
 
 export type Verdict = 'pass' | 'slow' | 'fail' | 'abstain' | 'no_data'
 
@@ -66,6 +66,9 @@ const hardFailures: ReadonlySet<Outcome> = new Set(['bounced', 'refused', 'block
 
 /** The mail came back, in time or late. */
 export const isPass = (outcome: Outcome): boolean => outcome === 'ok' || outcome === 'slow'
+
+/** A failure, or a rejection of our address, which counts as one while no location passes (rejections.ts). */
+export const mayFail = (outcome: Outcome): boolean => isFailure(outcome) || outcome === 'blocked'
 
 /** The answer may be final at once (5xx, bounce, no such domain, no TLS, no login), without any waiting. */
 export const isHardFailure = (outcome: Outcome): boolean => hardFailures.has(outcome)
