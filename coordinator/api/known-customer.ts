@@ -1,8 +1,13 @@
 /** A change for a customer that does not exist is refused, and says so. */
 import { MailscoutError } from '../../common/errors.ts'
 import type { Sql } from '../store/connection.ts'
-import { findCustomer, keepCustomer, lockCustomer } from '../store/customers.ts'
-import { lockMonitorsOfCustomer } from '../store/monitors.ts'
+import {
+  type CustomerRow,
+  countMonitors,
+  findCustomer,
+  keepCustomer,
+  lockCustomer,
+} from '../store/customers.ts'
 import { findLevelOfCustomer, type ServiceLevelRow } from '../store/service-levels.ts'
 import { fieldFault, found } from './problem.ts'
 
@@ -20,17 +25,22 @@ export async function levelOf(sql: Sql, customerId: string): Promise<ServiceLeve
   return level
 }
 
-/** Each stays locked until the last is done, and results that concern it wait meanwhile. */
-const monitorsAtOnceMax = 500
-
-/** Locks the customer and its monitors, and returns those. */
-export async function lockWholeCustomer(sql: Sql, id: string) {
+/** Waits for changes that add something to the customer, and holds off further ones. */
+export async function lockKnownCustomer(sql: Sql, id: string): Promise<CustomerRow> {
   await lockCustomer(sql, id)
-  const { monitors } = found(await findCustomer(sql, null, id), 'customer')
-  if (monitors > monitorsAtOnceMax)
-    throw new MailscoutError(
-      'CONFLICT',
-      `The customer has ${monitors} monitors, and ${monitorsAtOnceMax} can be changed at once: go one by one`,
-    )
-  return await lockMonitorsOfCustomer(sql, id)
+  return found(await findCustomer(sql, null, id), 'customer')
+}
+
+/**
+ * Call it after adding a monitor. The insert has locked the customer's counter until the commit, so
+ * concurrent requests see each other's monitors.
+ */
+export async function requireWithinQuota(sql: Sql, customerId: string): Promise<void> {
+  const { name, monitors_max } = await levelOf(sql, customerId)
+  if (monitors_max === null || (await countMonitors(sql, customerId)) <= monitors_max) return
+  throw new MailscoutError(
+    'SERVICE_LEVEL_EXCEEDED',
+    `The service level ${name} allows at most ${monitors_max} monitor${monitors_max === 1 ? '' : 's'}: ` +
+      'delete one, or ask the operator for a larger quota',
+  )
 }

@@ -12,6 +12,7 @@ export const presetServiceLevels: readonly ServiceLevel[] = [
     mode: 'seed',
     channels: ['sms'],
     sms_per_day: 20,
+    monitors_max: null,
   },
   {
     name: 'standard',
@@ -21,6 +22,7 @@ export const presetServiceLevels: readonly ServiceLevel[] = [
     mode: 'seed',
     channels: ['sms'],
     sms_per_day: 50,
+    monitors_max: null,
   },
   {
     name: 'premium',
@@ -30,6 +32,7 @@ export const presetServiceLevels: readonly ServiceLevel[] = [
     mode: 'hedged',
     channels: ['sms'],
     sms_per_day: 200,
+    monitors_max: null,
   },
 ]
 

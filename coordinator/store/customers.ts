@@ -1,6 +1,7 @@
 import type { Country } from '../core/sms/phone-numbers.ts'
 import type { Sql } from './connection.ts'
 import { ofCustomer, olderThan, only, type Paging, type Whose } from './listing.ts'
+import type { MonitorKey } from './pauses.ts'
 
 export type CustomerRow = {
   id: string
@@ -76,13 +77,30 @@ export async function lockCustomer(sql: Sql, id: string): Promise<void> {
   await sql`select from customers where id = ${id} for update`
 }
 
-/** With all that is set up for it. Its monitors must have been deleted. */
+/** Ends its contract and revokes its keys. Its monitors and `deleteSetup` follow. */
 export async function deleteCustomer(sql: Sql, id: string): Promise<void> {
-  await sql`update monitors set escalation_policy_id = null, mail_system_id = null where customer_id = ${id}`
+  await sql`update api_keys set revoked_at = now() where customer_id = ${id} and revoked_at is null`
+  await sql`update customers set deleted_at = now(), service_level_id = null where id = ${id}`
+}
+
+/** The row of a deleted monitor stays, so it must not refer to what `deleteSetup` removes. */
+export async function detachMonitor(sql: Sql, { customer_id, id }: MonitorKey): Promise<void> {
+  await sql`
+    update monitors set escalation_policy_id = null, mail_system_id = null
+    where customer_id = ${customer_id} and id = ${id}`
+}
+
+/** Removes what else was set up for a deleted customer, once all its monitors are detached. */
+export async function deleteSetup(sql: Sql, id: string): Promise<void> {
   for (const table of ['escalation_policies', 'contacts', 'mail_systems'])
     await sql`delete from ${sql(table)} where customer_id = ${id}`
   await sql`update maintenance_windows set valid_until = now() where customer_id = ${id}
     and valid_until is null`
-  await sql`update api_keys set revoked_at = now() where customer_id = ${id} and revoked_at is null`
-  await sql`update customers set deleted_at = now(), service_level_id = null where id = ${id}`
+}
+
+export async function countMonitors(sql: Sql, id: string): Promise<number> {
+  const [row] = await sql<
+    { monitors: number }[]
+  >`select monitors from monitor_counts where customer_id = ${id}`
+  return row?.monitors ?? 0
 }

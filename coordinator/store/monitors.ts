@@ -311,12 +311,6 @@ export async function lockMonitorForChange(
   return monitor
 }
 
-export const lockMonitorsOfCustomer = (sql: Sql, customerId: string) =>
-  sql<(MonitorSettings & MonitorKey & { pause: Pause | null })[]>`
-    select m.id, m.customer_id, m.pause, ${settingColumns(sql)} from monitors m
-    where m.customer_id = ${customerId} and deleted_at is null
-    order by m.id for no key update`
-
 /**
  * Writes all settings. `reassign`: what a probe must know has changed, so a new generation of assignments is
  * due. `moved`: mail goes elsewhere now, and what was seen of the old target counts for nothing

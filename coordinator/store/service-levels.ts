@@ -12,11 +12,13 @@ export type ServiceLevel = {
   mode: Mode
   channels: string[]
   sms_per_day: number
+  /** How many monitors a customer may have; null: unlimited. */
+  monitors_max: number | null
 }
 export type ServiceLevelRow = ServiceLevel & { id: string; created_at: number }
 
 const columns = (sql: Sql) =>
-  sql`id, name, vantages, quorum, period_min_s, mode, channels, sms_per_day, created_at`
+  sql`id, name, vantages, quorum, period_min_s, mode, channels, sms_per_day, monitors_max, created_at`
 
 export async function listServiceLevels(
   sql: Sql,

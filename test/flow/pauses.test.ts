@@ -1,11 +1,13 @@
 /** Pausing monitors and customers, and deleting a customer. */
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { hourMs, isoTime } from '../../common/durations.ts'
 import { assignNext } from '../../coordinator/flow/assign.ts'
+import { continueCustomerAction } from '../../coordinator/flow/customer-actions.ts'
 import { resumeNext } from '../../coordinator/flow/pause.ts'
 import { deleteCustomer, lockCustomer } from '../../coordinator/store/customers.ts'
 import { readJobsToSend } from '../../coordinator/store/probe-link.ts'
 import { startTestApi, type TestApi } from '../support/api.ts'
+import { copyMonitor } from '../support/copy-monitor.ts'
 import { WatchedMonitor } from '../support/watched-monitor.ts'
 
 let api: TestApi
@@ -134,6 +136,42 @@ test('a deleted customer takes what was set up with it, and leaves its incidents
     expect((await get(`${list}?customer_id=${customer_id}`)).data).toEqual([])
   expect((await get(`customers/${customer_id}`)).status).toBe(404)
   expect((await get(`incidents/${incidentId}`)).resolved_at).toEqual(expect.any(String))
+})
+
+describe('a customer with more monitors than one request handles', () => {
+  const count = 520
+  const customer = () => `customers/${monitor.customerId}`
+  const finish = async () => {
+    while (await continueCustomerAction(monitor.context));
+  }
+  // The copies come first in the order of ids, so the monitor itself is left for the worker.
+  beforeEach(async () => {
+    await copyMonitor(api.admin, monitor.id, count - 1)
+  })
+
+  test('is paused, and a resume replaces a pause that is not finished', async () => {
+    const ask = async (verb: string) => (await api.operator('POST', `/v1/${customer()}/${verb}`, {})).body
+    expect(await ask('pause')).toEqual({ monitors: count })
+    expect(await get(customer())).toMatchObject({ monitors_paused: 500 })
+    expect(await ask('resume')).toEqual({ monitors: 500 })
+    await finish()
+    expect(await get(customer())).toMatchObject({ monitors_paused: 0 })
+    await ask('pause')
+    const added = await WatchedMonitor.create(api, { beside: monitor })
+    await finish()
+    expect(await get(customer())).toMatchObject({ monitors: count + 1, monitors_paused: count })
+    expect((await get(`monitors/${added.id}`)).pause).toBeNull()
+  }, 30_000)
+
+  test('is gone at once when deleted, and its monitors and open incidents follow', async () => {
+    const incidentId = await monitor.goDown()
+    expect((await api.operator('DELETE', `/v1/${customer()}`)).status).toBe(204)
+    expect((await get(customer())).status).toBe(404)
+    await finish()
+    for (const list of ['monitors', 'contacts', 'escalation-policies'])
+      expect((await get(`${list}?customer_id=${monitor.customerId}`)).data).toEqual([])
+    expect((await get(`incidents/${incidentId}`)).resolved_at).toEqual(expect.any(String))
+  }, 30_000)
 })
 
 test('no key is made for a customer who is just being deleted', async () => {

@@ -45,6 +45,7 @@ describe('defaults', () => {
       mode: 'hedged',
       channels: [],
       sms_per_day: 0,
+      monitors_max: null,
     } as const
     const settings = { ...level, channels: [...level.channels] }
     expect(completeMonitor(request, settings)).toMatchObject({ period_s: 3600, quorum: 3, mode: 'hedged' })

@@ -3,8 +3,9 @@ import { isoTime } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { type Country as CountryCode, countries } from '../../core/sms/phone-numbers.ts'
-import { removeMonitor } from '../../flow/remove-monitor.ts'
+import { startCustomerAction } from '../../flow/customer-actions.ts'
 import type { Sql } from '../../store/connection.ts'
+import { saveCustomerAction } from '../../store/customer-actions.ts'
 import {
   type CustomerRow,
   deleteCustomer,
@@ -17,7 +18,7 @@ import { monitorsBeyond } from '../../store/monitors.ts'
 import { findServiceLevelByName, type ServiceLevelRow } from '../../store/service-levels.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
-import { lockWholeCustomer } from '../known-customer.ts'
+import { lockKnownCustomer } from '../known-customer.ts'
 import { modesGranted, openPeriodMinS } from '../monitor-rules.ts'
 import { fieldFault, found } from '../problem.ts'
 import {
@@ -134,7 +135,7 @@ function addChanges(app: ApiServer, context: ApiContext): void {
       schema: {
         ...schema,
         summary: 'Change a customer',
-        description: 'A lower service level is refused while monitors ask for more than it grants.',
+        description: 'A lower service level is rejected while the monitors exceed its limits or its quota.',
         params: ById,
         body: partial(settings),
         response: { 200: Customer },
@@ -167,7 +168,8 @@ function addDeletion(app: ApiServer, context: ApiContext): void {
         summary: 'Delete a customer',
         description:
           'Its monitors, mail systems, contacts, policies and maintenance windows go with it, and its keys ' +
-          'are revoked. Results, incidents, pages and the audit log stay.',
+          'are revoked. Results, incidents, pages and the audit log stay. Beyond 500 monitors, the rest is ' +
+          'deleted in the background.',
         params: ById,
         response: { 204: Type.Null() },
       },
@@ -175,12 +177,14 @@ function addDeletion(app: ApiServer, context: ApiContext): void {
     async (request, reply) => {
       const { id } = request.params
       await change(context, { request, reply, action: 'customer.delete', whose: null }, async (sql) => {
-        for (const monitor of await lockWholeCustomer(sql, id))
-          await removeMonitor(context, sql, monitor, request.identity.name)
+        await lockKnownCustomer(sql, id)
         await deleteCustomer(sql, id)
+        const actor = request.identity.name
+        await saveCustomerAction(sql, { customer_id: id, action: 'delete', actor, until_at: null })
         return { body: null, object: `customer ${id}`, customer_id: id }
       })
       context.authenticator.forget(id)
+      await startCustomerAction(context, id)
       return reply.code(204).send(null)
     },
   )
@@ -195,6 +199,14 @@ async function levelNamed(sql: Sql, name: string): Promise<ServiceLevelRow> {
 
 /** Only a person can decide how to change monitors that ask for more than the new level grants. */
 async function refuseOverdrawn(sql: Sql, customerId: string, level: ServiceLevelRow): Promise<void> {
+  const { monitors, service_level } = await lockKnownCustomer(sql, customerId)
+  if (level.name !== service_level && level.monitors_max !== null && monitors > level.monitors_max)
+    throw new MailscoutError(
+      'SERVICE_LEVEL_EXCEEDED',
+      `The customer has ${monitors} monitors, and ${level.name} allows ${level.monitors_max}: ` +
+        'delete some first',
+      { field: 'service_level' },
+    )
   const granted = { ...level, open_period_min_s: openPeriodMinS(level), modes: modesGranted(level) }
   const beyond = await monitorsBeyond(sql, customerId, granted)
   if (beyond.length === 0) return

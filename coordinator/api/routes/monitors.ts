@@ -25,7 +25,7 @@ import {
 import { deleteSecrets, insertSecret } from '../../store/secrets.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, customerOf, read } from '../context.ts'
-import { levelOf } from '../known-customer.ts'
+import { levelOf, requireWithinQuota } from '../known-customer.ts'
 import { showTarget, type TakenTarget, takeTarget } from '../login.ts'
 import {
   beyondLevel,
@@ -282,6 +282,7 @@ export async function createMonitor(
   const id = uuidv7(context.runtime)
   await keepPassword(context, sql, customer_id, taken)
   await insertMonitor(sql, { ...monitor, id, customer_id })
+  await requireWithinQuota(sql, customer_id)
   await announce(sql, 'assign')
   await announce(sql, 'live', { kind: 'monitor', customer_id, id })
   return id

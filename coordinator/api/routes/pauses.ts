@@ -1,13 +1,13 @@
 /** Pausing one monitor, or all of a customer. */
-import type { FastifyRequest } from 'fastify'
 import { type Static, Type } from 'typebox'
+import { startCustomerAction } from '../../flow/customer-actions.ts'
 import { pauseMonitor, resumeMonitor } from '../../flow/pause.ts'
 import { databaseNowMs } from '../../store/clock.ts'
 import type { Sql } from '../../store/connection.ts'
-import type { MonitorKey } from '../../store/pauses.ts'
+import { countRemainingMonitors, saveCustomerAction } from '../../store/customer-actions.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
-import { lockWholeCustomer } from '../known-customer.ts'
+import { lockKnownCustomer } from '../known-customer.ts'
 import { Monitor, showMonitor } from '../monitor-view.ts'
 import { fieldFault } from '../problem.ts'
 import { readTime } from '../read-time.ts'
@@ -23,7 +23,7 @@ const NewPause = query({
     ),
   ),
 })
-const Touched = Type.Object({ monitors: field(Int, 'How many monitors that were', 3) })
+const Touched = Type.Object({ monitors: field(Int, 'How many monitors it applies to', 3) })
 
 const verbs = {
   pause: {
@@ -62,7 +62,9 @@ function addOfMonitor(app: ApiServer, context: ApiContext, verb: Verb): void {
     const backing = await context.backing()
     return change(context, { request, reply, action: `monitor.${verb}`, whose }, async (sql) => {
       const { id, customer_id } = await monitorForChange(sql, whose, request.params.id)
-      await carryOut(context, sql, request, { verb, monitors: [{ id, customer_id }], with_customer: false })
+      const pause = { by: request.identity.name, with_customer: false }
+      if (verb === 'resume') await resumeMonitor(context, sql, { id, customer_id })
+      else await pauseMonitor(context, sql, { id, customer_id }, pause, await endOf(sql, request.body))
       const body = showMonitor(await knownMonitor(sql, whose, id), backing)
       return { body, object: `monitor ${id}`, customer_id, detail: { ...request.body } }
     })
@@ -74,38 +76,36 @@ function addOfCustomer(app: ApiServer, context: ApiContext, verb: Verb): void {
   const schema = {
     tags: ['customers'],
     summary: `${word} the monitors of a customer`,
-    description: `${description} A monitor with a pause of its own keeps that.`,
+    description:
+      `${description} A monitor with a pause of its own keeps that. Beyond 500 monitors, the rest follows ` +
+      'in the background: `monitors_paused` of the customer shows the progress.',
     params: ById,
     body,
     response: { 200: Touched },
   }
-  app.post(`/customers/:id/${verb}`, { config: { needs: 'operator' }, schema }, async (request, reply) =>
-    change(context, { request, reply, action: `customer.${verb}`, whose: null }, async (sql) => {
-      const { id } = request.params
-      const all = await lockWholeCustomer(sql, id)
-      const monitors = all.filter(({ pause }) => pause?.with_customer ?? verb === 'pause')
-      await carryOut(context, sql, request, { verb, monitors, with_customer: true })
+  app.post(`/customers/:id/${verb}`, { config: { needs: 'operator' }, schema }, async (request, reply) => {
+    const { id } = request.params
+    const options = { request, reply, action: `customer.${verb}`, whose: null }
+    const answer = await change(context, options, async (sql) => {
+      await lockKnownCustomer(sql, id)
+      const until_at = await endOf(sql, request.body)
+      const action = { customer_id: id, action: verb, actor: request.identity.name, until_at }
+      await saveCustomerAction(sql, action)
       return {
-        body: { monitors: monitors.length },
+        body: { monitors: await countRemainingMonitors(sql, action) },
         object: `customer ${id}`,
         customer_id: id,
         detail: { ...request.body },
       }
-    }),
-  )
+    })
+    await startCustomerAction(context, id)
+    return answer
+  })
 }
 
-async function carryOut(
-  context: ApiContext,
-  sql: Sql,
-  { identity, body }: Pick<FastifyRequest, 'identity'> & { body: Static<typeof NewPause> },
-  { verb, monitors, with_customer }: { verb: Verb; monitors: MonitorKey[]; with_customer: boolean },
-): Promise<void> {
-  const untilMs = body.until ? readTime('until', body.until) : null
+async function endOf(sql: Sql, { until }: Static<typeof NewPause>): Promise<number | null> {
+  const untilMs = until ? readTime('until', until) : null
   if (untilMs !== null && untilMs <= (await databaseNowMs(sql)))
     throw fieldFault('until', 'must be in the future')
-  for (const monitor of monitors) {
-    if (verb === 'resume') await resumeMonitor(context, sql, monitor)
-    else await pauseMonitor(context, sql, monitor, { by: identity.name, with_customer }, untilMs)
-  }
+  return untilMs
 }

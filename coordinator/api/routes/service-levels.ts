@@ -62,8 +62,11 @@ const settings = {
     examples: [100],
     description: 'How many SMS are agreed for 24 hours. Pages beyond go out all the same; test SMS do not',
   }),
+  monitors_max: Type.Union([Type.Integer({ minimum: 0, maximum: 10_000_000, examples: [25] }), Type.Null()], {
+    description: 'How many monitors a customer may have, paused ones included; null or left out: unlimited',
+  }),
 }
-const NewServiceLevel = query(settings)
+const NewServiceLevel = query({ ...settings, monitors_max: Type.Optional(settings.monitors_max) })
 const ServiceLevelChange = partial(settings)
 const Shown = Type.Object({
   id: field(Id, 'The id of the service level', '01a0f678-65da-7d20-928b-2f330c5c7fd0'),
@@ -131,7 +134,7 @@ function addChanges(app: ApiServer, context: ApiContext): void {
       },
     },
     async (request, reply) => {
-      const level = { id: uuidv7(context.runtime), ...request.body }
+      const level = { id: uuidv7(context.runtime), monitors_max: null, ...request.body }
       checkLevel(level)
       const options = { request, reply: reply.code(201), action: 'service_level.create', whose: null }
       return change(context, options, async (sql) => {
@@ -148,7 +151,9 @@ function addChanges(app: ApiServer, context: ApiContext): void {
       schema: {
         ...schema,
         summary: 'Change a service level',
-        description: 'It applies to monitors and contacts that are created or changed from now on.',
+        description:
+          'It applies to monitors and contacts that are created or changed from now on. A customer who is ' +
+          'over a lowered quota keeps its monitors, and cannot add any.',
         params: ById,
         body: ServiceLevelChange,
         response: { 200: Shown },

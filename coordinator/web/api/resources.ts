@@ -362,6 +362,7 @@ export type ServiceLevel = {
   period_min_s: number
   mode: string
   sms_per_day: number
+  monitors_max: number | null
 }
 
 export type MailSystem = { id: string; name: string; monitors: Monitor[] }

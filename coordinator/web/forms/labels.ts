@@ -12,6 +12,7 @@ const labels: Record<string, string> = {
   open_period_s: 'Period in an incident',
   period_min_s: 'Shortest period',
   sms_per_day: 'SMS a day',
+  monitors_max: 'Monitor quota',
   after_s: 'Wait',
   duration_s: 'Length',
   starts_at: 'Start',

@@ -4,8 +4,9 @@ import { several } from '../words/numbers.ts'
 import { seconds } from '../words/time.ts'
 import type { Collection } from './collection.tsx'
 
-export const levelWords = ({ vantages, period_min_s }: ServiceLevel): string =>
-  `${several(vantages, 'vantage')}, every ${seconds(period_min_s)} at most`
+export const levelWords = ({ vantages, period_min_s, monitors_max }: ServiceLevel): string =>
+  `${several(vantages, 'vantage')}, every ${seconds(period_min_s)} at most` +
+  (monitors_max === null ? '' : `, up to ${several(monitors_max, 'monitor')}`)
 
 export const serviceLevels: Collection<ServiceLevel> = {
   path: 'service-levels',
@@ -23,7 +24,7 @@ export const serviceLevels: Collection<ServiceLevel> = {
   }),
   Fields: () => (
     <>
-      {['name', 'period_min_s', 'vantages', 'quorum', 'mode', 'sms_per_day'].map((name) => (
+      {['name', 'period_min_s', 'vantages', 'quorum', 'mode', 'sms_per_day', 'monitors_max'].map((name) => (
         <Field key={name} name={name} />
       ))}
       <Choices name="channels" />
