@@ -7,6 +7,7 @@ import type { TSchema } from 'typebox'
 import { Compile } from 'typebox/compile'
 import { Settings } from 'typebox/system'
 import { Value } from 'typebox/value'
+import { isStorable } from '../../common/storable.ts'
 import { asMeant } from './as-meant.ts'
 import { missing, type Node, nodeOf, unheardOf, withoutNull, wrong } from './expectation.ts'
 import { type FieldFault, RequestFault } from './problem.ts'
@@ -23,10 +24,20 @@ export const validatorCompiler: FastifySchemaCompiler<TSchema> = ({ schema, http
     // A missing body is taken for an empty one, so that the missing fields are named.
     const meant = asMeant(nodeOf(schema), value ?? {})
     const candidate = httpPart === 'body' ? meant : Value.Convert(schema, meant)
-    if (validator.Check(candidate)) return { value: candidate }
+    if (validator.Check(candidate)) {
+      const faults = unstorableIn(candidate, [])
+      return faults.length === 0 ? { value: candidate } : { error: new RequestFault(faults) }
+    }
     const errors = validator.Errors(candidate) as SchemaError[]
     return { error: new RequestFault(describeFaults(nodeOf(schema), errors, candidate)) }
   }
+}
+
+function unstorableIn(value: unknown, path: readonly string[]): FieldFault[] {
+  if (typeof value === 'string' && !isStorable(value))
+    return [{ field: path.join('.'), message: 'has a NUL or half of a character: leave it out' }]
+  if (typeof value !== 'object' || value === null) return []
+  return Object.entries(value).flatMap(([name, member]) => unstorableIn(member, [...path, name]))
 }
 
 function describeFaults(schema: Node, errors: SchemaError[], value: unknown): FieldFault[] {

@@ -1,6 +1,7 @@
 /** Tries the gateways in their order until one accepts. */
 import { errorMessage, isMailscoutError } from '../../common/errors.ts'
 import type { Runtime } from '../../common/runtime.ts'
+import { storable, storableText } from '../../common/storable.ts'
 import type { Acceptance, Gateway, Sms } from './gateway.ts'
 
 export type Attempt = {
@@ -37,12 +38,13 @@ export async function sendThrough(
     const startedMs = runtime.monotonicMs()
     const note = (outcome: Attempt['outcome'], error?: string) => {
       const durationMs = runtime.monotonicMs() - startedMs
-      attempts.push({ gateway: gateway.name, outcome, durationMs, ...(error === undefined ? {} : { error }) })
+      const why = error === undefined ? {} : { error: storableText(error) }
+      attempts.push({ gateway: gateway.name, outcome, durationMs, ...why })
     }
     try {
       const acceptance = await gateway.send(signal === undefined ? sms : { ...sms, signal })
       note('accepted')
-      return { outcome: 'accepted', gateway: gateway.name, ...acceptance, attempts }
+      return { outcome: 'accepted', gateway: gateway.name, ...storable(acceptance), attempts }
     } catch (error) {
       const outcome = outcomeOf(error)
       note(outcome, errorMessage(error))

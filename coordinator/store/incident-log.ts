@@ -1,4 +1,5 @@
 /** Opening, changing and ending incidents, and their log. Reading them for the API is in incidents.ts. */
+import { storable } from '../../common/storable.ts'
 import type { Kind } from '../../common/wire/assignment.ts'
 import type { VoteView } from '../core/judgement/evidence.ts'
 import type { Cause } from '../core/sms/cause.ts'
@@ -224,5 +225,5 @@ export async function insertIncidentEvent(
   await sql`
     insert into incident_events (customer_id, incident_id, id, at, type, detail)
     values (${event.customer_id}, ${event.incident_id}, ${event.id}, ${event.at_ms}, ${event.type},
-      ${sql.json(event.detail as never)})`
+      ${sql.json(storable(event.detail) as never)})`
 }

@@ -80,3 +80,13 @@ test('the largest requests that the schemas allow pass', async () => {
   const { body } = await ask('POST', '/v1/maintenance-windows', { ...window, monitor_ids })
   expect(body.detail).toContain('no monitor of this customer')
 })
+
+test.each([
+  ['folder', { folder: 'In\0box' }],
+  ['folder', { folder: 'Inbox \ud83d' }],
+  ['auth.user', { auth: { user: 'scout\udc00', password: 'secret' } }],
+])('text that cannot be stored is rejected in target.%s', async (field, members) => {
+  const target = { host: 'imap.acme.example', ...members }
+  const { status, body } = await ask('POST', '/v1/monitors', { name: 'M', kind: 'imap', target })
+  expect([status, body.errors]).toMatchObject([400, [{ field: `target.${field}` }]])
+})

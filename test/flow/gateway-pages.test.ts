@@ -166,3 +166,12 @@ describe('a console at the end of the list', () => {
     expect(await page()).toMatchObject({ state: 'accepted', gateway: 'console' })
   })
 })
+
+test("a gateway's answer with half an emoji or a NUL is recorded, so the page is not sent again", async () => {
+  const broken: Gateway = {
+    ...gateway('broken', 'refuses'),
+    send: () => Promise.reject(new MailscoutError('GATEWAY_REFUSED', 'no credit \ud83d')),
+  }
+  await send(broken, { ...gateway('next', 'takes'), send: async () => ({ providerId: 'id\0' }) })
+  expect(await page()).toMatchObject({ state: 'accepted', gateway: 'next' })
+})

@@ -1,0 +1,29 @@
+/**
+ * PostgreSQL rejects NUL in any text, and half a surrogate pair in JSON. Servers can send the first, and
+ * cutting a text at a fixed length can make the second.
+ */
+
+export const isStorable = (text: string): boolean => text.isWellFormed() && !text.includes('\0')
+
+/** Replaces both by U+FFFD, so the length stays the same. */
+export const storableText = (text: string): string => text.toWellFormed().replaceAll('\0', '\ufffd')
+
+/** JSON.stringify writes both as escapes, so one search of its output clears nearly every value. */
+const unstorableEscape = /\\u(?:0000|d[89a-f])/
+
+/** JSON.stringify, with every text in the value made storable. */
+export function storableJson(value: unknown): string {
+  const json = JSON.stringify(value)
+  if (!unstorableEscape.test(json)) return json
+  return JSON.stringify(value, (_, inner) => (typeof inner === 'string' ? storableText(inner) : inner))
+}
+
+/** The value itself if all its texts are storable; otherwise a copy in which they are. */
+export function storable<T>(value: T): T {
+  return hasUnstorableText(value) ? (JSON.parse(storableJson(value)) as T) : value
+}
+
+function hasUnstorableText(value: unknown): boolean {
+  if (typeof value === 'string') return !isStorable(value)
+  return typeof value === 'object' && value !== null && Object.values(value).some(hasUnstorableText)
+}
