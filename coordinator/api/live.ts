@@ -6,6 +6,7 @@
  *
  * A stream that might miss something is ended instead: its reader connects again and loads everything.
  */
+import { FairShare } from '../../common/fair-share.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { LiveKind } from '../store/announce.ts'
@@ -38,11 +39,18 @@ const gatherMs = 100
 const pendingResultsMax = 500
 /** Nothing else may be left out: beyond this the streams are ended. */
 const pendingMax = 2_000
+/** For all customers together, and as many again for operators. */
 const streamsMax = 500
 
 const kinds: readonly LiveKind[] = ['result', 'monitor', 'incident', 'page', 'probe']
 
-type Audience = { whose: Whose; streams: Set<LiveStream>; pending: Map<string, Notice> }
+type Audience = {
+  whose: Whose
+  streams: Set<LiveStream>
+  pending: Map<string, Notice>
+  /** Set while a flush is planned or running. */
+  cancelFlush: (() => void) | undefined
+}
 type LiveContext = { database: Database; runtime: Runtime; logger: Logger }
 
 export async function startLive(
@@ -81,8 +89,8 @@ class Audiences {
   readonly #context: LiveContext
   readonly #readers: Record<LiveKind, LiveReader>
   readonly #audiences = new Map<Whose, Audience>()
-  #streamCount = 0
-  #cancelFlush: (() => void) | undefined
+  /** Each place is held as the function that ends its stream. */
+  readonly #places = { operators: new FairShare<() => void>(), customers: new FairShare<() => void>() }
   #closed = false
 
   constructor(context: LiveContext, readers: Record<LiveKind, LiveReader>) {
@@ -91,17 +99,36 @@ class Audiences {
   }
 
   join(whose: Whose, stream: LiveStream): (() => void) | undefined {
-    if (this.#closed || this.#streamCount >= streamsMax) return undefined
-    const audience = this.#audiences.get(whose) ?? { whose, streams: new Set(), pending: new Map() }
-    this.#audiences.set(whose, audience)
-    audience.streams.add(stream)
-    this.#streamCount += 1
-    return () => {
-      if (!audience.streams.delete(stream)) return
-      this.#streamCount -= 1
-      if (audience.streams.size === 0 && this.#audiences.get(whose) === audience)
-        this.#audiences.delete(whose)
+    if (this.#closed) return undefined
+    const places = this.#places[whose === null ? 'operators' : 'customers']
+    const holder = whose ?? ''
+    if (places.size >= streamsMax) {
+      const evictOther = places.displacedBy(holder)
+      if (evictOther === undefined) return undefined
+      evictOther()
     }
+    const audience = this.#audiences.get(whose) ?? {
+      whose,
+      streams: new Set(),
+      pending: new Map(),
+      cancelFlush: undefined,
+    }
+    this.#audiences.set(whose, audience)
+    const leave = () => {
+      if (!audience.streams.delete(stream)) return
+      places.delete(holder, evict)
+      if (audience.streams.size > 0) return
+      audience.pending.clear()
+      audience.cancelFlush?.()
+      this.#audiences.delete(whose)
+    }
+    const evict = () => {
+      leave()
+      stream.end()
+    }
+    audience.streams.add(stream)
+    places.add(holder, evict)
+    return leave
   }
 
   gather(
@@ -114,8 +141,8 @@ class Audiences {
       if (!concerns(audience.whose, notice)) continue
       if (audience.pending.size < full || audience.pending.has(key)) audience.pending.set(key, notice)
       else if (when === 'always') end(audience)
+      this.#planFlush(audience)
     }
-    if (this.#hasPending()) this.#cancelFlush ??= this.#flushLater()
   }
 
   endAll(): void {
@@ -124,18 +151,18 @@ class Audiences {
 
   close(): void {
     this.#closed = true
-    this.#cancelFlush?.()
+    for (const audience of this.#audiences.values()) audience.cancelFlush?.()
     this.endAll()
   }
 
-  #hasPending = (): boolean => [...this.#audiences.values()].some((audience) => audience.pending.size > 0)
-
-  #flushLater = (): (() => void) => this.#context.runtime.setTimer(gatherMs, () => void this.#flush())
-
-  /** One flush at a time, so that no stream gets an older state of a resource after a newer one. */
-  async #flush(): Promise<void> {
-    await Promise.all([...this.#audiences.values()].map((audience) => this.#tell(audience)))
-    this.#cancelFlush = !this.#closed && this.#hasPending() ? this.#flushLater() : undefined
+  /** One flush at a time for each audience, so that no stream gets an older state after a newer one. */
+  #planFlush(audience: Audience): void {
+    if (this.#closed || audience.pending.size === 0) return
+    audience.cancelFlush ??= this.#context.runtime.setTimer(gatherMs, async () => {
+      await this.#tell(audience)
+      audience.cancelFlush = undefined
+      this.#planFlush(audience)
+    })
   }
 
   async #tell(audience: Audience): Promise<void> {

@@ -23,7 +23,9 @@ export class TokenBuckets {
     const tokens = Math.min(this.#burst, refilled)
     if (tokens < 1)
       return { taken: false, retryAfterS: Math.max(1, Math.ceil((1 - tokens) / this.#perSecond)) }
-    if (known === undefined && this.#buckets.size >= bucketsMax) this.#buckets.clear()
+    // A map keeps the order of insertion, so its first bucket is the one that was used longest ago.
+    this.#buckets.delete(name)
+    if (this.#buckets.size >= bucketsMax) this.#buckets.delete(this.#buckets.keys().next().value ?? '')
     this.#buckets.set(name, { tokens: tokens - 1, atMs: nowMs })
     return { taken: true }
   }

@@ -22,6 +22,7 @@ import type { CoordinatorKeys } from '../keys.ts'
 import type { ReadSecretKeys } from '../secret-keys.ts'
 import { createAuthenticator, requireRights } from './auth.ts'
 import { takeJsonOnly } from './body.ts'
+import { withConnectionShares } from './connection-share.ts'
 import type { ApiContext, ApiServer } from './context.ts'
 import { serveDashboard } from './dashboard.ts'
 import { serveForms } from './forms.ts'
@@ -87,11 +88,14 @@ const socketIdleMsMax = 120_000
 /** More than the 60 s of common proxies: otherwise a proxy may reuse a connection while we close it. */
 const keepAliveMs = 72_000
 const requestRateDefault = { burst: 300, perSecond: 50 }
+/** A customer may have any number of keys, so together they get the rate of this many. */
+const keysAtFullRate = 4
 /** Without a limit, tests on demand could be used to bomb a mailbox. */
 const testNowRate = { burst: 5, perSecond: 1 / 60 }
 
 /** The caller makes it listen: `await server.listen({ host, port })`. */
-export async function buildServer(options: ServerOptions): Promise<ApiServer> {
+export async function buildServer(given: ServerOptions): Promise<ApiServer> {
+  const options = { ...given, database: withConnectionShares(given.database) }
   const { runtime, database } = options
   const backing = createBacking(options, options.setup)
   const live = await startLive(options, liveReaders(backing))
@@ -131,7 +135,7 @@ export async function buildServer(options: ServerOptions): Promise<ApiServer> {
 }
 
 function registerV1(app: ApiServer, context: ApiContext, requestRate = requestRateDefault): void {
-  guard(app, context, new TokenBuckets(requestRate))
+  guard(app, context, requestRate)
   registerResources(app, context)
 }
 
@@ -164,7 +168,12 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
 }
 
 /** Every route needs a key, and must say which. */
-function guard(app: ApiServer, context: ApiContext, rate: TokenBuckets): void {
+function guard(app: ApiServer, context: ApiContext, rate: typeof requestRateDefault): void {
+  const ofKeys = new TokenBuckets(rate)
+  const ofCustomers = new TokenBuckets({
+    burst: keysAtFullRate * rate.burst,
+    perSecond: keysAtFullRate * rate.perSecond,
+  })
   app.addHook('onRoute', (route) => {
     if (route.config?.needs === undefined) throw new Error(`${route.url} does not say what key it needs`)
   })
@@ -172,8 +181,13 @@ function guard(app: ApiServer, context: ApiContext, rate: TokenBuckets): void {
     request.identity = await context.authenticator.authenticate(request.headers)
     const onlyReads = request.method === 'GET' || request.method === 'HEAD'
     if (request.identity.bySession && !onlyReads) requireOwnOrigin(request.headers, context.setup.publicUrl)
-    const allowed = rate.take(request.identity.key_id, context.runtime.monotonicMs())
-    if (!allowed.taken) throw new RateLimited('This key sends too many requests', allowed.retryAfterS)
+    const { key_id, customer_id } = request.identity
+    const admit = (buckets: TokenBuckets, name: string, who: string) => {
+      const allowed = buckets.take(name, context.runtime.monotonicMs())
+      if (!allowed.taken) throw new RateLimited(`${who} sends too many requests`, allowed.retryAfterS)
+    }
+    admit(ofKeys, key_id, 'This key')
+    if (customer_id !== null) admit(ofCustomers, customer_id, 'This customer')
     const { needs } = request.routeOptions.config
     if (needs !== undefined) requireRights(request.identity, needs, onlyReads)
   })

@@ -11,11 +11,13 @@ let tell: (payload: string) => void
 let listeningAgain: () => void
 let reads: { whose: string | null; ids: string[] }[]
 let failing: boolean
+let stalled: string | undefined
 
 beforeEach(async () => {
   runtime = new FakeRuntime()
   reads = []
   failing = false
+  stalled = undefined
   const database = {
     system: {},
     asCustomer: (_: string, work: (sql: unknown) => unknown) => work({}),
@@ -28,6 +30,7 @@ beforeEach(async () => {
   } as unknown as Database
   const reader: LiveReader = async (_, whose, notices) => {
     if (failing) throw new Error('away')
+    if (whose === stalled) await new Promise(() => {})
     reads.push({ whose, ids: notices.map((notice) => notice.id) })
     return notices.map(({ id }) => ({ id }))
   }
@@ -113,9 +116,28 @@ test('what a newer coordinator says, or nobody means, is passed over', async () 
 test('there is an end to how many streams one coordinator carries, and none after it stops', async () => {
   const streams = Array.from({ length: 500 }, () => join('a'))
   expect(streams.every(({ leave }) => leave !== undefined)).toBe(true)
-  expect(join('b').leave).toBeUndefined()
+  expect(join('a').leave).toBeUndefined()
   await hub.close()
   expect(streams.every(({ stream }) => stream.ended)).toBe(true)
   streams[0]?.leave?.()
   expect(join('a').leave).toBeUndefined()
+})
+
+test('a customer with all streams gives way to others, and the operator has streams of its own', () => {
+  const many = Array.from({ length: 500 }, () => join('a').stream)
+  expect(join(null).leave).toBeDefined()
+  expect(many.filter(({ ended }) => ended)).toHaveLength(0)
+  const joined = Array.from({ length: 300 }, () => join('b').leave).filter(Boolean)
+  expect([joined.length, many.filter(({ ended }) => ended).length]).toEqual([250, 250])
+})
+
+test("a slow read for one customer does not hold up the others' streams", async () => {
+  stalled = 'a'
+  join('a')
+  const { stream } = join('b')
+  notice('monitor', 'a', 'm1')
+  await runtime.advanceAsync(100)
+  notice('monitor', 'b', 'm2')
+  await runtime.advanceAsync(100)
+  expect(stream.sent).toEqual(['monitor {"id":"m2"}'])
 })

@@ -1,0 +1,36 @@
+/**
+ * Who holds the places of a pool that customers share. Anybody may fill the pool. Once it is full, a newcomer
+ * takes a place from whoever holds the most, so every customer can always get an equal share.
+ */
+export class FairShare<Item> {
+  readonly #held = new Map<string, Set<Item>>()
+  #size = 0
+
+  get size(): number {
+    return this.#size
+  }
+
+  add(customer: string, item: Item): void {
+    const held = this.#held.get(customer) ?? new Set()
+    if (held.has(item)) return
+    this.#held.set(customer, held.add(item))
+    this.#size += 1
+  }
+
+  delete(customer: string, item: Item): void {
+    const held = this.#held.get(customer)
+    if (!held?.delete(item)) return
+    this.#size -= 1
+    if (held.size === 0) this.#held.delete(customer)
+  }
+
+  /**
+   * What must give way to one more item of this customer: the newest item of the largest holder, so that its
+   * older ones can finish. Undefined if that would only swap their positions.
+   */
+  displacedBy(customer: string): Item | undefined {
+    let largest = new Set<Item>()
+    for (const held of this.#held.values()) if (held.size > largest.size) largest = held
+    return largest.size > (this.#held.get(customer)?.size ?? 0) + 1 ? [...largest].at(-1) : undefined
+  }
+}
