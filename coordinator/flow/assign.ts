@@ -17,6 +17,7 @@ import {
 } from '../store/assignments.ts'
 import type { Sql } from '../store/connection.ts'
 import { insertJobs } from '../store/judging.ts'
+import type { Turns } from '../store/turns.ts'
 import type { DatabaseContext } from './context.ts'
 
 /** Enough to share a commit, and few enough that nobody waits long for their locks. */
@@ -25,9 +26,12 @@ const monitorsAtOnce = 100
 const spotsMax = 1000
 
 /** Brings the assignments of the next monitors up to date; false where none is waiting. */
-export async function assignNext({ database, runtime, logger }: DatabaseContext): Promise<boolean> {
+export async function assignNext(
+  { database, runtime, logger }: DatabaseContext,
+  turns?: Turns,
+): Promise<boolean> {
   return await database.system.begin(async (sql) => {
-    const monitors = await claimMonitorsToAssign(sql, monitorsAtOnce)
+    const monitors = await claimMonitorsToAssign(sql, monitorsAtOnce, turns)
     if (monitors.length === 0) return false
     const { probes, mark } = await readCandidates(sql)
     const standing = await readStanding(sql, monitors)

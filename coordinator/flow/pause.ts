@@ -3,6 +3,7 @@ import { paused, resumed } from '../core/judgement/judgement.ts'
 import type { Sql } from '../store/connection.ts'
 import { transactionOn } from '../store/flow-store.ts'
 import { beginPause, claimDuePause, endPause, type MonitorKey, type Pause } from '../store/pauses.ts'
+import type { Turns } from '../store/turns.ts'
 import type { DatabaseContext, Transaction } from './context.ts'
 import { endOpenIncident, startAfresh } from './incident.ts'
 
@@ -29,9 +30,9 @@ export async function resumeMonitor(context: DatabaseContext, sql: Sql, monitor:
 }
 
 /** Ends one pause whose time is up; false if there is none. */
-export const resumeNext = (context: DatabaseContext): Promise<boolean> =>
+export const resumeNext = (context: DatabaseContext, turns?: Turns): Promise<boolean> =>
   context.database.system.begin(async (sql) => {
-    const due = await claimDuePause(sql)
+    const due = await claimDuePause(sql, turns)
     if (due !== undefined) await resumeMonitor(context, sql, due)
     return due !== undefined
   })

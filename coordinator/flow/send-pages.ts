@@ -52,12 +52,15 @@ const doubtMsMax = 3_600_000
 /** After so many attempts that may have arrived, give up, unless somebody is waiting. */
 const doubtsMax = 8
 
-/** Sends one due page; false if none is due. */
-export async function sendNextPage(context: SendContext): Promise<boolean> {
+/** Sends one due page, of anybody or only of the operator; false if none is due. */
+export async function sendNextPage(
+  context: SendContext,
+  whose: 'all' | 'operator' = 'all',
+): Promise<boolean> {
   const { outgoing, coordinatorId } = context
   const page = await outgoing.take(async (inHand) => {
     return await inTransaction(context, async (tx) => {
-      const [claimed] = await tx.claimDuePages(coordinatorId, 1, leaseMs, inHand)
+      const [claimed] = await tx.claimDuePages(coordinatorId, 1, leaseMs, inHand, whose)
       return await giveLink(tx, claimed)
     })
   })

@@ -7,15 +7,24 @@ import type { Sql } from './connection.ts'
 import { only } from './listing.ts'
 import { planColumns } from './monitors.ts'
 import { isConnected, isLost } from './probes.ts'
+import { claimInTurn, type Turns } from './turns.ts'
 
-/** Locks the monitors whose assignments have been out of date the longest. */
-export const claimMonitorsToAssign = (sql: Sql, limit: number): Promise<MonitorToAssign[]> =>
-  sql<MonitorToAssign[]>`
-    select customer_id, generation, target_generation, vantages,
-      deleted_at is not null or pause is not null as idle,
-      (extract(epoch from epoch_at) * 1000)::int8 as epoch_ms, clock_timestamp() as now_ms,
-      (select to_json(plan) from (select m.id as monitor_id, ${planColumns(sql)}) plan) as plan
-    from monitors m where assign_at <= now() order by assign_at limit ${limit} for update skip locked`
+type DueMonitor = MonitorToAssign & { assign_at: number }
+
+/** Locks the next monitors whose assignments are out of date. */
+export const claimMonitorsToAssign = (sql: Sql, limit: number, turns?: Turns): Promise<MonitorToAssign[]> =>
+  claimInTurn<DueMonitor>(
+    sql,
+    turns,
+    { table: 'm', column: 'assign_at', dueMsOf: (row) => row.assign_at },
+    (inTurn) => sql<DueMonitor[]>`
+      select customer_id, generation, target_generation, vantages, assign_at,
+        deleted_at is not null or pause is not null as idle,
+        (extract(epoch from epoch_at) * 1000)::int8 as epoch_ms, clock_timestamp() as now_ms,
+        (select to_json(plan) from (select m.id as monitor_id, ${planColumns(sql)}) plan) as plan
+      from monitors m where assign_at <= now() and ${inTurn}
+      order by assign_at limit ${limit} for update skip locked`,
+  )
 
 /** `among`: marks the probes that they were chosen from. */
 export async function setAssigned(

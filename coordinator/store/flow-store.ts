@@ -2,6 +2,7 @@
  * What judging, escalating and paging ask of the store. They see nothing else of it, so the simulator in
  * `test/sim/flows` runs them on rows in memory.
  */
+import { systemRuntime } from '../../common/runtime.ts'
 import { announce, type Channels } from './announce.ts'
 import { databaseNowMs } from './clock.ts'
 import type { Sql, SqlPool } from './connection.ts'
@@ -21,6 +22,7 @@ import { recordOutageEnd } from './outages.ts'
 import * as outbox from './outbox.ts'
 import { findPhoneLink, insertPhoneLink } from './phone-links.ts'
 import { readTestEvidence } from './results.ts'
+import { shares, Turns } from './turns.ts'
 import * as unconfirmed from './unconfirmed.ts'
 
 /** Each takes the connection of its transaction first, which `transactionOn` fills in. */
@@ -114,8 +116,17 @@ export type Store = {
 }
 
 export function flowStore(pool: SqlPool): Store {
+  const turns = {
+    steps: new Turns(shares.steps, systemRuntime),
+    pages: new Turns(shares.pages, systemRuntime),
+  }
+  const inTurn = (sql: Sql): Partial<Operations> => ({
+    claimDueStep: () => incidentSteps.claimDueStep(sql, turns.steps),
+    claimDuePages: (coordinatorId, limit, leaseMs, inHand, whose) =>
+      outbox.claimDuePages(sql, coordinatorId, limit, leaseMs, inHand, whose, turns.pages),
+  })
   return {
-    transaction: (work) => pool.begin((sql) => work(transactionOn(sql))),
+    transaction: (work) => pool.begin((sql) => work(Object.assign(transactionOn(sql), inTurn(sql)))),
   }
 }
 

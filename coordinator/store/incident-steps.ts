@@ -3,6 +3,7 @@ import type { EscalationPolicy, StepCursor } from '../core/escalation.ts'
 import { type Due, earliestDue } from './clock.ts'
 import type { Sql } from './connection.ts'
 import { type IncidentRow, incidentRows } from './incident-log.ts'
+import { claimInTurn, type Turns } from './turns.ts'
 
 export async function setNextStep(
   sql: Sql,
@@ -90,14 +91,20 @@ export const mailIsGone = (sql: Sql) => sql`
       and s.state #>> '{incident,well_since_ms}' is not null)`
 
 /**
- * Locks the incident whose next step has been due longest. The key stays free (`no key update`), so that
+ * Locks the next incident whose step is due. The key stays free (`no key update`), so that
  * pages for a blind spell that this incident began can be written meanwhile.
  */
-export async function claimDueStep(sql: Sql): Promise<IncidentRow | null> {
-  const [row] = await sql<IncidentRow[]>`
-    ${incidentRows(sql)}
-    where i.next_step_at <= now() and i.resolved_at is null and m.deleted_at is null and ${mailIsGone(sql)}
-    order by i.next_step_at limit 1 for no key update of i skip locked`
+export async function claimDueStep(sql: Sql, turns?: Turns): Promise<IncidentRow | null> {
+  const [row] = await claimInTurn<IncidentRow>(
+    sql,
+    turns,
+    { table: 'i', column: 'next_step_at', dueMsOf: (row) => row.next_step_at ?? 0 },
+    (inTurn) => sql<IncidentRow[]>`
+      ${incidentRows(sql)}
+      where i.next_step_at <= now() and ${inTurn} and i.resolved_at is null and m.deleted_at is null
+        and ${mailIsGone(sql)}
+      order by i.next_step_at limit 1 for no key update of i skip locked`,
+  )
   return row ?? null
 }
 

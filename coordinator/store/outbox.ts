@@ -1,6 +1,7 @@
 /** Pages to send: written with the state change that causes them, claimed by whoever sends them. */
 import { type Due, earliestDue } from './clock.ts'
 import type { Part, Sql } from './connection.ts'
+import { claimInTurn, type Turns } from './turns.ts'
 
 export type PageKind =
   | 'down'
@@ -94,6 +95,20 @@ export function claimDuePages(
   limit: number,
   leaseMs: number,
   inHand: readonly string[],
+  whose: 'all' | 'operator' = 'all',
+  turns?: Turns,
+): Promise<ClaimedPage[]> {
+  const claim = (wanted: Part) => claimPagesWhere(sql, wanted, { coordinatorId, limit, leaseMs, inHand })
+  if (whose === 'operator') return claim(sql`recipient = 'operator'`)
+  return claimInTurn(sql, turns, { table: 'pages', column: 'due_at', dueMsOf: (page) => page.due_at }, claim)
+}
+
+type Claim = { coordinatorId: string; limit: number; leaseMs: number; inHand: readonly string[] }
+
+function claimPagesWhere(
+  sql: Sql,
+  wanted: Part,
+  { coordinatorId, limit, leaseMs, inHand }: Claim,
 ): Promise<ClaimedPage[]> {
   // A blind spell may outlast the incident that began it.
   const isBlind = sql`exists (select from fleet where blind_spell->>'incident_id' = pages.incident_id::text)`
@@ -119,7 +134,7 @@ export function claimDuePages(
   return sql<ClaimedPage[]>`
     with due as materialized (
       select customer_id, id, incident_id from pages
-      where state in ('pending', 'sending') and due_at <= now()
+      where state in ('pending', 'sending') and due_at <= now() and ${wanted}
         and (state = 'pending'
           or claimed_until < now()
           or claimed_by = ${coordinatorId} and not id = any(${inHand}::uuid[])

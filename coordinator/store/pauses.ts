@@ -1,6 +1,7 @@
 /** Which monitors are paused, and when they were. */
 import type { Span } from '../core/spans.ts'
 import type { Sql } from './connection.ts'
+import { claimInTurn, type Turns } from './turns.ts'
 
 export type MonitorKey = { customer_id: string; id: string }
 export type Pause = { since_ms: number; by: string; with_customer: boolean }
@@ -31,10 +32,16 @@ export async function endPause(sql: Sql, { customer_id, id }: MonitorKey): Promi
   return count > 0
 }
 
-export async function claimDuePause(sql: Sql): Promise<MonitorKey | undefined> {
-  const [due] = await sql<MonitorKey[]>`
-    select customer_id, id from monitors where resume_at <= now()
-    order by resume_at limit 1 for no key update skip locked`
+export async function claimDuePause(sql: Sql, turns?: Turns): Promise<MonitorKey | undefined> {
+  type Row = MonitorKey & { resume_at: number }
+  const [due] = await claimInTurn<Row>(
+    sql,
+    turns,
+    { table: 'monitors', column: 'resume_at', dueMsOf: (row) => row.resume_at },
+    (inTurn) => sql<Row[]>`
+      select customer_id, id, resume_at from monitors where resume_at <= now() and ${inTurn}
+      order by resume_at limit 1 for no key update skip locked`,
+  )
   return due
 }
 

@@ -1,0 +1,96 @@
+/**
+ * Fair order for a queue of due rows that all customers share.
+ *
+ * Work is claimed oldest first. A customer that has had its share of a round is skipped until the others have
+ * had theirs, so nobody waits for a whole backlog and no worker is idle. A round is one pass along the index
+ * of due times. Each coordinator counts for itself.
+ */
+import type { Part, Sql } from './connection.ts'
+
+type Clock = { monotonicMs(): number }
+
+/** What is left of a round: work due from `fromMs` on, except that of the `skipped` customers. */
+export type Scope = { fromMs: number; skipped: readonly string[] }
+
+/** How many rows of each queue a customer gets in a round: about a second of work, or less. */
+export const shares = { assignments: 1000, judgements: 50, steps: 20, pages: 8, resumes: 50 }
+
+/** A round ends after this many shares without a further skip, so that a backlog is never starved. */
+const sharesPerRoundMax = 10
+/** Passing a backlog reads all of it. Turns last this many times as long as that took. */
+const restFactor = 10
+const restMsMax = 10_000
+
+export class Turns {
+  readonly #share: number
+  readonly #clock: Clock
+  readonly #served = new Map<string, number>()
+  readonly #skipped = new Set<string>()
+  #fromMs = 0
+  #servedSinceSkip = 0
+  #longestSearchMs = 0
+  #restUntilMs = Number.NEGATIVE_INFINITY
+
+  /** `share`: how many rows a customer gets in a round. */
+  constructor(share: number, clock: Clock) {
+    this.#share = share
+    this.#clock = clock
+  }
+
+  /** `find` locks the oldest due rows within the scope; with null, of the whole queue. */
+  async claim<Row extends { customer_id: string }>(
+    find: (scope: Scope | null) => PromiseLike<Row[]>,
+    dueMsOf: (row: Row) => number,
+  ): Promise<Row[]> {
+    let rows: Row[] = []
+    if (this.#skipped.size > 0) {
+      const startedMs = this.#clock.monotonicMs()
+      rows = await find({ fromMs: this.#fromMs, skipped: [...this.#skipped] })
+      this.#longestSearchMs = Math.max(this.#longestSearchMs, this.#clock.monotonicMs() - startedMs)
+      if (rows.length === 0) this.#endRound()
+    }
+    if (rows.length === 0) rows = await find(null)
+    for (const row of rows) this.#count(row.customer_id, dueMsOf(row))
+    if (rows.length === 0 || this.#servedSinceSkip >= sharesPerRoundMax * this.#share) this.#endRound()
+    return rows
+  }
+
+  #count(customerId: string, dueMs: number): void {
+    const served = (this.#served.get(customerId) ?? 0) + 1
+    this.#served.set(customerId, served)
+    this.#fromMs = dueMs
+    if (this.#skipped.size > 0) this.#servedSinceSkip += 1
+    if (served < this.#share || this.#clock.monotonicMs() < this.#restUntilMs) return
+    this.#skipped.add(customerId)
+    this.#servedSinceSkip = 0
+  }
+
+  #endRound(): void {
+    const restMs = Math.min(restFactor * this.#longestSearchMs, restMsMax)
+    this.#restUntilMs = Math.max(this.#restUntilMs, this.#clock.monotonicMs() + restMs)
+    this.#served.clear()
+    this.#skipped.clear()
+    this.#servedSinceSkip = 0
+    this.#longestSearchMs = 0
+  }
+}
+
+/**
+ * Runs the query that `find` makes of a condition on `table`, whose rows are due at `column`. Without
+ * `turns`, the oldest rows come first whoever owns them.
+ */
+export async function claimInTurn<Row extends { customer_id: string }>(
+  sql: Sql,
+  turns: Turns | undefined,
+  { table, column, dueMsOf }: { table: string; column: string; dueMsOf: (row: Row) => number },
+  find: (inTurn: Part) => PromiseLike<Row[]>,
+): Promise<Row[]> {
+  const within = (scope: Scope | null) =>
+    find(
+      scope === null
+        ? sql`true`
+        : sql`${sql(`${table}.${column}`)} >= ${scope.fromMs}
+          and ${sql(table)}.customer_id <> all(${scope.skipped as string[]}::uuid[])`,
+    )
+  return await (turns === undefined ? within(null) : turns.claim(within, dueMsOf))
+}
