@@ -100,7 +100,8 @@ export function claimDuePages(
 ): Promise<ClaimedPage[]> {
   const claim = (wanted: Part) => claimPagesWhere(sql, wanted, { coordinatorId, limit, leaseMs, inHand })
   if (whose === 'operator') return claim(sql`recipient = 'operator'`)
-  return claimInTurn(sql, turns, { table: 'pages', column: 'due_at', dueMsOf: (page) => page.due_at }, claim)
+  // Every search starts at the head, so that a page that was committed late keeps its place for its phone.
+  return claimInTurn(sql, turns, { table: 'pages', column: 'due_at', dueMsOf: () => 0 }, claim)
 }
 
 type Claim = { coordinatorId: string; limit: number; leaseMs: number; inHand: readonly string[] }

@@ -138,6 +138,8 @@ onBothStores((stage) => {
       expect((await stage.ground.pages()).map(({ state }) => state).sort()).toEqual(['cancelled', 'sending'])
       if (sending === undefined) throw new Error('nothing claimed')
       await within((tx) => tx.postponePage(sending, alive, { delayMs: 0, error: 'busy', inDoubt: false }))
+      // Within one millisecond the recovery could be due first: its time is rounded down.
+      await stage.ground.passTime(1)
       await addPage(id, { kind: 'resolved' })
       const first = await claim()
       const claims = [
