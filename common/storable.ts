@@ -8,19 +8,11 @@ export const isStorable = (text: string): boolean => text.isWellFormed() && !tex
 /** Replaces both by U+FFFD, so the length stays the same. */
 export const storableText = (text: string): string => text.toWellFormed().replaceAll('\0', '\ufffd')
 
-/** JSON.stringify writes both as escapes, so one search of its output clears nearly every value. */
-const unstorableEscape = /\\u(?:0000|d[89a-f])/
-
-/** JSON.stringify, with every text in the value made storable. */
-export function storableJson(value: unknown): string {
-  const json = JSON.stringify(value)
-  if (!unstorableEscape.test(json)) return json
-  return JSON.stringify(value, (_, inner) => (typeof inner === 'string' ? storableText(inner) : inner))
-}
-
-/** The value itself if all its texts are storable; otherwise a copy in which they are. */
+/** The JSON value itself if all its texts are storable; otherwise a copy in which they are. */
 export function storable<T>(value: T): T {
-  return hasUnstorableText(value) ? (JSON.parse(storableJson(value)) as T) : value
+  if (!hasUnstorableText(value)) return value
+  const json = JSON.stringify(value, (_, inner) => (typeof inner === 'string' ? storableText(inner) : inner))
+  return JSON.parse(json) as T
 }
 
 function hasUnstorableText(value: unknown): boolean {

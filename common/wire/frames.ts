@@ -23,6 +23,7 @@
 import { type Static, type TSchema, Type } from 'typebox'
 import { MailscoutError } from '../errors.ts'
 import { frameBytesMax } from '../limits.ts'
+import { storable } from '../storable.ts'
 import { CapabilityNames } from './capabilities.ts'
 import { Progress } from './results.ts'
 import {
@@ -113,7 +114,7 @@ export type CoordinatorFrame = FrameOf<typeof coordinatorFrames>
 export const readProbeFrame = reader<typeof probeFrames>(probeFrames)
 export const readCoordinatorFrame = reader<typeof coordinatorFrames>(coordinatorFrames)
 
-export const writeFrame = (value: ProbeFrame | CoordinatorFrame): string => JSON.stringify(value)
+export const writeFrame = (value: ProbeFrame | CoordinatorFrame): string => JSON.stringify(storable(value))
 
 /** Parses one frame. An unknown type is answered with a coded error; the session goes on. */
 function reader<T extends FrameTable>(table: T): (text: string) => FrameOf<T> {
@@ -135,7 +136,7 @@ function reader<T extends FrameTable>(table: T): (text: string) => FrameOf<T> {
         'FRAME_UNEXPECTED',
         `No frame is called ${JSON.stringify(value.type)?.slice(0, 60)}`,
       )
-    return check(value) as FrameOf<T>
+    return storable(check(value)) as FrameOf<T>
   }
 }
 

@@ -9,6 +9,7 @@ import type { Static, TSchema } from 'typebox'
 import { type ErrorCode, errorMessage, MailscoutError } from '../errors.ts'
 import { clockToleranceMs } from '../limits.ts'
 import { sign } from '../mail/jws.ts'
+import { storable } from '../storable.ts'
 import { type DocumentBody, type DocumentKind, documents } from './documents.ts'
 import { checker } from './schema.ts'
 
@@ -54,7 +55,7 @@ export async function seal<K extends DocumentKind>(
 ): Promise<string> {
   const { key, issuer, audience, issuedAtMs, expiresAtMs, id } = options
   const claims = {
-    body,
+    body: storable(body),
     iss: issuer,
     aud: audience,
     ...(issuedAtMs !== undefined && { iat: Math.floor(issuedAtMs / 1000) }),
@@ -74,7 +75,8 @@ export async function open<K extends DocumentKind>(
   if (typeof payload.aud !== 'string')
     throw new MailscoutError('AUDIENCE_WRONG', 'The document must name exactly one audience')
   return {
-    body: checks[kind](payload.body) as DocumentBody<K>,
+    // Probes before 0.3 send text that cannot be stored.
+    body: storable(checks[kind](payload.body)) as DocumentBody<K>,
     id: payload.jti,
     issuedAtMs: payload.iat === undefined ? undefined : payload.iat * 1000,
   }

@@ -15,6 +15,9 @@ export type HubContext = DatabaseContext & {
   references: Reference[]
 }
 
+/** With what a running hub counts for the metrics. */
+export type LinkContext = HubContext & { counts: { setAside: number } }
+
 /** Its signed pages are deflated: those of a million monitors would take 2 GB. */
 export type Shelf = { size: number; mark: string | null; pages: [hash: string, page: Buffer][] }
 

@@ -5,7 +5,7 @@ import { WebSocketServer } from 'ws'
 import { frameBytesMax } from '../../common/limits.ts'
 import { announce } from '../store/announce.ts'
 import { closeCodes } from './close-codes.ts'
-import type { HubContext, Session } from './context.ts'
+import type { HubContext, LinkContext, Session } from './context.ts'
 import { keepAlive } from './heartbeat.ts'
 import { type Open, ProbeSocket } from './socket.ts'
 import { wakeSessions } from './wake.ts'
@@ -13,6 +13,7 @@ import { wakeSessions } from './wake.ts'
 export type Hub = {
   /** Sessions open here, for the metrics. */
   readonly sessions: ReadonlyMap<string, Session>
+  readonly counts: Readonly<LinkContext['counts']>
   close(): Promise<void>
 }
 
@@ -30,7 +31,13 @@ export async function startHub(context: HubContext, httpServer: Server): Promise
     maxPayload: frameBytesMax,
     perMessageDeflate: false,
   })
-  const open: Open = { context, all: new Set(), sessions: new Map(), strangers: new Set() }
+  const counts = { setAside: 0 }
+  const open: Open = {
+    context: { ...context, counts },
+    all: new Set(),
+    sessions: new Map(),
+    strangers: new Set(),
+  }
 
   const note = (error: Error) => logger.debug({ reason: error.message }, 'probe link')
   const onUpgrade = (request: IncomingMessage, socket: Duplex, head: Buffer) => {
@@ -48,6 +55,7 @@ export async function startHub(context: HubContext, httpServer: Server): Promise
   const stopBeating = keepAlive(context, open.all)
   return {
     sessions: open.sessions,
+    counts,
     async close() {
       httpServer.off('upgrade', onUpgrade)
       stopBeating()

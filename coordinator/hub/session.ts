@@ -1,17 +1,18 @@
 /** The frames of one connection: first the handshake, then reports. Each handler checks who may send it. */
 
-import { type ErrorCode, MailscoutError } from '../../common/errors.ts'
+import { MailscoutError } from '../../common/errors.ts'
 import { uuidv7 } from '../../common/runtime.ts'
 import { type Capabilities, sharedCapabilities } from '../../common/wire/capabilities.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { knowsMembersOf02 } from '../../common/wire/knows.ts'
 import { open } from '../../common/wire/seal.ts'
-import { ingestBatch, withClockKnown } from '../flow/ingest.ts'
+import { withClockKnown } from '../flow/ingest.ts'
+import { ingestOrSetAside } from '../flow/set-aside.ts'
 import { announce } from '../store/announce.ts'
 import { saveJobProgress } from '../store/job-progress.ts'
 import { openSession, saveHealth } from '../store/probe-link.ts'
 import { version as ownVersion } from '../version.ts'
-import type { HubContext, Session } from './context.ts'
+import type { HubContext, LinkContext, Session } from './context.ts'
 import { type Challenged, challenge, checkProof, currentCertificate, enrol, signedBy } from './handshake.ts'
 import { noteJobTaken, sendJobs, sendPages } from './orders.ts'
 import { sendSecrets } from './secrets.ts'
@@ -24,7 +25,11 @@ export type Connection = Session['socket'] & {
 }
 
 /** Handles one frame. Throws a coded error for the other side. */
-export async function receive(context: HubContext, connection: Connection, frame: ProbeFrame): Promise<void> {
+export async function receive(
+  context: LinkContext,
+  connection: Connection,
+  frame: ProbeFrame,
+): Promise<void> {
   const { session, challenged } = connection
   if (session !== null) return await receiveReport(context, session, frame)
   if (frame.type === 'enrol') return connection.sendFrame(await enrol(context, frame))
@@ -76,7 +81,7 @@ async function welcome(
   return session
 }
 
-async function receiveReport(context: HubContext, session: Session, frame: ProbeFrame): Promise<void> {
+async function receiveReport(context: LinkContext, session: Session, frame: ProbeFrame): Promise<void> {
   switch (frame.type) {
     case 'batch':
       return await receiveBatch(context, session, frame)
@@ -104,7 +109,7 @@ async function receiveReport(context: HubContext, session: Session, frame: Probe
 }
 
 async function receiveBatch(
-  context: HubContext,
+  context: LinkContext,
   session: Session,
   frame: Extract<ProbeFrame, { type: 'batch' }>,
 ): Promise<void> {
@@ -114,7 +119,7 @@ async function receiveBatch(
   if (id !== frame.id)
     throw new MailscoutError('DOCUMENT_REPLAYED', 'The signed batch is not the one that the frame names')
   const batch = await withClockKnown(context.database.system, body, issuedAtMs)
-  const refused: { id: string; code: ErrorCode; detail: string }[] = await ingestBatch(context, probe, batch)
+  const refused = await ingestOrSetAside(context, probe, batch)
   await saveHealth(context.database.system, probe.id, batch.health)
   session.socket.sendFrame({ v: wireVersion, type: 'ack', batch_id: frame.id, refused })
 }

@@ -6,7 +6,7 @@ import { type RawData, WebSocket } from 'ws'
 import { errorMessage, isMailscoutError } from '../../common/errors.ts'
 import { type CoordinatorFrame, readProbeFrame, wireVersion, writeFrame } from '../../common/wire/frames.ts'
 import { closeCodes } from './close-codes.ts'
-import type { HubContext, Session } from './context.ts'
+import type { LinkContext, Session } from './context.ts'
 import type { Challenged } from './handshake.ts'
 import { inTurn } from './in-turn.ts'
 import { sendManifest } from './orders.ts'
@@ -17,7 +17,7 @@ const framesQueuedMax = 200
 
 /** The open connections: sessions by probe, and those who have not proved who they are. */
 export type Open = {
-  context: HubContext
+  context: LinkContext
   all: Set<ProbeSocket>
   sessions: Map<string, Session>
   strangers: Set<ProbeSocket>

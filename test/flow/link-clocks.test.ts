@@ -69,6 +69,7 @@ async function meet(identity: Identity, aheadMs: () => number) {
     keys,
     secretKeys: secretKeysOf('key of the tests'),
     references: [],
+    counts: { setAside: 0 },
   }
   const connection: Connection = {
     challenged: null,
