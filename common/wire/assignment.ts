@@ -125,6 +125,9 @@ export const isOfKind = <K extends Kind, P extends { kind: Kind; target: Monitor
   kind: K,
 ): plan is P & { kind: K; target: TargetOf<K> } => plan.kind === kind
 
+/** The probe shares its capacity fairly among customers. Capability `fair_share`. */
+const customer_id = Type.Optional(Uuid)
+
 /** The standing order that gives a monitor to a probe. */
 export const Assignment = strict({
   id: Uuid,
@@ -135,6 +138,7 @@ export const Assignment = strict({
   /** The last slot that this assignment runs; null while it has no end. */
   last_slot: nullable(Type.Integer({ minimum: -1 })),
   plan: TestPlan,
+  customer_id,
 })
 export type Assignment = Static<typeof Assignment>
 
@@ -147,6 +151,7 @@ export const Job = strict({
   id: Uuid,
   cause: JobCause,
   plan: TestPlan,
+  customer_id,
   /** Another location has logged in since this one failed: end the back-off. Capability `login_backoff`. */
   retry_login: Type.Optional(Type.Literal(true)),
 })

@@ -7,6 +7,8 @@ import { Type } from 'typebox'
 export const capabilities = [
   // `login_skipped` and `login_delay_s` in a result's detail, and `retry_login` in a job.
   'login_backoff',
+  // `customer_id` in an assignment and in a job.
+  'fair_share',
 ] as const
 export type Capability = (typeof capabilities)[number]
 export type Capabilities = readonly Capability[]

@@ -37,6 +37,8 @@ export type Session = {
   jobsSent?: Map<string, number>
   /** Where more jobs wait than are sent at once: how many the probe must take before the next follow. */
   takenUntilMore: number
+  /** In a backlog of jobs: when, on the monotonic clock, each customer's first ones are looked up again. */
+  nextFairReadMs?: number
   /** Of the timer for the next job that waits for its turn. */
   cancelNextTurn?: () => void
 }

@@ -3,7 +3,7 @@
  * spots, so that one change touches one shelf, and only that is read and signed again.
  */
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
-import { assignmentsPerPageMax } from '../../common/limits.ts'
+import { assignmentsPerPageMax, frameBytesMax } from '../../common/limits.ts'
 import type { Assignment } from '../../common/wire/assignment.ts'
 import { sha256 } from '../../common/wire/keys.ts'
 import { knowsPlan } from '../../common/wire/knows.ts'
@@ -67,13 +67,24 @@ async function refill(
   return shelves
 }
 
-async function sign({ keys }: HubContext, { probe, version }: Session, assignments: Assignment[]) {
-  const signer = { key: keys.signing, issuer: keys.installation, audience: probe.id }
-  const left = assignments.filter(({ plan }) => knowsPlan(version, plan))
+/** Leaves room for the frame around a page. */
+const pageBytesMax = frameBytesMax - 1024
+
+async function sign({ keys }: HubContext, session: Session, assignments: Assignment[]) {
+  const signer = { key: keys.signing, issuer: keys.installation, audience: session.probe.id }
+  const known = assignments.filter(({ plan }) => knowsPlan(session.version, plan))
+  const left = session.capabilities.includes('fair_share')
+    ? known
+    : known.map(({ customer_id: _, ...assignment }) => assignment)
   const pages: Shelf['pages'] = []
-  while (left.length > 0) {
-    const page = await seal('page', { assignments: left.splice(0, assignmentsPerPageMax) }, signer)
-    pages.push([sha256(page), deflateRawSync(page, { level: 1 })])
+  for (let count = assignmentsPerPageMax; left.length > 0; ) {
+    const page = await seal('page', { assignments: left.slice(0, count) }, signer)
+    // Long targets can make a page too large, and a probe that lacks one page applies none.
+    if (page.length > pageBytesMax && count > 1) count = Math.ceil(count / 2)
+    else {
+      pages.push([sha256(page), deflateRawSync(page, { level: 1 })])
+      left.splice(0, count)
+    }
   }
   return pages
 }

@@ -2,7 +2,7 @@
 
 import { setImmediate } from 'node:timers/promises'
 import { errorMessage } from '../../common/errors.ts'
-import { manifestValidMs } from '../../common/limits.ts'
+import { jobStartMsMax, manifestValidMs } from '../../common/limits.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
 import { sha256 } from '../../common/wire/keys.ts'
 import { seal } from '../../common/wire/seal.ts'
@@ -12,6 +12,7 @@ import {
   type JobToSend,
   markJobsSent,
   markJobTaken,
+  readJobsByCustomer,
   readJobsToSend,
   testsNowAtOnce,
 } from '../store/probe-link.ts'
@@ -67,7 +68,7 @@ export async function sendPages(session: Session, hashes: string[]): Promise<voi
 /** Sends the jobs that wait for this probe, each once per session. */
 export async function sendJobs(context: HubContext, session: Session): Promise<void> {
   const { keys, database } = context
-  const waiting = await readJobsToSend(database.system, session.probe.id)
+  const waiting = await readWaitingJobs(context, session)
   session.takenUntilMore = waiting.length < testsNowAtOnce ? Number.POSITIVE_INFINITY : testsNowAtOnce / 2
   sendAtNextTurn(context, session, waiting)
   const jobs = waiting.filter((job) => job.wait_ms === 0 && !session.jobsSent?.has(job.id))
@@ -80,11 +81,12 @@ export async function sendJobs(context: HubContext, session: Session): Promise<v
     if (expiresMs >= newestMs) break
     session.jobsSent.delete(id)
   }
-  for (const { id, cause, plan, retry_login, created_at, expires_at } of jobs) {
+  for (const { id, customer_id, cause, plan, retry_login, created_at, expires_at } of jobs) {
     const retry = retry_login && session.capabilities.includes('login_backoff')
+    const owner = session.capabilities.includes('fair_share') ? { customer_id } : {}
     const job = await seal(
       'job',
-      { id, cause, plan, ...(retry ? { retry_login: true } : {}) },
+      { id, cause, plan, ...owner, ...(retry ? { retry_login: true } : {}) },
       {
         key: keys.signing,
         issuer: keys.installation,
@@ -100,6 +102,21 @@ export async function sendJobs(context: HubContext, session: Session): Promise<v
     database.system,
     jobs.map((job) => job.id),
   )
+}
+
+/** The look-up by customer reads the whole backlog, so it rests this many times as long as it took. */
+const fairReadRestFactor = 20
+
+/** The oldest jobs. Jobs expire, so in a backlog each customer's first ones are sent along with them. */
+async function readWaitingJobs({ database, runtime }: HubContext, session: Session): Promise<JobToSend[]> {
+  const oldest = await readJobsToSend(database.system, session.probe.id)
+  const startedMs = runtime.monotonicMs()
+  if (oldest.length < testsNowAtOnce || startedMs < (session.nextFairReadMs ?? startedMs)) return oldest
+  // Until the duration is known, so that calls in the meantime do not start the same look-up.
+  session.nextFairReadMs = startedMs + jobStartMsMax / fairReadRestFactor
+  const firsts = await readJobsByCustomer(database.system, session.probe.id)
+  session.nextFairReadMs = startedMs + fairReadRestFactor * (runtime.monotonicMs() - startedMs)
+  return [...new Map([...oldest, ...firsts].map((job) => [job.id, job])).values()]
 }
 
 /** Turns that are this close together are served by one query. */

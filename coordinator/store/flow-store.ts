@@ -117,10 +117,12 @@ export type Store = {
 
 export function flowStore(pool: SqlPool): Store {
   const turns = {
+    judgements: new Turns(shares.judgements, systemRuntime),
     steps: new Turns(shares.steps, systemRuntime),
     pages: new Turns(shares.pages, systemRuntime),
   }
   const inTurn = (sql: Sql): Partial<Operations> => ({
+    claimDueMonitor: () => judging.claimDueMonitor(sql, turns.judgements),
     claimDueStep: () => incidentSteps.claimDueStep(sql, turns.steps),
     claimDuePages: (coordinatorId, limit, leaseMs, inHand, whose) =>
       outbox.claimDuePages(sql, coordinatorId, limit, leaseMs, inHand, whose, turns.pages),

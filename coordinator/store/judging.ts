@@ -6,6 +6,7 @@ import { type Due, earliestDue } from './clock.ts'
 import type { Sql } from './connection.ts'
 import { servicePort, settingColumns, targetDomain } from './monitors.ts'
 import { endPending } from './targets.ts'
+import { claimInTurn, type Turns } from './turns.ts'
 
 export type ClaimedMonitor = {
   customer_id: string
@@ -28,12 +29,18 @@ export type ClaimedMonitor = {
   now_ms: number
 }
 
-/** Locks the monitor that has been due longest, skipping those that another worker holds. */
-export async function claimDueMonitor(sql: Sql): Promise<ClaimedMonitor | null> {
-  const [claimed] = await sql<{ customer_id: string; monitor_id: string }[]>`
-    select customer_id, monitor_id from monitor_states
-    where judge_at <= now()
-    order by judge_at limit 1 for update skip locked`
+/** Locks the next monitor that is due, skipping those that another worker holds. */
+export async function claimDueMonitor(sql: Sql, turns?: Turns): Promise<ClaimedMonitor | null> {
+  type Row = { customer_id: string; monitor_id: string; judge_at: number }
+  const [claimed] = await claimInTurn<Row>(
+    sql,
+    turns,
+    { table: 's', column: 'judge_at', dueMsOf: (row) => row.judge_at },
+    (inTurn) => sql<Row[]>`
+      select customer_id, monitor_id, judge_at from monitor_states s
+      where judge_at <= now() and ${inTurn}
+      order by judge_at limit 1 for update skip locked`,
+  )
   return claimed === undefined ? null : await readMonitor(sql, claimed.customer_id, claimed.monitor_id)
 }
 

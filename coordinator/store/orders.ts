@@ -31,7 +31,8 @@ export const readShelves = (sql: Sql, wanted: WantedShelves): Promise<Shelf[]> =
   sql<Shelf[]>`
     select shelf, (
       select json_agg(a order by id) from (
-        select id, generation, epoch_ms, phase_ms, first_slot, last_slot, plan from ${onShelf(sql, wanted)}) a
+        select id, generation, epoch_ms, phase_ms, first_slot, last_slot, plan, customer_id
+        from ${onShelf(sql, wanted)}) a
       ) as assignments
     from unnest(${wanted.shelves}::int[]) shelf`
 

@@ -106,6 +106,7 @@ export async function noteClock(sql: Sql, probeId: string, lackMs: number): Prom
 
 export type JobToSend = {
   id: string
+  customer_id: string
   cause: JobCause
   plan: TestPlan
   retry_login: boolean
@@ -119,25 +120,46 @@ export type JobToSend = {
 /** With thousands of new monitors, a confirmation must not stand in line behind their first tests. */
 export const testsNowAtOnce = 100
 
-/** Jobs that the probe has not taken yet and may still start. Those for an earlier target are left out. */
+const isWaitingFor = (sql: Sql, probeId: string): Part =>
+  sql`j.probe_id = ${probeId} and j.taken_at is null and j.expires_at > now()`
+
+/** Those of the jobs in `from` that still apply. Those for an earlier target are left out. */
+const sendable = (sql: Sql, from: Part): Part => sql`
+  select j.id, j.customer_id, j.cause, j.retry_login, coalesce(j.turn_at, j.created_at) as created_at,
+    j.expires_at, greatest(0, extract(epoch from j.turn_at - now()) * 1000)::float8 as wait_ms,
+    j.monitor_id, ${planColumns(sql)}
+  from ${from} j
+  join monitors m on m.customer_id = j.customer_id and m.id = j.monitor_id
+  where m.deleted_at is null and m.pause is null and ${ofTarget(sql, sql`j`, sql`m.target_generation`)}`
+
+type JobRow = Omit<JobToSend, 'plan'> & TestPlan
+
+function jobOf(row: JobRow): JobToSend {
+  const { id, customer_id, cause, retry_login, created_at, expires_at, wait_ms, ...plan } = row
+  return { id, customer_id, cause, retry_login, created_at, expires_at, wait_ms, plan }
+}
+
+/** The oldest jobs that the probe has not taken yet and may still start. */
 export async function readJobsToSend(sql: Sql, probeId: string): Promise<JobToSend[]> {
   const oldest = (cause: Part, limit: number) => sql`
-    select j.id, j.cause, j.retry_login, coalesce(j.turn_at, j.created_at) as created_at, j.expires_at,
-      greatest(0, extract(epoch from j.turn_at - now()) * 1000)::float8 as wait_ms,
-      j.monitor_id, ${planColumns(sql)}
-    from jobs j
-    join monitors m on m.customer_id = j.customer_id and m.id = j.monitor_id
-    where j.probe_id = ${probeId} and j.taken_at is null and j.expires_at > now() and m.deleted_at is null
-      and m.pause is null and ${ofTarget(sql, sql`j`, sql`m.target_generation`)}
-      and ${cause}
+    ${sendable(sql, sql`jobs`)} and ${isWaitingFor(sql, probeId)} and ${cause}
     order by j.expires_at, j.id limit ${limit}`
-  const rows = await sql<(Omit<JobToSend, 'plan'> & Omit<TestPlan, 'monitor_id'> & { monitor_id: string })[]>`
+  const rows = await sql<JobRow[]>`
     (${oldest(sql`j.cause <> 'test_now'`, 500)})
     union all (${oldest(sql`j.cause = 'test_now'`, testsNowAtOnce)})`
-  return rows.map(({ id, cause, retry_login, created_at, expires_at, wait_ms, ...plan }) => ({
-    ...{ id, cause, retry_login, created_at, expires_at, wait_ms },
-    plan,
-  }))
+  return rows.map(jobOf)
+}
+
+/** The first job of each customer, then the second, and so on. Reads all jobs that wait for the probe. */
+export async function readJobsByCustomer(sql: Sql, probeId: string): Promise<JobToSend[]> {
+  const rows = await sql<JobRow[]>`
+    with firsts as materialized (
+      select id, customer_id, row_number() over (
+        partition by customer_id order by cause in ('test_now', 'routes'), expires_at, id) as place
+      from jobs j where ${isWaitingFor(sql, probeId)} and (turn_at is null or turn_at <= now())
+      order by place, expires_at, id limit ${testsNowAtOnce})
+    ${sendable(sql, sql`(select jobs.* from firsts join jobs using (customer_id, id))`)}`
+  return rows.map(jobOf)
 }
 
 /** For jobs that are named by id. As text, or in a burst the planner reads all jobs of the probe for each. */

@@ -9,11 +9,15 @@ import type { Store } from '../store.ts'
 /** A probe of 1,000 tests an hour fills this in three weeks. Results older than a week are refused anyhow. */
 const spoolRowsMax = 500_000
 const spoolBytesMax = 512 * 1024 * 1024
-/** What is lost first when there is no room: votes go last. */
-const sacrifices = ["'overdue', 'control', 'route'", "'late'", "'result'"]
+/** What is lost first when there is no room. Votes go last, and first those of whoever has the most. */
+const sacrifices = [
+  "kind IN ('overdue', 'control', 'route')",
+  "kind = 'late'",
+  "kind = 'result' AND customer = (SELECT customer FROM spool_shares ORDER BY bytes DESC LIMIT 1)",
+]
 
 export type SpoolRecord =
-  | { kind: 'result'; id: string; body: TestResult }
+  | { kind: 'result'; id: string; body: TestResult; customerId?: string | undefined }
   | { kind: 'overdue'; id: string; body: Overdue }
   | { kind: 'late'; id: string; body: LateReturn }
   | { kind: 'control'; id: string; body: ControlTrip }
@@ -50,14 +54,14 @@ export function createSpool(options: {
   createTables(store)
   const { database } = store
   const insert = database.prepare(
-    'INSERT INTO spool (kind, id, json) VALUES (?, ?, ?) ON CONFLICT (kind, id) DO NOTHING',
+    'INSERT INTO spool (kind, id, json, customer) VALUES (?, ?, ?, ?) ON CONFLICT (kind, id) DO NOTHING',
   )
   // Without a LIMIT, for which SQLite would plan the query anew each time.
   const select = database.prepare('SELECT seq, kind, id, json FROM spool WHERE seq > ? ORDER BY seq')
   const remove = database.prepare('DELETE FROM spool WHERE seq = ?')
   const size = database.prepare('SELECT rows, bytes FROM spool_size')
-  const dropOldest = sacrifices.map((kinds) =>
-    database.prepare(`DELETE FROM spool WHERE seq = (SELECT min(seq) FROM spool WHERE kind IN (${kinds}))`),
+  const dropOldest = sacrifices.map((which) =>
+    database.prepare(`DELETE FROM spool WHERE seq = (SELECT min(seq) FROM spool WHERE ${which})`),
   )
   let dropped = 0
 
@@ -86,7 +90,8 @@ export function createSpool(options: {
   return {
     put(record) {
       store.transaction(() => {
-        insert.run(record.kind, record.id, JSON.stringify(record.body))
+        const customer = record.kind === 'result' ? record.customerId : undefined
+        insert.run(record.kind, record.id, JSON.stringify(record.body), customer ?? '')
         makeRoom()
       })
     },
@@ -137,6 +142,27 @@ function createTables(store: Store): void {
       UPDATE spool_size SET rows = rows - 1, bytes = bytes - octet_length(OLD.json);
     END;
   `)
+  addShares(store)
+}
+
+/** Keeps the size of each customer's results. Those of an unknown customer count together. */
+function addShares(store: Store): void {
+  const { database } = store
+  if (database.prepare("SELECT 1 FROM pragma_table_info('spool') WHERE name = 'customer'").get()) return
+  store.transaction(() =>
+    database.exec(`
+      ALTER TABLE spool ADD COLUMN customer TEXT NOT NULL DEFAULT '';
+      CREATE INDEX spool_by_customer ON spool (kind, customer, seq);
+      CREATE TABLE spool_shares (customer TEXT PRIMARY KEY, bytes INTEGER NOT NULL) WITHOUT ROWID;
+      INSERT INTO spool_shares SELECT '', total(octet_length(json)) FROM spool WHERE kind = 'result';
+      CREATE TRIGGER share_grows AFTER INSERT ON spool WHEN NEW.kind = 'result' BEGIN
+        INSERT INTO spool_shares VALUES (NEW.customer, octet_length(NEW.json))
+        ON CONFLICT (customer) DO UPDATE SET bytes = bytes + excluded.bytes;
+      END;
+      CREATE TRIGGER share_shrinks AFTER DELETE ON spool WHEN OLD.kind = 'result' BEGIN
+        UPDATE spool_shares SET bytes = bytes - octet_length(OLD.json) WHERE customer = OLD.customer;
+      END;`),
+  )
 }
 
 const spoolTable = `

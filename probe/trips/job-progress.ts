@@ -17,16 +17,16 @@ type Options = {
 
 /** A mail system that is well has answered by then. */
 const lookMs = 5000
-/** The newest. Where thousands of monitors are added at once, nobody watches each. */
+/** Nobody watches each of thousands of new monitors: the customer with the most loses its oldest. */
 const followedMax = 20
 
 export function followJobs({ runtime, stateOf, tell }: Options) {
-  const timers = new Map<string, () => void>()
+  const timers = new Map<string, { customerId: string; cancel: () => void }>()
   const leave = (jobId = '') => {
-    timers.get(jobId)?.()
+    timers.get(jobId)?.cancel()
     timers.delete(jobId)
   }
-  const follow = (jobId: string, tripId: string, told = ''): void => {
+  const follow = (jobId: string, tripId: string, customerId = '', told = ''): void => {
     const look = () => {
       const state = stateOf(tripId)
       if (state === undefined) return leave(jobId)
@@ -36,10 +36,12 @@ export function followJobs({ runtime, stateOf, tell }: Options) {
         detail: (sent ?? failure)?.detail ?? {},
       }
       if (progress.so_far !== told) tell(jobId, progress)
-      follow(jobId, tripId, progress.so_far)
+      follow(jobId, tripId, customerId, progress.so_far)
     }
-    timers.set(jobId, runtime.setTimer(lookMs, look))
-    if (timers.size > followedMax) leave(timers.keys().next().value)
+    timers.set(jobId, { customerId, cancel: runtime.setTimer(lookMs, look) })
+    if (timers.size <= followedMax) return
+    const byCustomer = Map.groupBy(timers.keys(), (id) => timers.get(id)?.customerId)
+    leave([...byCustomer.values()].reduce((most, ids) => (ids.length > most.length ? ids : most))[0])
   }
   return {
     follow,

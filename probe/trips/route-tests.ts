@@ -11,7 +11,7 @@ import type { Trips } from './trips.ts'
 
 export type RouteTestsOptions = {
   survey: Survey
-  trips: Pick<Trips, 'begin' | 'running'>
+  trips: Pick<Trips, 'begin' | 'makeRoom'>
   newId: () => string
   isRunning: () => boolean
   /** The most that may be under way at once. Any beyond that are reported as not run. */
@@ -22,15 +22,17 @@ export type RouteTestsOptions = {
 /** If the routes cannot be looked up or written down, there is no survey: the next one is due in an hour. */
 export async function testRoutes(
   { survey, trips, newId, isRunning, routeTestsMax, logger }: RouteTestsOptions,
-  { id, plan }: Job,
+  job: Job,
 ): Promise<void> {
+  const { plan } = job
   if (!isOfKind(plan, 'roundtrip')) return
   try {
     for (const { route, refusal } of await survey(plan.target)) {
       if (!isRunning()) return
-      const isFull = trips.running('route') >= routeTestsMax
+      const order = routeOrder(newId(), { ...job, plan }, route)
+      const isFull = refusal === undefined && !trips.makeRoom(order, routeTestsMax)
       const full = isFull ? `${routeTestsMax} routes are under test at this probe already.` : undefined
-      trips.begin(routeOrder(newId(), { id, plan }, route), { refusal: refusal ?? full })
+      trips.begin(order, { refusal: refusal ?? full })
     }
   } catch (error) {
     logger.info({ monitor: plan.monitor_id }, `the routes of a target are not tested: ${errorMessage(error)}`)

@@ -24,7 +24,7 @@ export type SchedulerOptions = {
   trips: Trips
   sequences: Sequences
   controls: ControlTurns
-  /** Tests under way at once; any beyond that are reported as not run. */
+  /** Tests under way at once, shared fairly among customers. Any beyond that are reported as not run. */
   testsMax: number
   logger: Pick<Logger, 'error'>
 }
@@ -183,18 +183,20 @@ export class Scheduler {
     options: { refusal?: string | undefined; alongside?: (afterCommit: AfterCommit) => void },
   ): void {
     if (!this.#running) return
-    const refusal = options.refusal ?? this.#fullFor(order.plan.monitor_id)
+    const refusal = options.refusal ?? this.#findPlace(order)
     if (!this.#options.trips.begin(order, { ...options, refusal })) return
     if (refusal === undefined) this.#started += 1
     else this.#refused += 1
   }
 
-  /** Why there is no place for one more test of this monitor; undefined if there is. */
-  #fullFor(monitorId: string): string | undefined {
+  /** Why there is no place for this test; undefined if there is one. */
+  #findPlace(order: TestOrder): string | undefined {
     const { trips, testsMax } = this.#options
-    if (trips.running('test') >= testsMax) return `${testsMax} tests are under way at this probe already.`
-    if (trips.testsOf(monitorId) < testsOfMonitorMax) return undefined
-    return `${testsOfMonitorMax} tests of this monitor are under way at this probe already.`
+    if (trips.testsOf(order.plan.monitor_id) >= testsOfMonitorMax)
+      return `${testsOfMonitorMax} tests of this monitor are under way at this probe already.`
+    return trips.makeRoom(order, testsMax)
+      ? undefined
+      : `${testsMax} tests are under way at this probe already.`
   }
 
   #prune(): void {

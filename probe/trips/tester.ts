@@ -164,7 +164,7 @@ export class Tester {
     }
     const order = jobOrder(uuidv7(runtime), job)
     this.#scheduler.begin(order, refusal)
-    if (job.cause === 'test_now') this.#progress?.follow(job.id, order.id)
+    if (job.cause === 'test_now') this.#progress?.follow(job.id, order.id, job.customer_id)
   }
 
   /** Takes a mail from the inbox; before the start it waits. Rejects if the mail could not be recorded. */

@@ -20,6 +20,8 @@ export type TestOrder = {
   kind: 'test'
   id: string
   plan: TestPlan
+  /** Unknown where the coordinator is older than 0.3. */
+  customerId?: string | undefined
   cause: TestResult['cause']
   attempt: number
   generation: number | null
@@ -38,6 +40,7 @@ export type RouteOrder = {
   kind: 'route'
   id: string
   plan: PlanOf<'roundtrip'>
+  customerId?: string | undefined
   jobId: string
   route: MailRoute
 }
@@ -54,12 +57,17 @@ export type MailOrder = ControlOrder | RouteOrder | MailboxOrder | (TestOrder & 
 export const isMailOrder = (order: TripOrder): order is MailOrder =>
   order.kind !== 'test' || isOfKind(order.plan, 'roundtrip') || isMailboxOrder(order)
 
+/** Whose share of the probe a test uses. Where the customer is unknown, each monitor has its own. */
+export const holderOf = ({ customerId, plan }: TestOrder | RouteOrder): string =>
+  customerId ?? plan.monitor_id
+
 export type Trip = { order: TripOrder; state: RoundTrip }
 
 export const slotOrder = (id: string, assignment: Assignment, slot: number, slotAtMs: number): TestOrder => ({
   kind: 'test',
   id,
   plan: assignment.plan,
+  customerId: assignment.customer_id,
   cause: 'slot',
   attempt: 1,
   generation: assignment.generation,
@@ -73,6 +81,7 @@ export const sequenceOrder = (id: string, assignment: Assignment, sequence: Sequ
   kind: 'test',
   id,
   plan: assignment.plan,
+  customerId: assignment.customer_id,
   cause: sequence.cause,
   attempt: sequence.attempt,
   generation: assignment.generation,
@@ -85,6 +94,7 @@ export const jobOrder = (id: string, job: Job): TestOrder => ({
   kind: 'test',
   id,
   plan: job.plan,
+  customerId: job.customer_id,
   cause: 'job',
   attempt: 1,
   generation: null,
@@ -97,12 +107,13 @@ export const jobOrder = (id: string, job: Job): TestOrder => ({
 
 export const routeOrder = (
   id: string,
-  { id: jobId, plan }: { id: string; plan: PlanOf<'roundtrip'> },
+  { id: jobId, plan, customer_id }: Job & { plan: PlanOf<'roundtrip'> },
   route: MailRoute,
 ): RouteOrder => ({
   kind: 'route',
   id,
   plan,
+  customerId: customer_id,
   jobId,
   route,
 })

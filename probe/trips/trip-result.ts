@@ -12,7 +12,7 @@ export function recordOf({ order, state }: Trip, clock: ClockReading | null, boo
   const { id } = order
   switch (order.kind) {
     case 'test':
-      return { kind: 'result', id, body: resultOf(order, state, clock, bootId) }
+      return { kind: 'result', id, body: resultOf(order, state, clock, bootId), customerId: order.customerId }
     case 'route':
       return { kind: 'route', id, body: routeTestOf(order, state, clock) }
     case 'control':

@@ -5,6 +5,7 @@
  *   event ─► step ─► journal and spool, in one transaction ─► effects: send, ask for a control trip
  */
 import { errorMessage, MailscoutError } from '../../common/errors.ts'
+import { FairShare } from '../../common/fair-share.ts'
 import type { Logger } from '../../common/log.ts'
 import { instantNow, type Runtime } from '../../common/runtime.ts'
 import type { ClockReading } from '../clock.ts'
@@ -15,7 +16,15 @@ import { Heap } from './heap.ts'
 import type { Journal } from './journal.ts'
 import { begin, nextWakeAt, step } from './round-trip.ts'
 import type { Instant, Step, TripEffect, TripEvent } from './round-trip-state.ts'
-import { courseOf, isMailboxOrder, type Trip, type TripOrder } from './trip-order.ts'
+import {
+  courseOf,
+  holderOf,
+  isMailboxOrder,
+  type RouteOrder,
+  type TestOrder,
+  type Trip,
+  type TripOrder,
+} from './trip-order.ts'
 import { overdueOf, recordOf } from './trip-result.ts'
 
 export type TripsOptions = {
@@ -52,7 +61,8 @@ export class Trips {
   readonly #queue = new Heap<string>()
   readonly #dialogues = new Map<string, Dialogue>()
   readonly #retries = new Set<() => void>()
-  readonly #running: Record<TripOrder['kind'], number> = { test: 0, control: 0, route: 0 }
+  /** Control trips need no place, so that no customer can keep the probe from checking itself. */
+  readonly #places = { test: new FairShare<string>(), route: new FairShare<string>() }
   #stopping = false
   #stopped = false
 
@@ -61,8 +71,22 @@ export class Trips {
   }
 
   /** How many trips of this kind are under way. */
-  running(kind: TripOrder['kind']): number {
-    return this.#running[kind]
+  running(kind: 'test' | 'route'): number {
+    return this.#places[kind].size
+  }
+
+  /**
+   * Whether there is a place for this order among `placesMax` of its kind. If all are taken, a test of a
+   * customer that has more than its share ends as not run.
+   */
+  makeRoom(order: TestOrder | RouteOrder, placesMax: number): boolean {
+    const places = this.#places[order.kind]
+    if (places.size < placesMax) return true
+    const displaced = places.displacedBy(holderOf(order))
+    if (displaced === undefined) return false
+    const reason = 'The probe was full, and this test gave way to a customer with fewer tests under way.'
+    this.dispatch(displaced, { kind: 'refuse', reason })
+    return true
   }
 
   /** How many tests of this monitor are under way. */
@@ -230,15 +254,16 @@ export class Trips {
   }
 
   #add(trip: Trip): Trip {
-    this.#trips.set(trip.order.id, trip)
-    this.#running[trip.order.kind] += 1
+    const { order } = trip
+    this.#trips.set(order.id, trip)
+    if (order.kind !== 'control') this.#places[order.kind].add(holderOf(order), order.id)
     this.#schedule(trip)
     return trip
   }
 
   #remove({ order }: Trip): void {
     this.#trips.delete(order.id)
-    this.#running[order.kind] -= 1
+    if (order.kind !== 'control') this.#places[order.kind].delete(holderOf(order), order.id)
     this.#dialogues.get(order.id)?.abort.abort()
   }
 

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { systemRuntime } from '../../common/runtime.ts'
 import { assignNext } from '../../coordinator/flow/assign.ts'
 import { escalateNext } from '../../coordinator/flow/escalate.ts'
+import { judgeNext } from '../../coordinator/flow/judge.ts'
 import { resumeNext } from '../../coordinator/flow/pause.ts'
 import { Outgoing, type SendContext, sendNextPage } from '../../coordinator/flow/send-pages.ts'
 import { flowStore } from '../../coordinator/store/flow-store.ts'
@@ -73,6 +74,15 @@ test('pauses that end', async () => {
   const turns = new Turns(5, systemRuntime)
   const step = () => resumeNext(context, turns)
   expect(await stepsUntilServed(step, 'monitors where pause is not null')).toBe(6)
+})
+
+test('evaluations', async () => {
+  await copyMonitor(own.admin, large.id, 120)
+  await own.admin`update monitor_states set judge_at = ${dueAt()} where ${ofBoth()}`
+  const step = () => judgeNext(context)
+  expect(await stepsUntilServed(step, "monitor_states where judge_at < now() - interval '30 seconds'")).toBe(
+    51,
+  )
 })
 
 test('escalation steps', async () => {

@@ -7,7 +7,7 @@ import { decodeJwt } from 'jose'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import type { Job } from '../../common/wire/assignment.ts'
 import type { Manifest, Page } from '../../common/wire/documents.ts'
-import type { CoordinatorFrame } from '../../common/wire/frames.ts'
+import { type CoordinatorFrame, readCoordinatorFrame, writeFrame } from '../../common/wire/frames.ts'
 import { assignNext } from '../../coordinator/flow/assign.ts'
 import type { HubContext, Session } from '../../coordinator/hub/context.ts'
 import { pagesOn } from '../../coordinator/hub/order-pages.ts'
@@ -47,12 +47,13 @@ beforeAll(async () => {
 })
 afterAll(() => own.drop())
 
-async function connect() {
+async function connect(capabilities: Session['capabilities'] = []) {
   const manifests: Manifest[] = []
   const jobs: Job[] = []
   const session = {
     probe: await findProbe(own.admin, monitor.probe('eu').id),
     version: '0.2.0',
+    capabilities,
     shelves: [],
     jobsSent: new Map(),
     socket: {
@@ -132,6 +133,43 @@ test('a burst of new monitors reaches the probe whole, though its pages are spre
   await vi.waitFor(() => expect(assignments()).toHaveLength(2 * many + 1), 40_000)
   await stop()
   expect(new Set(assignments().map(({ plan }) => plan.monitor_id)).size).toBe(2 * many + 1)
+})
+
+test("another customer's job overtakes a backlog, and only probes that know the member learn whose it is", async () => {
+  const other = await WatchedMonitor.create(own, { regions: ['eu'], probes: [monitor.probe('eu')] })
+  const probe_id = monitor.probe('eu').id
+  const jobOf = ({ customerId, id }: WatchedMonitor, n: number) => ({
+    ...{ id: uuidOf(n), customer_id: customerId, monitor_id: id, probe_id },
+  })
+  const backlog = Array.from({ length: 700 }, (_, n) => jobOf(monitor, 1000 + n))
+  await insertJobs(own.admin, backlog, 'confirm', 60_000)
+  await insertJobs(own.admin, [jobOf(other, 20)], 'confirm', 90_000)
+  const customersSentTo = async (capabilities: Session['capabilities']) => {
+    const { session, jobs, assignments } = await connect(capabilities)
+    await sendJobs(context, session)
+    return [jobs, assignments()].map((orders) =>
+      orders.filter(({ plan }) => plan.monitor_id === other.id).map(({ customer_id }) => customer_id),
+    )
+  }
+  expect(await customersSentTo([])).toEqual([[undefined], [undefined]])
+  expect(await customersSentTo(['fair_share'])).toEqual([[other.customerId], [other.customerId]])
+  await own.admin`delete from jobs`
+})
+
+test('a page of the longest targets still fits into a frame', async () => {
+  const [text, host] = ['\u{1f4e7}', `${'h'.repeat(245)}.example`]
+  const auth = { user: text.repeat(320), secret: uuidOf(9) }
+  const mailbox = { protocol: 'imap', host, port: 993, tls: 'implicit', auth, folder: text.repeat(200) }
+  const long = own.admin.json({ kind: 'mailbox', target: { address: `s@${host}`, host, mailbox } })
+  // With 1,000 assignments, pages are at their fullest.
+  await own.admin`
+    update assignments set withdrawn_at = now()
+    where id in (select id from assignments where withdrawn_at is null offset 1000)`
+  await own.admin`update assignments set plan = plan || ${long}`
+  const { session, manifests, assignments } = await connect()
+  for (const page of pagesOn(session.shelves, manifests[0]?.page_hashes ?? []))
+    expect(readCoordinatorFrame(writeFrame({ v: 1, type: 'page', ...page })).type).toBe('page')
+  expect(assignments().filter(({ plan }) => plan.kind === 'mailbox')).toHaveLength(1000)
 })
 
 test('a probe that sends thousands of frames at once is made to wait, and not cut off', async () => {

@@ -32,3 +32,11 @@ test('of thousands only the newest are followed', async () => {
   await runtime.advance(5000)
   expect([told.length, told.at(-1)]).toEqual([20, '1999 sending'])
 })
+
+test("one customer's thousands do not push out another's test", async () => {
+  const { runtime, told, jobs } = following()
+  jobs.follow('watched', 'trip', 'modest')
+  for (let n = 0; n < 2000; n++) jobs.follow(String(n), 'trip', 'greedy')
+  await runtime.advance(5000)
+  expect([told.length, told[0]]).toEqual([20, 'watched sending'])
+})

@@ -423,6 +423,37 @@ describe('the machinery of a probe', () => {
     expect(new Set(notRun.map(({ monitor_id }) => monitor_id))).toEqual(new Set([loud]))
   })
 
+  it("gives a customer its share of the places, though another's long tests have taken them all", async () => {
+    const slow = { period_s: 60, timeout_s: 6 * 3600, slow_s: 3600 }
+    const [greedy, modest] = [uuidOf(901), uuidOf(902)]
+    const of = (customer_id: string, n: number, phase_ms: number) =>
+      assignmentOf({ id: uuidOf(100 + n), customer_id, phase_ms }, { ...slow, monitor_id: uuidOf(n) })
+    const many = [1, 2, 3, 4, 5, 6].map((n) => of(greedy, n, 0))
+    const { runtime, world, told, machinery } = probe([...many, of(modest, 7, 30_000)], { testsMax: 6 })
+    world.fate = 'lost'
+    await runtime.advanceAsync(minutes(3))
+    const notRun = (n: number) => told().filter(({ monitor_id }) => monitor_id === uuidOf(n)).length
+    expect([notRun(7), machinery().health().tests_running]).toEqual([0, 6])
+    expect(told().filter(({ detail }) => detail.reason.includes('gave way'))).toHaveLength(3)
+    await runtime.advanceAsync(minutes(1))
+    expect(notRun(7)).toBe(1)
+  })
+
+  it('shares the places among monitors where the coordinator names no customers', async () => {
+    const often = assignmentOf({ id: uuidOf(101) }, { ...plan, monitor_id: uuidOf(1), period_s: 2 })
+    const { runtime, world, told, machinery } = probe([often], { testsMax: 4 })
+    world.fate = 'lost'
+    await runtime.advanceAsync(20_000)
+    world.fate = { returnedAfterMs: 500 }
+    machinery().startJob({
+      id: uuidOf(9),
+      cause: 'confirm',
+      plan: testPlan({ ...plan, monitor_id: uuidOf(2) }),
+    })
+    await runtime.advanceAsync(1000)
+    expect(told().filter(({ job_id }) => job_id === uuidOf(9))).toMatchObject([{ outcome: 'ok' }])
+  })
+
   it('drops the sequence of a monitor that is taken away', async () => {
     const { runtime, world, newOrders, machinery } = probe([ordered()])
     world.fate = 'lost'

@@ -36,6 +36,13 @@ describe('the spool', () => {
     expect(spool.depth()).toBe(1)
   })
 
+  it('drops results of the customer that has the most when it is full', () => {
+    const { spool } = spoolOf({ rowsMax: 4 })
+    spool.put({ ...result(1), customerId: 'modest' })
+    for (let n = 2; n <= 9; n++) spool.put({ ...result(n), customerId: 'greedy' })
+    expect(names(spool.next(everything))).toEqual(['result 1', 'result 7', 'result 8', 'result 9'])
+  })
+
   it('keeps a record once, however often it is put', () => {
     const { spool } = spoolOf()
     spool.put(result(1))
