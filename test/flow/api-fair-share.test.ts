@@ -38,3 +38,11 @@ test('more keys do not raise the request rate of a customer without end', async 
   expect(statuses).toEqual([...Array(80).fill(200), ...Array(20).fill(429)])
   expect((await other.ask('GET', '/v1/me')).status).toBe(200)
 })
+
+test('signing in has a rate of its own for each customer', async () => {
+  const [busy, other] = [await api.customer('Busy'), await api.customer('Other')]
+  const statuses: number[] = []
+  for (let count = 0; count < 201; count++) statuses.push((await busy.ask('POST', '/session', {})).status)
+  expect(statuses.indexOf(429)).toBe(200)
+  expect((await other.ask('POST', '/session', {})).status).toBe(200)
+})

@@ -6,12 +6,16 @@ import { isConsole } from '../../core/sms/way.ts'
 import { deleteSession, insertSession } from '../../store/sessions.ts'
 import { hashKey, type Identity } from '../auth.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
+import { RateLimited } from '../problem.ts'
+import { TokenBuckets } from '../rate-limit.ts'
 import { CustomerId, field, Id, orNull, query, Text, Truth } from '../schemas.ts'
 import { readCookie, requireOwnOrigin, writeCookie } from '../session-cookie.ts'
 import { Scope } from './api-keys.ts'
 
 const shiftS = 12 * 3600
 const keptS = 30 * 86_400
+/** For each customer, and for each operator's key. Signing in uses the connections of the workers. */
+const signInRate = { burst: 200, perSecond: 2 }
 
 const Person = Type.Object({
   key_id: field(Id, 'The id of the key'),
@@ -30,6 +34,7 @@ const NewSession = query({
 
 export function registerSession(app: ApiServer, context: ApiContext): void {
   const { authenticator, database, keys, runtime, setup } = context
+  const signIns = new TokenBuckets(signInRate)
   const schema = { tags: ['me'], response: { 200: Session } }
   const show = (me: Identity | null) => ({
     me,
@@ -65,6 +70,8 @@ export function registerSession(app: ApiServer, context: ApiContext): void {
     async (request, reply) => {
       // By the key alone: a session cannot prolong itself.
       const me = await authenticator.authenticate({ authorization: request.headers.authorization })
+      const allowed = signIns.take(me.customer_id ?? me.key_id, runtime.monotonicMs())
+      if (!allowed.taken) throw new RateLimited('Too many sign-ins', allowed.retryAfterS)
       const token = Buffer.from(runtime.randomBytes(32)).toString('base64url')
       const lastsS = request.body.keep ? keptS : shiftS
       await insertSession(database.system, hashKey(token), me.key_id, lastsS)
