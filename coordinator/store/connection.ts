@@ -15,12 +15,25 @@
  */
 import postgres from 'postgres'
 import { isoTime } from '../../common/durations.ts'
-import { type Begin, careful } from './transaction.ts'
+import { Driver } from './driver.ts'
+import { type SessionSettings, startupParameters } from './session.ts'
+import type { Begin } from './transaction.ts'
 
 /** Runs statements, on a pool or inside a transaction. */
 export type Sql = postgres.ISql
-/** A pool: also `begin`, whose transactions survive their connection. */
-export type SqlPool = Omit<postgres.Sql, 'begin'> & Sql & { readonly begin: Begin }
+/** A pool: also `begin`, whose transactions survive their connection, and what supervisor.ts needs. */
+export type SqlPool = Omit<postgres.Sql, 'begin' | 'listen' | 'notify' | 'reserve'> &
+  Sql & {
+    readonly begin: Begin
+    /** Returns whether a statement or transaction has waited too long for an answer. */
+    advanceDeadlines(elapsedMs: number): boolean
+    /** The latest error since the last call which says that the server is unusable, or null. */
+    takeFault(): unknown
+    /** Fails everything that is under way, and all later statements until `reconnect`. */
+    disconnect(): void
+    /** Fails everything that is under way. Later statements get new connections. */
+    reconnect(): void
+  }
 /** Part of a statement. */
 export type Part = postgres.PendingQuery<postgres.Row[]>
 
@@ -29,55 +42,66 @@ export type DatabaseAddress =
   | string
   | { readonly host: string; readonly port: number; readonly user: string; readonly database: string }
 
-export type Session = {
+export type Session = SessionSettings & {
   /** For single statements, and as many again for transactions. With 1, both share it. */
   connectionsMax: number
-  /** What `pg_stat_activity` shows. */
-  name: string
-  /** The role of the session; the connecting user if absent. */
-  role?: string
-  /** Whose rows row-level security shows: `*` for all customers, nobody's if absent. */
-  customer?: '*'
-  statementMsMax: number
-  lockMsMax: number
+  /** For a connection that receives notifications. It stays open however long it is idle. */
+  listener?: { onNotification(channel: string, payload: string): void; onLost(): void }
 }
 
 const connectSecondsMax = 10
 /** After a lost connection. At most a second, because due pages wait. */
 const reconnectSeconds = (retries: number) => Math.min(0.05 * 2 ** retries, 1)
-/** A transaction whose program is gone must not hold its locks for long. */
-const idleInTransactionMsMax = 30_000
+/** Node then probes ten times, a second apart. This also covers statements that have no deadline. */
+const keepAliveSeconds = 10
 
 export function connect(address: DatabaseAddress, session: Session): SqlPool {
+  const open = (): Driver => {
+    const opened: Driver = new Driver(session, () =>
+      openPostgres(address, session, () => opened === current && !isEnded && session.listener?.onLost()),
+    )
+    return opened
+  }
+  let current = open()
+  let isEnded = false
+  const own: Partial<SqlPool> = {
+    begin: (work) => current.begin(work),
+    advanceDeadlines: (elapsedMs) => current.deadlines.advance(elapsedMs),
+    takeFault: () => current.takeFault(),
+    disconnect: () => current.abandon(),
+    // postgres.js cannot be made to drop a connection that it waits on, so the whole driver is replaced.
+    reconnect() {
+      if (isEnded) return
+      current.abandon()
+      current = open()
+      session.listener?.onLost()
+    },
+    end(how) {
+      isEnded = true
+      return current.end(how)
+    },
+  }
+  return new Proxy(() => {}, {
+    apply: (_target, _self, parts) => current.watch(Reflect.apply(current.statements, undefined, parts)),
+    get: (_target, name) => Reflect.get(Object.hasOwn(own, name) ? own : current.statements, name),
+  }) as unknown as SqlPool
+}
+
+function openPostgres(address: DatabaseAddress, session: Session, onClose: () => void): postgres.Sql {
+  const { listener } = session
   const options: postgres.Options<Record<never, never>> = {
     max: session.connectionsMax,
     connect_timeout: connectSecondsMax,
     idle_timeout: 300,
+    keep_alive: keepAliveSeconds,
     backoff: reconnectSeconds,
     onnotice: () => {},
+    onclose: onClose,
     types: columnTypes,
-    connection: {
-      application_name: `mailscout ${session.name}`,
-      TimeZone: 'UTC',
-      DateStyle: 'ISO',
-      // Compiling takes longer than any of our statements, and large tables make the planner want it.
-      jit: 'off',
-      statement_timeout: session.statementMsMax,
-      lock_timeout: session.lockMsMax,
-      idle_in_transaction_session_timeout: idleInTransactionMsMax,
-      ...(session.role === undefined ? {} : { role: session.role }),
-      ...(session.customer === undefined ? {} : { 'app.customer': session.customer }),
-    },
+    connection: startupParameters(session),
+    ...(listener && { onnotify: listener.onNotification, idle_timeout: 0, max_lifetime: null }),
   }
-  const open = () =>
-    typeof address === 'string' ? postgres(address, options) : postgres({ ...options, ...address })
-  const pool = open()
-  // postgres.js 3.4.9 does not reserve the connection for a `begin` that fills its pipeline. That transaction
-  // would stay open, and swallow the statements of others. In a pool of its own no `begin` has any ahead.
-  const transactions = session.connectionsMax === 1 ? pool : open()
-  const ends = [...new Set([pool.end, transactions.end])]
-  const end: SqlPool['end'] = async (how) => void (await Promise.all(ends.map((one) => one(how))))
-  return Object.assign(pool, { begin: careful(transactions.begin), end })
+  return typeof address === 'string' ? postgres(address, options) : postgres({ ...options, ...address })
 }
 
 /** The object identifiers of PostgreSQL's own types (pg_type.dat) never change. */

@@ -9,11 +9,15 @@
 import { errorMessage, MailscoutError } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import { type Runtime, sleep } from '../../common/runtime.ts'
+import type { DatabaseProblem } from '../core/self-monitoring.ts'
 import { connect, type DatabaseAddress, describeAddress, type Sql, type SqlPool } from './connection.ts'
-import { isConnectionFault } from './faults.ts'
+import { isConnectionLost, isParameterRejected } from './faults.ts'
+import { Listener } from './listener.ts'
 import { migrate } from './migrate.ts'
 import { appRole, prepareRoles } from './roles.ts'
 import { prepareServerRole } from './server-role.ts'
+import { WrongSessionError } from './session.ts'
+import { Supervisor } from './supervisor.ts'
 
 export type Database = {
   /** Sees the rows of all customers. For the flows. */
@@ -36,8 +40,10 @@ export type Database = {
   notify(channel: string, payload?: string): Promise<void>
   /** The database's clock, ms since the epoch. */
   nowMs(): Promise<number>
-  /** Throws DATABASE_UNAVAILABLE if the database does not answer within 2 s. */
+  /** Throws DATABASE_UNAVAILABLE unless this process can write, and a write succeeds within 2 s. */
   ping(): Promise<void>
+  /** What keeps this process from writing, as of the last second or two; null: nothing. */
+  problem(): DatabaseProblem | null
   close(): Promise<void>
 }
 
@@ -55,9 +61,11 @@ export type DatabaseOptions = {
 
 const waitMsDefault = 60_000
 const waitPauseMsMax = 2_000
-const pingMsMax = 2_000
-/** Statements of the flows are short, but may have to wait for a checkpoint on a slow disk. */
-const systemStatementMsMax = 30_000
+/**
+ * Statements of the flows are short, but may have to wait for a checkpoint on a slow disk. A connection that
+ * has gone silent is replaced a few seconds after this (deadlines.ts), which must be within 30 s.
+ */
+const systemStatementMsMax = 25_000
 /** A person is waiting for the answer. */
 const customerStatementMsMax = 10_000
 /** Rows are locked for milliseconds. A longer wait means that something hangs. */
@@ -67,7 +75,7 @@ const closeSecondsMax = 5
 
 /**
  * Throws DATABASE_UNAVAILABLE if the database cannot be reached within `waitMs`, CONFIG_INVALID if it refuses
- * the connection, and the errors of `prepareRoles` and `migrate`.
+ * the connection or lacks our session settings, and the errors of `prepareRoles` and `migrate`.
  */
 export async function openDatabase(options: DatabaseOptions): Promise<Database> {
   const migrations = options.migrations === undefined ? {} : { folder: options.migrations }
@@ -76,7 +84,15 @@ export async function openDatabase(options: DatabaseOptions): Promise<Database> 
     await migrate(pool, { ...migrations, logger: options.logger })
     return await prepareServerRole(pool, options.logger)
   })
-  return assemble(options, systemRole)
+  const database = assemble(options, systemRole)
+  try {
+    // A transaction verifies the session of its connection.
+    await database.system.begin(async () => {})
+    return database
+  } catch (error) {
+    await database.close()
+    throw error instanceof WrongSessionError ? refusal(options.address, error) : error
+  }
 }
 
 /** Works on one connection, as the user of the address, with all rows in sight and without a time limit. */
@@ -106,38 +122,47 @@ export async function asAdministrator<T>(
   }
 }
 
-function assemble({ address, runtime, ...limits }: DatabaseOptions, systemRole: string): Database {
-  const session = { role: appRole, lockMsMax }
+function assemble({ address, runtime, logger, ...limits }: DatabaseOptions, systemRole: string): Database {
+  const session = {
+    role: systemRole,
+    customer: '*',
+    statementMsMax: systemStatementMsMax,
+    lockMsMax,
+  } as const
   const system = connect(address, {
     ...session,
     name: 'system',
-    role: systemRole,
-    customer: '*',
     connectionsMax: limits.systemConnectionsMax ?? 7,
-    statementMsMax: systemStatementMsMax,
   })
   const customers = connect(address, {
-    ...session,
     name: 'customer',
+    role: appRole,
     connectionsMax: limits.customerConnectionsMax ?? 5,
     statementMsMax: customerStatementMsMax,
+    lockMsMax,
   })
+  const checkPool = connect(address, { ...session, name: 'write check', connectionsMax: 1 })
+  const listener = new Listener(address, { ...session, name: 'listener' })
+  const workPools = [system, customers]
+  const supervisor = new Supervisor({ workPools, checkPool, listener }, runtime, logger)
   return {
     system,
     asCustomer: (customerId, work) => asCustomer(customers, customerId, work),
-    async listen(channel, onPayload, onListening) {
-      const { unlisten } = await system.listen(channel, onPayload, onListening)
-      return unlisten
-    },
+    listen: (channel, onPayload, onListening) => listener.listen({ channel, onPayload, onListening }),
     async notify(channel, payload = '') {
-      await system.notify(channel, payload)
+      await system`select pg_notify(${channel}, ${payload})`
     },
     nowMs: () => readNow(system),
-    ping: () => ping(system, address, runtime),
+    async ping() {
+      const fault = await supervisor.check()
+      if (fault !== null) throw unavailable(address, fault, 'cannot be written to')
+    },
+    problem: () => supervisor.problem(),
     async close() {
+      supervisor.stop()
       await Promise.all([
-        system.end({ timeout: closeSecondsMax }),
-        customers.end({ timeout: closeSecondsMax }),
+        ...[...workPools, checkPool].map((pool) => pool.end({ timeout: closeSecondsMax })),
+        listener.pool.end({ timeout: 0 }),
       ])
     },
   }
@@ -164,50 +189,38 @@ async function readNow(sql: Sql): Promise<number> {
   return row?.now ?? Number.NaN
 }
 
-async function ping(sql: Sql, address: DatabaseAddress, runtime: Runtime): Promise<void> {
-  const answer = sql`select 1`.then(
-    () => undefined,
-    (error: unknown) => error ?? new Error('failed'),
-  )
-  let cancel = () => {}
-  const bound = new Promise<Error>((resolve) => {
-    cancel = runtime.setTimer(pingMsMax, () => resolve(new Error(`no answer within ${pingMsMax / 1000} s`)))
-  })
-  const fault = await Promise.race([answer, bound])
-  cancel()
-  if (fault !== undefined) throw unavailable(address, fault)
-}
-
 /** Waits while the server cannot be reached. A refusal is final. */
 async function waitUntilThere(
-  sql: Sql,
+  pool: SqlPool,
   { address, logger, runtime, waitMs = waitMsDefault }: DatabaseOptions,
 ): Promise<void> {
   const deadlineMs = runtime.monotonicMs() + waitMs
   for (let pauseMs = 100; ; pauseMs = Math.min(pauseMs * 2, waitPauseMsMax)) {
     try {
-      await sql`select 1`
+      await pool.begin(async () => {})
       return
     } catch (error) {
-      if (!isConnectionFault(error)) {
-        throw new MailscoutError(
-          'CONFIG_INVALID',
-          `The database at ${describeAddress(address)} refuses us: ${errorMessage(error)}`,
-          {
-            cause: error,
-          },
-        )
-      }
-      if (runtime.monotonicMs() + pauseMs > deadlineMs) throw unavailable(address, error)
+      if (isParameterRejected(error)) throw refusal(address, new WrongSessionError(errorMessage(error)))
+      if (!isConnectionLost(error)) throw refusal(address, error)
+      if (runtime.monotonicMs() + pauseMs > deadlineMs) throw unavailable(address, error, 'does not answer')
       logger.warn({ reason: errorMessage(error) }, `waiting for the database at ${describeAddress(address)}`)
       await sleep(runtime, pauseMs)
     }
   }
 }
 
-const unavailable = (address: DatabaseAddress, cause: unknown) =>
+const refusal = (address: DatabaseAddress, cause: unknown) =>
+  new MailscoutError(
+    'CONFIG_INVALID',
+    cause instanceof WrongSessionError
+      ? cause.message
+      : `The database at ${describeAddress(address)} refuses us: ${errorMessage(cause)}`,
+    { cause },
+  )
+
+const unavailable = (address: DatabaseAddress, cause: unknown, what: string) =>
   new MailscoutError(
     'DATABASE_UNAVAILABLE',
-    `The database at ${describeAddress(address)} does not answer: ${errorMessage(cause)}`,
+    `The database at ${describeAddress(address)} ${what}: ${errorMessage(cause)}`,
     { cause },
   )

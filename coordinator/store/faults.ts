@@ -1,4 +1,6 @@
 /** What a failed statement means to its caller. */
+import type { DatabaseProblem } from '../core/self-monitoring.ts'
+import { WrongSessionError } from './session.ts'
 
 const connectionFaults = new Set([
   // postgres.js
@@ -28,12 +30,27 @@ const errorCode = (error: unknown): string => {
   return typeof code === 'string' ? code : ''
 }
 
-/**
- * The server could not be reached or went away. The statement may succeed later, or may have succeeded
- * already.
- */
-export const isConnectionFault = (error: unknown): boolean =>
+/** The server could not be reached or went away. The statement may have succeeded all the same. */
+export const isConnectionLost = (error: unknown): boolean =>
   connectionFaults.has(errorCode(error)) || errorCode(error).startsWith('08')
+
+/** What keeps a process from writing, if this error does. */
+export function problemOf(error: unknown): DatabaseProblem {
+  if (error instanceof WrongSessionError) return 'wrong_session'
+  if (errorCode(error) === '53100') return 'disk_full'
+  return errorCode(error) === '25006' ? 'read_only' : 'unavailable'
+}
+
+/** The server answers, but cannot be worked with. */
+export const isServerUnusable = (error: unknown): boolean => problemOf(error) !== 'unavailable'
+
+/** The connection or its server is at fault and not the statement, which may succeed later. */
+export const isConnectionFault = (error: unknown): boolean =>
+  isConnectionLost(error) || isServerUnusable(error)
+
+/** How PgBouncer answers a startup parameter that it neither knows nor ignores. */
+export const isParameterRejected = (error: unknown): boolean =>
+  errorCode(error) === '08P01' && String((error as Error).message).includes('startup parameter')
 
 /** Among errors of any origin: the codes of the system mean the database only if a statement has them. */
 export const isDatabaseAway = (error: unknown): boolean =>

@@ -1,6 +1,7 @@
 /** The weekly tables of results. Migration 0029 has the two functions that may make and drop them. */
 import type { Sql, SqlPool } from './connection.ts'
 import { only } from './listing.ts'
+import { setStatementTimeout } from './transaction.ts'
 
 /** This week and the next, so that a failed try has a week to be repeated. */
 export async function addComingWeeks(sql: Sql): Promise<void> {
@@ -17,6 +18,6 @@ export async function defaultRetentionDays(sql: Sql): Promise<number> {
 export const dropOldestWeek = (pool: SqlPool, keepDays: number): Promise<string | null> =>
   pool.begin(async (sql) => {
     // It reads the whole week for the evidence of incidents.
-    await sql`set local statement_timeout = 0`
+    await setStatementTimeout(sql, 0)
     return only(await sql<{ week: string | null }[]>`select drop_result_week(${keepDays}) as week`).week
   })

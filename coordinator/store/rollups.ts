@@ -2,6 +2,7 @@
 import { dayMs, hourMs, minuteMs } from '../../common/durations.ts'
 import { keptMs, type Period, rolledUpAfterMs, stepsPerDoubling } from '../core/history.ts'
 import type { Part, Sql } from './connection.ts'
+import { setStatementTimeout } from './transaction.ts'
 
 export type Progress = { until_ms: number; customer_id: string | null; is_due: boolean }
 export type MonitorDay = { customer_id: string; monitor_id: string; day_ms: number }
@@ -14,7 +15,7 @@ export async function lockProgress(sql: Sql): Promise<Progress | undefined> {
     where ${isDue} or (select min(hour) from stale_rollups) < rolled_up_until
     for update skip locked`
   // One customer may have a hundred thousand monitors.
-  if (progress !== undefined) await sql`set local statement_timeout = '10min'`
+  if (progress !== undefined) await setStatementTimeout(sql, 10 * minuteMs)
   return progress
 }
 

@@ -8,13 +8,19 @@ import type { DatabaseAddress } from '../../coordinator/store/connection.ts'
 export class DatabaseRelay {
   readonly #server: Server
   readonly #sockets = new Set<Socket>()
-  readonly #target: DatabaseAddress
+  /** The startup message of each client, which names its pool. */
+  readonly #startups = new Map<Socket, string>()
+  readonly #silenced = new WeakSet<Socket>()
   readonly #statement: string | null
   /** How many more connections are refused; null: the statement has not passed yet. */
   refusing: number | null = null
+  /** Where new connections go. */
+  target: DatabaseAddress
+  /** Startup parameters that new connections lose, as with PgBouncer's `ignore_startup_parameters`. */
+  ignoredParameters: readonly string[] = []
 
   private constructor(target: DatabaseAddress, statement: string | null) {
-    this.#target = target
+    this.target = target
     this.#statement = statement
     this.#server = createServer((client) => {
       if (this.refusing !== null && this.refusing > 0) {
@@ -22,7 +28,7 @@ export class DatabaseRelay {
         client.destroy()
         return
       }
-      this.#pass(client, connectTo(target))
+      this.#pass(client, connectTo(this.target))
     })
   }
 
@@ -36,7 +42,7 @@ export class DatabaseRelay {
 
   get url(): string {
     const { port } = this.#server.address() as AddressInfo
-    return `postgres://${userOf(this.#target)}@127.0.0.1:${port}/${nameOf(this.#target)}`
+    return `postgres://${userOf(this.target)}@127.0.0.1:${port}/${nameOf(this.target)}`
   }
 
   /** Cuts all connections and lets new ones through. Resolves when none of the old ones is left. */
@@ -44,6 +50,12 @@ export class DatabaseRelay {
     const closed = [...this.#sockets].map((socket) => once(socket, 'close'))
     this.#cut()
     await Promise.all(closed)
+  }
+
+  /** From now on, the open connections of this pool carry nothing and are not closed. New ones work. */
+  silence(pool = ''): void {
+    for (const [client, startup] of this.#startups)
+      if (startup.includes(`mailscout ${pool}`)) this.#silenced.add(client)
   }
 
   close(): void {
@@ -57,15 +69,29 @@ export class DatabaseRelay {
       socket.on('error', () => socket.destroy())
       socket.on('close', () => this.#sockets.delete(socket))
     }
-    client.on('data', (bytes) => {
-      if (this.#statement !== null && this.refusing === null && bytes.includes(this.#statement)) {
+    client.on('data', (bytes: Buffer) => {
+      if (this.#silenced.has(client)) return
+      if (!this.#startups.has(client)) {
+        this.#startups.set(client, bytes.toString())
+        server.write(this.#rewriteStartup(bytes))
+      } else if (this.#statement !== null && this.refusing === null && bytes.includes(this.#statement)) {
         this.refusing = 1
         this.#cut()
       } else server.write(bytes)
     })
-    server.on('data', (bytes) => client.write(bytes))
+    server.on('data', (bytes) => this.#silenced.has(client) || client.write(bytes))
     client.on('close', () => server.destroy())
-    server.on('close', () => client.destroy())
+    server.on('close', () => this.#silenced.has(client) || client.destroy())
+  }
+
+  /** The message is its length, the protocol version, and names and values that each end with a zero. */
+  #rewriteStartup(message: Buffer): Buffer {
+    const pairs = [...message.toString('utf8', 8).matchAll(/([^\0]+)\0([^\0]*)\0/g)]
+      .filter(([, name = '']) => !this.ignoredParameters.includes(name))
+      .map(([, name, value]) => `${name}\0${name === 'database' ? nameOf(this.target) : value}\0`)
+    const rewritten = Buffer.concat([message.subarray(0, 8), Buffer.from(`${pairs.join('')}\0`)])
+    rewritten.writeUInt32BE(rewritten.length)
+    return rewritten
   }
 
   #cut(): void {

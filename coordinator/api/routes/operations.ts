@@ -28,7 +28,9 @@ export function registerOperations(
       schema: {
         ...schema,
         summary: 'Ask whether the coordinator can work',
-        description: 'It can while its database answers. Otherwise the status is 503.',
+        description:
+          'It can while this process can write to its database. Otherwise the status is 503. ' +
+          'Work that waits in a shared queue does not change the answer.',
         response: { 200: Ready },
       },
     },
@@ -40,7 +42,7 @@ export function registerOperations(
         request.log.warn({ err: error }, 'not ready')
         return sendProblem(
           reply.header('retry-after', '2'),
-          describeProblem('NOT_READY', 'The database does not answer'),
+          describeProblem('NOT_READY', 'This coordinator cannot write to its database'),
         )
       }
     },

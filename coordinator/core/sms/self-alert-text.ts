@@ -1,0 +1,25 @@
+/** What a coordinator tells its operator about itself. Times are wall-clock times. */
+import { formatDuration } from '../../../common/durations.ts'
+import type { Problem } from '../self-monitoring.ts'
+import { compose, nameOf } from './fit-text.ts'
+import { shortTime } from './text.ts'
+
+const causes: Record<Exclude<Problem['kind'], 'stalled'>, string> = {
+  unavailable: 'its database is unavailable',
+  read_only: 'its database is read-only',
+  disk_full: 'the disk of its database is full',
+  wrong_session: 'its database session is wrong (a pooler?)',
+  not_started: 'it has not been able to start',
+  database_stopped: 'its embedded database has stopped',
+}
+
+export function selfAlertText(host: string, problem: Problem, sinceMs: number): string {
+  const cause = problem.kind === 'stalled' ? `its ${problem.worker} worker is stalled` : causes[problem.kind]
+  const what = ` since ${shortTime(sinceMs)}: ${cause}. It cannot send alerts`
+  return compose(['MAILSCOUT DOWN ', nameOf({ monitor_name: host }), what])
+}
+
+export function selfRecoveryText(host: string, sinceMs: number, untilMs: number): string {
+  const what = ` since ${shortTime(untilMs)}, after ${formatDuration(untilMs - sinceMs)}`
+  return compose(['MAILSCOUT UP ', nameOf({ monitor_name: host }), what, ': it can send alerts again'])
+}

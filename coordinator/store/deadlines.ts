@@ -1,0 +1,72 @@
+/**
+ * Client-side deadlines for one pool. The server's `statement_timeout` is no help when packets are dropped:
+ * its error never arrives, and TCP takes a quarter of an hour to give up.
+ */
+
+/** A statement or transaction that expects an answer. The queries of postgres.js have this shape. */
+export type Request = {
+  /** False while it queues behind others, which says nothing about its connection. */
+  readonly active: boolean
+  reject(error: Error): void
+}
+
+export type Wait = { waitedMs: number; statementMsMax: number }
+
+/** A commit or a queue for locks may take this long, whatever the limit for a statement. */
+const deadlineMsMin = 25_000
+/** Lets the server's own timeout arrive first, which costs no connection. */
+const marginMs = 2_000
+
+const isOverdue = ({ waitedMs, statementMsMax }: Wait): boolean =>
+  statementMsMax > 0 && waitedMs >= Math.max(statementMsMax, deadlineMsMin) + marginMs
+
+export class Deadlines {
+  readonly #waits = new Map<Request, Wait>()
+  /** The `statement_timeout` of the pool's sessions; 0: none. */
+  statementMsMax: number
+
+  constructor(statementMsMax: number) {
+    this.statementMsMax = statementMsMax
+  }
+
+  add(request: Request): Wait {
+    const wait = { waitedMs: 0, statementMsMax: this.statementMsMax }
+    this.#waits.set(request, wait)
+    return wait
+  }
+
+  remove(request: Request): void {
+    this.#waits.delete(request)
+  }
+
+  /**
+   * Returns whether a request is overdue. Time is counted and not read from a clock, so that a process that
+   * was suspended does not blame its connections.
+   */
+  advance(elapsedMs: number): boolean {
+    for (const [request, wait] of this.#waits) if (request.active) wait.waitedMs += elapsedMs
+    return this.#waits.values().some(isOverdue)
+  }
+
+  rejectAll(error: Error): void {
+    for (const request of this.#waits.keys()) request.reject(error)
+    this.#waits.clear()
+  }
+}
+
+type Query = Promise<unknown> & Request & { handler: (query: Query) => void }
+
+/**
+ * Calls `onSent` when a query of postgres.js is sent, with a promise of its outcome. Calling its own `then`
+ * would send it, and many are only fragments of others. Anything that is no query is returned as it is.
+ */
+export function whenSent<T>(value: T, onSent: (request: Request, outcome: Promise<unknown>) => void): T {
+  if (!(value instanceof Promise)) return value
+  const query = value as unknown as Query
+  const send = query.handler
+  query.handler = () => {
+    onSent(query, Promise.prototype.then.call(query))
+    send(query)
+  }
+  return value
+}
