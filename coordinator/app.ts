@@ -1,16 +1,19 @@
 /**
  * The composition root: starts the parts of one coordinator in order, and stops them in reverse.
  *
- *   keys ─► database ─► heartbeat ─► operator's key, service levels ─► workers ─► API ─► probe link
+ *   watchdog ─► keys ─► database ─► heartbeat ─► operator's key, service levels ─► workers ─► API
+ *   ─► probe link
  */
+import { hostname } from 'node:os'
 import { join } from 'node:path'
-import { errorMessage, MailscoutError } from '../common/errors.ts'
+import { errorMessage, isMailscoutError, MailscoutError } from '../common/errors.ts'
 import type { Logger } from '../common/log.ts'
 import { type Runtime, sleep, uuidv7 } from '../common/runtime.ts'
 import { ensureOperatorKey } from './api/auth.ts'
 import { ensureServiceLevels } from './api/presets.ts'
 import { buildServer } from './api/server.ts'
 import type { CoordinatorConfig } from './config.ts'
+import { type Problem, stalledWorker } from './core/self-monitoring.ts'
 import type { DatabaseContext } from './flow/context.ts'
 import { urlForPhones } from './flow/phone-link.ts'
 import { readReadiness, tellReadiness } from './flow/readiness.ts'
@@ -21,14 +24,16 @@ import type { Gateway } from './gateways/gateway.ts'
 import { startHub } from './hub/server.ts'
 import { type CoordinatorKeys, loadCoordinatorKeys } from './keys.ts'
 import { createMetrics } from './metrics.ts'
+import type { Stop } from './repeat.ts'
 import { type ReadSecretKeys, secretKeysFrom } from './secret-keys.ts'
+import { startWatchdog } from './self-monitoring/watchdog.ts'
 import type { DatabaseAddress } from './store/connection.ts'
 import { type Database, openDatabase } from './store/database.ts'
 import { startEmbeddedPostgres } from './store/embedded/embedded.ts'
-import { isConnectionFault } from './store/faults.ts'
+import { isDatabaseAway, problemOf } from './store/faults.ts'
 import { flowStore } from './store/flow-store.ts'
 import { version } from './version.ts'
-import { type Stop, startHeartbeat, startWorkers } from './workers.ts'
+import { startHeartbeat, startWorkers } from './workers.ts'
 
 export type RunningCoordinator = {
   /** Finishes what is under way and closes everything. */
@@ -45,28 +50,71 @@ export type CoordinatorOptions = {
   onFatal: (error: Error) => void
 }
 
-/** A start that the database keeps interrupting is given up after this. */
-const startMsMax = 60_000
 const startPauseMs = 500
+/** Short, so that the watchdog soon learns why the start takes so long. */
+const databaseWaitMs = 10_000
 
-/** If the database goes away during the start, waits for it and starts again; nothing done so far is lost. */
 export async function startCoordinator(options: CoordinatorOptions): Promise<RunningCoordinator> {
+  const { config, runtime, logger, write } = options
+  const startedMs = runtime.monotonicMs()
+  let findProblem = (): Problem | null => ({ kind: 'not_started', since_ms: startedMs })
+  const watchdog = startWatchdog(
+    {
+      runtime,
+      logger,
+      gateways: createGateways(config.gateways, { runtime, write }),
+      operatorPhone: config.operatorPhone,
+      heartbeatUrl: config.heartbeatUrl,
+      host: hostname(),
+      // Several coordinators may share the folder.
+      outageFile: join(config.dataDir, `outage-${hostname()}-${config.port}.json`),
+    },
+    () => findProblem(),
+  )
+  const onFatal = (error: Error) =>
+    void watchdog
+      .stopWith({ kind: 'database_stopped', since_ms: runtime.monotonicMs() })
+      .finally(() => options.onFatal(error))
+  try {
+    const started = await startWhenDatabaseWorks({ ...options, onFatal }, watchdog.gateways, (error) => {
+      findProblem = () => ({ kind: problemOf(error), since_ms: startedMs })
+    })
+    findProblem = started.findProblem
+    return { stop: async () => void (await Promise.all([watchdog.stop(), started.stop()])) }
+  } catch (error) {
+    // If the port or the data are taken, another coordinator is most likely doing the work.
+    if (isMailscoutError(error, 'CONFLICT')) await watchdog.stop()
+    else await watchdog.stopWith({ kind: 'not_started', since_ms: startedMs })
+    throw error
+  }
+}
+
+type Started = RunningCoordinator & { findProblem: () => Problem | null }
+
+/**
+ * Waits for an external database however long it takes, because a process that has ended reports no recovery.
+ * A start that is interrupted begins again; nothing done so far is lost.
+ */
+async function startWhenDatabaseWorks(
+  options: CoordinatorOptions,
+  gateways: readonly Gateway[],
+  onDatabaseFault: (error: unknown) => void,
+): Promise<Started> {
   const { config, runtime, logger } = options
-  const givenUpMs = runtime.monotonicMs() + startMsMax
   for (;;) {
     try {
-      return await startOnce(options)
+      return await startOnce(options, gateways)
     } catch (error) {
-      if (config.databaseUrl === null || !isConnectionFault(error) || runtime.monotonicMs() > givenUpMs)
-        throw error
-      logger.warn({ reason: errorMessage(error) }, 'the database went away during the start; trying again')
+      if (config.databaseUrl === null || !isDatabaseAway(error)) throw error
+      onDatabaseFault(error)
+      logger.warn({ err: error }, 'the database failed during the start; trying again')
       await sleep(runtime, startPauseMs)
     }
   }
 }
 
-async function startOnce(options: CoordinatorOptions): Promise<RunningCoordinator> {
-  const { config, runtime, logger, write } = options
+async function startOnce(options: CoordinatorOptions, gateways: readonly Gateway[]): Promise<Started> {
+  const { config, runtime, logger } = options
   /** One for each part that has started; each step below adds its own. */
   const stops: Stop[] = []
   const stop = async () => {
@@ -79,22 +127,24 @@ async function startOnce(options: CoordinatorOptions): Promise<RunningCoordinato
   try {
     const keys = loadCoordinatorKeys(config.dataDir, runtime)
     const secretKeys = secretKeysFrom(config, runtime)
-    const database = await openCoordinatorDatabase(options, stops)
-    const gateways = createGateways(config.gateways, { runtime, write })
+    const database = await openCoordinatorDatabase(options, stops, { waitMs: databaseWaitMs })
     const context = createContext(options, database)
     stops.push(await startHeartbeat(context))
     await ensureBasics(context, options)
     await tellUnreadableSecrets(context, secretKeys)
-    stops.push(
-      await startWorkers({
-        ...context,
-        gateways,
-        outgoing: new Outgoing(),
-        retentionDays: config.retentionDays,
-      }),
-    )
+    const workers = await startWorkers({
+      ...context,
+      gateways,
+      outgoing: new Outgoing(),
+      retentionDays: config.retentionDays,
+    })
+    stops.push(workers.stop)
     await serve(context, { config, keys, secretKeys, gateways }, stops)
-    return { stop }
+    const findProblem = (): Problem | null => {
+      const [kind, nowMs] = [database.problem(), runtime.monotonicMs()]
+      return kind === null ? stalledWorker(workers.progress(), nowMs) : { kind, since_ms: nowMs }
+    }
+    return { stop, findProblem }
   } catch (error) {
     await stop()
     throw error
@@ -104,9 +154,10 @@ async function startOnce(options: CoordinatorOptions): Promise<RunningCoordinato
 export async function openCoordinatorDatabase(
   { config, runtime, logger, onFatal }: CoordinatorOptions,
   stops: Stop[],
+  patience: { waitMs?: number } = {},
 ): Promise<Database> {
   const open = async (address: DatabaseAddress): Promise<Database> => {
-    const database = await openDatabase({ address, logger, runtime })
+    const database = await openDatabase({ address, logger, runtime, ...patience })
     stops.push(() => database.close())
     return database
   }

@@ -29,6 +29,8 @@ export type CoordinatorConfig = {
   gateways: GatewaySettings[]
   operatorPhone: string | null
   operatorWaitMs: number
+  /** Requested every minute while alerts could be sent. A secret: whoever has it can fake the heartbeat. */
+  heartbeatUrl: URL | null
   /** For how long results are kept; null: the installation's default. */
   retentionDays: number | null
   /** Somebody watches the terminal, as with `npm start`, so SMS that the console prints reach a person. */
@@ -67,6 +69,7 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
     gateways: settings.parsed('MAILSCOUT_SMS_GATEWAYS', defaultGateways, parseGateways),
     operatorPhone: settings.parsed('MAILSCOUT_OPERATOR_PHONE', null, parsePhone),
     operatorWaitMs: settings.integer('MAILSCOUT_OPERATOR_WAIT_S', 600, { min: 0, max: 3600 }) * 1000,
+    heartbeatUrl: settings.parsed('MAILSCOUT_HEARTBEAT_URL', null, parseHeartbeatUrl),
     retentionDays: settings.parsed<number | null>('MAILSCOUT_RETENTION_DAYS', null, parseRetention),
     trial: settings.oneOf('MAILSCOUT_TRIAL', ['on', 'off'], 'off') === 'on',
     unread: unreadSettings(environment),
@@ -94,6 +97,11 @@ function parsePublicUrl(text: string): string {
   if (URL.canParse(text) && /^https?:$/.test(new URL(text).protocol))
     return new URL(text).href.replace(/\/+$/, '')
   throw new Error(`must be an http:// or https:// address, not ${JSON.stringify(text)}`)
+}
+
+function parseHeartbeatUrl(text: string): URL {
+  if (URL.canParse(text) && /^https?:$/.test(new URL(text).protocol)) return new URL(text)
+  throw new Error('must be an http:// or https:// address')
 }
 
 function parseOperatorKey(text: string): string {

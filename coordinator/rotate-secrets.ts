@@ -1,8 +1,8 @@
 /** `npm run coordinator -- rotate-secrets`: encrypts the stored passwords with the first of the keys. */
 import { type CoordinatorOptions, openCoordinatorDatabase } from './app.ts'
 import { rotateSecrets } from './flow/secrets.ts'
+import type { Stop } from './repeat.ts'
 import { secretKeysFrom } from './secret-keys.ts'
-import type { Stop } from './workers.ts'
 
 export async function runRotation(options: CoordinatorOptions): Promise<void> {
   const { config, runtime, write } = options

@@ -1,7 +1,6 @@
 /** What a coordinator does by itself: the heartbeat, the workers for due work, and regular reviews. */
 
 import { errorMessage } from '../common/errors.ts'
-import type { Runtime } from '../common/runtime.ts'
 import { assignNext, reviewAssignments } from './flow/assign.ts'
 import type { DatabaseContext } from './flow/context.ts'
 import { escalateNext } from './flow/escalate.ts'
@@ -13,6 +12,7 @@ import { type SendContext, sendNextPage } from './flow/send-pages.ts'
 import { reviewSmsAllowances } from './flow/sms-allowance.ts'
 import { surveyNext } from './flow/surveys.ts'
 import { startWorker, type Worker } from './flow/worker.ts'
+import { repeat, type Stop } from './repeat.ts'
 import { nextAssignmentDue } from './store/assignments.ts'
 import type { Due } from './store/clock.ts'
 import type { Database } from './store/database.ts'
@@ -21,9 +21,6 @@ import { nextStepDue } from './store/incident-steps.ts'
 import { nextJudgementDue } from './store/judging.ts'
 import { nextPageDue } from './store/outbox.ts'
 import { beat, signOff } from './store/probe-link.ts'
-
-/** Ends what was started, and resolves once it is over. */
-export type Stop = () => Promise<void>
 
 /** A silent coordinator counts as gone after 5 s (store/outbox.ts) and 10 s (store/evidence.ts). */
 const beatMs = 1_000
@@ -55,7 +52,13 @@ export async function startHeartbeat(context: DatabaseContext): Promise<Stop> {
 
 type WorkContext = DatabaseContext & SendContext & { retentionDays: number | null }
 
-export async function startWorkers(context: WorkContext): Promise<Stop> {
+export type Workers = {
+  /** When each worker that an alert depends on last made progress, by the monotonic clock. */
+  progress(): Record<string, number>
+  stop: Stop
+}
+
+export async function startWorkers(context: WorkContext): Promise<Workers> {
   const { database, runtime, logger } = context
   const start = (
     name: string,
@@ -93,10 +96,18 @@ export async function startWorkers(context: WorkContext): Promise<Stop> {
     throw error
   })
   const stopReviews = startReviews(context)
-  return async () => {
-    await stopReviews()
-    await stopAll(unlisten)
-    await stopWorkers()
+  return {
+    progress: () => ({
+      assignment: workers.assign.progressMs(),
+      evaluation: workers.judge.progressMs(),
+      escalation: workers.escalate.progressMs(),
+      SMS: workers.pages.progressMs(),
+    }),
+    async stop() {
+      await stopReviews()
+      await stopAll(unlisten)
+      await stopWorkers()
+    },
   }
 }
 
@@ -120,23 +131,4 @@ function startReviews(context: WorkContext): Stop {
 
 async function stopAll(stops: readonly Stop[]): Promise<void> {
   await Promise.all(stops.map((stop) => stop()))
-}
-
-/** Runs `work` again and again, `pauseMs` apart. The first run comes within a minute. */
-function repeat(runtime: Runtime, pauseMs: number, work: () => Promise<void>): Stop {
-  let stopped = false
-  let cancel = () => {}
-  let running = Promise.resolve()
-  const next = (waitMs = pauseMs) => {
-    if (stopped) return
-    cancel = runtime.setTimer(waitMs, () => {
-      running = work().finally(next)
-    })
-  }
-  next(Math.min(pauseMs, 60_000))
-  return async () => {
-    stopped = true
-    cancel()
-    await running
-  }
 }

@@ -10,6 +10,8 @@ import type { Due } from '../store/clock.ts'
 export type Worker = {
   /** Looks for work now. */
   wake(): void
+  /** When it last finished a piece of work or found none due, by the monotonic clock. */
+  progressMs(): number
   /** Finishes what is running and takes no more work. */
   stop(): Promise<void>
 }
@@ -39,6 +41,7 @@ export function startWorker(options: WorkerOptions): Worker {
     wake() {
       for (const lane of lanes) lane.wake()
     },
+    progressMs: () => Math.max(...lanes.map((lane) => lane.progressMs())),
     async stop() {
       await Promise.all(lanes.map((lane) => lane.stop()))
     },
@@ -48,6 +51,7 @@ export function startWorker(options: WorkerOptions): Worker {
 function startLane({ name, runtime, logger, runOne, nextDue }: WorkerOptions): Worker {
   let stopping = false
   let woken = false
+  let progressMs = runtime.monotonicMs()
   let wakeUp: () => void = () => {}
 
   const pause = async (delayMs: number) => {
@@ -64,8 +68,10 @@ function startLane({ name, runtime, logger, runOne, nextDue }: WorkerOptions): W
     while (!stopping) {
       woken = false
       try {
-        while (!stopping && (await runOne())) {}
+        while (!stopping && (await runOne())) progressMs = runtime.monotonicMs()
         const due = await nextDue()
+        // Work that is due but cannot be claimed is no progress: somebody holds its lock.
+        if (due === null || due.due_ms > due.now_ms) progressMs = runtime.monotonicMs()
         await pause(due === null ? pollMs : Math.min(pollMs, Math.max(5, due.due_ms - due.now_ms)))
       } catch (error) {
         if (stopping) return
@@ -80,6 +86,7 @@ function startLane({ name, runtime, logger, runOne, nextDue }: WorkerOptions): W
       woken = true
       wakeUp()
     },
+    progressMs: () => progressMs,
     async stop() {
       stopping = true
       wakeUp()

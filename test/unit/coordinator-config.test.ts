@@ -84,3 +84,8 @@ describe('return domains', () => {
     expect(() => domains('example')).toThrow('MAILSCOUT_RETURN_DOMAINS names "example": domains with a dot')
   })
 })
+
+test('a heartbeat URL that is wrong is refused without being quoted', () => {
+  const read = () => readCoordinatorConfig({ MAILSCOUT_HEARTBEAT_URL: 'ftp://localhost/s3cret' })
+  expect(read).toThrow(/MAILSCOUT_HEARTBEAT_URL must be an http:\/\/ or https:\/\/ address$/)
+})

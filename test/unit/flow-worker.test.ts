@@ -83,3 +83,16 @@ test('work that is due by the database in half a minute is not asked for all the
   expect(takenMs).toEqual([0])
   expect(asked).toBeLessThan(40)
 })
+
+test.each([
+  ['has nothing to do', async () => false, null, 0],
+  ['waits for work that is not due yet', async () => false, 1, 0],
+  ['cannot claim the work that is due', async () => false, -1, 3_000],
+  ['fails each time', () => Promise.reject(new Error('no such column')), null, 3_000],
+])('the progress of a worker that %s', async (_what, runOne, dueInS, ageMs) => {
+  const runtime = new FakeRuntime()
+  const nextDue = async () => (dueInS === null ? null : { due_ms: dueInS * 1000, now_ms: 0 })
+  worker = startWorker({ name: 'test', runtime, logger: silentLogger, runOne, nextDue, concurrency: 1 })
+  await runtime.advanceAsync(3_000)
+  expect(runtime.monotonicMs() - worker.progressMs()).toBe(ageMs)
+})

@@ -1,0 +1,27 @@
+/**
+ * Keeps a coordinator's own outage across restarts, so that a restart loop alerts once and the process that
+ * comes up again reports the recovery. Times are wall-clock times.
+ */
+import { constants, readFileSync, writeFileSync } from 'node:fs'
+import { Type } from 'typebox'
+import { Value } from 'typebox/value'
+
+const Saved = Type.Object({ since_ms: Type.Integer({ minimum: 0 }), alerted: Type.Boolean() })
+export type SavedOutage = Type.Static<typeof Saved>
+
+/** The file always has this size and is overwritten in place, which also works when the disk is full. */
+const fileBytes = 64
+
+export function readOutage(path: string): SavedOutage | null {
+  try {
+    const saved: unknown = JSON.parse(readFileSync(path, 'utf8'))
+    return Value.Check(Saved, saved) ? saved : null
+  } catch {
+    return null
+  }
+}
+
+export function writeOutage(path: string, outage: SavedOutage | null): void {
+  const flag = constants.O_WRONLY | constants.O_CREAT
+  writeFileSync(path, JSON.stringify(outage).padEnd(fileBytes), { flag: flag as never, flush: true })
+}

@@ -1,0 +1,106 @@
+/** Tells the operator when this coordinator cannot send alerts, and when it can again. Uses no database. */
+import { errorMessage } from '../../common/errors.ts'
+import type { Logger } from '../../common/log.ts'
+import type { Runtime } from '../../common/runtime.ts'
+import { afterSending, decideSelfAlert, type Problem, type SelfOutage } from '../core/self-monitoring.ts'
+import { selfAlertText, selfRecoveryText } from '../core/sms/self-alert-text.ts'
+import type { Gateway } from '../gateways/gateway.ts'
+import { DirectSms } from './direct-sms.ts'
+import { readOutage, type SavedOutage, writeOutage } from './outage-file.ts'
+
+export type SelfAlertOptions = {
+  runtime: Runtime
+  logger: Logger
+  gateways: readonly Gateway[]
+  /** Null: it is only logged. */
+  operatorPhone: string | null
+  /** Names this coordinator among several. */
+  host: string
+  outageFile: string
+}
+
+export class SelfAlerts {
+  readonly #options: SelfAlertOptions
+  /** What an earlier process left, until this one has been healthy. */
+  #inherited: SelfOutage | null
+  #outage: SelfOutage | null
+  #unsent: { kind: 'alert' | 'recovery'; sms: DirectSms } | null = null
+  #written: string | null = null
+  #turn = Promise.resolve()
+
+  constructor(options: SelfAlertOptions) {
+    this.#options = options
+    const saved = readOutage(options.outageFile)
+    const since_ms = Math.min((saved?.since_ms ?? 0) - this.#wallOffsetMs(), options.runtime.monotonicMs())
+    this.#inherited = saved && { since_ms, alerted: saved.alerted, healthy_since_ms: null }
+    // A start that follows a failed one gets its own minute, unless it fails too.
+    this.#outage = saved?.alerted ? this.#inherited : null
+  }
+
+  /** Takes the present state, and resolves once any SMS that is due has been tried. */
+  observe(problem: Problem | null): Promise<void> {
+    this.#turn = this.#turn.then(() => this.#step(problem))
+    return this.#turn
+  }
+
+  /** As `observe`, for a process that is about to end with this problem. */
+  async observeFatal(problem: Problem): Promise<void> {
+    await this.#turn
+    if (!this.#outage?.alerted) this.#outage = this.#inherited ?? this.#outage
+    await this.observe(problem)
+    this.#save()
+  }
+
+  async #step(problem: Problem | null): Promise<void> {
+    if (problem === null) this.#inherited = null
+    // An alert that may have arrived needs its recovery notification.
+    if (problem === null && this.#outage !== null && this.#unsent?.sms.mayHaveArrived)
+      this.#outage = { ...this.#outage, alerted: true }
+    const { outage, send } = decideSelfAlert(this.#outage, problem, this.#options.runtime.monotonicMs())
+    this.#outage = outage
+    if (outage === null || send === null) this.#unsent = null
+    else if (await this.#send(send, this.#textOf(outage, problem))) this.#outage = afterSending(outage, send)
+    if (this.#outage === null || this.#outage.alerted) this.#save()
+  }
+
+  #textOf({ since_ms, healthy_since_ms }: SelfOutage, problem: Problem | null): string {
+    const [{ host }, offsetMs] = [this.#options, this.#wallOffsetMs()]
+    return problem === null
+      ? selfRecoveryText(host, since_ms + offsetMs, (healthy_since_ms ?? since_ms) + offsetMs)
+      : selfAlertText(host, problem, since_ms + offsetMs)
+  }
+
+  async #send(kind: 'alert' | 'recovery', text: string): Promise<boolean> {
+    const { logger, operatorPhone } = this.#options
+    if (this.#unsent?.kind !== kind) {
+      logger[kind === 'alert' ? 'error' : 'info'](text)
+      if (operatorPhone === null) return true
+      this.#unsent = { kind, sms: new DirectSms(this.#options, operatorPhone, text) }
+    }
+    const isSent = await this.#unsent.sms.send()
+    if (isSent) this.#unsent = null
+    return isSent
+  }
+
+  /** Also writes that all is well, so that the file has its space before a disk fills up. */
+  #save(): void {
+    const state = JSON.stringify([this.#outage?.since_ms, this.#outage?.alerted])
+    if (state === this.#written) return
+    this.#written = state
+    const saved: SavedOutage | null = this.#outage && {
+      since_ms: Math.round(this.#outage.since_ms + this.#wallOffsetMs()),
+      alerted: this.#outage.alerted,
+    }
+    try {
+      writeOutage(this.#options.outageFile, saved)
+    } catch (error) {
+      const reason = errorMessage(error)
+      this.#options.logger.warn({ reason }, 'a restart may repeat the alert about this coordinator')
+    }
+  }
+
+  #wallOffsetMs(): number {
+    const { runtime } = this.#options
+    return runtime.wallMs() - runtime.monotonicMs()
+  }
+}
