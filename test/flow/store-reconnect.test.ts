@@ -86,7 +86,7 @@ describe('connections that silently drop packets', () => {
     const heard: string[] = []
     const note = (event: string) => void heard.push(event)
     await database.listen('news', note, () => note('listening'))
-    await Promise.all(uses.map(([, , use]) => use(database)))
+    await Promise.all([database.ping(), ...uses.map(([, , use]) => use(database))])
     relay.silence()
     const stuck = Promise.all(uses.map(([, , use]) => outcomeOf(use(database))))
     const ping = outcomeOf(database.ping())
