@@ -1,24 +1,34 @@
 /** What Prometheus reads at /metrics. The gauges about due work query the database on each scrape. */
-import { collectDefaultMetrics, Gauge, Registry } from 'prom-client'
+import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client'
 import type { Readiness } from './core/readiness/readiness.ts'
 import type { Hub } from './hub/server.ts'
 import { type Backlog, readBacklog } from './store/backlog.ts'
 import type { Database } from './store/database.ts'
 
-export type Metrics = { registry: Registry; watch(hub: Pick<Hub, 'sessions'>): void }
+type WatchedHub = Pick<Hub, 'sessions' | 'counts'>
+export type Metrics = { registry: Registry; watch(hub: WatchedHub): void }
 
 const unreadiness = { ok: 0, warning: 1, failing: 2 }
 
 export function createMetrics(database: Database, readReadiness: () => Promise<Readiness>): Metrics {
   const registry = new Registry()
   collectDefaultMetrics({ register: registry })
-  let hub: Pick<Hub, 'sessions'> | null = null
+  let hub: WatchedHub | null = null
   new Gauge({
     name: 'mailscout_probe_sessions',
     help: 'Probes connected to this coordinator',
     registers: [registry],
     collect() {
       this.set(hub?.sessions.size ?? 0)
+    },
+  })
+  new Counter({
+    name: 'mailscout_records_set_aside_total',
+    help: 'Records from probes that the database rejected; each is in the log',
+    registers: [registry],
+    collect() {
+      this.reset()
+      this.inc(hub?.counts.setAside ?? 0)
     },
   })
   new Gauge({

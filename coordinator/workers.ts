@@ -3,6 +3,7 @@
 import { errorMessage } from '../common/errors.ts'
 import { assignNext, reviewAssignments } from './flow/assign.ts'
 import type { DatabaseContext } from './flow/context.ts'
+import { continueCustomerAction } from './flow/customer-actions.ts'
 import { escalateNext } from './flow/escalate.ts'
 import { reviewFleet } from './flow/fleet.ts'
 import { rollUpNext, turnWeeks } from './flow/history.ts'
@@ -21,6 +22,7 @@ import { nextStepDue } from './store/incident-steps.ts'
 import { nextJudgementDue } from './store/judging.ts'
 import { nextPageDue } from './store/outbox.ts'
 import { beat, signOff } from './store/probe-link.ts'
+import { shares, Turns } from './store/turns.ts'
 
 /** A silent coordinator counts as gone after 5 s (store/outbox.ts) and 10 s (store/evidence.ts). */
 const beatMs = 1_000
@@ -74,19 +76,36 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
       runOne: () => runOne(context),
       nextDue: () => nextDue(database.system),
     })
+  const turns = { assign: new Turns(shares.assignments, runtime), resume: new Turns(shares.resumes, runtime) }
   const workers = {
-    assign: start('assign', 1, assignNext, nextAssignmentDue),
+    assign: start('assign', 1, () => assignNext(context, turns.assign), nextAssignmentDue),
     judge: start('judge', 2, judgeNext, nextJudgementDue),
     escalate: start('escalate', 1, escalateNext, nextStepDue),
     pages: start('pages', pagesAtOnce, sendNextPage, nextPageDue),
+    // Free even while customers' pages hold all the others. It polls, and is woken along with them.
+    operatorPages: start(
+      'operator pages',
+      1,
+      () => sendNextPage(context, 'operator'),
+      async () => null,
+    ),
     // These can wait for the next poll, and then share a transaction.
     surveys: start('surveys', 1, surveyNext, async () => null),
-    pauses: start('pauses', 1, resumeNext, async () => null),
+    pauses: start(
+      'pauses',
+      1,
+      () => resumeNext(context, turns.resume),
+      async () => null,
+    ),
+    customers: start('customer actions', 1, continueCustomerAction, async () => null),
     rollups: start('rollups', 1, rollUpNext, async () => null),
   }
   const stopWorkers = () => stopAll(Object.values(workers).map((worker) => worker.stop))
   const wakeOnNotice = (channel: 'assign' | 'judge' | 'pages'): Promise<Stop> => {
-    const { wake } = workers[channel]
+    const wake = () => {
+      workers[channel].wake()
+      if (channel === 'pages') workers.operatorPages.wake()
+    }
     return database.listen(channel, wake, wake)
   }
   const listening = Promise.all([wakeOnNotice('assign'), wakeOnNotice('judge'), wakeOnNotice('pages')])

@@ -1,13 +1,15 @@
 /** A customer with a long backlog does not keep others waiting behind it. */
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { systemRuntime } from '../../common/runtime.ts'
 import { assignNext } from '../../coordinator/flow/assign.ts'
 import { escalateNext } from '../../coordinator/flow/escalate.ts'
 import { judgeNext } from '../../coordinator/flow/judge.ts'
 import { resumeNext } from '../../coordinator/flow/pause.ts'
 import { Outgoing, type SendContext, sendNextPage } from '../../coordinator/flow/send-pages.ts'
+import { saveCustomerAction } from '../../coordinator/store/customer-actions.ts'
 import { flowStore } from '../../coordinator/store/flow-store.ts'
 import { Turns } from '../../coordinator/store/turns.ts'
+import { startWorkers } from '../../coordinator/workers.ts'
 import { copyMonitor } from '../support/copy-monitor.ts'
 import { freshDatabase, type TestDatabase } from '../support/database.ts'
 import { WatchedMonitor } from '../support/watched-monitor.ts'
@@ -116,4 +118,28 @@ test("the operator's worker sends only the operator's pages, whatever is due bef
   const sender = sending()
   while (await sendNextPage(sender, 'operator'));
   expect(sender.sentTo).toEqual(['operator'])
+})
+
+test("running workers alert the operator while a customer's pages hang, and finish a stored pause", async () => {
+  await large.goDown()
+  await copyPage(20)
+  const hanging = Promise.withResolvers<object>()
+  const sentTo: string[] = []
+  const send = async ({ to }: { to: string }) => {
+    sentTo.push(to)
+    return to === 'operator' ? {} : await hanging.promise
+  }
+  const gateways = [{ name: 'g', kind: 'played', send }]
+  const workers = await startWorkers({ ...context, outgoing: new Outgoing(), gateways, retentionDays: null })
+  onTestFinished(async () => {
+    hanging.resolve({})
+    await workers.stop()
+  })
+  await expect.poll(() => sentTo, { timeout: 10_000 }).toHaveLength(8)
+  await copyPage(1, 'operator')
+  const pause = { customer_id: small.customerId, action: 'pause', actor: 'Ann', until_at: null } as const
+  await saveCustomerAction(own.admin, pause)
+  await expect.poll(() => sentTo.slice(8), { timeout: 10_000 }).toEqual(['operator'])
+  const paused = () => own.admin`select from monitors where id = ${small.id} and pause is not null`
+  await expect.poll(paused, { timeout: 10_000 }).toHaveLength(1)
 })

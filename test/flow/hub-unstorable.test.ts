@@ -15,6 +15,7 @@ import { seal } from '../../common/wire/seal.ts'
 import type { LinkContext } from '../../coordinator/hub/context.ts'
 import { type Connection, receive } from '../../coordinator/hub/session.ts'
 import { loadCoordinatorKeys } from '../../coordinator/keys.ts'
+import { createMetrics } from '../../coordinator/metrics.ts'
 import { insertJob } from '../../coordinator/store/judging.ts'
 import { findProbe } from '../../coordinator/store/probe-link.ts'
 import { createChecker } from '../../probe/checks/checker.ts'
@@ -134,7 +135,10 @@ test('a record that the database rejects is set aside and counted, and the other
   const stored = await Promise.all(results.map(async ({ id }) => (await storedDetail(id))?.reason))
   expect(stored).toEqual(['a', undefined, 'b', 'c', undefined])
   expect(await own.admin`select from control_trips where id = ${trip.id}`).toHaveLength(1)
-  expect(context.counts.setAside).toBe(2)
+  const metrics = createMetrics(own.database, () => Promise.reject(new Error('not read here')))
+  metrics.watch({ sessions: new Map(), counts: context.counts })
+  const scrape = () => metrics.registry.getSingleMetricAsString('mailscout_records_set_aside_total')
+  for (const text of [await scrape(), await scrape()]) expect(text).toMatch(/_total 2$/)
   expect(lines.filter(({ msg }) => msg.includes('set aside'))).toMatchObject([
     { record: results[1] },
     { record: results[4] },
