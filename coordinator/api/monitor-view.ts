@@ -4,7 +4,13 @@ import { isoTime } from '../../common/durations.ts'
 import { domainOfTarget } from '../core/judgement/contradiction.ts'
 import { standingVerdict } from '../core/judgement/verdict.ts'
 import { type Lack, lacks } from '../core/promise/lacks.ts'
-import { type Backing, type PromisedVantage, promise, reachOf } from '../core/promise/promise.ts'
+import {
+  type Backing,
+  isProofWaived,
+  type PromisedVantage,
+  promise,
+  reachOf,
+} from '../core/promise/promise.ts'
 import { monitorSettings } from '../monitor-settings.ts'
 import type { MonitorRow, StandingTest } from '../store/monitors.ts'
 import { showTarget } from './login.ts'
@@ -173,9 +179,13 @@ export function showMonitor(
   }: MonitorRow,
   backing: Backing,
 ): Monitor {
+  const counted = (test: StandingTest['test']) =>
+    test !== null && !test.doubted && isProofWaived(row, backing)
+      ? { ...test, proof_waived: true as const }
+      : test
   const vantages = standing.map((vantage) => ({
     ...vantage,
-    ...standingVerdict(vantage.test, vantage, row, now_ms),
+    ...standingVerdict(counted(vantage.test), vantage, row, now_ms),
   }))
   // Before the first return nobody is paged.
   const watched = {

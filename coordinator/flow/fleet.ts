@@ -4,10 +4,11 @@
  */
 import { isoTime } from '../../common/durations.ts'
 import { type Fleet, fleetWindowMs, guardFleet } from '../core/fleet/fleet-guard.ts'
-import { contradictionWindowMs, countContradicted } from '../core/judgement/contradiction.ts'
-import { failsWidely } from '../core/judgement/verdict.ts'
+import { countByProbe, total } from '../core/fleet/system-counts.ts'
+import { contradictionWindowMs, isContradicted } from '../core/judgement/contradiction.ts'
+import { failsWidely, isRejectedWidely } from '../core/judgement/verdict.ts'
 import { fleetText } from '../core/sms/text.ts'
-import { countWatchedDomains, loadFailures, saveContradictions } from '../store/fleet.ts'
+import { countWatchedDomains, loadFailures, loadRejections, saveProbeCounts } from '../store/fleet.ts'
 import type { IncidentRow } from '../store/incident-log.ts'
 import type { DatabaseContext, Transaction } from './context.ts'
 import { linkRoom } from './phone-link.ts'
@@ -17,14 +18,24 @@ import { logIncidentEvent, pageOperator } from './write-pages.ts'
 export async function reviewFleet({ database, logger }: DatabaseContext): Promise<void> {
   const { system } = database
   await countWatchedDomains(system)
-  const contradicted = countContradicted(await loadFailures(system, contradictionWindowMs))
-  for (const probe of await saveContradictions(system, contradicted)) {
-    const what = {
-      probe: probe.id,
-      name: probe.name,
-      contradicted: probe.contradicted,
-      monitors: probe.monitors_held,
+  const contradicted = countByProbe(
+    (await loadFailures(system, contradictionWindowMs)).filter(isContradicted),
+  )
+  const rejected = countByProbe(await loadRejections(system, contradictionWindowMs))
+  const counts = [...new Set([...contradicted.keys(), ...rejected.keys()])].map((id) => {
+    const byCustomer = { contradicted: contradicted.get(id) ?? {}, rejected_by: rejected.get(id) ?? {} }
+    const totals = {
+      contradicted: total(byCustomer.contradicted),
+      rejected_by: total(byCustomer.rejected_by),
     }
+    return { id, ...totals, counts_by_customer: byCustomer }
+  })
+  for (const { before, ...probe } of await saveProbeCounts(system, counts)) {
+    const { id, name, rejected_by, monitors_held: monitors } = probe
+    if (isRejectedWidely(probe) && !isRejectedWidely(before))
+      logger.error({ probe: id, name, rejected_by, monitors }, 'many mail systems reject a probe as a sender')
+    if (probe.contradicted === before.contradicted) continue
+    const what = { probe: id, name, contradicted: probe.contradicted, monitors }
     if (failsWidely(probe))
       logger.error(what, 'a probe fails for mail that returns elsewhere: it has no vote')
     else logger.info(what, 'the number of mail systems that fail for this probe alone has changed')

@@ -45,7 +45,7 @@ export async function judgeNext(context: FlowContext): Promise<boolean> {
 }
 
 export async function judgeMonitor(tx: Transaction, monitor: ClaimedMonitor): Promise<Judgement> {
-  const evidence = await tx.loadEvidence(monitor)
+  const evidence = await tx.loadEvidence(monitor, { withoutReferences: tx.withoutReferences === true })
   const judgement = judge(monitor.state, monitor.rules, evidence, monitor.now_ms)
   const incidentId = await carryOut(tx, monitor, judgement)
   await noteReturn(tx, monitor, incidentId, judgement.state)
@@ -101,6 +101,7 @@ async function carryOut(
           monitor_id,
           probe_id: effect.probe_id,
           cause: effect.cause,
+          ...(effect.retry_login ? { retry_login: true } : {}),
           expires_in_ms: jobStartMsMax,
         })
         await tx.announce('probe', { probe_id: effect.probe_id })

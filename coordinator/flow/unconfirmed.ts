@@ -9,6 +9,7 @@ import { firstStep, lastTaken } from '../core/escalation.ts'
 import type { Effect } from '../core/judgement/evidence.ts'
 import { roomForNoticeMs } from '../core/judgement/flapping.ts'
 import { type CustomerWord, customerWord, patienceMs } from '../core/judgement/unconfirmed.ts'
+import { sawFailure } from '../core/judgement/votes.ts'
 import { lastEnded } from '../core/maintenance.ts'
 import { closedText, notWatchedText, unconfirmedResolvedText } from '../core/sms/text.ts'
 import type { IncidentRow } from '../store/incident-log.ts'
@@ -34,12 +35,17 @@ export async function noteWitnesses(
   tx: Transaction,
   monitor: ClaimedMonitor,
   incidentId: string,
-  { witnessed, votes }: Extract<Effect, { kind: 'witness_incident' }>,
+  { witnessed, votes, since_ms }: Extract<Effect, { kind: 'witness_incident' }>,
 ): Promise<void> {
   const { customer_id, now_ms } = monitor
   const incident = { customer_id, id: incidentId }
   const seen = witnessed
-    ? { at_ms: now_ms, cause: await findCause(tx, monitor, votes), vantages: votes }
+    ? {
+        at_ms: now_ms,
+        cause: await findCause(tx, monitor, votes),
+        vantages: votes,
+        ...(since_ms === undefined ? {} : { since_ms }),
+      }
     : null
   await tx.witnessIncident(incident, seen)
   await logIncidentEvent(tx, incident, now_ms, witnessed ? 'witnessed' : 'passes_again', { votes })
@@ -89,11 +95,13 @@ async function nextWord(
   const page = tx.operatorPhone === null ? null : await tx.readOperatorPage()
   const isOut = page !== null && page.state !== 'accepted' && page.state !== 'cancelled'
   const heardByMs = isOut ? page.created_ms + tellingMsMax : nowMs
+  const failures = incident.vantages.filter(sawFailure)
   const word = customerWord(
     {
       opened_ms: Math.max(opened_at, heldMs),
       witnessed_ms: witnessed_at === null ? null : Math.max(witnessed_at, heldMs),
-      unjudged_systems: await tx.countUnjudgedSystems(),
+      proven: failures.length > 0 && failures.every(({ final }) => final),
+      unjudged_systems: await tx.countUnjudgedSystems(customer_id),
       operator_hears: tx.operatorPhone !== null && (!isOut || nowMs < heardByMs),
       put_off_ms: put_off_at,
     },

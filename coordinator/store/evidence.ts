@@ -3,12 +3,14 @@
  */
 import type { TestPlan } from '../../common/wire/assignment.ts'
 import { knowsPlan } from '../../common/wire/knows.ts'
-import type { OwnTest } from '../core/fleet/probe-health.ts'
+import { type OwnTest, seemsOwnFault, withoutOlderTroubles } from '../core/fleet/probe-health.ts'
 import { healthOf } from '../core/fleet/service-health.ts'
+import { type CountsByCustomer, countFor } from '../core/fleet/system-counts.ts'
 import { mailSystemOf } from '../core/judgement/contradiction.ts'
 import type { Evidence, VantageEvidence } from '../core/judgement/evidence.ts'
 import type { FailureDomain } from '../core/judgement/failure-domain.ts'
 import { type TestFact, verdictOf } from '../core/judgement/verdict.ts'
+import { backlogKeys } from './backlog-tests.ts'
 import { clockLacks } from './clock.ts'
 import type { Part, Sql } from './connection.ts'
 import { isTold, listNotices } from './customer-told.ts'
@@ -16,7 +18,7 @@ import type { ClaimedMonitor } from './judging.ts'
 import { ofTarget } from './monitors.ts'
 import { isConnected, isLost } from './probes.ts'
 import { readProbeRecords } from './proofs.ts'
-import { failedStage, isPassed } from './results.ts'
+import { failedStage, isBackedOff, isPassed } from './results.ts'
 
 type VantageRow = {
   probe_id: string
@@ -30,11 +32,18 @@ type VantageRow = {
   connected_ms: number | null
   address_since_ms: number | null
   contradicted: number
+  rejected_by: number
+  counts_by_customer: CountsByCustomer
   monitors_held: number
+  inbox_ok: boolean
 }
 
 /** Everything that the votes on this monitor are made from. */
-export async function loadEvidence(sql: Sql, monitor: ClaimedMonitor): Promise<Evidence> {
+export async function loadEvidence(
+  sql: Sql,
+  monitor: ClaimedMonitor,
+  { withoutReferences = false } = {},
+): Promise<Evidence> {
   const { state } = monitor
   const substitutes = Object.values(state.suspicion?.substitutes ?? {})
   const rows = await loadVantages(sql, monitor, substitutes)
@@ -44,7 +53,7 @@ export async function loadEvidence(sql: Sql, monitor: ClaimedMonitor): Promise<E
     state.incident?.since_ms ?? Number.POSITIVE_INFINITY,
     monitor.late_since_ms ?? Number.POSITIVE_INFINITY,
   )
-  const tests = await loadTests(sql, monitor, probeIds, sinceMs)
+  const tests = await loadTests(sql, monitor, rows, { sinceMs, withoutReferences })
   const overdue = await loadOverdue(sql, monitor)
   const testsOf = (probeId: string) =>
     tests.filter(({ probe_id }) => probe_id === probeId).map(({ probe_id: _, ...test }): TestFact => test)
@@ -52,8 +61,10 @@ export async function loadEvidence(sql: Sql, monitor: ClaimedMonitor): Promise<E
     ? await loadPasses(sql, monitor, probeIds)
     : new Map<string, number>()
   const vantages = rows.map(
-    ({ asn, return_domain, ...row }): VantageEvidence => ({
+    ({ asn, return_domain, counts_by_customer: counts, inbox_ok: _, ...row }): VantageEvidence => ({
       ...row,
+      contradicted: countFor(monitor.customer_id, row.contradicted, counts.contradicted),
+      rejected_by: countFor(monitor.customer_id, row.rejected_by, counts.rejected_by),
       domain: { region: row.region, asn, return_domain },
       tests: testsOf(row.probe_id),
       overdue: overdue
@@ -62,10 +73,12 @@ export async function loadEvidence(sql: Sql, monitor: ClaimedMonitor): Promise<E
       passed_ms: passes.get(row.probe_id) ?? null,
     }),
   )
-  const someoneIsLost = vantages.some((vantage) => vantage.lost)
+  const isAloneAndRejected = vantages.length === 1 && vantages[0]?.tests[0]?.outcome === 'blocked'
+  const needsPool = isAloneAndRejected || vantages.some((vantage) => vantage.lost)
   return {
     vantages,
-    pool: someoneIsLost ? await loadPool(sql, monitor, probeIds) : [],
+    ...(withoutReferences ? { without_references: true } : {}),
+    pool: needsPool ? await loadPool(sql, monitor, probeIds) : [],
     observing_since_ms: await observingSince(sql),
     late_since_ms: monitor.late_since_ms,
     told_ms: await listNotices(sql, monitor),
@@ -106,7 +119,8 @@ function loadVantages(
         then to_timestamp((${firstStartMs} + ${periodMs} * slot.number + ${lacksMs}) / 1000.0)
       end as slot_started_ms,
       p.connected_at as connected_ms, p.return_address_since as address_since_ms, p.contradicted,
-      p.monitors_held
+      p.rejected_by, p.counts_by_customer, p.monitors_held,
+      coalesce((p.health->>'inbox_ok')::boolean, true) as inbox_ok
     from probes p
     left join assignments a on a.probe_id = p.id and a.customer_id = ${customer_id}
       and a.monitor_id = ${monitor_id} and a.last_slot is null and a.withdrawn_at is null
@@ -122,10 +136,13 @@ function loadVantages(
 const clockMarginS = 10
 
 type TestRow = Omit<TestFact, 'doubted' | 'proved' | 'proved_since'> &
+  Required<Pick<TestFact, 'login_skipped' | 'login_delay_s' | 'reported_ms'>> &
   OwnTest & { probe_id: string; port: number | null }
 
 /**
  * Per vantage the newest five tests, and up to 60 since the question was opened, with the slot before them.
+ * Where failures were reported late, also the backlog since then. Of the logins that were skipped in a
+ * back-off only the newest is read, so that they do not push the real tests out of sight.
  *
  * Votes compare the times of several probes, so each time is put right by what is known of the probe's clock.
  * An unknown error shows when a test is reported before it ended, or started before its job was created. It
@@ -136,10 +153,12 @@ type TestRow = Omit<TestFact, 'doubted' | 'proved' | 'proved_since'> &
  */
 async function loadTests(
   sql: Sql,
-  { customer_id, monitor_id, target_domain, port, target_generation, rules }: ClaimedMonitor,
-  probeIds: string[],
-  sinceMs: number,
+  monitor: ClaimedMonitor,
+  vantages: readonly VantageRow[],
+  { sinceMs, withoutReferences }: { sinceMs: number; withoutReferences: boolean },
 ): Promise<(TestFact & { probe_id: string })[]> {
+  const { customer_id, monitor_id, target_domain, port, target_generation, rules, late_since_ms } = monitor
+  const probeIds = vantages.map(({ probe_id }) => probe_id)
   const jobGiven = sql`(
     select j.created_at from jobs j
     where j.customer_id = r.customer_id and j.id = r.job_id)`
@@ -149,9 +168,13 @@ async function loadTests(
     sql`${sql(column)} + ${putRight} as ${sql(column.replace('_at', '_ms'))}`
   const columns = sql`probe_id, id, cause, attempt, first_test_id, ${rightTime('started_at')},
     ${rightTime('finished_at')}, outcome, boot_id, started_uptime_ms, finished_uptime_ms,
-    ${failedStage(sql)} as stage, detail->>'mx' as mx, coalesce((detail->>'port')::int, ${port}::int) as port`
-  const ofVantage = sql`r.customer_id = ${customer_id} and r.monitor_id = ${monitor_id}
-    and r.probe_id = v.probe_id and ${ofTarget(sql, sql`r`, sql`${target_generation}`)}`
+    ${failedStage(sql)} as stage, detail->>'mx' as mx, coalesce((detail->>'port')::int, ${port}::int) as port,
+    ingested_at as reported_ms, detail->>'login_skipped' as login_skipped,
+    (detail->>'login_delay_s')::int as login_delay_s`
+  const ofMonitor = sql`r.customer_id = ${customer_id} and r.monitor_id = ${monitor_id}
+    and ${ofTarget(sql, sql`r`, sql`${target_generation}`)}`
+  const ofVantage = sql`${ofMonitor} and r.probe_id = v.probe_id`
+  const ran = sql`not ${isBackedOff(sql, 'r')}`
   const newest = (count: number, since: Part) =>
     sql`(
       select ${columns} from results r
@@ -159,28 +182,47 @@ async function loadTests(
       order by started_at desc limit ${count})`
   const lacks = clockLacks(sql, 'p')
   const probeNow = sql`now() - ${lacks} + ${clockMarginS} * interval '1 second'`
-  const asked = sql`${sinceMs}::timestamptz - ${rules.period_s + 300} * interval '1 second'
-    - greatest(${lacks}, interval '0')`
+  const slotBefore = (atMs: number) =>
+    sql`${atMs}::timestamptz - ${rules.period_s + 300} * interval '1 second'`
+  const asked = sql`${slotBefore(sinceMs)} - greatest(${lacks}, interval '0')`
+  const ofBacklog = (fromMs: number) =>
+    sql`${ofMonitor} and r.probe_id = any(${probeIds}::uuid[]) and r.started_at >= ${slotBefore(fromMs)}`
+  const backlog =
+    late_since_ms === null
+      ? sql``
+      : sql`union
+        select t.* from (${backlogKeys(sql, sql`${ofBacklog(late_since_ms)} and ${ran}`, rules)}) v
+        cross join lateral (${newest(2, sql`r.started_at = v.started_at`)}) t`
   const rows = await sql<TestRow[]>`
     select t.*
     from unnest(${probeIds}::uuid[]) as v (probe_id)
     join probes p on p.id = v.probe_id
     cross join lateral (
-      ${newest(5, sql`true`)}
-      union ${newest(5, sql`r.started_at <= ${probeNow}`)}
-      union ${newest(60, sql`r.started_at >= ${asked}`)}) as t
-    order by t.started_ms desc, t.id desc`
+      ${newest(1, sql`true`)}
+      union ${newest(5, ran)}
+      union ${newest(5, sql`${ran} and r.started_at <= ${probeNow}`)}
+      union ${newest(60, sql`${ran} and r.started_at >= ${asked}`)}) as t
+    ${backlog}
+    order by started_ms desc, id desc`
   const recordOf = await readProbeRecords(sql, rows)
+  const troubleSinceMs = Math.min(sinceMs, monitor.now_ms - rules.timeout_s * 1000) - rules.period_s * 1000
   return rows.map((row) => {
     const { boot_id: _, started_uptime_ms: __, finished_uptime_ms: ___, mx, ...told } = row
-    const { port, ...test } = told
+    const { port, login_skipped, login_delay_s, reported_ms, ...test } = told
     const target = { domain: target_domain, system: mailSystemOf(target_domain, mx ?? undefined), port }
-    return { ...test, ...healthOf(row, recordOf(row.probe_id), target) }
+    const record = withoutOlderTroubles(recordOf(row.probe_id), troubleSinceMs)
+    const health = healthOf(row, record, target)
+    const inboxOk = vantages.some(({ probe_id, inbox_ok }) => probe_id === row.probe_id && inbox_ok)
+    const doubted =
+      health.doubted || (withoutReferences && seemsOwnFault(row, health, record, target, inboxOk))
+    const login = login_skipped || login_delay_s ? { login_skipped, login_delay_s } : {}
+    return { ...test, ...health, doubted, ...login, ...(withoutReferences ? { reported_ms } : {}) }
   })
 }
 
 /** Whether the test abstains, now or if its proof never comes. Only then does the last pass matter. */
 const maySayNothing = (test: TestFact, row: VantageRow): boolean =>
+  Boolean(test.login_delay_s) ||
   verdictOf(test, { ...row, passed_ms: null }, Number.POSITIVE_INFINITY).verdict === 'abstain'
 
 /** When each vantage sent its newest mail that came back from this target. */

@@ -2,6 +2,7 @@
 import type { Outcome } from '../../common/wire/results.ts'
 import type { BlindSpell } from '../core/fleet/blind-spell.ts'
 import type { Fleet, FleetGuard } from '../core/fleet/fleet-guard.ts'
+import type { CountsByCustomer } from '../core/fleet/system-counts.ts'
 import type { ProbeFailure } from '../core/judgement/contradiction.ts'
 import { clockLacks } from './clock.ts'
 import type { Sql } from './connection.ts'
@@ -70,11 +71,13 @@ export async function countWatchedDomains(sql: Sql): Promise<void> {
 /** How many of a probe's newest failures are read: enough for `failsWidely` in core/judgement/verdict.ts. */
 const failuresMax = 100
 
+type FailureOfCustomer = ProbeFailure & { customer_id: string }
+
 /** Each probe's newest failures within the window, and the last result of every vantage of those monitors. */
-export async function loadFailures(sql: Sql, windowMs: number): Promise<ProbeFailure[]> {
+export async function loadFailures(sql: Sql, windowMs: number): Promise<FailureOfCustomer[]> {
   const rightStart = (test: string, probe: string) => sql`${sql(test)}.started_at + ${clockLacks(sql, probe)}`
-  return await sql<ProbeFailure[]>`
-    select q.id as probe_id, q.region, f.domain, ${rightStart('f', 'q')} as started_ms,
+  return await sql<FailureOfCustomer[]>`
+    select q.id as probe_id, q.region, f.customer_id, f.domain, ${rightStart('f', 'q')} as started_ms,
       exists (
         select from results r
         where r.customer_id = f.customer_id and r.monitor_id = f.monitor_id and r.probe_id = q.id
@@ -100,31 +103,62 @@ export async function loadFailures(sql: Sql, windowMs: number): Promise<ProbeFai
 }
 
 /**
- * Saves for every probe how many mail systems fail for it alone, and how many monitors it has. Returns the
- * probes whose figures changed.
+ * The monitors whose newest word to a probe, within the window, was a rejection of the sender. A monitor that
+ * has never passed is left out: its target may be a server that accepts mail from nobody.
  */
-export function saveContradictions(
+export function loadRejections(
   sql: Sql,
-  contradicted: ReadonlyMap<string, number>,
-): Promise<{ id: string; name: string; contradicted: number; monitors_held: number }[]> {
+  windowMs: number,
+): Promise<{ probe_id: string; customer_id: string; domain: string }[]> {
+  return sql`
+    select q.id as probe_id, f.customer_id, f.domain
+    from probes q
+    cross join lateral (
+      select f.* from probe_failures f
+      join monitor_states s on s.customer_id = f.customer_id and s.monitor_id = f.monitor_id
+      where f.probe_id = q.id and f.started_at > now() - ${windowMs} * interval '1 millisecond'
+        and f.outcome = 'blocked' and s.decision <> 'pending'
+      order by f.started_at desc limit ${failuresMax}) f
+    where q.retired_at is null and not exists (
+      select from results r
+      where r.customer_id = f.customer_id and r.monitor_id = f.monitor_id and r.probe_id = q.id
+        and r.started_at > f.started_at and ${isPassed(sql, 'r')})`
+}
+
+type Counts = { contradicted: number; rejected_by: number; monitors_held: number }
+export type ProbeCounts = Pick<Counts, 'contradicted' | 'rejected_by'> & {
+  id: string
+  counts_by_customer: CountsByCustomer
+}
+
+/**
+ * Saves for every probe how many mail systems fail for it alone, how many reject it, and how many monitors it
+ * has. Returns the probes whose figures changed, with the figures from before.
+ */
+export function saveProbeCounts(
+  sql: Sql,
+  counts: readonly ProbeCounts[],
+): Promise<(Counts & { id: string; name: string; before: Counts })[]> {
   return sql`
     with counted as (
-      select q.id, coalesce(told.contradicted, 0) as contradicted
-      from probes q
-      left join unnest(${[...contradicted.keys()]}::uuid[], ${[...contradicted.values()]}::int[])
-        as told (id, contradicted) on told.id = q.id
-      where q.retired_at is null),
-    held as (
-      select c.id, c.contradicted,
-        case when c.contradicted = 0 then 0
+      select q.id, coalesce(c.contradicted, 0) as contradicted, coalesce(c.rejected_by, 0) as rejected_by,
+        coalesce(c.counts_by_customer, '{}') as counts_by_customer,
+        case when c.id is null then 0
           else (
             select count(*)::int from assignments a
-            where a.probe_id = c.id and a.withdrawn_at is null and a.last_slot is null) end as monitors_held
-      from counted c)
-    update probes p set contradicted = h.contradicted, monitors_held = h.monitors_held
-    from held h
-    where h.id = p.id and (p.contradicted, p.monitors_held) is distinct from (h.contradicted, h.monitors_held)
-    returning p.id, p.name, p.contradicted, p.monitors_held`
+            where a.probe_id = q.id and a.withdrawn_at is null and a.last_slot is null) end as monitors_held,
+        jsonb_build_object('contradicted', q.contradicted, 'rejected_by', q.rejected_by,
+          'monitors_held', q.monitors_held) as before
+      from probes q
+      left join jsonb_to_recordset(${sql.json([...counts])})
+        as c (id uuid, contradicted int, rejected_by int, counts_by_customer jsonb) on c.id = q.id
+      where q.retired_at is null)
+    update probes p set contradicted = c.contradicted, rejected_by = c.rejected_by,
+      counts_by_customer = c.counts_by_customer, monitors_held = c.monitors_held
+    from counted c
+    where c.id = p.id and (p.contradicted, p.rejected_by, p.counts_by_customer, p.monitors_held)
+      is distinct from (c.contradicted, c.rejected_by, c.counts_by_customer, c.monitors_held)
+    returning p.id, p.name, p.contradicted, p.rejected_by, p.monitors_held, c.before`
 }
 
 /**

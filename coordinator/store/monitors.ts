@@ -3,6 +3,7 @@
 import type { ResultDetail } from '../../common/wire/results.ts'
 import type { OwnTest } from '../core/fleet/probe-health.ts'
 import { healthOf } from '../core/fleet/service-health.ts'
+import { type CountsByCustomer, countFor } from '../core/fleet/system-counts.ts'
 import { domainOfTarget, mailSystemOf } from '../core/judgement/contradiction.ts'
 import type { OpenIncident } from '../core/judgement/evidence.ts'
 import type { FailureDomain } from '../core/judgement/failure-domain.ts'
@@ -24,7 +25,7 @@ import type { MonitorKey, Pause } from './pauses.ts'
 import { isLost } from './probes.ts'
 import { newestTrips, type StoredStep, stepsOfPolicies } from './promises.ts'
 import { type HealthRecord, readProbeRecords } from './proofs.ts'
-import { failedStage } from './results.ts'
+import { failedStage, isBackedOff } from './results.ts'
 import { deleteSurvey, insertSurvey } from './surveys.ts'
 import { leaveTarget } from './targets.ts'
 
@@ -81,7 +82,11 @@ export type MonitorRow = MonitorSettings & {
 
 type ToldTest = Omit<TestFact, 'doubted' | 'proved' | 'proved_since'> & OwnTest & { port: number | null }
 type StandingColumns = Omit<StandingTest, 'test' | 'domain' | 'trips'> &
-  FailureDomain & { monitor_id: string } & (ToldTest | { [K in keyof ToldTest]: null })
+  FailureDomain & {
+    monitor_id: string
+    counts_by_customer: CountsByCustomer
+    skipped_until_ms: number | null
+  } & (ToldTest | { [K in keyof ToldTest]: null })
 const isTold = <T extends { id: string | null }>(row: T): row is Extract<T, { id: string }> => row.id !== null
 
 /** Newest first. */
@@ -193,7 +198,11 @@ async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise
       or ${isLost(sql)} as lost, p.clock_offset_ms, p.return_address_since as address_since_ms,
       p.contradicted, p.monitors_held, r.id, r.cause, r.attempt, r.first_test_id, r.started_at as started_ms,
       r.finished_at as finished_ms, r.outcome, r.rtt_ms, r.boot_id, r.started_uptime_ms, r.finished_uptime_ms,
-      r.detail, ${failedStage(sql)} as stage, r.detail->>'mx' as mx,
+      r.detail, ${failedStage(sql)} as stage, r.detail->>'mx' as mx, p.counts_by_customer,
+      case when r.outcome = 'auth' then (
+        select b.finished_at from results b where b.customer_id = m.customer_id and b.monitor_id = m.id
+          and b.probe_id = p.id
+        order by b.started_at desc limit 1) end as skipped_until_ms,
       coalesce((r.detail->>'port')::int, ${servicePort(sql, sql`m.kind`, sql`m.target`)}) as port,
       case when r.outcome = 'deferred' then (
         select b.started_at from results b where b.customer_id = m.customer_id and b.monitor_id = m.id
@@ -208,7 +217,7 @@ async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise
     join probes p on p.id = a.probe_id
     left join lateral (
       select * from results t where t.customer_id = m.customer_id and t.monitor_id = m.id
-        and t.probe_id = p.id
+        and t.probe_id = p.id and not ${isBackedOff(sql, 't')}
         and ${ofTarget(sql, sql`t`, sql`m.target_generation`)}
       order by t.started_at desc limit 1) r on true
     order by p.region, p.id`
@@ -245,7 +254,7 @@ async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise
 
 function standingOf(
   row: StandingColumns,
-  { target }: Pick<MonitorSettings, 'target'>,
+  { target, customer_id }: Pick<BareMonitor, 'target' | 'customer_id'>,
   recordOf: (probeId: string) => HealthRecord,
 ): Omit<StandingTest, 'trips'> {
   const {
@@ -262,7 +271,16 @@ function standingOf(
     detail,
     ...rest
   } = row
-  const { passed_ms, address_since_ms, contradicted, monitors_held, ...told } = rest
+  const {
+    passed_ms,
+    address_since_ms,
+    contradicted: all,
+    counts_by_customer,
+    monitors_held,
+    skipped_until_ms,
+    ...told
+  } = rest
+  const contradicted = countFor(customer_id, all, counts_by_customer.contradicted)
   const vantage = {
     probe_id,
     probe_name,
@@ -278,7 +296,12 @@ function standingOf(
   const { mx, port, ...test } = shown
   const domain = domainOfTarget(target)
   const system = mailSystemOf(domain, mx ?? undefined)
-  return { ...standing, test: { ...test, ...healthOf(told, recordOf(probe_id), { domain, system, port }) } }
+  const health = healthOf(told, recordOf(probe_id), { domain, system, port })
+  const login = {
+    login_skipped: detail?.login_skipped ?? null,
+    ...(skipped_until_ms ? { skipped_until_ms } : {}),
+  }
+  return { ...standing, test: { ...test, ...health, ...login } }
 }
 
 /** Adds the monitor with its state; it is marked to be assigned. */

@@ -100,14 +100,19 @@ const bootRows = (sql: Sql, boots: readonly Boot[]) => sql`
 /** How many of a probe's newest failures are read. If they are all alike, more would add nothing. */
 const failuresMax = 20
 
+/** A monitor that has never passed says nothing about the probe: its target may simply be wrong. */
 function readFailures(sql: Sql, boots: readonly Boot[]): Promise<(OtherFailure & { probe_id: string })[]> {
   return sql<(OtherFailure & { probe_id: string })[]>`
     select b.probe_id, b.boot_id, f.*
     from ${bootRows(sql, boots)}
     cross join lateral (
-      select domain, port, started_uptime_ms, outcome from probe_failures
-      where probe_id = b.probe_id and boot_id = b.boot_id and outcome is distinct from 'blocked'
-      order by started_at desc limit ${failuresMax}) as f`
+      select f.domain, f.port, f.started_uptime_ms, f.outcome,
+        (s.state#>>'{incident,since_ms}')::float8 as incident_since_ms
+      from probe_failures f
+      join monitor_states s on s.customer_id = f.customer_id and s.monitor_id = f.monitor_id
+      where f.probe_id = b.probe_id and f.boot_id = b.boot_id and f.outcome is distinct from 'blocked'
+        and s.decision <> 'pending'
+      order by f.started_at desc limit ${failuresMax}) as f`
 }
 
 /**

@@ -35,6 +35,10 @@ const columns = (sql: Sql) => sql`
 /** `isPass` of core/judgement/verdict.ts for a row of `results` or `route_tests`. */
 export const isPassed = (sql: Sql, row: string): Part => sql`${sql(row)}.outcome in ('ok', 'slow')`
 
+/** The row of `results` is of a test that skipped its login after a failed one (core/judgement/logins.ts). */
+export const isBackedOff = (sql: Sql, row: string): Part =>
+  sql`(${sql(row)}.outcome = 'not_run' and ${sql(row)}.detail @> '{"login_skipped": "backoff"}')`
+
 /**
  * The failed stage of a row of `results`, as `OwnTest` has it. Whoever intercepts TLS at a probe shows a
  * certificate of his own making, so a self-signed one is nobody's word. Nor is one that has expired only by

@@ -12,12 +12,13 @@ import { targetDomain } from './monitors.ts'
 export async function witnessIncident(
   sql: Sql,
   incident: { customer_id: string; id: string },
-  seen: { at_ms: number; cause: Cause; vantages: VoteView[] } | null,
+  seen: { at_ms: number; cause: Cause; vantages: VoteView[]; since_ms?: number } | null,
 ): Promise<void> {
   const told =
     seen === null ? sql`` : sql`, cause = ${sql.json(seen.cause)}, vantages = ${sql.json(seen.vantages)}`
+  const since = seen?.since_ms === undefined ? sql`` : sql`, since_at = ${seen.since_ms}`
   await sql`
-    update incidents set witnessed_at = ${seen?.at_ms ?? null} ${told}
+    update incidents set witnessed_at = ${seen?.at_ms ?? null} ${told} ${since}
     where customer_id = ${incident.customer_id} and id = ${incident.id}`
 }
 
@@ -27,10 +28,15 @@ export async function witnessIncident(
  */
 const incidentsMax = 200
 
-/** How many mail domains cannot be judged right now. */
-export async function countUnjudgedSystems(sql: Sql): Promise<number> {
+/**
+ * How many mail domains cannot be judged right now, as this customer is to see it. Those of each other
+ * customer count as one, so that no customer's own trouble passes for ours.
+ */
+export async function countUnjudgedSystems(sql: Sql, customerId: string): Promise<number> {
   const [count] = await sql<{ systems: number }[]>`
-    select count(distinct ${targetDomain(sql)})::int as systems
+    select least(count(distinct ${targetDomain(sql)}), count(distinct case
+      when m.customer_id = ${customerId} then ${targetDomain(sql)} else m.customer_id::text end))::int
+      as systems
     from (
       select customer_id, monitor_id from incidents
       where kind = 'unconfirmed' and resolved_at is null and not held limit ${incidentsMax}) i

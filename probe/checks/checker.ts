@@ -95,9 +95,11 @@ export function createChecker({ runtime, identity, resolver, policy, passwordOf 
           const detail = { ...serverAt(checked), ...skipReason }
           return skipped({ stages: [...checked.stages], detail, reached: reachOf(checked) })
         }
-        // The wait counts as part of the test: it must not make a service seem slow.
-        const password = await passwordOf(auth.secret, Math.min(passwordMsMax, (plan.slow_s * 1000) / 2))
-        const { checked, begunAt } = await attemptInTurn(plan, endMs, signal, { user: auth.user, password })
+        const { checked, begunAt } = await logins.trying(plan, async () => {
+          // The wait counts as part of the test: it must not make a service seem slow.
+          const password = await passwordOf(auth.secret, Math.min(passwordMsMax, (plan.slow_s * 1000) / 2))
+          return await attemptInTurn(plan, endMs, signal, { user: auth.user, password })
+        })
         logins.succeeded(plan)
         return verdictOf(plan, checked, begunAt, instantNow(runtime))
       } catch (error) {

@@ -10,6 +10,8 @@ type Memory = {
   secret: string | undefined
   usedMs: number
   backoff?: LoginBackoff | undefined
+  /** A login is under way. */
+  isTrying?: boolean
   loggedInMs?: number
   /** What the server announced as LOGIN-DELAY when it was last asked; 0: none. */
   delay?: { seconds: number; askedMs: number }
@@ -27,9 +29,10 @@ export class Logins {
 
   /** Why this test must not log in, as the detail of its result; undefined: it may. */
   skipReason(plan: TestPlan, { forced }: { forced: boolean }): ResultDetail | undefined {
-    const { backoff, delay } = this.#of(plan)
-    const waitMs = forced ? 0 : (backoff?.nextAtMs ?? 0) - this.#clock.monotonicMs()
-    if (waitMs > 0) {
+    const { backoff, delay, isTrying } = this.#of(plan)
+    const waitMs = Math.max(0, (backoff?.nextAtMs ?? 0) - this.#clock.monotonicMs())
+    // A slot and a re-test may start together, and only one of them has the retry.
+    if (backoff !== undefined && !forced && (waitMs > 0 || isTrying)) {
       const nextAt = isoTime(this.#clock.wallMs() + waitMs).slice(11, 16)
       const reason =
         'The last login failed, so this one was skipped to protect the account. ' +
@@ -39,6 +42,17 @@ export class Logins {
     if (delay === undefined || this.delayLeftMs(plan) === 0) return undefined
     const reason = `The login was skipped: the server allows only one every ${delay.seconds} s (LOGIN-DELAY).`
     return { login_skipped: 'delay', login_delay_s: delay.seconds, reason }
+  }
+
+  /** Runs a session that logs in. */
+  async trying<T>(plan: TestPlan, session: () => Promise<T>): Promise<T> {
+    const memory = this.#of(plan)
+    memory.isTrying = true
+    try {
+      return await session()
+    } finally {
+      memory.isTrying = false
+    }
   }
 
   succeeded(plan: TestPlan): void {
@@ -53,11 +67,6 @@ export class Logins {
       this.#clock.monotonicMs() + plan.retest_wait_s * 1000,
     )
     memory.backoff = afterFailedLogin(memory.backoff, { startedMs: testStartedMs, confirmAtMs })
-  }
-
-  /** The password works from another location. */
-  endBackoff(plan: TestPlan): void {
-    this.#of(plan).backoff = undefined
   }
 
   /** Undefined: the server has not been asked today. */

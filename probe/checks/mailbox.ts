@@ -43,7 +43,7 @@ export function createMailboxes({ mailer, checker, ...parts }: Parts): {
     async send(order, startedAt, { budgetMs, signal }) {
       const begunAt = instantNow(runtime)
       const { mailbox } = order.plan.target
-      const forced = order.login === 'forced'
+      const forced = order.forcesLogin === true
       const login = await checker.check(loginPlan(order.plan), { budgetMs, signal, startedAt, forced })
       // A login that has to wait for the server's delay follows one that succeeded.
       if (login.kind === 'failed' && login.failure.detail.login_skipped !== 'delay') {

@@ -29,9 +29,8 @@ export function createCourier(options: MailerOptions & CheckerOptions & Mailboxe
   const mailboxes = createMailboxes({ ...options, mailer, checker })
   return {
     send(order, startedAt, how) {
-      if (order.kind === 'test' && order.login === 'cleared') checker.logins.endBackoff(order.plan)
       if (!isMailOrder(order))
-        return checker.check(order.plan, { ...how, startedAt, forced: order.login === 'forced' })
+        return checker.check(order.plan, { ...how, startedAt, forced: order.forcesLogin === true })
       return (isMailboxOrder(order) ? mailboxes : mailer).send(order, startedAt, how)
     },
     look: mailboxes.look,

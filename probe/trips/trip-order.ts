@@ -29,8 +29,8 @@ export type TestOrder = {
   firstTestId: string | null
   /** The slot that this test takes, so that no other can. */
   slot: { assignmentId: string; number: number; atMs: number } | null
-  /** After a failed login. `forced`: a person asked for this test. `cleared`: it works from elsewhere. */
-  login?: 'forced' | 'cleared'
+  /** It logs in even during the back-off after a failed login. */
+  forcesLogin?: true
 }
 
 export type ControlOrder = { kind: 'control'; id: string; reference: Reference; timeoutMs: number }
@@ -101,8 +101,7 @@ export const jobOrder = (id: string, job: Job): TestOrder => ({
   jobId: job.id,
   firstTestId: null,
   slot: null,
-  ...(job.cause === 'test_now' ? { login: 'forced' } : {}),
-  ...(job.retry_login ? { login: 'cleared' } : {}),
+  ...(job.cause === 'test_now' || job.retry_login ? { forcesLogin: true } : {}),
 })
 
 export const routeOrder = (

@@ -54,10 +54,9 @@ describe('vantages that say nothing', () => {
 
   test('are silent then: the operator is told why, and the customer nothing', async () => {
     await passed(8000)
-    // Each for a reason of its own: none within a period of another.
-    await tell('eu', blocked(7900), blocked(10))
-    await tell('us', blocked(4000), blocked(10))
-    await tell('ap', blocked(10))
+    // One location still passes, so the rejections are about the addresses of the others.
+    for (const region of ['eu', 'us']) await monitor.report(region, [blocked(7900), blocked(10)])
+    await monitor.report('ap', [other('ok', 100)])
     expect(await judged()).toBe('unconfirmed, 1 pages')
     const [page] = await monitor.pages()
     expect(page).toMatchObject({ recipient: 'operator', kind: 'unconfirmed' })
@@ -85,18 +84,18 @@ describe('vantages that say nothing', () => {
   })
 })
 
-test('a server that refuses all regions within one period is down, and the customer is told so', async () => {
+test('a server that rejects all locations is down, and the customer is told so', async () => {
   for (const region of ['eu', 'us', 'ap']) await tell(region, other('ok', 1500))
   await tell('eu', blocked(900))
   await tell('us', blocked(500))
-  expect(await monitor.pages()).toEqual([])
-  await tell('ap', blocked(100))
   await tell('eu', blocked(20))
+  expect(await monitor.pages()).toEqual([])
+  await tell('ap', blocked(10))
   expect(await monitor.pages()).toMatchObject([
     { kind: 'down', recipient: expect.not.stringMatching('operator') },
   ])
   const [page] = await monitor.pages()
-  expect(page?.text).toMatch(/server refuses all our regions: 554 5\.7\.1 .*\(ap, eu, us\)/)
+  expect(page?.text).toMatch(/all our locations are rejected: 554 5\.7\.1 .*\(ap, eu, us\)/)
 })
 
 describe('a vantage whose address is refused by policy', () => {

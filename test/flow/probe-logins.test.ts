@@ -25,7 +25,6 @@ function newProbe() {
     return result.kind === 'checked' ? { outcome: 'ok', detail: result.sent.detail } : result.failure
   }
   return {
-    checker,
     check,
     outcome: async (...given: Parameters<typeof check>) => (await check(...given)).outcome,
     pass: (ms: number) => {
@@ -56,6 +55,14 @@ describe('after a failed login', () => {
     expect(server.attempts).toBe(4)
   })
 
+  test('two tests that start together have one retry between them', async () => {
+    await using server = await pop3Server({ rejection: '-ERR Login failed.' })
+    const [{ outcome, pass }, plan] = [newProbe(), planOf('pop3', server.port)]
+    await outcome(plan)
+    pass(3 * minuteMs)
+    expect(await Promise.all([outcome(plan), outcome(plan)])).toEqual(['auth', 'not_run'])
+  })
+
   test('a fault of a few seconds is over at the retry', async () => {
     await using server = await pop3Server({ rejection: '-ERR Login failed.' })
     const [{ outcome, pass }, plan] = [newProbe(), planOf('pop3', server.port)]
@@ -75,13 +82,12 @@ describe('after a failed login', () => {
     expect(server.attempts).toBe(3)
   })
 
-  test('a success elsewhere ends the back-off', async () => {
+  test('a forced login that succeeds ends the back-off', async () => {
     await using server = await pop3Server({ rejection: '-ERR Login failed.' })
-    const [{ outcome, checker }, plan] = [newProbe(), planOf('pop3', server.port)]
+    const [{ outcome }, plan] = [newProbe(), planOf('pop3', server.port)]
     await outcome(plan)
     server.rejection = undefined
-    checker.logins.endBackoff(plan)
-    expect(await outcome(plan)).toBe('ok')
+    expect([await outcome(plan, { forced: true }), await outcome(plan)]).toEqual(['ok', 'ok'])
   })
 
   test('a server that has stopped is still a failure', async () => {

@@ -28,10 +28,10 @@ onBothStores((stage) => {
 
     test('counts as one mail system, and no more as it is confirmed', async () => {
       const id = await open('unconfirmed')
-      expect(await within((tx) => tx.countUnjudgedSystems())).toBe(1)
+      expect(await within((tx) => tx.countUnjudgedSystems(customerId()))).toBe(1)
       expect(await within((tx) => tx.listUnjudged(customerId()))).toEqual([named(id)])
       await within((tx) => tx.closeIncident(customerId(), id, 1_800_000_000_000))
-      expect(await within((tx) => tx.countUnjudgedSystems())).toBe(0)
+      expect(await within((tx) => tx.countUnjudgedSystems(customerId()))).toBe(0)
       expect(await within((tx) => tx.listUnjudged(null))).toEqual([])
     })
 

@@ -82,8 +82,8 @@ export const suspicionMutants: Mutant[] = [
   {
     name: 'hold-by-the-first-question-only',
     file: 'coordinator/core/judgement/suspicion.ts',
-    find: '[first, ...others].flatMap((answer) => (answer.held',
-    replace: '[first].flatMap((answer) => (answer.held',
+    find: '[first, ...others].flatMap(holdEndsOf(rules))',
+    replace: '[first].flatMap(holdEndsOf(rules))',
     why: 'A failure that began earlier but was reported later has lasted its three minutes sooner.',
     caughtBy: {
       file: transcripts,
@@ -205,7 +205,7 @@ export const suspicionMutants: Mutant[] = [
   {
     name: 'retest-not-waited-for',
     file: 'coordinator/core/judgement/suspicion.ts',
-    find: "const retestOut = result === 'down' && nowMs < deadlineMs && isRetestAwaited(votes, question)",
+    find: 'const retestOut = nowMs < deadlineMs && isRetestAwaited(votes, question)',
     replace: 'const retestOut = nowMs < question.since_ms && isRetestAwaited(votes, question)',
     why: 'A quorum of the others does not stand in for the re-test of the suspecting vantage.',
     caughtBy: { file: transcripts, test: 'retest > a quorum of the others does not stand in for it' },
@@ -224,16 +224,16 @@ export const suspicionMutants: Mutant[] = [
   {
     name: 'hard-failure-not-held',
     file: 'coordinator/core/judgement/suspicion.ts',
-    find: "const held = result === 'down' && !hardFailureLasted(votes, question.since_ms, rules)",
-    replace: 'const held = question.since_ms > nowMs && !hardFailureLasted(votes, question.since_ms, rules)',
+    find: "const held = (result === 'down' || allFail) &&",
+    replace: 'const held = allFail &&',
     why: 'A refusal that lasts less than three minutes wakes nobody.',
     caughtBy: { file: transcripts, test: 'hard-failure > a minute of it wakes nobody' },
   },
   {
     name: 'deadline-never-reached',
     file: 'coordinator/core/judgement/suspicion.ts',
-    find: 'const unconfirmed = nowMs >= deadlineMs && state.incident === null',
-    replace: 'const unconfirmed = nowMs === Number.POSITIVE_INFINITY && state.incident === null',
+    find: 'const unconfirmed = (nowMs >= deadlineMs || isFinal) &&',
+    replace: 'const unconfirmed = isFinal &&',
     why: 'A suspicion whose votes stay out is given up at its deadline, and the operator paged.',
     caughtBy: {
       file: transcripts,
@@ -243,8 +243,8 @@ export const suspicionMutants: Mutant[] = [
   {
     name: 'substitute-never-seated',
     file: 'coordinator/core/judgement/substitutes.ts',
-    find: 'if (substitute === undefined) continue',
-    replace: 'if (substitute?.probe_id !== null) continue',
+    find: 'if (probe === undefined) return',
+    replace: 'if (probe === undefined || place !== spare) return',
     why: 'A lost vantage whose vote is out is replaced from the pool at once.',
     caughtBy: {
       file: transcripts,

@@ -153,14 +153,14 @@ const rows: Row[] = [
     says: [],
   },
   {
-    what: 'one that is refused makes no quorum with one that fails',
+    what: 'one that is refused makes a quorum with one that fails, while none passes',
     troubles: [
       { kind: 'blocked', way: 'deferred', regions: ['region-1'], ...trouble },
       { kind: 'mail', fault: 'swallowed', ...one },
     ],
     pages: [page],
     lost: ['probe-0-1'],
-    says: ['false_page'],
+    says: [],
   },
   {
     what: 'the operator may hear of it',

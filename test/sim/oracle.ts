@@ -253,9 +253,12 @@ function pageFaults(
     const failing = page.votes.filter(({ vote }) => vote === 'fail').map(({ probe_id }) => probe_id)
     const domains = setting.probes.filter(({ id }) => failing.includes(id)).map(({ domain }) => domain)
     if (!hasCause(setting, troubles, page)) {
-      const met = page.votes.filter(
+      const lost = page.votes.filter(
         ({ vote, test_id }) => vote === 'fail' && test_id !== null && failedMails.has(test_id),
       )
+      // While no location passes, a rejection counts beside a mail that was lost by chance.
+      const rejections = lost.length > 0 && nonePasses(page) ? page.votes.filter(isRejection) : []
+      const met = [...lost, ...rejections]
       const metDomains = setting.probes
         .filter(({ id }) => met.some(({ probe_id }) => probe_id === id))
         .map(({ domain }) => domain)
@@ -309,9 +312,8 @@ function near(setting: WorldSetting, troubles: readonly Trouble[], page: Page): 
 function hasCause(setting: WorldSetting, troubles: readonly Trouble[], page: Page): boolean {
   const around = near(setting, troubles, page)
   const blocked = around.filter((trouble) => trouble.kind === 'blocked')
-  // A server that refuses every region by policy fails as one that loses their mail does.
-  const refusesAll =
-    !page.votes.some(({ vote }) => vote === 'pass') && coversQuorum(setting, regionsOf(blocked), 'quorum')
+  // While no location passes, a server that rejects ours by policy fails as one that loses their mail does.
+  const refusesAll = nonePasses(page) || regionsOf(blocked) === null
   const mail = [...around.filter((trouble) => trouble.kind === 'mail'), ...(refusesAll ? blocked : [])]
   const regions = regionsOf(mail)
   if (mail.length === 0 || !coversQuorum(setting, regions, 'quorum')) return false
@@ -319,6 +321,10 @@ function hasCause(setting: WorldSetting, troubles: readonly Trouble[], page: Pag
     Math.max(...mail.map((trouble) => trouble.toMs)) - Math.min(...mail.map((trouble) => trouble.fromMs))
   return lastedMs >= shortestMs(setting)
 }
+
+const nonePasses = ({ votes }: Page): boolean => !votes.some(({ vote }) => vote === 'pass')
+const isRejection = ({ vote, outcome }: Page['votes'][number]): boolean =>
+  vote === 'fail' && outcome === 'blocked'
 
 /** Null: all of them. */
 const regionsOf = (troubles: readonly { regions: readonly string[] | null }[]): string[] | null =>

@@ -5,7 +5,6 @@
 
 import { domainOf } from '../../common/mail/headers.ts'
 import type { Outcome, TestResult } from '../../common/wire/results.ts'
-import { isFailure } from '../../common/wire/results.ts'
 import { admit } from '../../coordinator/core/fleet/admission.ts'
 import { estimateLackMs } from '../../coordinator/core/fleet/probe-clock.ts'
 import {
@@ -20,7 +19,7 @@ import {
 import { domainOfTarget } from '../../coordinator/core/judgement/contradiction.ts'
 import type { Evidence, MonitorState, VantageEvidence } from '../../coordinator/core/judgement/evidence.ts'
 import { isLateNews } from '../../coordinator/core/judgement/past-outage.ts'
-import { isPass, type TestFact } from '../../coordinator/core/judgement/verdict.ts'
+import { isPass, mayFail, type TestFact } from '../../coordinator/core/judgement/verdict.ts'
 import type { TestEvidence } from '../../coordinator/core/sms/diagnosis.ts'
 import type { LateReturnRow } from '../../coordinator/store/late-returns.ts'
 import type { SimBatch, SimJob, Surroundings } from './coordination.ts'
@@ -289,7 +288,7 @@ export class Results {
     const fact = { id, cause, attempt, first_test_id, started_ms, finished_ms, outcome, stage, ...unproved }
     known.tests.add({ fact, toldMs: result.started_at, own })
     known.healthChanged ||= needsProof(own)
-    if (isFailure(outcome) && isLateNews(finished_ms, this.#around.events.nowMs))
+    if (mayFail(outcome) && isLateNews(finished_ms, this.#around.events.nowMs))
       this.#lateSinceMs = Math.min(this.#lateSinceMs ?? Number.POSITIVE_INFINITY, started_ms)
     news.told = true
     if (outcome !== 'ok') news.troubled = true

@@ -2,6 +2,7 @@
  * The probes of a story of the judgement: what each has tested, and the tests that follow a failing one
  * (probe/trips/retest.ts).
  */
+import { afterFailedLogin, type LoginBackoff } from '../../common/login-backoff.ts'
 import type { MonitorRules, VantageEvidence } from '../../coordinator/core/judgement/evidence.ts'
 import type { TestFact } from '../../coordinator/core/judgement/verdict.ts'
 
@@ -19,6 +20,7 @@ export type Probe = {
   passedMs: number | null
   /** The probe's own re-tests: the first test that failed, and what follows until a test passes. */
   sequence: { first: string; next: 'retest' | 'open' } | null
+  backoff?: LoginBackoff | undefined
 }
 
 export type Ended = Omit<TestFact, 'doubted' | 'proved' | 'proved_since'>
@@ -67,17 +69,34 @@ export function goOn(
   passes: boolean,
   rules: MonitorRules,
 ): { cause: 'retest' | 'open'; atMs: number } | null {
+  if (test.cause === 'retest' && test.login_skipped !== undefined)
+    return { cause: 'retest', atMs: test.finished_ms + rules.open_period_s * 1000 }
   if (test.cause === 'job' || test.outcome === 'blocked' || test.outcome === 'not_run') return null
   if (passes) probe.sequence = null
   else if (probe.sequence === null && test.cause === 'slot') {
     probe.sequence = { first: test.id, next: 'retest' }
     const soonest = test.finished_ms + rules.retest_wait_s * 1000
     const confirmed = test.started_ms + rules.hard_confirm_s * 1000
-    const hard = test.outcome === 'refused' || test.outcome === 'bounced' || test.outcome === 'dns'
+    const hard = ['refused', 'bounced', 'dns', 'auth'].includes(test.outcome)
     return { cause: 'retest', atMs: hard ? Math.max(soonest, confirmed) : soonest }
   } else if (test.cause === 'retest') {
     probe.sequence = { first: test.id, next: 'open' }
     return { cause: 'open', atMs: Math.max(test.started_ms + rules.open_period_s * 1000, test.finished_ms) }
   }
   return null
+}
+
+/** Keeps the back-off after failed logins, as probe/checks/logins.ts does. */
+export function noteLogin(
+  probe: Probe,
+  { outcome, started_ms, finished_ms }: Ended,
+  rules: MonitorRules,
+): void {
+  const confirmAtMs = Math.max(
+    started_ms + rules.hard_confirm_s * 1000,
+    finished_ms + rules.retest_wait_s * 1000,
+  )
+  if (outcome === 'auth')
+    probe.backoff = afterFailedLogin(probe.backoff, { startedMs: started_ms, confirmAtMs })
+  if (outcome === 'ok' || outcome === 'slow') probe.backoff = undefined
 }

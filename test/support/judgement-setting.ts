@@ -9,7 +9,8 @@ export const defaultRules: MonitorRules = sampleRules
 
 /**
  * How one test ends, and how long that takes in seconds. `lost`: the probe waits until the timeout. `late`:
- * the mail comes back after it. `nameless`: DNS does not answer.
+ * the mail comes back after it. `nameless`: DNS does not answer. `busy`: a service defers at once. `auth`: the
+ * login fails.
  */
 export type Fate =
   | 'ok'
@@ -21,6 +22,8 @@ export type Fate =
   | 'deferred'
   | 'nameless'
   | 'blocked'
+  | 'busy'
+  | 'auth'
   | 'not_run'
 
 export type Setting = {
@@ -42,6 +45,10 @@ export type Setting = {
   maintained?: (at: number) => boolean
   /** What its other monitors say about the probe. */
   contradicted?: (region: string, at: number) => { contradicted: number; monitors_held: number }
+  /** Many other mail systems reject the probe as a sender. */
+  listed?: (region: string, at: number) => boolean
+  /** No reference mail system is configured. */
+  withoutReferences?: boolean
   /** Probes that stand by. */
   pool?: string[]
   /** Mail of the monitor has returned before. */
@@ -64,6 +71,8 @@ export function fateMs(fate: Fate, { slow_s, timeout_s }: MonitorRules): number 
     nameless: timeout_s,
     refused: 1,
     blocked: 1,
+    busy: 1,
+    auth: 1,
     not_run: 0,
   }
   return seconds[fate] * 1000
@@ -79,5 +88,7 @@ export const outcomeOf: Record<Fate, Outcome> = {
   deferred: 'deferred',
   nameless: 'dns',
   blocked: 'blocked',
+  busy: 'deferred',
+  auth: 'auth',
   not_run: 'not_run',
 }

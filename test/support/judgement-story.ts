@@ -9,7 +9,6 @@
  *   40:31 PAGE customer, since 20:00: eu fail, us fail, ap fail
  */
 
-import { isFailure } from '../../common/wire/results.ts'
 import type {
   Decision,
   Effect,
@@ -27,8 +26,8 @@ import {
   resolveByHand,
 } from '../../coordinator/core/judgement/judgement.ts'
 import { isLateNews } from '../../coordinator/core/judgement/past-outage.ts'
-import type { TestFact } from '../../coordinator/core/judgement/verdict.ts'
-import { type Ended, evidenceOf, goOn, makeProbe, type Probe } from './judgement-probe.ts'
+import { mayFail, type TestFact } from '../../coordinator/core/judgement/verdict.ts'
+import { type Ended, evidenceOf, goOn, makeProbe, noteLogin, type Probe } from './judgement-probe.ts'
 import { defaultRules, type Fate, fateMs, lateMs, outcomeOf, type Setting } from './judgement-setting.ts'
 import { ballots, clock, startMs } from './judgement-words.ts'
 
@@ -76,6 +75,8 @@ export class Story {
       maintained: () => false,
       contradicted: () => ({ contradicted: 0, monitors_held: 1 }),
       retired: () => false,
+      listed: () => false,
+      withoutReferences: false,
       pool: [],
       watched: true,
       rules: {},
@@ -137,6 +138,7 @@ export class Story {
           domain: this.#setting.domainOf(probe.region),
           lost: isLost(probe),
           ...this.#setting.contradicted(probe.region, this.second()),
+          rejected_by: this.#setting.listed(probe.region, this.second()) ? 3 : 0,
         })),
       pool: this.#probes
         .filter((probe) => !probe.planned && !isLost(probe) && !substitutes.includes(probe.region))
@@ -145,6 +147,7 @@ export class Story {
       late_since_ms: this.#lateSinceMs,
       told_ms: this.notices.map((at) => startMs + at * 1000).reverse(),
       incident_told: this.#held === null,
+      without_references: this.#setting.withoutReferences,
     }
   }
 
@@ -168,7 +171,7 @@ export class Story {
 
   /** A test out of turn that a person asked for. */
   testNow(region: string): void {
-    this.#giveJob(region)
+    this.#giveJob(region, true)
   }
 
   /** Somebody ends the incident, as flow/incident.ts does. */
@@ -205,12 +208,16 @@ export class Story {
   #perform(effect: Effect): void {
     switch (effect.kind) {
       case 'ask':
-        this.#giveJob(effect.probe_id)
+        this.#giveJob(effect.probe_id, effect.retry_login === true)
         break
       case 'open_incident':
         this.opened.push({ at: this.second(), kind: effect.incident_kind })
         if (effect.incident_kind === 'down') this.#tellOutage(effect)
         else this.#tell(`PAGE operator, since ${clock(effect.since_ms)}: ${ballots(effect.votes)}`)
+        if (effect.witnessed) this.#tell('witnessed')
+        break
+      case 'witness_incident':
+        this.#tell(effect.witnessed ? 'witnessed' : 'witnessed no longer')
         break
       case 'confirm_incident':
         this.#tellOutage(effect)
@@ -273,16 +280,22 @@ export class Story {
     this.#start(probe, 'slot')
   }
 
-  #giveJob(region: string): void {
+  #giveJob(region: string, logsIn: boolean): void {
     const probe = this.#probes.find((candidate) => candidate.region === region)
     if (probe !== undefined)
-      this.#at(this.#nowMs + 1000, () => this.#linked(probe) && this.#start(probe, 'job'))
+      this.#at(this.#nowMs + 1000, () => this.#linked(probe) && this.#start(probe, 'job', logsIn))
   }
 
-  #start(probe: Probe, cause: TestFact['cause']): void {
+  #start(probe: Probe, cause: TestFact['cause'], logsIn = false): void {
     if (!this.#alive(probe)) return
     const startedMs = this.#nowMs
-    const fate = this.#setting.mail(probe.region, this.second())
+    const met = this.#setting.mail(probe.region, this.second())
+    const skips = !logsIn && startedMs < (probe.backoff?.nextAtMs ?? 0) && (met === 'auth' || met === 'ok')
+    const fate = skips ? 'not_run' : met
+    if (fate === 'auth') this.#tell(`login ${probe.region} fails`)
+    // Only one test at a time has the retry.
+    if (fate === 'auth' && probe.backoff)
+      probe.backoff.nextAtMs = Math.max(probe.backoff.nextAtMs, startedMs + 1000)
     const id = `${probe.region}-${++this.#tests}`
     const tookMs = fateMs(fate, this.rules)
     if (tookMs > this.rules.slow_s * 1000) {
@@ -304,7 +317,9 @@ export class Story {
         started_ms: startedMs,
         finished_ms: this.#nowMs,
         outcome: outcomeOf[fate],
+        ...(skips ? { login_skipped: 'backoff' as const } : {}),
       }
+      noteLogin(probe, test, this.rules)
       this.#finish(probe, test, fate)
     })
   }
@@ -321,11 +336,14 @@ export class Story {
     const proves = this.#setting.proves(probe.region, this.second())
     const slowMs = test.started_ms + this.rules.slow_s * 1000
     const doubted =
-      slowMs < test.finished_ms && !this.#setting.proves(probe.region, (slowMs - startMs) / 1000)
+      !this.#setting.withoutReferences &&
+      slowMs < test.finished_ms &&
+      !this.#setting.proves(probe.region, (slowMs - startMs) / 1000)
     this.#report(probe, () => {
-      probe.tests.push({ ...test, doubted, proved: proves && !passes, proved_since: false })
+      const health = { doubted, proved: proves && !passes, proved_since: false }
+      probe.tests.push({ ...test, ...health, reported_ms: this.#nowMs })
       if (proves && !passes) probe.proofMs = Math.max(probe.proofMs ?? 0, test.finished_ms)
-      if (isFailure(test.outcome) && isLateNews(test.finished_ms, this.#nowMs))
+      if (mayFail(test.outcome) && isLateNews(test.finished_ms, this.#nowMs))
         this.#lateSinceMs = Math.min(this.#lateSinceMs ?? test.started_ms, test.started_ms)
       return !isQuiet(this.state) || test.outcome !== 'ok'
     })

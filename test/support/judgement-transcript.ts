@@ -17,6 +17,7 @@ type Scene = {
   mail: (Stretch & { fate: Fate })[]
   unproven: Stretch[]
   contradicted: Stretch[]
+  listed: Stretch[]
   retired: Stretch[]
   dead: Stretch[]
   cut: Stretch[]
@@ -40,6 +41,7 @@ export function playTranscript({ steps }: Transcript): {
     mail: [],
     unproven: [],
     contradicted: [],
+    listed: [],
     retired: [],
     dead: [],
     cut: [],
@@ -64,15 +66,17 @@ export function playTranscript({ steps }: Transcript): {
 
 const directives: Record<string, (scene: Scene, line: Line) => string[] | undefined> = {
   /**
-   * `monitor regions=(eu,us) pool=sa quorum=2 mode=fast timeout=2:00 new`; otherwise the product's defaults,
-   * with three regions.
+   * `monitor regions=(eu,us) pool=sa quorum=2 mode=fast timeout=2:00 vantages=3 new no-references`;
+   * otherwise the product's defaults, with three regions.
    */
   monitor(scene, line) {
-    check(line, ['new'], ['regions', 'pool', 'quorum', 'mode', ...ruleOptions])
-    const { regions, pool, quorum, mode } = line.options
+    check(line, ['new', 'no-references'], ['regions', 'pool', 'vantages', 'quorum', 'mode', ...ruleOptions])
+    const { regions, pool, vantages, quorum, mode } = line.options
     if (regions !== undefined) scene.setting.regions = regions
     if (pool !== undefined) scene.setting.pool = pool
     if (line.words.includes('new')) scene.setting.watched = false
+    if (line.words.includes('no-references')) scene.setting.withoutReferences = true
+    if (vantages !== undefined) scene.rules.vantages = Number(vantages[0])
     if (quorum !== undefined) scene.rules.quorum = Number(quorum[0])
     if (mode !== undefined) scene.rules.mode = oneOf(line, mode[0], ['seed', 'fast', 'hedged'])
     for (const option of ruleOptions) {
@@ -106,11 +110,13 @@ const directives: Record<string, (scene: Scene, line: Line) => string[] | undefi
   /**
    * `probe unproven in=eu from=15:00`: its control trips are lost. `probe contradicted`: it fails for three
    * more mail systems, from which mail of other regions returns. `probe dead`: it does nothing. `probe
-   * retired`: it is no longer a vantage.
+   * retired`: it is no longer a vantage. `probe listed`: three more mail systems reject it as a sender.
    */
   probe(scene, line) {
     check(line, null, stretchOptions)
-    scene[oneOf(line, line.words[0], ['unproven', 'contradicted', 'dead', 'retired'])].push(stretchOf(line))
+    scene[oneOf(line, line.words[0], ['unproven', 'contradicted', 'listed', 'dead', 'retired'])].push(
+      stretchOf(line),
+    )
     return undefined
   },
   /** `link cut in=eu from=10:00 to=40:00`: the probe goes on testing, and delivers when it is back. */
@@ -167,6 +173,7 @@ function begun(scene: Scene): Story {
     mail: (region, at) => scene.mail.findLast((stretch) => holds(stretch, region, at))?.fate ?? 'ok',
     proves: (region, at) => !isIn(scene.unproven, region, at),
     alive: (region, at) => !isIn([...scene.dead, ...scene.retired], region, at),
+    listed: (region, at) => isIn(scene.listed, region, at),
     retired: (region, at) => isIn(scene.retired, region, at),
     contradicted: (region, at) => ({
       contradicted: isIn(scene.contradicted, region, at) ? 3 : 0,

@@ -1,7 +1,7 @@
 /** What speaks against a probe: mail that fails for it alone. */
 import { describe, expect, test } from 'vitest'
+import { countByProbe } from '../../coordinator/core/fleet/system-counts.ts'
 import {
-  countContradicted,
   isContradicted,
   mailSystemOf,
   type ProbeFailure,
@@ -54,7 +54,10 @@ describe('mail that fails for one probe', () => {
       failure({ probe_id: 'us-1', region: 'us', ...others(['eu', 'ok', 5000]) }),
       failure({ probe_id: 'ap-1', region: 'ap', ...others(['ap', 'ok', 5000]) }),
     ]
-    expect(Object.fromEntries(countContradicted(failures))).toEqual({ 'eu-1': 2, 'us-1': 1 })
+    const counts = countByProbe(
+      failures.filter(isContradicted).map((one) => ({ ...one, customer_id: 'acme' })),
+    )
+    expect(Object.fromEntries(counts)).toEqual({ 'eu-1': { acme: 2 }, 'us-1': { acme: 1 } })
   })
 })
 

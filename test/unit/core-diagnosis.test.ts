@@ -350,7 +350,7 @@ describe('the cause of an incident', () => {
     expect(describeCause([voteOf(test)], new Map([['t1', test]]), 600)).toEqual({
       outcome: 'blocked',
       place: 'refused',
-      text: 'server refuses all our regions: 554 5.7.1 blocked (mx.example)',
+      text: 'all our locations are rejected: 554 5.7.1 blocked (mx.example)',
     })
   })
 

@@ -2,7 +2,8 @@
 import { describe, expect, test } from 'vitest'
 import type { VantageEvidence, VoteView } from '../../coordinator/core/judgement/evidence.ts'
 import { customerWord, type Unconfirmed } from '../../coordinator/core/judgement/unconfirmed.ts'
-import { type CastVote, isWitnessed } from '../../coordinator/core/judgement/votes.ts'
+import type { CastVote } from '../../coordinator/core/judgement/votes.ts'
+import { isWitnessedByQuorum } from '../../coordinator/core/judgement/witnessed.ts'
 
 const minuteMs = 60_000
 const seen: Unconfirmed = {
@@ -41,19 +42,21 @@ describe('what a quorum saw', () => {
   const unproven = (region: string) => cast(region, 'abstain', 'probe_unproven')
 
   test('proven or not, unless somebody saw it pass', () => {
-    expect(isWitnessed([unproven('eu'), cast('us', 'fail', 'failed')], 2)).toBe(true)
-    expect(isWitnessed([unproven('eu'), unproven('us'), cast('ap', 'pass', 'returned')], 2)).toBe(false)
+    expect(isWitnessedByQuorum([unproven('eu'), cast('us', 'fail', 'failed')], 2)).toBe(true)
+    expect(isWitnessedByQuorum([unproven('eu'), unproven('us'), cast('ap', 'pass', 'returned')], 2)).toBe(
+      false,
+    )
   })
 
   test.each(['sender_blocked', 'not_run', 'never_passed_greylisting', 'fails_widely'] as const)(
     'never by who abstains as %s',
     (reason) => {
-      expect(isWitnessed([unproven('eu'), cast('us', 'abstain', reason)], 2)).toBe(false)
+      expect(isWitnessedByQuorum([unproven('eu'), cast('us', 'abstain', reason)], 2)).toBe(false)
     },
   )
 
   test('by witnesses, and not by two probes in one region', () => {
     const twin = { ...unproven('eu'), probe_id: 'eu-2' }
-    expect(isWitnessed([unproven('eu'), twin], 2)).toBe(false)
+    expect(isWitnessedByQuorum([unproven('eu'), twin], 2)).toBe(false)
   })
 })

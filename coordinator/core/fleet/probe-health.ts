@@ -55,6 +55,8 @@ export type OtherFailure = {
   outcome: Outcome | null
   /** Of the service that failed; null: mail failed. */
   port: number | null
+  /** Since when that monitor has had an open incident; null: it has none. */
+  incident_since_ms?: number | null
 }
 /** What is known of a probe around its failing tests. */
 export type ProbeRecord = {
@@ -147,6 +149,30 @@ function failsAlike(
     ...failures.filter((failure) => failure.domain !== system && failure.domain !== domain),
   ].filter(isSince)
   return others.length > 0 && others.every(({ outcome }) => isAlike(outcome, test.outcome))
+}
+
+/**
+ * Without the failures of monitors that were in trouble already at `sinceMs`, when the tested one still
+ * worked. They have a cause of their own, and a customer's dead servers must not cast doubt on the probe.
+ */
+export const withoutOlderTroubles = <T extends ProbeRecord>(record: T, sinceMs: number): T => ({
+  ...record,
+  failures: record.failures.filter(({ incident_since_ms }) => (incident_since_ms ?? sinceMs) >= sinceMs),
+})
+
+/**
+ * Evidence against a probe that has no reference to ask: its inbox is out of order, or whatever else it has
+ * tried since has failed in the same way.
+ */
+export function seemsOwnFault(
+  test: OwnTest,
+  { proved, proved_since }: HealthBeside,
+  record: ProbeRecord,
+  target: TestedSystem,
+  inboxOk: boolean,
+): boolean {
+  if (proved || proved_since || !needsWitness(test)) return false
+  return (test.outcome === 'timeout' && !inboxOk) || failsAlike(test, record, target)
 }
 
 const saidNo: readonly Outcome[] = ['refused', 'deferred', 'auth', 'blocked']

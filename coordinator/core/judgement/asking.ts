@@ -3,7 +3,7 @@
 import { unnoticedMs } from '../fleet/probe-clock.ts'
 import type { Effect, MonitorRules, Suspicion, VantageEvidence } from './evidence.ts'
 import { proofWaitMs } from './verdict.ts'
-import { beganToFail, type CastVote, testsItself } from './votes.ts'
+import { beganToFail, type CastVote, testsItself, testsSince } from './votes.ts'
 
 /** A test is given this long after its timeout to be reported. */
 export const reportGraceMs = 15_000
@@ -50,7 +50,8 @@ export function askMissing(
   const due = votes.filter((cast) => askMs(cast) <= nowMs)
   for (const { probe_id } of due) asked[probe_id] = nowMs
   const times = [
-    waiting.incidentOpen ? nowMs + rules.open_period_s * 1000 : waiting.deadlineMs,
+    waiting.incidentOpen ? nowMs + rules.open_period_s * 1000 : neverMs,
+    waiting.deadlineMs,
     waiting.holdEndsMs ?? neverMs,
     ...votes.flatMap((cast) => [askMs(cast), voteMayChangeMs(cast, round)]),
   ]
@@ -66,15 +67,36 @@ function askAtMs(cast: CastVote, askedMs: number | undefined, round: Round): num
   const { suspicion, holdEndsMs, rules, nowMs } = round
   const { vantage, test, vote } = cast
   if (vantage.lost) return neverMs
-  if (cast.reason === 'retest_awaited' && test !== null && !testsItself(vantage, nowMs))
-    return (askedMs ?? 0) < test.finished_ms ? test.finished_ms + rules.retest_wait_s * 1000 : neverMs
-  // The probe tests it again by itself.
-  if (cast.probe_id === suspicion.first_probe_id && test?.id === suspicion.first_test_id) return neverMs
+  if (
+    cast.reason === 'retest_awaited' &&
+    test !== null &&
+    (test.outcome === 'auth' || !testsItself(vantage, nowMs))
+  ) {
+    const retestMs = Math.max(loginRetryMs(cast, round) ?? 0, test.finished_ms + rules.retest_wait_s * 1000)
+    return (askedMs ?? 0) < test.finished_ms ? retestMs : neverMs
+  }
+  // The probe tests it again by itself, unless it was rejected.
+  const isFirst = cast.probe_id === suspicion.first_probe_id && test?.id === suspicion.first_test_id
+  if (isFirst && cast.outcome !== 'blocked') return neverMs
   if (vote === 'pass') return passAgainMs(cast, askedMs, round)
   const outMs = Math.min(voteOutMs(cast, askedMs, round), notRunAgainMs(cast, askedMs, rules))
   if (vote !== 'fail' || holdEndsMs === null) return outMs
   // Once the hard failures have lasted, those that fail are asked once more.
-  return (askedMs ?? 0) < holdEndsMs ? Math.min(outMs, holdEndsMs) : neverMs
+  const lastedMs = Math.max(holdEndsMs, loginRetryMs(cast, round) ?? 0)
+  return (askedMs ?? 0) < lastedMs ? Math.min(outMs, lastedMs) : neverMs
+}
+
+/** So that a probe's own retry comes first, and the two do not both try the password. */
+const ownRetryMs = 5000
+
+/** When a location whose login failed may try again (common/login-backoff.ts); null: none failed. */
+function loginRetryMs({ vantage, outcome }: CastVote, { suspicion, rules }: Round): number | null {
+  const first = testsSince(vantage, suspicion.since_ms).findLast((test) => test.outcome === 'auth')
+  if (outcome !== 'auth' || first === undefined) return null
+  const { hard_confirm_s, retest_wait_s } = rules
+  return (
+    Math.max(first.started_ms + hard_confirm_s * 1000, first.finished_ms + retest_wait_s * 1000) + ownRetryMs
+  )
 }
 
 /** In an open incident vantages are asked again in its rhythm; otherwise once. */

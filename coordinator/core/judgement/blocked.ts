@@ -1,20 +1,20 @@
 /**
- * Vantages whose address the target refuses by policy (a block list, a rule about senders). That is no outage
- * and wakes nobody, but their tests count for nothing until somebody lets them through. A notice is shown
- * from the first refusal until a mail passes again.
+ * Vantages whose address the target refuses by policy (a block list, a rule about senders). While another
+ * location passes, that is no outage (rejections.ts), and their tests count for nothing until somebody lets
+ * them through. A notice is shown from the first refusal until a mail passes again.
  */
 import type { Effect, Evidence, MonitorState, VantageEvidence } from './evidence.ts'
 import { isPass } from './verdict.ts'
 
 type Blocked = MonitorState['blocked']
 
-export function findBlocked(
-  before: Blocked,
-  { vantages }: Evidence,
-): { blocked: Blocked; effects: Effect[] } {
-  const found = vantages.flatMap(({ planned, probe_id, tests }) => {
+export function findBlocked(before: Blocked, evidence: Evidence): { blocked: Blocked; effects: Effect[] } {
+  const found = evidence.vantages.flatMap(({ planned, probe_id, tests }) => {
     const block = planned ? blockOf(tests, before[probe_id]) : undefined
-    return block === undefined ? [] : [[probe_id, block] as const]
+    if (block === undefined) return []
+    // Kept in the state: the pass may be that of a spare probe, whose tests are soon out of sight.
+    const passed = block.passed_elsewhere || firstPassSince(block.since_ms, evidence) !== null
+    return [[probe_id, passed ? { ...block, passed_elsewhere: true as const } : block] as const]
   })
   const blocked = Object.fromEntries(found)
   const begun = found.filter(([probe_id]) => before[probe_id] === undefined)
@@ -41,12 +41,18 @@ function blockOf(
     ({ outcome }) => outcome === 'blocked',
   )
   const [newest] = refusals
-  const standing = passed < 0 ? before : undefined
+  const standing = (before?.since_ms ?? 0) > (tests[passed]?.started_ms ?? 0) ? before : undefined
   if (newest === undefined) return standing
-  return {
-    since_ms: standing?.since_ms ?? refusals.at(-1)?.started_ms ?? newest.started_ms,
-    test_id: newest.id,
-  }
+  return { since_ms: refusals.at(-1)?.started_ms ?? newest.started_ms, ...standing, test_id: newest.id }
+}
+
+/** The start of the first passed test of any location since then; null: there is none. */
+export function firstPassSince(sinceMs: number, { vantages }: Evidence): number | null {
+  const starts = vantages.flatMap(
+    ({ tests }) =>
+      tests.findLast(({ outcome, started_ms }) => isPass(outcome) && started_ms >= sinceMs)?.started_ms ?? [],
+  )
+  return starts.length === 0 ? null : Math.min(...starts)
 }
 
 /** A refusal as it is shown; `words`: what the server said. */

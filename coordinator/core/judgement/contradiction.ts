@@ -51,11 +51,3 @@ export const contradictionWindowMs = 60 * 60_000
 export const isContradicted = ({ region, started_ms, returned_since, others }: ProbeFailure): boolean =>
   !returned_since &&
   others.some((other) => other.region !== region && isPass(other.outcome) && other.started_ms >= started_ms)
-
-/** By probe: how many mail systems fail for that probe alone. */
-export function countContradicted(failures: readonly ProbeFailure[]): Map<string, number> {
-  const contradicted = Map.groupBy(failures.filter(isContradicted), ({ probe_id }) => probe_id)
-  return new Map(
-    Array.from(contradicted, ([probe, found]) => [probe, new Set(found.map(({ domain }) => domain)).size]),
-  )
-}

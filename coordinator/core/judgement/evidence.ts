@@ -1,5 +1,6 @@
 /** What a judgement reads and what it returns: plain data, times in UTC ms. */
 import type { Outcome } from '../../../common/wire/results.ts'
+import type { Span } from '../spans.ts'
 import type { FailureDomain } from './failure-domain.ts'
 import type { Vote } from './quorum.ts'
 import type { TestFact, VerdictReason } from './verdict.ts'
@@ -39,8 +40,9 @@ export type VantageEvidence = {
   connected_ms: number | null
   passed_ms: number | null
   address_since_ms: number | null
-  refused_with_all?: { sinceMs: number; untilMs: number }
+  rejections_fail?: readonly Span[]
   contradicted: number
+  rejected_by?: number
   monitors_held: number
 }
 
@@ -59,6 +61,8 @@ export type Evidence = {
   told_ms: number[]
   /** The customer has been told of the open incident, or is about to be: its page is written. */
   incident_told: boolean
+  /** No reference mail system is configured (waived-proof.ts). */
+  without_references?: boolean
 }
 
 /** All that a judgement reads besides the monitor's state. Past outages are looked for at earlier moments. */
@@ -106,9 +110,11 @@ export type MonitorState = {
   settled_all_ms: number
   /**
    * The vantages whose address the target refuses by policy (blocked.ts), by probe: since when, and the
-   * newest such test.
+   * newest such test. `passed_elsewhere`: another location has passed since, so the rejection is about us.
    */
-  blocked: Record<string, { since_ms: number; test_id: string }>
+  blocked: Record<string, { since_ms: number; test_id: string; passed_elsewhere?: true }>
+  /** By probe, the failed login that it was asked to repeat after another location's success (logins.ts). */
+  login_retries?: Record<string, string>
   /** Failures were reported late (past-outage.ts), and more may follow. */
   late: LateNews | null
 }
@@ -155,10 +161,12 @@ export type VoteView = {
   reason: VerdictReason | 'retest_awaited' | 'no_test_yet'
   outcome: Outcome | null
   test_id: string | null
+  /** A failure that counts, was seen twice, and that no further location can confirm (witnessed.ts). */
+  final?: true
 }
 
 export type Effect =
-  | { kind: 'ask'; probe_id: string; cause: 'confirm' | 'open' }
+  | { kind: 'ask'; probe_id: string; cause: 'confirm' | 'open'; retry_login?: true }
   | {
       kind: 'open_incident'
       incident_kind: 'down' | 'unconfirmed'
@@ -172,8 +180,11 @@ export type Effect =
       witnessed: boolean
       votes: VoteView[]
     }
-  /** An open unconfirmed incident has become witnessed, or no longer is. */
-  | { kind: 'witness_incident'; witnessed: boolean; votes: VoteView[] }
+  /**
+   * An open unconfirmed incident has become witnessed, or no longer is. `since_ms`: the start of the outage,
+   * where the incident was open before that only for lack of locations.
+   */
+  | { kind: 'witness_incident'; witnessed: boolean; votes: VoteView[]; since_ms?: number }
   /** An unconfirmed incident is confirmed by a quorum. */
   | {
       kind: 'confirm_incident'

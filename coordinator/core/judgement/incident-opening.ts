@@ -1,14 +1,14 @@
 /** What is reported when an incident opens: the outage as it is known, and whether a quorum witnessed it. */
-import type { Effect, Evidence, MonitorRules, OpenIncident, Suspicion } from './evidence.ts'
+import type { Effect, Evidence, OpenIncident, Suspicion } from './evidence.ts'
 import { isPass } from './verdict.ts'
-import { type CastVote, isWitnessed, viewOf } from './votes.ts'
+import { type CastVote, viewOf } from './votes.ts'
 
 /** The start of the last good test before that moment. */
 export function lastGoodMs(evidence: Evidence, beforeMs: number): number | null {
-  const good = evidence.vantages
-    .flatMap((vantage) => vantage.tests)
-    .filter((test) => isPass(test.outcome) && test.started_ms < beforeMs)
-  return good.length === 0 ? null : Math.max(...good.map((test) => test.started_ms))
+  const good = evidence.vantages.flatMap(
+    ({ tests }) => tests.find((test) => isPass(test.outcome) && test.started_ms < beforeMs)?.started_ms ?? [],
+  )
+  return good.length === 0 ? null : Math.max(...good)
 }
 
 export function openEffect(
@@ -17,9 +17,8 @@ export function openEffect(
   evidence: Evidence,
   votes: CastVote[],
   flapping: boolean,
-  { quorum }: MonitorRules,
+  witnessed: boolean,
 ): Effect {
-  const witnessed = kind === 'unconfirmed' && isWitnessed(votes, quorum)
   return {
     kind: 'open_incident',
     incident_kind: kind,
@@ -40,18 +39,20 @@ export const outageAsKnown = (
   votes: votes.map(viewOf),
 })
 
-/** Keeps in the open unconfirmed incident whether it is witnessed, and reports when that changes later. */
+/**
+ * Keeps in the open unconfirmed incident whether it is witnessed, and reports when that changes later.
+ * `since_ms`: the incident was open before the outage began, and counts from then on.
+ */
 export function withWitnesses(
   incident: OpenIncident | null,
   isNew: boolean,
   votes: readonly CastVote[],
-  rules: MonitorRules,
+  { witnessed, ...since }: { witnessed: boolean; since_ms?: number },
 ): { incident: OpenIncident | null; effects: Effect[] } {
   if (incident === null) return { incident, effects: [] }
-  const witnessed = isWitnessed(votes, rules.quorum)
   const isReported = isNew || witnessed === (incident.witnessed ?? false)
   return {
     incident: { ...incident, witnessed },
-    effects: isReported ? [] : [{ kind: 'witness_incident', witnessed, votes: votes.map(viewOf) }],
+    effects: isReported ? [] : [{ kind: 'witness_incident', witnessed, votes: votes.map(viewOf), ...since }],
   }
 }

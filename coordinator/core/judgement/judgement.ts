@@ -18,6 +18,7 @@ import type {
 } from './evidence.ts'
 import { afterNotices } from './flapping.ts'
 import { judgeIncident } from './incident.ts'
+import { withLoginRetries, withoutSkippedLogins } from './logins.ts'
 import {
   judgeLateNews,
   moreMayBeTold,
@@ -26,10 +27,11 @@ import {
   withLateNews,
 } from './past-outage.ts'
 import { openSuspicion } from './question.ts'
-import { withRefusals } from './refused-everywhere.ts'
+import { withRejections } from './rejections.ts'
 import { judgeStanding } from './standing.ts'
 import { judgeSuspicion, turn } from './suspicion.ts'
 import { isPass } from './verdict.ts'
+import { withProofWaived } from './waived-proof.ts'
 
 export type { Decision, Effect, Evidence, Judgement, Mode, MonitorRules, MonitorState } from './evidence.ts'
 
@@ -67,8 +69,9 @@ export function judge(
   nowMs: number,
 ): Judgement {
   if (isPaused(state)) return { state, effects: [], wake_ms: null, votes: [] }
-  const { blocked, effects } = findBlocked(state.blocked, evidence)
-  const seen = withRefusals({ ...state, blocked }, { rules, evidence, nowMs })
+  const real = withoutSkippedLogins({ rules, evidence, nowMs })
+  const { blocked, effects } = findBlocked(state.blocked, real)
+  const seen = withRejections({ ...state, blocked }, withProofWaived({ rules, evidence: real, nowMs }))
   const [first, ...others] = judgeInTurns(state, rules, seen, nowMs)
   const judgement = others.reduce(
     (before, next) => ({
@@ -78,7 +81,12 @@ export function judge(
     }),
     first,
   )
-  return { ...judgement, state: { ...judgement.state, blocked }, effects: [...judgement.effects, ...effects] }
+  const all = {
+    ...judgement,
+    state: { ...judgement.state, blocked },
+    effects: [...judgement.effects, ...effects],
+  }
+  return withLoginRetries(all, real)
 }
 
 /** Each turn judges the state that the one before it left. */

@@ -4,8 +4,8 @@
  * and resolved in one commit, with one notice.
  */
 
-import { isFailure } from '../../../common/wire/results.ts'
 import { answerMs, lookAgainMs } from './asking.ts'
+import { findBlocked } from './blocked.ts'
 import type {
   Effect,
   Evidence,
@@ -19,9 +19,11 @@ import { afterNotices, isSeries } from './flapping.ts'
 import { recovered } from './incident.ts'
 import { lastGoodMs } from './incident-opening.ts'
 import { pastSuspicion } from './question.ts'
+import { withRejections } from './rejections.ts'
+import { memoryMs, replay } from './replay.ts'
 import { lastPass, settledMs, settleKnown, settleUpTo } from './settled.ts'
 import { answerOf, isSettled } from './suspicion.ts'
-import { isPass, type TestFact, verdictOf } from './verdict.ts'
+import { isPass, mayFail, type TestFact, verdictOf } from './verdict.ts'
 import { type CastVote, isStale, plannedOf, tallyVotes, viewOf, votesSince } from './votes.ts'
 
 /** A result that is reported this long after its test ended is late news: it tells of the past. */
@@ -34,7 +36,7 @@ export type PastOutage = { since_ms: number; decided_ms: number; votes: CastVote
 const unsettledFailures = (state: MonitorState, vantage: VantageEvidence): TestFact[] => {
   const afterMs = settledMs(asBeforeNews(state), vantage)
   return vantage.tests.filter(
-    (test) => isFailure(test.outcome) && test.started_ms > afterMs && !isTold(state, test),
+    (test) => mayFail(test.outcome) && test.started_ms > afterMs && !isTold(state, test),
   )
 }
 
@@ -46,23 +48,28 @@ const asBeforeNews = (state: MonitorState): MonitorState => ({
 
 const withoutTold = (state: MonitorState, vantage: VantageEvidence): VantageEvidence => ({
   ...vantage,
-  tests: vantage.tests.filter((test) => !(isFailure(test.outcome) && isTold(state, test))),
+  tests: vantage.tests.filter((test) => !(mayFail(test.outcome) && isTold(state, test))),
 })
 
 /** The failure belongs to a past outage that has been reported. */
 const isTold = ({ late }: MonitorState, { started_ms }: TestFact): boolean =>
   late?.told.some(({ since_ms, ended_ms }) => started_ms >= since_ms && started_ms <= ended_ms) ?? false
 
-/** There is late news, and failures that were sent before that moment are not settled. */
-const hasLateNews = (
+/**
+ * There is late news, and failures that were sent before that moment are not settled. The rejections of a
+ * single location are no such news: alone they cannot be an outage.
+ */
+function hasLateNews(
   state: MonitorState,
   { vantages, late_since_ms }: Evidence,
   beforeMs = Number.POSITIVE_INFINITY,
-): boolean =>
-  late_since_ms !== null &&
-  vantages.some((vantage) =>
-    unsettledFailures(state, vantage).some(({ started_ms }) => started_ms < beforeMs),
-  )
+): boolean {
+  if (late_since_ms === null) return false
+  const failing = vantages
+    .map((vantage) => unsettledFailures(state, vantage).filter(({ started_ms }) => started_ms < beforeMs))
+    .filter(({ length }) => length > 0)
+  return failing.length > 1 || failing.flat().some(({ outcome }) => outcome !== 'blocked')
+}
 
 /** Keeps in the state that there is late news. During an outage only failures from before it count. */
 export function withLateNews(state: MonitorState, moment: Moment): MonitorState {
@@ -88,25 +95,29 @@ const newsIsOut = ({ vantages }: Evidence): boolean => vantages.some(({ planned,
 
 /**
  * The first moment at which the failures that are not settled would have made a quorum; null: there is none.
+ * `fromMs`: earlier tests have been searched already.
  */
 export function findPastOutage(
   state: MonitorState,
   rules: MonitorRules,
   evidence: Evidence,
+  fromMs = 0,
 ): PastOutage | null {
   if (!hasLateNews(state, evidence)) return null
   let asked = asBeforeNews(state)
-  const untold = asThen({
-    ...evidence,
-    vantages: evidence.vantages.map((vantage) => withoutTold(state, vantage)),
-  })
+  const vantages = evidence.vantages.map((vantage) => withoutTold(state, vantage))
   const failing = evidence.vantages
     .map((vantage) => unsettledFailures(state, vantage))
     .filter(({ length }) => length > 0)
   if (failing.length < rules.quorum) return null
-  const sinceMs = Math.min(...failing.flatMap((tests) => tests.map(({ started_ms }) => started_ms)))
-  for (const atMs of momentsSince(sinceMs, untold)) {
-    const moment = { rules, evidence: knownBy(atMs, untold), nowMs: atMs }
+  const firstMs = Math.min(...failing.map((tests) => tests.at(-1)?.started_ms ?? 0))
+  let blocked: MonitorState['blocked'] = {}
+  for (const { evidence: known, nowMs: atMs } of replay(Math.max(firstMs, fromMs), rules, {
+    ...evidence,
+    vantages,
+  })) {
+    blocked = findBlocked(blocked, known).blocked
+    const moment = { rules, evidence: withRejections({ blocked, incident: null }, known), nowMs: atMs }
     const suspicion = pastSuspicion(asked, moment)
     if (suspicion === null) continue
     const { votes, result, isDown } = answerOf(suspicion, moment)
@@ -116,35 +127,6 @@ export function findPastOutage(
   }
   return null
 }
-
-/** When something new was known, in order. */
-const momentsSince = (sinceMs: number, { vantages }: Evidence): number[] =>
-  vantages
-    .flatMap(({ tests }) =>
-      tests.flatMap(({ started_ms, finished_ms }) => (started_ms >= sinceMs ? [finished_ms] : [])),
-    )
-    .toSorted((a, b) => a - b)
-
-/**
- * The evidence as a coordinator would have seen it then, with every probe connected. A probe that was ill
- * proves its health as soon as it is well again, so only the control trips beside its tests say how it was.
- */
-const asThen = (evidence: Evidence): Evidence => ({
-  ...evidence,
-  vantages: evidence.vantages.map((vantage) => ({
-    ...vantage,
-    lost: false,
-    tests: vantage.tests.map((test) => ({ ...test, proved_since: false })),
-    overdue: [],
-    slot_started_ms: null,
-    connected_ms: null,
-  })),
-  pool: [],
-})
-
-/** The evidence with only those tests that had ended at that moment. */
-const knownBy = (atMs: number, evidence: Evidence): Evidence =>
-  withTests(({ finished_ms }) => finished_ms <= atMs, evidence)
 
 const withTests = (isKept: (test: TestFact) => boolean, evidence: Evidence): Evidence => ({
   ...evidence,
@@ -161,9 +143,10 @@ export function tellPastOutages(
   isToTell: (past: PastOutage, endedMs: number) => boolean,
 ): { state: MonitorState; effects: Effect[] } {
   const told = { state, effects: [] as Effect[] }
-  for (;;) {
-    const past = findPastOutage(told.state, moment.rules, moment.evidence)
+  for (let fromMs = 0; ; ) {
+    const past = findPastOutage(told.state, moment.rules, moment.evidence, fromMs)
     if (past === null) return told
+    fromMs = past.since_ms - memoryMs(moment.rules)
     const effect = pastIncident(past, lastingSinceMs(told.state), afterNotices(moment, told.effects))
     const span = { since_ms: past.since_ms, ended_ms: Math.max(effect.ended_ms, past.decided_ms) }
     // Vantages that are heard later may add to an outage that was reported: it is the same one.
@@ -210,14 +193,10 @@ function pastIncident(
  * null: there is none yet. One vantage that passes all the time ends no outage while a quorum fails.
  */
 function firstPassMs(decidedMs: number, { rules, evidence }: Moment): number | null {
-  const tests = plannedOf(evidence)
-    .flatMap((vantage) => vantage.tests)
-    .filter(({ started_ms }) => started_ms >= decidedMs)
-    .toSorted((a, b) => a.finished_ms - b.finished_ms)
-  const then = asThen(evidence)
   let wellSinceMs: number | null = null
-  for (const { outcome, started_ms, finished_ms } of tests) {
-    const moment = { rules, evidence: knownBy(finished_ms, then), nowMs: finished_ms }
+  for (const { test, isPlanned, ...moment } of replay(decidedMs, rules, evidence)) {
+    if (!isPlanned) continue
+    const { outcome, started_ms } = test
     if (isPass(outcome)) wellSinceMs = Math.min(wellSinceMs ?? started_ms, started_ms)
     if (wellSinceMs === null) continue
     if (tallyVotes(votesSince(wellSinceMs, moment)).failing >= rules.quorum) wellSinceMs = null
@@ -236,12 +215,13 @@ function lastFailMs(sinceMs: number, endedMs: number, { vantages }: Evidence, no
   )
   const starts = (passAgain.length > 0 ? passAgain : vantages).flatMap((vantage) =>
     vantage.tests.flatMap((test) =>
-      test.started_ms < endedMs && verdictOf(test, vantage, nowMs).verdict === 'fail'
+      test.started_ms < endedMs &&
+      (test.outcome === 'blocked' || verdictOf(test, vantage, nowMs).verdict === 'fail')
         ? [test.started_ms]
         : [],
     ),
   )
-  return Math.max(sinceMs, ...starts)
+  return starts.reduce((last, startMs) => Math.max(last, startMs), sinceMs)
 }
 
 /**

@@ -16,8 +16,9 @@ import { hedge } from './hedge.ts'
 import { lastGoodMs, withWitnesses } from './incident-opening.ts'
 import { judgeLateNews } from './past-outage.ts'
 import { newIncident, turn } from './suspicion.ts'
-import { staleAfterMs, standingVerdict, type Verdict, verdictOf } from './verdict.ts'
-import { castVote, isWitnessed, plannedOf, viewOf } from './votes.ts'
+import { currentUntilMs, staleAfterMs, standingVerdict, type Verdict, verdictOf } from './verdict.ts'
+import { castVote, plannedOf, viewOf } from './votes.ts'
+import { isWitnessedByQuorum } from './witnessed.ts'
 
 export function judgeStanding(state: MonitorState, moment: Moment): Judgement {
   const { rules, evidence, nowMs } = moment
@@ -103,7 +104,7 @@ const lastWordMs = (vantage: VantageEvidence, rules: MonitorRules, nowMs: number
 
 /** When its newest test ended or, if that abstains, when its last mail that passed was sent; null: never. */
 const toldMs = (vantage: VantageEvidence, nowMs: number): number | null =>
-  (saysNothing(vantage, nowMs) ? vantage.passed_ms : vantage.tests[0]?.finished_ms) ?? null
+  (saysNothing(vantage, nowMs) ? vantage.passed_ms : vantage.tests.slice(0, 1).map(currentUntilMs)[0]) ?? null
 
 const saysNothing = (vantage: VantageEvidence, nowMs: number): boolean =>
   vantage.tests[0] !== undefined && verdictOf(vantage.tests[0], vantage, nowMs).verdict === 'abstain'
@@ -125,13 +126,13 @@ function judgeSilence(
   const wake_ms = nowMs + rules.open_period_s * 1000
   const speechless = votes.length > 0 ? 'tests_say_nothing' : 'no_fresh_results'
   const silent = turn(state, 'unconfirmed', tooFew ? 'too_few_witnesses' : speechless, nowMs)
+  const witnessed = isWitnessedByQuorum(cast(planned), rules.quorum)
   if (state.incident !== null) {
-    const { incident, effects } = withWitnesses(state.incident, false, cast(planned), rules)
+    const { incident, effects } = withWitnesses(state.incident, false, cast(planned), { witnessed })
     return { state: { ...silent, incident }, effects: [...effects, ...asking], wake_ms, votes }
   }
   // The decision before this one rested on results of its own: the silence began after it.
   const since_ms = Math.max(silentSinceMs(planned, rules, nowMs), state.decision_since_ms)
-  const witnessed = isWitnessed(cast(planned), rules.quorum)
   const known = { since_ms, last_good_ms: lastGoodMs(evidence, since_ms), flapping: false, witnessed, votes }
   return {
     state: { ...silent, incident: { ...newIncident('unconfirmed', since_ms, nowMs), witnessed } },

@@ -1,10 +1,16 @@
-/** Who votes in place of a lost vantage whose vote is out: a probe of the pool that shares nothing. */
+/**
+ * Probes of the pool that vote on one suspicion: in place of a lost vantage whose vote is out, or as a spare
+ * beside a single location that is rejected.
+ */
 import type { Effect, Evidence, Moment, Suspicion, VantageEvidence } from './evidence.ts'
 import { shareFate } from './failure-domain.ts'
-import { isAbsent, suspicionVotes } from './votes.ts'
+import { isAbsent, sawFailure, suspicionVotes } from './votes.ts'
+
+/** In `substitutes`, the place of a probe that stands in for nobody. */
+const spare = 'spare'
 
 /** Seats and asks the substitutes. Until they answer, their votes are missing. */
-export function replaceLost(
+export function seatSubstitutes(
   suspicion: Suspicion,
   moment: Moment,
 ): { suspicion: Suspicion; effects: Effect[]; moment: Moment } {
@@ -15,17 +21,23 @@ export function replaceLost(
   const seated = evidence.pool.filter(({ probe_id }) => Object.values(substitutes).includes(probe_id))
   const newcomers = seated.map((probe) => newcomer(probe, nowMs))
   const votes = suspicionVotes(suspicion, joinedBy(newcomers, moment))
-  for (const absent of votes.filter(isAbsent)) {
-    const present = [...votes.filter((vote) => !isAbsent(vote)).map((vote) => vote.vantage), ...newcomers]
-    const substitute = evidence.pool.find(
-      ({ domain }) => !present.some((other) => shareFate(other.domain, domain)),
-    )
-    if (substitute === undefined) continue
-    substitutes[absent.probe_id] = substitute.probe_id
-    asked[substitute.probe_id] = nowMs
-    effects.push({ kind: 'ask', probe_id: substitute.probe_id, cause: 'confirm' })
-    newcomers.push(newcomer(substitute, nowMs))
+  const seat = (place: string, probe: Evidence['pool'][number] | undefined) => {
+    if (probe === undefined) return
+    substitutes[place] = probe.probe_id
+    asked[probe.probe_id] = nowMs
+    effects.push({ kind: 'ask', probe_id: probe.probe_id, cause: 'confirm' })
+    newcomers.push(newcomer(probe, nowMs))
   }
+  const present = votes.filter((vote) => !isAbsent(vote))
+  const independent = () => {
+    const others = [...present.map((vote) => vote.vantage), ...newcomers]
+    return evidence.pool.find(({ domain }) => !others.some((other) => shareFate(other.domain, domain)))
+  }
+  for (const absent of votes.filter(isAbsent)) seat(absent.probe_id, independent())
+  const isAlone = present.length === 1 && newcomers.length === 0
+  // Any other address shows whether the rejection is about this probe's, also one in the same region.
+  if (isAlone && present.every((vote) => vote.outcome === 'blocked' && sawFailure(vote)))
+    seat(spare, independent() ?? evidence.pool[0])
   return {
     suspicion: { ...suspicion, substitutes, asked },
     effects,

@@ -1,25 +1,37 @@
 /** The one open question about a monitor: a failing test opens it, and the votes or its deadline end it. */
 import { answerMs, askMissing } from './asking.ts'
-import type { Effect, Judgement, Moment, MonitorState, OpenIncident, Suspicion } from './evidence.ts'
+import type {
+  Effect,
+  Judgement,
+  Moment,
+  MonitorRules,
+  MonitorState,
+  OpenIncident,
+  Suspicion,
+} from './evidence.ts'
 import { isSeries } from './flapping.ts'
 import { hedge } from './hedge.ts'
 import { openEffect, outageAsKnown, withWitnesses } from './incident-opening.ts'
 import { otherQuestions, questionMs } from './question.ts'
 import { decide, type Quorum } from './quorum.ts'
+import { decisiveVotes, rejectionsFallShort } from './rejections.ts'
 import { lastPass, settleUpTo } from './settled.ts'
-import { replaceLost } from './substitutes.ts'
+import { seatSubstitutes } from './substitutes.ts'
 import {
   type CastVote,
   decideWithoutAbsent,
   hardFailureLasted,
+  hasTooFewLocations,
+  holdMs,
   suspicionVotes,
   tallyVotes,
   viewOf,
 } from './votes.ts'
+import { isBeyondConfirmation, isWitnessedByQuorum } from './witnessed.ts'
 
 export function judgeSuspicion(state: MonitorState, suspicion: Suspicion, moment: Moment): Judgement {
   const { rules, evidence, nowMs } = moment
-  const staffing = replaceLost(suspicion, moment)
+  const staffing = seatSubstitutes(suspicion, moment)
   const answer = (question: Suspicion) => answerOf(question, staffing.moment)
   const first = answer(staffing.suspicion)
   const others = otherQuestions(state, staffing.suspicion, staffing.moment).map(answer)
@@ -32,17 +44,24 @@ export function judgeSuspicion(state: MonitorState, suspicion: Suspicion, moment
     const next = judgeSuspicion(state, open.question, moment)
     return { ...next, effects: [...staffing.effects, ...next.effects] }
   }
-  const { question, votes, deadlineMs, held } = first
-  const unconfirmed = nowMs >= deadlineMs && state.incident === null
+  const { question, deadlineMs, held } = first
+  const isFinal = isBeyondConfirmation(first.votes, question.since_ms, moment)
+  const votes = first.votes.map(
+    (cast): CastVote => (isFinal && cast.vote === 'fail' ? { ...cast, final: true } : cast),
+  )
+  const unconfirmed = (nowMs >= deadlineMs || isFinal) && state.incident === null
   const open = unconfirmed ? newIncident('unconfirmed', question.since_ms, nowMs) : state.incident
-  const { incident, effects: witnessing } = withWitnesses(open, unconfirmed, votes, rules)
+  // In an incident that was open already, the question still gets its time: a first failure alerts nobody.
+  const isDue = nowMs >= deadlineMs || state.incident?.witnessed === true
+  const witnessed = isFinal || (isDue && isWitnessedByQuorum(votes, rules.quorum))
+  const since = witnessed && state.reason === 'too_few_witnesses' ? { since_ms: question.since_ms } : {}
+  const { incident, effects: witnessing } = withWitnesses(open, unconfirmed, votes, { witnessed, ...since })
   // Another question may be about failures that began earlier, and have lasted long enough sooner.
-  const heldSinceMs = [first, ...others].flatMap((answer) => (answer.held ? answer.question.since_ms : []))
-  const holdEndsMs = held ? Math.min(...heldSinceMs) + rules.hard_confirm_s * 1000 : null
+  const holdEndsMs = held ? Math.min(...[first, ...others].flatMap(holdEndsOf(rules))) : null
   const waiting = { deadlineMs, holdEndsMs, incidentOpen: incident !== null }
   const asking = askMissing(question, votes, waiting, rules, nowMs)
   const hedging = hedge(asking.suspicion.asked, moment)
-  const opening = unconfirmed ? [openEffect('unconfirmed', question, evidence, votes, false, rules)] : []
+  const opening = unconfirmed ? [openEffect('unconfirmed', question, evidence, votes, false, witnessed)] : []
   const next = { ...state, suspicion: { ...asking.suspicion, asked: hedging.asked }, hedge: null, incident }
   return {
     state: turn(next, ...decisionSoFar(next, votes, held), nowMs),
@@ -77,10 +96,23 @@ export function answerOf(question: Suspicion, moment: Moment): Answer {
   )
   const inTime = decide(tallyVotes(votes), rules.quorum)
   const result = inTime === 'open' && nowMs >= deadlineMs ? decideWithoutAbsent(votes, rules.quorum) : inTime
-  const held = result === 'down' && !hardFailureLasted(votes, question.since_ms, rules)
-  const retestOut = result === 'down' && nowMs < deadlineMs && isRetestAwaited(votes, question)
-  return { question, votes, result, deadlineMs, held, isDown: result === 'down' && !held && !retestOut }
+  // Too few locations make no quorum, but their failures must last as well before anybody is alerted.
+  const allFail =
+    hasTooFewLocations(rules, evidence) && votes.length > 0 && votes.every(({ vote }) => vote === 'fail')
+  const decisive = decisiveVotes(votes, rules.quorum)
+  const held = (result === 'down' || allFail) && !hardFailureLasted(decisive, question.since_ms, rules)
+  const retestOut = nowMs < deadlineMs && isRetestAwaited(votes, question)
+  const isDown = result === 'down' && !held && !retestOut && !rejectionsFallShort(votes, rules.quorum)
+  return { question, votes, result, deadlineMs, held, isDown }
 }
+
+/** When each of the failures that are held will have lasted long enough. */
+const holdEndsOf =
+  (rules: MonitorRules) =>
+  ({ held, question, votes }: Answer): number[] =>
+    decisiveVotes(votes, rules.quorum).flatMap(({ vote, test }) =>
+      held && vote === 'fail' && test !== null ? question.since_ms + holdMs(test, rules) : [],
+    )
 
 /** Although the others agree, nobody is woken before the suspecting vantage has lost its re-test too. */
 const isRetestAwaited = (votes: CastVote[], suspicion: Suspicion): boolean =>
@@ -106,12 +138,12 @@ function decisionSoFar(
 function declareDown(
   state: MonitorState,
   { question, votes }: Answer,
-  { rules, evidence, nowMs }: Moment,
+  { evidence, nowMs }: Moment,
 ): Judgement {
   const flapping = isSeries(evidence, nowMs)
   const effect: Effect =
     state.incident === null
-      ? openEffect('down', question, evidence, votes, flapping, rules)
+      ? openEffect('down', question, evidence, votes, flapping, false)
       : { kind: 'confirm_incident', ...outageAsKnown(question, evidence, votes, flapping) }
   const incident = { ...newIncident('down', question.since_ms, nowMs), flapping }
   const down = { ...state, suspicion: null, hedge: null, incident }

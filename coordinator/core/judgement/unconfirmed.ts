@@ -13,6 +13,8 @@ export type Unconfirmed = {
    * is not so.
    */
   witnessed_ms: number | null
+  /** The probes that saw it are healthy. It is unconfirmed only because there are too few of them. */
+  proven?: boolean
   /** How many mail systems cannot be judged at this moment. */
   unjudged_systems: number
   /** False: the operator has no phone set, or no gateway takes his page. */
@@ -35,6 +37,8 @@ export const patienceMs = hourMs
 /** `waitMs`: how long the operator has before the customer is told. */
 export function customerWord(incident: Unconfirmed, waitMs: number): CustomerWord {
   const { opened_ms, witnessed_ms, unjudged_systems, operator_hears, put_off_ms } = incident
+  // There is no doubt about a probe for the operator to clear up.
+  if (witnessed_ms !== null && incident.proven) return { kind: 'escalation', at_ms: witnessed_ms }
   if (witnessed_ms === null || unjudged_systems >= systemsMin)
     return { kind: 'not_watched', at_ms: opened_ms + patienceMs }
   if (!operator_hears) return { kind: 'escalation', at_ms: witnessed_ms }

@@ -4,6 +4,7 @@
  */
 import { dayMs } from '../../../common/durations.ts'
 import { isFailure, type Outcome } from '../../../common/wire/results.ts'
+import type { Span } from '../spans.ts'
 
 export type Verdict = 'pass' | 'slow' | 'fail' | 'abstain' | 'no_data'
 
@@ -40,6 +41,14 @@ export type TestFact = {
   proved: boolean
   /** Mail to another mail system that was sent since then has come back. */
   proved_since: boolean
+  /** When a coordinator received it. Only known, and needed, where there is no reference. */
+  reported_ms?: number
+  /** It counts without a proof, because none can be had (waived-proof.ts). */
+  proof_waived?: true
+  /** These three are explained in logins.ts. */
+  login_skipped?: 'backoff' | 'delay' | null
+  login_delay_s?: number | null
+  skipped_until_ms?: number
 }
 
 export type VantageContext = {
@@ -47,8 +56,10 @@ export type VantageContext = {
   passed_ms: number | null
   /** Since when the probe has had its return address; null: it never had another. */
   address_since_ms: number | null
-  /** Refusals by policy that were sent within this span count: all were refused (refused-everywhere.ts). */
-  refused_with_all?: { sinceMs: number; untilMs: number }
+  /** Rejections of our address within these spans are failures: no location passed (rejections.ts). */
+  rejections_fail?: readonly Span[]
+  /** Unrelated mail systems that reject the probe as a sender. */
+  rejected_by?: number
   /**
    * Unrelated mail domains that fail for this probe, although mail sent later from another region returns.
    */
@@ -81,12 +92,12 @@ export function verdictOf(
   if (test.outcome === 'ok') return { verdict: 'pass', reason: 'returned' }
   if (test.outcome === 'slow') return { verdict: 'slow', reason: 'returned_slow' }
   if (test.outcome === 'not_run') return { verdict: 'abstain', reason: 'not_run' }
-  if (test.outcome === 'blocked' && !isRefusedWithAll(test, context))
+  if (test.outcome === 'blocked' && !rejectionFails(test, context))
     return { verdict: 'abstain', reason: 'sender_blocked' }
   if (test.outcome === 'deferred' && test.stage !== 'auth' && !isKnownThere(test.started_ms, context))
     return { verdict: 'abstain', reason: 'never_passed_greylisting' }
   if (failsWidely(context)) return { verdict: 'abstain', reason: 'fails_widely' }
-  if (isProven(test)) return { verdict: 'fail', reason: 'failed' }
+  if (isProven(test) || test.proof_waived) return { verdict: 'fail', reason: 'failed' }
   if (nowMs < test.finished_ms + proofWaitMs) return { verdict: 'waiting', reason: 'awaiting_proof' }
   return { verdict: 'abstain', reason: 'probe_unproven' }
 }
@@ -106,14 +117,14 @@ export const isKnownThere = (
   { passed_ms, address_since_ms }: Pick<VantageContext, 'passed_ms' | 'address_since_ms'>,
 ): boolean => passed_ms !== null && passed_ms >= atMs - passMemoryMs && passed_ms >= (address_since_ms ?? 0)
 
-const isRefusedWithAll = ({ started_ms }: TestFact, { refused_with_all: span }: VantageContext): boolean =>
-  span !== undefined && started_ms >= span.sinceMs && started_ms < span.untilMs
+const rejectionFails = ({ started_ms }: TestFact, { rejections_fail = [] }: VantageContext): boolean =>
+  rejections_fail.some(({ start_ms, end_ms }) => started_ms >= start_ms && started_ms < end_ms)
 
 /**
  * Proof is a returned mail that was sent after the test, and no control trip lost while it ran. A probe that
  * has just recovered proves nothing about the time before.
  */
-function isProven({ doubted, proved, proved_since }: TestFact): boolean {
+export function isProven({ doubted, proved, proved_since }: TestFact): boolean {
   if (doubted) return false
   return proved || proved_since
 }
@@ -135,6 +146,16 @@ export function failsWidely({
   return contradicted >= Math.max(contradictedMin, tooMany)
 }
 
+/** Many unrelated mail systems reject it as a sender: its address is on a blocklist, or badly set up. */
+export const isRejectedWidely = ({
+  rejected_by = 0,
+  monitors_held,
+}: Pick<VantageContext, 'rejected_by' | 'monitors_held'>): boolean =>
+  failsWidely({ contradicted: rejected_by, monitors_held })
+
+/** Until when the test is the location's current word: a skipped login does not age it. */
+export const currentUntilMs = (test: TestFact): number => test.skipped_until_ms ?? test.finished_ms
+
 /** A standing verdict is stale after the period, the timeout and a minute. */
 export const staleAfterMs = (monitor: { period_s: number; timeout_s: number }): number =>
   (monitor.period_s + monitor.timeout_s + 60) * 1000
@@ -147,7 +168,9 @@ export function standingVerdict(
   nowMs: number,
 ): { verdict: Verdict; reason: VerdictReason } {
   if (test === null) return { verdict: 'no_data', reason: 'no_test_yet' }
-  if (nowMs > test.finished_ms + staleAfterMs(monitor)) return { verdict: 'no_data', reason: 'stale' }
+  if (nowMs > currentUntilMs(test) + staleAfterMs(monitor)) return { verdict: 'no_data', reason: 'stale' }
+  if (test.login_skipped === 'delay' && test.outcome === 'not_run')
+    return { verdict: 'pass', reason: 'returned' }
   const { verdict, reason } = verdictOf(test, context, nowMs)
   return verdict === 'waiting' ? { verdict: 'fail', reason } : { verdict, reason }
 }

@@ -1,7 +1,8 @@
 /** Who votes, and how: one vote a vantage, by its latest test of those that were sent late enough. */
 import type { Evidence, Moment, MonitorRules, Suspicion, VantageEvidence, VoteView } from './evidence.ts'
+import { witnesses } from './failure-domain.ts'
 import { type Ballot, decide, type Quorum, type Tally, tally } from './quorum.ts'
-import { isHardFailure, staleAfterMs, type TestFact, verdictOf } from './verdict.ts'
+import { currentUntilMs, isHardFailure, isProven, staleAfterMs, type TestFact, verdictOf } from './verdict.ts'
 
 export type CastVote = VoteView & { vantage: VantageEvidence; test: TestFact | null }
 
@@ -16,7 +17,7 @@ export const testsSince = (vantage: VantageEvidence, sinceMs: number): TestFact[
 const voteLastsMs = (rules: MonitorRules): number => staleAfterMs(rules) + rules.hard_confirm_s * 1000
 
 export const isStale = (test: TestFact, rules: MonitorRules, nowMs: number): boolean =>
-  nowMs > test.finished_ms + voteLastsMs(rules)
+  nowMs > currentUntilMs(test) + voteLastsMs(rules)
 
 /**
  * The vote of one vantage by its latest test sent since `sinceMs`. `suspected`: the failure that counts only
@@ -46,11 +47,20 @@ export function castVote(
   return { ...seen, vote: verdict === 'waiting' ? 'missing' : 'abstain', reason }
 }
 
+/** Two readings of a wall clock may differ by this much, because small steps keep it right. */
+const roundingMs = 1000
+
 /**
- * Whether the test confirms an earlier failure that counts too. It does if it was sent after that test had
- * ended, or if only a failure brings such a test about: a re-test, or one of the faster rhythm. A slot that
- * ran at the same time adds nothing.
+ * Whether the test is a new observation after the earlier one: it began `retest_wait_s` after that had ended,
+ * or only a failure brings such a test about. A slot or a "Test now" that came sooner adds nothing.
  */
+export const isRetestOf = (test: TestFact, earlier: TestFact, rules: MonitorRules): boolean =>
+  earlier.started_ms < test.started_ms &&
+  (test.cause === 'retest' ||
+    test.cause === 'open' ||
+    test.started_ms >= earlier.finished_ms + Math.max(0, rules.retest_wait_s * 1000 - roundingMs))
+
+/** Whether the test confirms an earlier failure that counts too. */
 const isSecondWord = (
   test: TestFact,
   vantage: VantageEvidence,
@@ -60,9 +70,9 @@ const isSecondWord = (
 ): boolean =>
   testsSince(vantage, sinceMs).some(
     (earlier) =>
-      earlier.started_ms < test.started_ms &&
-      (test.cause === 'retest' || test.cause === 'open' || earlier.finished_ms <= test.started_ms) &&
-      !isStale(earlier, rules, nowMs) &&
+      isRetestOf(test, earlier, rules) &&
+      // Failed logins may lie half an hour apart, and the skipped ones between them age nothing.
+      (earlier.outcome === 'auth' || !isStale(earlier, rules, nowMs)) &&
       verdictOf(earlier, vantage, nowMs).verdict === 'fail',
   )
 
@@ -75,7 +85,7 @@ export function suspicionVotes(suspicion: Suspicion, { rules, evidence, nowMs }:
   return evidence.vantages
     .filter((vantage) => vantage.planned || substitutes.has(vantage.probe_id))
     .map((vantage) =>
-      castVote(vantage, suspicion.since_ms, suspectedTest(vantage, suspicion, rules), rules, nowMs),
+      castVote(vantage, suspicion.since_ms, suspectedTest(vantage, suspicion, rules, evidence), rules, nowMs),
     )
     .filter((vote) => !isAbsent(vote) || suspicion.substitutes[vote.probe_id] === undefined)
 }
@@ -88,8 +98,23 @@ export const plannedOf = ({ vantages }: Pick<Evidence, 'vantages'>): VantageEvid
 export const votesSince = (sinceMs: number, { rules, evidence, nowMs }: Moment): CastVote[] =>
   plannedOf(evidence).map((vantage) => castVote(vantage, sinceMs, null, rules, nowMs))
 
-/** In mode `seed` the suspecting vantage needs its re-test; in the others a single failure will do. */
-function suspectedTest(vantage: VantageEvidence, suspicion: Suspicion, rules: MonitorRules): TestFact | null {
+/** Fewer independent locations hold the monitor than its quorum needs. */
+export const hasTooFewLocations = (rules: MonitorRules, evidence: Evidence): boolean =>
+  new Set(witnesses(plannedOf(evidence).map(({ domain }) => domain))).size < rules.quorum
+
+/**
+ * In mode `seed` the suspecting vantage needs its re-test; in the others a single failure will do. A location
+ * always needs one where it has no proof of its health, or where too few others could back it.
+ */
+function suspectedTest(
+  vantage: VantageEvidence,
+  suspicion: Suspicion,
+  rules: MonitorRules,
+  evidence: Evidence,
+): TestFact | null {
+  const [latest] = vantage.tests
+  if ((latest?.proof_waived && !isProven(latest)) || hasTooFewLocations(rules, evidence))
+    return latest ?? null
   if (effectiveMode(rules) !== 'seed' || vantage.probe_id !== suspicion.first_probe_id) return null
   return vantage.tests.find((test) => test.id === suspicion.first_test_id) ?? null
 }
@@ -133,19 +158,7 @@ export function testsItself(vantage: VantageEvidence, nowMs: number): boolean {
 
 /** The vantage saw mail fail, even if its vote does not count because a proof or a re-test is missing. */
 export const sawFailure = ({ vote, reason }: Pick<VoteView, 'vote' | 'reason'>): boolean =>
-  vote === 'fail' || reason === 'probe_unproven' || reason === 'awaiting_proof' || reason === 'retest_awaited'
-
-/** As many witnesses as the quorum needs saw mail fail, proven or not, and none saw it pass. */
-export function isWitnessed(votes: readonly CastVote[], quorum: number): boolean {
-  const seen = votes.map(
-    (cast): Ballot => ({
-      domain: cast.vantage.domain,
-      vote: cast.vote === 'pass' ? 'pass' : sawFailure(cast) ? 'fail' : 'missing',
-    }),
-  )
-  const { failing, passing } = tally(seen)
-  return failing >= quorum && passing === 0
-}
+  vote === 'fail' || ['failed', 'probe_unproven', 'awaiting_proof', 'retest_awaited'].includes(reason)
 
 export const tallyVotes = (votes: readonly CastVote[]): Tally =>
   tally(votes.map((vote): Ballot => ({ domain: vote.vantage.domain, vote: vote.vote })))
@@ -164,23 +177,32 @@ export function decideWithoutAbsent(votes: readonly CastVote[], quorum: number):
   return decide(tallyVotes(present), quorum)
 }
 
+/** A service check ends with these at once, where a test message would be retried until its timeout. */
+const quickFailures: ReadonlySet<TestFact['outcome']> = new Set(['unreachable', 'deferred', 'over_limit'])
+
 /**
- * A hard failure is reported at once, so it must also last before it counts: some vantage was still failing
- * `hard_confirm_s` after the first failing test was sent, or failed only after it had waited for its timeout.
+ * How long a failure that is reported at once must last before it counts. Otherwise the confirmations of the
+ * first seconds would outvote a re-test that passes.
  */
-export function hardFailureLasted(votes: readonly CastVote[], sinceMs: number, rules: MonitorRules): boolean {
-  const lasted = (test: TestFact): boolean =>
-    waitedOut(test, rules) || failedUntilMs(test) >= sinceMs + rules.hard_confirm_s * 1000
-  return votes.some(({ vote, test }) => vote === 'fail' && test !== null && lasted(test))
+export function holdMs({ outcome }: TestFact, rules: MonitorRules): number {
+  if (isHardFailure(outcome)) return rules.hard_confirm_s * 1000
+  return quickFailures.has(outcome) && effectiveMode(rules) === 'seed' ? rules.retest_wait_s * 1000 : 0
 }
 
-/** Two readings of a wall clock may differ by this much, because small steps keep it right. */
-const roundingMs = 1000
+/** The test was still failing long enough after the first failing one was sent, or waited for its timeout. */
+export const hasLasted = (test: TestFact, sinceMs: number, rules: MonitorRules): boolean =>
+  waitedOut(test, rules) || failedUntilMs(test) >= sinceMs + holdMs(test, rules)
+
+export const hardFailureLasted = (
+  votes: readonly CastVote[],
+  sinceMs: number,
+  rules: MonitorRules,
+): boolean =>
+  votes.some(({ vote, test }) => vote === 'fail' && test !== null && hasLasted(test, sinceMs, rules))
 
 /** A lookup or a TLS handshake that hangs is tried until the timeout, and has lasted then. */
 const waitedOut = ({ outcome, started_ms, finished_ms }: TestFact, rules: MonitorRules): boolean =>
-  !isHardFailure(outcome) ||
-  (outcome !== 'bounced' && finished_ms - started_ms >= rules.timeout_s * 1000 - roundingMs)
+  outcome !== 'bounced' && finished_ms - started_ms >= rules.timeout_s * 1000 - roundingMs
 
 /**
  * A test that cannot hand over its mail tries until it ends. A bounce tells only of when the mail was sent.
@@ -188,11 +210,4 @@ const waitedOut = ({ outcome, started_ms, finished_ms }: TestFact, rules: Monito
 const failedUntilMs = ({ outcome, started_ms, finished_ms }: TestFact): number =>
   outcome === 'bounced' ? started_ms : finished_ms
 
-export const viewOf = ({ probe_id, region, vote, reason, outcome, test_id }: CastVote): VoteView => ({
-  probe_id,
-  region,
-  vote,
-  reason,
-  outcome,
-  test_id,
-})
+export const viewOf = ({ vantage: _, test: __, ...view }: CastVote): VoteView => view

@@ -55,9 +55,11 @@ export function promise(
     ? vantages.map((vantage) => ({ ...vantage, verdict: 'pass' as const }))
     : vantages
   const watching = boundS(monitor, watchersNow(seats))
+  // Without a proof, it takes two failed tests (core/judgement/waived-proof.ts).
+  const isWaived = isProofWaived(monitor, backing) && !canProveItself([], null, backing)
   const proving = boundS(
-    monitor,
-    watchersNow(seats.map((vantage) => unlessProven(vantage, monitor.domain, backing))),
+    isWaived ? { ...monitor, mode: 'seed' } : monitor,
+    watchersNow(seats.map((vantage) => unlessProven(vantage, monitor.domain, backing, isWaived))),
   )
   const missing: Record<Lack, boolean> = {
     running: monitor.paused === true,
@@ -90,9 +92,17 @@ function firstPageS(reach: Reach): number | null {
   return null
 }
 
+export const isProofWaived = ({ quorum }: Pick<Timing, 'quorum'>, { references }: Backing): boolean =>
+  quorum === 1 && references.length === 0
+
 /** A vantage whose failing tests would not count does not watch. */
-const unlessProven = (vantage: PromisedVantage, domain: string, backing: Backing): PromisedVantage =>
-  canProveItself(vantage.trips, domain, backing) && !failsWidely(vantage)
+const unlessProven = (
+  vantage: PromisedVantage,
+  domain: string,
+  backing: Backing,
+  isWaived: boolean,
+): PromisedVantage =>
+  (isWaived || canProveItself(vantage.trips, domain, backing)) && !failsWidely(vantage)
     ? vantage
     : { ...vantage, lost: true }
 

@@ -99,7 +99,7 @@ function sentence(
     case 'blocked':
       return `our address is blocked${said}${by}`
     case 'refuses_all':
-      return `server refuses all our regions${said}${by}`
+      return `all our locations are rejected${said}${by}`
     case 'late_on_the_way_back':
       return `mail late on its way back${after}${said}`
     case 'late':
@@ -117,7 +117,7 @@ function sentence(
     case 'over_limit':
       return detail.reason ?? 'the mailbox holds too much'
     case 'refused':
-      return `${what} refused${said}${by}`
+      return `${detail.stage === 'auth' ? 'no usable login method' : `${what} refused`}${said}${by}`
     case 'deferred':
       return `${detail.stage === 'auth' ? 'login fails' : `${what} deferred`}${said}${by}`
     case 'unstamped':

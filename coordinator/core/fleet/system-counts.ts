@@ -1,0 +1,28 @@
+/**
+ * How many unrelated mail systems speak against a probe. For one customer's monitors all of its own systems
+ * count, and those of each other customer count as one: otherwise a customer whose firewall shuts a probe out
+ * would take that probe's vote away from everybody.
+ */
+
+/** Mail systems by customer. A system that several customers share is counted for the first. */
+export type ByCustomer = Readonly<Record<string, number>>
+export type CountsByCustomer = { contradicted?: ByCustomer; rejected_by?: ByCustomer }
+
+type Finding = { probe_id: string; customer_id: string; domain: string }
+
+export function countByProbe(findings: readonly Finding[]): Map<string, ByCustomer> {
+  const counts = [...Map.groupBy(findings, ({ probe_id }) => probe_id)].map(([probeId, its]) => {
+    const systems = [...Map.groupBy(its, ({ domain }) => domain).values()]
+    const owners = systems.map((found) => found.map(({ customer_id }) => customer_id).sort()[0] ?? '')
+    const byOwner = [...Map.groupBy(owners, (owner) => owner)].map(([owner, { length }]) => [owner, length])
+    return [probeId, Object.fromEntries(byOwner)] as const
+  })
+  return new Map(counts)
+}
+
+export const total = (counts: ByCustomer = {}): number =>
+  Object.values(counts).reduce((sum, count) => sum + count, 0)
+
+/** `all`: the total, which is what there is until the counts have been broken down. */
+export const countFor = (customerId: string, all: number, counts: ByCustomer | undefined): number =>
+  counts === undefined ? all : Object.keys(counts).length + Math.max(0, (counts[customerId] ?? 0) - 1)

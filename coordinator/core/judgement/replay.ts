@@ -1,0 +1,57 @@
+/** Steps through past tests, and shows at each step what an evaluation at that time would have seen. */
+import type { Evidence, Moment, MonitorRules } from './evidence.ts'
+import { questionMs } from './question.ts'
+import type { TestFact } from './verdict.ts'
+
+/** After a location's outcome has changed, what follows from that is decided within this time. */
+export const decisionWindowMs = (rules: MonitorRules): number =>
+  questionMs(rules) + (rules.hard_confirm_s + rules.open_period_s + 2 * rules.period_s) * 1000
+
+/** Older tests are left out of a step, so that its cost does not grow with the backlog. */
+export const memoryMs = (rules: MonitorRules): number => 2 * decisionWindowMs(rules)
+/** As in a live evaluation, a location's newest tests are seen however old they are. */
+const newestKept = 5
+
+/** One step for each test that began at `sinceMs` or later, in the order in which they ended. */
+export function* replay(
+  sinceMs: number,
+  rules: MonitorRules,
+  evidence: Evidence,
+): Generator<Moment & { test: TestFact; isPlanned: boolean }> {
+  const vantages = evidence.vantages.map((vantage) => ({
+    ...vantage,
+    // Every probe counts as connected.
+    ...{ lost: false, overdue: [], slot_started_ms: null, connected_ms: null },
+    tests: [] as TestFact[],
+  }))
+  const ends = evidence.vantages
+    .flatMap(({ tests }, index) => {
+      const older = tests.findIndex(({ finished_ms }) => finished_ms < sinceMs - memoryMs(rules))
+      return (older < 0 ? tests : tests.slice(0, older + newestKept)).map((test) => ({ test, index }))
+    })
+    .sort((a, b) => a.test.finished_ms - b.test.finished_ms)
+  const pending: typeof ends = []
+  for (const [place, { test, index }] of ends.entries()) {
+    const vantage = vantages[index]
+    if (vantage === undefined) continue
+    const nowMs = test.finished_ms
+    // A probe that was faulty proves its health as soon as it has recovered, so only the control trips beside
+    // a test say how it was then.
+    const tests = [{ ...test, proved_since: false }, ...vantage.tests]
+      .sort((a, b) => b.started_ms - a.started_ms)
+      .filter(({ finished_ms }, age) => age < newestKept || finished_ms >= nowMs - memoryMs(rules))
+    vantages[index] = { ...vantage, tests }
+    if (test.started_ms >= sinceMs) pending.push({ test, index })
+    // Tests that ended at the same instant are seen together.
+    if (ends[place + 1]?.test.finished_ms === nowMs) continue
+    const known = { ...evidence, vantages: [...vantages], pool: [] }
+    for (const step of pending.splice(0))
+      yield {
+        rules,
+        evidence: known,
+        nowMs,
+        test: step.test,
+        isPlanned: vantages[step.index]?.planned ?? false,
+      }
+  }
+}
