@@ -15,6 +15,7 @@ import {
   listPhones,
   listReachedPhones,
   listUsedPolicies,
+  nameLongPending,
   nameMonitorsOf,
   nameSilentSteps,
   nameUntestedPhones,
@@ -108,6 +109,7 @@ async function readFacts({
     references: setup.references.map(({ address }) => ({ address, domain: domainOf(address) })),
     root_key: rootKey,
     return_domains: setup.returnDomains,
+    long_pending: await nameLongPending(sql),
     unanswered: await nameMonitorsOf(sql, outside),
     operator_phone:
       operatorPhone === null ? null : { address: operatorPhone, fault: phoneFault(operatorPhone) },

@@ -30,7 +30,7 @@ export async function readProbeFacts(sql: Sql): Promise<ProbeFact[]> {
   }
   const rows = await sql<Row[]>`
     select p.id, p.name, p.region, p.asn, lower(split_part(p.return_address, '@', 2)) as return_domain,
-      p.health, p.clock_offset_ms,
+      p.health, p.clock_offset_ms, p.rejected_by, p.monitors_held,
       case when p.enrolled_at is null then 'pending'
         when ${isConnected(sql)} then 'connected'
         else 'lost' end as state,
@@ -77,6 +77,19 @@ export async function readMonitorFacts(sql: Sql): Promise<ReadinessFacts['monito
     where m.deleted_at is null and m.escalation_policy_id is null
     order by m.id desc limit ${namedMax}`
   return { count, quorum_max, unpaged: someOf(unpaged) }
+}
+
+/** A paused monitor is not expected to pass. */
+export async function nameLongPending(sql: Sql): Promise<ReadinessFacts['long_pending']> {
+  const rows = await sql<(Named & { customer: string; total: number })[]>`
+    select m.id, m.name, c.name as customer, count(*) over ()::int as total
+    from monitor_states s
+    join monitors m on m.customer_id = s.customer_id and m.id = s.monitor_id
+    join customers c on c.id = m.customer_id
+    where s.decision = 'pending' and s.decision_since < now() - interval '1 day'
+      and m.deleted_at is null and m.pause is null
+    order by s.decision_since, m.id limit ${namedMax}`
+  return someOf(rows)
 }
 
 export async function readNewest(sql: Sql): Promise<ReadinessFacts['newest']> {

@@ -11,6 +11,9 @@ export type ProbeFact = Named & {
   state: 'pending' | 'connected' | 'lost'
   inbox_ok: boolean
   inbox_detail: string
+  /** Mail systems that reject it as a sender, and how many monitors it holds if there are any. */
+  rejected_by: number
+  monitors_held: number
   clock_offset_ms: number | null
   /** The newest control trips, newest first, with their outcomes. */
   trips: readonly (TripToReference & { outcome: string })[]
@@ -41,6 +44,8 @@ export type ReadinessFacts = {
     quorum_max: number
     unpaged: Some<Named & { customer: string; policy_id: string | null }>
   }
+  /** Monitors that have waited for their first passed test for more than a day. */
+  long_pending: Some<Named & { customer: string }>
   /** Why stored passwords cannot be read; null: all can. */
   password_fault: string | null
   /** The newest customer and what belongs to it, for the next command. */

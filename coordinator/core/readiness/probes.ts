@@ -41,8 +41,8 @@ export function independentProbes(facts: ReadinessFacts): ReadinessItem {
   const missing = wanted - groups
   return item('independent_probes', title, 'failing', probesFinding(facts, there, groups), {
     consequence:
-      `${wanted} probes that share nothing must agree before anybody is woken: ` +
-      'no outage can be confirmed.',
+      `${wanted} independent locations must agree on an outage, so none can be confirmed. ` +
+      'When all connected probes see one twice, the alert says MAYBE DOWN.',
     steps: [...returnOf(facts), ...newProbe(facts, missing)],
     concerns: concerning(facts.probes.filter(({ state }) => state !== 'connected')),
   })
@@ -132,6 +132,12 @@ export function references(facts: ReadinessFacts): ReadinessItem {
     'A probe whose test fails cannot prove that the fault is not its own: the outage stays unconfirmed.'
   if (facts.references.length === 0) {
     const many = facts.watched_domains >= provingDomainsMin
+    // With a quorum of one, two failed tests count without a proof (core/judgement/waived-proof.ts).
+    if (!many && facts.monitors.quorum_max === 1)
+      return item('references', title, 'warning', 'There is none.', {
+        consequence: "A fault in a probe's own network may be reported as an outage.",
+        steps: newReference(facts),
+      })
     const finding = many
       ? 'There is none: probes prove their health by the mail of your customers alone.'
       : 'There is none, and too few mail systems are watched to prove the health of a probe by their mail.'

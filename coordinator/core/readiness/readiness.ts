@@ -5,7 +5,9 @@
  */
 import type { ReadinessFacts } from './facts.ts'
 import type { ReadinessItem, Status } from './item.ts'
+import { pendingMonitors } from './pending-monitors.ts'
 import { clocks, inboxes, independentProbes, references } from './probes.ts'
+import { rejectedProbes } from './rejected-probes.ts'
 import { returnDomains } from './return-domains.ts'
 import { monitors, passwords, publicAddress, settingNames } from './setup.ts'
 import { contacts, operatorPhone, silentPolicies, smsGateways, smsPerDay } from './sms.ts'
@@ -21,10 +23,12 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem)[] = [
   smsGateways,
   operatorPhone,
   monitors,
+  pendingMonitors,
   passwords,
   silentPolicies,
   contacts,
   inboxes,
+  rejectedProbes,
   clocks,
   smsPerDay,
 ]

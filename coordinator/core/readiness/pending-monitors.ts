@@ -1,0 +1,22 @@
+/** Monitors that have never passed a test. They alert nobody, and nothing else would say so. */
+import type { ReadinessFacts } from './facts.ts'
+import { item, type ReadinessItem, some, step } from './item.ts'
+
+export function pendingMonitors({ long_pending: { count, first } }: ReadinessFacts): ReadinessItem {
+  const title = 'Pending monitors'
+  if (count === 0) return item('pending_monitors', title, 'ok', 'No monitor has been pending for over a day.')
+  const names = some(
+    first.map(({ name, customer }) => `${name} (${customer})`),
+    count,
+  )
+  return item('pending_monitors', title, 'warning', `Pending for over a day: ${names}.`, {
+    consequence: 'A monitor sends no alerts until one of its tests has passed.',
+    steps: [
+      step(
+        'Open the monitor: its latest results say what fails. Correct the target or the password, ' +
+          'install the responder, or pause the monitor.',
+      ),
+    ],
+    concerns: { count, first: first.map(({ id, name }) => ({ kind: 'monitor', id, name })) },
+  })
+}
