@@ -1,15 +1,17 @@
 /**
  * Whether a refusal is about us: about the probe's address, domain or behaviour, or about the form of its
- * mail. That says nothing of the customer's mail system. What no rule knows counts as an outage, because "554
- * 5.7.1 Relay access denied" is one, and has the same code as many a block list.
+ * mail. This is a guess from the wording, so it never decides alone: a rejection that no other location
+ * contradicts is an outage (coordinator/core/judgement/rejections.ts). What no rule knows is taken for the
+ * customer's fault, because "554 5.7.1 Relay access denied" is one, and has the code of many a block list.
  *
  * The rules run from the plainest words to the vaguest; the first that knows the reply decides. To teach
  * another reply, add its words to the kind that it belongs to, with a line in
  * test/unit/probe-refusal.test.ts. The wordings come from what providers and mail servers document: Gmail,
  * Microsoft, Yahoo, Apple, GMX, Orange, Comcast, Proofpoint, Mimecast, Postfix, Exim, Sendmail and others.
  */
+import { serverWordsMax } from '../../common/limits.ts'
 import { findStatus } from '../../common/mail/report-words.ts'
-import { wordsInTurn } from '../../common/patterns.ts'
+import { anyOf, wordsInTurn } from '../../common/patterns.ts'
 
 type Rule = { kind: string; isAboutUs: boolean; status?: RegExp; words?: readonly RegExp[] }
 
@@ -19,6 +21,10 @@ const refused = [
   'rejected|refused|blocked|bloquee|banned|denied|forbidden|deferred|limited',
   'not (allowed|accepted|authorized|permitted|in)',
 ].join('|')
+
+const filter = 'scann?(ers?|ing)?|filter|milter|anti-?(virus|spam)|clam(d|av)|amavisd?|r?spamd|spamassassin'
+const outOfOrder =
+  'unable|unavailable|not (available|running|responding)|offline|down|timed? ?out|error|fail(ed|ure)'
 
 const rules: readonly Rule[] = [
   {
@@ -40,6 +46,27 @@ const rules: readonly Rule[] = [
     words: [
       /\b(recipient|user|mailbox)\b.{0,40}\b(receiving|has exceeded|delivery|preferences)\b/i,
       /\bresolver\.rst\b/i,
+    ],
+  },
+  {
+    kind: 'a filter, a blocklist look-up or the configuration is out of order',
+    isAboutUs: false,
+    words: [
+      wordsInTurn(30, filter, outOfOrder),
+      wordsInTurn(
+        30,
+        'unable to|cannot|could not|failed to|error',
+        `(connect|contact|reach|run|scan|talk)\\w*.{0,30}\\b(${filter})`,
+      ),
+      wordsInTurn(
+        12,
+        'dnsbl|rbl|uribl|(black|block) ?list',
+        `(look-?up|query|queries).{0,12}\\b(${outOfOrder}|refused)`,
+      ),
+      /\b(open|public) resolver\b|\b127\.255\.255\.25[245]\b/i,
+      /\bconfiguration (error|problem)\b|\btemporary lookup failure\b/i,
+      // What Postfix and Sendmail answer when a milter does not.
+      /^(451 )?(4\.7\.1 )?service unavailable - try again later$/i,
     ],
   },
   {
@@ -69,6 +96,14 @@ const rules: readonly Rule[] = [
     words: [
       /\b(spf|dkim|dmarc|purported responsible)\b|\bspoof(ed|ing)\b/i,
       /\bunauthenticated\b|\bauthentication (information|checks?|results?)\b/i,
+    ],
+  },
+  {
+    kind: 'a mail exchanger that demands a login, which no sender on the Internet has',
+    isAboutUs: false,
+    status: /^5\.7\.57$/,
+    words: [
+      /\bauth(entication)? (is )?(required|needed)\b|\b(must|please) authenticate\b|\bnot authenticated\b/i,
     ],
   },
   {
@@ -180,13 +215,33 @@ const rules: readonly Rule[] = [
   },
 ]
 
-/** `status`: the enhanced status code, where there is one. `words`: all the server said. */
-export function isAboutUs(status: string | undefined, words: string): boolean {
-  // The recipient's name, or whom to ask, says nothing of the reason.
-  const text = words
-    .replace(/[\w.+=-]+@[\w.-]+/g, '@')
+/** A reply may name the list that has our address and say nothing else. */
+const blocklistHost = anyOf(
+  '(^|\\.)(spamhaus|spamcop|sorbs|barracuda(central|networks)|uceprotect|abuseat)\\.(org|net|com)$',
+  '(^|\\.)(senderscore|senderbase|mailspike|cloudmark)\\.(org|net|com)$',
+)
+
+/**
+ * Without addresses, links and host names, which say nothing of the reason: a customer's server may well be
+ * called spamfilter.example. A link that asks about an IP address still shows that it is about one.
+ */
+function withoutNames(words: string): string {
+  const host = (name: string) => (blocklistHost.test(name) ? 'dnsbl' : '-')
+  return words
+    .slice(0, serverWordsMax)
+    .replace(/[^\s<>()[\]:,;"]+@[\w.-]+/g, '@')
+    .replace(
+      /\bhttps?:\/\/([\w.-]+)\S*/gi,
+      (link, name) => `${host(name)}${/[?&]ip=/.test(link) ? ' ip=' : ''}`,
+    )
+    .replace(/(?<![\w.-])(?!resolver\.)([\w-]+\.)+[a-z]{2,}(?![\w-])/gi, host)
     .replace(/\s+/g, ' ')
     .trim()
+}
+
+/** `status`: the enhanced status code, where there is one. `words`: all the server said. */
+export function isAboutUs(status: string | undefined, words: string): boolean {
+  const text = withoutNames(words)
   // Who passes a refusal on may know less than its words: 5.0.0 beside `550 5.7.26 …`.
   const exact = findStatus(text) ?? status ?? ''
   const rule = rules.find(

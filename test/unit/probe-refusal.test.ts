@@ -80,6 +80,35 @@ describe('a refusal', () => {
     ['5.4.6', 'Too many hops (25): from mx.customer.example'],
     ['4.3.1', 'Insufficient system storage (in reply to MAIL FROM command)'],
     ['5.7.133', 'Authentication required for this group'],
+    // A filter that is out of order.
+    ['4.7.1', 'Virus scanner unavailable, try again later'],
+    ['4.5.0', 'Error in processing, id=1234-01, virus_scan FAILED: ALL VIRUS SCANNERS FAILED'],
+    [undefined, 'Temporary local problem: malware acl condition: clamd: unable to connect to socket'],
+    ['4.7.1', 'Spam filter temporarily unavailable'],
+    ['4.3.0', 'Could not connect to the content filter'],
+    ['4.7.1', 'Service unavailable - try again later'],
+    ['4.3.5', '<mx.probe.example[192.0.2.1]>: Client host rejected: Server configuration error'],
+    ['4.3.0', '<rt@eu.probe.example>: Sender address rejected: Temporary lookup failure'],
+    ['4.3.5', 'Helo command rejected: Server configuration problem'],
+    // A blocklist look-up that is.
+    ['5.7.1', 'Client host [192.0.2.1] blocked using zen.spamhaus.org; Error: open resolver'],
+    ['5.7.1', 'Listed in sbl.spamhaus.org (127.255.255.254)'],
+    ['4.7.1', 'RBL lookup error, please retry'],
+    [undefined, 'DNSBL query timed out'],
+    ['5.7.1', 'URIBL: query refused'],
+    // A mail exchanger that demands a login.
+    ['5.7.0', 'Authentication required'],
+    ['5.7.57', 'Client was not authenticated to send anonymous mail during MAIL FROM'],
+    [undefined, 'SMTP AUTH is required for message submission'],
+    ['5.7.1', 'Please authenticate first'],
+    // Names and addresses say nothing.
+    ['4.3.2', 'spamfilter.customer.example Service not available, closing channel'],
+    [undefined, 'barracuda.customer.example is shutting down'],
+    [undefined, 'block-storage.customer.example: disk error'],
+    ['4.3.2', 'ip-10-0-0-1.ec2.internal is shutting down'],
+    [undefined, 'No answer from dkim.customer.example[2001:db8::25]'],
+    [undefined, "<o'spam@customer.example> cannot be delivered to"],
+    [undefined, 'Out of order, see https://status.customer.example/abuse/policy'],
   ])('is about the mail system: %s %s', (status, words) => {
     expect(isAboutUs(status, words)).toBe(false)
   })
