@@ -1,10 +1,11 @@
 /** The period that a request asks about, and what is known of a monitor in it. */
 import { Type } from 'typebox'
 import { dayMs } from '../../common/durations.ts'
-import type { Past } from '../core/gaps.ts'
+import { type Past, resultWaitMs, untestedSpans } from '../core/gaps.ts'
 import { maintenanceSpans } from '../core/maintenance.ts'
 import { merged, type Span } from '../core/spans.ts'
 import type { Sql } from '../store/connection.ts'
+import { readCoverage } from '../store/coverage.ts'
 import { windowHistory } from '../store/maintenance.ts'
 import type { BareMonitor } from '../store/monitors.ts'
 import { incidentsBetween, incidentsMax, watchedSince } from '../store/outages.ts'
@@ -41,8 +42,14 @@ export async function readPast(sql: Sql, monitor: BareMonitor, period: Span): Pr
       'from',
       `is too early: there are more than ${incidentsMax} incidents since; ask for a shorter period`,
     )
+  const { covered, exact_since_ms } = await readCoverage(sql, monitor, {
+    start_ms,
+    end_ms: end_ms + resultWaitMs(monitor),
+  })
   return {
     incidents,
+    untested: untestedSpans(period, covered, monitor),
+    exact_since_ms,
     watched_since_ms: await watchedSince(sql, customer_id, id),
     maintenance: maintenanceSpans(await windowHistory(sql, customer_id, id, start_ms, end_ms), period),
     pending_again: await pendingAgain(sql, customer_id, id),

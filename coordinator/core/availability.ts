@@ -2,7 +2,7 @@
  * How much of a period mail was available, as an interval. Tests are moments: an outage began after the last
  * good test was sent and before the first failing one was, and ended after the last failing one and before a
  * mail was accepted again. Time that nobody can judge (before the first verified return, while too few probes
- * could decide) and announced maintenance are left out, and reported as such.
+ * could decide or none tested) and announced maintenance are left out, and reported as such.
  */
 import { lengthMs, merged, type Span, within, without } from './spans.ts'
 
@@ -52,12 +52,13 @@ export type Availability = {
   observed_ms: number
   /**
    * Left out of the observed time: before the first verified return (of each target), during maintenance and
-   * pauses, and while too few healthy probes could decide.
+   * pauses, while too few healthy probes could decide, and while none tested.
    */
   pending_ms: number
   maintenance_ms: number
   paused_ms: number
   unconfirmed_ms: number
+  unobserved_ms: number
   /** The part of `unconfirmed_ms` in which every test failed: nobody may say that all was well. */
   unconfirmed_failing_ms: number
   down_min_ms: number
@@ -79,6 +80,7 @@ export function availability(
   maintenance: readonly Span[],
   pendingAgain: readonly Span[] = [],
   paused: readonly Span[] = [],
+  untested: readonly Span[] = [],
 ): Availability {
   const everWatched = within(
     [{ start_ms: watchedSinceMs ?? Number.POSITIVE_INFINITY, end_ms: Number.POSITIVE_INFINITY }],
@@ -95,7 +97,8 @@ export function availability(
   const failing = undecidedIn(
     incidents.filter(({ kind, every_test_failed }) => kind === 'unconfirmed' && every_test_failed),
   )
-  const observed = without(announced, undecided)
+  const decided = without(announced, undecided)
+  const observed = without(decided, unobservedSpans(untested, outages))
   const downFor = (spanOf: (bounds: OutageBounds) => Span) =>
     lengthMs(observed) - lengthMs(without(observed, merged(outages.map(spanOf))))
   const observedMs = lengthMs(observed)
@@ -108,13 +111,18 @@ export function availability(
     paused_ms: lengthMs([period]) - lengthMs(running),
     pending_ms: lengthMs(running) - lengthMs(watched),
     maintenance_ms: lengthMs(watched) - lengthMs(announced),
-    unconfirmed_ms: lengthMs(announced) - observedMs,
+    unconfirmed_ms: lengthMs(announced) - lengthMs(decided),
+    unobserved_ms: lengthMs(decided) - observedMs,
     unconfirmed_failing_ms: lengthMs(announced) - lengthMs(without(announced, failing)),
     down_min_ms: downMinMs,
     down_max_ms: downMaxMs,
     outages: outages.filter((bounds) => touches(observed, perhaps(bounds))).length,
   }
 }
+
+/** Between two failing tests of one outage, mail counts as down also where no test ran. */
+export const unobservedSpans = (untested: readonly Span[], outages: readonly OutageBounds[]): Span[] =>
+  without(untested, merged(outages.map(surely)))
 
 const surely = (bounds: OutageBounds): Span => ({
   start_ms: bounds.latest_start_ms,

@@ -1,5 +1,6 @@
 /** The times in which a monitor was not simply up, each with one reason. */
-import { type Incident, outageBounds, unconfirmedSpans } from './availability.ts'
+import { minuteMs } from '../../common/durations.ts'
+import { type Incident, outageBounds, unconfirmedSpans, unobservedSpans } from './availability.ts'
 import { merged, type Span, within, without } from './spans.ts'
 
 /** Where several hold, the first is given. */
@@ -22,9 +23,29 @@ export type Past = {
   maintenance: readonly Span[]
   pending_again: readonly Span[]
   paused: readonly Span[]
+  untested: readonly Span[]
+  /** Before this, `untested` has only whole days. */
+  exact_since_ms: number
 }
 
-/** `tested`: the steps of the period in which tests began. */
+/** For how long after a test was due its result may still be on its way. */
+export const resultWaitMs = ({ timeout_s }: { timeout_s: number }): number => timeout_s * 1000 + minuteMs
+
+/** The parts of the period that no test covered. `covered` must be known `resultWaitMs` beyond it. */
+export function untestedSpans(
+  period: Span,
+  covered: readonly Span[],
+  monitor: { timeout_s: number; now_ms: number },
+): Span[] {
+  const lastMs = covered.at(-1)?.end_ms ?? Number.NEGATIVE_INFINITY
+  const isAwaited = monitor.now_ms - lastMs < resultWaitMs(monitor)
+  return without(
+    [{ ...period, end_ms: Math.min(period.end_ms, isAwaited ? lastMs : period.end_ms) }],
+    covered,
+  )
+}
+
+/** `tested`: the steps of the period in which tests began, for the time before `exact_since_ms`. */
 export function gapsOf(
   period: Span,
   monitor: { created_at: number; period_s: number; timeout_s: number },
@@ -36,22 +57,26 @@ export function gapsOf(
     end_ms: end_ms ?? period.end_ms,
   })
   const outages = past.incidents.filter(({ kind }) => kind === 'down').map(outageBounds)
+  const unobserved = unobservedSpans(past.untested, outages)
+  const down = outages.map((outage) => ({ ...until(outage.latest_end_ms), start_ms: outage.latest_start_ms }))
+  // The wait for the next test, and for its mail, is no gap.
+  const waitMs = (monitor.period_s + monitor.timeout_s) * 1000
+  const emptySteps = without([until(past.exact_since_ms)], merged(tested))
   const spans: Record<GapReason, readonly Span[]> = {
     not_created: [until(monitor.created_at)],
     paused: past.paused,
     pending: [until(past.watched_since_ms), ...past.pending_again],
     maintenance: past.maintenance,
-    down: outages.map((outage) => ({ ...until(outage.latest_end_ms), start_ms: outage.latest_start_ms })),
+    down: without(merged(down), unobserved),
     unconfirmed: past.incidents.flatMap(unconfirmedSpans),
-    no_tests: without([period], merged(tested)),
+    no_tests: unobserved,
   }
   const gaps: Gap[] = []
-  for (const reason of gapReasons)
-    for (const span of without(within(merged(spans[reason]), period), merged(gaps)))
-      gaps.push({ ...span, reason })
-  // The wait for the next test, and for its mail, is no gap.
-  const waitMs = (monitor.period_s + monitor.timeout_s) * 1000
-  return gaps
-    .filter(({ reason, start_ms, end_ms }) => reason !== 'no_tests' || end_ms - start_ms > waitMs)
-    .sort((a, b) => a.start_ms - b.start_ms)
+  const unexplained = (some: readonly Span[]) => without(within(merged(some), period), merged(gaps))
+  for (const reason of gapReasons.filter((one) => one !== 'no_tests'))
+    for (const span of unexplained(spans[reason])) gaps.push({ ...span, reason })
+  const longEmpty = unexplained(emptySteps).filter(({ start_ms, end_ms }) => end_ms - start_ms > waitMs)
+  for (const span of unexplained([...spans.no_tests, ...longEmpty]))
+    gaps.push({ ...span, reason: 'no_tests' })
+  return gaps.sort((a, b) => a.start_ms - b.start_ms)
 }

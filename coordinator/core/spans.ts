@@ -20,11 +20,15 @@ export const within = (spans: readonly Span[], limits: Span): Span[] =>
 /** What is left of `spans` (merged) without `holes` (merged). */
 export function without(spans: readonly Span[], holes: readonly Span[]): Span[] {
   const result: Span[] = []
+  let next = 0
   for (const span of spans) {
     let startMs = span.start_ms
-    for (const hole of within(holes, span)) {
+    for (let hole = holes[next]; hole !== undefined && hole.start_ms < span.end_ms; hole = holes[++next]) {
+      if (!isReal(hole)) continue
       result.push({ start_ms: startMs, end_ms: hole.start_ms })
-      startMs = hole.end_ms
+      startMs = Math.max(startMs, hole.end_ms)
+      // It also cuts the following span.
+      if (hole.end_ms > span.end_ms) break
     }
     result.push({ start_ms: startMs, end_ms: span.end_ms })
   }

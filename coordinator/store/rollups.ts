@@ -2,6 +2,7 @@
 import { dayMs, hourMs, minuteMs } from '../../common/durations.ts'
 import { keptMs, type Period, rolledUpAfterMs, stepsPerDoubling } from '../core/history.ts'
 import type { Part, Sql } from './connection.ts'
+import { coverageOfResult, coverageOfRollup } from './coverage.ts'
 import { setStatementTimeout } from './transaction.ts'
 
 export type Progress = { until_ms: number; customer_id: string | null; is_due: boolean }
@@ -34,20 +35,23 @@ export async function customersAfter(sql: Sql, after: string | null, limit: numb
 export const binOf = (sql: Sql): Part =>
   sql`concat_ws(' ', outcome, round(${stepsPerDoubling}::int * ln(rtt_ms + 1) / ln(2::float8)))`
 
-/** `tests` selects customer_id, monitor_id, at, probe_id, bin and count. */
+/** `tests` selects customer_id, monitor_id, at, probe_id, bin, count and covered. */
 async function write(sql: Sql, period: Period, tests: Part): Promise<void> {
   await sql`
     with bins as (
       select customer_id, monitor_id, date_trunc(${period}, at) as start_at, probe_id, bin,
-        sum(count) as count
+        sum(count) as count, range_agg(covered) as covered
       from (${tests}) t group by 1, 2, 3, 4, 5),
     histograms as (
-      select customer_id, monitor_id, start_at, probe_id, jsonb_object_agg(bin, count) as histogram
+      select customer_id, monitor_id, start_at, probe_id, jsonb_object_agg(bin, count) as histogram,
+        range_agg(covered) as covered
       from bins group by 1, 2, 3, 4)
-    insert into rollups (customer_id, monitor_id, start_at, period, histograms)
-    select customer_id, monitor_id, start_at, ${period}, jsonb_object_agg(probe_id, histogram)
+    insert into rollups (customer_id, monitor_id, start_at, period, histograms, covered)
+    select customer_id, monitor_id, start_at, ${period}, jsonb_object_agg(probe_id, histogram),
+      range_agg(covered)
     from histograms group by 1, 2, 3
-    on conflict (customer_id, monitor_id, period, start_at) do update set histograms = excluded.histograms`
+    on conflict (customer_id, monitor_id, period, start_at)
+    do update set histograms = excluded.histograms, covered = excluded.covered`
 }
 
 const writeHours = (sql: Sql, which: Part, fromMs: number, toMs: number) =>
@@ -55,8 +59,9 @@ const writeHours = (sql: Sql, which: Part, fromMs: number, toMs: number) =>
     sql,
     'hour',
     sql`
-      select customer_id, monitor_id, started_at as at, probe_id, ${binOf(sql)} as bin, 1 as count
-      from results where ${which} and started_at >= ${fromMs} and started_at < ${toMs}`,
+      select customer_id, monitor_id, started_at as at, probe_id, ${binOf(sql)} as bin, 1 as count,
+        ${coverageOfResult(sql)} as covered
+      from results r where ${which} and started_at >= ${fromMs} and started_at < ${toMs}`,
   )
 
 /** The roll-ups `u` of some monitors, by the key of each. `offset 0` keeps the planner from reading all. */
@@ -71,9 +76,12 @@ const writeDay = (sql: Sql, monitors: Part, fromMs: number) =>
     'day',
     sql`
       select u.customer_id, u.monitor_id, u.start_at as at, p.key as probe_id, b.key as bin,
-        b.value::int as count
+        b.value::int as count,
+        -- Once for each hour, not for each of its bins.
+        case when p.ordinality = 1 and b.ordinality = 1 then ${coverageOfRollup(sql)} end as covered
       from ${rollupsOf(sql, monitors, 'hour', sql`start_at >= ${fromMs} and start_at < ${fromMs + dayMs}`)}
-      cross join jsonb_each(u.histograms) p cross join jsonb_each(p.value) b`,
+      cross join jsonb_each(u.histograms) with ordinality p
+      cross join jsonb_each(p.value) with ordinality b`,
   )
 
 /** Results are found by their ids. Strays are missed, and follow as stale. */

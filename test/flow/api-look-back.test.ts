@@ -38,7 +38,10 @@ test('the history is the same from results, from roll-ups, and from both', async
   expect(daily).toMatchObject({
     steps: [{ tests: 6 }, { tests: 9, failed: 3 }],
     regions: ['ap', 'eu', 'us'].map((region) => ({ region, tests: 5 })),
-    gaps: [{ reason: 'not_created' }, { reason: 'no_tests', from: isoTime(fromMs + 2 * dayMs) }],
+    gaps: [
+      { reason: 'not_created' },
+      ...[23, 29, 72].map((hour) => ({ reason: 'no_tests', to: isoTime(fromMs + hour * hourMs) })),
+    ],
   })
   for (let hour = 0; hour < 30; hour++) await rollUpNext(context)
   expect(await both()).toEqual([hourly, daily])

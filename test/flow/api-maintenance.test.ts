@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { dayMs, hourMs, isoTime } from '../../common/durations.ts'
 import { insertIncident } from '../../coordinator/store/incident-log.ts'
 import { type Ask, type Json, startTestApi, type TestApi } from '../support/api.ts'
+import { addCoverage } from '../support/coverage.ts'
 import { addIncident, addProbe } from '../support/records.ts'
 import { newId } from '../support/watched-monitor.ts'
 
@@ -204,6 +205,7 @@ describe('availability', () => {
   beforeAll(async () => {
     watched = await addMonitor('watched')
     await api.admin`update monitor_states set watched_since = ${at(40)} where monitor_id = ${watched.id}`
+    await addCoverage(api.admin, watched.id, at(0), at(400))
     await add('OLD1', 10, 11, 12, 13)
     await add('OUT2', 100, 101, 103, 104)
     await add('OUT3', 200, 201, 202, 204)
@@ -220,6 +222,7 @@ describe('availability', () => {
       paused_s: 0,
       pending_s: 40 * 3600,
       maintenance_s: 0,
+      unobserved_s: 0,
       unconfirmed_s: 0,
       unconfirmed_failing_s: 0,
       down_min_s: 3 * 3600,
@@ -281,6 +284,7 @@ describe('availability', () => {
       end,
       vantages: [{ ...vote, probe_id: newId() }],
     })
+    await addCoverage(api.admin, doubtful.id, at(0), at(240))
     expect((await ask('GET', `/v1/monitors/${doubtful.id}/availability?${period}`)).body).toMatchObject({
       availability_min: 1,
       outages: 0,

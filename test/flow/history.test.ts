@@ -7,9 +7,11 @@ import { dayMs, hourMs } from '../../common/durations.ts'
 import { silentLogger as logger } from '../../common/log.ts'
 import { systemRuntime as runtime, uuidv7 } from '../../common/runtime.ts'
 import { figuresOf } from '../../coordinator/core/percentiles.ts'
+import { within } from '../../coordinator/core/spans.ts'
 import { rollUpNext, turnWeeks } from '../../coordinator/flow/history.ts'
 import { loadSnapshot, openSnapshot } from '../../coordinator/store/backup.ts'
 import type { Sql } from '../../coordinator/store/connection.ts'
+import { readCoverage } from '../../coordinator/store/coverage.ts'
 import { openDatabase } from '../../coordinator/store/database.ts'
 import { readHistograms } from '../../coordinator/store/histograms.ts'
 import { tidyUp } from '../../coordinator/store/housekeeping.ts'
@@ -151,6 +153,19 @@ test('an old week goes once it is rolled up, and the evidence of its incident st
     [],
     [{ 'ok 80': 1, timeout: 1 }],
   ])
+})
+
+test('the time that those tests covered outlasts them, also in a restore', async () => {
+  const target = await freshDatabase()
+  await fresh.admin.begin((from) =>
+    target.admin.begin(async (to) => loadSnapshot(to, await openSnapshot(from))),
+  )
+  const day = { start_ms: daysAgo(100), end_ms: daysAgo(99) }
+  const { covered } = await readCoverage(target.admin, { id, customer_id: id }, day)
+  await target.drop()
+  expect(within(covered, day)).toEqual(
+    [0, 5 * hourMs].map((ms) => ({ start_ms: day.start_ms + ms, end_ms: day.start_ms + ms + 70_000 })),
+  )
 })
 
 test('the program can remove results in no other way', async () => {

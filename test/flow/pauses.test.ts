@@ -8,6 +8,7 @@ import { deleteCustomer, lockCustomer } from '../../coordinator/store/customers.
 import { readJobsToSend } from '../../coordinator/store/probe-link.ts'
 import { startTestApi, type TestApi } from '../support/api.ts'
 import { copyMonitor } from '../support/copy-monitor.ts'
+import { addCoverage } from '../support/coverage.ts'
 import { WatchedMonitor } from '../support/watched-monitor.ts'
 
 let api: TestApi
@@ -83,6 +84,7 @@ test('it ends at its time, once, and a new end keeps its beginning', async () =>
 test('paused time counts neither up nor down', async () => {
   await act('pause')
   await api.admin`update monitor_states set watched_since = now() - interval '3 hours'`
+  await addCoverage(api.admin, monitor.id, Date.now() - 3 * hourMs, Date.now() - hourMs)
   await api.admin`
     update monitors set pause = pause || jsonb_build_object('since_ms', ${Date.now() - hourMs}::int8)
     where id = ${monitor.id}`

@@ -210,6 +210,7 @@ const availability = (nowMs: number): Availability => ({
   maintenance_s: 7200,
   unconfirmed_s: 0,
   unconfirmed_failing_s: 0,
+  unobserved_s: 0,
 })
 
 type MonitorSpec = { index: number; name: string; address: string; decision: Decision; customer?: number }

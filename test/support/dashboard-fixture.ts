@@ -179,7 +179,15 @@ function answer(data: DashboardData, method: string, url: URL, emit: Emit): Answ
   if (under === undefined) return ok(item)
   if (under === 'availability') return ok(data.availability)
   if (under === 'history')
-    return ok({ ...data.availability, ...figuresOf([]), step_s: 60, regions: [], steps: [], gaps: [] })
+    return ok({
+      ...data.availability,
+      ...figuresOf([]),
+      step_s: 60,
+      regions: [],
+      steps: [],
+      gaps: [],
+      untested: [],
+    })
   if (under === 'events') return list(url, data.events[id] ?? [])
   if (under === 'legs') return ok(data.legs[id] ?? noLegs(id))
   if (under === 'responder') return ok(responderGuide(wanted('system') ?? 'postfix'))

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import { gapsOf } from '../../coordinator/core/gaps.ts'
 import { stepsPerDoubling } from '../../coordinator/core/history.ts'
 import { figuresOf } from '../../coordinator/core/percentiles.ts'
+import { merged, type Span, without } from '../../coordinator/core/spans.ts'
 
 test('a percentile of histograms is within 4.5 % of that of the times', () => {
   fc.assert(
@@ -45,14 +46,29 @@ test('each gap has one reason, and the wait for the next test is none', () => {
     maintenance: [span(30, 40)],
     incidents: [{ kind: 'down' as const, every_test_failed: false, ...times }],
     paused: [span(50, 60)],
+    untested: [span(42, 46), span(49, 60), span(97, 99)],
+    exact_since_ms: 90_000,
   }
   const monitor = { created_at: 10_000, period_s: 3, timeout_s: 2 }
   expect(gapsOf(span(0, 100), monitor, past, [span(10, 50), span(62, 70), span(80, 96)])).toEqual([
     { ...span(0, 10), reason: 'not_created' },
     { ...span(10, 20), reason: 'pending' },
     { ...span(30, 40), reason: 'maintenance' },
-    { ...span(40, 50), reason: 'down' },
+    { ...span(40, 49), reason: 'down' },
+    { ...span(49, 50), reason: 'no_tests' },
     { ...span(50, 60), reason: 'paused' },
     { ...span(70, 80), reason: 'no_tests' },
+    { ...span(97, 99), reason: 'no_tests' },
   ])
+})
+
+test('spans without holes hold the moments that are in a span and in no hole', () => {
+  const moment = fc.integer({ min: 0, max: 30 })
+  const spans = fc.array(fc.record({ start_ms: moment, end_ms: moment })).map(merged)
+  const holds = (some: Span[], ms: number) => some.some((span) => span.start_ms <= ms && ms < span.end_ms)
+  fc.assert(
+    fc.property(spans, spans, moment, (whole, holes, ms) => {
+      expect(holds(without(whole, holes), ms)).toBe(holds(whole, ms) && !holds(holes, ms))
+    }),
+  )
 })

@@ -161,3 +161,11 @@ describe('the little line', () => {
   it('leaves out tests that count for nothing', () =>
     expect(sparkline([sampleResult({ outcome: 'blocked', rtt_ms: null })], size).count).toBe(0))
 })
+
+it('draws no line across a time in which nothing was tested', () => {
+  const results = [480, 420, 0].map((s) => sampleResult({ id: `r${s}`, started_at: at(s), sent_at: at(s) }))
+  const series = seriesOf(undefined, results, [])
+  const data = chartData(results, series, 0, false, [{ from: at(350), to: at(0) }])
+  expect(data.columns[0]?.map((ms) => ms !== null)).toEqual([true, true, false, true])
+  expect(data.points).toHaveLength(3)
+})

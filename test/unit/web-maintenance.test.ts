@@ -163,6 +163,7 @@ describe('availability', () => {
     maintenance_s: 0,
     unconfirmed_s: 0,
     unconfirmed_failing_s: 0,
+    unobserved_s: 0,
     ...given,
   })
 

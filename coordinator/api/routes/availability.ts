@@ -19,10 +19,11 @@ const Availability = Type.Object({
   ),
   availability_max: field(Share, 'The largest possible share; null: nothing was observed', 0.999291),
   outages: field(Int, 'How many outages touch the observed time', 1),
-  observed_s: field(Num, 'The observed time: the period without the next four', 2_588_400),
+  observed_s: field(Num, 'The observed time: the period without the next five', 2_588_400),
   pending_s: field(Num, 'Left out: before the first mail came back, also after a change of the target', 0),
   maintenance_s: field(Num, 'Left out: maintenance', 3600),
   paused_s: field(Num, 'Left out: the monitor was paused', 0),
+  unobserved_s: field(Num, 'Left out: no probe has reported a test, as when all were switched off', 0),
   unconfirmed_s: field(Num, 'Left out: too few healthy probes could decide', 0),
   unconfirmed_failing_s: field(
     Num,
@@ -58,14 +59,14 @@ export function registerAvailability(app: ApiServer, context: ApiContext): void 
       return read(context, whose, async (sql) => {
         const monitor = found(await findBareMonitor(sql, whose, request.params.id), 'monitor')
         const period = periodOf(request.query, monitor.now_ms)
-        const { watched_since_ms, incidents, maintenance, pending_again, paused } = await readPast(
+        const { watched_since_ms, incidents, maintenance, pending_again, paused, untested } = await readPast(
           sql,
           monitor,
           period,
         )
         return show(
           period,
-          availability(period, watched_since_ms, incidents, maintenance, pending_again, paused),
+          availability(period, watched_since_ms, incidents, maintenance, pending_again, paused, untested),
         )
       })
     },
@@ -82,6 +83,7 @@ const show = (period: Period, found: Found): Static<typeof Availability> => ({
   pending_s: found.pending_ms / 1000,
   maintenance_s: found.maintenance_ms / 1000,
   paused_s: found.paused_ms / 1000,
+  unobserved_s: found.unobserved_ms / 1000,
   unconfirmed_s: found.unconfirmed_ms / 1000,
   unconfirmed_failing_s: found.unconfirmed_failing_ms / 1000,
   down_min_s: found.down_min_ms / 1000,

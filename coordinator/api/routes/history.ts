@@ -39,6 +39,9 @@ const History = Type.Object({
   gaps: Type.Array(Type.Object({ from, to, reason }), {
     description: 'When the monitor was not simply up, oldest first',
   }),
+  untested: Type.Array(Type.Object({ from, to }), {
+    description: 'When a test was due and none ran, whatever the reason in `gaps`, oldest first',
+  }),
 })
 const HistoryQuery = query({
   ...PeriodQuery.properties,
@@ -75,7 +78,8 @@ export function registerHistory(app: ApiServer, context: ApiContext): void {
       const rows = await readHistograms(sql, monitor, whole, stepMs)
       const byStep = [...Map.groupBy(rows, startOf)].sort(([a], [b]) => a - b)
       const tested = byStep.map(([start_ms]) => ({ start_ms, end_ms: start_ms + stepMs }))
-      const gaps = gapsOf(period, monitor, await readPast(sql, monitor, period), tested)
+      const past = await readPast(sql, monitor, period)
+      const gaps = gapsOf(period, monitor, past, tested)
       return {
         ...showSpan(period),
         step_s: stepMs / 1000,
@@ -83,6 +87,7 @@ export function registerHistory(app: ApiServer, context: ApiContext): void {
         regions: await byRegion(sql, rows),
         steps: byStep.map(([startMs, its]) => ({ from: isoTime(startMs), ...ofAll(its) })),
         gaps: gaps.map((gap) => ({ ...showSpan(gap), reason: gap.reason })),
+        untested: past.untested.map(showSpan),
       }
     })
   })

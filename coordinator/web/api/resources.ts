@@ -306,6 +306,7 @@ export type Availability = {
   pending_s: number
   maintenance_s: number
   paused_s?: number
+  unobserved_s: number
   unconfirmed_s: number
   /** The part of `unconfirmed_s` in which every test failed. */
   unconfirmed_failing_s: number
@@ -392,6 +393,7 @@ export type History = Figures & {
   regions: (Figures & { region: string })[]
   steps: (Figures & { from: string })[]
   gaps: Gap[]
+  untested: { from: string; to: string }[]
 }
 
 export type MonitorPreview = {

@@ -1,5 +1,5 @@
 /** Results as the columns of a chart. Pure: no DOM, no uPlot. */
-import type { Incident, Monitor, Outcome, Probe, Result } from '../api/resources.ts'
+import type { History, Incident, Monitor, Outcome, Probe, Result } from '../api/resources.ts'
 import { resultTimeMs } from '../state/reduce.ts'
 import { timeOf } from '../words/time.ts'
 import { outcomeMark } from '../words/verdicts.ts'
@@ -16,7 +16,7 @@ export type ChartData = {
   times: number[]
   /** One column per series: milliseconds; `null` breaks the line; `undefined` is another vantage's test. */
   columns: (number | null | undefined)[][]
-  /** One point per time. */
+  /** The tests. The other times only break the lines. */
   points: Point[]
 }
 
@@ -82,6 +82,7 @@ export function chartData(
   series: readonly Series[],
   fromMs: number,
   acceptEcho: boolean,
+  untested: History['untested'] = [],
 ): ChartData {
   const places = new Map(series.map(({ probeId, place }) => [probeId, place]))
   const points = results
@@ -97,10 +98,14 @@ export function chartData(
         ms,
       }
     })
+  const breaks = untested
+    .map(({ from, to }) => ({ atS: (timeOf(from) + timeOf(to)) / 2000, place: null, ms: null }))
+    .filter(({ atS }) => atS * 1000 >= fromMs)
+  const rows = [...points, ...breaks].sort((a, b) => a.atS - b.atS)
   return {
-    times: points.map((point) => point.atS),
+    times: rows.map((row) => row.atS),
     columns: series.map(({ place }) =>
-      brokenAtFailures(points.map((point) => (point.place === place ? point.ms : undefined))),
+      brokenAtFailures(rows.map((row) => ((row.place ?? place) === place ? row.ms : undefined))),
     ),
     points,
   }
@@ -148,8 +153,8 @@ export function chartSummary(data: ChartData, series: readonly Series[], windowN
 }
 
 /**
- * A failure breaks the line all the way from the last returned mail to the next. The tests of other vantages
- * stand in between (`undefined`), and uPlot would otherwise draw the line on across them.
+ * A failure or a time without tests breaks the line all the way from the last returned mail to the next. The
+ * tests of other vantages stand in between (`undefined`), and uPlot would otherwise draw across them.
  */
 function brokenAtFailures(column: (number | null | undefined)[]): (number | null | undefined)[] {
   const broken = [...column]

@@ -79,7 +79,7 @@ function stepWords({ steps, gaps, step_s, to }: History, startMs: number): strin
 
 type PlotProps = { history: History; scale: YScale; width: number; x: (ms: number) => number }
 
-function Plot({ history: { steps, gaps, step_s, from, to }, scale, width, x }: PlotProps) {
+function Plot({ history: { steps, gaps, untested, step_s, from, to }, scale, width, x }: PlotProps) {
   const timed = steps.filter(({ p50_ms }) => p50_ms !== null)
   const maxMs = 1.25 * Math.max(10, ...timed.map(({ p99_ms }) => p99_ms ?? 0))
   const minMs =
@@ -87,10 +87,16 @@ function Plot({ history: { steps, gaps, step_s, from, to }, scale, width, x }: P
   const scaled = (ms: number) => (scale === 'log' ? Math.log(Math.max(1, ms / minMs)) : ms)
   const y = (ms: number) => bottom - ((bottom - top) * scaled(ms)) / scaled(maxMs)
   const middle = (step: { from: string }) => x(timeOf(step.from) + step_s * 500)
-  // A line ends where a step has no time. `h0` leaves a dot of one that stands alone.
+  const stepMs = step_s * 1000
+  // By the start of the step whose middle the line would reach across the gap.
+  const broken = new Set(
+    untested.map((gap) => Math.round((timeOf(gap.from) + timeOf(gap.to)) / 2 / stepMs) * stepMs),
+  )
+  // A line also ends where a step has no time. `h0` leaves a dot of one that stands alone.
   const line = (name: keyof typeof lines) =>
     timed.map((step, n) => {
-      const goesOn = timeOf(step.from) - timeOf(timed[n - 1]?.from) === step_s * 1000
+      const startMs = timeOf(step.from)
+      const goesOn = startMs - timeOf(timed[n - 1]?.from) === stepMs && !broken.has(startMs)
       return `${goesOn ? 'L' : 'M'}${middle(step)} ${y(step[name] ?? 0)}h0`
     })
   const ticksS = timeTicks(timeOf(from) / 1000, timeOf(to) / 1000, Math.max(3, width / 100)).filter(

@@ -12,22 +12,23 @@ import { gapMarks } from '../words/history.ts'
 import { amount } from '../words/numbers.ts'
 import { howLong, measured, timeOf } from '../words/time.ts'
 
+export function useHistory(monitor: Monitor, lengthS: number) {
+  const { api, state } = useSession()
+  const now = useNow()
+  return useLoad(
+    () => api.get<History>(`/monitors/${monitor.id}/history?from=${isoTime(now - lengthS * 1000)}`),
+    [lengthS, monitor.decision, monitor.pause?.since, state.loads, Math.floor(now / minuteMs)].join(),
+  )
+}
+
 /** With a `scale` it draws them too. */
 export function MonitorHistory({
-  monitor,
-  lengthS,
+  loading,
   scale,
 }: {
-  monitor: Monitor
-  lengthS: number
+  loading: ReturnType<typeof useHistory>
   scale: YScale | null
 }) {
-  const { api } = useSession()
-  const now = useNow()
-  const loading = useLoad(
-    () => api.get<History>(`/monitors/${monitor.id}/history?from=${isoTime(now - lengthS * 1000)}`),
-    [lengthS, monitor.decision, monitor.pause?.since, Math.floor(now / minuteMs)].join(),
-  )
   return (
     <Loaded of={loading} what="the history">
       {(history) => (

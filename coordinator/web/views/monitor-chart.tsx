@@ -1,7 +1,7 @@
 /** The panel around the chart: it loads the results, and offers a choice of period and scale. */
 
 import { useContext, useMemo, useState } from 'preact/hooks'
-import type { Incident, Monitor, Result } from '../api/resources.ts'
+import type { History, Incident, Monitor, Result } from '../api/resources.ts'
 import {
   chartData,
   chartSummary,
@@ -23,7 +23,7 @@ import { resultsPerMonitorMax, resultTimeMs } from '../state/reduce.ts'
 import { useSession } from '../state/session.tsx'
 import { labels, say } from '../words/kinds.ts'
 import { moment } from '../words/time.ts'
-import { MonitorHistory } from './history.tsx'
+import { MonitorHistory, useHistory } from './history.tsx'
 
 const noResults: readonly Result[] = []
 /** At most ten calls of the API. One is enough for a day of an ordinary monitor. */
@@ -43,20 +43,34 @@ export function MonitorChart({ monitor, incidents }: Props) {
   const isLong = lengthS > testsShownS
   // The table of results needs them also where the chart does not.
   const results = useResults(monitor.id, isLong ? windowFor(monitor.period_s) : lengthS)
+  const history = useHistory(monitor, lengthS)
+  const untested = history[0].state === 'ready' ? history[0].value.untested : undefined
   const tools = <ChartTools lengthS={lengthS} onLength={choose} scale={scale} onScale={setScale} />
   return (
     <Panel key={zone} title={say(labels.durations, monitor.kind)} tools={tools} class="chart-panel">
       {!isLong && (
-        <Tests monitor={monitor} incidents={incidents} lengthS={lengthS} scale={scale} of={results} />
+        <Tests
+          monitor={monitor}
+          incidents={incidents}
+          lengthS={lengthS}
+          scale={scale}
+          untested={untested}
+          of={results}
+        />
       )}
-      <MonitorHistory monitor={monitor} lengthS={lengthS} scale={isLong ? scale : null} />
+      <MonitorHistory loading={history} scale={isLong ? scale : null} />
     </Panel>
   )
 }
 
-type TestsProps = Props & { lengthS: number; scale: YScale; of: ReturnType<typeof useResults> }
+type TestsProps = Props & {
+  lengthS: number
+  scale: YScale
+  untested: History['untested'] | undefined
+  of: ReturnType<typeof useResults>
+}
 
-function Tests({ monitor, incidents, lengthS, scale, of: [loading, reload] }: TestsProps) {
+function Tests({ monitor, incidents, lengthS, scale, untested, of: [loading, reload] }: TestsProps) {
   const { state } = useSession()
   const theme = useContext(ThemeContext)
   const now = useNow()
@@ -71,8 +85,8 @@ function Tests({ monitor, incidents, lengthS, scale, of: [loading, reload] }: Te
     [monitor.verdicts, results, state.probes],
   )
   const data = useMemo(
-    () => chartData(results, series, fromMs, monitor.accept_echo),
-    [results, series, fromMs, monitor.accept_echo],
+    () => chartData(results, series, fromMs, monitor.accept_echo, untested),
+    [results, series, fromMs, monitor.accept_echo, untested],
   )
   const limits = useMemo(
     () => [

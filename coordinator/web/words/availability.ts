@@ -30,7 +30,8 @@ export function availabilityWords(found: Availability): AvailabilityWords {
   const days = Math.round((timeOf(found.to) - timeOf(found.from)) / (24 * hourMs))
   const asked = days === 1 ? 'in the last day' : `in the last ${days} days`
   const observed = `in the ${formatDuration(observed_s * 1000)}`
-  const judged = found.unconfirmed_s * 1000 > hourMs ? `${observed} that could be judged` : asked
+  const unjudgedS = found.unconfirmed_s + found.unobserved_s
+  const judged = unjudgedS * 1000 > hourMs ? `${observed} that could be judged` : asked
   const period = pending_s * 1000 > hourMs ? `${observed} observed so far` : judged
   const counted = outages === 0 ? 'no outage' : outages === 1 ? '1 outage' : `${outages} outages`
   const text = `${percent(availability_min, availability_max)} available ${period}, ${counted}`
@@ -45,12 +46,14 @@ export function availabilityWords(found: Availability): AvailabilityWords {
 function leftOutWords({
   maintenance_s,
   paused_s = 0,
+  unobserved_s,
   unconfirmed_s,
   unconfirmed_failing_s,
 }: Availability): string | null {
   const parts: [number, string][] = [
     [maintenance_s, 'of maintenance'],
     [paused_s, 'of pause'],
+    [unobserved_s, 'in which no probe reported'],
     [unconfirmed_s - unconfirmed_failing_s, 'that could not be judged'],
   ]
   const told = parts
