@@ -27,8 +27,8 @@ export const commitMutants: Mutant[] = [
   {
     name: 'judged-twice-at-once',
     file: 'coordinator/store/judging.ts',
-    find: 'where judge_at <= now() order by judge_at limit 1 for update skip locked',
-    replace: 'where judge_at <= now() order by judge_at limit 1',
+    find: 'order by judge_at limit 1 for update skip locked',
+    replace: 'order by judge_at limit 1',
     why: 'Whoever judges a monitor holds it.',
     caughtBy: {
       file: 'test/flow/store-contract.test.ts',
