@@ -139,9 +139,34 @@ describe('services', () => {
     }
   })
 
+  test('logins that fail briefly alert nobody, and those that keep failing do until "Test now"', async () => {
+    const target = accountTarget('imap', 'unsteady', sites.hostname('accounts'), password)
+    const settings = { kind: 'imap' as const, target, hard_confirm_s: 20 }
+    const watched = await mailscout.watchService('imap-unsteady', sites.mailHost, settings)
+    const testNow = () => mailscout.api.post(`/v1/monitors/${watched.id}/test`, {})
+    await watched.awaitUp()
+    sites.setPassword('unsteady', changedPassword)
+    await watched.until('failed logins from two locations', 60_000, async () => {
+      const failed = (await watched.results()).filter(({ outcome }) => outcome === 'auth')
+      return new Set(failed.map(({ region }) => region)).size >= 2
+    })
+    sites.setPassword('unsteady', password)
+    await watched.awaitDecision('up', 60_000)
+    assert.deepEqual([await watched.incidents(), watched.sms()], [[], []])
+
+    sites.setPassword('unsteady', changedPassword)
+    const [alert] = await watched.awaitSms(1, (await watched.monitor()).detection_bound_s * 1000)
+    assert.match(alert?.text ?? '', /^DOWN imap-unsteady .*login fails/)
+    sites.setPassword('unsteady', password)
+    await testNow()
+    const [, recovery] = await watched.awaitSms(2, recoveryWithinMs)
+    assert.match(recovery?.text ?? '', /^UP imap-unsteady /)
+    await mailscout.unwatch(watched)
+  })
+
   test('well again: one all-clear each', async () => {
     await sites.recover()
-    // A refused password is not tried again, but a new one is.
+    // A rejected password is tried again only after 30 minutes, but a new one at once.
     for (const service of services) {
       const target = accountTarget(service, 'locked', sites.hostname('accounts'), changedPassword)
       await mailscout.api.patch(`/v1/monitors/${monitorOf(`${service}-locked`).id}`, { target })

@@ -1,4 +1,4 @@
-/** Relays with demands, and a server that asks a block list: none of it is an outage, and nobody is woken. */
+/** Relays with demands, and a server that asks a blocklist: no outage, unless it rejects every location. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -40,7 +40,7 @@ describe('strict mail systems', { concurrency: true }, () => {
     await watched.awaitUp()
   })
 
-  test('a block list that refuses two of three regions wakes nobody, and a notice for each says what to do', async () => {
+  test('a blocklist that rejects two of three locations gives two warnings, and DOWN only with the third', async () => {
     const user = 'listed'
     const watched = await mailscout.watch(user)
     await watched.awaitUp()
@@ -58,5 +58,13 @@ describe('strict mail systems', { concurrency: true }, () => {
     }
     await never('an SMS', () => watched.sms().length > 0, calmMs)
     assert.deepEqual([await watched.incidents(), lab.sms.received(operatorPhone)], [[], []])
+
+    // Later the last location is rejected too, in words that blame its address.
+    lab.customer.refuse('554 5.7.1 Your address is on a blocklist', user)
+    const [alert] = await watched.awaitSms(1, (await watched.monitor()).detection_bound_s * 1000)
+    assert.match(alert?.text ?? '', /^DOWN listed .*all our locations are rejected/)
+    lab.customer.accept(user)
+    const [, recovery] = await watched.awaitSms(2, 90_000)
+    assert.match(recovery?.text ?? '', /^UP listed /)
   })
 })

@@ -30,8 +30,11 @@ export const ports = { smtp: 587, imap: 143, pop3: 110 } as const
 export type Service = keyof typeof ports
 export const services = Object.keys(ports) as Service[]
 
-/** `locked`: the password is changed · `full`: of mail · `late`: lets people wait at the login, always. */
-const accounts = ['locked', 'full', 'late'] as const
+/**
+ * `locked`: the password is changed · `full`: of mail · `late`: lets people wait at the login, always ·
+ * `unsteady`: a case changes its password.
+ */
+const accounts = ['locked', 'full', 'late', 'unsteady'] as const
 export type Account = (typeof accounts)[number]
 export const password = 'ask-how-you-are'
 export const changedPassword = 'ask-me-something-else'
@@ -124,6 +127,10 @@ export class MailServices {
       misnamed: { certificateFile: this.mailHost.certificateFile },
       plain: { withoutTls: true },
     })
+  }
+
+  setPassword(user: Account, text: string): void {
+    this.#dovecot.setPassword(user, text)
   }
 
   /** Every trouble ends. The changed password stays. */
