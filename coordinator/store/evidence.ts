@@ -61,10 +61,19 @@ export async function loadEvidence(
     ? await loadPasses(sql, monitor, probeIds)
     : new Map<string, number>()
   const vantages = rows.map(
-    ({ asn, return_domain, counts_by_customer: counts, inbox_ok: _, ...row }): VantageEvidence => ({
+    ({
+      asn,
+      return_domain,
+      counts_by_customer: counts,
+      rejected_by,
+      inbox_ok: _,
+      ...row
+    }): VantageEvidence => ({
       ...row,
       contradicted: countFor(monitor.customer_id, row.contradicted, counts.contradicted),
-      rejected_by: countFor(monitor.customer_id, row.rejected_by, counts.rejected_by),
+      ...(rejected_by > 0
+        ? { rejected_by: countFor(monitor.customer_id, rejected_by, counts.rejected_by) }
+        : {}),
       domain: { region: row.region, asn, return_domain },
       tests: testsOf(row.probe_id),
       overdue: overdue

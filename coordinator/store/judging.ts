@@ -1,6 +1,7 @@
 /** Claiming a monitor for a judgement and saving the outcome. Its state stays locked until the commit. */
 import type { JobCause } from '../../common/wire/assignment.ts'
 import type { MonitorRules, MonitorState } from '../core/judgement/evidence.ts'
+import { lateNewsMs } from '../core/judgement/past-outage.ts'
 import { type MonitorSettings, settingsOf } from '../monitor-settings.ts'
 import { type Due, earliestDue } from './clock.ts'
 import type { Sql } from './connection.ts'
@@ -60,7 +61,10 @@ async function readMonitor(sql: Sql, customerId: string, monitorId: string): Pro
   const [row] = await sql<(MonitorSettings & Omit<ClaimedMonitor, 'rules'>)[]>`
     select s.customer_id, s.monitor_id, ${targetDomain(sql)} as target_domain,
       ${servicePort(sql, sql`m.kind`, sql`m.target`)} as port, m.target_generation, s.state,
-      s.incident_id, s.late_since as late_since_ms, s.returned_late, clock_timestamp() as now_ms,
+      s.incident_id, s.returned_late, clock_timestamp() as now_ms,
+      -- Results that waited for their evaluation are as late as those that waited for a coordinator.
+      least(s.late_since, case when s.judge_at < now() - ${lateNewsMs} * interval '1 millisecond'
+        then s.judge_at - m.timeout_s * interval '1 second' end) as late_since_ms,
       ${settingColumns(sql)}
     from monitor_states s
     join monitors m on m.customer_id = s.customer_id and m.id = s.monitor_id
@@ -86,7 +90,7 @@ export async function saveJudgement(
       incident_id = ${saved.incidentId}, quiet = ${saved.quiet},
       awaiting_proof = ${saved.awaitingProof}::uuid[], judge_at = ${saved.judgeAtMs}, judged_at = now(),
       blocked = ${Object.keys(saved.state.blocked)}::uuid[], returned_late = false,
-      late_since = case when ${saved.state.late !== null}::boolean then late_since end,
+      late_since = ${saved.state.late === null ? null : monitor.late_since_ms},
       watched_since = coalesce(watched_since, case when ${saved.state.watched}::boolean then now() end)
     where customer_id = ${monitor.customer_id} and monitor_id = ${monitor.monitor_id}`
   if (saved.state.watched && !monitor.state.watched)

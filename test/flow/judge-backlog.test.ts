@@ -20,7 +20,7 @@ const settings = { period_s: 60, timeout_s: 30, slow_s: 10, open_period_s: 60 }
 async function afterBacklog(
   minutes: number,
   outages: [number, number][],
-  { evaluateEachBatch = false } = {},
+  { evaluateEachBatch = false, wasStalled = false } = {},
 ): Promise<number[][]> {
   const monitor = await WatchedMonitor.create(own, { settings })
   const resultsOf = (phaseS: number) =>
@@ -35,6 +35,10 @@ async function afterBacklog(
       if (evaluateEachBatch) await monitor.judge()
     }
   }
+  if (wasStalled)
+    await own.admin`
+      update monitor_states set late_since = null, judge_at = ${monitor.startMs - minutes * 60_000}
+      where monitor_id = ${monitor.id}`
   await monitor.judge()
   const minuteOf = (atMs: unknown) => Math.floor((Number(atMs) - monitor.startMs) / 60_000 + minutes)
   expect((await monitor.state()).decision).toBe('up')
@@ -61,4 +65,8 @@ test.each([false, true])(
 
 test('rejections that did not last are none', async () => {
   expect(await afterBacklog(150, [[10, 12]])).toEqual([])
+})
+
+test('results that arrived in time are evaluated whole too, if the evaluation was stalled', async () => {
+  expect(await afterBacklog(150, [[10, 41]], { wasStalled: true })).toEqual([[10, 41]])
 })

@@ -27,7 +27,7 @@ import { isPass, mayFail, type TestFact, verdictOf } from './verdict.ts'
 import { type CastVote, isStale, plannedOf, tallyVotes, viewOf, votesSince } from './votes.ts'
 
 /** A result that is reported this long after its test ended is late news: it tells of the past. */
-const lateNewsMs = 60_000
+export const lateNewsMs = 60_000
 
 export const isLateNews = (finishedMs: number, nowMs: number): boolean => finishedMs < nowMs - lateNewsMs
 
