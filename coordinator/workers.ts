@@ -9,6 +9,7 @@ import { reviewFleet } from './flow/fleet.ts'
 import { rollUpNext, turnWeeks } from './flow/history.ts'
 import { judgeNext } from './flow/judge.ts'
 import { resumeNext } from './flow/pause.ts'
+import { alertOfRejectedProbes } from './flow/rejected-probes.ts'
 import { type SendContext, sendNextPage } from './flow/send-pages.ts'
 import { reviewSmsAllowances } from './flow/sms-allowance.ts'
 import { surveyNext } from './flow/surveys.ts'
@@ -139,6 +140,7 @@ function startReviews(context: WorkContext): Stop {
   const stops = [
     every(reviewMs, 'reviewing assignments', () => reviewAssignments(context)),
     every(reviewMs, 'reviewing the fleet', () => reviewFleet(context)),
+    every(reviewMs, 'alerting of rejected probes', () => alertOfRejectedProbes(context)),
     every(reviewMs, 'counting SMS', () => reviewSmsAllowances(context)),
     every(tidyMs, 'turning the weeks of results', () => turnWeeks(context, context.retentionDays)),
     every(tidyMs, 'tidying up', async () =>

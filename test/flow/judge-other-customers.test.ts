@@ -1,6 +1,9 @@
 /** What other customers' monitors may say about a probe, and what they may not. */
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { systemRuntime } from '../../common/runtime.ts'
 import { reviewFleet } from '../../coordinator/flow/fleet.ts'
+import { alertOfRejectedProbes } from '../../coordinator/flow/rejected-probes.ts'
+import { createGateways } from '../../coordinator/gateways/config.ts'
 import type { MonitorSettings } from '../../coordinator/monitor-settings.ts'
 import { startTestApi, type TestApi } from '../support/api.ts'
 import { type Told, WatchedMonitor } from '../support/watched-monitor.ts'
@@ -112,6 +115,13 @@ test('the operator is told of a probe that many systems reject, until they accep
     status: 'failing',
     finding: expect.stringMatching(/^3 mail systems reject eu /),
   })
+  const sent: string[] = []
+  const gateways = createGateways([{ kind: 'console', name: 'console' }], {
+    runtime: systemRuntime,
+    write: (text) => sent.push(text),
+  })
+  for (const _ of ['first', 'again']) await alertOfRejectedProbes({ ...monitor.context, gateways })
+  expect(sent).toEqual([expect.stringMatching(/PROBE REJECTED eu .*3 mail systems reject its mail/)])
   for (const other of rejecting) await tell(other, 'eu', { outcome: 'ok', agoS: 10 })
   await reviewFleet(monitor.context)
   expect(await readinessOf('rejected_probes')).toMatchObject({ status: 'ok' })
