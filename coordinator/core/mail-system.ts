@@ -1,6 +1,9 @@
 /**
  * Monitors of one mail system belong together. While somebody has been paged about one of them and nobody has
- * acknowledged it, the pages of that incident speak for the others too.
+ * acknowledged it, the pages of that incident speak for the others that failed with it.
+ *
+ * One fact decides both what an SMS says and what may join: whether a monitor has passed a test since the
+ * outage began. Only then is it reported as healthy, and then its failure is news.
  */
 import { hourMs } from '../../common/durations.ts'
 import type { Kind } from '../../common/wire/assignment.ts'
@@ -12,6 +15,8 @@ export type Member = {
   kind: Kind
   escalation_policy_id: string | null
   decision: Decision
+  /** When its newest test that passed began; null: none did in the last two days. */
+  passed_ms: number | null
   /** Its open incident. */
   incident: {
     id: string
@@ -20,13 +25,30 @@ export type Member = {
     acknowledged: boolean
     /** Mail is back, and only the all-clear waits. */
     returns: boolean
-    /** When its escalation last paged somebody; null: it has paged nobody. */
+    flapping: boolean
+    /** When its first failing test began. */
+    since_ms: number
+    /** When it was confirmed; null: it is unconfirmed. */
+    down_ms: number | null
+    /** When its escalation first and last paged somebody; null: it has paged nobody. */
+    first_paged_ms: number | null
     paged_ms: number | null
   } | null
 }
 
 /** Whoever was paged longer ago may take no notice any more. */
 const pageAgeMsMax = hourMs
+
+/** The services of a server that shuts down stop one after the other, and the clocks of probes differ. */
+const shutdownMs = 60_000
+
+type Outage = NonNullable<Member['incident']>
+
+/** With short intervals an outage is confirmed within that minute. Then half of the time is left out. */
+function hasPassedDuring({ passed_ms }: Member, { since_ms, down_ms }: Outage): boolean {
+  if (passed_ms === null || down_ms === null) return false
+  return passed_ms > since_ms + Math.min(shutdownMs, (down_ms - since_ms) / 2)
+}
 
 /**
  * The incidents that may speak for a new one of this monitor, the last paged first. Only one with the same
@@ -39,17 +61,23 @@ export function leadersFor(
 ): { monitor_id: string; incident_id: string; code: string }[] {
   const own = members.find(({ monitor_id }) => monitor_id === monitorId)
   if (own === undefined || own.escalation_policy_id === null) return []
-  return members
-    .flatMap(({ monitor_id, escalation_policy_id, incident }) => {
-      if (monitor_id === monitorId || escalation_policy_id !== own.escalation_policy_id) return []
-      if (incident === null || incident.kind !== 'down' || incident.acknowledged || incident.returns)
-        return []
-      const { id: incident_id, code, paged_ms } = incident
-      return paged_ms === null || paged_ms <= nowMs - pageAgeMsMax
-        ? []
-        : [{ monitor_id, incident_id, code, paged_ms }]
-    })
+  const paged = members.flatMap(({ monitor_id, escalation_policy_id, incident }) => {
+    if (monitor_id === monitorId || incident?.kind !== 'down') return []
+    const { paged_ms } = incident
+    const isRecent = paged_ms !== null && paged_ms > nowMs - pageAgeMsMax
+    return isRecent ? [{ ...incident, monitor_id, escalation_policy_id, paged_ms }] : []
+  })
+  // Everything passes between the outages of a flapping server, and each of them must not alert for all.
+  const mayBeReportedWell = paged.some((other) => !other.flapping && hasPassedDuring(own, other))
+  const downMs = own.incident?.down_ms ?? nowMs
+  const speaksForOwn = (other: Outage): boolean =>
+    // Its first SMS listed this monitor as down already.
+    (other.first_paged_ms ?? 0) > downMs || !(mayBeReportedWell || hasPassedDuring(own, other))
+  return paged
+    .filter((other) => other.escalation_policy_id === own.escalation_policy_id)
+    .filter((other) => !other.acknowledged && !other.returns && speaksForOwn(other))
     .toSorted((a, b) => b.paged_ms - a.paged_ms)
+    .map(({ monitor_id, id, code, paged_ms }) => ({ monitor_id, incident_id: id, code, paged_ms }))
 }
 
 /**
@@ -80,7 +108,9 @@ export function systemFacts(
     [own, ...others].filter(({ kind }) => kind === part.kind).length === 1
       ? kindName(part.kind)
       : nameWithin(name, part.name)
-  const standing = (wanted: Standing) => others.filter((member) => standingOf(member) === wanted).map(partOf)
+  const outages = members.flatMap(({ incident }) => (incident?.kind === 'down' ? [incident] : []))
+  const standing = (wanted: Standing) =>
+    others.filter((member) => standingOf(member, outages) === wanted).map(partOf)
   return {
     name,
     part: partOf(own),
@@ -94,9 +124,11 @@ export const kindName = (kind: string): string => kindNames[kind] ?? kind.toUppe
 type Standing = keyof SystemFacts['others']
 
 /** Null: it has never been well, so nothing can be said of it. */
-function standingOf({ decision, incident }: Pick<Member, 'decision' | 'incident'>): Standing | null {
+function standingOf(member: Member, outages: readonly Outage[]): Standing | null {
+  const { decision, incident } = member
   if (incident?.kind === 'down') return incident.returns ? 'unclear' : 'down'
   if (decision === 'pending') return null
+  if (!outages.every((outage) => hasPassedDuring(member, outage))) return 'unclear'
   // Down without an incident: it ends at this moment.
   return decision === 'up' || decision === 'slow' || decision === 'down' ? 'well' : 'unclear'
 }

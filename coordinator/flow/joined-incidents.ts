@@ -2,6 +2,7 @@
  * One outage of several monitors of a mail system makes one page (core/mail-system.ts):
  *
  *   another incident has paged, and nobody has acknowledged it ─► this one joins it, and pages nobody
+ *   this monitor has passed a test since that outage began ─► it pages by itself
  *   that one ends ─► this one is tested at once ─► it pages by itself if it still fails after a minute
  */
 import { jobStartMsMax } from '../../common/limits.ts'

@@ -1,24 +1,35 @@
 /** Incidents of one mail system for which the pages of another one speak (core/mail-system.ts). */
 import type { Member } from '../core/mail-system.ts'
-import type { Sql } from './connection.ts'
+import { clockLacks } from './clock.ts'
+import type { Part, Sql } from './connection.ts'
+import { isPassed } from './results.ts'
 
 type IncidentKey = { customer_id: string; id: string }
 
 /** The monitors of the system that are not paused, by name. */
 export async function readMembers(sql: Sql, customerId: string, systemId: string): Promise<Member[]> {
+  const ms = (time: Part) => sql`floor(extract(epoch from ${time}) * 1000)`
   return sql<Member[]>`
     select m.id as monitor_id, m.name, m.kind, m.escalation_policy_id, s.decision,
+      (select max(newest.at) from probes p cross join lateral (
+        select r.started_at + ${clockLacks(sql, 'r')} as at from results r
+        where r.customer_id = m.customer_id and r.monitor_id = m.id and r.probe_id = p.id
+          and r.started_at > now() - interval '2 days'
+          and (${isPassed(sql, 'r')} or (m.accept_echo and r.outcome = 'echo'))
+        order by r.started_at desc limit 1) newest) as passed_ms,
       case when i.id is not null then jsonb_build_object('id', i.id, 'code', i.code, 'kind', i.kind,
         'acknowledged', i.acknowledged_at is not null,
         'returns', s.state #>> '{incident,well_since_ms}' is not null,
-        'paged_ms', (
-          select floor(extract(epoch from max(p.created_at)) * 1000) from pages p
-          where p.customer_id = i.customer_id and p.incident_id = i.id and p.kind = 'down'
-            and p.state not in ('cancelled', 'failed'))) end as incident
+        'flapping', i.flapping, 'since_ms', ${ms(sql`i.since_at`)}, 'down_ms', ${ms(sql`i.down_at`)},
+        'first_paged_ms', ${ms(sql`paged.first_at`)}, 'paged_ms', ${ms(sql`paged.last_at`)}) end as incident
     from monitors m
     join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
     left join incidents i
       on i.customer_id = m.customer_id and i.monitor_id = m.id and i.resolved_at is null
+    cross join lateral (
+      select min(p.created_at) as first_at, max(p.created_at) as last_at from pages p
+      where p.customer_id = i.customer_id and p.incident_id = i.id and p.kind = 'down'
+        and p.state not in ('cancelled', 'failed')) paged
     where m.customer_id = ${customerId} and m.mail_system_id = ${systemId} and m.deleted_at is null
       and m.pause is null
     order by m.name, m.id`

@@ -68,6 +68,18 @@ async function fail(monitor: WatchedMonitor): Promise<string> {
   return id
 }
 
+/** A test that began `agoS` before the story passes. The outages of the story began 20 minutes before it. */
+async function pass(monitor: WatchedMonitor, agoS = 900): Promise<void> {
+  await monitor.report('ap', [{ outcome: 'ok', agoS, cause: 'open' }])
+  await monitor.judge()
+}
+
+/** An outage that begins now, after all that has happened so far. */
+async function failLater(monitor: WatchedMonitor): Promise<void> {
+  await monitor.goDownAgain()
+  await work(monitor)
+}
+
 async function recover(monitor: WatchedMonitor): Promise<void> {
   await monitor.recover()
   await work(monitor)
@@ -101,7 +113,7 @@ describe('an outage of several monitors of one mail system', () => {
     await fail(smtp)
     expect(sent).toEqual([
       expect.stringMatching(
-        /^DOWN Acme mail since \d\d:\d\d UTC \d+ \w+: SMTP: mail accepted, not back in 10 min; IMAP, POP3, flow well/,
+        /^DOWN Acme mail since \d\d:\d\d UTC \d+ \w+: SMTP: mail accepted, not back in 10 min; IMAP, POP3, flow unclear/,
       ),
     ])
     for (const monitor of others) {
@@ -129,7 +141,7 @@ describe('an outage of several monitors of one mail system', () => {
     await fail(imap)
     await smtp.passTime(300)
     await work(smtp)
-    expect(sent).toEqual([expect.stringContaining('; IMAP well'), expect.stringContaining('; IMAP down')])
+    expect(sent).toEqual([expect.stringContaining('; IMAP unclear'), expect.stringContaining('; IMAP down')])
   })
 
   test('is over with one SMS where all come back within a minute', async () => {
@@ -150,6 +162,58 @@ describe('an outage of several monitors of one mail system', () => {
   })
 })
 
+describe('what an SMS has reported as healthy', () => {
+  test('gets its own alert when it fails', async () => {
+    const [smtp, imap] = await two()
+    await pass(imap)
+    await fail(smtp)
+    expect(sent).toEqual([expect.stringContaining('; IMAP well')])
+    await failLater(imap)
+    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'DOWN Acme mail: IMAP'])
+    expect(await imap.events()).not.toContain('joined')
+  })
+
+  test('gets it also if a later step reported it', async () => {
+    const [smtp, imap] = await two({ steps: [{ after_s: 0 }, { after_s: 300 }] })
+    await fail(smtp)
+    await pass(imap)
+    await smtp.passTime(300)
+    await work(smtp)
+    expect(sent).toEqual([expect.stringContaining('; IMAP unclear'), expect.stringContaining('; IMAP well')])
+    await failLater(imap)
+    expect(told().at(-1)).toBe('DOWN Acme mail: IMAP')
+  })
+
+  test('gets it also if its own recovery SMS reported it', async () => {
+    const [smtp, imap] = await two({ steps: [{ after_s: 0 }, { after_s: 300 }] })
+    await fail(smtp)
+    await fail(imap)
+    await smtp.passTime(300)
+    await work(smtp)
+    await recover(imap)
+    expect(told().at(-1)).toBe('UP Acme mail IMAP')
+    await failLater(imap)
+    expect(sent.at(-1)).toMatch(/^(DOWN|UNSTABLE) Acme mail .*: IMAP: /)
+  })
+
+  test('gets it also if another one that was reported healthy has just alerted', async () => {
+    const [smtp, imap, pop3] = await four()
+    for (const monitor of [imap, pop3]) await pass(monitor)
+    await haveIt(smtp, await fail(smtp))
+    for (const monitor of [imap, pop3]) await failLater(monitor)
+    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'DOWN Acme mail: IMAP', 'DOWN Acme mail: POP3'])
+  })
+
+  test('is not what last passed in the moments in which the server went down', async () => {
+    const [smtp, imap] = await two()
+    await pass(imap, 1220)
+    await fail(smtp)
+    await failLater(imap)
+    expect(sent).toEqual([expect.stringContaining('; IMAP unclear')])
+    expect(await imap.events()).toEqual(['opened', 'joined'])
+  })
+})
+
 describe('somebody who has acknowledged', () => {
   test('has taken on what had joined by then, and gets a new SMS for what fails later', async () => {
     const [smtp, imap, pop3] = await four()
@@ -159,7 +223,7 @@ describe('somebody who has acknowledged', () => {
     expect(await imap.incidents()).toMatchObject([{ acknowledged_by: 'Alice' }])
     await fail(pop3)
     expect(told()).toEqual(['DOWN Acme mail: SMTP', 'DOWN Acme mail: POP3'])
-    expect(sent[1]).toContain('; IMAP, SMTP down; flow well')
+    expect(sent[1]).toContain('; IMAP, SMTP down; flow unclear')
   })
 
   test('hears once that all of it is back', async () => {

@@ -13,21 +13,32 @@ const member = (kind: Member['kind'], changes: Partial<Member> = {}): Member => 
   kind,
   escalation_policy_id: 'night',
   decision: 'up',
+  passed_ms: nowMs - 2 * minuteMs,
   incident: null,
   ...changes,
 })
 const failing = (kind: Member['kind'], changes: Partial<NonNullable<Member['incident']>> = {}): Member =>
   member(kind, {
     decision: 'down',
+    passed_ms: nowMs - 20 * minuteMs,
     incident: {
       ...{ id: `${kind} outage`, code: 'K7QX', kind: 'down', acknowledged: false, returns: false },
+      flapping: false,
+      since_ms: nowMs - 10 * minuteMs,
+      down_ms: nowMs - 6 * minuteMs,
+      first_paged_ms: nowMs - 6 * minuteMs,
       paged_ms: nowMs - minuteMs,
       ...changes,
     },
   })
 
 describe('an incident joins', () => {
-  const leaders = (other: Member, own = member('imap')) =>
+  /** It has just gone down, and last passed this long ago. The others began to fail ten minutes ago. */
+  const imap = (passedS = 1200): Member => ({
+    ...failing('imap', { down_ms: nowMs, first_paged_ms: null, paged_ms: null }),
+    passed_ms: nowMs - passedS * 1000,
+  })
+  const leaders = (other: Member, own = imap()) =>
     leadersFor('imap', [own, other], nowMs).map(({ incident_id }) => incident_id)
 
   test('one of the same mail system that has paged', () => {
@@ -35,8 +46,25 @@ describe('an incident joins', () => {
   })
 
   test('the one that paged last', () => {
-    const members = [member('imap'), failing('smtp', { paged_ms: nowMs - 5 * minuteMs }), failing('pop3')]
+    const members = [imap(), failing('smtp', { paged_ms: nowMs - 5 * minuteMs }), failing('pop3')]
     expect(leadersFor('imap', members, nowMs).map(({ monitor_id }) => monitor_id)).toEqual(['pop3', 'smtp'])
+  })
+
+  test('one in whose first minute it still passed, as a server that shuts down does', () => {
+    expect(leaders(failing('smtp'), imap(550))).toEqual(['smtp outage'])
+  })
+
+  test('one whose first SMS has listed it as down', () => {
+    expect(leaders(failing('smtp', { first_paged_ms: nowMs + 1 }), imap(500))).toEqual(['smtp outage'])
+  })
+
+  test.each([
+    [false, []],
+    [true, ['pop3']],
+  ])('a newer one after it has passed during an older one, only if that is flapping: %s', (flapping, ids) => {
+    const newer = failing('pop3', { since_ms: nowMs - 4 * minuteMs, down_ms: nowMs - minuteMs })
+    const members = [imap(500), failing('smtp', { flapping }), newer]
+    expect(leadersFor('imap', members, nowMs).map(({ monitor_id }) => monitor_id)).toEqual(ids)
   })
 
   test.each<[string, Member, Member?]>([
@@ -50,8 +78,9 @@ describe('an incident joins', () => {
     [
       'where neither has a policy',
       { ...failing('smtp'), escalation_policy_id: null },
-      member('imap', { escalation_policy_id: null }),
+      { ...imap(), escalation_policy_id: null },
     ],
+    ['during which it has passed a test', failing('smtp'), imap(500)],
   ])('none %s', (_, other, own) => {
     expect(leaders(other, own)).toEqual([])
   })
@@ -79,6 +108,11 @@ describe('an SMS about a monitor of a mail system', () => {
     )
   })
 
+  test('calls nothing well that has not passed a test since the outage began', () => {
+    const system = among(member('imap', { passed_ms: nowMs - 11 * minuteMs }), member('pop3'))
+    expect(downText({ ...facts, system })).toContain('; IMAP unclear; POP3 well')
+  })
+
   test('says nothing of what has never been well', () => {
     const text = downText({ ...facts, system: among(member('imap', { decision: 'pending' })) })
     expect(text).toContain(': SMTP: no connection to mx.acme.example. Agreed')
@@ -98,7 +132,9 @@ describe('an SMS about a monitor of a mail system', () => {
   })
 
   test('gives the all-clear for the mail system only if all of it is well', () => {
-    expect(resolvedText({ ...facts, system: among(member('imap')) })).toBe(
+    const untested = member('imap', { passed_ms: null })
+    const system = systemFacts('Acme mail', member('smtp'), [member('smtp'), untested])
+    expect(resolvedText({ ...facts, system })).toBe(
       'UP Acme mail since 03:40 UTC 24 Nov, after 28 min. Code K7QX',
     )
     expect(resolvedText({ ...facts, system: among(failing('imap'), member('pop3')) })).toBe(
