@@ -68,6 +68,7 @@ beforeAll(async () => {
   await (await openDatabase({ ...options, migrations: directory.path })).close()
   directory.remove()
   await addMonitor(old.admin)
+  await old.admin`update monitors set generation = 2`
   await addTest(old.admin, daysAgo(2), 1023, first)
   await addTest(old.admin, daysAgo(2) + 1, 1023, idAt(daysAgo(-4000)))
   await addTest(old.admin, daysAgo(2) + hourMs, null)
@@ -107,6 +108,12 @@ test('its results are rolled up, and again after one that comes late', async () 
   await rollUp(upgraded)
   expect(await rollups(upgraded, 'hour')).toEqual([{ 'ok 80': 2 }, { timeout: 1, 'ok 88': 1 }])
   expect(await rollups(upgraded, 'day')).toEqual([{ 'ok 80': 2, 'ok 88': 1, timeout: 1 }])
+})
+
+test('its monitor was changed at some time, so the interval of today makes no gap between them', async () => {
+  const period = { start_ms: daysAgo(2), end_ms: daysAgo(1) }
+  const { covered } = await readCoverage(upgraded.database.system, { id, customer_id: id }, period)
+  expect(within(covered, period)).toEqual([period])
 })
 
 test('only a new installation drops results unasked', async () => {
