@@ -8,9 +8,9 @@ import { silentLogger as logger } from '../common/log.ts'
 import type { Runtime } from '../common/runtime.ts'
 import type { CoordinatorConfig } from './config.ts'
 import type { Readiness } from './core/readiness/readiness.ts'
-import { asAdministrator } from './store/database.ts'
+import { asAdministrator } from './store/db/database.ts'
+import { examineDatabase } from './store/db/examine.ts'
 import { runningConnection } from './store/embedded/embedded.ts'
-import { examineDatabase } from './store/examine.ts'
 
 export async function examineCoordinator(config: CoordinatorConfig, runtime: Runtime): Promise<Finding[]> {
   const { dataDir, host, port, publicUrl } = config

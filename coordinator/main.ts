@@ -11,7 +11,7 @@ import { type CoordinatorOptions, type RunningCoordinator, startCoordinator } fr
 import { readCommand } from './commands.ts'
 import { readCoordinatorConfig } from './config.ts'
 import { outageInOneLine } from './outage-log.ts'
-import { isUnheardFault } from './store/faults.ts'
+import { isUnheardFault } from './store/db/faults.ts'
 
 /** Whoever waits for us to stop is given up on after this. */
 const stopMsMax = 20_000

@@ -2,8 +2,8 @@
 import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client'
 import type { Readiness } from './core/readiness/readiness.ts'
 import type { Hub } from './hub/server.ts'
-import { type Backlog, readBacklog } from './store/backlog.ts'
-import type { Database } from './store/database.ts'
+import type { Database } from './store/db/database.ts'
+import { type Backlog, readBacklog } from './store/fleet/backlog.ts'
 
 type WatchedHub = Pick<Hub, 'sessions' | 'counts'>
 export type Metrics = { registry: Registry; watch(hub: WatchedHub): void }

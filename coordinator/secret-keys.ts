@@ -10,7 +10,7 @@ import type { Runtime } from '../common/runtime.ts'
 import { refuseOpenFile, writePrivateFile } from '../common/wire/keys.ts'
 import { decrypt, encrypt } from '../common/wire/secret-box.ts'
 import { type CoordinatorConfig, parseSecretKeys } from './config.ts'
-import type { EncryptedSecret, SecretName } from './store/secrets.ts'
+import type { EncryptedSecret, SecretName } from './store/monitors/secrets.ts'
 
 export type SecretKeys = {
   /** The name of the key that encrypts. */

@@ -15,17 +15,17 @@ import { reviewSmsAllowances } from './flow/sms-allowance.ts'
 import { surveyNext } from './flow/surveys.ts'
 import { startWorker, type Worker } from './flow/worker.ts'
 import { repeat, type Stop } from './repeat.ts'
-import { nextAssignmentDue } from './store/assignments.ts'
-import type { Due } from './store/clock.ts'
-import type { Database } from './store/database.ts'
-import { tidyUp } from './store/housekeeping.ts'
-import { nextStepDue } from './store/incident-steps.ts'
-import { nextJudgementDue } from './store/judging.ts'
-import { nextPageDue } from './store/outbox.ts'
-import { beat, signOff } from './store/probe-link.ts'
-import { shares, Turns } from './store/turns.ts'
+import { nextStepDue } from './store/alerts/incident-steps.ts'
+import { nextPageDue } from './store/alerts/outbox.ts'
+import type { Due } from './store/db/clock.ts'
+import type { Database } from './store/db/database.ts'
+import { tidyUp } from './store/db/housekeeping.ts'
+import { shares, Turns } from './store/db/turns.ts'
+import { nextAssignmentDue } from './store/fleet/assignments.ts'
+import { beat, signOff } from './store/fleet/probe-link.ts'
+import { nextJudgementDue } from './store/incidents/judging.ts'
 
-/** A silent coordinator counts as gone after 5 s (store/outbox.ts) and 10 s (store/evidence.ts). */
+/** A silent coordinator counts as gone after 5 s (store/alerts/outbox.ts) and 10 s (store/incidents/evidence.ts). */
 const beatMs = 1_000
 const reviewMs = 10_000
 const tidyMs = 3_600_000

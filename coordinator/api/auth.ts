@@ -18,9 +18,9 @@ import {
   lockOperatorKey,
   noteKeyUse,
   putOperatorKey,
-} from '../store/api-keys.ts'
-import type { Database } from '../store/database.ts'
-import { findSession } from '../store/sessions.ts'
+} from '../store/access/api-keys.ts'
+import { findSession } from '../store/access/sessions.ts'
+import type { Database } from '../store/db/database.ts'
 import { readCookie } from './session-cookie.ts'
 
 export type Identity = {

@@ -1,5 +1,5 @@
 /** Keeps one customer's requests from taking all database connections that customers share. */
-import type { Database } from '../store/database.ts'
+import type { Database } from '../store/db/database.ts'
 import { RateLimited } from './problem.ts'
 
 /** Of the five in the pool. Further requests of this customer wait here, behind its own only. */

@@ -1,8 +1,8 @@
 /** Cursors are opaque to callers: base64url of the last row's place in the order. */
 
-import type { Paging } from '../store/listing.ts'
-import type { WorstPlace } from '../store/monitor-search.ts'
-import type { ResultsBefore } from '../store/results.ts'
+import type { Paging } from '../store/db/listing.ts'
+import type { ResultsBefore } from '../store/history/results.ts'
+import type { WorstPlace } from '../store/monitors/monitor-search.ts'
 import { fieldFault } from './problem.ts'
 import { uuidPattern } from './schemas.ts'
 

@@ -5,7 +5,7 @@ import { outcomes } from '../../common/wire/results.ts'
 import { outageBounds } from '../core/availability.ts'
 import { everyTestFailed } from '../core/judgement/every-test-failed.ts'
 import type { VoteView } from '../core/judgement/evidence.ts'
-import type { ReadIncident } from '../store/incidents.ts'
+import type { ReadIncident } from '../store/incidents/incidents.ts'
 import { verdicts } from './monitor-view.ts'
 import {
   CustomerId,

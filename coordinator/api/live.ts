@@ -9,10 +9,10 @@
 import { FairShare } from '../../common/fair-share.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import type { LiveKind } from '../store/announce.ts'
-import type { Sql } from '../store/connection.ts'
-import type { Database } from '../store/database.ts'
-import type { Whose } from '../store/listing.ts'
+import type { LiveKind } from '../store/db/announce.ts'
+import type { Sql } from '../store/db/connection.ts'
+import type { Database } from '../store/db/database.ts'
+import type { Whose } from '../store/db/listing.ts'
 import { readAs } from './read-as.ts'
 
 export type { LiveKind }

@@ -10,7 +10,7 @@ import {
   weekdays,
   weeklyDurationMaxS,
 } from '../core/maintenance.ts'
-import type { MaintenanceWindowRow } from '../store/maintenance.ts'
+import type { MaintenanceWindowRow } from '../store/monitors/maintenance.ts'
 import type { FieldFault } from './problem.ts'
 import {
   CustomerId,

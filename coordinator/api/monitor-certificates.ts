@@ -13,7 +13,7 @@ import {
 } from '../core/certificates.ts'
 import { isPass } from '../core/judgement/verdict.ts'
 import { limitNotice } from '../core/mailbox-limits.ts'
-import type { MonitorRow } from '../store/monitors.ts'
+import type { MonitorRow } from '../store/monitors/monitors.ts'
 import type { Notice } from './monitor-routes.ts'
 import { field, Int, orNull, Text, Time } from './schemas.ts'
 

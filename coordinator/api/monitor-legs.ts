@@ -1,8 +1,8 @@
 /** The legs of a monitor's mails of the last day. They are worked out only when somebody asks. */
 import { type LegsReading, legRunOf, readLegs, windowMs } from '../core/legs.ts'
-import { databaseNowMs } from '../store/clock.ts'
-import type { Sql } from '../store/connection.ts'
-import { listStampedTests, type StampedTestRow } from '../store/legs.ts'
+import { databaseNowMs } from '../store/db/clock.ts'
+import type { Sql } from '../store/db/connection.ts'
+import { listStampedTests, type StampedTestRow } from '../store/history/legs.ts'
 
 export type MonitorLegs = { tests: StampedTestRow[]; reading: LegsReading; nowMs: number }
 

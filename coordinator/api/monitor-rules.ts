@@ -2,7 +2,7 @@
 import type { Mode } from '../core/judgement/judgement.ts'
 import { completeTarget, usualTimes } from '../monitor-kinds.ts'
 import { type MonitorSettings, monitorDefaults, planSettings } from '../monitor-settings.ts'
-import type { ServiceLevel } from '../store/service-levels.ts'
+import type { ServiceLevel } from '../store/access/service-levels.ts'
 import type { FieldFault } from './problem.ts'
 import { targetFaults } from './target-rules.ts'
 

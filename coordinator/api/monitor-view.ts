@@ -12,7 +12,7 @@ import {
   reachOf,
 } from '../core/promise/promise.ts'
 import { monitorSettings } from '../monitor-settings.ts'
-import type { MonitorRow, StandingTest } from '../store/monitors.ts'
+import type { MonitorRow, StandingTest } from '../store/monitors/monitors.ts'
 import { showTarget } from './login.ts'
 import {
   Certificate,

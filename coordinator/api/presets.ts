@@ -1,7 +1,7 @@
 /** The service levels that every installation starts with. Operators may change them and add others. */
 import { type Runtime, uuidv7 } from '../../common/runtime.ts'
-import type { Database } from '../store/database.ts'
-import { addMissingServiceLevels, type ServiceLevel } from '../store/service-levels.ts'
+import { addMissingServiceLevels, type ServiceLevel } from '../store/access/service-levels.ts'
+import type { Database } from '../store/db/database.ts'
 
 export const presetServiceLevels: readonly ServiceLevel[] = [
   {

@@ -2,7 +2,7 @@
 import { STATUS_CODES } from 'node:http'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { type ErrorCode, isMailscoutError, MailscoutError } from '../../common/errors.ts'
-import { isConnectionFault, isDuplicate } from '../store/faults.ts'
+import { isConnectionFault, isDuplicate } from '../store/db/faults.ts'
 
 export type FieldFault = { field: string; message: string }
 

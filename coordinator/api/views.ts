@@ -5,9 +5,9 @@ import { outcomes } from '../../common/wire/results.ts'
 import { failsWidely } from '../core/judgement/verdict.ts'
 import type { Legs } from '../core/legs.ts'
 import { diagnose, places } from '../core/sms/diagnosis.ts'
-import type { PageRow } from '../store/pages.ts'
-import type { ProbeRow } from '../store/probes.ts'
-import type { ResultRow } from '../store/results.ts'
+import type { PageRow } from '../store/alerts/pages.ts'
+import type { ProbeRow } from '../store/fleet/probes.ts'
+import type { ResultRow } from '../store/history/results.ts'
 import {
   CustomerId,
   Detail,

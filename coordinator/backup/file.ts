@@ -7,7 +7,7 @@ import { rename, rm } from 'node:fs/promises'
 import { pipeline } from 'node:stream/promises'
 import { createGunzip, createGzip } from 'node:zlib'
 import { errorMessage, MailscoutError } from '../../common/errors.ts'
-import type { Rows, Snapshot } from '../store/backup.ts'
+import type { Rows, Snapshot } from '../store/db/backup.ts'
 
 /** `keys`: the text of each file in DATA_DIR/keys, by its name. */
 export type Backup = Snapshot & { made_at: string; keys: Record<string, string> }

@@ -2,7 +2,9 @@
 import { jobStartMsMax } from '../../common/limits.ts'
 import { uuidv7 } from '../../common/runtime.ts'
 import { succession } from '../core/fleet/succession.ts'
-import { announce, announceAll } from '../store/announce.ts'
+import { announce, announceAll } from '../store/db/announce.ts'
+import type { Sql } from '../store/db/connection.ts'
+import type { Turns } from '../store/db/turns.ts'
 import {
   type ChangedOrder,
   claimMonitorsToAssign,
@@ -14,10 +16,8 @@ import {
   reassignShort,
   setAssigned,
   withdrawEnded,
-} from '../store/assignments.ts'
-import type { Sql } from '../store/connection.ts'
-import { insertJobs } from '../store/judging.ts'
-import type { Turns } from '../store/turns.ts'
+} from '../store/fleet/assignments.ts'
+import { insertJobs } from '../store/incidents/judging.ts'
 import type { DatabaseContext } from './context.ts'
 
 /** Enough to share a commit, and few enough that nobody waits long for their locks. */

@@ -8,8 +8,8 @@ import type { Reference } from '../../common/wire/assignment.ts'
 import type { Backing } from '../core/promise/promise.ts'
 import { smsWay } from '../core/sms/way.ts'
 import type { Gateway } from '../gateways/gateway.ts'
-import type { Database } from '../store/database.ts'
-import { countedDomains, listOperatorTests, readStuckPages } from '../store/sms-way.ts'
+import { countedDomains, listOperatorTests, readStuckPages } from '../store/alerts/sms-way.ts'
+import type { Database } from '../store/db/database.ts'
 
 /** The settings that decide whether anybody is told of an outage. */
 export type Setup = {

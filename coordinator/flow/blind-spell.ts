@@ -1,7 +1,7 @@
 /** Pages to the operator about monitors that cannot be judged: one page each, or one for many at once. */
 import { isSpellOver, tellUnjudged } from '../core/fleet/blind-spell.ts'
 import { blindOverText, blindText, unconfirmedText } from '../core/sms/text.ts'
-import type { IncidentRow } from '../store/incident-log.ts'
+import type { IncidentRow } from '../store/incidents/incident-log.ts'
 import type { Transaction } from './context.ts'
 import { linkRoom } from './phone-link.ts'
 import { factsOf, logIncidentEvent, pageOperator, pageWhoHeard } from './write-pages.ts'

@@ -3,7 +3,7 @@ import type { VoteView } from '../core/judgement/evidence.ts'
 import { legRunOf, readLegs, windowMs } from '../core/legs.ts'
 import { type Cause, describeCause, leadingFailures } from '../core/sms/cause.ts'
 import type { TestEvidence } from '../core/sms/diagnosis.ts'
-import type { ClaimedMonitor } from '../store/judging.ts'
+import type { ClaimedMonitor } from '../store/incidents/judging.ts'
 import type { Transaction } from './context.ts'
 
 /** The failure that most vantages report, in words, with what the mail server answered one of them. */

@@ -1,7 +1,7 @@
 /** What the flows work with: a context outside a transaction, and inside it the transaction itself. */
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import type { Database } from '../store/database.ts'
+import type { Database } from '../store/db/database.ts'
 import type { Operations, Store } from '../store/flow-store.ts'
 
 /** What every flow needs beside the rows. */

@@ -2,16 +2,17 @@
  * Pausing, resuming or deleting all monitors of a customer. The request is stored first and then carried out
  * in short transactions: a result batch holds many customers' results, and waits for any locked monitor.
  */
-import type { Sql } from '../store/connection.ts'
+
 import {
   advanceCustomerAction,
   type CustomerAction,
   claimCustomerAction,
   endCustomerAction,
   lockRemainingMonitors,
-} from '../store/customer-actions.ts'
-import { deleteSetup, detachMonitor } from '../store/customers.ts'
-import { withRetry } from '../store/retry.ts'
+} from '../store/access/customer-actions.ts'
+import { deleteSetup, detachMonitor } from '../store/access/customers.ts'
+import type { Sql } from '../store/db/connection.ts'
+import { withRetry } from '../store/db/retry.ts'
 import type { DatabaseContext } from './context.ts'
 import { pauseMonitor, resumeMonitor } from './pause.ts'
 import { removeMonitor } from './remove-monitor.ts'

@@ -1,6 +1,6 @@
 /** Keeping the past: results become roll-ups hour by hour, and old weeks of results go. */
 import { dayMs, hourMs } from '../../common/durations.ts'
-import { addComingWeeks, defaultRetentionDays, dropOldestWeek } from '../store/result-weeks.ts'
+import { addComingWeeks, defaultRetentionDays, dropOldestWeek } from '../store/history/result-weeks.ts'
 import {
   customersAfter,
   lockProgress,
@@ -9,7 +9,7 @@ import {
   rollUpHour,
   saveProgress,
   takeStaleDays,
-} from '../store/rollups.ts'
+} from '../store/history/rollups.ts'
 import type { DatabaseContext } from './context.ts'
 
 type Context = Pick<DatabaseContext, 'database' | 'logger'>

@@ -12,11 +12,11 @@ import { estimateLackMs } from '../core/fleet/probe-clock.ts'
 import { mailSystemOf } from '../core/judgement/contradiction.ts'
 import { isLateNews } from '../core/judgement/past-outage.ts'
 import { isPass, mayFail } from '../core/judgement/verdict.ts'
-import { announce, announceResults } from '../store/announce.ts'
-import { databaseNowMs } from '../store/clock.ts'
-import type { Sql } from '../store/connection.ts'
-import type { Database } from '../store/database.ts'
-import { recordFailures } from '../store/fleet.ts'
+import { announce, announceResults } from '../store/db/announce.ts'
+import { databaseNowMs } from '../store/db/clock.ts'
+import type { Sql } from '../store/db/connection.ts'
+import type { Database } from '../store/db/database.ts'
+import { recordFailures } from '../store/fleet/fleet.ts'
 import {
   type AdmittedResult,
   type Answered,
@@ -31,7 +31,7 @@ import {
   type Proof,
   recordGreetings,
   recordProofs,
-} from '../store/ingest.ts'
+} from '../store/fleet/ingest.ts'
 import { noteJunkReturns } from './junk-returns.ts'
 import { ingestRouteTests } from './route-tests.ts'
 

@@ -7,8 +7,8 @@ import { jobStartMsMax } from '../../common/limits.ts'
 import { uuidv7 } from '../../common/runtime.ts'
 import type { Effect, Judgement, VoteView } from '../core/judgement/evidence.ts'
 import { isQuiet, judge } from '../core/judgement/judgement.ts'
-import { isConnectionFault, isLostRace } from '../store/faults.ts'
-import type { ClaimedMonitor } from '../store/judging.ts'
+import { isConnectionFault, isLostRace } from '../store/db/faults.ts'
+import type { ClaimedMonitor } from '../store/incidents/judging.ts'
 import { type FlowContext, inTransaction, type Transaction } from './context.ts'
 import {
   confirmOpenIncident,

@@ -2,10 +2,10 @@
 import type { Logger } from '../../common/log.ts'
 import type { ReportingProbe } from '../core/fleet/admission.ts'
 import { type Filing, filingOf } from '../core/junk-returns.ts'
-import { announce } from '../store/announce.ts'
-import type { Database } from '../store/database.ts'
-import type { AdmittedResult } from '../store/ingest.ts'
-import { endJunkReturns, insertJunkReturns } from '../store/junk-returns.ts'
+import { announce } from '../store/db/announce.ts'
+import type { Database } from '../store/db/database.ts'
+import type { AdmittedResult } from '../store/fleet/ingest.ts'
+import { endJunkReturns, insertJunkReturns } from '../store/monitors/junk-returns.ts'
 
 /** `results`: committed ones of the monitors' present targets. They may be told again. */
 export async function noteJunkReturns(

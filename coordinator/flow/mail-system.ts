@@ -1,6 +1,6 @@
 /** What a page says of the mail system to which its monitor belongs. */
 import { type SystemFacts, systemFacts } from '../core/mail-system.ts'
-import type { IncidentRow } from '../store/incident-log.ts'
+import type { IncidentRow } from '../store/incidents/incident-log.ts'
 import type { Transaction } from './context.ts'
 
 /** Null: the monitor belongs to none. */

@@ -2,7 +2,7 @@
 import type { StepCursor } from '../core/escalation.ts'
 import { stepsFrom } from '../core/next-call.ts'
 import type { Operations } from '../store/flow-store.ts'
-import type { IncidentRow } from '../store/incident-log.ts'
+import type { IncidentRow } from '../store/incidents/incident-log.ts'
 import type { Transaction } from './context.ts'
 import { logIncidentEvent } from './write-pages.ts'
 

@@ -1,9 +1,9 @@
 /** Pausing a monitor and letting it run again. The caller holds the lock of its row. */
 import { paused, resumed } from '../core/judgement/judgement.ts'
-import type { Sql } from '../store/connection.ts'
+import type { Sql } from '../store/db/connection.ts'
+import type { Turns } from '../store/db/turns.ts'
 import { transactionOn } from '../store/flow-store.ts'
-import { beginPause, claimDuePause, endPause, type MonitorKey, type Pause } from '../store/pauses.ts'
-import type { Turns } from '../store/turns.ts'
+import { beginPause, claimDuePause, endPause, type MonitorKey, type Pause } from '../store/monitors/pauses.ts'
 import type { DatabaseContext, Transaction } from './context.ts'
 import { endOpenIncident, startAfresh } from './incident.ts'
 

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import type { Runtime } from '../../common/runtime.ts'
 import { addLink } from '../core/sms/text.ts'
 import type { Delivery } from '../gateways/failover.ts'
-import type { ClaimedPage, PageKind } from '../store/outbox.ts'
+import type { ClaimedPage, PageKind } from '../store/alerts/outbox.ts'
 import type { FlowContext, Transaction } from './context.ts'
 
 export const phonePath = '/a'

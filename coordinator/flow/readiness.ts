@@ -9,8 +9,10 @@ import { probesOutside } from '../core/readiness/return-domains.ts'
 import { reviewPhones } from '../core/readiness/rung-phones.ts'
 import { phoneFault } from '../core/sms/phone-numbers.ts'
 import type { ReadSecretKeys } from '../secret-keys.ts'
-import type { Sql } from '../store/connection.ts'
-import type { Database } from '../store/database.ts'
+import { listOverdrafts } from '../store/alerts/sms-allowance.ts'
+import { countedDomains, listOperatorTests, readStuckPages } from '../store/alerts/sms-way.ts'
+import type { Sql } from '../store/db/connection.ts'
+import type { Database } from '../store/db/database.ts'
 import {
   listPhones,
   listReachedPhones,
@@ -22,9 +24,7 @@ import {
   readMonitorFacts,
   readNewest,
   readProbeFacts,
-} from '../store/readiness.ts'
-import { listOverdrafts } from '../store/sms-allowance.ts'
-import { countedDomains, listOperatorTests, readStuckPages } from '../store/sms-way.ts'
+} from '../store/fleet/readiness.ts'
 import type { Setup } from './backing.ts'
 import { faultOfSecrets } from './secrets.ts'
 

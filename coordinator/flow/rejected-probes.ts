@@ -7,7 +7,11 @@ import { isRejectedWidely } from '../core/judgement/verdict.ts'
 import { compose, nameOf } from '../core/sms/fit-text.ts'
 import type { Gateway } from '../gateways/gateway.ts'
 import { DirectSms } from '../self-monitoring/direct-sms.ts'
-import { claimRejectionAlert, listRejectedProbes, putOffRejectionAlert } from '../store/rejected-probes.ts'
+import {
+  claimRejectionAlert,
+  listRejectedProbes,
+  putOffRejectionAlert,
+} from '../store/fleet/rejected-probes.ts'
 import type { DatabaseContext } from './context.ts'
 
 /** If no gateway accepts the SMS, or this process dies, it is due again after this. */

@@ -10,11 +10,11 @@ import type { RouteTest } from '../../common/wire/results.ts'
 import type { Refusal, ReportingProbe } from '../core/fleet/admission.ts'
 import { admitRouteTest } from '../core/fleet/admission.ts'
 import { type RouteFact, type RouteStanding, recordOf, standingOf } from '../core/mail-routes.ts'
-import { announce } from '../store/announce.ts'
-import { databaseNowMs } from '../store/clock.ts'
-import type { Sql } from '../store/connection.ts'
-import type { Database } from '../store/database.ts'
-import { findGivenJobs } from '../store/ingest.ts'
+import { announce } from '../store/db/announce.ts'
+import { databaseNowMs } from '../store/db/clock.ts'
+import type { Sql } from '../store/db/connection.ts'
+import type { Database } from '../store/db/database.ts'
+import { findGivenJobs } from '../store/fleet/ingest.ts'
 import {
   insertRouteTests,
   type RouteKey,
@@ -23,7 +23,7 @@ import {
   readRouteFacts,
   readRoutePasses,
   saveRoute,
-} from '../store/mail-routes.ts'
+} from '../store/monitors/mail-routes.ts'
 
 type Change = { test: RouteTestRow; before: RouteStanding; after: RouteStanding }
 

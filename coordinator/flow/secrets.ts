@@ -2,8 +2,13 @@
 import { isMailscoutError, MailscoutError } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import { type ReadSecretKeys, type SecretKeys, whereKeysAre } from '../secret-keys.ts'
-import type { Database } from '../store/database.ts'
-import { countSecretsBeyond, lockSecretsBeyond, replaceSecret, type SecretName } from '../store/secrets.ts'
+import type { Database } from '../store/db/database.ts'
+import {
+  countSecretsBeyond,
+  lockSecretsBeyond,
+  replaceSecret,
+  type SecretName,
+} from '../store/monitors/secrets.ts'
 
 /** Only the monitors that log in suffer from a wrong key: the coordinator goes on without them. */
 export async function tellUnreadableSecrets(

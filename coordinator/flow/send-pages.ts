@@ -6,7 +6,7 @@
 import { markRepeat } from '../core/sms/text.ts'
 import { type Attempt, type Delivery, inTurn, sendThrough, unknownLast } from '../gateways/failover.ts'
 import type { Gateway } from '../gateways/gateway.ts'
-import type { ClaimedPage } from '../store/outbox.ts'
+import type { ClaimedPage } from '../store/alerts/outbox.ts'
 import { type FlowContext, inTransaction, type Transaction } from './context.ts'
 import { giveLink, linked, withoutLinks } from './phone-link.ts'
 import { logIncidentEvent, tellingMsMax } from './write-pages.ts'

@@ -6,7 +6,7 @@ import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import type { ResultBatch } from '../../common/wire/documents.ts'
 import type { Refusal, ReportingProbe } from '../core/fleet/admission.ts'
-import type { Database } from '../store/database.ts'
+import type { Database } from '../store/db/database.ts'
 import { ingestBatch } from './ingest.ts'
 
 type Context = { database: Database; logger: Logger; counts: { setAside: number } }

@@ -4,8 +4,8 @@
  */
 import { dayMs } from '../../common/durations.ts'
 import { smsExceededText } from '../core/sms/allowance.ts'
+import { claimOverdrafts } from '../store/alerts/sms-allowance.ts'
 import { transactionOn } from '../store/flow-store.ts'
-import { claimOverdrafts } from '../store/sms-allowance.ts'
 import type { DatabaseContext } from './context.ts'
 import { pageOperator } from './write-pages.ts'
 

@@ -2,7 +2,7 @@
 import { isoTime } from '../../common/durations.ts'
 import { type StepCursor, stepAfter } from '../core/escalation.ts'
 import { freshLookMs, lastEnded, type Maintenance, maintenanceAt } from '../core/maintenance.ts'
-import type { IncidentRow } from '../store/incident-log.ts'
+import type { IncidentRow } from '../store/incidents/incident-log.ts'
 import type { Transaction } from './context.ts'
 import { joinsAnother, partJoined } from './joined-incidents.ts'
 import { troubleText } from './trouble-text.ts'

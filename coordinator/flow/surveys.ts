@@ -2,9 +2,9 @@
 import { jobStartMsMax } from '../../common/limits.ts'
 import { uuidv7 } from '../../common/runtime.ts'
 import { nextSurveyMs, planSurvey } from '../core/surveys.ts'
-import { announceAll } from '../store/announce.ts'
-import { insertJobs } from '../store/judging.ts'
-import { claimDueSurveys, setNextSurveys, surveysAtOnce } from '../store/surveys.ts'
+import { announceAll } from '../store/db/announce.ts'
+import { insertJobs } from '../store/incidents/judging.ts'
+import { claimDueSurveys, setNextSurveys, surveysAtOnce } from '../store/monitors/surveys.ts'
 import type { DatabaseContext } from './context.ts'
 
 /** Orders a number of due surveys; true if more are waiting. */

@@ -5,7 +5,7 @@
 import { testSmsText } from '../core/sms/test-sms.ts'
 import { type Delivery, sendThrough } from '../gateways/failover.ts'
 import type { Gateway } from '../gateways/gateway.ts'
-import { endSmsTest, type SmsTestRow, type SmsTestState } from '../store/sms-tests.ts'
+import { endSmsTest, type SmsTestRow, type SmsTestState } from '../store/alerts/sms-tests.ts'
 import type { DatabaseContext } from './context.ts'
 
 const states: Record<Delivery['outcome'], SmsTestState> = {

@@ -5,7 +5,7 @@
 import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import type { Due } from '../store/clock.ts'
+import type { Due } from '../store/db/clock.ts'
 
 export type Worker = {
   /** Looks for work now. */

@@ -6,7 +6,7 @@ import type { CoordinatorFrame } from '../../common/wire/frames.ts'
 import type { DatabaseContext } from '../flow/context.ts'
 import type { CoordinatorKeys } from '../keys.ts'
 import type { ReadSecretKeys } from '../secret-keys.ts'
-import type { LinkedProbe } from '../store/probe-link.ts'
+import type { LinkedProbe } from '../store/fleet/probe-link.ts'
 
 export type HubContext = DatabaseContext & {
   keys: CoordinatorKeys

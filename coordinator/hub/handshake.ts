@@ -11,8 +11,8 @@ import { type CoordinatorFrame, type ProbeFrame, wireVersion } from '../../commo
 import { sha256 } from '../../common/wire/keys.ts'
 import { knowsCapabilities } from '../../common/wire/knows.ts'
 import { datedAheadMs, type OpenOptions, open, seal } from '../../common/wire/seal.ts'
-import { announce } from '../store/announce.ts'
-import type { Sql } from '../store/connection.ts'
+import { announce } from '../store/db/announce.ts'
+import type { Sql } from '../store/db/connection.ts'
 import {
   findCertificate,
   findEnrolment,
@@ -21,7 +21,7 @@ import {
   noteClock,
   saveCertificate,
   saveEnrolment,
-} from '../store/probe-link.ts'
+} from '../store/fleet/probe-link.ts'
 import type { HubContext } from './context.ts'
 
 type Frame<T extends ProbeFrame['type']> = Extract<ProbeFrame, { type: T }>

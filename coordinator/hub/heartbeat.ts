@@ -1,7 +1,7 @@
 import { errorMessage } from '../../common/errors.ts'
 import { heartbeatMs, linkSilenceMsMax, manifestRenewMs } from '../../common/limits.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
-import { touchSessions } from '../store/probe-link.ts'
+import { touchSessions } from '../store/fleet/probe-link.ts'
 import { closeCodes } from './close-codes.ts'
 import type { HubContext, Session } from './context.ts'
 import { currentCertificate } from './handshake.ts'

@@ -6,8 +6,8 @@ import { jobStartMsMax, manifestValidMs } from '../../common/limits.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
 import { sha256 } from '../../common/wire/keys.ts'
 import { seal } from '../../common/wire/seal.ts'
-import type { Spots } from '../store/announce.ts'
-import { versionManifest } from '../store/orders.ts'
+import type { Spots } from '../store/db/announce.ts'
+import { versionManifest } from '../store/fleet/orders.ts'
 import {
   type JobToSend,
   markJobsSent,
@@ -15,7 +15,7 @@ import {
   readJobsByCustomer,
   readJobsToSend,
   testsNowAtOnce,
-} from '../store/probe-link.ts'
+} from '../store/fleet/probe-link.ts'
 import type { HubContext, Session } from './context.ts'
 import { inTurn } from './in-turn.ts'
 import { currentShelves, hashesOn, pagesOn } from './order-pages.ts'

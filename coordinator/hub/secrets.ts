@@ -4,7 +4,7 @@ import type { Secrets } from '../../common/wire/documents.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { open, seal } from '../../common/wire/seal.ts'
 import { agreedKey, createBoxKeyPair, encrypt } from '../../common/wire/secret-box.ts'
-import { type EncryptedSecret, secretsForProbe } from '../store/secrets.ts'
+import { type EncryptedSecret, secretsForProbe } from '../store/monitors/secrets.ts'
 import type { HubContext, Session } from './context.ts'
 import { signedBy } from './handshake.ts'
 

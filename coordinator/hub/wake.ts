@@ -1,8 +1,8 @@
 /** Tells a probe of its new orders as soon as the database says that something changed for it. */
 import { errorMessage } from '../../common/errors.ts'
 import { sleep } from '../../common/runtime.ts'
-import type { Channels, Spots } from '../store/announce.ts'
-import { findProbe } from '../store/probe-link.ts'
+import type { Channels, Spots } from '../store/db/announce.ts'
+import { findProbe } from '../store/fleet/probe-link.ts'
 import { closeCodes } from './close-codes.ts'
 import type { HubContext, Session } from './context.ts'
 import { sendJobs, sendManifest } from './orders.ts'

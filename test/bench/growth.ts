@@ -5,8 +5,8 @@
  */
 import { setTimeout as pause } from 'node:timers/promises'
 import { systemRuntime as runtime } from '../../common/runtime.ts'
-import type { Sql } from '../../coordinator/store/connection.ts'
-import { planColumns } from '../../coordinator/store/monitors.ts'
+import type { Sql } from '../../coordinator/store/db/connection.ts'
+import { planColumns } from '../../coordinator/store/monitors/monitors.ts'
 import { addCustomers, addMonitors } from '../support/large-installation.ts'
 import { type Coordinator, startCoordinator } from './coordinator.ts'
 import { median, type Row } from './report.ts'

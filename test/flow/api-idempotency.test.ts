@@ -1,6 +1,6 @@
 /** A POST that is sent again does nothing again. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { purgeIdempotencyKeys } from '../../coordinator/store/idempotency.ts'
+import { purgeIdempotencyKeys } from '../../coordinator/store/access/idempotency.ts'
 import { startTestApi, type TestApi } from '../support/api.ts'
 
 let api: TestApi

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { hourMs, isoTime } from '../../common/durations.ts'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
-import { insertControlTrips, recordProofs } from '../../coordinator/store/ingest.ts'
+import { insertControlTrips, recordProofs } from '../../coordinator/store/fleet/ingest.ts'
 import { type Ask, startTestApi, type TestApi } from '../support/api.ts'
 import { addAssignment, addIncident, addProbe, addResult, type RecordedMonitor } from '../support/records.ts'
 import { startUptimeOf } from '../support/uptime.ts'

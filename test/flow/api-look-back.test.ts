@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { dayMs, hourMs, isoTime } from '../../common/durations.ts'
 import { rollUpNext } from '../../coordinator/flow/history.ts'
-import { saveJobProgress } from '../../coordinator/store/job-progress.ts'
+import { saveJobProgress } from '../../coordinator/store/monitors/job-progress.ts'
 import { startTestApi, type TestApi } from '../support/api.ts'
 import { addResult } from '../support/records.ts'
 import { WatchedMonitor } from '../support/watched-monitor.ts'

@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { dayMs, hourMs, isoTime } from '../../common/durations.ts'
-import { insertIncident } from '../../coordinator/store/incident-log.ts'
+import { insertIncident } from '../../coordinator/store/incidents/incident-log.ts'
 import { type Ask, type Json, startTestApi, type TestApi } from '../support/api.ts'
 import { addCoverage } from '../support/coverage.ts'
 import { addIncident, addProbe } from '../support/records.ts'

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { readEnrolmentToken } from '../../common/wire/enrolment-token.ts'
 import { sha256 } from '../../common/wire/keys.ts'
-import { findCertificate, findEnrolment, saveCertificate } from '../../coordinator/store/probe-link.ts'
+import { findCertificate, findEnrolment, saveCertificate } from '../../coordinator/store/fleet/probe-link.ts'
 import { startTestApi, type TestApi } from '../support/api.ts'
 import { addAssignment, addProbe } from '../support/records.ts'
 

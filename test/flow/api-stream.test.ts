@@ -1,6 +1,6 @@
 /** The event stream over a real connection: it tells of changes, and only those who may see them. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { announce } from '../../coordinator/store/announce.ts'
+import { announce } from '../../coordinator/store/db/announce.ts'
 import { startTestApi, type TestApi } from '../support/api.ts'
 import { addAssignment, addIncident, addProbe, addResult } from '../support/records.ts'
 

@@ -3,7 +3,7 @@
  * server's words stays until a mail passes.
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { readBacklog } from '../../coordinator/store/backlog.ts'
+import { readBacklog } from '../../coordinator/store/fleet/backlog.ts'
 import { startTestApi, type TestApi } from '../support/api.ts'
 import { type Told, WatchedMonitor } from '../support/watched-monitor.ts'
 

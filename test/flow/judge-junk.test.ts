@@ -4,9 +4,9 @@
  */
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { noteJunkReturns } from '../../coordinator/flow/junk-returns.ts'
-import { readBacklog } from '../../coordinator/store/backlog.ts'
-import { tidyUp } from '../../coordinator/store/housekeeping.ts'
-import { leaveTarget } from '../../coordinator/store/targets.ts'
+import { tidyUp } from '../../coordinator/store/db/housekeeping.ts'
+import { readBacklog } from '../../coordinator/store/fleet/backlog.ts'
+import { leaveTarget } from '../../coordinator/store/monitors/targets.ts'
 import { startTestApi, type TestApi } from '../support/api.ts'
 import { recordingLogger } from '../support/probe-parts.ts'
 import { type Told, WatchedMonitor } from '../support/watched-monitor.ts'

@@ -3,10 +3,10 @@
  * (test/unit/core-probe-health.test.ts).
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { loadEvidence } from '../../coordinator/store/evidence.ts'
-import { recordProofs } from '../../coordinator/store/ingest.ts'
-import { lockMonitor } from '../../coordinator/store/judging.ts'
-import { findMonitors } from '../../coordinator/store/monitors.ts'
+import { recordProofs } from '../../coordinator/store/fleet/ingest.ts'
+import { loadEvidence } from '../../coordinator/store/incidents/evidence.ts'
+import { lockMonitor } from '../../coordinator/store/incidents/judging.ts'
+import { findMonitors } from '../../coordinator/store/monitors/monitors.ts'
 import { type ControlTripCase, controlTripCases } from '../support/control-trip-cases.ts'
 import { freshDatabase, type TestDatabase } from '../support/database.ts'
 import { startUptimeOf } from '../support/uptime.ts'

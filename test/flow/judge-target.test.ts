@@ -5,8 +5,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
 import { assignNext } from '../../coordinator/flow/assign.ts'
-import { openSession, readJobsToSend, saveEnrolment } from '../../coordinator/store/probe-link.ts'
-import { forgetProbeKey } from '../../coordinator/store/probes.ts'
+import { openSession, readJobsToSend, saveEnrolment } from '../../coordinator/store/fleet/probe-link.ts'
+import { forgetProbeKey } from '../../coordinator/store/fleet/probes.ts'
 import { startTestApi, type TestApi } from '../support/api.ts'
 import { type Told, WatchedMonitor } from '../support/watched-monitor.ts'
 

@@ -2,7 +2,7 @@
 import { pino } from 'pino'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { judgeNext } from '../../coordinator/flow/judge.ts'
-import { markForJudging } from '../../coordinator/store/ingest.ts'
+import { markForJudging } from '../../coordinator/store/fleet/ingest.ts'
 import { freshDatabase, type TestDatabase } from '../support/database.ts'
 import { newId, WatchedMonitor } from '../support/watched-monitor.ts'
 

@@ -4,17 +4,17 @@ import { hourMs, isoTime } from '../../common/durations.ts'
 import { type Schedule, weekdays } from '../../coordinator/core/maintenance.ts'
 import { escalateNext } from '../../coordinator/flow/escalate.ts'
 import { endIncidentByHand } from '../../coordinator/flow/incident.ts'
-import { loadEvidence } from '../../coordinator/store/evidence.ts'
-import { holdStep } from '../../coordinator/store/incident-steps.ts'
-import { acknowledgeIncident } from '../../coordinator/store/incidents.ts'
-import { lockMonitor } from '../../coordinator/store/judging.ts'
+import { holdStep } from '../../coordinator/store/alerts/incident-steps.ts'
+import { loadEvidence } from '../../coordinator/store/incidents/evidence.ts'
+import { acknowledgeIncident } from '../../coordinator/store/incidents/incidents.ts'
+import { lockMonitor } from '../../coordinator/store/incidents/judging.ts'
 import {
   endMaintenanceWindow,
   holdWindowsOfMonitor,
   insertMaintenanceWindow,
   replaceMaintenanceWindow,
   reviewHeldPaging,
-} from '../../coordinator/store/maintenance.ts'
+} from '../../coordinator/store/monitors/maintenance.ts'
 import { freshDatabase, type TestDatabase } from '../support/database.ts'
 import { newId, WatchedMonitor } from '../support/watched-monitor.ts'
 

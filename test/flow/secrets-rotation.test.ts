@@ -1,8 +1,8 @@
 /** Stored passwords go over to a new key, whatever happens on the way. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { rotateSecrets } from '../../coordinator/flow/secrets.ts'
-import type { Database } from '../../coordinator/store/database.ts'
-import { type EncryptedSecret, insertSecret } from '../../coordinator/store/secrets.ts'
+import type { Database } from '../../coordinator/store/db/database.ts'
+import { type EncryptedSecret, insertSecret } from '../../coordinator/store/monitors/secrets.ts'
 import { secretKeysOf } from '../support/api.ts'
 import { freshDatabase, type TestDatabase } from '../support/database.ts'
 import { newId, WatchedMonitor } from '../support/watched-monitor.ts'

@@ -3,7 +3,7 @@
  * of them.
  */
 import { describe, expect, test } from 'vitest'
-import type { ClaimedPage, NewPage } from '../../coordinator/store/outbox.ts'
+import type { ClaimedPage, NewPage } from '../../coordinator/store/alerts/outbox.ts'
 import { alive, leaseMs, onBothStores, other } from '../support/both-stores.ts'
 import { newId } from '../support/watched-monitor.ts'
 

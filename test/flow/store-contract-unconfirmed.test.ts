@@ -1,6 +1,6 @@
 /** What telling a customer about an unconfirmed incident expects of both stores. */
 import { describe, expect, test } from 'vitest'
-import type { InformedRecipient } from '../../coordinator/store/outbox.ts'
+import type { InformedRecipient } from '../../coordinator/store/alerts/outbox.ts'
 import { alive, onBothStores } from '../support/both-stores.ts'
 
 onBothStores((stage) => {

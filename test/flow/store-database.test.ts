@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { silentLogger } from '../../common/log.ts'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
-import { connect } from '../../coordinator/store/connection.ts'
-import { openDatabase } from '../../coordinator/store/database.ts'
-import { isDuplicate, isForbidden } from '../../coordinator/store/faults.ts'
-import { withRetry } from '../../coordinator/store/retry.ts'
+import { connect } from '../../coordinator/store/db/connection.ts'
+import { openDatabase } from '../../coordinator/store/db/database.ts'
+import { isDuplicate, isForbidden } from '../../coordinator/store/db/faults.ts'
+import { withRetry } from '../../coordinator/store/db/retry.ts'
 import { freshDatabase, type TestDatabase } from '../support/database.ts'
 
 const alice = uuidv7(systemRuntime)

@@ -8,8 +8,8 @@ import { promisify } from 'node:util'
 import { afterAll, test as base, beforeAll, describe, expect } from 'vitest'
 import { silentLogger } from '../../common/log.ts'
 import { systemRuntime } from '../../common/runtime.ts'
-import { connect, type DatabaseAddress } from '../../coordinator/store/connection.ts'
-import { openDatabase } from '../../coordinator/store/database.ts'
+import { connect, type DatabaseAddress } from '../../coordinator/store/db/connection.ts'
+import { openDatabase } from '../../coordinator/store/db/database.ts'
 import {
   type EmbeddedOptions,
   type EmbeddedPostgres,

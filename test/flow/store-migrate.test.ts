@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { silentLogger } from '../../common/log.ts'
 import { systemRuntime } from '../../common/runtime.ts'
-import { openDatabase } from '../../coordinator/store/database.ts'
+import { openDatabase } from '../../coordinator/store/db/database.ts'
 import { emptyDatabase } from '../support/database.ts'
 import { asUser } from '../support/database-address.ts'
 

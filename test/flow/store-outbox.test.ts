@@ -3,7 +3,7 @@
  * the planner chooses.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { claimDuePages, insertPage } from '../../coordinator/store/outbox.ts'
+import { claimDuePages, insertPage } from '../../coordinator/store/alerts/outbox.ts'
 import { freshDatabase, type TestDatabase } from '../support/database.ts'
 import { newId, WatchedMonitor } from '../support/watched-monitor.ts'
 

@@ -1,8 +1,8 @@
 /** A transaction that loses its connection fails for its caller, and for nobody else. */
 import { once } from 'node:events'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
-import { connect, type Sql, type SqlPool } from '../../coordinator/store/connection.ts'
-import { isConnectionFault } from '../../coordinator/store/faults.ts'
+import { connect, type Sql, type SqlPool } from '../../coordinator/store/db/connection.ts'
+import { isConnectionFault } from '../../coordinator/store/db/faults.ts'
 import { freshDatabase, type TestDatabase } from '../support/database.ts'
 import { DatabaseRelay } from '../support/database-relay.ts'
 

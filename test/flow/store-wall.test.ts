@@ -1,7 +1,7 @@
 /** Checks all real tables, so that a table that is added later must keep customers apart too. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
-import { connect, type Sql } from '../../coordinator/store/connection.ts'
+import { connect, type Sql } from '../../coordinator/store/db/connection.ts'
 import { freshDatabase, type TestDatabase } from '../support/database.ts'
 
 /**

@@ -32,7 +32,7 @@ export const noticeMutants: Mutant[] = [
   },
   {
     name: 'cancelled-page-is-a-notice',
-    file: 'coordinator/store/customer-told.ts',
+    file: 'coordinator/store/incidents/customer-told.ts',
     find: "p.state not in ('cancelled', 'failed')",
     replace: 'true',
     why: 'What nobody was told of makes no outage one of a series, and holds no all-clear.',
@@ -199,7 +199,7 @@ export const fleetMutants: Mutant[] = [
   },
   {
     name: 'monitors-counted-for-domains',
-    file: 'coordinator/store/fleet.ts',
+    file: 'coordinator/store/fleet/fleet.ts',
     find: `select count(distinct \${targetDomain(sql)})::int as failing`,
     replace: 'select count(*)::int as failing',
     why: 'Many monitors of one mail system are one mail system.',
@@ -207,7 +207,7 @@ export const fleetMutants: Mutant[] = [
   },
   {
     name: 'confirmation-not-counted',
-    file: 'coordinator/store/incident-log.ts',
+    file: 'coordinator/store/incidents/incident-log.ts',
     find: ' down_at = now(),',
     replace: '',
     why: 'What nobody could confirm counts for the fleet guard from when it is confirmed.',

@@ -25,7 +25,7 @@ export const flowMutants: Mutant[] = [
   },
   {
     name: 'late-return-told-of-again',
-    file: 'coordinator/store/late-returns.ts',
+    file: 'coordinator/store/incidents/late-returns.ts',
     find: "and e.type = 'returned_late'",
     replace: "and e.type = 'opened'",
     why: 'A late return is one line in the log, however often its monitor is judged.',
@@ -60,7 +60,7 @@ export const flowMutants: Mutant[] = [
   },
   {
     name: 'page-taken-from-who-is-sending-it',
-    file: 'coordinator/store/outbox.ts',
+    file: 'coordinator/store/alerts/outbox.ts',
     find: "and not exists (select 1 from coordinators c where c.id = claimed_by and c.seen_at > now() - interval '5 seconds'))",
     replace: 'and claimed_by is not null)',
     why: "A page is its sender's as long as that lives.",

@@ -26,7 +26,7 @@ export const commitMutants: Mutant[] = [
   },
   {
     name: 'judged-twice-at-once',
-    file: 'coordinator/store/judging.ts',
+    file: 'coordinator/store/incidents/judging.ts',
     find: 'order by judge_at limit 1 for update skip locked',
     replace: 'order by judge_at limit 1',
     why: 'Whoever judges a monitor holds it.',
@@ -59,7 +59,7 @@ export const pagingMutants: Mutant[] = [
   },
   {
     name: 'acknowledged-and-paged-on',
-    file: 'coordinator/store/incidents.ts',
+    file: 'coordinator/store/incidents/incidents.ts',
     find: ', next_step = null, next_round = null, next_step_at = null',
     replace: '',
     why: 'Whoever acknowledges stops the escalation.',
@@ -67,7 +67,7 @@ export const pagingMutants: Mutant[] = [
   },
   {
     name: 'all-clear-to-who-was-not-told',
-    file: 'coordinator/store/outbox.ts',
+    file: 'coordinator/store/alerts/outbox.ts',
     find: `and \${isHeard(sql)} group by`,
     replace: 'group by',
     why: 'The all-clear goes to those who were told of the trouble, and to nobody else.',
@@ -78,7 +78,7 @@ export const pagingMutants: Mutant[] = [
   },
   {
     name: 'all-clear-to-who-was-being-told',
-    file: 'coordinator/store/outbox.ts',
+    file: 'coordinator/store/alerts/outbox.ts',
     find: `not \${isTroubleHeard} or `,
     replace: '',
     why: 'Whoever was being told as the trouble ended, and was not told after all, hears nothing of its end.',
@@ -89,7 +89,7 @@ export const pagingMutants: Mutant[] = [
   },
   {
     name: 'all-clear-after-newer-trouble',
-    file: 'coordinator/store/outbox.ts',
+    file: 'coordinator/store/alerts/outbox.ts',
     find: ` or \${isOvertaken}`,
     replace: '',
     why: 'Whoever has heard that mail is gone again is not told afterwards that it is back.',
@@ -156,7 +156,7 @@ export const pagingMutants: Mutant[] = [
   },
   {
     name: 'repeat-after-a-crash-not-marked',
-    file: 'coordinator/store/outbox.ts',
+    file: 'coordinator/store/alerts/outbox.ts',
     find: "doubts = doubts + (state = 'sending')::int",
     replace: 'doubts = doubts',
     why: 'What a vanished coordinator was sending may have been sent.',

@@ -74,7 +74,7 @@ export const quorumMutants: Mutant[] = [
 export const verdictMutants: Mutant[] = [
   {
     name: 'overdue-by-a-wrong-clock',
-    file: 'coordinator/store/evidence.ts',
+    file: 'coordinator/store/incidents/evidence.ts',
     find: 'and least(o.at + ',
     replace: 'and least(o.at + 0 * ',
     why: 'How old the word of an overdue mail is, is told by a clock that is put right.',
@@ -96,7 +96,7 @@ export const verdictMutants: Mutant[] = [
   },
   {
     name: 'future-tests-hide-new-ones',
-    file: 'coordinator/store/evidence.ts',
+    file: 'coordinator/store/incidents/evidence.ts',
     find: 'r.started_at <= ',
     replace: 'r.started_at >= ',
     why: 'Where a clock was ahead and has been set right, the tests since are read.',

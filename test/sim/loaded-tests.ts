@@ -1,6 +1,6 @@
 /**
  * The tests of one vantage, and which of them a judgement reads: an in-memory version of the query in
- * coordinator/store/evidence.ts.
+ * coordinator/store/incidents/evidence.ts.
  */
 import { needsProof, type OwnTest } from '../../coordinator/core/fleet/probe-health.ts'
 import type { TestFact } from '../../coordinator/core/judgement/verdict.ts'

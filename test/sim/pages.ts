@@ -37,7 +37,7 @@ export function carryOut(told: Told, effect: JudgedEffect, votes: VoteView[], at
 
 /**
  * When a quorum confirms an incident and no good test is known any more, the one known at its opening counts,
- * if it was sent before the first failure (coordinator/store/incident-log.ts).
+ * if it was sent before the first failure (coordinator/store/incidents/incident-log.ts).
  */
 export const stillGoodMs = (knownMs: number | null | undefined, sinceMs: number): number | null =>
   typeof knownMs === 'number' && knownMs < sinceMs ? knownMs : null

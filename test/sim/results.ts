@@ -1,6 +1,6 @@
 /**
- * What is known of the tests: an in-memory version of coordinator/store/ingest.ts and the queries of
- * store/evidence.ts.
+ * What is known of the tests: an in-memory version of coordinator/store/fleet/ingest.ts and the queries of
+ * store/incidents/evidence.ts.
  */
 
 import { domainOf } from '../../common/mail/headers.ts'
@@ -21,7 +21,7 @@ import type { Evidence, MonitorState, VantageEvidence } from '../../coordinator/
 import { isLateNews } from '../../coordinator/core/judgement/past-outage.ts'
 import { isPass, mayFail, type TestFact } from '../../coordinator/core/judgement/verdict.ts'
 import type { TestEvidence } from '../../coordinator/core/sms/diagnosis.ts'
-import type { LateReturnRow } from '../../coordinator/store/late-returns.ts'
+import type { LateReturnRow } from '../../coordinator/store/incidents/late-returns.ts'
 import type { SimBatch, SimJob, Surroundings } from './coordination.ts'
 import type { SpoolRecord } from './journal.ts'
 import { ToldTests, unproved } from './loaded-tests.ts'

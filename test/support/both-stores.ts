@@ -1,7 +1,7 @@
 /** Runs one suite against both stores: PostgreSQL, and the simulator's in memory. */
 import { afterAll, beforeAll, beforeEach, describe } from 'vitest'
+import type { NewPage } from '../../coordinator/store/alerts/outbox.ts'
 import type { Operations } from '../../coordinator/store/flow-store.ts'
-import type { NewPage } from '../../coordinator/store/outbox.ts'
 import { freshDatabase, type TestDatabase } from './database.ts'
 import { type Ground, memoryGround, postgresGround } from './store-grounds.ts'
 import { newId } from './watched-monitor.ts'

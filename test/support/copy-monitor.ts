@@ -1,5 +1,5 @@
 import { settingNames } from '../../coordinator/monitor-settings.ts'
-import type { Sql } from '../../coordinator/store/connection.ts'
+import type { Sql } from '../../coordinator/store/db/connection.ts'
 
 /** Adds copies of a monitor and its state, without assignments. Their ids sort before every UUIDv7. */
 export async function copyMonitor(sql: Sql, id: string, count: number): Promise<void> {

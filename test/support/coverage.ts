@@ -1,4 +1,4 @@
-import type { Sql } from '../../coordinator/store/connection.ts'
+import type { Sql } from '../../coordinator/store/db/connection.ts'
 
 /** Roll-ups by which a monitor was tested all the time between the two moments, for a test without results. */
 export async function addCoverage(sql: Sql, monitorId: string, fromMs: number, toMs: number): Promise<void> {

@@ -1,4 +1,4 @@
-import type { DatabaseAddress, Session } from '../../coordinator/store/connection.ts'
+import type { DatabaseAddress, Session } from '../../coordinator/store/db/connection.ts'
 
 /** The address of another database on the same server. */
 export function inDatabase(address: DatabaseAddress, database: string): DatabaseAddress {

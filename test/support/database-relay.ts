@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
 import { join } from 'node:path'
-import type { DatabaseAddress } from '../../coordinator/store/connection.ts'
+import type { DatabaseAddress } from '../../coordinator/store/db/connection.ts'
 
 /** The first time its statement passes, the database goes away, also for the connections that come next. */
 export class DatabaseRelay {

@@ -4,8 +4,8 @@
 import { inject } from 'vitest'
 import { silentLogger } from '../../common/log.ts'
 import { systemRuntime } from '../../common/runtime.ts'
-import { connect, type DatabaseAddress, type SqlPool } from '../../coordinator/store/connection.ts'
-import { type Database, openDatabase } from '../../coordinator/store/database.ts'
+import { connect, type DatabaseAddress, type SqlPool } from '../../coordinator/store/db/connection.ts'
+import { type Database, openDatabase } from '../../coordinator/store/db/database.ts'
 import { adminSession, inDatabase } from './database-address.ts'
 
 export type TestDatabase = {

@@ -1,5 +1,5 @@
 /** Roll-ups as a year of tests every 20 minutes from each probe leaves them. */
-import type { Sql } from '../../coordinator/store/connection.ts'
+import type { Sql } from '../../coordinator/store/db/connection.ts'
 
 /** For every monitor: a year of days, and `hours` of hours. Up to three probes take part. */
 export async function addMadeUpYear(sql: Sql, hours: number): Promise<void> {

@@ -2,7 +2,7 @@
 import { beforeEach, expect, test } from 'vitest'
 import { silentLogger } from '../../common/log.ts'
 import { type LiveHub, type LiveReader, type Notice, startLive } from '../../coordinator/api/live.ts'
-import type { Database } from '../../coordinator/store/database.ts'
+import type { Database } from '../../coordinator/store/db/database.ts'
 import { FakeRuntime } from '../support/fake-runtime.ts'
 
 let runtime: FakeRuntime

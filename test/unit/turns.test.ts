@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type Scope, Turns } from '../../coordinator/store/turns.ts'
+import { type Scope, Turns } from '../../coordinator/store/db/turns.ts'
 import { FakeRuntime } from '../support/fake-runtime.ts'
 
 /** A queue with one letter for each item: its customer. `searchMs`: what skipping a backlog costs. */

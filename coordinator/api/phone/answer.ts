@@ -3,10 +3,10 @@ import { uuidv7 } from '../../../common/runtime.ts'
 import { acknowledge } from '../../flow/incident.ts'
 import { callNext } from '../../flow/next-call.ts'
 import { logIncidentEvent } from '../../flow/write-pages.ts'
-import { insertAudit } from '../../store/audit-log.ts'
-import type { Sql } from '../../store/connection.ts'
+import { insertAudit } from '../../store/access/audit-log.ts'
+import { listToldEvents, type PhoneLink } from '../../store/alerts/phone-links.ts'
+import type { Sql } from '../../store/db/connection.ts'
 import { transactionOn } from '../../store/flow-store.ts'
-import { listToldEvents, type PhoneLink } from '../../store/phone-links.ts'
 import type { ApiContext } from '../context.ts'
 
 export type Answer = { kind: 'have' } | { kind: 'next'; step: number; round: number }

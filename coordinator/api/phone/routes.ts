@@ -5,9 +5,9 @@
  */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { hashToken, phonePath } from '../../flow/phone-link.ts'
-import type { Sql } from '../../store/connection.ts'
-import { findPhoneLink, type PhoneLink } from '../../store/phone-links.ts'
-import { withRetry } from '../../store/retry.ts'
+import { findPhoneLink, type PhoneLink } from '../../store/alerts/phone-links.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import { withRetry } from '../../store/db/retry.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { problemOf, RateLimited } from '../problem.ts'
 import { TokenBuckets } from '../rate-limit.ts'

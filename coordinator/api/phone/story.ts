@@ -1,11 +1,11 @@
 /** All that the page behind a link shows, read at one moment. */
 import { findNextCall, type NextCall } from '../../flow/next-call.ts'
-import type { Sql } from '../../store/connection.ts'
-import type { Recovery } from '../../store/customer-told.ts'
+import { listToldEvents, type PhoneLink, type ToldEvent } from '../../store/alerts/phone-links.ts'
+import type { Sql } from '../../store/db/connection.ts'
 import { transactionOn } from '../../store/flow-store.ts'
-import { findIncident, type ReadIncident } from '../../store/incidents.ts'
-import { findMonitor } from '../../store/monitors.ts'
-import { listToldEvents, type PhoneLink, type ToldEvent } from '../../store/phone-links.ts'
+import type { Recovery } from '../../store/incidents/customer-told.ts'
+import { findIncident, type ReadIncident } from '../../store/incidents/incidents.ts'
+import { findMonitor } from '../../store/monitors/monitors.ts'
 
 export type Story = {
   link: PhoneLink

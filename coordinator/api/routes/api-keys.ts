@@ -8,8 +8,8 @@ import {
   listApiKeys,
   renameApiKey,
   revokeApiKey,
-} from '../../store/api-keys.ts'
-import { deleteSessionsOfKey } from '../../store/sessions.ts'
+} from '../../store/access/api-keys.ts'
+import { deleteSessionsOfKey } from '../../store/access/sessions.ts'
 import { makeApiKey } from '../auth.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, customerOf, whoseList } from '../context.ts'

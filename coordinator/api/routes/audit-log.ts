@@ -1,6 +1,6 @@
 import { Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import { listAudit } from '../../store/audit-log.ts'
+import { listAudit } from '../../store/access/audit-log.ts'
 import { type ApiContext, type ApiServer, showList } from '../context.ts'
 import { CustomerId, Detail, field, Id, listOf, OwnedListQuery, orNull, Text, Time } from '../schemas.ts'
 import { at } from '../views.ts'

@@ -1,7 +1,7 @@
 import { type Static, Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { availability, type Availability as Found, type Period } from '../../core/availability.ts'
-import { findBareMonitor } from '../../store/monitors.ts'
+import { findBareMonitor } from '../../store/monitors/monitors.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 import { PeriodQuery, periodOf, readPast } from '../past.ts'
 import { found } from '../problem.ts'

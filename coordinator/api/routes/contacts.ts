@@ -2,7 +2,7 @@ import { type Static, Type } from 'typebox'
 import { errorMessage, MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { judgePhone, readPhone } from '../../core/sms/phone-numbers.ts'
-import type { Sql } from '../../store/connection.ts'
+import { findCustomer } from '../../store/access/customers.ts'
 import {
   type ContactMethod,
   type ContactRow,
@@ -12,11 +12,11 @@ import {
   listContacts,
   lockContactForChange,
   replaceContact,
-} from '../../store/contacts.ts'
-import { findCustomer } from '../../store/customers.ts'
-import { monitorIdsWithContact, policiesWithContact } from '../../store/escalation-policies.ts'
-import { amendPaging } from '../../store/incident-steps.ts'
-import type { Whose } from '../../store/listing.ts'
+} from '../../store/alerts/contacts.ts'
+import { monitorIdsWithContact, policiesWithContact } from '../../store/alerts/escalation-policies.ts'
+import { amendPaging } from '../../store/alerts/incident-steps.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Whose } from '../../store/db/listing.ts'
 import { change, readLocked } from '../change.ts'
 import { type ApiContext, type ApiServer, customerOf, read, showList } from '../context.ts'
 import { levelOf } from '../known-customer.ts'

@@ -4,8 +4,7 @@ import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { type Country as CountryCode, countries } from '../../core/sms/phone-numbers.ts'
 import { startCustomerAction } from '../../flow/customer-actions.ts'
-import type { Sql } from '../../store/connection.ts'
-import { saveCustomerAction } from '../../store/customer-actions.ts'
+import { saveCustomerAction } from '../../store/access/customer-actions.ts'
 import {
   type CustomerRow,
   deleteCustomer,
@@ -13,9 +12,10 @@ import {
   insertCustomer,
   listCustomers,
   updateCustomer,
-} from '../../store/customers.ts'
-import { monitorsBeyond } from '../../store/monitors.ts'
-import { findServiceLevelByName, type ServiceLevelRow } from '../../store/service-levels.ts'
+} from '../../store/access/customers.ts'
+import { findServiceLevelByName, type ServiceLevelRow } from '../../store/access/service-levels.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import { monitorsBeyond } from '../../store/monitors/monitors.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
 import { lockKnownCustomer } from '../known-customer.ts'

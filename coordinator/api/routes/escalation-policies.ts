@@ -2,8 +2,7 @@ import { Type } from 'typebox'
 import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import type { PolicyStep } from '../../core/escalation.ts'
-import type { Sql } from '../../store/connection.ts'
-import { lockContacts } from '../../store/contacts.ts'
+import { lockContacts } from '../../store/alerts/contacts.ts'
 import {
   deleteEscalationPolicy,
   type EscalationPolicyRow,
@@ -14,9 +13,10 @@ import {
   monitorIdsWithPolicy,
   monitorsWithPolicy,
   replaceEscalationPolicy,
-} from '../../store/escalation-policies.ts'
-import { amendPaging } from '../../store/incident-steps.ts'
-import type { Whose } from '../../store/listing.ts'
+} from '../../store/alerts/escalation-policies.ts'
+import { amendPaging } from '../../store/alerts/incident-steps.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Whose } from '../../store/db/listing.ts'
 import { change, readLocked } from '../change.ts'
 import { type ApiContext, type ApiServer, customerOf, read, showList } from '../context.ts'
 import { requireCustomer } from '../known-customer.ts'

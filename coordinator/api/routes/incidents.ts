@@ -1,10 +1,15 @@
 import { Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { acknowledge, endIncidentByHand } from '../../flow/incident.ts'
-import type { Sql } from '../../store/connection.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Whose } from '../../store/db/listing.ts'
 import { transactionOn } from '../../store/flow-store.ts'
-import { findIncident, listIncidentEvents, listIncidents, type ReadIncident } from '../../store/incidents.ts'
-import type { Whose } from '../../store/listing.ts'
+import {
+  findIncident,
+  listIncidentEvents,
+  listIncidents,
+  type ReadIncident,
+} from '../../store/incidents/incidents.ts'
 import { rightsOf } from '../auth.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, read, showList } from '../context.ts'

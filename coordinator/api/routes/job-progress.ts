@@ -1,6 +1,6 @@
 import { Type } from 'typebox'
-import { readJobProgress } from '../../store/job-progress.ts'
-import { findBareMonitor } from '../../store/monitors.ts'
+import { readJobProgress } from '../../store/monitors/job-progress.ts'
+import { findBareMonitor } from '../../store/monitors/monitors.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 import { found } from '../problem.ts'
 import { ById, Detail, field, Region, Text } from '../schemas.ts'

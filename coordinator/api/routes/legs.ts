@@ -1,7 +1,7 @@
 import { type Static, Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { errorAt, type Legs } from '../../core/legs.ts'
-import type { StampedTestRow } from '../../store/legs.ts'
+import type { StampedTestRow } from '../../store/history/legs.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 import { loadLegs, type MonitorLegs } from '../monitor-legs.ts'
 import { readTime } from '../read-time.ts'

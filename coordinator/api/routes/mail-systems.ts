@@ -3,10 +3,10 @@ import { uuidv7 } from '../../../common/runtime.ts'
 import { kindName } from '../../core/mail-system.ts'
 import type { Backing } from '../../core/promise/promise.ts'
 import { monitorSettings } from '../../monitor-settings.ts'
-import { announce } from '../../store/announce.ts'
-import type { Sql } from '../../store/connection.ts'
-import { amendPaging } from '../../store/incident-steps.ts'
-import type { Whose } from '../../store/listing.ts'
+import { amendPaging } from '../../store/alerts/incident-steps.ts'
+import { announce } from '../../store/db/announce.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Whose } from '../../store/db/listing.ts'
 import {
   deleteMailSystem,
   findMailSystem,
@@ -15,8 +15,8 @@ import {
   type MailSystemRow,
   monitorsOfSystems,
   renameMailSystem,
-} from '../../store/mail-systems.ts'
-import { findMonitors } from '../../store/monitors.ts'
+} from '../../store/monitors/mail-systems.ts'
+import { findMonitors } from '../../store/monitors/monitors.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, customerOf, read, whoseList } from '../context.ts'
 import { pageOf, pagingOf } from '../cursor.ts'

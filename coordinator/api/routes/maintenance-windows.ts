@@ -2,10 +2,10 @@ import { Type } from 'typebox'
 import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import type { Schedule } from '../../core/maintenance.ts'
-import { announce } from '../../store/announce.ts'
-import { databaseNowMs } from '../../store/clock.ts'
-import type { Sql } from '../../store/connection.ts'
-import type { Whose } from '../../store/listing.ts'
+import { announce } from '../../store/db/announce.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Whose } from '../../store/db/listing.ts'
 import {
   countMaintenanceWindows,
   endMaintenanceWindow,
@@ -17,7 +17,7 @@ import {
   monitorsUnder,
   replaceMaintenanceWindow,
   reviewHeldPaging,
-} from '../../store/maintenance.ts'
+} from '../../store/monitors/maintenance.ts'
 import { change, readLocked } from '../change.ts'
 import { type ApiContext, type ApiServer, customerOf, read, showList } from '../context.ts'
 import { requireCustomer } from '../known-customer.ts'

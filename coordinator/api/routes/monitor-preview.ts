@@ -2,7 +2,7 @@
 import { Type } from 'typebox'
 import { contractS, reachOf } from '../../core/promise/promise.ts'
 import { monitorSettings } from '../../monitor-settings.ts'
-import { stepsOfPolicies } from '../../store/promises.ts'
+import { stepsOfPolicies } from '../../store/monitors/promises.ts'
 import { type ApiContext, type ApiServer, customerOf, read } from '../context.ts'
 import { levelOf } from '../known-customer.ts'
 import { beyondLevel, completeTiming, modesGranted, timingFaults } from '../monitor-rules.ts'

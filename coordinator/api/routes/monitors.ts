@@ -6,14 +6,14 @@ import { secretsOf } from '../../../common/wire/assignment.ts'
 import { removeMonitor } from '../../flow/remove-monitor.ts'
 import { moveTarget } from '../../flow/target.ts'
 import { type MonitorSettings, monitorSettings } from '../../monitor-settings.ts'
-import { announce } from '../../store/announce.ts'
-import type { Sql } from '../../store/connection.ts'
-import { lockEscalationPolicy } from '../../store/escalation-policies.ts'
+import { lockEscalationPolicy } from '../../store/alerts/escalation-policies.ts'
+import { amendPaging } from '../../store/alerts/incident-steps.ts'
+import { announce } from '../../store/db/announce.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Whose } from '../../store/db/listing.ts'
 import { transactionOn } from '../../store/flow-store.ts'
-import { amendPaging } from '../../store/incident-steps.ts'
-import { insertJob } from '../../store/judging.ts'
-import type { Whose } from '../../store/listing.ts'
-import { keepMailSystem } from '../../store/mail-systems.ts'
+import { insertJob } from '../../store/incidents/judging.ts'
+import { keepMailSystem } from '../../store/monitors/mail-systems.ts'
 import {
   assignedProbes,
   findMonitor,
@@ -21,8 +21,8 @@ import {
   lockMonitorForChange,
   type MonitorRow,
   replaceMonitor,
-} from '../../store/monitors.ts'
-import { deleteSecrets, insertSecret } from '../../store/secrets.ts'
+} from '../../store/monitors/monitors.ts'
+import { deleteSecrets, insertSecret } from '../../store/monitors/secrets.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, customerOf, read } from '../context.ts'
 import { levelOf, requireWithinQuota } from '../known-customer.ts'

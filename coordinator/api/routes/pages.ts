@@ -1,5 +1,5 @@
 import { Type } from 'typebox'
-import { findPages, listPages } from '../../store/pages.ts'
+import { findPages, listPages } from '../../store/alerts/pages.ts'
 import { rightsOf } from '../auth.ts'
 import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
 import { found } from '../problem.ts'

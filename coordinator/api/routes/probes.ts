@@ -3,8 +3,8 @@ import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { writeEnrolmentToken } from '../../../common/wire/enrolment-token.ts'
 import { sha256 } from '../../../common/wire/keys.ts'
-import { announce } from '../../store/announce.ts'
-import type { Sql } from '../../store/connection.ts'
+import { announce } from '../../store/db/announce.ts'
+import type { Sql } from '../../store/db/connection.ts'
 import {
   findProbe,
   forgetProbeKey,
@@ -16,7 +16,7 @@ import {
   retireProbe,
   setEnrolmentToken,
   updateProbe,
-} from '../../store/probes.ts'
+} from '../../store/fleet/probes.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { pageOf, pagingOf } from '../cursor.ts'

@@ -1,6 +1,6 @@
 import { Type } from 'typebox'
 import type { Legs } from '../../core/legs.ts'
-import { listResults } from '../../store/results.ts'
+import { listResults } from '../../store/history/results.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 import { limitOf, pageOf, readResultCursor, writeResultCursor } from '../cursor.ts'
 import { loadLegs } from '../monitor-legs.ts'

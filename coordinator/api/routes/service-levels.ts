@@ -2,7 +2,6 @@ import { type Static, Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
-import type { Sql } from '../../store/connection.ts'
 import {
   customersHaveLevel,
   deleteServiceLevel,
@@ -14,7 +13,8 @@ import {
   replaceServiceLevel,
   type ServiceLevel,
   type ServiceLevelRow,
-} from '../../store/service-levels.ts'
+} from '../../store/access/service-levels.ts'
+import type { Sql } from '../../store/db/connection.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { pageOf, pagingOf } from '../cursor.ts'

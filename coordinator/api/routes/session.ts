@@ -3,7 +3,7 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { Type } from 'typebox'
 import { isConsole } from '../../core/sms/way.ts'
-import { deleteSession, insertSession } from '../../store/sessions.ts'
+import { deleteSession, insertSession } from '../../store/access/sessions.ts'
 import { hashKey, type Identity } from '../auth.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { RateLimited } from '../problem.ts'

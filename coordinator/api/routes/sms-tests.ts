@@ -7,10 +7,8 @@ import { sleep, uuidv7 } from '../../../common/runtime.ts'
 import { testableAgainMs, testSmsText, testsPerDayMax } from '../../core/sms/test-sms.ts'
 import { sendTestSms } from '../../flow/test-sms.ts'
 import type { Gateway } from '../../gateways/gateway.ts'
-import type { Sql } from '../../store/connection.ts'
-import { findContact } from '../../store/contacts.ts'
-import type { Whose } from '../../store/listing.ts'
-import { smsLeftForTests } from '../../store/sms-allowance.ts'
+import { findContact } from '../../store/alerts/contacts.ts'
+import { smsLeftForTests } from '../../store/alerts/sms-allowance.ts'
 import {
   answerSmsTest,
   findSmsTest,
@@ -18,7 +16,9 @@ import {
   listSmsTests,
   lockTestsOf,
   type SmsTestRow,
-} from '../../store/sms-tests.ts'
+} from '../../store/alerts/sms-tests.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Whose } from '../../store/db/listing.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
 import { fieldFault, found, RateLimited } from '../problem.ts'

@@ -34,7 +34,7 @@ export function mailSystemOf(targetDomain: string, mx: string | undefined): stri
 
 /**
  * The mail domain that a monitor watches. A service that is known by its host alone belongs to the domain
- * above it. `domainOf` in store/monitors.ts is the same in SQL.
+ * above it. `domainOf` in store/monitors/monitors.ts is the same in SQL.
  */
 export const domainOfTarget = (target: { address?: string; host?: string }): string =>
   target.address === undefined

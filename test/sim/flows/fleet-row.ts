@@ -1,4 +1,4 @@
-/** coordinator/store/fleet.ts, modelled in memory. */
+/** coordinator/store/fleet/fleet.ts, modelled in memory. */
 import type { BlindSpell } from '../../../coordinator/core/fleet/blind-spell.ts'
 import type { Operations } from '../../../coordinator/store/flow-store.ts'
 import type { Ongoing } from './rows.ts'

@@ -1,13 +1,13 @@
 /**
- * The coordinators' heartbeats, one a second (`beat` in store/probe-link.ts), computed only when somebody
+ * The coordinators' heartbeats, one a second (`beat` in store/fleet/probe-link.ts), computed only when somebody
  * asks.
  */
 type Heart = { startedMs: number; seenMs: number; beatingSinceMs: number | null }
 
 const beatMs = 1_000
-/** After this silence store/outbox.ts takes a sender for gone. */
+/** After this silence store/alerts/outbox.ts takes a sender for gone. */
 const goneAfterMs = 5_000
-/** After this silence store/evidence.ts takes a coordinator for gone. */
+/** After this silence store/incidents/evidence.ts takes a coordinator for gone. */
 const freshMs = 10_000
 
 export class Heartbeats {

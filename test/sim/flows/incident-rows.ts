@@ -1,5 +1,5 @@
 /**
- * Incidents in memory: a model of coordinator/store/incident-log.ts, incident-steps.ts, and the
+ * Incidents in memory: a model of coordinator/store/incidents/incident-log.ts, incident-steps.ts, and the
  * acknowledgement in incidents.ts.
  */
 import type { Outcome } from '../../../common/wire/results.ts'
@@ -31,7 +31,7 @@ type IncidentOperations = Pick<
 >
 
 const noStep = { next_step: null, next_round: null, next_step_at: null }
-/** `mailIsGone` in store/incident-steps.ts. */
+/** `mailIsGone` in store/alerts/incident-steps.ts. */
 export const mailIsGone = (
   { kind, witnessed_at, next_step, next_round }: StoredIncident,
   monitor: StoredMonitor | undefined,

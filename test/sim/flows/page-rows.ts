@@ -1,7 +1,7 @@
-/** Pages in memory: a model of coordinator/store/outbox.ts. */
+/** Pages in memory: a model of coordinator/store/alerts/outbox.ts. */
 import { noticeWindowMs } from '../../../coordinator/core/judgement/flapping.ts'
+import type { ClaimedPage, PageKind } from '../../../coordinator/store/alerts/outbox.ts'
 import type { Operations } from '../../../coordinator/store/flow-store.ts'
-import type { ClaimedPage, PageKind } from '../../../coordinator/store/outbox.ts'
 import { theFleet } from './fleet-row.ts'
 import type { Ongoing } from './rows.ts'
 import type { MemoryStore, StoredIncident, StoredPage } from './store.ts'
@@ -25,7 +25,7 @@ type PageOperations = Pick<
 const cancelled = (row: StoredPage): StoredPage => ({ ...row, state: 'cancelled' })
 const released = { claimed_by: null, claimed_until: null }
 
-/** `isHeard` in store/outbox.ts. */
+/** `isHeard` in store/alerts/outbox.ts. */
 const isHeard = ({ state, doubts }: StoredPage): boolean =>
   state === 'accepted' || state === 'sending' || doubts > 0
 const tellsOfNow = ({ kind }: StoredPage): boolean => kind === 'down' || kind === 'unconfirmed'

@@ -1,6 +1,6 @@
 /** The surroundings of the flows and what goes wrong with them, as plain data like ../setting.ts. */
 import type { EscalationPolicy } from '../../../coordinator/core/escalation.ts'
-import type { Recipient } from '../../../coordinator/store/incident-steps.ts'
+import type { Recipient } from '../../../coordinator/store/alerts/incident-steps.ts'
 
 export type FlowSetting = {
   /** One machine per coordinator, and how far its wall clock is ahead. */

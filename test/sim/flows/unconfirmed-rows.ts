@@ -1,4 +1,4 @@
-/** Unconfirmed incidents in memory: a model of coordinator/store/unconfirmed.ts. */
+/** Unconfirmed incidents in memory: a model of coordinator/store/incidents/unconfirmed.ts. */
 import type { Operations } from '../../../coordinator/store/flow-store.ts'
 import { isTold } from './page-rows.ts'
 import type { Ongoing } from './rows.ts'

@@ -1,0 +1,49 @@
+/** Who changed what, written with the change itself; the program may add rows and never change them. */
+import type { Sql } from '../db/connection.ts'
+import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+
+export type AuditRow = {
+  id: string
+  at: number
+  customer_id: string | null
+  actor: string
+  api_key_id: string | null
+  action: string
+  object: string
+  detail: Record<string, unknown>
+}
+
+export async function insertAudit(sql: Sql, row: Omit<AuditRow, 'at'>): Promise<void> {
+  await sql`
+    insert into audit_log (id, customer_id, actor, api_key_id, action, object, detail)
+    values (${row.id}, ${row.customer_id}, ${row.actor}, ${row.api_key_id}, ${row.action}, ${row.object},
+      ${sql.json(row.detail as never)})`
+}
+
+/** Where the things that the log speaks of have their names. */
+const names = {
+  monitors: 'name',
+  customers: 'name',
+  incidents: 'code',
+  contacts: 'name',
+  escalation_policies: 'name',
+  mail_systems: 'name',
+  maintenance_windows: 'name',
+  service_levels: 'name',
+  probes: 'name',
+  api_keys: 'name',
+}
+
+export async function listAudit(sql: Sql, whose: Whose, paging: Paging) {
+  const name = Object.entries(names)
+    .map(([table, column]) => sql`(select ${sql(column)} from ${sql(table)} where id = object_id limit 1)`)
+    .reduce((all, one) => sql`${all}, ${one}`)
+  return sql<(AuditRow & { object_name: string | null })[]>`
+    select id, at, customer_id, actor, api_key_id, action, object, detail,
+      coalesce(detail->>'name', ${name}) as object_name
+    from (
+      select *, substring(object from ' ([0-9a-f-]{36})$')::uuid as object_id from audit_log
+      where ${ofCustomer(sql, whose)} and ${olderThan(sql, paging)}
+      order by id desc limit ${paging.limit + 1}) line
+    order by id desc`
+}

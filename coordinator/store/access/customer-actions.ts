@@ -1,0 +1,69 @@
+/** Pending actions on all monitors of a customer (flow/customer-actions.ts). */
+import type { MonitorSettings } from '../../monitor-settings.ts'
+import type { Sql } from '../db/connection.ts'
+import { ofCustomer, only } from '../db/listing.ts'
+import { settingColumns } from '../monitors/monitors.ts'
+import type { MonitorKey } from '../monitors/pauses.ts'
+
+export type CustomerAction = {
+  customer_id: string
+  action: 'pause' | 'resume' | 'delete'
+  actor: string
+  until_at: number | null
+}
+
+/** Replaces the customer's pending action, if there is one. */
+export async function saveCustomerAction(sql: Sql, action: CustomerAction): Promise<void> {
+  await sql`
+    insert into customer_actions (customer_id, action, actor, until_at, requested_at, continued_at)
+    values (${action.customer_id}, ${action.action}, ${action.actor}, ${action.until_at},
+      clock_timestamp(), now())
+    on conflict (customer_id) do update set action = excluded.action, actor = excluded.actor,
+      until_at = excluded.until_at, requested_at = excluded.requested_at, last_monitor_id = null`
+}
+
+/** Locks this customer's action, or with null the free one that has waited longest. */
+export async function claimCustomerAction(
+  sql: Sql,
+  customerId: string | null,
+): Promise<CustomerAction | undefined> {
+  const [action] = await sql<CustomerAction[]>`
+    select customer_id, action, actor, until_at from customer_actions where ${ofCustomer(sql, customerId)}
+    order by continued_at limit 1 for update ${customerId === null ? sql`skip locked` : sql``}`
+  return action
+}
+
+/** The `monitors m` that the saved action has yet to change. A monitor with a pause of its own keeps it. */
+function remaining(sql: Sql, { customer_id, action }: CustomerAction) {
+  const saved = sql`from customer_actions where customer_id = ${customer_id}`
+  const applies = {
+    pause: sql`m.deleted_at is null and coalesce(m.pause->>'with_customer', 'true') = 'true'
+      and m.created_at <= (select requested_at ${saved})`,
+    resume: sql`m.pause is not null and m.pause->>'with_customer' = 'true'`,
+    // Monitors that were deleted earlier still refer to their policy and mail system.
+    delete: sql`(m.deleted_at is null or m.escalation_policy_id is not null or m.mail_system_id is not null)`,
+  }
+  return sql`m.customer_id = ${customer_id} and ${applies[action]}
+    and m.id > (select coalesce(last_monitor_id, '00000000-0000-0000-0000-000000000000') ${saved})`
+}
+
+export async function countRemainingMonitors(sql: Sql, action: CustomerAction): Promise<number> {
+  return only(await sql<{ count: number }[]>`select count(*) from monitors m where ${remaining(sql, action)}`)
+    .count
+}
+
+export const lockRemainingMonitors = (sql: Sql, action: CustomerAction, limit: number) =>
+  sql<(MonitorSettings & MonitorKey & { is_deleted: boolean })[]>`
+    select m.id, m.customer_id, m.deleted_at is not null as is_deleted, ${settingColumns(sql)} from monitors m
+    where ${remaining(sql, action)}
+    order by m.id limit ${limit} for no key update`
+
+export async function advanceCustomerAction(sql: Sql, last: MonitorKey): Promise<void> {
+  await sql`
+    update customer_actions set last_monitor_id = ${last.id}, continued_at = now()
+    where customer_id = ${last.customer_id}`
+}
+
+export async function endCustomerAction(sql: Sql, customerId: string): Promise<void> {
+  await sql`delete from customer_actions where customer_id = ${customerId}`
+}

@@ -1,0 +1,106 @@
+import type { Country } from '../../core/sms/phone-numbers.ts'
+import type { Sql } from '../db/connection.ts'
+import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/listing.ts'
+import type { MonitorKey } from '../monitors/pauses.ts'
+
+export type CustomerRow = {
+  id: string
+  name: string
+  /** The name of the level. */
+  service_level: string
+  /** Where its phone numbers are dialled without a country code. */
+  country: Country | null
+  created_at: number
+  monitors: number
+  /** How many of them were paused together. */
+  monitors_paused: number
+}
+
+const columns = (sql: Sql) => sql`
+  customers.id, customers.name, customers.country, customers.created_at,
+  coalesce((select monitors from monitor_counts where customer_id = customers.id), 0) as monitors,
+  (select count(*) from monitors
+    where customer_id = customers.id and pause is not null and pause->>'with_customer' = 'true'
+  ) as monitors_paused,
+  (select name from service_levels where service_levels.id = customers.service_level_id) as service_level`
+
+export async function listCustomers(
+  sql: Sql,
+  whose: Whose,
+  paging: Paging,
+  search = '',
+): Promise<CustomerRow[]> {
+  return sql<CustomerRow[]>`
+    select ${columns(sql)} from customers
+    where ${ofCustomer(sql, whose, 'id')} and ${olderThan(sql, paging)} and deleted_at is null
+      and strpos(lower(name), lower(${search})) > 0
+    order by id desc limit ${paging.limit + 1}`
+}
+
+export async function findCustomer(sql: Sql, whose: Whose, id: string): Promise<CustomerRow | undefined> {
+  const [row] = await sql<CustomerRow[]>`
+    select ${columns(sql)} from customers
+    where id = ${id} and ${ofCustomer(sql, whose, 'id')} and deleted_at is null`
+  return row
+}
+
+export async function insertCustomer(
+  sql: Sql,
+  customer: { id: string; name: string; service_level_id: string; country: Country | null },
+): Promise<CustomerRow> {
+  return only(
+    await sql<CustomerRow[]>`insert into customers ${sql({ ...customer })} returning ${columns(sql)}`,
+  )
+}
+
+export async function updateCustomer(
+  sql: Sql,
+  id: string,
+  change: { name?: string; service_level_id?: string; country?: Country | null },
+): Promise<CustomerRow | undefined> {
+  if (Object.keys(change).length === 0) return findCustomer(sql, null, id)
+  const [row] = await sql<CustomerRow[]>`
+    update customers set ${sql({ ...change })}
+    where id = ${id} and deleted_at is null
+    returning ${columns(sql)}`
+  return row
+}
+
+/** Keeps it from being deleted until the transaction ends; false if there is none. */
+export async function keepCustomer(sql: Sql, id: string): Promise<boolean> {
+  const rows = await sql`select from customers where id = ${id} and deleted_at is null for key share`
+  return rows.length > 0
+}
+
+/** Nothing is added to it until the transaction ends. */
+export async function lockCustomer(sql: Sql, id: string): Promise<void> {
+  await sql`select from customers where id = ${id} for update`
+}
+
+/** Ends its contract and revokes its keys. Its monitors and `deleteSetup` follow. */
+export async function deleteCustomer(sql: Sql, id: string): Promise<void> {
+  await sql`update api_keys set revoked_at = now() where customer_id = ${id} and revoked_at is null`
+  await sql`update customers set deleted_at = now(), service_level_id = null where id = ${id}`
+}
+
+/** The row of a deleted monitor stays, so it must not refer to what `deleteSetup` removes. */
+export async function detachMonitor(sql: Sql, { customer_id, id }: MonitorKey): Promise<void> {
+  await sql`
+    update monitors set escalation_policy_id = null, mail_system_id = null
+    where customer_id = ${customer_id} and id = ${id}`
+}
+
+/** Removes what else was set up for a deleted customer, once all its monitors are detached. */
+export async function deleteSetup(sql: Sql, id: string): Promise<void> {
+  for (const table of ['escalation_policies', 'contacts', 'mail_systems'])
+    await sql`delete from ${sql(table)} where customer_id = ${id}`
+  await sql`update maintenance_windows set valid_until = now() where customer_id = ${id}
+    and valid_until is null`
+}
+
+export async function countMonitors(sql: Sql, id: string): Promise<number> {
+  const [row] = await sql<
+    { monitors: number }[]
+  >`select monitors from monitor_counts where customer_id = ${id}`
+  return row?.monitors ?? 0
+}

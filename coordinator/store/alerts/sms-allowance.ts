@@ -1,0 +1,76 @@
+/**
+ * How many SMS a customer had within 24 hours, and how many its service level grants. No page is ever held
+ * back.
+ */
+import type { Sql } from '../db/connection.ts'
+
+const aDayAgo = (sql: Sql) => sql`now() - interval '24 hours'`
+
+/** SMS to the customer's contacts. Pages to the operator do not count. */
+const acceptedPages = (sql: Sql) => sql`
+  select customer_id, count(*)::int as sms from pages
+  where accepted_at > ${aDayAgo(sql)} and recipient <> 'operator'
+  group by customer_id`
+
+export type Overdraft = {
+  customer_id: string
+  name: string
+  service_level: string
+  sms: number
+  sms_per_day: number
+}
+
+/** The customers that had more than that, the largest excess first. */
+export function listOverdrafts(sql: Sql): Promise<Overdraft[]> {
+  return sql<Overdraft[]>`
+    select c.id as customer_id, c.name, l.name as service_level, p.sms, l.sms_per_day
+    from (${acceptedPages(sql)}) p
+    join customers c on c.id = p.customer_id
+    join service_levels l on l.id = c.service_level_id
+    where p.sms > l.sms_per_day
+    order by p.sms - l.sms_per_day desc, c.id`
+}
+
+/** With the incident that the operator's page belongs to: that of the customer's newest page. */
+export type NewOverdraft = Overdraft & { incident_id: string; code: string }
+
+/**
+ * Returns the overdrafts that the operator must be told of, and notes that he is. Each is due once in 24
+ * hours.
+ */
+export async function claimOverdrafts(sql: Sql): Promise<NewOverdraft[]> {
+  const overdrafts = await listOverdrafts(sql)
+  if (overdrafts.length === 0) return []
+  const rows = await sql<Pick<NewOverdraft, 'customer_id' | 'incident_id' | 'code'>[]>`
+    with claimed as (
+      update customers set sms_exceeded_at = now()
+      where id = any(${overdrafts.map(({ customer_id }) => customer_id)}::uuid[])
+        and (sms_exceeded_at is null or sms_exceeded_at <= ${aDayAgo(sql)})
+      returning id)
+    select claimed.id as customer_id, newest.incident_id, newest.code
+    from claimed
+    cross join lateral (
+      select i.id as incident_id, i.code
+      from pages p
+      join incidents i on i.customer_id = p.customer_id and i.id = p.incident_id
+      where p.customer_id = claimed.id and p.accepted_at > ${aDayAgo(sql)} and p.recipient <> 'operator'
+      order by p.accepted_at desc limit 1) newest`
+  return overdrafts.flatMap((overdraft) => {
+    const claimed = rows.find(({ customer_id }) => customer_id === overdraft.customer_id)
+    return claimed === undefined ? [] : [{ ...overdraft, ...claimed }]
+  })
+}
+
+/** How many test SMS the customer may still send today. Pages and tests count together. */
+export async function smsLeftForTests(sql: Sql, customerId: string): Promise<number> {
+  const [row] = await sql<{ left: number }[]>`
+    select l.sms_per_day - (
+      select count(*)::int from pages p
+      where p.customer_id = c.id and p.accepted_at > ${aDayAgo(sql)} and p.recipient <> 'operator') - (
+      select count(*)::int from sms_tests t
+      where t.customer_id = c.id and t.created_at > ${aDayAgo(sql)} and t.state <> 'not_accepted') as left
+    from customers c
+    join service_levels l on l.id = c.service_level_id
+    where c.id = ${customerId}`
+  return row?.left ?? 0
+}

@@ -1,0 +1,41 @@
+/** What is known about whether an SMS gets out of this installation. */
+import type { StuckPages, TestOfWay } from '../../core/sms/way.ts'
+import type { Sql } from '../db/connection.ts'
+
+/** More than anybody has gateways and tests in a row. */
+const testsRead = 50
+
+/** The test SMS to this phone of the operator, newest first. */
+export async function listOperatorTests(
+  sql: Sql,
+  phone: string | null,
+): Promise<(TestOfWay & { id: string; state: string })[]> {
+  if (phone === null) return []
+  return await sql<(TestOfWay & { id: string; state: string })[]>`
+    select id, state, created_at as created_ms, attempts, arrived from sms_tests
+    where customer_id is null and address = ${phone}
+    order by id desc limit ${testsRead}`
+}
+
+/** By then every gateway has been tried more than once. */
+const stuckAfter = (sql: Sql) => sql`now() - interval '2 minutes'`
+
+/**
+ * Pages that were tried but not accepted, if no other page has gone out since. A single wrong phone number
+ * does not mean that the gateways fail.
+ */
+export async function readStuckPages(sql: Sql): Promise<StuckPages | null> {
+  const [row] = await sql<{ count: number; since_ms: number | null; error: string | null }[]>`
+    select count(*)::int as count, min(created_at) as since_ms, min(last_error) as error from pages
+    where state in ('pending', 'sending') and attempts > 1 and last_error is not null
+      and created_at < ${stuckAfter(sql)}
+      and created_at > coalesce((select max(accepted_at) from pages where accepted_at is not null),
+        '-infinity')`
+  const { count = 0, since_ms = null, error = null } = row ?? {}
+  return count === 0 || since_ms === null ? null : { count, since_ms, error: error ?? '' }
+}
+
+export async function countedDomains(sql: Sql): Promise<number> {
+  const [row] = await sql<{ watched: number }[]>`select watched from fleet`
+  return row?.watched ?? 0
+}

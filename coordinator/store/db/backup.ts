@@ -1,0 +1,124 @@
+/**
+ * Every row of every table, out of one snapshot and into one transaction. A row travels as the text that
+ * PostgreSQL makes of it, which every version reads back exactly. It is not COPY, because that refuses to
+ * write behind row-level security.
+ */
+import { MailscoutError } from '../../../common/errors.ts'
+import type { Sql } from './connection.ts'
+import {
+  applyNext,
+  lockMigrations,
+  migrationsFolder,
+  type Recorded,
+  readMigrations,
+  readRecorded,
+  refuseForeignHistory,
+} from './migrate.ts'
+import { ownerRole } from './roles.ts'
+
+export type Rows = { table: string; rows: string[] }
+export type Snapshot = { migrations: Recorded[]; rows: AsyncIterable<Rows> }
+
+const rowsPerBatch = 2000
+
+/** `sql`: a transaction that has done nothing yet, and lasts until all rows are read. */
+export async function openSnapshot(sql: Sql): Promise<Snapshot> {
+  await sql`set transaction isolation level repeatable read, read only`
+  const tables = await listTables(sql)
+  if (tables.size === 0) throw new MailscoutError('NOT_FOUND', 'This database holds no installation.')
+  await becomeOwner(sql)
+  async function* rows(): AsyncIterable<Rows> {
+    for (const table of tables.keys()) {
+      const all = sql<{ line: string }[]>`select (t.*)::text as line from ${sql(table)} t`
+      for await (const batch of all.cursor(rowsPerBatch)) yield { table, rows: batch.map(({ line }) => line) }
+    }
+  }
+  return { migrations: await readRecorded(sql), rows: rows() }
+}
+
+/**
+ * Makes the tables as they were, and fills them. Later migrations are left to the next start. Throws CONFLICT
+ * if the database is in use, and DATABASE_TOO_NEW or MIGRATION_CHANGED if this program cannot make them.
+ */
+export async function loadSnapshot(sql: Sql, snapshot: Snapshot): Promise<void> {
+  const known = await readMigrations(migrationsFolder)
+  refuseForeignHistory(snapshot.migrations, known)
+  await lockMigrations(sql)
+  await becomeOwner(sql)
+  await dropUnused(sql)
+  while (await applyNext(sql, known.slice(0, snapshot.migrations.length))) {}
+
+  // Without them the tables may come in any order, and each key is checked in one pass.
+  const foreignKeys = await sql<{ drop: string; add: string }[]>`
+    select format('alter table %s drop constraint %I', conrelid::regclass, conname) as drop,
+      format('alter table %s add constraint %I %s', conrelid::regclass, conname, pg_get_constraintdef(k.oid))
+        as add
+    from pg_constraint k join pg_class c on c.oid = conrelid
+    where contype = 'f' and pg_get_userbyid(relowner) = ${ownerRole}`
+  for (const { drop } of foreignKeys) await sql.unsafe(drop)
+  const tables = await listTables(sql)
+  // Some migrations write a first row.
+  for (const table of tables.keys()) await sql`truncate ${sql(table)}`
+  // What triggers keep is in the snapshot too.
+  for (const table of tables.keys()) await sql`alter table ${sql(table)} disable trigger user`
+  for await (const { table, rows } of snapshot.rows) {
+    if (table === 'results' && tables.has('rollups')) await addWeeksOf(sql, rows)
+    const columns = sql.unsafe(tables.get(table) ?? '')
+    await sql`
+      insert into ${sql(table)} (${columns})
+      select ${columns} from unnest(${rows}::text[]::${sql(table)}[])`
+  }
+  for (const table of tables.keys()) await sql`alter table ${sql(table)} enable trigger user`
+  for (const table of tables.keys()) await sql`analyze ${sql(table)}`
+  for (const { add } of foreignKeys) await sql.unsafe(add)
+
+  await sql`delete from coordinators`
+  // Probes refuse orders that are older than those they have, and versions grow more slowly than the clock.
+  await sql`
+    update probes set manifest_version = greatest(manifest_version, extract(epoch from now()) * 1000)`
+}
+
+async function addWeeksOf(sql: Sql, results: string[]): Promise<void> {
+  await sql`
+    select add_result_week(week)
+    from (select distinct date_trunc('week', started_at) as week
+      from unnest(${results}::text[]::results[])) w`
+}
+
+async function becomeOwner(sql: Sql): Promise<void> {
+  await sql`set local role ${sql(ownerRole)}`
+  // The file may be on a slow disk.
+  await sql`set local idle_in_transaction_session_timeout = '10min'`
+  await sql`set local extra_float_digits = 3`
+}
+
+/** Our tables, each with the list of its columns that can be written. */
+async function listTables(sql: Sql): Promise<Map<string, string>> {
+  const tables = await sql<{ name: string; columns: string }[]>`
+    select relname::text as name, string_agg(quote_ident(attname), ', ') as columns
+    from pg_class c join pg_attribute a on a.attrelid = c.oid
+    where pg_get_userbyid(relowner) = ${ownerRole} and relkind in ('r', 'p') and not relispartition
+      and relname <> 'schema_migrations' and attnum > 0 and not attisdropped and attgenerated = ''
+    group by relname order by relname`
+  return new Map(tables.map(({ name, columns }) => [name, columns]))
+}
+
+/** A coordinator that was only started has made tables, and there is nothing to lose in them. */
+async function dropUnused(sql: Sql): Promise<void> {
+  const tables = await listTables(sql)
+  if (tables.size === 0) return
+  const [found] = await sql<{ used: boolean; running: boolean }[]>`
+    select exists (select from customers) or exists (select from probes) as used,
+      exists (select from coordinators where seen_at > now() - interval '10 seconds') as running`
+  if (found?.used)
+    throw new MailscoutError(
+      'CONFLICT',
+      'This database has customers or probes, and stays as it is: name an empty DATA_DIR or DATABASE_URL.',
+    )
+  if (found?.running) throw new MailscoutError('CONFLICT', 'A coordinator uses this database: stop it first.')
+  for (const table of [...tables.keys(), 'schema_migrations']) await sql`drop table ${sql(table)} cascade`
+  const functions = await sql<{ drop: string }[]>`
+    select format('drop function if exists %s cascade', oid::regprocedure) as drop
+    from pg_proc where pg_get_userbyid(proowner) = ${ownerRole}`
+  for (const { drop } of functions) await sql.unsafe(drop)
+}

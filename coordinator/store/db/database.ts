@@ -1,0 +1,226 @@
+/**
+ * The database as the rest of the coordinator sees it.
+ *
+ *   wait until it is there → roles → migrations → pools with the rights of `mailscout_app`
+ *
+ * How values look in rows and parameters: connection.ts. `now()` in SQL is the durable clock; several
+ * coordinators share it.
+ */
+import { errorMessage, MailscoutError } from '../../../common/errors.ts'
+import type { Logger } from '../../../common/log.ts'
+import { type Runtime, sleep } from '../../../common/runtime.ts'
+import type { DatabaseProblem } from '../../core/self-monitoring.ts'
+import { connect, type DatabaseAddress, describeAddress, type Sql, type SqlPool } from './connection.ts'
+import { isConnectionLost, isParameterRejected } from './faults.ts'
+import { Listener } from './listener.ts'
+import { migrate } from './migrate.ts'
+import { appRole, prepareRoles } from './roles.ts'
+import { prepareServerRole } from './server-role.ts'
+import { WrongSessionError } from './session.ts'
+import { Supervisor } from './supervisor.ts'
+
+export type Database = {
+  /** Sees the rows of all customers. For the flows. */
+  readonly system: SqlPool
+  /**
+   * A transaction that sees and writes only this customer's rows. For everything done in a customer's name,
+   * so that even a query without a condition shows no other customer's rows.
+   */
+  asCustomer<T>(customerId: string, work: (sql: Sql) => Promise<T>): Promise<T>
+  /**
+   * Calls `onPayload` for each notification. Those sent while the connection is down are lost, so
+   * `onListening` is called each time the connection is up: look at the tables then. The returned function
+   * ends it.
+   */
+  listen(
+    channel: string,
+    onPayload: (payload: string) => void,
+    onListening?: () => void,
+  ): Promise<() => Promise<void>>
+  notify(channel: string, payload?: string): Promise<void>
+  /** The database's clock, ms since the epoch. */
+  nowMs(): Promise<number>
+  /** Throws DATABASE_UNAVAILABLE unless this process can write, and a write succeeds within 2 s. */
+  ping(): Promise<void>
+  /** What keeps this process from writing, as of the last second or two; null: nothing. */
+  problem(): DatabaseProblem | null
+  close(): Promise<void>
+}
+
+export type DatabaseOptions = {
+  address: DatabaseAddress
+  logger: Logger
+  runtime: Runtime
+  /** Another folder of migrations, for tests. */
+  migrations?: string
+  /** How long to wait for a server that is not up yet, for example if both are started together. */
+  waitMs?: number
+  systemConnectionsMax?: number
+  customerConnectionsMax?: number
+}
+
+const waitMsDefault = 60_000
+const waitPauseMsMax = 2_000
+/**
+ * Statements of the flows are short, but may have to wait for a checkpoint on a slow disk. A connection that
+ * has gone silent is replaced a few seconds after this (deadlines.ts), which must be within 30 s.
+ */
+const systemStatementMsMax = 25_000
+/** A person is waiting for the answer. */
+const customerStatementMsMax = 10_000
+/** Rows are locked for milliseconds. A longer wait means that something hangs. */
+const lockMsMax = 10_000
+const migrationLockMsMax = 5 * 60_000
+const closeSecondsMax = 5
+
+/**
+ * Throws DATABASE_UNAVAILABLE if the database cannot be reached within `waitMs`, CONFIG_INVALID if it refuses
+ * the connection or lacks our session settings, and the errors of `prepareRoles` and `migrate`.
+ */
+export async function openDatabase(options: DatabaseOptions): Promise<Database> {
+  const migrations = options.migrations === undefined ? {} : { folder: options.migrations }
+  const systemRole = await asAdministrator(options, async (pool) => {
+    await prepareRoles(pool)
+    await migrate(pool, { ...migrations, logger: options.logger })
+    return await prepareServerRole(pool, options.logger)
+  })
+  const database = assemble(options, systemRole)
+  try {
+    // A transaction verifies the session of its connection.
+    await database.system.begin(async () => {})
+    return database
+  } catch (error) {
+    await database.close()
+    throw error instanceof WrongSessionError ? refusal(options.address, error) : error
+  }
+}
+
+/** Works on one connection, as the user of the address, with all rows in sight and without a time limit. */
+export async function asAdministrator<T>(
+  options: DatabaseOptions,
+  work: (pool: SqlPool) => Promise<T>,
+): Promise<T> {
+  const { address } = options
+  if (typeof address === 'string' && !URL.canParse(address)) {
+    throw new MailscoutError(
+      'CONFIG_INVALID',
+      'DATABASE_URL must look like postgres://user:password@host:5432/database',
+    )
+  }
+  const preparing = connect(address, {
+    name: 'migration',
+    connectionsMax: 1,
+    customer: '*',
+    statementMsMax: 0,
+    lockMsMax: migrationLockMsMax,
+  })
+  try {
+    await waitUntilThere(preparing, options)
+    return await work(preparing)
+  } finally {
+    await preparing.end({ timeout: closeSecondsMax })
+  }
+}
+
+function assemble({ address, runtime, logger, ...limits }: DatabaseOptions, systemRole: string): Database {
+  const session = {
+    role: systemRole,
+    customer: '*',
+    statementMsMax: systemStatementMsMax,
+    lockMsMax,
+  } as const
+  const system = connect(address, {
+    ...session,
+    name: 'system',
+    connectionsMax: limits.systemConnectionsMax ?? 7,
+  })
+  const customers = connect(address, {
+    name: 'customer',
+    role: appRole,
+    connectionsMax: limits.customerConnectionsMax ?? 5,
+    statementMsMax: customerStatementMsMax,
+    lockMsMax,
+  })
+  const checkPool = connect(address, { ...session, name: 'write check', connectionsMax: 1 })
+  const listener = new Listener(address, { ...session, name: 'listener' })
+  const workPools = [system, customers]
+  const supervisor = new Supervisor({ workPools, checkPool, listener }, runtime, logger)
+  return {
+    system,
+    asCustomer: (customerId, work) => asCustomer(customers, customerId, work),
+    listen: (channel, onPayload, onListening) => listener.listen({ channel, onPayload, onListening }),
+    async notify(channel, payload = '') {
+      await system`select pg_notify(${channel}, ${payload})`
+    },
+    nowMs: () => readNow(system),
+    async ping() {
+      const fault = await supervisor.check()
+      if (fault !== null) throw unavailable(address, fault, 'cannot be written to')
+    },
+    problem: () => supervisor.problem(),
+    async close() {
+      supervisor.stop()
+      await Promise.all([
+        ...[...workPools, checkPool].map((pool) => pool.end({ timeout: closeSecondsMax })),
+        listener.pool.end({ timeout: 0 }),
+      ])
+    },
+  }
+}
+
+const uuid = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/
+
+async function asCustomer<T>(pool: SqlPool, customerId: string, work: (sql: Sql) => Promise<T>): Promise<T> {
+  // `*` would open all rows. The policies compare text, so the letters must be small.
+  if (!uuid.test(customerId))
+    throw new MailscoutError('REQUEST_INVALID', 'customer_id must be a UUID in small letters', {
+      field: 'customer_id',
+    })
+  return await pool.begin(async (sql) => {
+    // `true`: only for this transaction. A setting for the session would apply to the next user of the
+    // connection.
+    await sql`select set_config('app.customer', ${customerId}, true)`
+    return await work(sql)
+  })
+}
+
+async function readNow(sql: Sql): Promise<number> {
+  const [row] = await sql<{ now: number }[]>`select now()`
+  return row?.now ?? Number.NaN
+}
+
+/** Waits while the server cannot be reached. A refusal is final. */
+async function waitUntilThere(
+  pool: SqlPool,
+  { address, logger, runtime, waitMs = waitMsDefault }: DatabaseOptions,
+): Promise<void> {
+  const deadlineMs = runtime.monotonicMs() + waitMs
+  for (let pauseMs = 100; ; pauseMs = Math.min(pauseMs * 2, waitPauseMsMax)) {
+    try {
+      await pool.begin(async () => {})
+      return
+    } catch (error) {
+      if (isParameterRejected(error)) throw refusal(address, new WrongSessionError(errorMessage(error)))
+      if (!isConnectionLost(error)) throw refusal(address, error)
+      if (runtime.monotonicMs() + pauseMs > deadlineMs) throw unavailable(address, error, 'does not answer')
+      logger.warn({ reason: errorMessage(error) }, `waiting for the database at ${describeAddress(address)}`)
+      await sleep(runtime, pauseMs)
+    }
+  }
+}
+
+const refusal = (address: DatabaseAddress, cause: unknown) =>
+  new MailscoutError(
+    'CONFIG_INVALID',
+    cause instanceof WrongSessionError
+      ? cause.message
+      : `The database at ${describeAddress(address)} refuses us: ${errorMessage(cause)}`,
+    { cause },
+  )
+
+const unavailable = (address: DatabaseAddress, cause: unknown, what: string) =>
+  new MailscoutError(
+    'DATABASE_UNAVAILABLE',
+    `The database at ${describeAddress(address)} ${what}: ${errorMessage(cause)}`,
+    { cause },
+  )

@@ -1,0 +1,77 @@
+/** What a failed statement means to its caller. */
+import type { DatabaseProblem } from '../../core/self-monitoring.ts'
+import { WrongSessionError } from './session.ts'
+
+const connectionFaults = new Set([
+  // postgres.js
+  'CONNECT_TIMEOUT',
+  'CONNECTION_CLOSED',
+  'CONNECTION_DESTROYED',
+  'CONNECTION_ENDED',
+  // The system; ENOENT: no socket file yet
+  'ECONNREFUSED',
+  'ECONNRESET',
+  'EPIPE',
+  'ETIMEDOUT',
+  'EHOSTUNREACH',
+  'ENETUNREACH',
+  'ENOENT',
+  'ENOTFOUND',
+  'EAI_AGAIN',
+  // The server: shut down, crashed, starting up, too many connections
+  '57P01',
+  '57P02',
+  '57P03',
+  '53300',
+])
+
+const errorCode = (error: unknown): string => {
+  const code = (error as { code?: unknown } | undefined)?.code
+  return typeof code === 'string' ? code : ''
+}
+
+/** The server could not be reached or went away. The statement may have succeeded all the same. */
+export const isConnectionLost = (error: unknown): boolean =>
+  connectionFaults.has(errorCode(error)) || errorCode(error).startsWith('08')
+
+/** What keeps a process from writing, if this error does. */
+export function problemOf(error: unknown): DatabaseProblem {
+  if (error instanceof WrongSessionError) return 'wrong_session'
+  if (errorCode(error) === '53100') return 'disk_full'
+  return errorCode(error) === '25006' ? 'read_only' : 'unavailable'
+}
+
+/** The server answers, but cannot be worked with. */
+export const isServerUnusable = (error: unknown): boolean => problemOf(error) !== 'unavailable'
+
+/** The connection or its server is at fault and not the statement, which may succeed later. */
+export const isConnectionFault = (error: unknown): boolean =>
+  isConnectionLost(error) || isServerUnusable(error)
+
+/** How PgBouncer answers a startup parameter that it neither knows nor ignores. */
+export const isParameterRejected = (error: unknown): boolean =>
+  errorCode(error) === '08P01' && String((error as Error).message).includes('startup parameter')
+
+/** Among errors of any origin: the codes of the system mean the database only if a statement has them. */
+export const isDatabaseAway = (error: unknown): boolean =>
+  errorCode(error) === 'DATABASE_UNAVAILABLE' ||
+  (isConnectionFault(error) && (!errorCode(error).startsWith('E') || 'query' in (error as object)))
+
+/**
+ * postgres.js queries the array types on each new connection, and nobody handles the error if that fails (see
+ * fetchArrayTypes in its connection.js). Nothing is lost: the statement that needed the connection fails or
+ * waits on its own, and the next connection queries again.
+ */
+export const isUnheardFault = (error: unknown): boolean =>
+  isConnectionFault(error) && String((error as { query?: unknown }).query).includes('pg_catalog.pg_type')
+
+/** Serialization failure or deadlock: the transaction was rolled back and can be run again. */
+export const isLostRace = (error: unknown): boolean => ['40001', '40P01'].includes(errorCode(error))
+
+/** Insufficient privilege. */
+export const isForbidden = (error: unknown): boolean => errorCode(error) === '42501'
+
+/** Unique violation, of any index or of the one that `constraint` names. */
+export const isDuplicate = (error: unknown, constraint?: string): boolean =>
+  errorCode(error) === '23505' &&
+  (constraint === undefined || (error as { constraint_name?: string }).constraint_name === constraint)

@@ -1,0 +1,51 @@
+/**
+ * Removing rows that are no longer needed. Incidents, pages and the audit log stay, and results go by the
+ * week (result-weeks.ts).
+ */
+
+import { purgeIdempotencyKeys } from '../access/idempotency.ts'
+import { purgeJunk } from '../monitors/junk-returns.ts'
+import type { Part, Sql } from './connection.ts'
+
+/** By table, which rows are over. Results are accepted for 7 days, and what they rest on lasts longer. */
+const leftovers = (sql: Sql): Record<string, Part> => ({
+  overdues: sql`at < now() - interval '7 days'`,
+  control_trips: sql`started_at < now() - interval '7 days'`,
+  probe_proofs: sql`started_at < now() - interval '8 days'`,
+  probe_greetings: sql`started_at < now() - interval '8 days'`,
+  probe_failures: sql`started_at < now() - interval '1 day'`,
+  jobs: sql`probe_id = any(array(select id from probes)) and expires_at < now() - interval '8 days'`,
+  // A probe that is cut off follows its old orders for three days more.
+  assignments: sql`withdrawn_at < now() - interval '11 days'`,
+  // A pass over a route is remembered for 30 days (core/judgement/verdict.ts).
+  route_tests: sql`started_at < now() - interval '31 days'`,
+  routes: sql`tested_at < now() - interval '2 days'`,
+  // The page behind the link goes on saying how the incident ended.
+  phone_links: sql`exists (
+    select from pages p join incidents i on i.customer_id = p.customer_id and i.id = p.incident_id
+    where p.customer_id = t.customer_id and p.id = t.page_id and i.resolved_at < now() - interval '7 days')`,
+  sessions: sql`expires_at < now()`,
+  coordinators: sql`seen_at < now() - interval '1 hour'`,
+  probe_certificates: sql`not_after < now() - interval '1 day'`,
+})
+
+/** A backlog of years must not meet the time limit of one statement. */
+const rowsAtOnce = 20_000
+
+/** Returns how many rows were removed, by table. */
+export async function tidyUp(sql: Sql): Promise<Record<string, number>> {
+  const counts: Record<string, number> = {
+    idempotency_keys: await purgeIdempotencyKeys(sql),
+    junk_returns: await purgeJunk(sql),
+  }
+  for (const [table, isOver] of Object.entries(leftovers(sql)))
+    counts[table] = await remove(sql, table, isOver)
+  return counts
+}
+
+async function remove(sql: Sql, table: string, isOver: Part): Promise<number> {
+  const { count } = await sql`
+    delete from ${sql(table)}
+    where ctid = any(array(select ctid from ${sql(table)} t where ${isOver} limit ${rowsAtOnce}))`
+  return count < rowsAtOnce ? count : count + (await remove(sql, table, isOver))
+}

@@ -1,0 +1,83 @@
+/**
+ * The settings that every connection asks for when it starts, and the check that they took effect. PgBouncer
+ * drops those in its `ignore_startup_parameters` without telling the client.
+ */
+import type postgres from 'postgres'
+import { MailscoutError } from '../../../common/errors.ts'
+
+export type SessionSettings = {
+  /** What `pg_stat_activity` shows. */
+  name: string
+  /** The role of the session; the connecting user if absent. */
+  role?: string
+  /** Whose rows row-level security shows: `*` for all customers, nobody's if absent. */
+  customer?: '*'
+  statementMsMax: number
+  lockMsMax: number
+}
+
+/** A transaction whose program is gone must not hold its locks for long. */
+const idleInTransactionMsMax = 30_000
+
+export const startupParameters = (session: SessionSettings) => ({
+  application_name: `mailscout ${session.name}`,
+  TimeZone: 'UTC',
+  DateStyle: 'ISO',
+  // Compiling takes longer than any of our statements, and large tables make the planner want it.
+  jit: 'off',
+  statement_timeout: session.statementMsMax,
+  lock_timeout: session.lockMsMax,
+  idle_in_transaction_session_timeout: idleInTransactionMsMax,
+  ...(session.role === undefined ? {} : { role: session.role }),
+  ...(session.customer === undefined ? {} : { 'app.customer': session.customer }),
+})
+
+export class WrongSessionError extends MailscoutError {
+  constructor(finding: string) {
+    super(
+      'DATABASE_UNAVAILABLE',
+      `The database connection lacks the session settings that Mailscout asks for (${finding}). ` +
+        'A connection pooler such as PgBouncer rejects them, or drops them if they are listed in its ' +
+        'ignore_startup_parameters. Without them, the role above all, customers are not isolated. ' +
+        'Point DATABASE_URL directly at PostgreSQL, or at a plain TCP proxy.',
+    )
+  }
+}
+
+const timeouts = ['statement_timeout', 'lock_timeout', 'idle_in_transaction_session_timeout'] as const
+
+type Effective = Record<
+  'role' | 'app.customer' | 'TimeZone' | 'DateStyle' | (typeof timeouts)[number],
+  string
+> & { statement_ms: number }
+
+/**
+ * Throws WrongSessionError, or returns the statement timeout in ms. `sent`: the startup parameters with those
+ * of DATABASE_URL, which may set other timeouts.
+ */
+export async function verifySession(
+  sql: postgres.ISql,
+  session: SessionSettings,
+  sent: Readonly<Record<string, unknown>>,
+): Promise<number> {
+  const [effective] = await sql<[Effective]>`
+    select current_user::text as role, coalesce(current_setting('app.customer', true), '') as "app.customer",
+      current_setting('TimeZone') as "TimeZone", current_setting('DateStyle') as "DateStyle",
+      current_setting('statement_timeout') as statement_timeout,
+      current_setting('lock_timeout') as lock_timeout,
+      current_setting('idle_in_transaction_session_timeout') as idle_in_transaction_session_timeout,
+      extract(epoch from current_setting('statement_timeout')::interval)::float8 * 1000 as statement_ms`
+  const checks: [keyof Effective, boolean][] = [
+    ['role', session.role === undefined || effective.role === session.role],
+    ['app.customer', effective['app.customer'] === (session.customer ?? '')],
+    ['TimeZone', /^(Etc\/)?(UTC|GMT)$/i.test(effective.TimeZone)],
+    ['DateStyle', effective.DateStyle.startsWith('ISO')],
+    ...timeouts.map((name): [keyof Effective, boolean] => [
+      name,
+      effective[name] !== '0' || Number(sent[name]) === 0,
+    ]),
+  ]
+  const wrong = checks.filter(([, isRight]) => !isRight).map(([name]) => `${name} is "${effective[name]}"`)
+  if (wrong.length > 0) throw new WrongSessionError(wrong.join(', '))
+  return effective.statement_ms
+}

@@ -1,0 +1,135 @@
+/**
+ * Keeps the pools of one process usable. Every second it checks that a write succeeds, and it replaces
+ * connections that have gone silent or lead to the wrong server. New connections resolve the address again,
+ * so they find a new primary behind it.
+ */
+import { errorMessage } from '../../../common/errors.ts'
+import type { Logger } from '../../../common/log.ts'
+import type { Runtime } from '../../../common/runtime.ts'
+import type { DatabaseProblem } from '../../core/self-monitoring.ts'
+import type { SqlPool } from './connection.ts'
+import { problemOf } from './faults.ts'
+import type { Listener } from './listener.ts'
+import { checkWrite } from './write-check.ts'
+
+export type Supervised = { workPools: readonly SqlPool[]; checkPool: SqlPool; listener: Listener }
+
+const tickMs = 1_000
+/** One lost connection or slow commit is no reason to abort everybody's transactions. */
+const reconnectAfterMs = 10_000
+const checkMsMax = 2_000
+/** Small writes may succeed between those that find no space. */
+const diskFullForMs = 15_000
+
+export class Supervisor {
+  readonly #supervised: Supervised
+  readonly #runtime: Runtime
+  readonly #logger: Logger
+  #cancelTick = () => {}
+  #writing: Promise<void> | null = null
+  /** Why the latest check failed or is late. */
+  #checkFault: unknown = null
+  #uncheckedForMs = 0
+  #diskFull: { error: unknown; untilMs: number } | null = null
+  #isSuspended = false
+
+  constructor(supervised: Supervised, runtime: Runtime, logger: Logger) {
+    this.#supervised = supervised
+    this.#runtime = runtime
+    this.#logger = logger
+    this.#schedule()
+  }
+
+  /** By the latest check, and by what the pools have met. */
+  problem(): DatabaseProblem | null {
+    const fault = this.#fault()
+    return fault === null ? null : problemOf(fault)
+  }
+
+  /** Checks now, or joins the check that is under way. Returns why this process cannot write, or null. */
+  async check(): Promise<unknown> {
+    await this.#checkWithinDeadline()
+    return this.#fault()
+  }
+
+  stop(): void {
+    this.#cancelTick()
+  }
+
+  #fault(): unknown {
+    this.#takePoolFaults()
+    const isFull = this.#diskFull !== null && this.#runtime.monotonicMs() < this.#diskFull.untilMs
+    return this.#checkFault ?? (isFull ? this.#diskFull?.error : null)
+  }
+
+  #schedule(): void {
+    this.#cancelTick = this.#runtime.setTimer(tickMs, () => {
+      this.#schedule()
+      this.#tick()
+    })
+  }
+
+  #tick(): void {
+    const { workPools, checkPool, listener } = this.#supervised
+    this.#uncheckedForMs += tickMs
+    if (this.#uncheckedForMs >= reconnectAfterMs) {
+      this.#uncheckedForMs = 0
+      this.#reconnect([checkPool, listener.pool, ...workPools], this.#checkFault)
+    }
+    const overdue = [listener.pool, ...workPools].filter((pool) => pool.advanceDeadlines(tickMs))
+    this.#reconnect(overdue, 'a statement was not answered in time')
+    void listener.refresh()
+    void this.check()
+  }
+
+  #takePoolFaults(): void {
+    for (const pool of this.#supervised.workPools) {
+      const error = pool.takeFault()
+      if (error === null) continue
+      if (problemOf(error) === 'disk_full')
+        this.#diskFull = { error, untilMs: this.#runtime.monotonicMs() + diskFullForMs }
+      // The check has reached a good server, but this pool has not.
+      else if (this.#checkFault === null) this.#reconnect([pool], error)
+    }
+  }
+
+  #reconnect(pools: readonly SqlPool[], reason: unknown): void {
+    if (pools.length === 0) return
+    this.#logger.warn({ reason: errorMessage(reason) }, 'reconnecting to the database')
+    for (const pool of pools)
+      if (!this.#isSuspended || !this.#supervised.workPools.includes(pool)) pool.reconnect()
+  }
+
+  /** A write that is late goes on, and no second one queues behind it. */
+  #checkWithinDeadline(): Promise<void> {
+    this.#writing ??= this.#write().finally(() => {
+      this.#writing = null
+    })
+    const { promise, resolve } = Promise.withResolvers<void>()
+    const cancel = this.#runtime.setTimer(checkMsMax, () => {
+      this.#checkFault ??= new Error(`no answer within ${checkMsMax / 1000} s`)
+      resolve()
+    })
+    void this.#writing.then(resolve)
+    return promise.finally(cancel)
+  }
+
+  async #write(): Promise<void> {
+    const { workPools, checkPool } = this.#supervised
+    try {
+      await checkWrite(checkPool)
+    } catch (error) {
+      this.#checkFault = error
+      if (problemOf(error) !== 'wrong_session' || this.#isSuspended) return
+      // Single statements are not verified one by one, so none may run until a new session is right.
+      this.#isSuspended = true
+      this.#logger.error(errorMessage(error))
+      for (const pool of workPools) pool.disconnect()
+      return
+    }
+    this.#checkFault = null
+    this.#uncheckedForMs = 0
+    if (this.#isSuspended) for (const pool of workPools) pool.reconnect()
+    this.#isSuspended = false
+  }
+}

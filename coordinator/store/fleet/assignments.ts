@@ -1,0 +1,161 @@
+/** Who tests what, now and before. */
+
+import type { Assignment } from '../../../common/wire/assignment.ts'
+import type { MonitorToAssign, ProbeCandidate, StandingAssignment } from '../../core/fleet/succession.ts'
+import { type Due, earliestDue } from '../db/clock.ts'
+import type { Sql } from '../db/connection.ts'
+import { only } from '../db/listing.ts'
+import { claimInTurn, type Turns } from '../db/turns.ts'
+import { planColumns } from '../monitors/monitors.ts'
+import { isConnected, isLost } from './probes.ts'
+
+type DueMonitor = MonitorToAssign & { assign_at: number }
+
+/** Locks the next monitors whose assignments are out of date. */
+export const claimMonitorsToAssign = (sql: Sql, limit: number, turns?: Turns): Promise<MonitorToAssign[]> =>
+  claimInTurn<DueMonitor>(
+    sql,
+    turns,
+    { table: 'm', column: 'assign_at', dueMsOf: (row) => row.assign_at },
+    (inTurn) => sql<DueMonitor[]>`
+      select customer_id, generation, target_generation, vantages, assign_at,
+        deleted_at is not null or pause is not null as idle,
+        (extract(epoch from epoch_at) * 1000)::int8 as epoch_ms, clock_timestamp() as now_ms,
+        (select to_json(plan) from (select m.id as monitor_id, ${planColumns(sql)}) plan) as plan
+      from monitors m where assign_at <= now() and ${inTurn}
+      order by assign_at limit ${limit} for update skip locked`,
+  )
+
+/** `among`: marks the probes that they were chosen from. */
+export async function setAssigned(
+  sql: Sql,
+  monitors: readonly { monitor_id: string; isShort: boolean }[],
+  among: string,
+): Promise<void> {
+  const short = monitors.filter(({ isShort }) => isShort).map(({ monitor_id }) => monitor_id)
+  await sql`
+    update monitors set assign_at = null, short_among = case when id = any(${short}::uuid[]) then ${among} end
+    where id = any(${monitors.map(({ monitor_id }) => monitor_id)}::uuid[])`
+}
+
+export const nextAssignmentDue = (sql: Sql): Promise<Due | null> =>
+  earliestDue(sql, sql`assign_at`, sql`monitors where assign_at is not null`)
+
+/** Every probe that has enrolled and is not retired; healthy means connected within the last minute. */
+const candidates = (sql: Sql) => sql`(
+  select id as probe_id, version, region, asn, split_part(return_address, '@', 2) as return_domain,
+    coalesce(last_seen_at > now() - interval '60 seconds', false) as healthy
+  from probes where enrolled_at is not null and retired_at is null) c`
+
+/** Changes whenever other vantages could be chosen. */
+const markOf = (sql: Sql) => sql`md5(concat(array_agg(c order by probe_id) filter (where healthy)))`
+
+export const readCandidates = async (sql: Sql) =>
+  only(
+    await sql<{ probes: ProbeCandidate[]; mark: string }[]>`
+      select coalesce(json_agg(c order by probe_id), '[]') as probes, ${markOf(sql)} as mark
+      from ${candidates(sql)}`,
+  )
+
+/** By monitor. */
+export async function readStanding(
+  sql: Sql,
+  monitors: readonly MonitorToAssign[],
+): Promise<Map<string, StandingAssignment[]>> {
+  const rows = await sql<(StandingAssignment & { monitor_id: string })[]>`
+    select a.*
+    from unnest(${monitors.map(({ customer_id }) => customer_id)}::uuid[],
+      ${monitors.map(({ plan }) => plan.monitor_id)}::uuid[]) as m (customer_id, id)
+    cross join lateral (
+      select id, monitor_id, probe_id, generation, phase_ms, epoch_ms, (plan->>'period_s')::int as period_s
+      from assignments
+      where customer_id = m.customer_id and monitor_id = m.id and last_slot is null and withdrawn_at is null
+      order by phase_ms, id) a`
+  return Map.groupBy(rows, ({ monitor_id }) => monitor_id)
+}
+
+/** Where the orders of a probe have changed. */
+export type ChangedOrder = { probe_id: string; spot: number }
+
+export const endAssignments = (
+  sql: Sql,
+  ends: { customer_id: string; id: string; last_slot: number }[],
+): Promise<ChangedOrder[]> =>
+  sql<ChangedOrder[]>`
+    update assignments a set last_slot = greatest(e.last_slot, a.first_slot - 1)
+    from jsonb_populate_recordset(null::assignments, ${sql.json(ends)}) e
+    where a.customer_id = e.customer_id and a.id = e.id
+    returning a.probe_id, a.spot`
+
+export const insertAssignments = (
+  sql: Sql,
+  assignments: (Assignment & { customer_id: string; probe_id: string })[],
+): Promise<ChangedOrder[]> =>
+  sql<ChangedOrder[]>`
+    insert into assignments (customer_id, id, monitor_id, probe_id, generation, phase_ms, first_slot,
+      last_slot, epoch_ms, plan)
+    select customer_id, id, (plan->>'monitor_id')::uuid, probe_id, generation, phase_ms, first_slot,
+      last_slot, epoch_ms, plan
+    from jsonb_populate_recordset(null::assignments, ${sql.json(assignments)})
+    returning probe_id, spot`
+
+/** What one review takes on. The next one goes on from there. */
+const reviewedMax = 20_000
+
+/** Takes assignments whose last slot is an hour past out of the manifests. */
+export const withdrawEnded = (sql: Sql): Promise<ChangedOrder[]> =>
+  sql<ChangedOrder[]>`
+    update assignments set withdrawn_at = now()
+    where ctid = any(array(
+      select ctid from assignments
+      where withdrawn_at is null and last_slot is not null
+        and to_timestamp((epoch_ms + phase_ms + last_slot * (plan->>'period_s')::int * 1000) / 1000.0)
+          < now() - interval '1 hour'
+      limit ${reviewedMax}))
+    returning probe_id, spot`
+
+/** Monitors that were short of vantages among other probes than there are now. */
+export async function reassignShort(sql: Sql): Promise<number> {
+  const { among } = only(
+    await sql<{ among: string }[]>`select ${markOf(sql)} as among from ${candidates(sql)}`,
+  )
+  const { count } = await sql`
+    update monitors set assign_at = least(assign_at, now()), short_among = null
+    where id = any(array(
+      select id from monitors where short_among < ${among} or short_among > ${among} limit ${reviewedMax}))`
+  return count
+}
+
+/**
+ * Monitors with a vantage that has been lost for a minute, or retired, where a probe that is there could take
+ * its place. They are looked at again only when other probes are there.
+ */
+export async function reassignLost(sql: Sql): Promise<number> {
+  const there = sql`
+    select id from probes where enrolled_at is not null and retired_at is null and ${isConnected(sql)}`
+  const lost = await sql<{ id: string; mark: string }[]>`
+    select id, mark from probes p, md5(concat(p.last_seen_at, array(${there} order by id))) mark
+    where (retired_at is not null or last_seen_at is not null and ${isLost(sql)})
+      and offered_to is distinct from mark`
+  let marked = 0
+  for (const { id, mark } of lost) {
+    const standing = sql`assignments a where a.last_slot is null and a.withdrawn_at is null`
+    const { count } = await sql`
+      update monitors set assign_at = now()
+      where id = any(array(
+        select m.id from monitors m
+        where (m.customer_id, m.id) in (select customer_id, monitor_id from ${standing}
+          and a.probe_id = ${id})
+          and m.deleted_at is null and m.assign_at is null and m.short_among is null
+          and not array(${there}) <@ array(
+            select a.probe_id from ${standing} and a.customer_id = m.customer_id and a.monitor_id = m.id)
+        limit ${reviewedMax}))`
+    marked += count
+    // Not at once: a monitor may have been given to it in its last second, and not be committed yet.
+    if (count === 0)
+      await sql`
+        update probes set offered_to = ${mark}
+        where id = ${id} and least(last_seen_at, retired_at) < now() - interval '90 seconds'`
+  }
+  return marked
+}

@@ -1,0 +1,54 @@
+/** How far the coordinators are behind their work, for the metrics. */
+
+import { mailIsGone } from '../alerts/incident-steps.ts'
+import type { Sql } from '../db/connection.ts'
+import { countBlocked } from '../monitors/blocks.ts'
+import { countJunk } from '../monitors/junk-returns.ts'
+import { countMonitors } from '../monitors/monitor-counts.ts'
+
+export type Backlog = {
+  oldest_s: { judgement: number; escalation_step: number; page: number; assignment: number }
+  monitors: { decision: string; monitors: number }[]
+  /** Since the end of the last hour that is rolled up. */
+  rollup_age_s: number
+  pages: { state: string; count: number }[]
+  blocked: { probe: string; count: number }[]
+  junk: { probe: string; count: number }[]
+}
+
+/**
+ * A failed attempt moves `due_at`, but the page has been due since it was written. A page that had to wait
+ * first, such as a WAS DOWN for maintenance to end, looks too old after a failed attempt; it is still late.
+ */
+const pageWantedSince = (sql: Sql) => sql`case when attempts = 0 then due_at else created_at end`
+
+export async function readBacklog(sql: Sql): Promise<Backlog> {
+  const [oldest] = await sql<Backlog['oldest_s'][]>`
+    select
+      coalesce((
+        select extract(epoch from now() - min(judge_at)) from monitor_states
+        where judge_at <= now()), 0)::float8 as judgement,
+      coalesce((
+        select extract(epoch from now() - min(next_step_at)) from incidents i
+        where next_step_at <= now() and ${mailIsGone(sql)}), 0)::float8 as escalation_step,
+      coalesce((
+        select extract(epoch from now() - min(${pageWantedSince(sql)})) from pages
+        where state in ('pending', 'sending') and ${pageWantedSince(sql)} <= now()), 0)::float8 as page,
+      coalesce((
+        select extract(epoch from now() - min(assign_at)) from monitors
+        where assign_at <= now()), 0)::float8 as assignment`
+  const pages = await sql<Backlog['pages']>`
+    select state, count(*) as count from pages
+    where created_at > now() - interval '1 day'
+    group by state`
+  const [history] = await sql<{ age_s: number }[]>`
+    select extract(epoch from now() - rolled_up_until)::float8 as age_s from history`
+  return {
+    rollup_age_s: history?.age_s ?? 0,
+    oldest_s: oldest ?? { judgement: 0, escalation_step: 0, page: 0, assignment: 0 },
+    monitors: await countMonitors(sql, null),
+    pages,
+    blocked: await countBlocked(sql),
+    junk: await countJunk(sql),
+  }
+}

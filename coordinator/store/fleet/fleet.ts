@@ -1,0 +1,207 @@
+/** The fleet as a whole: probes that fail where others pass, and how many mail systems fail at once. */
+import type { Outcome } from '../../../common/wire/results.ts'
+import type { BlindSpell } from '../../core/fleet/blind-spell.ts'
+import type { Fleet, FleetGuard } from '../../core/fleet/fleet-guard.ts'
+import type { CountsByCustomer } from '../../core/fleet/system-counts.ts'
+import type { ProbeFailure } from '../../core/judgement/contradiction.ts'
+import { clockLacks } from '../db/clock.ts'
+import type { Sql } from '../db/connection.ts'
+import { isPassed } from '../history/results.ts'
+import { ofTarget, targetDomain } from '../monitors/monitors.ts'
+
+/**
+ * Locks the guard until the transaction ends, so that outages found at the same time are counted one after
+ * the other. An outage that was over before we heard of it counts too; it is resolved as it opens. One in
+ * maintenance does not count: it was announced, and is no sign of trouble of our own.
+ */
+export async function lockFleet(sql: Sql, windowMs: number): Promise<{ guard: FleetGuard; fleet: Fleet }> {
+  const [row] = await sql<(FleetGuard & { watched: number })[]>`
+    select since_at as since_ms, seen_at as seen_ms, watched from fleet for update`
+  const since = sql`now() - ${windowMs} * interval '1 millisecond'`
+  const [count] = await sql<{ failing: number }[]>`
+    select count(distinct ${targetDomain(sql)})::int as failing
+    from incidents i
+    join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id
+    where i.down_at > ${since} and (i.resolved_at is null or i.resolved_at = i.opened_at)
+      and not exists (
+        select from incident_events e
+        where e.customer_id = i.customer_id and e.incident_id = i.id
+          and e.type = 'page_suppressed_by_maintenance' and e.at > ${since})`
+  const { since_ms = null, seen_ms = null, watched = 0 } = row ?? {}
+  return { guard: { since_ms, seen_ms }, fleet: { failing: count?.failing ?? 0, watched } }
+}
+
+export async function saveFleetGuard(sql: Sql, { since_ms, seen_ms }: FleetGuard): Promise<void> {
+  await sql`update fleet set since_at = ${since_ms}, seen_at = ${seen_ms}`
+}
+
+/** Counting stops here: more monitors without a judgement make no difference. */
+const unjudgedMax = 1000
+
+/**
+ * Locks the spell until the transaction ends, and counts the open unconfirmed incidents outside
+ * maintenance.
+ */
+export async function lockBlindSpell(sql: Sql): Promise<{ spell: BlindSpell | null; unjudged: number }> {
+  const [row] = await sql<{ blind_spell: BlindSpell | null }[]>`select blind_spell from fleet for update`
+  const [count] = await sql<{ unjudged: number }[]>`
+    select count(*)::int as unjudged
+    from (
+      select from incidents
+      where kind = 'unconfirmed' and resolved_at is null and not held limit ${unjudgedMax}) i`
+  return { spell: row?.blind_spell ?? null, unjudged: count?.unjudged ?? 0 }
+}
+
+export async function saveBlindSpell(sql: Sql, spell: BlindSpell | null): Promise<void> {
+  await sql`update fleet set blind_spell = ${spell === null ? null : sql.json(spell)}`
+}
+
+/** Counts the watched mail domains again, every ten minutes. Very many change their share more slowly. */
+export async function countWatchedDomains(sql: Sql): Promise<void> {
+  await sql`
+    update fleet set counted_at = now(),
+      watched = (
+        select count(distinct ${targetDomain(sql)})
+        from monitors m
+        join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
+        where m.deleted_at is null and m.pause is null and s.watched_since is not null)
+    where counted_at is null or counted_at < now() - greatest(600, watched / 20) * interval '1 second'`
+}
+
+/** How many of a probe's newest failures are read: enough for `failsWidely` in core/judgement/verdict.ts. */
+const failuresMax = 100
+
+type FailureOfCustomer = ProbeFailure & { customer_id: string }
+
+/** Each probe's newest failures within the window, and the last result of every vantage of those monitors. */
+export async function loadFailures(sql: Sql, windowMs: number): Promise<FailureOfCustomer[]> {
+  const rightStart = (test: string, probe: string) => sql`${sql(test)}.started_at + ${clockLacks(sql, probe)}`
+  return await sql<FailureOfCustomer[]>`
+    select q.id as probe_id, q.region, f.customer_id, f.domain, ${rightStart('f', 'q')} as started_ms,
+      exists (
+        select from results r
+        where r.customer_id = f.customer_id and r.monitor_id = f.monitor_id and r.probe_id = q.id
+          and r.started_at > f.started_at and ${isPassed(sql, 'r')}) as returned_since,
+      coalesce((
+        select jsonb_agg(jsonb_build_object('region', o.region, 'outcome', n.outcome, 'started_ms',
+          (extract(epoch from ${rightStart('n', 'o')}) * 1000)::float8))
+        from assignments a
+        join probes o on o.id = a.probe_id
+        cross join lateral (
+          select r.started_at, r.outcome from results r
+          where r.customer_id = f.customer_id and r.monitor_id = f.monitor_id and r.probe_id = a.probe_id
+          order by r.started_at desc limit 1) n
+        where a.customer_id = f.customer_id and a.monitor_id = f.monitor_id and a.withdrawn_at is null), '[]')
+        as others
+    from probes q
+    cross join lateral (
+      select * from probe_failures
+      where probe_id = q.id and started_at > now() - ${windowMs} * interval '1 millisecond'
+        and outcome is distinct from 'blocked'
+      order by started_at desc limit ${failuresMax}) f
+    where q.retired_at is null`
+}
+
+/**
+ * The monitors whose newest word to a probe, within the window, was a rejection of the sender. A monitor that
+ * has never passed is left out: its target may be a server that accepts mail from nobody.
+ */
+export function loadRejections(
+  sql: Sql,
+  windowMs: number,
+): Promise<{ probe_id: string; customer_id: string; domain: string }[]> {
+  return sql`
+    select q.id as probe_id, f.customer_id, f.domain
+    from probes q
+    cross join lateral (
+      select f.* from probe_failures f
+      join monitor_states s on s.customer_id = f.customer_id and s.monitor_id = f.monitor_id
+      where f.probe_id = q.id and f.started_at > now() - ${windowMs} * interval '1 millisecond'
+        and f.outcome = 'blocked' and s.decision <> 'pending'
+      order by f.started_at desc limit ${failuresMax}) f
+    where q.retired_at is null and not exists (
+      select from results r
+      where r.customer_id = f.customer_id and r.monitor_id = f.monitor_id and r.probe_id = q.id
+        and r.started_at > f.started_at and ${isPassed(sql, 'r')})`
+}
+
+type Counts = { contradicted: number; rejected_by: number; monitors_held: number }
+export type ProbeCounts = Pick<Counts, 'contradicted' | 'rejected_by'> & {
+  id: string
+  counts_by_customer: CountsByCustomer
+}
+
+/**
+ * Saves for every probe how many mail systems fail for it alone, how many reject it, and how many monitors it
+ * has. Returns the probes whose figures changed, with the figures from before.
+ */
+export function saveProbeCounts(
+  sql: Sql,
+  counts: readonly ProbeCounts[],
+): Promise<(Counts & { id: string; name: string; before: Counts })[]> {
+  return sql`
+    with counted as (
+      select q.id, coalesce(c.contradicted, 0) as contradicted, coalesce(c.rejected_by, 0) as rejected_by,
+        coalesce(c.counts_by_customer, '{}') as counts_by_customer,
+        case when c.id is null then 0
+          else (
+            select count(*)::int from assignments a
+            where a.probe_id = q.id and a.withdrawn_at is null and a.last_slot is null) end as monitors_held,
+        jsonb_build_object('contradicted', q.contradicted, 'rejected_by', q.rejected_by,
+          'monitors_held', q.monitors_held) as before
+      from probes q
+      left join jsonb_to_recordset(${sql.json([...counts])})
+        as c (id uuid, contradicted int, rejected_by int, counts_by_customer jsonb) on c.id = q.id
+      where q.retired_at is null)
+    update probes p set contradicted = c.contradicted, rejected_by = c.rejected_by,
+      counts_by_customer = c.counts_by_customer, monitors_held = c.monitors_held
+    from counted c
+    where c.id = p.id and (p.contradicted, p.rejected_by, p.counts_by_customer, p.monitors_held)
+      is distinct from (c.contradicted, c.rejected_by, c.counts_by_customer, c.monitors_held)
+    returning p.id, p.name, p.contradicted, p.rejected_by, p.monitors_held, c.before`
+}
+
+/**
+ * Keeps the newest failure that the probe reports of each monitor. Tests of an earlier target are left out.
+ */
+export async function recordFailures(
+  sql: Sql,
+  probeId: string,
+  failures: readonly {
+    customer_id: string
+    monitor_id: string
+    /** null: the test went to another target. */
+    mail_system: string | null
+    generation: number | null
+    started_at: number
+    outcome: Outcome
+    boot_id: string
+    started_uptime_ms: number
+    port: number | null
+  }[],
+): Promise<void> {
+  const newest = new Map(
+    failures.toSorted((a, b) => a.started_at - b.started_at).map((failure) => [failure.monitor_id, failure]),
+  )
+  if (newest.size === 0) return
+  const rows = [...newest.values()]
+  await sql`
+    insert into probe_failures (probe_id, customer_id, monitor_id, domain, started_at, outcome, boot_id,
+      started_uptime_ms, port)
+    select ${probeId}, told.customer_id, told.monitor_id, told.domain, to_timestamp(told.started_at / 1000),
+      told.outcome, told.boot_id, told.started_uptime_ms, told.port
+    from unnest(${rows.map((row) => row.customer_id)}::uuid[], ${rows.map((row) => row.monitor_id)}::uuid[],
+      ${rows.map((row) => row.mail_system)}::text[], ${rows.map((row) => row.started_at)}::float8[],
+      ${rows.map((row) => row.generation)}::int[], ${rows.map((row) => row.outcome)}::text[],
+      ${rows.map((row) => row.boot_id)}::text[], ${rows.map((row) => row.started_uptime_ms)}::float8[],
+      ${rows.map((row) => row.port)}::int[])
+      as told (customer_id, monitor_id, domain, started_at, generation, outcome, boot_id, started_uptime_ms,
+        port)
+    join monitors m on m.customer_id = told.customer_id and m.id = told.monitor_id
+    where told.domain is not null and ${ofTarget(sql, sql`told`, sql`m.target_generation`)}
+    order by told.monitor_id
+    on conflict (probe_id, monitor_id) do update set started_at = excluded.started_at,
+      domain = excluded.domain, outcome = excluded.outcome, boot_id = excluded.boot_id,
+      started_uptime_ms = excluded.started_uptime_ms, port = excluded.port
+    where probe_failures.started_at < excluded.started_at`
+}

@@ -1,0 +1,279 @@
+/** Writing what probes report, each record once, and marking the monitors that must be judged. */
+import type { ControlTrip, LateReturn, Overdue, Reach, TestResult } from '../../../common/wire/results.ts'
+import type { GivenJob, Holding } from '../../core/fleet/admission.ts'
+import { referenceAnswers, sameMomentMs } from '../../core/fleet/probe-health.ts'
+import { lateAfterMs } from '../../core/history.ts'
+import { isPass } from '../../core/judgement/verdict.ts'
+import type { Sql } from '../db/connection.ts'
+import { domainOf, ofTarget, servicePort, targetDomain } from '../monitors/monitors.ts'
+import { isJobOf } from './probe-link.ts'
+
+export type AdmittedResult = TestResult & { customer_id: string }
+
+/** Every assignment of these monitors that the probe has or had. */
+export function findHoldings(sql: Sql, probeId: string, monitorIds: string[]): Promise<Holding[]> {
+  return sql<Holding[]>`
+    select customer_id, monitor_id, ${domainOf(sql, sql`(plan->'target')`)} as target_domain,
+      ${servicePort(sql, sql`(plan->>'kind')`, sql`(plan->'target')`)} as port,
+      generation, epoch_ms, (plan->>'period_s')::int as period_s, phase_ms, first_slot, last_slot
+    from assignments
+    where probe_id = ${probeId} and monitor_id = any(${monitorIds}::uuid[])`
+}
+
+export async function findGivenJobs(
+  sql: Sql,
+  probeId: string,
+  jobIds: string[],
+): Promise<Map<string, GivenJob>> {
+  if (jobIds.length === 0) return new Map()
+  const rows = await sql<GivenJob[]>`
+    select j.id, j.customer_id, j.monitor_id, j.cause, j.generation,
+      case when ${ofTarget(sql, sql`j`, sql`m.target_generation`)} then ${targetDomain(sql)} end
+        as target_domain,
+      ${servicePort(sql, sql`m.kind`, sql`m.target`)} as port
+    from jobs j
+    join monitors m on m.customer_id = j.customer_id and m.id = j.monitor_id
+    where j.id = any(${jobIds}::uuid[]) and ${isJobOf(sql, probeId)}`
+  return new Map(rows.map((job) => [job.id, job]))
+}
+
+/** The customers of these monitors, as far as this probe was ever told to test them. */
+export async function findMonitorOwners(
+  sql: Sql,
+  probeId: string,
+  monitorIds: string[],
+): Promise<Map<string, string>> {
+  if (monitorIds.length === 0) return new Map()
+  const rows = await sql<{ monitor_id: string; customer_id: string }[]>`
+    select distinct monitor_id, customer_id
+    from (
+      select monitor_id, customer_id from assignments
+      where probe_id = ${probeId} and monitor_id = any(${monitorIds}::uuid[])
+      union all
+      select monitor_id, customer_id from jobs
+      where probe_id = ${probeId} and monitor_id = any(${monitorIds}::uuid[]) and cause <> 'routes') as told`
+  return new Map(rows.map((row) => [row.monitor_id, row.customer_id]))
+}
+
+/** Inserts the results that are new, and returns their monitors. */
+export async function insertResults(
+  sql: Sql,
+  probe: { id: string; region: string },
+  results: AdmittedResult[],
+): Promise<{ customer_id: string; monitor_id: string }[]> {
+  if (results.length === 0) return []
+  // Arrays in PostgreSQL's own notation, which saves the driver from looking for characters to quote. These
+  // ids, numbers and words are validated and need no quotes.
+  const column = (name: Exclude<keyof AdmittedResult, 'stages' | 'detail' | 'reached'>) =>
+    `{${results.map((result) => result[name] ?? 'null').join(',')}}`
+  return await sql<{ customer_id: string; monitor_id: string }[]>`
+    with added as (
+    insert into results (customer_id, id, monitor_id, probe_id, region, generation, cause, job_id, attempt,
+      first_test_id, slot_at, started_at, sent_at, returned_at, finished_at, outcome, rtt_ms, stages,
+      stamp_at, clock_offset_ms, boot_id, started_uptime_ms, finished_uptime_ms, detail)
+    select customer_id, id, monitor_id, ${probe.id}, ${probe.region}, generation, cause, job_id, attempt,
+      first_test_id, to_timestamp(slot_at / 1000), to_timestamp(started_at / 1000),
+      to_timestamp(sent_at / 1000), to_timestamp(returned_at / 1000), to_timestamp(finished_at / 1000),
+      outcome, rtt_ms, stages::jsonb, to_timestamp(stamp_at / 1000), clock_offset_ms, boot_id,
+      started_uptime_ms, finished_uptime_ms, detail::jsonb
+    from unnest(${column('customer_id')}::uuid[], ${column('id')}::uuid[], ${column('monitor_id')}::uuid[],
+      ${column('generation')}::int[], ${column('cause')}::text[], ${column('job_id')}::uuid[],
+      ${column('attempt')}::int[], ${column('first_test_id')}::uuid[], ${column('slot_at')}::float8[],
+      ${column('started_at')}::float8[], ${column('sent_at')}::float8[], ${column('returned_at')}::float8[],
+      ${column('finished_at')}::float8[], ${column('outcome')}::text[], ${column('rtt_ms')}::float8[],
+      ${results.map((result) => JSON.stringify(result.stages))}::text[], ${column('stamp_at')}::float8[],
+      ${column('clock_offset_ms')}::float8[], ${column('boot_id')}::text[],
+      ${column('started_uptime_ms')}::float8[], ${column('finished_uptime_ms')}::float8[],
+      ${results.map((result) => JSON.stringify(result.detail))}::text[])
+      as told (customer_id, id, monitor_id, generation, cause, job_id, attempt, first_test_id, slot_at,
+      started_at, sent_at, returned_at, finished_at, outcome, rtt_ms, stages, stamp_at, clock_offset_ms,
+      boot_id, started_uptime_ms, finished_uptime_ms, detail)
+    on conflict do nothing
+    returning customer_id, id, monitor_id, started_at),
+    stale as (
+      insert into stale_rollups (customer_id, monitor_id, hour)
+      select distinct customer_id, monitor_id, date_trunc('hour', started_at) from added
+      where started_at < (select date_trunc('hour', now() - ${lateAfterMs} * interval '1 millisecond'))
+        or is_stray(id, started_at))
+    select customer_id, monitor_id from added`
+}
+
+/** Returns those that are new. */
+export async function insertLateReturns<T extends LateReturn & { customer_id: string }>(
+  sql: Sql,
+  probeId: string,
+  lates: T[],
+): Promise<T[]> {
+  const isNew: T[] = []
+  for (const late of lates) {
+    const { count } = await sql`
+      insert into late_returns (customer_id, test_id, monitor_id, probe_id, returned_at, rtt_ms, stamp_at)
+      values (${late.customer_id}, ${late.test_id}, ${late.monitor_id}, ${probeId}, ${late.returned_at},
+        ${late.rtt_ms}, ${late.stamp_at})
+      on conflict do nothing`
+    if (count > 0) isNew.push(late)
+  }
+  return isNew
+}
+
+export async function insertOverdues(
+  sql: Sql,
+  probeId: string,
+  overdues: (Overdue & { customer_id: string })[],
+): Promise<void> {
+  for (const overdue of overdues) {
+    await sql`
+      insert into overdues (customer_id, test_id, monitor_id, probe_id, started_at, at)
+      values (${overdue.customer_id}, ${overdue.test_id}, ${overdue.monitor_id}, ${probeId},
+        ${overdue.started_at}, ${overdue.at})
+      on conflict do nothing`
+  }
+}
+
+/**
+ * A lost trip is stored with the domains whose mail, sent at the same moment, came back, and with whether its
+ * reference has ever answered anybody.
+ */
+export async function insertControlTrips(sql: Sql, probeId: string, trips: ControlTrip[]): Promise<void> {
+  for (const trip of trips) {
+    const {
+      id,
+      reference,
+      started_at,
+      returned_at,
+      outcome,
+      rtt_ms,
+      boot_id,
+      started_uptime_ms,
+      reached = null,
+    } = trip
+    const beside = isPass(outcome)
+      ? sql`'{}'`
+      : sql`array(
+        select domain from probe_proofs
+        where probe_id = ${probeId} and not control and boot_id = ${boot_id}
+          and started_uptime_ms between ${started_uptime_ms - sameMomentMs}
+            and ${started_uptime_ms + sameMomentMs}
+        limit 2)`
+    const [told] = await sql<{ beside: string[] }[]>`
+      insert into control_trips (probe_id, id, reference, started_at, returned_at, outcome, rtt_ms, boot_id,
+        started_uptime_ms, beside, reached, dead)
+      values (${probeId}, ${id}, ${reference}, ${started_at}, ${returned_at}, ${outcome}, ${rtt_ms},
+        ${boot_id}, ${started_uptime_ms}, ${beside}, ${reached},
+        not exists (select from reference_answers a where a.reference = ${reference} and a.answers))
+      on conflict do nothing
+      returning beside`
+    const answers = told === undefined ? null : referenceAnswers({ outcome, beside: told.beside })
+    if (answers !== null) await noteReference(sql, reference, answers)
+  }
+}
+
+/** Written only when it changes, because many probes use the same references. */
+async function noteReference(sql: Sql, reference: string, answers: boolean): Promise<void> {
+  const known =
+    await sql`select from reference_answers where reference = ${reference} and answers = ${answers}`
+  if (known.length > 0) return
+  await sql`
+    insert into reference_answers (reference, answers)
+    values (${reference}, ${answers})
+    on conflict (reference) do update set answers = excluded.answers`
+}
+
+export type Proof = {
+  domain: string
+  started_at: number
+  returned_at: number
+  control: boolean
+  boot_id: string
+  started_uptime_ms: number
+  reached: readonly Reach[] | null
+}
+
+/** Keeps the newest verified return per mail domain. A probe reports its boots in order. */
+export async function recordProofs(sql: Sql, probeId: string, proofs: Proof[]): Promise<void> {
+  for (const { domain, started_at, returned_at, control, boot_id, started_uptime_ms, reached } of proofs) {
+    await sql`
+      insert into probe_proofs (probe_id, domain, started_at, returned_at, control, boot_id,
+        started_uptime_ms, reached)
+      values (${probeId}, ${domain}, ${started_at}, ${returned_at}, ${control}, ${boot_id},
+        ${started_uptime_ms}, ${reached as string[] | null})
+      on conflict (probe_id, domain) do update set started_at = excluded.started_at,
+        returned_at = excluded.returned_at, control = excluded.control, boot_id = excluded.boot_id,
+        started_uptime_ms = excluded.started_uptime_ms, reached = excluded.reached
+      where probe_proofs.boot_id is distinct from excluded.boot_id
+        or probe_proofs.started_uptime_ms < excluded.started_uptime_ms`
+  }
+}
+
+export type Answered = Pick<Proof, 'domain' | 'started_at' | 'boot_id' | 'started_uptime_ms' | 'reached'> & {
+  port: number
+}
+
+/** Keeps the newest answer of a service for each port and mail system. */
+export async function recordGreetings(sql: Sql, probeId: string, greetings: Answered[]): Promise<void> {
+  for (const { port, domain, started_at, boot_id, started_uptime_ms, reached } of greetings) {
+    await sql`
+      insert into probe_greetings (probe_id, port, domain, started_at, boot_id, started_uptime_ms, reached)
+      values (${probeId}, ${port}, ${domain}, ${started_at}, ${boot_id}, ${started_uptime_ms},
+        ${reached as string[] | null})
+      on conflict (probe_id, port, domain) do update set started_at = excluded.started_at,
+        boot_id = excluded.boot_id, started_uptime_ms = excluded.started_uptime_ms, reached = excluded.reached
+      where probe_greetings.boot_id <> excluded.boot_id
+        or probe_greetings.started_uptime_ms < excluded.started_uptime_ms`
+  }
+}
+
+export type News = {
+  probeId: string
+  /** Monitors with news of any kind. */
+  told: readonly { customer_id: string; monitor_id: string }[]
+  /** Monitors whose news is not simply good. */
+  troubled: readonly { customer_id: string; monitor_id: string }[]
+  /** Monitors whose mail came back late. */
+  returned: readonly { customer_id: string; monitor_id: string }[]
+  /** Failures that were reported late (core/judgement/past-outage.ts), with their starts put right. */
+  late: readonly { monitor_id: string; started_at: number }[]
+  /** The probe has proved its health: monitors that waited for that can be judged. */
+  proved: boolean
+}
+
+/**
+ * Marks monitors for judging, and returns how many. Any news marks a monitor that is not quiet; a quiet one
+ * only by news that is not simply good.
+ *
+ * Monitors that are due already are written as well. That locks them, so their judgement waits for what is
+ * about to be committed. All batches lock in the same order, so that they cannot deadlock.
+ */
+export async function markForJudging(
+  sql: Sql,
+  { probeId, told, troubled, returned, late, proved }: News,
+): Promise<number> {
+  const concerned = [...told, ...troubled, ...returned]
+  const monitorIds = concerned.map((monitor) => monitor.monitor_id)
+  const customerIds = [...new Set(concerned.map((monitor) => monitor.customer_id))]
+  const troubledIds = troubled.map((monitor) => monitor.monitor_id)
+  const { count } = await sql`
+    with concerned as (
+      select customer_id, monitor_id from monitor_states
+      where customer_id = any(${customerIds}::uuid[]) and monitor_id = any(${monitorIds}::uuid[])
+        and (not quiet or monitor_id = any(${troubledIds}::uuid[]))
+      union
+      select customer_id, monitor_id from monitor_states
+      where ${proved} and awaiting_proof @> array[${probeId}]::uuid[] and awaiting_proof <> '{}'),
+    locked as (
+      select s.customer_id, s.monitor_id
+      from monitor_states s
+      join concerned c on c.customer_id = s.customer_id and c.monitor_id = s.monitor_id
+      order by s.customer_id, s.monitor_id for update of s)
+    update monitor_states s set judge_at = least(s.judge_at, now()),
+      returned_late = s.returned_late
+      or s.monitor_id = any(${returned.map((monitor) => monitor.monitor_id)}::uuid[]),
+      late_since = least(s.late_since, (
+          select to_timestamp(min(told.started_at) / 1000)
+          from unnest(${late.map((failure) => failure.monitor_id)}::uuid[],
+            ${late.map((failure) => failure.started_at)}::float8[]) as told (monitor_id, started_at)
+          where told.monitor_id = s.monitor_id))
+    from locked l
+    where s.customer_id = l.customer_id and s.monitor_id = l.monitor_id`
+  return count
+}

@@ -1,0 +1,195 @@
+/** Probes, certificates and jobs as the probe link reads and writes them. */
+import type { JobCause, TestPlan } from '../../../common/wire/assignment.ts'
+import type { Health } from '../../../common/wire/results.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { ofTarget, planColumns } from '../monitors/monitors.ts'
+
+export type LinkedProbe = {
+  id: string
+  name: string
+  region: string
+  public_key: string
+  key_id: string
+  return_address: string
+}
+
+/** A probe that has enrolled and is not retired. */
+export async function findProbe(sql: Sql, probeId: string): Promise<LinkedProbe | null> {
+  const [probe] = await sql<LinkedProbe[]>`
+    select id, name, region, public_key, key_id, return_address from probes
+    where id = ${probeId} and public_key is not null and retired_at is null`
+  return probe ?? null
+}
+
+export type EnrolmentRow = { id: string; name: string; public_key: string | null; expired: boolean }
+
+/** The probe that an enrolment token was made for; the row is locked. */
+export async function findEnrolment(sql: Sql, tokenHash: string): Promise<EnrolmentRow | null> {
+  const [row] = await sql<EnrolmentRow[]>`
+    select id, name, public_key, enrolment_expires_at < now() as expired from probes
+    where enrolment_hash = ${tokenHash} and retired_at is null for update`
+  return row ?? null
+}
+
+export async function saveEnrolment(
+  sql: Sql,
+  probe: { id: string; x: string; kid: string; returnAddress: string; version: string },
+): Promise<void> {
+  await sql`
+    update probes set public_key = ${probe.x}, key_id = ${probe.kid}, return_address = ${probe.returnAddress},
+      version = ${probe.version},
+      return_address_since = case when return_address <> ${probe.returnAddress} then now()
+        else return_address_since end,
+      enrolled_at = coalesce(enrolled_at, now())
+    where id = ${probe.id}`
+}
+
+/** The certificate that is valid now, for the longest time. */
+export async function findCertificate(
+  sql: Sql,
+  probeId: string,
+): Promise<{ certificate: string; not_after: number } | null> {
+  const [row] = await sql<{ certificate: string; not_after: number }[]>`
+    select certificate, not_after from probe_certificates
+    where probe_id = ${probeId} and not_after > now() and not_before <= now()
+    order by not_after desc limit 1`
+  return row ?? null
+}
+
+export async function saveCertificate(
+  sql: Sql,
+  probeId: string,
+  issued: { certificate: string; notBeforeMs: number; notAfterMs: number },
+): Promise<void> {
+  await sql`
+    insert into probe_certificates (probe_id, not_before, not_after, certificate)
+    values (${probeId}, ${issued.notBeforeMs}, ${issued.notAfterMs}, ${issued.certificate})
+    on conflict do nothing`
+}
+
+/** Only the newest session of a probe counts. Older ones find out at `touchSession`. */
+export async function openSession(
+  sql: Sql,
+  probeId: string,
+  session: { id: string; coordinatorId: string; version: string },
+): Promise<void> {
+  await sql`
+    update probes set session_id = ${session.id}, coordinator_id = ${session.coordinatorId},
+      version = ${session.version}, connected_at = now(), last_seen_at = now()
+    where id = ${probeId}`
+}
+
+/** Notes how long ago each probe was last heard. Returns the sessions that no newer one has replaced. */
+export async function touchSessions(
+  sql: Sql,
+  heard: { probe_id: string; id: string; silent_ms: number }[],
+): Promise<Set<string>> {
+  const rows = await sql<{ id: string }[]>`
+    update probes p set last_seen_at = greatest(last_seen_at, now() - silent_ms * interval '1 millisecond')
+    from jsonb_to_recordset(${sql.json(heard)}) as h (probe_id uuid, id uuid, silent_ms float8)
+    where p.id = h.probe_id and p.session_id = h.id
+    returning h.id`
+  return new Set(rows.map(({ id }) => id))
+}
+
+export async function saveHealth(sql: Sql, probeId: string, health: Health): Promise<void> {
+  await sql`
+    update probes set health = ${sql.json(health)}, clock_offset_ms = ${health.clock_offset_ms},
+      version = ${health.version}, last_seen_at = now()
+    where id = ${probeId}`
+}
+
+/** Stores the clock error of a probe whose session was refused because of it. */
+export async function noteClock(sql: Sql, probeId: string, lackMs: number): Promise<void> {
+  await sql`update probes set clock_offset_ms = ${lackMs} where id = ${probeId}`
+}
+
+export type JobToSend = {
+  id: string
+  customer_id: string
+  cause: JobCause
+  plan: TestPlan
+  retry_login: boolean
+  /** When it was given, or when its turn comes. */
+  created_at: number
+  expires_at: number
+  /** Until its turn; 0: it may be sent. */
+  wait_ms: number
+}
+
+/** With thousands of new monitors, a confirmation must not stand in line behind their first tests. */
+export const testsNowAtOnce = 100
+
+const isWaitingFor = (sql: Sql, probeId: string): Part =>
+  sql`j.probe_id = ${probeId} and j.taken_at is null and j.expires_at > now()`
+
+/** Those of the jobs in `from` that still apply. Those for an earlier target are left out. */
+const sendable = (sql: Sql, from: Part): Part => sql`
+  select j.id, j.customer_id, j.cause, j.retry_login, coalesce(j.turn_at, j.created_at) as created_at,
+    j.expires_at, greatest(0, extract(epoch from j.turn_at - now()) * 1000)::float8 as wait_ms,
+    j.monitor_id, ${planColumns(sql)}
+  from ${from} j
+  join monitors m on m.customer_id = j.customer_id and m.id = j.monitor_id
+  where m.deleted_at is null and m.pause is null and ${ofTarget(sql, sql`j`, sql`m.target_generation`)}`
+
+type JobRow = Omit<JobToSend, 'plan'> & TestPlan
+
+function jobOf(row: JobRow): JobToSend {
+  const { id, customer_id, cause, retry_login, created_at, expires_at, wait_ms, ...plan } = row
+  return { id, customer_id, cause, retry_login, created_at, expires_at, wait_ms, plan }
+}
+
+/** The oldest jobs that the probe has not taken yet and may still start. */
+export async function readJobsToSend(sql: Sql, probeId: string): Promise<JobToSend[]> {
+  const oldest = (cause: Part, limit: number) => sql`
+    ${sendable(sql, sql`jobs`)} and ${isWaitingFor(sql, probeId)} and ${cause}
+    order by j.expires_at, j.id limit ${limit}`
+  const rows = await sql<JobRow[]>`
+    (${oldest(sql`j.cause <> 'test_now'`, 500)})
+    union all (${oldest(sql`j.cause = 'test_now'`, testsNowAtOnce)})`
+  return rows.map(jobOf)
+}
+
+/** The first job of each customer, then the second, and so on. Reads all jobs that wait for the probe. */
+export async function readJobsByCustomer(sql: Sql, probeId: string): Promise<JobToSend[]> {
+  const rows = await sql<JobRow[]>`
+    with firsts as materialized (
+      select id, customer_id, row_number() over (
+        partition by customer_id order by cause in ('test_now', 'routes'), expires_at, id) as place
+      from jobs j where ${isWaitingFor(sql, probeId)} and (turn_at is null or turn_at <= now())
+      order by place, expires_at, id limit ${testsNowAtOnce})
+    ${sendable(sql, sql`(select jobs.* from firsts join jobs using (customer_id, id))`)}`
+  return rows.map(jobOf)
+}
+
+/** For jobs that are named by id. As text, or in a burst the planner reads all jobs of the probe for each. */
+export const isJobOf = (sql: Sql, probeId: string): Part => sql`probe_id::text = ${probeId}`
+
+/** What a crash forgets is sent again, and the probe knows a job by its id. */
+const withoutWaitingForDisk = (sql: Sql): Part => sql`returning set_config('synchronous_commit', 'off', true)`
+
+export async function markJobsSent(sql: Sql, jobIds: string[]): Promise<void> {
+  await sql`update jobs set sent_at = now() where id = any(${jobIds}::uuid[]) ${withoutWaitingForDisk(sql)}`
+}
+
+export async function markJobTaken(sql: Sql, probeId: string, jobId: string): Promise<void> {
+  await sql`
+    update jobs set taken_at = now() where id = ${jobId} and ${isJobOf(sql, probeId)}
+    ${withoutWaitingForDisk(sql)}`
+}
+
+/**
+ * This coordinator is alive. `started_at` is since when it can receive results: since the first call, or
+ * since the first one after a break, when the coordinator or the database was away.
+ */
+export async function beat(sql: Sql, coordinatorId: string): Promise<void> {
+  await sql`
+    insert into coordinators as c (id, started_at, seen_at)
+    values (${coordinatorId}, now(), now())
+    on conflict (id) do update set seen_at = now(),
+      started_at = case when c.seen_at < now() - interval '10 seconds' then now() else c.started_at end`
+}
+
+export async function signOff(sql: Sql, coordinatorId: string): Promise<void> {
+  await sql`delete from coordinators where id = ${coordinatorId}`
+}

@@ -1,0 +1,134 @@
+/** What speaks for and against a probe's own health. core/fleet/probe-health.ts decides by it. */
+import { domainOf } from '../../../common/mail/headers.ts'
+import {
+  type ControlTrip,
+  type NewestReturn,
+  needsProof,
+  type OtherFailure,
+  type OwnTest,
+  type ProbeRecord,
+  spanOfTrips,
+} from '../../core/fleet/probe-health.ts'
+import type { Greeting } from '../../core/fleet/service-health.ts'
+import { merged } from '../../core/spans.ts'
+import type { Part, Sql } from '../db/connection.ts'
+
+export type ReportedTest = OwnTest & { probe_id: string }
+/** The tests that one probe made between two reboots. */
+type Boot = { probe_id: string; boot_id: string; tests: OwnTest[] }
+
+export type HealthRecord = ProbeRecord & { greetings: readonly Greeting[] }
+
+/** By probe, what speaks for or against its health besides these tests. If all came back, nothing is read. */
+export async function readProbeRecords(
+  sql: Sql,
+  tests: readonly ReportedTest[],
+): Promise<(probeId: string) => HealthRecord> {
+  const boots = bootsOf(tests.filter(needsProof))
+  if (boots.length === 0) return () => ({ trips: [], returns: [], failures: [], greetings: [] })
+  const [trips, returns, failures, greetings] = await Promise.all([
+    readTrips(sql, boots),
+    readReturns(sql, boots),
+    readFailures(sql, boots),
+    readGreetings(sql, boots),
+  ])
+  const [tripsOf, returnsOf, failuresOf] = [byProbe(trips), byProbe(returns), byProbe(failures)]
+  const greetingsOf = byProbe(greetings)
+  return (probeId) => ({
+    trips: tripsOf.get(probeId) ?? [],
+    returns: returnsOf.get(probeId) ?? [],
+    failures: failuresOf.get(probeId) ?? [],
+    greetings: greetingsOf.get(probeId) ?? [],
+  })
+}
+
+const byProbe = <T extends { probe_id: string }>(rows: readonly T[]): Map<string, T[]> =>
+  Map.groupBy(rows, ({ probe_id }) => probe_id)
+
+function bootsOf(tests: readonly ReportedTest[]): Boot[] {
+  const known = tests.flatMap(({ boot_id, ...test }) => (boot_id === null ? [] : { boot_id, ...test }))
+  const groups = [...Map.groupBy(known, ({ probe_id, boot_id }) => `${probe_id} ${boot_id}`).values()]
+  return groups.flatMap((its) =>
+    its.slice(0, 1).map(({ probe_id, boot_id }) => ({ probe_id, boot_id, tests: its })),
+  )
+}
+
+type TripRow = ControlTrip & { probe_id: string }
+
+/**
+ * In a long outage the spans of most tests overlap. They are merged, so that no part of the index is read
+ * twice.
+ */
+async function readTrips(sql: Sql, boots: readonly Boot[]): Promise<TripRow[]> {
+  const spans = boots.flatMap(({ probe_id, boot_id, tests }) =>
+    merged(tests.map(spanOfTrips)).map((span) => ({ probe_id, boot_id, ...span })),
+  )
+  const rows = await sql<Omit<TripRow, 'domain'>[]>`
+    select s.probe_id, s.boot_id, c.*
+    from unnest(${spans.map(({ probe_id }) => probe_id)}::uuid[],
+      ${spans.map(({ boot_id }) => boot_id)}::text[], ${spans.map(({ start_ms }) => start_ms)}::float8[],
+      ${spans.map(({ end_ms }) => end_ms)}::float8[]) as s (probe_id, boot_id, start_ms, end_ms)
+    cross join lateral (
+      select reference, started_uptime_ms, outcome, beside, reached, dead from control_trips
+      where probe_id = s.probe_id and boot_id = s.boot_id
+        and started_uptime_ms between s.start_ms and s.end_ms) as c`
+  return rows.map((row) => ({ ...row, domain: domainOf(row.reference) }))
+}
+
+/**
+ * The newest two returns. They are of two mail domains, so for any target at least one is of another. Also
+ * the newest two that proved DNS lookups, and the newest two that proved verified TLS as well.
+ */
+function readReturns(sql: Sql, boots: readonly Boot[]): Promise<(NewestReturn & { probe_id: string })[]> {
+  const newestThat = (reached: Part) => sql`(
+    select domain, started_uptime_ms, reached from probe_proofs
+    where probe_id = b.probe_id and boot_id = b.boot_id and ${reached}
+    order by started_uptime_ms desc limit 2)`
+  return sql<(NewestReturn & { probe_id: string })[]>`
+    select b.probe_id, b.boot_id, f.*
+    from ${bootRows(sql, boots)}
+    cross join lateral (
+      ${newestThat(sql`true`)}
+      union ${newestThat(sql`reached @> '{lookup}'`)}
+      union ${newestThat(sql`reached @> '{lookup,verified_tls}'`)}) as f`
+}
+
+const bootRows = (sql: Sql, boots: readonly Boot[]) => sql`
+  unnest(${boots.map(({ probe_id }) => probe_id)}::uuid[], ${boots.map(({ boot_id }) => boot_id)}::text[])
+  as b (probe_id, boot_id)`
+
+/** How many of a probe's newest failures are read. If they are all alike, more would add nothing. */
+const failuresMax = 20
+
+/** A monitor that has never passed says nothing about the probe: its target may simply be wrong. */
+function readFailures(sql: Sql, boots: readonly Boot[]): Promise<(OtherFailure & { probe_id: string })[]> {
+  return sql<(OtherFailure & { probe_id: string })[]>`
+    select b.probe_id, b.boot_id, f.*
+    from ${bootRows(sql, boots)}
+    cross join lateral (
+      select f.domain, f.port, f.started_uptime_ms, f.outcome,
+        (s.state#>>'{incident,since_ms}')::float8 as incident_since_ms
+      from probe_failures f
+      join monitor_states s on s.customer_id = f.customer_id and s.monitor_id = f.monitor_id
+      where f.probe_id = b.probe_id and f.boot_id = b.boot_id and f.outcome is distinct from 'blocked'
+        and s.decision <> 'pending'
+      order by f.started_at desc limit ${failuresMax}) as f`
+}
+
+/**
+ * The newest two of each port, of two mail systems; and the newest two with a good certificate, where others
+ * have none.
+ */
+function readGreetings(sql: Sql, boots: readonly Boot[]): Promise<(Greeting & { probe_id: string })[]> {
+  return sql<(Greeting & { probe_id: string })[]>`
+    select probe_id, boot_id, port, domain, started_uptime_ms, reached
+    from (
+      select g.*, row_number() over newest as place, row_number() over newest_verified as verified_place
+      from probe_greetings g
+      join ${bootRows(sql, boots)} on b.probe_id = g.probe_id and b.boot_id = g.boot_id
+      window newest as (partition by g.probe_id, g.port order by g.started_uptime_ms desc),
+        newest_verified as (
+          partition by g.probe_id, g.port
+          order by g.reached @> '{verified_tls}' desc, g.started_uptime_ms desc)) g
+    where place <= 2 or verified_place <= 2`
+}

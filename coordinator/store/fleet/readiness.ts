@@ -1,0 +1,178 @@
+/**
+ * The facts for the readiness list that are in the database. There may be ten thousand monitors, so what
+ * concerns them is counted, and only the first few are named.
+ */
+import { domainOf } from '../../../common/mail/headers.ts'
+import type { Health, Outcome } from '../../../common/wire/results.ts'
+import { cameBack } from '../../core/fleet/probe-health.ts'
+import type { ProbeFact, ReadinessFacts, UntestedPhone } from '../../core/readiness/facts.ts'
+import type { Named, Some } from '../../core/readiness/item.ts'
+import type { ContactPhone, SilentStep, UsedPolicy } from '../../core/readiness/rung-phones.ts'
+import type { Sql } from '../db/connection.ts'
+import { only } from '../db/listing.ts'
+import { monitorsOf } from '../monitors/monitor-counts.ts'
+import { isConnected } from './probes.ts'
+
+/** How many are named. */
+const namedMax = 5
+
+/** `total`: the number of rows without the limit. */
+const someOf = <T extends { total: number }>(rows: readonly T[]): Some<Omit<T, 'total'>> => ({
+  count: rows[0]?.total ?? 0,
+  first: rows.map(({ total: _, ...row }) => row),
+})
+
+export async function readProbeFacts(sql: Sql): Promise<ProbeFact[]> {
+  type Row = Omit<ProbeFact, 'trips' | 'returned_ms' | 'inbox_ok' | 'inbox_detail'> & {
+    health: Health | null
+    trips: { reference: string; outcome: Outcome }[]
+    returned_ms: Record<string, number>
+  }
+  const rows = await sql<Row[]>`
+    select p.id, p.name, p.region, p.asn, lower(split_part(p.return_address, '@', 2)) as return_domain,
+      p.health, p.clock_offset_ms, p.rejected_by, p.monitors_held,
+      case when p.enrolled_at is null then 'pending'
+        when ${isConnected(sql)} then 'connected'
+        else 'lost' end as state,
+      coalesce((
+        select jsonb_agg(
+          jsonb_build_object('reference', t.reference, 'outcome', t.outcome) order by t.id desc)
+        from (
+          select id, reference, outcome from control_trips
+          where probe_id = p.id and outcome <> 'not_run'
+          order by id desc limit 20) t), '[]') as trips,
+      coalesce((
+        select jsonb_object_agg(domain, (extract(epoch from returned_at) * 1000)::float8) from probe_proofs
+        where probe_id = p.id and control), '{}') as returned_ms
+    from probes p
+    where p.retired_at is null
+    order by p.region, p.name`
+  return rows.map(({ health, trips, ...row }) => ({
+    ...row,
+    inbox_ok: health?.inbox_ok ?? true,
+    inbox_detail: health?.inbox_detail ?? '',
+    trips: trips.map((trip) => ({
+      ...trip,
+      domain: domainOf(trip.reference),
+      returned: cameBack(trip.outcome),
+    })),
+  }))
+}
+
+export async function readMonitorFacts(sql: Sql): Promise<ReadinessFacts['monitors']> {
+  const { count, quorum_max } = only(
+    await sql<{ count: number; quorum_max: number }[]>`
+      select ${monitorsOf(sql, null)} as count, coalesce(max(quorum), 0)::int as quorum_max from monitors
+      where deleted_at is null`,
+  )
+  const unpaged = await sql<
+    { id: string; name: string; customer: string; policy_id: string | null; total: number }[]
+  >`
+    select m.id, m.name, c.name as customer, count(*) over ()::int as total,
+      (select p.id from escalation_policies p
+        where p.customer_id = m.customer_id
+        order by p.id desc limit 1) as policy_id
+    from monitors m
+    join customers c on c.id = m.customer_id
+    where m.deleted_at is null and m.escalation_policy_id is null
+    order by m.id desc limit ${namedMax}`
+  return { count, quorum_max, unpaged: someOf(unpaged) }
+}
+
+/** A paused monitor is not expected to pass. */
+export async function nameLongPending(sql: Sql): Promise<ReadinessFacts['long_pending']> {
+  const rows = await sql<(Named & { customer: string; total: number })[]>`
+    select m.id, m.name, c.name as customer, count(*) over ()::int as total
+    from monitor_states s
+    join monitors m on m.customer_id = s.customer_id and m.id = s.monitor_id
+    join customers c on c.id = m.customer_id
+    where s.decision = 'pending' and s.decision_since < now() - interval '1 day'
+      and m.deleted_at is null and m.pause is null
+    order by s.decision_since, m.id limit ${namedMax}`
+  return someOf(rows)
+}
+
+export async function readNewest(sql: Sql): Promise<ReadinessFacts['newest']> {
+  const [row] = await sql<{ customer_id: string; contact_id: string | null; policy_id: string | null }[]>`
+    select c.id as customer_id,
+      (select id from contacts where customer_id = c.id order by id desc limit 1) as contact_id,
+      (select id from escalation_policies where customer_id = c.id order by id desc limit 1) as policy_id
+    from customers c where deleted_at is null
+    order by c.id desc limit 1`
+  return row ?? { customer_id: null, contact_id: null, policy_id: null }
+}
+
+/**
+ * The policies that monitors use, newest first. The caller joins them with the phones. There may be as many
+ * policies as monitors, and a join over their steps takes the database several times as long.
+ */
+export async function listUsedPolicies(sql: Sql): Promise<UsedPolicy[]> {
+  return await sql<UsedPolicy[]>`
+    select id, steps from escalation_policies p
+    where (select true from monitors where escalation_policy_id = p.id and deleted_at is null limit 1)
+    order by id desc`
+}
+
+export async function listPhones(sql: Sql): Promise<ContactPhone[]> {
+  return await sql<ContactPhone[]>`select contact_id, address from contact_methods order by id desc`
+}
+
+/** The contacts' phones where somebody has confirmed the last test SMS that was answered. */
+export async function listReachedPhones(sql: Sql): Promise<ContactPhone[]> {
+  return await sql<ContactPhone[]>`
+    select m.contact_id, m.address
+    from (
+      select distinct on (customer_id, address) customer_id, address, arrived from sms_tests
+      where customer_id is not null and arrived is not null
+      order by customer_id, address, id desc) t
+    join contact_methods m on m.customer_id = t.customer_id and m.address = t.address
+    where t.arrived`
+}
+
+/** The monitors that these probes test by mail that a responder must return. */
+export async function nameMonitorsOf(sql: Sql, probeIds: readonly string[]): Promise<Some<Named>> {
+  if (probeIds.length === 0) return { count: 0, first: [] }
+  const rows = await sql<(Named & { total: number })[]>`
+    select m.id, m.name, count(*) over ()::int as total from monitors m
+    where m.deleted_at is null and m.kind = 'roundtrip' and not m.accept_echo and exists (
+      select from assignments a
+      where a.customer_id = m.customer_id and a.monitor_id = m.id and a.probe_id = any(${probeIds}::uuid[])
+        and a.withdrawn_at is null and a.last_slot is null)
+    order by m.id desc limit ${namedMax}`
+  return someOf(rows)
+}
+
+/** The first few by name. */
+export async function nameSilentSteps(
+  sql: Sql,
+  silent: readonly SilentStep[],
+): Promise<ReadinessFacts['silent_steps']> {
+  const named = silent.slice(0, namedMax)
+  const rows = await sql<{ id: string; name: string; customer: string }[]>`
+    select p.id, p.name, c.name as customer
+    from escalation_policies p
+    join customers c on c.id = p.customer_id
+    where p.id = any(${named.map(({ policy_id }) => policy_id)}::uuid[])`
+  const first = named.flatMap(({ policy_id, step }) =>
+    rows.filter(({ id }) => id === policy_id).map((row) => ({ ...row, step })),
+  )
+  return { count: silent.length, first }
+}
+
+export async function nameUntestedPhones(
+  sql: Sql,
+  untested: readonly ContactPhone[],
+): Promise<Some<Omit<UntestedPhone, 'fault'>>> {
+  const named = untested.slice(0, namedMax)
+  const first = await sql<Omit<UntestedPhone, 'fault'>[]>`
+    select c.id, c.name, o.name as customer, phone.address,
+      (select jsonb_build_object('id', t.id, 'state', t.state, 'arrived', t.arrived) from sms_tests t
+        where t.address = phone.address and t.customer_id = c.customer_id
+        order by t.id desc limit 1) as test
+    from unnest(${named.map(({ contact_id }) => contact_id)}::uuid[],
+      ${named.map(({ address }) => address)}::text[]) with ordinality as phone (contact_id, address, place)
+    join contacts c on c.id = phone.contact_id
+    join customers o on o.id = c.customer_id
+    order by place`
+  return { count: untested.length, first: [...first] }
+}

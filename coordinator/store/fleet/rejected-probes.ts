@@ -1,0 +1,24 @@
+/** When the operator may next be told that mail systems reject a probe. */
+import type { Sql } from '../db/connection.ts'
+
+type RejectedProbe = { id: string; name: string; rejected_by: number; monitors_held: number }
+
+const isDue = (sql: Sql) => sql`coalesce(rejection_alert_at <= now(), true)`
+const fromNow = (sql: Sql, ms: number) => sql`now() + ${ms} * interval '1 millisecond'`
+
+/** The probes that any mail system rejects, and of which the operator has not been told lately. */
+export const listRejectedProbes = (sql: Sql): Promise<RejectedProbe[]> =>
+  sql`
+    select id, name, rejected_by, monitors_held from probes
+    where rejected_by > 0 and retired_at is null and ${isDue(sql)}`
+
+/** False if another coordinator was faster. */
+export async function claimRejectionAlert(sql: Sql, probeId: string, forMs: number): Promise<boolean> {
+  const { count } = await sql`
+    update probes set rejection_alert_at = ${fromNow(sql, forMs)} where id = ${probeId} and ${isDue(sql)}`
+  return count > 0
+}
+
+export async function putOffRejectionAlert(sql: Sql, probeId: string, byMs: number): Promise<void> {
+  await sql`update probes set rejection_alert_at = ${fromNow(sql, byMs)} where id = ${probeId}`
+}

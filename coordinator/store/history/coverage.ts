@@ -1,0 +1,79 @@
+/**
+ * Which time the tests of a monitor covered. A test from any location covers the monitor's interval from its
+ * start, and a little slack. Coverage adds up like the histograms, so roll-ups keep it exactly.
+ */
+import { dayMs, hourMs } from '../../../common/durations.ts'
+import { keptMs } from '../../core/history.ts'
+import type { Span } from '../../core/spans.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { only } from '../db/listing.ts'
+import type { MonitorKey } from '../monitors/pauses.ts'
+
+/** The longest interval and its slack. */
+const coveredMsMax = 27 * hourMs
+
+const withSlack = (sql: Sql, periodS: Part): Part =>
+  sql`(${periodS} + greatest(10, ${periodS} / 10)) * interval '1 second'`
+
+/** Until when a test covers that begins `at`. A change of the interval ends that, and covers anew. */
+const coveredUntil = (sql: Sql, customerId: Part, monitorId: Part, at: Part): Part => sql`coalesce(
+  (select least(c.at, ${at} + ${withSlack(sql, sql`c.old_period_s`)}) from period_changes c
+    where c.customer_id = ${customerId} and c.monitor_id = ${monitorId} and c.at > ${at}
+    order by c.at limit 1),
+  (select ${at} + ${withSlack(sql, sql`own.period_s`)} from monitors own
+    where own.customer_id = ${customerId} and own.id = ${monitorId}))`
+
+/** Of a row `r` of `results`. */
+export const coverageOfResult = (sql: Sql): Part => sql`
+  case when r.outcome = 'not_run' then tstzmultirange() else tstzmultirange(tstzrange(r.started_at,
+    ${coveredUntil(sql, sql`r.customer_id`, sql`r.monitor_id`, sql`r.started_at`)})) end`
+
+/** Of a row `u` of `rollups`. One from before coverage was recorded may have had tests at any time. */
+export const coverageOfRollup = (sql: Sql): Part => {
+  const end = sql`(u.start_at + ('1 ' || u.period)::interval)`
+  return sql`coalesce(u.covered, tstzmultirange(tstzrange(u.start_at,
+    ${coveredUntil(sql, sql`u.customer_id`, sql`u.monitor_id`, end)})))`
+}
+
+export type Coverage = {
+  /** Merged. They may reach beyond the period. */
+  covered: Span[]
+  /** Before this, coverage is only known by the day. */
+  exact_since_ms: number
+}
+
+export async function readCoverage(sql: Sql, monitor: MonitorKey, period: Span): Promise<Coverage> {
+  const { until, exact_since_ms, now_ms } = only(
+    await sql<{ until: number; exact_since_ms: number; now_ms: number }[]>`
+      select rolled_up_until as until, coverage_since as exact_since_ms, now() as now_ms from history`,
+  )
+  const startOfDay = (ms: number) => Math.floor(ms / dayMs) * dayMs
+  const [fromMs, toMs] = [startOfDay(period.start_ms - coveredMsMax), period.end_ms]
+  const [customerId, monitorId] = [sql`${monitor.customer_id}::uuid`, sql`${monitor.id}::uuid`]
+  const its = sql`customer_id = ${customerId} and monitor_id = ${monitorId}`
+  const rolledUp = (unit: string, startMs: number, endMs: number) => sql`
+    select ${coverageOfRollup(sql)} as covered from rollups u
+    where ${its} and period = ${unit}
+      and start_at >= ${Math.max(fromMs, startMs)} and start_at < ${Math.min(toMs, endMs)}`
+  const covered = await sql<Span[]>`
+    with parts as (
+      ${rolledUp('day', fromMs, startOfDay(until))}
+      union all ${rolledUp('hour', startOfDay(until), until)}
+      union all
+      select ${coverageOfResult(sql)} from results r
+      where ${its} and probe_id = any(array(select id from probes))
+        and started_at >= ${Math.max(fromMs, until)} and started_at < ${toMs}
+      union all
+      -- The schedule begins again at these moments, and its first test may be a whole interval away.
+      select tstzmultirange(tstzrange(s.at, ${coveredUntil(sql, customerId, monitorId, sql`s.at`)}))
+      from (
+        select end_at as at from pauses where ${its}
+        union all select at from period_changes where ${its}) s
+      where s.at >= ${fromMs} and s.at < ${toMs}
+      union all
+      -- Incidents outlast the roll-ups, and so does the availability that they give.
+      select tstzmultirange(tstzrange('-infinity', ${startOfDay(now_ms) - keptMs.day})))
+    select lower(span) as start_ms, upper(span) as end_ms
+    from unnest((select range_agg(covered) from parts)) span`
+  return { covered, exact_since_ms }
+}

@@ -1,0 +1,47 @@
+/** The tests that the legs of a monitor's mail are computed from. */
+import type { StampedTest } from '../../core/legs.ts'
+import type { Sql } from '../db/connection.ts'
+import { ofTarget } from '../monitors/monitors.ts'
+
+export type StampedTestRow = StampedTest & { probe_id: string; region: string }
+
+/** A day of a monitor at 20 minutes from 20 vantages. */
+const testsMax = 2000
+
+/**
+ * The newest tests since `sinceMs` whose mail came back from the current target with a stamp, in time or
+ * late, newest first. They are read per probe, by the index, as results are.
+ */
+export function listStampedTests(
+  sql: Sql,
+  monitor: { customer_id: string; id: string },
+  sinceMs: number,
+): Promise<StampedTestRow[]> {
+  const generation = sql`(
+    select target_generation from monitors
+    where customer_id = ${monitor.customer_id} and id = ${monitor.id})`
+  return sql<StampedTestRow[]>`
+    select r.id, r.probe_id, r.region, r.started_at, r.sent_at, r.clock_offset_ms,
+      (r.detail->>'clock_error_ms')::float8 as clock_error_ms,
+      case when r.stamp_at is null then late.returned_at else r.returned_at end as returned_at,
+      case when r.stamp_at is null then late.rtt_ms else r.rtt_ms end as rtt_ms,
+      coalesce(r.stamp_at, late.stamp_at) as stamp_at,
+      -- Of all tests together, because a late return does not say who stamped it.
+      bool_or(r.detail ? 'mailbox_wait_ms' or r.detail @> '{"responder_version": "sh"}') over ()
+        as may_be_in_seconds
+    from (
+      select newest.*
+      from probes
+      cross join lateral (
+        select * from results
+        where customer_id = ${monitor.customer_id} and monitor_id = ${monitor.id} and probe_id = probes.id
+          and started_at >= ${sinceMs}
+          and ${ofTarget(sql, sql`results`, generation)}
+        order by started_at desc, id desc limit ${testsMax}) newest
+      order by newest.started_at desc, newest.id desc limit ${testsMax}) r
+    left join late_returns late on late.customer_id = r.customer_id and late.test_id = r.id
+    where r.sent_at is not null
+      and ((r.stamp_at is not null and r.returned_at is not null and r.rtt_ms is not null)
+        or late.stamp_at is not null)
+    order by r.started_at desc, r.id desc`
+}

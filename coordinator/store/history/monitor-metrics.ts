@@ -1,0 +1,69 @@
+/** What a customer's own monitoring is told of his monitors: two queries, however many there are. */
+import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
+import type { MonitorSettings } from '../../monitor-settings.ts'
+import type { Sql } from '../db/connection.ts'
+import { ofCustomer, type Whose } from '../db/listing.ts'
+import { ofTarget } from '../monitors/monitors.ts'
+import { isPassed } from './results.ts'
+
+export type MeasuredMonitor = Pick<MonitorSettings, 'name' | 'target'> & {
+  id: string
+  customer_id: string
+  customer_name: string
+  decision: string
+  has_incident: boolean
+  is_paused: boolean
+  vantages: MeasuredVantage[]
+}
+
+/** The newest test of one vantage. */
+export type MeasuredVantage = {
+  probe_id: string
+  region: string
+  started_ms: number
+  outcome: Outcome
+  rtt_ms: number | null
+  /** When a test of this vantage last passed. */
+  passed_ms: number | null
+  detail: ResultDetail
+}
+
+/** At most `limit` monitors, oldest first. */
+export async function readMeasuredMonitors(
+  sql: Sql,
+  whose: Whose,
+  limit: number,
+): Promise<MeasuredMonitor[]> {
+  const monitors = await sql<Omit<MeasuredMonitor, 'vantages'>[]>`
+    select m.id, m.customer_id, c.name as customer_name, m.name, m.target, s.decision,
+      s.incident_id is not null as has_incident, m.pause is not null as is_paused
+    from monitors m
+    join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
+    join customers c on c.id = m.customer_id
+    where ${ofCustomer(sql, whose, 'm.customer_id')} and m.deleted_at is null
+    order by m.id limit ${limit}`
+  const vantages = await sql<(MeasuredVantage & { monitor_id: string })[]>`
+    select m.id as monitor_id, p.id as probe_id, p.region, newest.started_at as started_ms, newest.outcome,
+      newest.rtt_ms,
+      case when ${isPassed(sql, 'newest')} then newest.finished_at else passed.finished_at end as passed_ms,
+      jsonb_strip_nulls(jsonb_build_object('mx', newest.detail->'mx', 'address', newest.detail->'address',
+        'certificate', newest.detail->'certificate')) as detail
+    from unnest(${monitors.map((row) => row.customer_id)}::uuid[],
+      ${monitors.map((row) => row.id)}::uuid[]) as wanted (customer_id, id)
+    join monitors m on m.customer_id = wanted.customer_id and m.id = wanted.id
+    join assignments a on a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null
+      and a.last_slot is null
+    join probes p on p.id = a.probe_id
+    cross join lateral (
+      select * from results r where r.customer_id = m.customer_id and r.monitor_id = m.id
+        and r.probe_id = p.id and ${ofTarget(sql, sql`r`, sql`m.target_generation`)}
+      order by r.started_at desc limit 1) newest
+    left join lateral (
+      select finished_at from results r where r.customer_id = m.customer_id and r.monitor_id = m.id
+        and r.probe_id = p.id and ${ofTarget(sql, sql`r`, sql`m.target_generation`)} and ${isPassed(sql, 'r')}
+        and not ${isPassed(sql, 'newest')}
+      order by r.started_at desc limit 1) passed on true
+    order by p.region, newest.started_at`
+  const byMonitor = Map.groupBy(vantages, ({ monitor_id }) => monitor_id)
+  return monitors.map((monitor) => ({ ...monitor, vantages: byMonitor.get(monitor.id) ?? [] }))
+}

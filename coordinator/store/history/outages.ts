@@ -1,0 +1,103 @@
+/** When outages began and ended, as far as tests can tell, and since when a monitor is watched. */
+import { dayMs } from '../../../common/durations.ts'
+import { resultAgeMsMax } from '../../../common/limits.ts'
+import type { Incident } from '../../core/availability.ts'
+import { everyTestFailed } from '../../core/judgement/every-test-failed.ts'
+import type { VoteView } from '../../core/judgement/evidence.ts'
+import { clockLacks } from '../db/clock.ts'
+import type { Sql } from '../db/connection.ts'
+import { isPassed } from './results.ts'
+
+/**
+ * Stores between which two moments mail came back after an incident that has just ended: when the last
+ * failing test began, and when the first mail after it was accepted that passed (its server may have
+ * deferred it until then).
+ *
+ * `passing` are the vantages that pass again. If there are none, because the incident was ended by hand,
+ * those that saw it begin are used. All times are put right by what is known of each probe's clock, as for
+ * the votes.
+ */
+export async function recordOutageEnd(
+  sql: Sql,
+  customerId: string,
+  incidentId: string,
+  passing: string[],
+): Promise<void> {
+  const clockOffset = clockLacks(sql, 'r')
+  const rightStart = sql`(r.started_at + ${clockOffset})`
+  const ofVantage = sql`r.customer_id = ${customerId} and r.monitor_id = o.monitor_id
+    and r.probe_id = v.probe_id`
+  // The index holds the uncorrected start. This margin covers the error, and then the corrected start
+  // decides.
+  const margin = sql`interval '5 minutes'`
+  await sql`
+    with outage as (
+      select monitor_id, since_at,
+        case when cardinality(${passing}::uuid[]) > 0 then ${passing}::uuid[]
+          else array(select distinct (vote->>'probe_id')::uuid from jsonb_array_elements(vantages) as vote)
+          end as probe_ids
+      from incidents
+      where customer_id = ${customerId} and id = ${incidentId} and kind = 'down'),
+    last_fail as (
+      select coalesce(max(t.at), min(o.since_at)) as at
+      from outage o
+      left join lateral unnest(o.probe_ids) as v (probe_id) on true
+      left join lateral (
+        select ${rightStart} as at from results r
+        where ${ofVantage} and r.started_at >= o.since_at - ${margin} and ${rightStart} >= o.since_at
+          and r.outcome not in ('ok', 'slow', 'blocked', 'not_run')
+        order by r.started_at desc limit 1) t on true),
+    first_pass as (
+      select min(coalesce(r.sent_at, r.started_at) + ${clockOffset}) as at
+      from outage o
+      cross join last_fail
+      cross join lateral unnest(o.probe_ids) as v (probe_id)
+      join results r on ${ofVantage}
+      where r.started_at >= last_fail.at - ${margin} and ${rightStart} > last_fail.at
+        and ${isPassed(sql, 'r')})
+    update incidents i set last_fail_at = last_fail.at, first_pass_at = first_pass.at
+    from last_fail, first_pass
+    where i.customer_id = ${customerId} and i.id = ${incidentId} and i.kind = 'down'`
+}
+
+/** How many incidents of one monitor are read at most. */
+export const incidentsMax = 5_000
+
+/**
+ * How long after its end an outage can still be opened: results are accepted until they are that old, and
+ * judged.
+ */
+const openedAfterMs = resultAgeMsMax + dayMs
+
+/**
+ * The newest `incidentsMax` incidents that may touch the period, oldest first. An outage within the period
+ * may have been opened only after it.
+ */
+export async function incidentsBetween(
+  sql: Sql,
+  customerId: string,
+  monitorId: string,
+  fromMs: number,
+  toMs: number,
+): Promise<Incident[]> {
+  const ofMonitor = sql`customer_id = ${customerId} and monitor_id = ${monitorId}`
+  const rows = await sql<(Omit<Incident, 'every_test_failed'> & { votes: VoteView[] })[]>`
+    select kind, last_good_at as last_good_ms, since_at as since_ms, opened_at as opened_ms,
+      last_fail_at as last_fail_ms, first_pass_at as first_pass_ms, resolved_at as resolved_ms,
+      case when kind = 'unconfirmed' then vantages else '[]' end as votes
+    from incidents
+    where ${ofMonitor} and opened_at <= ${toMs + openedAfterMs}
+      and (resolved_at is null or resolved_at >= ${fromMs})
+    order by opened_at desc limit ${incidentsMax}`
+  return rows
+    .toReversed()
+    .map(({ votes, ...incident }) => ({ ...incident, every_test_failed: everyTestFailed(votes) }))
+}
+
+/** When the first mail came back; null while the monitor is pending. */
+export async function watchedSince(sql: Sql, customerId: string, monitorId: string): Promise<number | null> {
+  const [row] = await sql<{ watched_since: number | null }[]>`
+    select watched_since from monitor_states
+    where customer_id = ${customerId} and monitor_id = ${monitorId}`
+  return row?.watched_since ?? null
+}

@@ -1,0 +1,122 @@
+/** Results as people read them, with their late return if there was one. */
+import type { Outcome, ResultDetail, Stage } from '../../../common/wire/results.ts'
+import { expiredCertificate } from '../../core/fleet/probe-health.ts'
+import type { TestEvidence } from '../../core/sms/diagnosis.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { ofCustomer, type Whose } from '../db/listing.ts'
+
+export type ResultRow = {
+  id: string
+  customer_id: string
+  monitor_id: string
+  probe_id: string
+  region: string
+  cause: string
+  attempt: number
+  slot_at: number | null
+  started_at: number
+  sent_at: number | null
+  returned_at: number | null
+  outcome: Outcome
+  rtt_ms: number | null
+  stages: Stage[]
+  stamp_at: number | null
+  clock_offset_ms: number | null
+  late_returned_at: number | null
+  late_rtt_ms: number | null
+  detail: ResultDetail
+}
+
+const columns = (sql: Sql) => sql`
+  r.id, r.customer_id, r.monitor_id, r.probe_id, r.region, r.cause, r.attempt, r.slot_at, r.started_at,
+  r.sent_at, r.returned_at, r.outcome, r.rtt_ms, r.stages, r.stamp_at, r.clock_offset_ms,
+  late.returned_at as late_returned_at, late.rtt_ms as late_rtt_ms, r.detail`
+
+/** `isPass` of core/judgement/verdict.ts for a row of `results` or `route_tests`. */
+export const isPassed = (sql: Sql, row: string): Part => sql`${sql(row)}.outcome in ('ok', 'slow')`
+
+/** The row of `results` is of a test that skipped its login after a failed one (core/judgement/logins.ts). */
+export const isBackedOff = (sql: Sql, row: string): Part =>
+  sql`(${sql(row)}.outcome = 'not_run' and ${sql(row)}.detail @> '{"login_skipped": "backoff"}')`
+
+/**
+ * The failed stage of a row of `results`, as `OwnTest` has it. Whoever intercepts TLS at a probe shows a
+ * certificate of his own making, so a self-signed one is nobody's word. Nor is one that has expired only by
+ * the clock of a probe that is ahead.
+ */
+export const failedStage = (sql: Sql): Part => sql`
+  case when r.outcome = 'tls'
+    and (r.detail#>>'{certificate,valid_until}')::float8
+      < extract(epoch from least(r.started_at, r.ingested_at)) * 1000
+    and r.detail#>>'{certificate,issuer}' <> r.detail#>>'{certificate,subject}'
+  then ${expiredCertificate} else r.detail->>'stage' end`
+
+const joinLate = (sql: Sql) =>
+  sql`left join late_returns late on late.customer_id = r.customer_id and late.test_id = r.id`
+
+/** Where the last page ended. The id tells results apart that started at the same instant. */
+export type ResultsBefore = { started_at: number; id: string }
+
+/**
+ * The results of one monitor, newest start first, up to one more than `limit`. They are read per probe by
+ * the index, so the cost grows with the number of probes and not with that of the results.
+ */
+export async function listResults(
+  sql: Sql,
+  monitor: { customer_id: string; id: string },
+  query: { sinceMs: number | undefined; before: ResultsBefore | undefined; limit: number },
+): Promise<ResultRow[]> {
+  const { sinceMs, before, limit } = query
+  const since = sinceMs === undefined ? sql`true` : sql`started_at >= ${sinceMs}`
+  const older =
+    before === undefined
+      ? sql`true`
+      : sql`started_at <= ${before.started_at}
+        and (started_at, id) < (${before.started_at}::timestamptz, ${before.id}::uuid)`
+  return sql<ResultRow[]>`
+    select ${columns(sql)}
+    from (
+      select newest.*
+      from probes
+      cross join lateral (
+        select * from results
+        where customer_id = ${monitor.customer_id} and monitor_id = ${monitor.id} and probe_id = probes.id
+          and ${since} and ${older}
+        order by started_at desc, id desc limit ${limit + 1}) newest
+      order by newest.started_at desc, newest.id desc limit ${limit + 1}) r
+    ${joinLate(sql)}
+    order by r.started_at desc, r.id desc`
+}
+
+export type ResultKey = { customer_id: string; id: string }
+
+export async function findResults(sql: Sql, whose: Whose, keys: ResultKey[]): Promise<ResultRow[]> {
+  return sql<ResultRow[]>`
+    select ${columns(sql)}
+    from unnest(${keys.map((key) => key.customer_id)}::uuid[], ${keys.map((key) => key.id)}::uuid[])
+      as wanted (customer_id, id)
+    join results r on r.customer_id = wanted.customer_id and r.id = wanted.id
+    ${joinLate(sql)}
+    where ${ofCustomer(sql, whose, 'r.customer_id')}`
+}
+
+/** By test id, what a diagnosis needs. The legs of a late return are added by flow/cause.ts. */
+export async function readTestEvidence(
+  sql: Sql,
+  customerId: string,
+  testIds: string[],
+): Promise<Map<string, TestEvidence>> {
+  const rows = await sql<(Omit<TestEvidence, 'late'> & { id: string; late_rtt_ms: number | null })[]>`
+    select r.id, r.outcome, r.detail, late.rtt_ms as late_rtt_ms,
+      case when m.kind = 'mailbox' then m.kind when m.kind <> 'roundtrip' then upper(m.kind) end as service
+    from results r
+    join monitors m on m.customer_id = r.customer_id and m.id = r.monitor_id
+    ${joinLate(sql)}
+    where r.customer_id = ${customerId} and r.id = any(${testIds}::uuid[])`
+  return new Map(
+    rows.map(({ id, late_rtt_ms, ...test }) => {
+      const late = late_rtt_ms === null ? null : { rtt_ms: late_rtt_ms, legs: null }
+      return [id, { ...test, late }]
+    }),
+  )
+}

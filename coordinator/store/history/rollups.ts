@@ -1,0 +1,122 @@
+/** Writing roll-ups (core/history.ts): hours from results, days from hours, and never by adding to a row. */
+import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
+import { keptMs, type Period, rolledUpAfterMs, stepsPerDoubling } from '../../core/history.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { setStatementTimeout } from '../db/transaction.ts'
+import { coverageOfResult, coverageOfRollup } from './coverage.ts'
+
+export type Progress = { until_ms: number; customer_id: string | null; is_due: boolean }
+export type MonitorDay = { customer_id: string; monitor_id: string; day_ms: number }
+
+/** Undefined while another coordinator rolls up. */
+export async function lockProgress(sql: Sql): Promise<Progress | undefined> {
+  const isDue = sql`rolled_up_until < now() - ${hourMs + rolledUpAfterMs} * interval '1 millisecond'`
+  const [progress] = await sql<Progress[]>`
+    select rolled_up_until as until_ms, rolled_up_customer as customer_id, ${isDue} as is_due from history
+    where ${isDue} or (select min(hour) from stale_rollups) < rolled_up_until
+    for update skip locked`
+  // One customer may have a hundred thousand monitors.
+  if (progress !== undefined) await setStatementTimeout(sql, 10 * minuteMs)
+  return progress
+}
+
+export async function saveProgress(sql: Sql, untilMs: number, customerId: string | null): Promise<void> {
+  await sql`update history set rolled_up_until = ${untilMs}, rolled_up_customer = ${customerId}`
+}
+
+export async function customersAfter(sql: Sql, after: string | null, limit: number): Promise<string[]> {
+  const rows = await sql<{ id: string }[]>`
+    select id from customers where ${after === null ? sql`true` : sql`id > ${after}`}
+    order by id limit ${limit}`
+  return rows.map(({ id }) => id)
+}
+
+/** The bin of a row of `results`. */
+export const binOf = (sql: Sql): Part =>
+  sql`concat_ws(' ', outcome, round(${stepsPerDoubling}::int * ln(rtt_ms + 1) / ln(2::float8)))`
+
+/** `tests` selects customer_id, monitor_id, at, probe_id, bin, count and covered. */
+async function write(sql: Sql, period: Period, tests: Part): Promise<void> {
+  await sql`
+    with bins as (
+      select customer_id, monitor_id, date_trunc(${period}, at) as start_at, probe_id, bin,
+        sum(count) as count, range_agg(covered) as covered
+      from (${tests}) t group by 1, 2, 3, 4, 5),
+    histograms as (
+      select customer_id, monitor_id, start_at, probe_id, jsonb_object_agg(bin, count) as histogram,
+        range_agg(covered) as covered
+      from bins group by 1, 2, 3, 4)
+    insert into rollups (customer_id, monitor_id, start_at, period, histograms, covered)
+    select customer_id, monitor_id, start_at, ${period}, jsonb_object_agg(probe_id, histogram),
+      range_agg(covered)
+    from histograms group by 1, 2, 3
+    on conflict (customer_id, monitor_id, period, start_at)
+    do update set histograms = excluded.histograms, covered = excluded.covered`
+}
+
+const writeHours = (sql: Sql, which: Part, fromMs: number, toMs: number) =>
+  write(
+    sql,
+    'hour',
+    sql`
+      select customer_id, monitor_id, started_at as at, probe_id, ${binOf(sql)} as bin, 1 as count,
+        ${coverageOfResult(sql)} as covered
+      from results r where ${which} and started_at >= ${fromMs} and started_at < ${toMs}`,
+  )
+
+/** The roll-ups `u` of some monitors, by the key of each. `offset 0` keeps the planner from reading all. */
+const rollupsOf = (sql: Sql, monitors: Part, period: Period, starts: Part): Part => sql`
+  (select customer_id, id from monitors where ${monitors}) m cross join lateral (
+    select ctid, * from rollups
+    where customer_id = m.customer_id and monitor_id = m.id and period = ${period} and ${starts} offset 0) u`
+
+const writeDay = (sql: Sql, monitors: Part, fromMs: number) =>
+  write(
+    sql,
+    'day',
+    sql`
+      select u.customer_id, u.monitor_id, u.start_at as at, p.key as probe_id, b.key as bin,
+        b.value::int as count,
+        -- Once for each hour, not for each of its bins.
+        case when p.ordinality = 1 and b.ordinality = 1 then ${coverageOfRollup(sql)} end as covered
+      from ${rollupsOf(sql, monitors, 'hour', sql`start_at >= ${fromMs} and start_at < ${fromMs + dayMs}`)}
+      cross join jsonb_each(u.histograms) with ordinality p
+      cross join jsonb_each(p.value) with ordinality b`,
+  )
+
+/** Results are found by their ids. Strays are missed, and follow as stale. */
+export async function rollUpHour(sql: Sql, customerIds: string[], fromMs: number): Promise<void> {
+  const toMs = fromMs + hourMs
+  const which = sql`customer_id = any(${customerIds}::uuid[])
+    and id >= first_id_at(${fromMs - minuteMs}) and id < first_id_at(${toMs + minuteMs})`
+  await writeHours(sql, which, fromMs, toMs)
+}
+
+/** Also removes the roll-ups that are too old from then on. */
+export async function rollUpDay(sql: Sql, customerIds: string[], fromMs: number): Promise<void> {
+  const theirs = sql`customer_id = any(${customerIds}::uuid[])`
+  await writeDay(sql, theirs, fromMs)
+  for (const period of ['hour', 'day'] as const) {
+    const old = rollupsOf(sql, theirs, period, sql`start_at < ${fromMs - keptMs[period]}`)
+    await sql`delete from rollups where ctid = any(array(select u.ctid from ${old}))`
+  }
+}
+
+/** Takes the marks off the oldest days whose roll-ups lack results. */
+export const takeStaleDays = (sql: Sql, untilMs: number, limit: number): Promise<MonitorDay[]> =>
+  sql<MonitorDay[]>`
+    with taken as (
+      delete from stale_rollups s
+      using (select * from stale_rollups where hour < ${untilMs} order by hour limit ${limit}) o
+      where s.monitor_id = o.monitor_id and s.hour < ${untilMs}
+        and date_trunc('day', s.hour) = date_trunc('day', o.hour)
+      returning s.*)
+    select distinct customer_id, monitor_id, date_trunc('day', hour) as day_ms from taken`
+
+export async function rollUpAnew(sql: Sql, day: MonitorDay, untilMs: number): Promise<void> {
+  const { customer_id, monitor_id, day_ms } = day
+  const its = sql`customer_id = ${customer_id} and monitor_id = ${monitor_id}
+    and probe_id = any(array(select id from probes))`
+  await writeHours(sql, its, day_ms, Math.min(day_ms + dayMs, untilMs))
+  await writeDay(sql, sql`customer_id = ${customer_id} and id = ${monitor_id}`, day_ms)
+}

@@ -1,0 +1,29 @@
+/** Which tests of a backlog an evaluation reads: results that probes reported long after they ran. */
+import { dayMs } from '../../../common/durations.ts'
+import { resultAgeMsMax } from '../../../common/limits.ts'
+import type { MonitorRules } from '../../core/judgement/evidence.ts'
+import { decisionWindowMs } from '../../core/judgement/replay.ts'
+import type { Part, Sql } from '../db/connection.ts'
+
+/**
+ * A subquery for the keys of the rows of `results r` that match `ofMonitor`, without the middle of long
+ * stretches in which no location's outcome changes. Nothing can be decided there that was not decided at
+ * their start, so three days of backlog with one outage are a few dozen rows.
+ */
+export function backlogKeys(sql: Sql, ofMonitor: Part, rules: MonitorRules): Part {
+  const window = sql`${decisionWindowMs(rules)} * interval '1 millisecond'`
+  const outcome = sql`case when outcome = 'slow' then 'ok' else outcome end`
+  return sql`
+    select probe_id, started_at from (
+      select probe_id, started_at,
+        max(changed_at) over (order by started_at) as change_before,
+        min(changed_at) over (order by started_at desc) as change_after
+      from (
+        select probe_id, started_at,
+          case when ${outcome} is distinct from
+            lag(${outcome}) over (partition by probe_id order by started_at)
+          then started_at end as changed_at
+        from results r
+        where ${ofMonitor} and started_at > now() - ${resultAgeMsMax + dayMs} * interval '1 millisecond') t) t
+    where started_at <= change_before + ${window} or started_at >= change_after - ${window}`
+}

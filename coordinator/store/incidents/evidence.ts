@@ -1,0 +1,281 @@
+/**
+ * What a judgement reads: the tests of the monitor's vantages, and what proves the health of their probes.
+ */
+import type { TestPlan } from '../../../common/wire/assignment.ts'
+import { knowsPlan } from '../../../common/wire/knows.ts'
+import { type OwnTest, seemsOwnFault, withoutOlderTroubles } from '../../core/fleet/probe-health.ts'
+import { healthOf } from '../../core/fleet/service-health.ts'
+import { type CountsByCustomer, countFor } from '../../core/fleet/system-counts.ts'
+import { mailSystemOf } from '../../core/judgement/contradiction.ts'
+import type { Evidence, VantageEvidence } from '../../core/judgement/evidence.ts'
+import type { FailureDomain } from '../../core/judgement/failure-domain.ts'
+import { type TestFact, verdictOf } from '../../core/judgement/verdict.ts'
+import { clockLacks } from '../db/clock.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { isConnected, isLost } from '../fleet/probes.ts'
+import { readProbeRecords } from '../fleet/proofs.ts'
+import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
+import { ofTarget } from '../monitors/monitors.ts'
+import { backlogKeys } from './backlog-tests.ts'
+import { isTold, listNotices } from './customer-told.ts'
+import type { ClaimedMonitor } from './judging.ts'
+
+type VantageRow = {
+  probe_id: string
+  region: string
+  asn: number | null
+  return_domain: string
+  planned: boolean
+  lost: boolean
+  assigned_ms: number
+  slot_started_ms: number | null
+  connected_ms: number | null
+  address_since_ms: number | null
+  contradicted: number
+  rejected_by: number
+  counts_by_customer: CountsByCustomer
+  monitors_held: number
+  inbox_ok: boolean
+}
+
+/** Everything that the votes on this monitor are made from. */
+export async function loadEvidence(
+  sql: Sql,
+  monitor: ClaimedMonitor,
+  { withoutReferences = false } = {},
+): Promise<Evidence> {
+  const { state } = monitor
+  const substitutes = Object.values(state.suspicion?.substitutes ?? {})
+  const rows = await loadVantages(sql, monitor, substitutes)
+  const probeIds = rows.map((row) => row.probe_id)
+  const sinceMs = Math.min(
+    state.suspicion?.since_ms ?? Number.POSITIVE_INFINITY,
+    state.incident?.since_ms ?? Number.POSITIVE_INFINITY,
+    monitor.late_since_ms ?? Number.POSITIVE_INFINITY,
+  )
+  const tests = await loadTests(sql, monitor, rows, { sinceMs, withoutReferences })
+  const overdue = await loadOverdue(sql, monitor)
+  const testsOf = (probeId: string) =>
+    tests.filter(({ probe_id }) => probe_id === probeId).map(({ probe_id: _, ...test }): TestFact => test)
+  const passes = rows.some((row) => testsOf(row.probe_id).some((test) => maySayNothing(test, row)))
+    ? await loadPasses(sql, monitor, probeIds)
+    : new Map<string, number>()
+  const vantages = rows.map(
+    ({
+      asn,
+      return_domain,
+      counts_by_customer: counts,
+      rejected_by,
+      inbox_ok: _,
+      ...row
+    }): VantageEvidence => ({
+      ...row,
+      contradicted: countFor(monitor.customer_id, row.contradicted, counts.contradicted),
+      ...(rejected_by > 0
+        ? { rejected_by: countFor(monitor.customer_id, rejected_by, counts.rejected_by) }
+        : {}),
+      domain: { region: row.region, asn, return_domain },
+      tests: testsOf(row.probe_id),
+      overdue: overdue
+        .filter((late) => late.probe_id === row.probe_id)
+        .map(({ test_id, started_ms }) => ({ test_id, started_ms })),
+      passed_ms: passes.get(row.probe_id) ?? null,
+    }),
+  )
+  const isAloneAndRejected = vantages.length === 1 && vantages[0]?.tests[0]?.outcome === 'blocked'
+  const needsPool = isAloneAndRejected || vantages.some((vantage) => vantage.lost)
+  return {
+    vantages,
+    ...(withoutReferences ? { without_references: true } : {}),
+    pool: needsPool ? await loadPool(sql, monitor, probeIds) : [],
+    observing_since_ms: await observingSince(sql),
+    late_since_ms: monitor.late_since_ms,
+    told_ms: await listNotices(sql, monitor),
+    incident_told: await isTold(sql, monitor),
+  }
+}
+
+/** Mails that the probes call overdue. Their times are put right, and never later than is possible. */
+function loadOverdue(
+  sql: Sql,
+  { customer_id, monitor_id, rules }: ClaimedMonitor,
+): Promise<{ probe_id: string; test_id: string; started_ms: number }[]> {
+  const lacks = clockLacks(sql, 'p')
+  return sql<{ probe_id: string; test_id: string; started_ms: number }[]>`
+    select o.probe_id, o.test_id,
+      least(o.started_at + ${lacks}, o.ingested_at - ${rules.slow_s} * interval '1 second') as started_ms
+    from overdues o
+    join probes p on p.id = o.probe_id
+    where o.customer_id = ${customer_id} and o.monitor_id = ${monitor_id}
+      and least(o.at + ${lacks}, o.ingested_at) > now() - ${rules.timeout_s + 60} * interval '1 second'`
+}
+
+function loadVantages(
+  sql: Sql,
+  { customer_id, monitor_id }: ClaimedMonitor,
+  substitutes: string[],
+): Promise<VantageRow[]> {
+  const nowMs = sql`extract(epoch from clock_timestamp()) * 1000`
+  const lacksMs = sql`coalesce(p.clock_offset_ms, 0)`
+  const firstStartMs = sql`(a.epoch_ms + a.phase_ms)`
+  const periodMs = sql`((a.plan->>'period_s')::int * 1000)`
+  return sql<VantageRow[]>`
+    select p.id as probe_id, p.region, p.asn, split_part(p.return_address, '@', 2) as return_domain,
+      a.id is not null as planned, ${isLost(sql)} as lost,
+      -- Where a new assignment is due, it counts as given now: no test was made by it yet.
+      case when a.generation >= m.generation then a.assigned_at else now() end as assigned_ms,
+      case when slot.number >= a.first_slot
+        then to_timestamp((${firstStartMs} + ${periodMs} * slot.number + ${lacksMs}) / 1000.0)
+      end as slot_started_ms,
+      p.connected_at as connected_ms, p.return_address_since as address_since_ms, p.contradicted,
+      p.rejected_by, p.counts_by_customer, p.monitors_held,
+      coalesce((p.health->>'inbox_ok')::boolean, true) as inbox_ok
+    from probes p
+    left join assignments a on a.probe_id = p.id and a.customer_id = ${customer_id}
+      and a.monitor_id = ${monitor_id} and a.last_slot is null and a.withdrawn_at is null
+    left join monitors m on m.customer_id = a.customer_id and m.id = a.monitor_id
+    -- A probe starts its slots by its own wall clock.
+    cross join lateral (
+      select floor((${nowMs} - ${lacksMs} - ${firstStartMs}) / ${periodMs}) as number) as slot
+    where a.id is not null or p.id = any(${substitutes}::uuid[])
+    order by p.region, p.id`
+}
+
+/** How far the known error of a probe's clock may itself be off. */
+const clockMarginS = 10
+
+type TestRow = Omit<TestFact, 'doubted' | 'proved' | 'proved_since'> &
+  Required<Pick<TestFact, 'login_skipped' | 'login_delay_s' | 'reported_ms'>> &
+  OwnTest & { probe_id: string; port: number | null }
+
+/**
+ * Per vantage the newest five tests, and up to 60 since the question was opened, with the slot before them.
+ * Where failures were reported late, also the backlog since then. Of the logins that were skipped in a
+ * back-off only the newest is read, so that they do not push the real tests out of sight.
+ *
+ * Votes compare the times of several probes, so each time is put right by what is known of the probe's clock.
+ * An unknown error shows when a test is reported before it ended, or started before its job was created. It
+ * must be corrected too: a question dated in the future would shut out the votes of all other vantages.
+ *
+ * The index holds the times as they were reported. After a clock that was ahead has been set right, the
+ * newest by the index are old tests for a while. So the newest five that are not in the future are read too.
+ */
+async function loadTests(
+  sql: Sql,
+  monitor: ClaimedMonitor,
+  vantages: readonly VantageRow[],
+  { sinceMs, withoutReferences }: { sinceMs: number; withoutReferences: boolean },
+): Promise<(TestFact & { probe_id: string })[]> {
+  const { customer_id, monitor_id, target_domain, port, target_generation, rules, late_since_ms } = monitor
+  const probeIds = vantages.map(({ probe_id }) => probe_id)
+  const jobGiven = sql`(
+    select j.created_at from jobs j
+    where j.customer_id = r.customer_id and j.id = r.job_id)`
+  const putRight = sql`greatest(
+    least(${clockLacks(sql, 'r')}, ingested_at - finished_at), ${jobGiven} - started_at)`
+  const rightTime = (column: string) =>
+    sql`${sql(column)} + ${putRight} as ${sql(column.replace('_at', '_ms'))}`
+  const columns = sql`probe_id, id, cause, attempt, first_test_id, ${rightTime('started_at')},
+    ${rightTime('finished_at')}, outcome, boot_id, started_uptime_ms, finished_uptime_ms,
+    ${failedStage(sql)} as stage, detail->>'mx' as mx, coalesce((detail->>'port')::int, ${port}::int) as port,
+    ingested_at as reported_ms, detail->>'login_skipped' as login_skipped,
+    (detail->>'login_delay_s')::int as login_delay_s`
+  const ofMonitor = sql`r.customer_id = ${customer_id} and r.monitor_id = ${monitor_id}
+    and ${ofTarget(sql, sql`r`, sql`${target_generation}`)}`
+  const ofVantage = sql`${ofMonitor} and r.probe_id = v.probe_id`
+  const ran = sql`not ${isBackedOff(sql, 'r')}`
+  const newest = (count: number, since: Part) =>
+    sql`(
+      select ${columns} from results r
+      where ${ofVantage} and ${since}
+      order by started_at desc limit ${count})`
+  const lacks = clockLacks(sql, 'p')
+  const probeNow = sql`now() - ${lacks} + ${clockMarginS} * interval '1 second'`
+  const slotBefore = (atMs: number) =>
+    sql`${atMs}::timestamptz - ${rules.period_s + 300} * interval '1 second'`
+  const asked = sql`${slotBefore(sinceMs)} - greatest(${lacks}, interval '0')`
+  const ofBacklog = (fromMs: number) =>
+    sql`${ofMonitor} and r.probe_id = any(${probeIds}::uuid[]) and r.started_at >= ${slotBefore(fromMs)}`
+  const backlog =
+    late_since_ms === null
+      ? sql``
+      : sql`union
+        select t.* from (${backlogKeys(sql, sql`${ofBacklog(late_since_ms)} and ${ran}`, rules)}) v
+        cross join lateral (${newest(2, sql`r.started_at = v.started_at`)}) t`
+  const rows = await sql<TestRow[]>`
+    select t.*
+    from unnest(${probeIds}::uuid[]) as v (probe_id)
+    join probes p on p.id = v.probe_id
+    cross join lateral (
+      ${newest(1, sql`true`)}
+      union ${newest(5, ran)}
+      union ${newest(5, sql`${ran} and r.started_at <= ${probeNow}`)}
+      union ${newest(60, sql`${ran} and r.started_at >= ${asked}`)}) as t
+    ${backlog}
+    order by started_ms desc, id desc`
+  const recordOf = await readProbeRecords(sql, rows)
+  const troubleSinceMs = Math.min(sinceMs, monitor.now_ms - rules.timeout_s * 1000) - rules.period_s * 1000
+  return rows.map((row) => {
+    const { boot_id: _, started_uptime_ms: __, finished_uptime_ms: ___, mx, ...told } = row
+    const { port, login_skipped, login_delay_s, reported_ms, ...test } = told
+    const target = { domain: target_domain, system: mailSystemOf(target_domain, mx ?? undefined), port }
+    const record = withoutOlderTroubles(recordOf(row.probe_id), troubleSinceMs)
+    const health = healthOf(row, record, target)
+    const inboxOk = vantages.some(({ probe_id, inbox_ok }) => probe_id === row.probe_id && inbox_ok)
+    const doubted =
+      health.doubted || (withoutReferences && seemsOwnFault(row, health, record, target, inboxOk))
+    const login = login_skipped || login_delay_s ? { login_skipped, login_delay_s } : {}
+    return { ...test, ...health, doubted, ...login, ...(withoutReferences ? { reported_ms } : {}) }
+  })
+}
+
+/** Whether the test abstains, now or if its proof never comes. Only then does the last pass matter. */
+const maySayNothing = (test: TestFact, row: VantageRow): boolean =>
+  Boolean(test.login_delay_s) ||
+  verdictOf(test, { ...row, passed_ms: null }, Number.POSITIVE_INFINITY).verdict === 'abstain'
+
+/** When each vantage sent its newest mail that came back from this target. */
+async function loadPasses(
+  sql: Sql,
+  { customer_id, monitor_id, target_generation }: ClaimedMonitor,
+  probeIds: string[],
+): Promise<Map<string, number>> {
+  const rows = await sql<{ probe_id: string; started_ms: number }[]>`
+    select v.probe_id, pass.started_at + ${clockLacks(sql, 'p')} as started_ms
+    from unnest(${probeIds}::uuid[]) as v (probe_id)
+    join probes p on p.id = v.probe_id
+    cross join lateral (
+      select r.started_at from results r
+      where r.customer_id = ${customer_id} and r.monitor_id = ${monitor_id} and r.probe_id = v.probe_id
+        and ${ofTarget(sql, sql`r`, sql`${target_generation}`)} and ${isPassed(sql, 'r')}
+      order by r.started_at desc limit 1) pass`
+  return new Map(rows.map((row) => [row.probe_id, row.started_ms]))
+}
+
+/** Healthy, connected probes that could test the monitor and are not its vantages, the least busy first. */
+async function loadPool(
+  sql: Sql,
+  { customer_id, monitor_id }: ClaimedMonitor,
+  probeIds: string[],
+): Promise<Evidence['pool']> {
+  const rows = await sql<
+    ({ probe_id: string; version: string } & Pick<TestPlan, 'kind' | 'target'> & FailureDomain)[]
+  >`
+    select p.id as probe_id, version, m.kind, m.target,
+      region, asn, split_part(return_address, '@', 2) as return_domain
+    from probes p join monitors m on m.customer_id = ${customer_id} and m.id = ${monitor_id}
+    where retired_at is null and ${isConnected(sql)}
+      and (health->>'inbox_ok')::boolean and not p.id = any(${probeIds}::uuid[])
+    order by (health->>'tests_running')::int nulls last, p.id limit 20`
+  return rows
+    .filter((probe) => knowsPlan(probe.version, probe))
+    .map(({ probe_id, region, asn, return_domain }) => ({ probe_id, domain: { region, asn, return_domain } }))
+}
+
+async function observingSince(sql: Sql): Promise<number> {
+  // If no coordinator has a fresh heartbeat, the database itself was away until now.
+  const [row] = await sql<{ since: number }[]>`
+    select coalesce(min(started_at), now()) as since from coordinators
+    where seen_at > now() - interval '10 seconds'`
+  return row?.since ?? 0
+}

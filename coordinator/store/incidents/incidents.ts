@@ -1,0 +1,126 @@
+/** Incidents as people read and acknowledge them. Opening and ending them is in incident-log.ts. */
+
+import type { VoteView } from '../../core/judgement/evidence.ts'
+import { searchWords } from '../../core/search-words.ts'
+import type { Cause } from '../../core/sms/cause.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+
+export type ReadIncident = {
+  id: string
+  customer_id: string
+  monitor_id: string
+  monitor_name: string
+  monitor_kind: string
+  code: string
+  kind: 'down' | 'unconfirmed'
+  since_at: number
+  last_good_at: number | null
+  last_fail_at: number | null
+  first_pass_at: number | null
+  opened_at: number
+  flapping: boolean
+  acknowledged_at: number | null
+  acknowledged_by: string | null
+  resolved_at: number | null
+  joined_incident_id: string | null
+  cause: Cause
+  vantages: VoteView[]
+}
+
+export type IncidentEventRow = { id: string; at: number; type: string; detail: Record<string, unknown> }
+
+const columns = (sql: Sql) => sql`
+  i.id, i.customer_id, i.monitor_id, m.name as monitor_name, i.code, i.kind, i.since_at, i.last_good_at,
+  i.last_fail_at, i.first_pass_at, i.opened_at, i.flapping, i.acknowledged_at, i.acknowledged_by,
+  i.resolved_at, i.joined_incident_id, i.cause, i.vantages, m.kind as monitor_kind`
+
+const joinMonitor = (sql: Sql) =>
+  sql`join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id`
+
+export type IncidentFilter = {
+  monitor_id?: string
+  open?: boolean
+  acknowledged?: boolean
+  kind?: string
+  search?: string
+  from_ms: number | undefined
+  to_ms: number | undefined
+}
+
+function matches(sql: Sql, filter: IncidentFilter): Part {
+  const { monitor_id, open, acknowledged, kind, search = '', from_ms, to_ms } = filter
+  const isSet = (set: boolean) => (set ? sql`is not null` : sql`is null`)
+  return [
+    // The index begins with the customer, and an operator's query names none.
+    monitor_id !== undefined &&
+      sql`monitor_id = ${monitor_id}
+        and customer_id = (select customer_id from monitors where id = ${monitor_id})`,
+    open !== undefined && sql`resolved_at ${isSet(!open)}`,
+    acknowledged !== undefined && sql`acknowledged_at ${isSet(acknowledged)}`,
+    kind !== undefined && sql`kind = ${kind}`,
+    from_ms !== undefined && sql`(resolved_at is null or resolved_at >= ${from_ms})`,
+    to_ms !== undefined && sql`since_at < ${to_ms}`,
+    ...searchWords(search).map(
+      (word) => sql`(code = ${word.toUpperCase()}
+        or monitor_id in (select id from monitors where strpos(search_text, ${word}) > 0))`,
+    ),
+  ].reduce<Part>((all, one) => (one === false ? all : sql`${all} and ${one}`), sql`true`)
+}
+
+export async function listIncidents(
+  sql: Sql,
+  whose: Whose,
+  filter: IncidentFilter,
+  paging: Paging,
+): Promise<ReadIncident[]> {
+  // Cut to the page before joining: the limit lets the primary key be read from its end.
+  return sql<ReadIncident[]>`
+    select ${columns(sql)}
+    from (
+      select * from incidents
+      where ${ofCustomer(sql, whose)} and ${matches(sql, filter)} and ${olderThan(sql, paging)}
+      order by id desc limit ${paging.limit + 1}) i
+    ${joinMonitor(sql)}
+    order by i.id desc`
+}
+
+export async function findIncidents(sql: Sql, whose: Whose, ids: string[]): Promise<ReadIncident[]> {
+  return sql<ReadIncident[]>`
+    select ${columns(sql)}
+    from incidents i
+    ${joinMonitor(sql)}
+    where i.id = any(${ids}::uuid[]) and ${ofCustomer(sql, whose, 'i.customer_id')}`
+}
+
+export async function findIncident(sql: Sql, whose: Whose, id: string): Promise<ReadIncident | undefined> {
+  return (await findIncidents(sql, whose, [id]))[0]
+}
+
+/** Oldest first: the log of an incident is read as a story. */
+export async function listIncidentEvents(
+  sql: Sql,
+  incident: { customer_id: string; id: string },
+  after: string | undefined,
+  limit: number,
+): Promise<IncidentEventRow[]> {
+  return sql<IncidentEventRow[]>`
+    select id, at, type, detail from incident_events
+    where customer_id = ${incident.customer_id} and incident_id = ${incident.id}
+      and ${after === undefined ? sql`true` : sql`id > ${after}`}
+    order by id limit ${limit + 1}`
+}
+
+/** Stops the escalation of an open incident; false if it was acknowledged before, or is over. */
+export async function acknowledgeIncident(
+  sql: Sql,
+  incident: { customer_id: string; id: string },
+  by: string,
+): Promise<boolean> {
+  const { count } = await sql`
+    update incidents set acknowledged_at = now(), acknowledged_by = ${by}, next_step = null,
+      next_round = null, next_step_at = null
+    where customer_id = ${incident.customer_id} and id = ${incident.id} and acknowledged_at is null
+      and resolved_at is null`
+  return count > 0
+}

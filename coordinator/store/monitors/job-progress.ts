@@ -1,0 +1,32 @@
+/** How far tests on demand are. It is shown, and no judgement reads it. */
+import type { Progress } from '../../../common/wire/results.ts'
+import type { Sql } from '../db/connection.ts'
+import { isJobOf } from '../fleet/probe-link.ts'
+import { ofTarget } from './monitors.ts'
+import type { MonitorKey } from './pauses.ts'
+
+export async function saveJobProgress(
+  sql: Sql,
+  probeId: string,
+  jobId: string,
+  progress: Progress,
+): Promise<void> {
+  await sql`update jobs set progress = ${sql.json(progress)} where id = ${jobId} and ${isJobOf(sql, probeId)}`
+}
+
+/** The newest of each probe, unless a test that began with it or later has ended. */
+export const readJobProgress = (sql: Sql, { customer_id, id }: MonitorKey) =>
+  sql<(Progress & { region: string })[]>`
+    select p.region, j.progress->>'so_far' as so_far, j.progress->'detail' as detail
+    from monitors m, probes p, lateral (
+      select * from jobs j
+      where probe_id = p.id and monitor_id = m.id and cause <> 'routes' and progress is not null
+        and ${ofTarget(sql, sql`j`, sql`m.target_generation`)}
+        and expires_at > now() - m.timeout_s * interval '1 second'
+      order by id desc limit 1) j
+    where m.customer_id = ${customer_id} and m.id = ${id} and not exists (
+      select from results r
+      where r.customer_id = m.customer_id and r.monitor_id = m.id and r.probe_id = p.id
+        and r.started_at > j.created_at - interval '1 hour'
+        and (r.job_id = j.id or r.started_at > j.created_at))
+    order by p.region`

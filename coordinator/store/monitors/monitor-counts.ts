@@ -1,0 +1,61 @@
+/**
+ * How many monitors stand how. The dashboard shows this for all monitors, whichever of them it has loaded.
+ */
+import type { Standing } from '../../core/monitor-standing.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { ofCustomer, only, type Whose } from '../db/listing.ts'
+import { readMaintained } from './maintenance.ts'
+import { asDecided, isMaintained, isNotUp, standingOf } from './monitor-search.ts'
+
+export type MonitorCount = {
+  decision: string
+  standing: Standing
+  monitors: number
+  /** Since when the first of them has stood like this; null for those that are up. */
+  since_ms: number | null
+  /** How many of them are flapping. */
+  flapping: number
+}
+
+/** How many monitors there are. Triggers keep the count of each customer. */
+export const monitorsOf = (sql: Sql, whose: Whose): Part =>
+  sql`(select coalesce(sum(monitors), 0)::int from monitor_counts where ${ofCustomer(sql, whose)})`
+
+/** By decision and standing. Few monitors are not up, so only those are looked at one by one. */
+export async function countMonitors(sql: Sql, whose: Whose): Promise<MonitorCount[]> {
+  const maintained = await readMaintained(sql, whose)
+  const present = sql`${ofCustomer(sql, whose, 'm.customer_id')} and m.deleted_at is null`
+  const { all, all_maintained, others } = only(
+    await sql<{ all: number; all_maintained: number; others: MonitorCount[] }[]>`
+      with other as (
+        select s.decision, ${standingOf(sql, asDecided(sql), maintained)} as standing,
+          coalesce(i.flapping, false) as flapping,
+          coalesce((m.pause->>'since_ms')::float8, (s.state #>> '{incident,well_since_ms}')::float8,
+            extract(epoch from coalesce(i.since_at, s.decision_since)) * 1000) as since_ms
+        from monitor_states s
+        join monitors m on m.customer_id = s.customer_id and m.id = s.monitor_id
+        left join incidents i on i.customer_id = s.customer_id and i.id = s.incident_id
+        where ${isNotUp(sql)} and ${present}),
+      counted as (
+        select decision, standing, count(*) as monitors, floor(min(since_ms)) as since_ms,
+          count(*) filter (where flapping) as flapping
+        from other
+        group by decision, standing)
+      select ${monitorsOf(sql, whose)} as all,
+        (select count(*) from monitors m
+          where ${present} and m.pause is null and ${isMaintained(sql, maintained)}) as all_maintained,
+        (select coalesce(jsonb_agg(counted), '[]') from counted) as others`,
+  )
+  const sum = (counts: readonly MonitorCount[]) => counts.reduce((total, { monitors }) => total + monitors, 0)
+  const upMaintained = all_maintained - sum(others.filter(({ standing }) => standing === 'maintenance'))
+  const up = (standing: Standing, monitors: number) => ({
+    decision: 'up',
+    standing,
+    monitors,
+    since_ms: null,
+    flapping: 0,
+  })
+  return [...others, up('maintenance', upMaintained), up('up', all - sum(others) - upMaintained)].filter(
+    ({ monitors }) => monitors > 0,
+  )
+}

@@ -1,0 +1,145 @@
+/** Filtering monitors by search words, decision and standing, and listing them with the worst first. */
+import { standings } from '../../core/monitor-standing.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { ofCustomer, type Whose } from '../db/listing.ts'
+import { type Maintained, readMaintained } from './maintenance.ts'
+
+/** One word of a search. `ascii`: its form as a mail domain. */
+export type SearchWord = { text: string; ascii: string }
+
+export type MonitorFilter = {
+  words: readonly SearchWord[]
+  /** Any of them; undefined: all. */
+  decisions: readonly string[] | undefined
+  standings: readonly string[] | undefined
+}
+
+/**
+ * Conditions on `monitors m`, and on `monitor_states s` if that is joined. Nearly all monitors are up, and
+ * for those the join is not needed.
+ */
+type Stands = { decision: Part; recovering: Part; paused: Part }
+export const asDecided = (sql: Sql): Stands => ({
+  decision: sql`s.decision`,
+  paused: sql`s.decision_reason = 'paused'`,
+  recovering: sql`s.decision = 'down' and s.state #>> '{incident,well_since_ms}' is not null`,
+})
+const up = (sql: Sql): Stands => ({ decision: sql`'up'::text`, recovering: sql`false`, paused: sql`false` })
+
+/** As the index `monitor_states_not_up` has it. */
+export const isNotUp = (sql: Sql): Part => sql`(s.decision <> 'up' or ${asDecided(sql).paused})`
+
+export const isMaintained = (sql: Sql, { customer_ids, monitor_ids }: Maintained): Part =>
+  sql`(m.customer_id = any(${customer_ids}::uuid[]) or m.id = any(${monitor_ids}::uuid[]))`
+
+/** One of the words in core/monitor-standing.ts. */
+export const standingOf = (
+  sql: Sql,
+  { decision, recovering, paused }: Stands,
+  maintained: Maintained,
+): Part => sql`
+  case when ${paused} then 'paused'
+  when ${isMaintained(sql, maintained)} then 'maintenance'
+  when ${recovering} then 'recovering'
+  else ${decision} end`
+
+export function matches(
+  sql: Sql,
+  filter: MonitorFilter,
+  maintained: Maintained,
+  stands = asDecided(sql),
+): Part {
+  const { words, decisions, standings: wanted } = filter
+  return [
+    ...words.map((word) => has(sql, word, stands)),
+    ...(decisions === undefined ? [] : [sql`${stands.decision} = any(${[...decisions]}::text[])`]),
+    ...(wanted === undefined
+      ? []
+      : [sql`${standingOf(sql, stands, maintained)} = any(${[...wanted]}::text[])`]),
+  ].reduce((all, one) => sql`${all} and ${one}`, sql`true`)
+}
+
+/**
+ * The word is part of the monitor's name or target, or of its customer's name, or it is an incident's code
+ * or the decision.
+ */
+function has(sql: Sql, { text, ascii }: SearchWord, { decision }: Stands): Part {
+  const inAscii = ascii === text ? sql`` : sql`or strpos(m.search_text, ${ascii}) > 0`
+  const isDecision = decisions.includes(text) ? sql`or ${decision} = ${text}` : sql``
+  return sql`(
+    strpos(m.search_text, ${text}) > 0 ${inAscii}
+    or m.customer_id in (select id from customers where strpos(lower(name), ${text}) > 0)
+    or m.id in (select monitor_id from incidents where code = ${text.toUpperCase()})
+    ${isDecision})`
+}
+
+/** For any other word the decision is not read, which is faster. */
+const decisions: readonly string[] = standings
+
+/** Where a page of the list with the worst first ended. */
+export type WorstPlace = { place: number; id: string }
+
+/** Counted from 1, like arrays in PostgreSQL. Monitors that are up are listed here even in maintenance. */
+const placeOfUp = standings.indexOf('up') + 1
+
+/**
+ * Up to one more than `limit`: first those that are not up, worst first, then the others, customer by
+ * customer; alike ones by name.
+ */
+export async function findWorstFirst(
+  sql: Sql,
+  whose: Whose,
+  filter: MonitorFilter,
+  { after, limit }: { after: WorstPlace | undefined; limit: number },
+): Promise<WorstPlace[]> {
+  const maintained = await readMaintained(sql, whose)
+  const from = {
+    place: after?.place ?? 0,
+    id: after?.id ?? firstId,
+    ...(await namesOf(sql, whose, after?.id)),
+  }
+  const present = sql`${ofCustomer(sql, whose, 'm.customer_id')} and m.deleted_at is null`
+  const place = sql`array_position(${[...standings]}::text[], ${standingOf(sql, asDecided(sql), maintained)})`
+  const troubled =
+    from.place >= placeOfUp
+      ? []
+      : await sql<WorstPlace[]>`
+        select ${place} as place, m.id
+        from monitor_states s
+        join monitors m on m.customer_id = s.customer_id and m.id = s.monitor_id
+        where ${isNotUp(sql)} and ${present} and ${matches(sql, filter, maintained)}
+          and (${place}, m.name collate "C", m.id) > (${from.place}, ${from.name}, ${from.id}::uuid)
+        order by place, m.name collate "C", m.id limit ${limit + 1}`
+  if (troubled.length > limit || !mayBeUp(filter)) return troubled
+  const byCustomer = sql`c.name collate "C", c.id`
+  const later =
+    from.place < placeOfUp
+      ? sql`true`
+      : sql`(${byCustomer}) >= (${from.customer_name}, ${from.customer_id}::uuid)
+        and (c.id <> ${from.customer_id} or (m.name collate "C", m.id) > (${from.name}, ${from.id}::uuid))`
+  const others = await sql<WorstPlace[]>`
+    select ${placeOfUp}::int as place, m.id from customers c join monitors m on m.customer_id = c.id
+    where ${present} and ${matches(sql, filter, maintained, up(sql))} and ${later}
+      and not exists (
+        select from monitor_states s
+        where s.customer_id = m.customer_id and s.monitor_id = m.id and ${isNotUp(sql)})
+    order by ${byCustomer}, m.name collate "C", m.id limit ${limit + 1 - troubled.length}`
+  return [...troubled, ...others]
+}
+
+const firstId = '00000000-0000-0000-0000-000000000000'
+
+const mayBeUp = ({ decisions, standings: wanted }: MonitorFilter): boolean =>
+  (decisions?.includes('up') ?? true) &&
+  (wanted?.some((each) => each === 'up' || each === 'maintenance') ?? true)
+
+/** Works for a deleted monitor too, so that the next page can begin behind it. */
+async function namesOf(sql: Sql, whose: Whose, id: string | undefined) {
+  const first = { name: '', customer_id: firstId, customer_name: '' }
+  if (id === undefined) return first
+  const [row] = await sql<(typeof first)[]>`
+    select m.name, customer_id, c.name as customer_name
+    from monitors m join customers c on c.id = customer_id
+    where m.id = ${id} and ${ofCustomer(sql, whose)}`
+  return row ?? first
+}

@@ -1,0 +1,406 @@
+/** Monitors: what is watched and, for those who look, how it stands. Judging them is in judging.ts. */
+
+import type { ResultDetail } from '../../../common/wire/results.ts'
+import type { OwnTest } from '../../core/fleet/probe-health.ts'
+import { healthOf } from '../../core/fleet/service-health.ts'
+import { type CountsByCustomer, countFor } from '../../core/fleet/system-counts.ts'
+import { domainOfTarget, mailSystemOf } from '../../core/judgement/contradiction.ts'
+import type { OpenIncident } from '../../core/judgement/evidence.ts'
+import type { FailureDomain } from '../../core/judgement/failure-domain.ts'
+import { initialMonitorState, type Mode, type MonitorState } from '../../core/judgement/judgement.ts'
+import type { TestFact } from '../../core/judgement/verdict.ts'
+import { type Maintenance, maintenanceAt } from '../../core/maintenance.ts'
+import type { TripToReference } from '../../core/promise/promise.ts'
+import { type MonitorSettings, planSettings, settingNames } from '../../monitor-settings.ts'
+import { databaseNowMs } from '../db/clock.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import { isLost } from '../fleet/probes.ts'
+import { type HealthRecord, readProbeRecords } from '../fleet/proofs.ts'
+import { failedStage, isBackedOff } from '../history/results.ts'
+import { type Recovery, readRecovery } from '../incidents/customer-told.ts'
+import { type BlockRow, blocksOfMonitors } from './blocks.ts'
+import { type JunkRow, junkOfMonitors } from './junk-returns.ts'
+import { type RouteRow, routesOfMonitors } from './mail-routes.ts'
+import { readMaintained, windowsOfMonitors } from './maintenance.ts'
+import { findWorstFirst, type MonitorFilter, matches, type WorstPlace } from './monitor-search.ts'
+import type { MonitorKey, Pause } from './pauses.ts'
+import { newestTrips, type StoredStep, stepsOfPolicies } from './promises.ts'
+import { deleteSurvey, insertSurvey } from './surveys.ts'
+import { leaveTarget } from './targets.ts'
+
+/** One vantage's newest test, with what its verdict depends on. */
+export type StandingTest = {
+  probe_id: string
+  probe_name: string
+  region: string
+  domain: FailureDomain
+  phase_ms: number
+  /** What the probe's wall clock, by which its slots start, is known to lack. */
+  clock_offset_ms: number | null
+  /** Retired, or silent for more than a minute. */
+  lost: boolean
+  test: TestFact | null
+  /** Of that test. */
+  detail: ResultDetail | null
+  rtt_ms: number | null
+  passed_ms: number | null
+  address_since_ms: number | null
+  contradicted: number
+  monitors_held: number
+  trips: TripToReference[]
+}
+
+export type MonitorRow = MonitorSettings & {
+  id: string
+  customer_id: string
+  customer_name: string
+  mail_system_name: string | null
+  generation: number
+  created_at: number
+  decision: string
+  decision_reason: string
+  decision_since: number
+  incident_id: string | null
+  /** Present: nobody is paged now. */
+  maintenance: Maintenance | null
+  pause: Pause | null
+  resume_at: number | null
+  recovery: Recovery | null
+  standing: StandingTest[]
+  /** The vantages whose address the target refuses by policy. */
+  blocks: BlockRow[]
+  /** The vantages whose mail comes back, but is filed as junk. */
+  junk: JunkRow[]
+  /** The ways to the target, where there are several. */
+  routes: RouteRow[]
+  /** Of its escalation policy; null: it has none. */
+  steps: StoredStep[] | null
+  /** The database's clock when the row was read. */
+  now_ms: number
+}
+
+type ToldTest = Omit<TestFact, 'doubted' | 'proved' | 'proved_since'> & OwnTest & { port: number | null }
+type StandingColumns = Omit<StandingTest, 'test' | 'domain' | 'trips'> &
+  FailureDomain & {
+    monitor_id: string
+    counts_by_customer: CountsByCustomer
+    skipped_until_ms: number | null
+  } & (ToldTest | { [K in keyof ToldTest]: null })
+const isTold = <T extends { id: string | null }>(row: T): row is Extract<T, { id: string }> => row.id !== null
+
+/** Newest first. */
+export async function listMonitors(
+  sql: Sql,
+  whose: Whose,
+  filter: MonitorFilter,
+  paging: Paging,
+): Promise<MonitorRow[]> {
+  const maintained =
+    filter.standings === undefined ? { customer_ids: [], monitor_ids: [] } : await readMaintained(sql, whose)
+  return withStanding(
+    sql,
+    await sql<BareMonitor[]>`
+      ${bareMonitors(sql)} where ${ofCustomer(sql, whose, 'm.customer_id')}
+        and ${olderThan(sql, paging, 'm.id')} and deleted_at is null
+        and ${matches(sql, filter, maintained)}
+      order by m.id desc limit ${paging.limit + 1}`,
+  )
+}
+
+/** `next`: where the page after this one begins; null: there is none. */
+export async function listMonitorsWorstFirst(
+  sql: Sql,
+  whose: Whose,
+  filter: MonitorFilter,
+  paging: { after: WorstPlace | undefined; limit: number },
+): Promise<{ rows: MonitorRow[]; next: WorstPlace | null }> {
+  const found = await findWorstFirst(sql, whose, filter, paging)
+  const page = found.slice(0, paging.limit)
+  const ids = page.map(({ id }) => id)
+  const rows = await findMonitors(sql, whose, ids)
+  const next = found.length > page.length ? (page.at(-1) ?? null) : null
+  return { rows: rows.toSorted((a, b) => ids.indexOf(a.id) - ids.indexOf(b.id)), next }
+}
+
+/** Those of the monitors that exist, in no order. */
+export async function findMonitors(sql: Sql, whose: Whose, ids: string[]): Promise<MonitorRow[]> {
+  return withStanding(
+    sql,
+    await sql<BareMonitor[]>`
+      ${bareMonitors(sql)} where m.id = any(${ids}::uuid[]) and ${ofCustomer(sql, whose, 'm.customer_id')}
+        and deleted_at is null`,
+  )
+}
+
+export async function findMonitor(sql: Sql, whose: Whose, id: string): Promise<MonitorRow | undefined> {
+  return (await findMonitors(sql, whose, [id]))[0]
+}
+
+/** The settings of `monitors m`. */
+export const settingColumns = (sql: Sql) => sql(settingNames.map((name) => `m.${name}`))
+/** What a probe is told of `monitors m`. */
+export const planColumns = (sql: Sql) => sql(planSettings.map((name) => `m.${name}`))
+
+/**
+ * The mail domain of a target: `domainOfTarget` of core/judgement/contradiction.ts in SQL. A host keeps its
+ * first label where it has no more than two, or is an address.
+ */
+export const domainOf = (sql: Sql, target: Part): Part => sql`lower(coalesce(
+  split_part(${target}->>'address', '@', 2),
+  regexp_replace(${target}->>'host', '^[^.:]*[^.:0-9][^.:]*\\.(?=[^.:]+\\.[^:]+$)', '')))`
+/** The mail domain of what `monitors m` watch. */
+export const targetDomain = (sql: Sql): Part => domainOf(sql, sql`m.target`)
+/**
+ * The port of the service that is tested; null: a mail is sent. Where that mail is then looked for in its
+ * mailbox, the result names the port if it was decided there.
+ */
+export const servicePort = (sql: Sql, kind: Part, target: Part): Part =>
+  sql`case when ${kind} not in ('roundtrip', 'mailbox') then (${target}->>'port')::int end`
+
+/**
+ * The result or job speaks of the target that has held since that generation; what says none is from before
+ * generations were noted.
+ */
+export const ofTarget = (sql: Sql, row: Part, targetGeneration: Part): Part =>
+  sql`coalesce(${row}.generation, 1) >= ${targetGeneration}`
+
+export type BareMonitor = Omit<
+  MonitorRow,
+  'standing' | 'maintenance' | 'recovery' | 'blocks' | 'junk' | 'routes' | 'steps'
+> & {
+  blocked: MonitorState['blocked']
+  open_incident: OpenIncident | null
+}
+
+const bareMonitors = (sql: Sql) => sql`
+  select m.id, m.customer_id, (select name from customers where id = m.customer_id) as customer_name, (
+      select name from mail_systems y
+      where y.customer_id = m.customer_id and y.id = m.mail_system_id) as mail_system_name,
+    ${settingColumns(sql)}, generation, m.created_at, s.decision, s.decision_reason, s.decision_since,
+    s.incident_id, s.state->'blocked' as blocked, s.state->'incident' as open_incident,
+    m.pause, m.resume_at, clock_timestamp() as now_ms
+  from monitors m join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id`
+
+/** Without what its vantages say, which takes ten queries more. */
+export async function findBareMonitor(sql: Sql, whose: Whose, id: string): Promise<BareMonitor | undefined> {
+  const [row] = await sql<BareMonitor[]>`
+    ${bareMonitors(sql)} where m.id = ${id} and ${ofCustomer(sql, whose, 'm.customer_id')}`
+  return row
+}
+
+/** The newest test of every vantage comes by one index look-up each, however many results there are. */
+async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise<MonitorRow[]> {
+  if (monitors.length === 0) return []
+  const rows = await sql<StandingColumns[]>`
+    select a.monitor_id, a.probe_id, a.phase_ms, p.name as probe_name, p.region, p.asn,
+      split_part(p.return_address, '@', 2) as return_domain, p.retired_at is not null
+      or ${isLost(sql)} as lost, p.clock_offset_ms, p.return_address_since as address_since_ms,
+      p.contradicted, p.monitors_held, r.id, r.cause, r.attempt, r.first_test_id, r.started_at as started_ms,
+      r.finished_at as finished_ms, r.outcome, r.rtt_ms, r.boot_id, r.started_uptime_ms, r.finished_uptime_ms,
+      r.detail, ${failedStage(sql)} as stage, r.detail->>'mx' as mx, p.counts_by_customer,
+      case when r.outcome = 'auth' then (
+        select b.finished_at from results b where b.customer_id = m.customer_id and b.monitor_id = m.id
+          and b.probe_id = p.id
+        order by b.started_at desc limit 1) end as skipped_until_ms,
+      coalesce((r.detail->>'port')::int, ${servicePort(sql, sql`m.kind`, sql`m.target`)}) as port,
+      case when r.outcome = 'deferred' then (
+        select b.started_at from results b where b.customer_id = m.customer_id and b.monitor_id = m.id
+          and b.probe_id = p.id
+          and ${ofTarget(sql, sql`b`, sql`m.target_generation`)} and b.outcome in ('ok', 'slow')
+        order by b.started_at desc limit 1) end as passed_ms
+    from unnest(${monitors.map((row) => row.customer_id)}::uuid[],
+      ${monitors.map((row) => row.id)}::uuid[]) as wanted (customer_id, id)
+    join monitors m on m.customer_id = wanted.customer_id and m.id = wanted.id
+    join assignments a on a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null
+      and a.last_slot is null
+    join probes p on p.id = a.probe_id
+    left join lateral (
+      select * from results t where t.customer_id = m.customer_id and t.monitor_id = m.id
+        and t.probe_id = p.id and not ${isBackedOff(sql, 't')}
+        and ${ofTarget(sql, sql`t`, sql`m.target_generation`)}
+      order by t.started_at desc limit 1) r on true
+    order by p.region, p.id`
+  const byMonitor = Map.groupBy(rows, (row) => row.monitor_id)
+  const recordOf = await readProbeRecords(sql, rows.filter(isTold))
+  const windows = await windowsOfMonitors(sql, monitors)
+  const blocks = await blocksOfMonitors(sql, monitors)
+  const junk = await junkOfMonitors(sql, monitors)
+  const routes = await routesOfMonitors(sql, monitors)
+  const steps = await stepsOfPolicies(sql, monitors)
+  const trips = await newestTrips(
+    sql,
+    rows.map(({ probe_id }) => probe_id),
+  )
+  const recoveries = await Promise.all(
+    monitors.map((monitor) =>
+      readRecovery(sql, { ...monitor, monitor_id: monitor.id }, monitor.open_incident),
+    ),
+  )
+  return monitors.map(({ blocked: _, open_incident: __, ...monitor }, index) => ({
+    ...monitor,
+    recovery: recoveries[index] ?? null,
+    maintenance: maintenanceAt(windows.get(monitor.id) ?? [], monitor.now_ms),
+    blocks: blocks.get(monitor.id) ?? [],
+    junk: junk.get(monitor.id) ?? [],
+    routes: routes.get(monitor.id) ?? [],
+    steps: monitor.escalation_policy_id === null ? null : (steps.get(monitor.escalation_policy_id) ?? []),
+    standing: (byMonitor.get(monitor.id) ?? []).map((row) => ({
+      ...standingOf(row, monitor, recordOf),
+      trips: trips.get(row.probe_id) ?? [],
+    })),
+  }))
+}
+
+function standingOf(
+  row: StandingColumns,
+  { target, customer_id }: Pick<BareMonitor, 'target' | 'customer_id'>,
+  recordOf: (probeId: string) => HealthRecord,
+): Omit<StandingTest, 'trips'> {
+  const {
+    monitor_id: _,
+    probe_id,
+    probe_name,
+    region,
+    asn,
+    return_domain,
+    phase_ms,
+    clock_offset_ms,
+    lost,
+    rtt_ms,
+    detail,
+    ...rest
+  } = row
+  const {
+    passed_ms,
+    address_since_ms,
+    contradicted: all,
+    counts_by_customer,
+    monitors_held,
+    skipped_until_ms,
+    ...told
+  } = rest
+  const contradicted = countFor(customer_id, all, counts_by_customer.contradicted)
+  const vantage = {
+    probe_id,
+    probe_name,
+    region,
+    domain: { region, asn, return_domain },
+    phase_ms,
+    clock_offset_ms,
+    lost,
+  }
+  const standing = { ...vantage, rtt_ms, detail, passed_ms, address_since_ms, contradicted, monitors_held }
+  if (!isTold(told)) return { ...standing, test: null }
+  const { boot_id: __, started_uptime_ms: ___, finished_uptime_ms: ____, ...shown } = told
+  const { mx, port, ...test } = shown
+  const domain = domainOfTarget(target)
+  const system = mailSystemOf(domain, mx ?? undefined)
+  const health = healthOf(told, recordOf(probe_id), { domain, system, port })
+  const login = {
+    login_skipped: detail?.login_skipped ?? null,
+    ...(skipped_until_ms ? { skipped_until_ms } : {}),
+  }
+  return { ...standing, test: { ...test, ...health, ...login } }
+}
+
+/** Adds the monitor with its state; it is marked to be assigned. */
+export async function insertMonitor(sql: Sql, monitor: MonitorSettings & MonitorKey): Promise<void> {
+  const now_ms = await databaseNowMs(sql)
+  await sql`insert into monitors ${sql({ ...monitor, epoch_at: now_ms })}`
+  const state = initialMonitorState(now_ms)
+  await sql`
+    insert into monitor_states (customer_id, monitor_id, state, decision, decision_reason, decision_since)
+    values (${monitor.customer_id}, ${monitor.id}, ${sql.json(state)}, ${state.decision}, ${state.reason},
+      ${state.decision_since_ms})`
+  if (monitor.kind === 'roundtrip')
+    await insertSurvey(sql, { customer_id: monitor.customer_id, monitor_id: monitor.id }, now_ms)
+}
+
+/**
+ * The settings as they are, held until the transaction ends: changes of one monitor come one after the other.
+ * The lock leaves the key alone, because a judgement that opens an incident holds the state row and refers to
+ * the key.
+ */
+export async function lockMonitorForChange(
+  sql: Sql,
+  whose: Whose,
+  id: string,
+): Promise<(MonitorSettings & MonitorKey) | undefined> {
+  const [monitor] = await sql<(MonitorSettings & MonitorKey)[]>`
+    select m.id, m.customer_id, ${settingColumns(sql)} from monitors m
+    where m.id = ${id} and ${ofCustomer(sql, whose, 'm.customer_id')} and deleted_at is null
+    for no key update`
+  return monitor
+}
+
+/**
+ * Writes all settings. `reassign`: what a probe must know has changed, so a new generation of assignments is
+ * due. `moved`: mail goes elsewhere now, and what was seen of the old target counts for nothing
+ * (flow/target.ts).
+ */
+export async function replaceMonitor(
+  sql: Sql,
+  { id, customer_id, ...settings }: MonitorSettings & MonitorKey,
+  { reassign, moved }: { reassign: boolean; moved: boolean },
+): Promise<void> {
+  await sql`
+    update monitors set ${sql(settings)}
+      ${reassign ? sql`, generation = generation + 1, assign_at = now()` : sql``}
+      ${moved ? sql`, target_generation = generation + 1` : sql``}
+    where customer_id = ${customer_id} and id = ${id}`
+  if (moved) await leaveTarget(sql, { customer_id, monitor_id: id })
+  // The votes that are in may mean something else now.
+  await sql`
+    update monitor_states set judge_at = least(judge_at, now())
+    where customer_id = ${customer_id} and monitor_id = ${id}`
+}
+
+/** Without a state row nothing judges the monitor any more, whatever results still arrive. */
+export async function deleteMonitor(sql: Sql, customerId: string, id: string): Promise<void> {
+  await deleteSurvey(sql, { customer_id: customerId, monitor_id: id })
+  await sql`delete from monitor_states where customer_id = ${customerId} and monitor_id = ${id}`
+  await sql`
+    update monitors set deleted_at = now(), assign_at = now(), generation = generation + 1,
+      pause = null, resume_at = null
+    where customer_id = ${customerId} and id = ${id}`
+}
+
+/**
+ * The test addresses of the customer in one mail domain, in a stable order: what a responder there answers
+ * for.
+ */
+export async function targetAddresses(sql: Sql, customerId: string, domain: string): Promise<string[]> {
+  const rows = await sql<{ address: string }[]>`
+    select distinct lower(target->>'address') as address from monitors
+    where customer_id = ${customerId} and deleted_at is null and kind = 'roundtrip'
+      and lower(split_part(target->>'address', '@', 2)) = ${domain}
+    order by address limit 100`
+  return rows.map((row) => row.address)
+}
+
+/** The probes that hold the monitor now. */
+export async function assignedProbes(sql: Sql, customerId: string, monitorId: string): Promise<string[]> {
+  const rows = await sql<{ probe_id: string }[]>`
+    select probe_id from assignments a
+    where customer_id = ${customerId} and monitor_id = ${monitorId} and withdrawn_at is null
+      and last_slot is null
+      and exists (select from probes where id = a.probe_id and retired_at is null)
+    order by probe_id`
+  return rows.map((row) => row.probe_id)
+}
+
+/** The names of the customer's monitors that ask for more than a level grants. */
+export async function monitorsBeyond(
+  sql: Sql,
+  customerId: string,
+  granted: { period_min_s: number; open_period_min_s: number; vantages: number; modes: Mode[] },
+): Promise<string[]> {
+  const rows = await sql<{ name: string }[]>`
+    select name from monitors
+    where customer_id = ${customerId} and deleted_at is null
+      and (period_s < ${granted.period_min_s} or open_period_s < ${granted.open_period_min_s}
+        or vantages > ${granted.vantages} or mode <> all(${granted.modes}::text[]))
+    order by name limit 20`
+  return rows.map((row) => row.name)
+}

@@ -1,0 +1,51 @@
+/** Which monitors are paused, and when they were. */
+import type { Span } from '../../core/spans.ts'
+import type { Sql } from '../db/connection.ts'
+import { claimInTurn, type Turns } from '../db/turns.ts'
+
+export type MonitorKey = { customer_id: string; id: string }
+export type Pause = { since_ms: number; by: string; with_customer: boolean }
+
+/** Of a monitor that is paused already, the beginning stays. */
+export async function beginPause(
+  sql: Sql,
+  { customer_id, id }: MonitorKey,
+  pause: Pause,
+  untilMs: number | null,
+): Promise<void> {
+  await sql`
+    update monitors set resume_at = ${untilMs}, assign_at = now(),
+      pause = ${sql.json(pause)}::jsonb || coalesce(pause - 'by' - 'with_customer', '{}')
+    where customer_id = ${customer_id} and id = ${id}`
+}
+
+/** False if it was not paused. */
+export async function endPause(sql: Sql, { customer_id, id }: MonitorKey): Promise<boolean> {
+  const paused = sql`customer_id = ${customer_id} and id = ${id} and pause is not null`
+  await sql`
+    insert into pauses (customer_id, monitor_id, start_at, end_at)
+    select customer_id, id, to_timestamp((pause->>'since_ms')::float8 / 1000), clock_timestamp()
+    from monitors where ${paused}`
+  const { count } = await sql`
+    update monitors set pause = null, resume_at = null, assign_at = now(), generation = generation + 1
+    where ${paused}`
+  return count > 0
+}
+
+export async function claimDuePause(sql: Sql, turns?: Turns): Promise<MonitorKey | undefined> {
+  type Row = MonitorKey & { resume_at: number }
+  const [due] = await claimInTurn<Row>(
+    sql,
+    turns,
+    { table: 'monitors', column: 'resume_at', dueMsOf: (row) => row.resume_at },
+    (inTurn) => sql<Row[]>`
+      select customer_id, id, resume_at from monitors where resume_at <= now() and ${inTurn}
+      order by resume_at limit 1 for no key update skip locked`,
+  )
+  return due
+}
+
+export const pausesSince = (sql: Sql, { customer_id, id }: MonitorKey, fromMs: number): Promise<Span[]> =>
+  sql<Span[]>`
+    select start_at as start_ms, end_at as end_ms from pauses
+    where customer_id = ${customer_id} and monitor_id = ${id} and end_at > ${fromMs}`

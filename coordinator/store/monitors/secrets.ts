@@ -1,0 +1,60 @@
+/** Encrypted passwords. What opens them is in secret-keys.ts. */
+import type { Part, Sql } from '../db/connection.ts'
+
+export type SecretName = { customer_id: string; id: string }
+export type EncryptedSecret = SecretName & { key_id: string; box: Uint8Array }
+
+export async function insertSecret(sql: Sql, secret: EncryptedSecret): Promise<void> {
+  await sql`insert into secrets ${sql(secret)}`
+}
+
+export async function deleteSecrets(sql: Sql, customerId: string, ids: readonly string[]): Promise<void> {
+  if (ids.length > 0)
+    await sql`delete from secrets where customer_id = ${customerId} and id = any(${ids}::uuid[])`
+}
+
+/** `secretsOf` of common/wire/assignment.ts in SQL. */
+const secretIn = (sql: Sql, target: Part): Part =>
+  sql`coalesce(${target}#>>'{auth,secret}', ${target}#>>'{mailbox,auth,secret}')::uuid`
+
+/** Those of the secrets that an assignment or job of this probe names. */
+export async function secretsForProbe(sql: Sql, probeId: string, ids: string[]): Promise<EncryptedSecret[]> {
+  return await sql<EncryptedSecret[]>`
+    with named as (
+      select customer_id, ${secretIn(sql, sql`(plan->'target')`)} as id from assignments
+      where probe_id = ${probeId} and withdrawn_at is null
+      union
+      select m.customer_id, ${secretIn(sql, sql`m.target`)} from jobs j
+      join monitors m on m.customer_id = j.customer_id and m.id = j.monitor_id
+      where j.probe_id = ${probeId} and j.expires_at > now()
+    )
+    select customer_id, id, key_id, box from named join secrets using (customer_id, id)
+    where id = any(${ids}::uuid[])`
+}
+
+/** How many are encrypted with keys other than these. */
+export async function countSecretsBeyond(sql: Sql, keyIds: readonly string[]): Promise<number> {
+  const [row] = await sql<{ count: number }[]>`
+    select count(*) as count from secrets where key_id <> all(${keyIds}::text[])`
+  return row?.count ?? 0
+}
+
+/** The next ones after this that another key than this one opens, locked. */
+export async function lockSecretsBeyond(
+  sql: Sql,
+  keyId: string,
+  after: SecretName | undefined,
+  limit: number,
+): Promise<EncryptedSecret[]> {
+  return await sql<EncryptedSecret[]>`
+    select customer_id, id, key_id, box from secrets
+    where key_id <> ${keyId}
+      ${after === undefined ? sql`` : sql`and (customer_id, id) > (${after.customer_id}, ${after.id})`}
+    order by customer_id, id limit ${limit} for update`
+}
+
+export async function replaceSecret(sql: Sql, secret: EncryptedSecret): Promise<void> {
+  await sql`
+    update secrets set key_id = ${secret.key_id}, box = ${secret.box}
+    where customer_id = ${secret.customer_id} and id = ${secret.id}`
+}

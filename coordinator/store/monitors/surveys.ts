@@ -1,0 +1,62 @@
+/** Which surveys of routes are due. */
+import type { Decision } from '../../core/judgement/evidence.ts'
+import { nextSurveyMs, type SurveyCase } from '../../core/surveys.ts'
+import type { Sql } from '../db/connection.ts'
+import { isLost } from '../fleet/probes.ts'
+
+type Named = { customer_id: string; monitor_id: string }
+export type DueSurvey = Named & SurveyCase & { now_ms: number }
+
+/** How many surveys are ordered in one transaction. */
+export const surveysAtOnce = 500
+
+/** Locks the surveys that have been due longest, skipping those that another coordinator is ordering. */
+export async function claimDueSurveys(sql: Sql): Promise<DueSurvey[]> {
+  type Row = Omit<DueSurvey, 'vantages'> & {
+    vantages: { probe_id: string; lost: boolean }[] | null
+    decision: Decision
+  }
+  const rows = await sql<Row[]>`
+    with due as (
+      select customer_id, monitor_id, due_at, probe_id from route_surveys
+      where due_at <= now()
+      order by due_at limit ${surveysAtOnce} for update skip locked)
+    select due.customer_id, due.monitor_id, due.due_at as due_ms, due.probe_id as last_probe_id, s.decision,
+      jsonb_typeof(s.state->'suspicion') = 'object' as suspected, s.incident_id is not null as has_incident,
+      clock_timestamp() as now_ms, (
+        select jsonb_agg(jsonb_build_object('probe_id', p.id, 'lost', ${isLost(sql)}))
+        from assignments a
+        join probes p on p.id = a.probe_id
+        where a.customer_id = due.customer_id and a.monitor_id = due.monitor_id and a.last_slot is null
+          and a.withdrawn_at is null and p.retired_at is null) as vantages
+    from due
+    join monitor_states s on s.customer_id = due.customer_id and s.monitor_id = due.monitor_id`
+  return rows.map(({ vantages, ...row }) => ({ ...row, vantages: vantages ?? [] }))
+}
+
+/** `probe_id`: the probe that makes the survey that was due; null: none does. */
+export async function setNextSurveys(
+  sql: Sql,
+  surveys: (Named & { next_ms: number; probe_id: string | null })[],
+): Promise<void> {
+  await sql`
+    update route_surveys s set due_at = to_timestamp(next_ms / 1000), probe_id = coalesce(n.probe_id,
+      s.probe_id)
+    from jsonb_to_recordset(${sql.json(surveys)})
+      as n (customer_id uuid, monitor_id uuid, next_ms float8, probe_id uuid)
+    where s.customer_id = n.customer_id and s.monitor_id = n.monitor_id`
+}
+
+export async function insertSurvey(
+  sql: Sql,
+  { customer_id, monitor_id }: Named,
+  nowMs: number,
+): Promise<void> {
+  await sql`
+    insert into route_surveys (customer_id, monitor_id, due_at)
+    values (${customer_id}, ${monitor_id}, ${nextSurveyMs(monitor_id, nowMs)})`
+}
+
+export async function deleteSurvey(sql: Sql, { customer_id, monitor_id }: Named): Promise<void> {
+  await sql`delete from route_surveys where customer_id = ${customer_id} and monitor_id = ${monitor_id}`
+}
