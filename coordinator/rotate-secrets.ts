@@ -1,6 +1,6 @@
 /** `npm run coordinator -- rotate-secrets`: encrypts the stored passwords with the first of the keys. */
 import { type CoordinatorOptions, openCoordinatorDatabase } from './app.ts'
-import { rotateSecrets } from './flow/secrets.ts'
+import { rotateSecrets } from './flow/monitors/secrets.ts'
 import type { Stop } from './repeat.ts'
 import { secretKeysFrom } from './secret-keys.ts'
 

@@ -1,5 +1,5 @@
 /** What the event stream sends for a notice: the resource as its own route shows it. */
-import type { ReadBacking } from '../flow/backing.ts'
+import type { ReadBacking } from '../flow/monitors/backing.ts'
 import { findPages } from '../store/alerts/pages.ts'
 import { findProbes } from '../store/fleet/probes.ts'
 import { findResults } from '../store/history/results.ts'

@@ -1,6 +1,6 @@
 /** What a change of policy or contacts does to an open incident: through the API, on the real database. */
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
-import { escalateNext } from '../../coordinator/flow/escalate.ts'
+import { escalateNext } from '../../coordinator/flow/alerts/escalate.ts'
 import { startTestApi, type TestApi } from '../support/api.ts'
 import { WatchedMonitor } from '../support/watched-monitor.ts'
 

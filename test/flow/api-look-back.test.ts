@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { dayMs, hourMs, isoTime } from '../../common/durations.ts'
-import { rollUpNext } from '../../coordinator/flow/history.ts'
+import { rollUpNext } from '../../coordinator/flow/history/history.ts'
 import { saveJobProgress } from '../../coordinator/store/monitors/job-progress.ts'
 import { startTestApi, type TestApi } from '../support/api.ts'
 import { addResult } from '../support/records.ts'

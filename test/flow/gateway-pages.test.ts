@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { MailscoutError } from '../../common/errors.ts'
-import { Outgoing, type SendContext, sendNextPage } from '../../coordinator/flow/send-pages.ts'
+import { Outgoing, type SendContext, sendNextPage } from '../../coordinator/flow/alerts/send-pages.ts'
 import { createGateways, parseGateways } from '../../coordinator/gateways/config.ts'
 import type { Gateway } from '../../coordinator/gateways/gateway.ts'
 import { beat } from '../../coordinator/store/fleet/probe-link.ts'

@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { slotStartMs } from '../../common/timetable.ts'
-import { assignNext, reviewAssignments } from '../../coordinator/flow/assign.ts'
+import { assignNext, reviewAssignments } from '../../coordinator/flow/fleet/assign.ts'
 import { deleteMonitor } from '../../coordinator/store/monitors/monitors.ts'
 import { freshDatabase, type TestDatabase } from '../support/database.ts'
 import { recordingLogger } from '../support/probe-parts.ts'

@@ -3,7 +3,7 @@
  * is back.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { judgeNext } from '../../coordinator/flow/judge.ts'
+import { judgeNext } from '../../coordinator/flow/incidents/judge.ts'
 import type { Operations, Store } from '../../coordinator/store/flow-store.ts'
 import { freshDatabase, type TestDatabase } from '../support/database.ts'
 import { WatchedMonitor } from '../support/watched-monitor.ts'

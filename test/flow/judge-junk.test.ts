@@ -3,7 +3,7 @@
  * a mail comes back in its place.
  */
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
-import { noteJunkReturns } from '../../coordinator/flow/junk-returns.ts'
+import { noteJunkReturns } from '../../coordinator/flow/monitors/junk-returns.ts'
 import { tidyUp } from '../../coordinator/store/db/housekeeping.ts'
 import { readBacklog } from '../../coordinator/store/fleet/backlog.ts'
 import { leaveTarget } from '../../coordinator/store/monitors/targets.ts'

@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
-import { assignNext } from '../../coordinator/flow/assign.ts'
+import { assignNext } from '../../coordinator/flow/fleet/assign.ts'
 import { openSession, readJobsToSend, saveEnrolment } from '../../coordinator/store/fleet/probe-link.ts'
 import { forgetProbeKey } from '../../coordinator/store/fleet/probes.ts'
 import { startTestApi, type TestApi } from '../support/api.ts'

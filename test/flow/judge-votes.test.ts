@@ -1,7 +1,7 @@
 /** From the batch of a probe to the incident and its pages, on a real database. */
 import { pino } from 'pino'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { judgeNext } from '../../coordinator/flow/judge.ts'
+import { judgeNext } from '../../coordinator/flow/incidents/judge.ts'
 import { markForJudging } from '../../coordinator/store/fleet/ingest.ts'
 import { freshDatabase, type TestDatabase } from '../support/database.ts'
 import { newId, WatchedMonitor } from '../support/watched-monitor.ts'

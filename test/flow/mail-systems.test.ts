@@ -1,9 +1,9 @@
 /** One outage of several monitors of a mail system makes one SMS, and nobody is left with a false all-clear. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { hourMs } from '../../common/durations.ts'
-import { escalateNext } from '../../coordinator/flow/escalate.ts'
-import { acknowledge, endIncidentByHand } from '../../coordinator/flow/incident.ts'
-import { Outgoing, sendNextPage } from '../../coordinator/flow/send-pages.ts'
+import { escalateNext } from '../../coordinator/flow/alerts/escalate.ts'
+import { Outgoing, sendNextPage } from '../../coordinator/flow/alerts/send-pages.ts'
+import { acknowledge, endIncidentByHand } from '../../coordinator/flow/incidents/incident.ts'
 import { amendPaging } from '../../coordinator/store/alerts/incident-steps.ts'
 import { transactionOn } from '../../coordinator/store/flow-store.ts'
 import { insertMailSystem } from '../../coordinator/store/monitors/mail-systems.ts'

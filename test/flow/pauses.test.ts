@@ -1,9 +1,9 @@
 /** Pausing monitors and customers, and deleting a customer. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { hourMs, isoTime } from '../../common/durations.ts'
-import { assignNext } from '../../coordinator/flow/assign.ts'
-import { continueCustomerAction } from '../../coordinator/flow/customer-actions.ts'
-import { resumeNext } from '../../coordinator/flow/pause.ts'
+import { continueCustomerAction } from '../../coordinator/flow/access/customer-actions.ts'
+import { assignNext } from '../../coordinator/flow/fleet/assign.ts'
+import { resumeNext } from '../../coordinator/flow/monitors/pause.ts'
 import { deleteCustomer, lockCustomer } from '../../coordinator/store/access/customers.ts'
 import { readJobsToSend } from '../../coordinator/store/fleet/probe-link.ts'
 import { startTestApi, type TestApi } from '../support/api.ts'

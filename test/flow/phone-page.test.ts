@@ -1,8 +1,8 @@
 /** The link in an SMS: whoever is woken answers from the phone, without a key. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { MailscoutError } from '../../common/errors.ts'
-import { escalateNext } from '../../coordinator/flow/escalate.ts'
-import { endIncidentByHand } from '../../coordinator/flow/incident.ts'
+import { escalateNext } from '../../coordinator/flow/alerts/escalate.ts'
+import { endIncidentByHand } from '../../coordinator/flow/incidents/incident.ts'
 import { startTestApi, type TestApi } from '../support/api.ts'
 import { alicesPhone, bobsPhone, linkIn, publicUrl, putBobOnCall, sendDue } from '../support/phone-links.ts'
 import { WatchedMonitor } from '../support/watched-monitor.ts'

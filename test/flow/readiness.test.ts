@@ -5,7 +5,7 @@
 import { Registry } from 'prom-client'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
-import { readReadiness } from '../../coordinator/flow/readiness.ts'
+import { readReadiness } from '../../coordinator/flow/fleet/readiness.ts'
 import { createMetrics } from '../../coordinator/metrics.ts'
 import { insertControlTrips } from '../../coordinator/store/fleet/ingest.ts'
 import { type Json, secretKeysOf, startTestApi, type TestApi, testSetup } from '../support/api.ts'

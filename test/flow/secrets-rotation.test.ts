@@ -1,6 +1,6 @@
 /** Stored passwords go over to a new key, whatever happens on the way. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { rotateSecrets } from '../../coordinator/flow/secrets.ts'
+import { rotateSecrets } from '../../coordinator/flow/monitors/secrets.ts'
 import type { Database } from '../../coordinator/store/db/database.ts'
 import { type EncryptedSecret, insertSecret } from '../../coordinator/store/monitors/secrets.ts'
 import { secretKeysOf } from '../support/api.ts'

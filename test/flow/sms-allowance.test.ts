@@ -3,8 +3,8 @@
  * back.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { Outgoing, sendNextPage } from '../../coordinator/flow/send-pages.ts'
-import { reviewSmsAllowances } from '../../coordinator/flow/sms-allowance.ts'
+import { Outgoing, sendNextPage } from '../../coordinator/flow/alerts/send-pages.ts'
+import { reviewSmsAllowances } from '../../coordinator/flow/alerts/sms-allowance.ts'
 import type { Gateway } from '../../coordinator/gateways/gateway.ts'
 import { listOverdrafts } from '../../coordinator/store/alerts/sms-allowance.ts'
 import { freshDatabase, type TestDatabase } from '../support/database.ts'

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { dayMs, hourMs, isoTime, minuteMs } from '../../common/durations.ts'
 import type { Outcome } from '../../common/wire/results.ts'
-import { rollUpNext } from '../../coordinator/flow/history.ts'
+import { rollUpNext } from '../../coordinator/flow/history/history.ts'
 import { startTestApi, type TestApi } from '../support/api.ts'
 import { addResult } from '../support/records.ts'
 import { WatchedMonitor } from '../support/watched-monitor.ts'

@@ -240,7 +240,7 @@ export const fleetMutants: Mutant[] = [
   },
   {
     name: 'past-outage-not-guarded',
-    file: 'coordinator/flow/escalate.ts',
+    file: 'coordinator/flow/alerts/escalate.ts',
     find: '?? (await guardedUntil(tx, incident, nowMs)) ?? nowMs',
     replace: '?? nowMs',
     why: 'Of many outages that were over before we heard of them customers are told after the hold, as of others.',

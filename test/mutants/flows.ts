@@ -14,7 +14,7 @@ const seeds = {
 export const flowMutants: Mutant[] = [
   {
     name: 'late-return-leaves-the-cause',
-    file: 'coordinator/flow/late-returns.ts',
+    file: 'coordinator/flow/incidents/late-returns.ts',
     find: '  await tx.setIncidentCause(',
     replace: '  if (false) await tx.setIncidentCause(',
     why: 'Where a mail was held is known once it is back: the cause of the open incident says so.',
@@ -36,7 +36,7 @@ export const flowMutants: Mutant[] = [
   },
   {
     name: 'repeat-in-doubt-not-marked',
-    file: 'coordinator/flow/send-pages.ts',
+    file: 'coordinator/flow/alerts/send-pages.ts',
     find: 'await attempt(context, inOrder, page, page.doubts > 0)',
     replace: 'await attempt(context, inOrder, page, false)',
     why: 'What a sender that died may have sent is marked as a repeat.',
@@ -44,7 +44,7 @@ export const flowMutants: Mutant[] = [
   },
   {
     name: 'every-page-marked',
-    file: 'coordinator/flow/send-pages.ts',
+    file: 'coordinator/flow/alerts/send-pages.ts',
     find: 'repeated ? markRepeat(page.text) : page.text',
     replace: 'markRepeat(page.text)',
     why: 'The mark of a repeat has its cause: it excuses a duplicate.',
@@ -52,7 +52,7 @@ export const flowMutants: Mutant[] = [
   },
   {
     name: 'lanes-take-from-each-other',
-    file: 'coordinator/flow/send-pages.ts',
+    file: 'coordinator/flow/alerts/send-pages.ts',
     find: 'await claim([...this.#inHand])',
     replace: 'await claim([])',
     why: 'What one lane is sending no other lane of its process sends too.',
@@ -71,7 +71,7 @@ export const flowMutants: Mutant[] = [
   },
   {
     name: 'doubt-waits-for-the-first-gateway',
-    file: 'coordinator/flow/send-pages.ts',
+    file: 'coordinator/flow/alerts/send-pages.ts',
     find: 'inTurn(gateways, page.doubts)',
     replace: 'inTurn(gateways, 0)',
     why: 'A gateway that swallows does not stand before one that accepts.',
@@ -82,7 +82,7 @@ export const flowMutants: Mutant[] = [
   },
   {
     name: 'outdated-page-sent',
-    file: 'coordinator/flow/send-pages.ts',
+    file: 'coordinator/flow/alerts/send-pages.ts',
     find: 'if (page.outdated) {',
     replace: "if (page.outdated && page.kind === 'fleet') {",
     why: 'After the all-clear nobody is told of the trouble.',
@@ -101,7 +101,7 @@ export const flowMutants: Mutant[] = [
   },
   {
     name: 'all-clear-never-told',
-    file: 'coordinator/flow/incident.ts',
+    file: 'coordinator/flow/incidents/incident.ts',
     find: 'if (incident !== null) await pageRecovery(',
     replace: "if (incident !== null && by !== 'resolved') await pageRecovery(",
     why: 'Who was told of the trouble is told of its end.',
@@ -109,7 +109,7 @@ export const flowMutants: Mutant[] = [
   },
   {
     name: 'page-names-no-incident',
-    file: 'coordinator/flow/write-pages.ts',
+    file: 'coordinator/flow/alerts/write-pages.ts',
     find: 'code: incident.code,\n    cause:',
     replace: 'code: incident.code.toLowerCase(),\n    cause:',
     why: 'Each message names the incident that it is about.',

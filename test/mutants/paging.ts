@@ -7,7 +7,7 @@ const votes = 'test/flow/judge-votes.test.ts'
 export const commitMutants: Mutant[] = [
   {
     name: 'page-before-commit',
-    file: 'coordinator/flow/judge.ts',
+    file: 'coordinator/flow/incidents/judge.ts',
     find: 'await carryOut(tx, monitor, judgement)',
     replace: 'await inTransaction(tx as never, (own) => carryOut(own, monitor, judgement))',
     why: 'Incident, pages and the new state commit in one transaction.',
@@ -18,7 +18,7 @@ export const commitMutants: Mutant[] = [
   },
   {
     name: 'acknowledged-before-commit',
-    file: 'coordinator/flow/ingest.ts',
+    file: 'coordinator/flow/fleet/ingest.ts',
     find: 'await system.begin(async (sql) => {',
     replace: 'system.begin(async (sql) => {',
     why: 'A result is acknowledged after it is durable.',
@@ -51,7 +51,7 @@ export const commitMutants: Mutant[] = [
 export const pagingMutants: Mutant[] = [
   {
     name: 'unconfirmed-pages-the-customer',
-    file: 'coordinator/flow/escalate.ts',
+    file: 'coordinator/flow/alerts/escalate.ts',
     find: "if (incident.kind !== 'down')",
     replace: 'if (incident.kind === null)',
     why: 'Too few healthy vantages are the affair of the operator.',
@@ -100,7 +100,7 @@ export const pagingMutants: Mutant[] = [
   },
   {
     name: 'all-clear-beside-newer-trouble',
-    file: 'coordinator/flow/send-pages.ts',
+    file: 'coordinator/flow/alerts/send-pages.ts',
     find: 'if (page.premature) {',
     replace: "if (page.premature && page.kind === 'fleet') {",
     why: 'While a phone is being told that mail is gone again, nobody knows whether it still wants the all-clear before.',
@@ -111,7 +111,7 @@ export const pagingMutants: Mutant[] = [
   },
   {
     name: 'given-up-while-awaited',
-    file: 'coordinator/flow/send-pages.ts',
+    file: 'coordinator/flow/alerts/send-pages.ts',
     find: 'if (page.awaited) return false',
     replace: '',
     why: 'What tells of an open incident is tried until somebody acknowledges.',
@@ -122,7 +122,7 @@ export const pagingMutants: Mutant[] = [
   },
   {
     name: 'refused-page-given-up',
-    file: 'coordinator/flow/send-pages.ts',
+    file: 'coordinator/flow/alerts/send-pages.ts',
     find: 'if (page.awaited) return false',
     replace:
       "if (delivery.attempts.every(({ outcome }) => outcome === 'refused')) return true\n  if (page.awaited) return false",
@@ -134,7 +134,7 @@ export const pagingMutants: Mutant[] = [
   },
   {
     name: 'given-up-at-the-first-doubt',
-    file: 'coordinator/flow/send-pages.ts',
+    file: 'coordinator/flow/alerts/send-pages.ts',
     find: 'isDoubtfulForLong(page) : page.attempts',
     replace: 'page.attempts >= doubtsMax : page.attempts',
     why: 'Attempts in which no gateway was there do not count as doubts.',
@@ -145,7 +145,7 @@ export const pagingMutants: Mutant[] = [
   },
   {
     name: 'repeat-not-marked',
-    file: 'coordinator/flow/send-pages.ts',
+    file: 'coordinator/flow/alerts/send-pages.ts',
     find: 'await attempt(context, others(first.gateway), page, true)',
     replace: 'await attempt(context, others(first.gateway), page, false)',
     why: 'A page that a gateway may have sent already is marked as a repeat.',
@@ -167,7 +167,7 @@ export const pagingMutants: Mutant[] = [
   },
   {
     name: 'maintenance-ignored',
-    file: 'coordinator/flow/steps.ts',
+    file: 'coordinator/flow/alerts/steps.ts',
     find: 'if (untilMs === null) return null',
     replace: 'if (untilMs === null || nowMs > 0) return null',
     why: 'In maintenance nobody is paged.',
@@ -178,7 +178,7 @@ export const pagingMutants: Mutant[] = [
   },
   {
     name: 'no-look-after-maintenance',
-    file: 'coordinator/flow/steps.ts',
+    file: 'coordinator/flow/alerts/steps.ts',
     find: '?? (await lookedAtMs(tx, incident, nowMs))',
     replace: '?? null',
     why: 'Maintenance that is over just in time wakes nobody.',
@@ -221,7 +221,7 @@ export const unconfirmedMutants: Mutant[] = [
   },
   {
     name: 'second-first-page',
-    file: 'coordinator/flow/escalate.ts',
+    file: 'coordinator/flow/alerts/escalate.ts',
     find: 'if (last === null) return false\n  const policy',
     replace: 'if (last === null || incident.id !== null) return false\n  const policy',
     why: 'Whoever was told of what may be has no second first page as it is confirmed.',

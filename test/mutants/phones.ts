@@ -6,7 +6,7 @@ const phones = 'test/flow/phone-page.test.ts'
 export const phoneMutants: Mutant[] = [
   {
     name: 'link-is-stored',
-    file: 'coordinator/flow/send-pages.ts',
+    file: 'coordinator/flow/alerts/send-pages.ts',
     find: 'text: textOf(page, repeated),\n      }),',
     replace: 'text: linked(page, textOf(page, repeated)),\n      }),',
     why: 'Whoever may read the pages may not answer them.',
@@ -14,7 +14,7 @@ export const phoneMutants: Mutant[] = [
   },
   {
     name: 'two-presses-call-two',
-    file: 'coordinator/flow/next-call.ts',
+    file: 'coordinator/flow/alerts/next-call.ts',
     find: 'if (next.step !== call.step || next.round !== call.round) return false',
     replace: 'call = next',
     why: 'A button that is pressed twice calls the person that it named, and nobody after that one.',

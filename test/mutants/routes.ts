@@ -17,7 +17,7 @@ export const routeMutants: Mutant[] = [
   },
   {
     name: 'route-tests-are-results',
-    file: 'coordinator/flow/ingest.ts',
+    file: 'coordinator/flow/fleet/ingest.ts',
     find: '    admitted.push(...(await admitResults(sql, probe, batch.results, refused)))',
     replace: `    for (const test of batch.routes ?? []) {
       const owner = (await findMonitorOwners(sql, probe.id, [test.monitor_id])).get(test.monitor_id) ?? ''

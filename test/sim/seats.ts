@@ -1,5 +1,5 @@
 /**
- * Who holds the monitor, and who held it: an in-memory version of coordinator/flow/assign.ts and its tables,
+ * Who holds the monitor, and who held it: an in-memory version of coordinator/flow/fleet/assign.ts and its tables,
  * with the product's placement.
  */
 

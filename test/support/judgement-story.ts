@@ -174,7 +174,7 @@ export class Story {
     this.#giveJob(region, true)
   }
 
-  /** Somebody ends the incident, as flow/incident.ts does. */
+  /** Somebody ends the incident, as flow/incidents/incident.ts does. */
   resolveByHand(): void {
     const before = this.state
     this.state = resolveByHand(before, this.#nowMs)
@@ -241,7 +241,7 @@ export class Story {
     }
   }
 
-  /** During maintenance the page waits for its end, as in flow/escalate.ts. */
+  /** During maintenance the page waits for its end, as in flow/alerts/escalate.ts. */
   #tellOutage(outage: Opening): void {
     const isHeld = this.#setting.maintained(this.second())
     this.#held = isHeld ? outage : null

@@ -14,8 +14,9 @@ import type {
   VoteView,
 } from '../../coordinator/core/judgement/evidence.ts'
 import type { MaintenanceWindow } from '../../coordinator/core/maintenance.ts'
+import { escalateNext } from '../../coordinator/flow/alerts/escalate.ts'
+import { Outgoing, type SendContext, sendNextPage } from '../../coordinator/flow/alerts/send-pages.ts'
 import { inTransaction, type Transaction } from '../../coordinator/flow/context.ts'
-import { escalateNext } from '../../coordinator/flow/escalate.ts'
 import {
   acknowledge,
   confirmOpenIncident,
@@ -23,9 +24,8 @@ import {
   openIncident,
   recordPastIncident,
   resolveOpenIncident,
-} from '../../coordinator/flow/incident.ts'
-import { Outgoing, type SendContext, sendNextPage } from '../../coordinator/flow/send-pages.ts'
-import { noteWitnesses } from '../../coordinator/flow/unconfirmed.ts'
+} from '../../coordinator/flow/incidents/incident.ts'
+import { noteWitnesses } from '../../coordinator/flow/incidents/unconfirmed.ts'
 import type { Gateway, Sms } from '../../coordinator/gateways/gateway.ts'
 import type { Recipient } from '../../coordinator/store/alerts/incident-steps.ts'
 import type { ClaimedMonitor } from '../../coordinator/store/incidents/judging.ts'

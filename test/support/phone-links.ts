@@ -1,7 +1,7 @@
 /**
  * A second person on call, and the links that the phones were sent. For tests of the page behind the link.
  */
-import { Outgoing, type SendContext, sendNextPage } from '../../coordinator/flow/send-pages.ts'
+import { Outgoing, type SendContext, sendNextPage } from '../../coordinator/flow/alerts/send-pages.ts'
 import type { Gateway, Sms } from '../../coordinator/gateways/gateway.ts'
 import { newId, type WatchedMonitor } from './watched-monitor.ts'
 

@@ -1,6 +1,6 @@
 /** Where a link leads, and what a text leaves free for it. */
 import { expect, test } from 'vitest'
-import { linkRoom, urlForPhones } from '../../coordinator/flow/phone-link.ts'
+import { linkRoom, urlForPhones } from '../../coordinator/flow/alerts/phone-link.ts'
 
 test.each([
   ['https://scout.example', 'http', true],

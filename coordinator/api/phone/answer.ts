@@ -1,8 +1,8 @@
 /** What the two buttons do. Pressed a second time, or after somebody else, they do nothing. */
 import { uuidv7 } from '../../../common/runtime.ts'
-import { acknowledge } from '../../flow/incident.ts'
-import { callNext } from '../../flow/next-call.ts'
-import { logIncidentEvent } from '../../flow/write-pages.ts'
+import { callNext } from '../../flow/alerts/next-call.ts'
+import { logIncidentEvent } from '../../flow/alerts/write-pages.ts'
+import { acknowledge } from '../../flow/incidents/incident.ts'
 import { insertAudit } from '../../store/access/audit-log.ts'
 import { listToldEvents, type PhoneLink } from '../../store/alerts/phone-links.ts'
 import type { Sql } from '../../store/db/connection.ts'

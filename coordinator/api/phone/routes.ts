@@ -4,7 +4,7 @@
  * loading it again sends nothing again.
  */
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { hashToken, phonePath } from '../../flow/phone-link.ts'
+import { hashToken, phonePath } from '../../flow/alerts/phone-link.ts'
 import { findPhoneLink, type PhoneLink } from '../../store/alerts/phone-links.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { withRetry } from '../../store/db/retry.ts'

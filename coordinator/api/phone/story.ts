@@ -1,5 +1,5 @@
 /** All that the page behind a link shows, read at one moment. */
-import { findNextCall, type NextCall } from '../../flow/next-call.ts'
+import { findNextCall, type NextCall } from '../../flow/alerts/next-call.ts'
 import { listToldEvents, type PhoneLink, type ToldEvent } from '../../store/alerts/phone-links.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { transactionOn } from '../../store/flow-store.ts'

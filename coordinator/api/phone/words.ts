@@ -5,7 +5,7 @@
 import { formatDuration, hourMs, minuteMs } from '../../../common/durations.ts'
 import { cutEnd } from '../../core/sms/room.ts'
 import { shortTime } from '../../core/sms/text.ts'
-import type { NextCall } from '../../flow/next-call.ts'
+import type { NextCall } from '../../flow/alerts/next-call.ts'
 import type { Story } from './story.ts'
 
 export type Screen = {

@@ -3,7 +3,7 @@ import { isoTime } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { type Country as CountryCode, countries } from '../../core/sms/phone-numbers.ts'
-import { startCustomerAction } from '../../flow/customer-actions.ts'
+import { startCustomerAction } from '../../flow/access/customer-actions.ts'
 import { saveCustomerAction } from '../../store/access/customer-actions.ts'
 import {
   type CustomerRow,

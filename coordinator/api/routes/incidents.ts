@@ -1,6 +1,6 @@
 import { Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import { acknowledge, endIncidentByHand } from '../../flow/incident.ts'
+import { acknowledge, endIncidentByHand } from '../../flow/incidents/incident.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
 import { transactionOn } from '../../store/flow-store.ts'

@@ -1,7 +1,7 @@
 /** Pausing one monitor, or all of a customer. */
 import { type Static, Type } from 'typebox'
-import { startCustomerAction } from '../../flow/customer-actions.ts'
-import { pauseMonitor, resumeMonitor } from '../../flow/pause.ts'
+import { startCustomerAction } from '../../flow/access/customer-actions.ts'
+import { pauseMonitor, resumeMonitor } from '../../flow/monitors/pause.ts'
 import { countRemainingMonitors, saveCustomerAction } from '../../store/access/customer-actions.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'

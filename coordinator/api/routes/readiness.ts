@@ -1,6 +1,6 @@
 /** Whether an outage would reach a phone. */
 import { Type } from 'typebox'
-import { readReadiness } from '../../flow/readiness.ts'
+import { readReadiness } from '../../flow/fleet/readiness.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { ContactId, field, Id, Int, oneOf, orNull, Text } from '../schemas.ts'
 

@@ -1,4 +1,4 @@
-/** Pending actions on all monitors of a customer (flow/customer-actions.ts). */
+/** Pending actions on all monitors of a customer (flow/access/customer-actions.ts). */
 import type { MonitorSettings } from '../../monitor-settings.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, only } from '../db/listing.ts'

@@ -100,7 +100,7 @@ export async function findResults(sql: Sql, whose: Whose, keys: ResultKey[]): Pr
     where ${ofCustomer(sql, whose, 'r.customer_id')}`
 }
 
-/** By test id, what a diagnosis needs. The legs of a late return are added by flow/cause.ts. */
+/** By test id, what a diagnosis needs. The legs of a late return are added by flow/incidents/cause.ts. */
 export async function readTestEvidence(
   sql: Sql,
   customerId: string,

@@ -337,7 +337,7 @@ export async function lockMonitorForChange(
 /**
  * Writes all settings. `reassign`: what a probe must know has changed, so a new generation of assignments is
  * due. `moved`: mail goes elsewhere now, and what was seen of the old target counts for nothing
- * (flow/target.ts).
+ * (flow/monitors/target.ts).
  */
 export async function replaceMonitor(
   sql: Sql,

@@ -5,7 +5,7 @@
  */
 import { type MaintenanceWindow, maintenanceAt } from '../../../coordinator/core/maintenance.ts'
 import { inTransaction } from '../../../coordinator/flow/context.ts'
-import { acknowledge } from '../../../coordinator/flow/incident.ts'
+import { acknowledge } from '../../../coordinator/flow/incidents/incident.ts'
 import type { Coordination, SimBatch, SimJob, Surroundings } from '../coordination.ts'
 import { reviewMs, wellState } from '../coordinator.ts'
 import { Jobs } from '../jobs.ts'

@@ -1,0 +1,66 @@
+/**
+ * Pausing, resuming or deleting all monitors of a customer. The request is stored first and then carried out
+ * in short transactions: a result batch holds many customers' results, and waits for any locked monitor.
+ */
+
+import {
+  advanceCustomerAction,
+  type CustomerAction,
+  claimCustomerAction,
+  endCustomerAction,
+  lockRemainingMonitors,
+} from '../../store/access/customer-actions.ts'
+import { deleteSetup, detachMonitor } from '../../store/access/customers.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import { withRetry } from '../../store/db/retry.ts'
+import type { DatabaseContext } from '../context.ts'
+import { pauseMonitor, resumeMonitor } from '../monitors/pause.ts'
+import { removeMonitor } from '../monitors/remove-monitor.ts'
+
+const monitorsPerStep = 25
+/** A request waits for this many monitors. A worker handles the rest. */
+const monitorsPerRequest = 500
+
+/** Starts on an action that was just committed, so that it is complete at once for most customers. */
+export async function startCustomerAction(context: DatabaseContext, customerId: string): Promise<void> {
+  try {
+    for (let done = 0; done < monitorsPerRequest; done += monitorsPerStep)
+      if (!(await continueCustomerAction(context, customerId))) return
+  } catch (error) {
+    // The request has succeeded all the same: the action is stored.
+    context.logger.warn({ err: error, customer: customerId }, 'a customer action is left to the worker')
+  }
+}
+
+/** One step of this customer's action, or of the one that has waited longest; false if there is none. */
+export const continueCustomerAction = (
+  context: DatabaseContext,
+  customerId: string | null = null,
+): Promise<boolean> =>
+  withRetry(context.runtime, () =>
+    context.database.system.begin(async (sql) => {
+      const action = await claimCustomerAction(sql, customerId)
+      if (action !== undefined) await takeStep(context, sql, action)
+      return action !== undefined
+    }),
+  )
+
+async function takeStep(context: DatabaseContext, sql: Sql, pending: CustomerAction): Promise<void> {
+  const { customer_id, action, actor, until_at } = pending
+  // One more than a step handles, which tells whether this step is the last.
+  const found = await lockRemainingMonitors(sql, pending, monitorsPerStep + 1)
+  const monitors = found.slice(0, monitorsPerStep)
+  for (const monitor of monitors) {
+    if (action === 'pause')
+      await pauseMonitor(context, sql, monitor, { by: actor, with_customer: true }, until_at)
+    else if (action === 'resume') await resumeMonitor(context, sql, monitor)
+    else {
+      if (!monitor.is_deleted) await removeMonitor(context, sql, monitor, actor)
+      await detachMonitor(sql, monitor)
+    }
+  }
+  const last = monitors.at(-1)
+  if (last !== undefined && found.length > monitors.length) return await advanceCustomerAction(sql, last)
+  if (action === 'delete') await deleteSetup(sql, customer_id)
+  await endCustomerAction(sql, customer_id)
+}

@@ -1,0 +1,30 @@
+/**
+ * Tells the operator, once a day, if a customer had more SMS than its service level grants. No page is held
+ * back.
+ */
+import { dayMs } from '../../../common/durations.ts'
+import { smsExceededText } from '../../core/sms/allowance.ts'
+import { claimOverdrafts } from '../../store/alerts/sms-allowance.ts'
+import { transactionOn } from '../../store/flow-store.ts'
+import type { DatabaseContext } from '../context.ts'
+import { pageOperator } from './write-pages.ts'
+
+export async function reviewSmsAllowances(context: DatabaseContext): Promise<void> {
+  const told = await context.database.system.begin(async (sql) => {
+    const overdrafts = await claimOverdrafts(sql)
+    const tx = { ...context, ...transactionOn(sql) }
+    const nowMs = await tx.nowMs()
+    // The incident may last for days, and each page is unique by its round.
+    const round = Math.floor(nowMs / dayMs)
+    for (const { customer_id, incident_id: id, code, ...overdraft } of overdrafts) {
+      const text = smsExceededText({ ...overdraft, code })
+      await pageOperator(tx, { customer_id, id, code }, nowMs, { kind: 'sms_exceeded', text, round })
+    }
+    return overdrafts
+  })
+  for (const { customer_id: customer, name, sms, sms_per_day } of told)
+    context.logger.warn(
+      { customer, name, sms, sms_per_day },
+      'a customer has had more SMS in 24 hours than its service level grants',
+    )
+}

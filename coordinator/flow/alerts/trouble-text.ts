@@ -1,0 +1,25 @@
+/** The text of a page about an open incident: DOWN, or MAYBE DOWN if nobody can confirm it. */
+import { earliestAllClearMs } from '../../core/judgement/flapping.ts'
+import { sawFailure } from '../../core/judgement/votes.ts'
+import { withoutDoubt } from '../../core/sms/cause.ts'
+import { downText, maybeDownText } from '../../core/sms/text.ts'
+import type { IncidentRow } from '../../store/incidents/incident-log.ts'
+import type { Transaction } from '../context.ts'
+import { readSystem } from '../incidents/mail-system.ts'
+import { linkRoom } from './phone-link.ts'
+import { factsOf } from './write-pages.ts'
+
+export async function troubleText(tx: Transaction, incident: IncidentRow, nowMs: number): Promise<string> {
+  const facts = factsOf(incident, incident.vantages)
+  if (incident.kind === 'unconfirmed') {
+    const sawIt = incident.vantages.filter(sawFailure).map(({ region }) => region)
+    const seen = { cause: withoutDoubt(facts.cause), failing_regions: [...new Set(sawIt)] }
+    return maybeDownText({ ...facts, ...seen }, linkRoom(tx))
+  }
+  const system = await readSystem(tx, incident)
+  if (!incident.flapping) return downText({ ...facts, system }, linkRoom(tx))
+  const downMs = incident.down_at ?? incident.opened_at
+  const earlierMs = (await tx.listNotices(incident)).filter((atMs) => atMs < downMs)
+  const up_from_ms = earliestAllClearMs(incident, earlierMs, nowMs)
+  return downText({ ...facts, system, up_from_ms }, linkRoom(tx))
+}

@@ -1,0 +1,92 @@
+/** Giving monitors to their probes (core/fleet/succession.ts), many in each statement. */
+import { jobStartMsMax } from '../../../common/limits.ts'
+import { uuidv7 } from '../../../common/runtime.ts'
+import { succession } from '../../core/fleet/succession.ts'
+import { announce, announceAll } from '../../store/db/announce.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Turns } from '../../store/db/turns.ts'
+import {
+  type ChangedOrder,
+  claimMonitorsToAssign,
+  endAssignments,
+  insertAssignments,
+  readCandidates,
+  readStanding,
+  reassignLost,
+  reassignShort,
+  setAssigned,
+  withdrawEnded,
+} from '../../store/fleet/assignments.ts'
+import { insertJobs } from '../../store/incidents/judging.ts'
+import type { DatabaseContext } from '../context.ts'
+
+/** Enough to share a commit, and few enough that nobody waits long for their locks. */
+const monitorsAtOnce = 100
+/** More do not fit into a notification. */
+const spotsMax = 1000
+
+/** Brings the assignments of the next monitors up to date; false where none is waiting. */
+export async function assignNext(
+  { database, runtime, logger }: DatabaseContext,
+  turns?: Turns,
+): Promise<boolean> {
+  return await database.system.begin(async (sql) => {
+    const monitors = await claimMonitorsToAssign(sql, monitorsAtOnce, turns)
+    if (monitors.length === 0) return false
+    const { probes, mark } = await readCandidates(sql)
+    const standing = await readStanding(sql, monitors)
+    const planned = monitors.map((monitor) => {
+      const { customer_id, generation, plan } = monitor
+      const { monitor_id } = plan
+      return {
+        customer_id,
+        monitor_id,
+        generation,
+        ...succession(monitor, standing.get(monitor_id) ?? [], probes),
+      }
+    })
+    const given = planned.flatMap(({ customer_id, given }) =>
+      given.map((assignment) => ({ ...assignment, customer_id, id: uuidv7(runtime) })),
+    )
+    const ended = planned.flatMap(({ customer_id, ended }) => ended.map((end) => ({ ...end, customer_id })))
+    const jobs = planned.flatMap(({ customer_id, monitor_id, given, testsAtOnce }) =>
+      testsAtOnce
+        ? given.map(({ probe_id }) => ({ id: uuidv7(runtime), customer_id, monitor_id, probe_id }))
+        : [],
+    )
+    await insertJobs(sql, jobs, 'test_now', jobStartMsMax)
+    await announceOrders(sql, [
+      ...(await insertAssignments(sql, given)),
+      ...(await endAssignments(sql, ended)),
+    ])
+    await setAssigned(sql, planned, mark)
+
+    const changed = planned.filter(({ given, ended }) => given.length + ended.length > 0)
+    for (const { monitor_id, generation, given, ended } of changed) {
+      const given_to = given.map(({ probe_id }) => probe_id)
+      const taken_from = ended.map(({ probe_id }) => probe_id).filter((id) => !given_to.includes(id))
+      logger.info({ monitor: monitor_id, generation, given_to, taken_from }, 'assigned')
+    }
+    await announceAll(
+      sql,
+      'live',
+      changed.map(({ customer_id, monitor_id }) => ({ kind: 'monitor', customer_id, id: monitor_id })),
+    )
+    return true
+  })
+}
+
+async function announceOrders(sql: Sql, changed: readonly ChangedOrder[]): Promise<void> {
+  for (const [probe_id, its] of Map.groupBy(changed, ({ probe_id }) => probe_id))
+    await announce(sql, 'probe', {
+      probe_id,
+      orders: its.length > spotsMax ? 'all' : its.map(({ spot }) => spot),
+    })
+}
+
+/** Looks for monitors that should be assigned anew: too few vantages, or a lost one that can be replaced. */
+export async function reviewAssignments({ database: { system } }: DatabaseContext): Promise<void> {
+  const waiting = (await reassignShort(system)) + (await reassignLost(system))
+  if (waiting > 0) await announce(system, 'assign')
+  await system.begin(async (sql) => announceOrders(sql, await withdrawEnded(sql)))
+}

@@ -1,0 +1,136 @@
+/** Collects the facts for the readiness list, and logs what is not ready after the start. */
+import { errorMessage } from '../../../common/errors.ts'
+import type { Logger } from '../../../common/log.ts'
+import { domainOf } from '../../../common/mail/headers.ts'
+import type { Runtime } from '../../../common/runtime.ts'
+import type { ReadinessFacts } from '../../core/readiness/facts.ts'
+import { judgeReadiness, type Readiness } from '../../core/readiness/readiness.ts'
+import { probesOutside } from '../../core/readiness/return-domains.ts'
+import { reviewPhones } from '../../core/readiness/rung-phones.ts'
+import { phoneFault } from '../../core/sms/phone-numbers.ts'
+import type { ReadSecretKeys } from '../../secret-keys.ts'
+import { listOverdrafts } from '../../store/alerts/sms-allowance.ts'
+import { countedDomains, listOperatorTests, readStuckPages } from '../../store/alerts/sms-way.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Database } from '../../store/db/database.ts'
+import {
+  listPhones,
+  listReachedPhones,
+  listUsedPolicies,
+  nameLongPending,
+  nameMonitorsOf,
+  nameSilentSteps,
+  nameUntestedPhones,
+  readMonitorFacts,
+  readNewest,
+  readProbeFacts,
+} from '../../store/fleet/readiness.ts'
+import type { Setup } from '../monitors/backing.ts'
+import { faultOfSecrets } from '../monitors/secrets.ts'
+
+export type ReadinessContext = {
+  database: Database
+  operatorPhone: string | null
+  rootKey: string
+  secretKeys: ReadSecretKeys
+  setup: Setup
+}
+
+export async function readReadiness(context: ReadinessContext): Promise<Readiness> {
+  return judgeReadiness(await readFacts(context))
+}
+
+/** Within this, probes reconnect after a restart of the coordinator. */
+const reconnectMs = 60_000
+const ofProbes: readonly string[] = ['independent_probes', 'references', 'inboxes', 'clocks']
+
+/**
+ * Logs what is not ready, one line per item. Items about probes wait until known probes have had time to
+ * reconnect. Unread settings and passwords were logged at the start already. The returned function cancels
+ * the second look.
+ */
+export function tellReadiness(context: ReadinessContext & { runtime: Runtime; logger: Logger }): () => void {
+  const { logger, runtime } = context
+  const told = new Set(['settings', 'passwords'])
+  const tell = async (isAtStart: boolean) => {
+    const { items } = await readReadiness(context)
+    const mayReturn =
+      isAtStart && items.some(({ concerns }) => concerns.first.some(({ kind }) => kind === 'probe'))
+    const news = items.filter(
+      ({ id, status }) => status !== 'ok' && !told.has(id) && !(mayReturn && ofProbes.includes(id)),
+    )
+    for (const { id, status, title, finding, consequence } of news) {
+      told.add(id)
+      logger[status === 'failing' ? 'error' : 'warn'](
+        { item: id, status },
+        `not ready: ${title}: ${finding} ${consequence ?? ''}`,
+      )
+    }
+    if (news.length > 0) logger.warn('what to do about it: see the dashboard, or GET /v1/readiness')
+  }
+  const look = (isAtStart: boolean) =>
+    void tell(isAtStart).catch((error: unknown) =>
+      logger.warn({ reason: errorMessage(error) }, 'could not check whether this installation is ready'),
+    )
+  // A trial is only set up after the coordinator has started.
+  if (!context.setup.trial) look(true)
+  return runtime.setTimer(reconnectMs, () => look(false))
+}
+
+async function readFacts({
+  database,
+  operatorPhone,
+  rootKey,
+  secretKeys,
+  setup,
+}: ReadinessContext): Promise<ReadinessFacts> {
+  const { system: sql } = database
+  const passwordFault = await faultOfSecrets(database, secretKeys)
+  const [now_ms, probes, monitors, newest, phones, overdrafts, operator_tests, stuck, watched_domains] =
+    await Promise.all([
+      database.nowMs(),
+      readProbeFacts(sql),
+      readMonitorFacts(sql),
+      readNewest(sql),
+      readPhoneFacts(sql),
+      listOverdrafts(sql),
+      listOperatorTests(sql, operatorPhone),
+      readStuckPages(sql),
+      countedDomains(sql),
+    ])
+  const outside = probesOutside(probes, setup.returnDomains).map(({ id }) => id)
+  return {
+    ...{ now_ms, probes, monitors, newest, overdrafts, operator_tests, stuck, watched_domains, ...phones },
+    password_fault: passwordFault?.message ?? null,
+    public_url: setup.publicUrl,
+    trial: setup.trial,
+    unread: setup.unread,
+    gateways: setup.gateways,
+    references: setup.references.map(({ address }) => ({ address, domain: domainOf(address) })),
+    root_key: rootKey,
+    return_domains: setup.returnDomains,
+    long_pending: await nameLongPending(sql),
+    unanswered: await nameMonitorsOf(sql, outside),
+    operator_phone:
+      operatorPhone === null ? null : { address: operatorPhone, fault: phoneFault(operatorPhone) },
+  }
+}
+
+async function readPhoneFacts(sql: Sql): Promise<Pick<ReadinessFacts, 'silent_steps' | 'untested'>> {
+  const [policies, phones, reached] = await Promise.all([
+    listUsedPolicies(sql),
+    listPhones(sql),
+    listReachedPhones(sql),
+  ])
+  const { silent, untested } = reviewPhones(
+    policies,
+    phones,
+    reached,
+    (address) => phoneFault(address) === null,
+  )
+  const { count, first } = await nameUntestedPhones(sql, untested)
+  return {
+    silent_steps: await nameSilentSteps(sql, silent),
+    untested: { count, first: first.map((phone) => ({ ...phone, fault: phoneFault(phone.address) })) },
+  }
+}

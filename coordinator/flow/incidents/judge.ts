@@ -1,0 +1,158 @@
+/**
+ * Judging one monitor, in one transaction:
+ *
+ *   claim and lock ─► read all votes ─► core decides ─► incident, jobs and pages ─► commit
+ */
+import { jobStartMsMax } from '../../../common/limits.ts'
+import { uuidv7 } from '../../../common/runtime.ts'
+import type { Effect, Judgement, VoteView } from '../../core/judgement/evidence.ts'
+import { isQuiet, judge } from '../../core/judgement/judgement.ts'
+import { isConnectionFault, isLostRace } from '../../store/db/faults.ts'
+import type { ClaimedMonitor } from '../../store/incidents/judging.ts'
+import { type FlowContext, inTransaction, type Transaction } from '../context.ts'
+import {
+  confirmOpenIncident,
+  endSeries,
+  noteReturn,
+  openIncident,
+  recordPastIncident,
+  resolveOpenIncident,
+} from './incident.ts'
+import { noteLateReturns } from './late-returns.ts'
+import { noteWitnesses } from './unconfirmed.ts'
+
+/** After a judgement has failed, so that the monitor does not hold up the others. */
+const pauseAfterFaultMs = 60_000
+
+/** Judges the monitor that has been due longest; false if none is due. */
+export async function judgeNext(context: FlowContext): Promise<boolean> {
+  let claimed: ClaimedMonitor | null = null
+  try {
+    return await inTransaction(context, async (tx) => {
+      claimed = await tx.claimDueMonitor()
+      if (claimed === null) return false
+      await judgeMonitor(tx, claimed)
+      return true
+    })
+  } catch (error) {
+    const monitor: ClaimedMonitor | null = claimed
+    // If the database went away or another transaction was faster, the monitor is fine and stays due.
+    const itsOwn = !isConnectionFault(error) && !isLostRace(error)
+    if (monitor !== null && itsOwn)
+      await inTransaction(context, (tx) => tx.postponeJudgement(monitor, pauseAfterFaultMs))
+    throw error
+  }
+}
+
+export async function judgeMonitor(tx: Transaction, monitor: ClaimedMonitor): Promise<Judgement> {
+  const evidence = await tx.loadEvidence(monitor, { withoutReferences: tx.withoutReferences === true })
+  const judgement = judge(monitor.state, monitor.rules, evidence, monitor.now_ms)
+  const incidentId = await carryOut(tx, monitor, judgement)
+  await noteReturn(tx, monitor, incidentId, judgement.state)
+  if (monitor.returned_late && incidentId !== null) await noteLateReturns(tx, monitor, incidentId)
+  await tx.saveJudgement(monitor, {
+    state: judgement.state,
+    incidentId,
+    quiet: isQuiet(judgement.state),
+    awaitingProof: judgement.votes
+      .filter((vote) => vote.reason === 'awaiting_proof')
+      .map((vote) => vote.probe_id),
+    judgeAtMs: judgement.wake_ms,
+  })
+  if (judgement.state.decision !== monitor.state.decision) {
+    tx.logger.info(
+      {
+        monitor: monitor.monitor_id,
+        from: monitor.state.decision,
+        to: judgement.state.decision,
+        reason: judgement.state.reason,
+        votes: decidingVotes(judgement),
+      },
+      'decision',
+    )
+    await tx.announce('live', { kind: 'monitor', customer_id: monitor.customer_id, id: monitor.monitor_id })
+  }
+  return judgement
+}
+
+/**
+ * The votes that opened or ended an incident. After that `votes` may be empty, as they belong to the next
+ * question.
+ */
+const decidingVotes = ({ effects, votes }: Judgement): VoteView[] =>
+  effects.flatMap((effect) => ('votes' in effect && effect.votes.length > 0 ? [effect.votes] : [])).at(-1) ??
+  votes
+
+/** Carries out the effects in order, and returns the id of the incident that is open afterwards. */
+async function carryOut(
+  tx: Transaction,
+  monitor: ClaimedMonitor,
+  judgement: Judgement,
+): Promise<string | null> {
+  let incidentId = monitor.incident_id
+  for (const effect of judgement.effects) {
+    switch (effect.kind) {
+      case 'ask': {
+        const id = uuidv7(tx.runtime)
+        const { customer_id, monitor_id } = monitor
+        await tx.insertJob({
+          id,
+          customer_id,
+          monitor_id,
+          probe_id: effect.probe_id,
+          cause: effect.cause,
+          ...(effect.retry_login ? { retry_login: true } : {}),
+          expires_in_ms: jobStartMsMax,
+        })
+        await tx.announce('probe', { probe_id: effect.probe_id })
+        break
+      }
+      case 'open_incident':
+        incidentId = await openIncident(tx, monitor, effect)
+        break
+      case 'confirm_incident':
+        if (incidentId !== null) await confirmOpenIncident(tx, monitor, incidentId, effect)
+        break
+      case 'witness_incident':
+        if (incidentId !== null) await noteWitnesses(tx, monitor, incidentId, effect)
+        break
+      case 'series_over':
+        if (incidentId !== null) await endSeries(tx, monitor, incidentId)
+        break
+      case 'resolve_incident':
+        if (incidentId !== null) await resolveOpenIncident(tx, monitor, incidentId, effect)
+        incidentId = null
+        break
+      case 'past_incident':
+        await recordPastIncident(tx, monitor, effect)
+        break
+      case 'sender_blocked':
+        await tellBlocked(tx, monitor, effect)
+        break
+      case 'block_ended': {
+        const { customer_id, monitor_id } = monitor
+        tx.logger.info(
+          { monitor: monitor_id, probe: effect.probe_id },
+          'the address of the probe is no longer refused',
+        )
+        await tx.announce('live', { kind: 'monitor', customer_id, id: monitor_id })
+      }
+    }
+  }
+  return incidentId
+}
+
+/** Nobody is paged, but somebody must let the probe through: the log and the monitor's notice say so. */
+async function tellBlocked(
+  tx: Transaction,
+  { customer_id, monitor_id }: ClaimedMonitor,
+  { probe_id, test_id }: Extract<Effect, { kind: 'sender_blocked' }>,
+): Promise<void> {
+  const detail = (await tx.readTestEvidence(customer_id, [test_id])).get(test_id)?.detail
+  const said = { server: detail?.mx, words: detail?.dsn_words ?? detail?.server_words }
+  tx.logger.warn(
+    { monitor: monitor_id, probe: probe_id, ...said },
+    'a mail server refuses the address of the probe by policy',
+  )
+  await tx.announce('live', { kind: 'monitor', customer_id, id: monitor_id })
+}

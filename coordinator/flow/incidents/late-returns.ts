@@ -1,0 +1,60 @@
+/**
+ * A mail behind an open incident has come back late. That changes no verdict and ends no incident, but it
+ * shows where the mail was held. So it is added to the incident's log and to its cause.
+ */
+import { isoTime } from '../../../common/durations.ts'
+import { describeCause, leadingFailures } from '../../core/sms/cause.ts'
+import { diagnose, type TestEvidence } from '../../core/sms/diagnosis.ts'
+import type { ClaimedMonitor } from '../../store/incidents/judging.ts'
+import type { LateReturnRow } from '../../store/incidents/late-returns.ts'
+import { logIncidentEvent } from '../alerts/write-pages.ts'
+import type { Transaction } from '../context.ts'
+import { readEvidence } from './cause.ts'
+
+/** Needs the lock on the monitor's state, so that each late return is logged once. */
+export async function noteLateReturns(
+  tx: Transaction,
+  monitor: ClaimedMonitor,
+  incidentId: string,
+): Promise<void> {
+  const { customer_id, now_ms, rules } = monitor
+  const lates = await tx.listUnloggedReturns(customer_id, incidentId)
+  const incident = lates.length === 0 ? null : await tx.readIncident(customer_id, incidentId)
+  if (incident === null) return
+  const evidence = await readEvidence(tx, monitor, incident.vantages)
+  for (const late of lates) {
+    const detail = describeReturn(late, evidence.get(late.test_id), rules.timeout_s)
+    await logIncidentEvent(tx, incident, now_ms, 'returned_late', detail)
+  }
+  await tx.setIncidentCause(
+    customer_id,
+    incidentId,
+    describeCause(leadingFailures(incident.vantages), evidence, rules.timeout_s),
+  )
+  await tx.announce('live', { kind: 'incident', customer_id, id: incidentId })
+}
+
+/**
+ * `late_ms`: how long after the deadline. The stamp is by the responder's clock. Legs are intervals, if
+ * known.
+ */
+function describeReturn(
+  late: LateReturnRow,
+  test: TestEvidence | undefined,
+  timeoutS: number,
+): Record<string, unknown> {
+  const { test_id, probe_id, region, returned_at, rtt_ms, stamp_at } = late
+  const legs = test?.late?.legs ?? null
+  return {
+    test_id,
+    probe_id,
+    region,
+    returned_at: isoTime(returned_at),
+    stamp_at: stamp_at === null ? null : isoTime(stamp_at),
+    rtt_ms,
+    late_ms: Math.max(0, rtt_ms - timeoutS * 1000),
+    place: test === undefined ? null : (diagnose(test)?.place ?? null),
+    outbound_ms: legs?.outbound_ms ?? null,
+    return_ms: legs?.return_ms ?? null,
+  }
+}

@@ -1,0 +1,29 @@
+/** Returned mail that was filed as junk: the log and the monitor's notice say so, and nobody is paged. */
+import type { Logger } from '../../../common/log.ts'
+import type { ReportingProbe } from '../../core/fleet/admission.ts'
+import { type Filing, filingOf } from '../../core/junk-returns.ts'
+import { announce } from '../../store/db/announce.ts'
+import type { Database } from '../../store/db/database.ts'
+import type { AdmittedResult } from '../../store/fleet/ingest.ts'
+import { endJunkReturns, insertJunkReturns } from '../../store/monitors/junk-returns.ts'
+
+/** `results`: committed ones of the monitors' present targets. They may be told again. */
+export async function noteJunkReturns(
+  { database, logger }: { database: Database; logger: Logger },
+  probe: ReportingProbe,
+  results: readonly AdmittedResult[],
+): Promise<void> {
+  const { system } = database
+  const filed = (how: Filing) => results.filter((result) => filingOf(result) === how)
+  const ended = await endJunkReturns(system, probe.id, filed('in_place'))
+  const begun = await insertJunkReturns(system, probe.id, filed('junk'))
+  for (const { monitor_id } of ended)
+    logger.info({ monitor: monitor_id, probe: probe.id }, 'mail is not filed as junk any more')
+  for (const { monitor_id } of begun)
+    logger.warn(
+      { monitor: monitor_id, probe: probe.id },
+      'mail comes back, but is filed as junk; nobody is paged',
+    )
+  for (const { customer_id, monitor_id } of [...ended, ...begun])
+    await announce(system, 'live', { kind: 'monitor', customer_id, id: monitor_id })
+}

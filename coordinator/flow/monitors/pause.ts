@@ -1,0 +1,56 @@
+/** Pausing a monitor and letting it run again. The caller holds the lock of its row. */
+import { paused, resumed } from '../../core/judgement/judgement.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Turns } from '../../store/db/turns.ts'
+import { transactionOn } from '../../store/flow-store.ts'
+import {
+  beginPause,
+  claimDuePause,
+  endPause,
+  type MonitorKey,
+  type Pause,
+} from '../../store/monitors/pauses.ts'
+import type { DatabaseContext, Transaction } from '../context.ts'
+import { endOpenIncident, startAfresh } from '../incidents/incident.ts'
+
+export async function pauseMonitor(
+  context: DatabaseContext,
+  sql: Sql,
+  monitor: MonitorKey,
+  pause: Omit<Pause, 'since_ms'>,
+  untilMs: number | null,
+): Promise<void> {
+  const tx = { ...context, ...transactionOn(sql) }
+  await endOpenIncident(
+    tx,
+    { customer_id: monitor.customer_id, monitor_id: monitor.id },
+    'monitor_paused',
+    pause.by,
+  )
+  await beginPause(sql, monitor, { ...pause, since_ms: await tx.nowMs() }, untilMs)
+  await changeState(tx, monitor, paused)
+}
+
+export async function resumeMonitor(context: DatabaseContext, sql: Sql, monitor: MonitorKey): Promise<void> {
+  if (await endPause(sql, monitor)) await changeState({ ...context, ...transactionOn(sql) }, monitor, resumed)
+}
+
+/** Ends one pause whose time is up; false if there is none. */
+export const resumeNext = (context: DatabaseContext, turns?: Turns): Promise<boolean> =>
+  context.database.system.begin(async (sql) => {
+    const due = await claimDuePause(sql, turns)
+    if (due !== undefined) await resumeMonitor(context, sql, due)
+    return due !== undefined
+  })
+
+async function changeState(
+  tx: Transaction,
+  { customer_id, id }: MonitorKey,
+  next: typeof paused,
+): Promise<void> {
+  const monitor = await tx.lockMonitor(customer_id, id)
+  if (monitor === null) return
+  await startAfresh(tx, monitor, next(monitor.state, monitor.now_ms))
+  await tx.announce('assign')
+  await tx.announce('live', { kind: 'monitor', customer_id, id })
+}

@@ -1,0 +1,24 @@
+import { secretsOf } from '../../../common/wire/assignment.ts'
+import type { MonitorSettings } from '../../monitor-settings.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import { transactionOn } from '../../store/flow-store.ts'
+import { deleteMonitor } from '../../store/monitors/monitors.ts'
+import type { MonitorKey } from '../../store/monitors/pauses.ts'
+import { deleteSecrets } from '../../store/monitors/secrets.ts'
+import type { DatabaseContext } from '../context.ts'
+import { endOpenIncident } from '../incidents/incident.ts'
+
+/** Ends its tests and its open incident, and forgets its password. The caller holds the lock of its row. */
+export async function removeMonitor(
+  context: DatabaseContext,
+  sql: Sql,
+  monitor: MonitorSettings & MonitorKey,
+  person: string,
+): Promise<void> {
+  const { id, customer_id } = monitor
+  const tx = { ...context, ...transactionOn(sql) }
+  await endOpenIncident(tx, { customer_id, monitor_id: id }, 'monitor_deleted', person)
+  await deleteMonitor(sql, customer_id, id)
+  await deleteSecrets(sql, customer_id, secretsOf(monitor))
+  await tx.announce('assign')
+}

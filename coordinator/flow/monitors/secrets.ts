@@ -1,0 +1,62 @@
+/** The stored passwords and their keys: which cannot be read, and what is still under an old key. */
+import { isMailscoutError, MailscoutError } from '../../../common/errors.ts'
+import type { Logger } from '../../../common/log.ts'
+import { type ReadSecretKeys, type SecretKeys, whereKeysAre } from '../../secret-keys.ts'
+import type { Database } from '../../store/db/database.ts'
+import {
+  countSecretsBeyond,
+  lockSecretsBeyond,
+  replaceSecret,
+  type SecretName,
+} from '../../store/monitors/secrets.ts'
+
+/** Only the monitors that log in suffer from a wrong key: the coordinator goes on without them. */
+export async function tellUnreadableSecrets(
+  { database, logger }: { database: Database; logger: Logger },
+  secretKeys: ReadSecretKeys,
+): Promise<void> {
+  const fault = await faultOfSecrets(database, secretKeys)
+  if (fault !== null) logger.error({ code: fault.code }, `monitors cannot log in: ${fault.message}`)
+}
+
+/** Why stored passwords cannot be read; null: all can. */
+export async function faultOfSecrets(
+  database: Database,
+  secretKeys: ReadSecretKeys,
+): Promise<MailscoutError | null> {
+  try {
+    const count = await countSecretsBeyond(database.system, secretKeys().ids)
+    return count === 0 ? null : unreadable(count)
+  } catch (error) {
+    if (!isMailscoutError(error)) throw error
+    return error
+  }
+}
+
+/** Few enough that a probe or a change of a monitor never waits long for one of them. */
+const secretsAtOnce = 100
+
+/**
+ * Encrypts each password anew that is not under the current key, and returns how many. It may be interrupted
+ * at any moment and begun again. Throws SECRET_UNREADABLE at the end if some have none of the keys.
+ */
+export async function rotateSecrets(database: Database, keys: SecretKeys): Promise<number> {
+  let rotated = 0
+  let last: SecretName | undefined
+  do {
+    last = await database.system.begin(async (sql) => {
+      const secrets = await lockSecretsBeyond(sql, keys.current, last, secretsAtOnce)
+      for (const secret of secrets.filter(({ key_id }) => keys.ids.includes(key_id))) {
+        await replaceSecret(sql, keys.encrypt(secret, keys.decrypt(secret)))
+        rotated += 1
+      }
+      return secrets.at(-1)
+    })
+  } while (last !== undefined)
+  const left = await countSecretsBeyond(database.system, keys.ids)
+  if (left > 0) throw unreadable(left)
+  return rotated
+}
+
+const unreadable = (count: number): MailscoutError =>
+  new MailscoutError('SECRET_UNREADABLE', `Stored passwords whose key is not here: ${count}. ${whereKeysAre}`)

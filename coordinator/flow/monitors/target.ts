@@ -1,0 +1,26 @@
+/**
+ * The target of a monitor has changed. What was known of the old one says nothing about the new one, and no
+ * mail has come back from there to prove that we may send to it. So the monitor is `pending` again, like a
+ * new one.
+ */
+import { initialMonitorState, isPaused, paused } from '../../core/judgement/judgement.ts'
+import type { Transaction } from '../context.ts'
+import { resolveOpenIncident, startAfresh } from '../incidents/incident.ts'
+
+/** Ends the open incident about the old target, and tells whoever was paged about it. */
+export async function moveTarget(
+  tx: Transaction,
+  named: { customer_id: string; monitor_id: string },
+): Promise<void> {
+  const monitor = await tx.lockMonitor(named.customer_id, named.monitor_id)
+  if (monitor === null) return
+  const { incident_id, now_ms } = monitor
+  if (incident_id !== null)
+    await resolveOpenIncident(tx, monitor, incident_id, { votes: [], well_since_ms: null }, 'target_changed')
+  const state = initialMonitorState(now_ms)
+  await startAfresh(tx, monitor, isPaused(monitor.state) ? paused(state, now_ms) : state)
+  tx.logger.info(
+    { monitor: named.monitor_id, incident: incident_id },
+    'the target has changed: pending again',
+  )
+}
