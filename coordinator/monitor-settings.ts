@@ -8,8 +8,8 @@
  */
 import { type Static, Type } from 'typebox'
 import { kinds, type MonitorTarget, planMembers } from '../common/wire/assignment.ts'
+import { Target } from './api/monitors/target.ts'
 import { field, Mode, Name, oneOf, PolicyId, Seconds, SystemId } from './api/schemas.ts'
-import { Target } from './api/target.ts'
 
 /** With the bounds that hold whatever the contract grants. */
 export const monitorSettings = {
@@ -66,12 +66,12 @@ export const monitorSettings = {
   ),
 }
 type SettingName = keyof typeof monitorSettings
-/** As they are stored: the target names a password in the place of holding it (api/login.ts). */
+/** As they are stored: the target names a password in the place of holding it (api/monitors/login.ts). */
 export type MonitorSettings = {
   [K in SettingName]: K extends 'target' ? MonitorTarget : Static<(typeof monitorSettings)[K]>
 }
 
-/** The defaults of settings that depend on the contract or on each other are in api/monitor-rules.ts. */
+/** The defaults of settings that depend on the contract or on each other are in api/monitors/monitor-rules.ts. */
 export const monitorDefaults = {
   retest_wait_s: 30,
   hard_confirm_s: 180,

@@ -2,7 +2,7 @@
 import type { FastifyInstance } from 'fastify'
 import { kinds } from '../../common/wire/assignment.ts'
 import { membersOf } from '../monitor-kinds.ts'
-import { waysOfTls } from './target-rules.ts'
+import { waysOfTls } from './monitors/target-rules.ts'
 
 /** Call it before the routes are added: it collects them. */
 export function serveForms(app: FastifyInstance): void {

@@ -9,7 +9,7 @@ import { Settings } from 'typebox/system'
 import { Value } from 'typebox/value'
 import { isStorable } from '../../common/storable.ts'
 import { asMeant } from './as-meant.ts'
-import { missing, type Node, nodeOf, unheardOf, withoutNull, wrong } from './expectation.ts'
+import { missing, type Node, nodeOf, unheardOf, withoutNull, wrong } from './monitors/expectation.ts'
 import { type FieldFault, RequestFault } from './problem.ts'
 
 /** More than a person reads at once. */

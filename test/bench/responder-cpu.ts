@@ -1,7 +1,7 @@
 /** `responder-cpu`: what a test mail costs the mail server, beside starting Node with an empty program. */
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
-import { shProgramPath } from '../../coordinator/api/responder-files.ts'
+import { shProgramPath } from '../../coordinator/api/monitors/responder-files.ts'
 import { BuiltResponder } from '../support/built-responder.ts'
 import { makeTestMail } from '../support/mails.ts'
 import { median, type Row } from './report.ts'

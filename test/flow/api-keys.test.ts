@@ -1,6 +1,6 @@
 /** Keys: who is let in, how soon a revocation takes effect, how often a key may ask. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { ensureOperatorKey } from '../../coordinator/api/auth.ts'
+import { ensureOperatorKey } from '../../coordinator/api/access/auth.ts'
 import { startTestApi, type TestApi } from '../support/api.ts'
 import { FakeRuntime } from '../support/fake-runtime.ts'
 

@@ -1,7 +1,7 @@
 /** Browsers that sign in, the names of keys, and the operator who may only read. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { systemRuntime } from '../../common/runtime.ts'
-import { ensureOperatorKey } from '../../coordinator/api/auth.ts'
+import { ensureOperatorKey } from '../../coordinator/api/access/auth.ts'
 import { type Ask, startTestApi, type TestApi } from '../support/api.ts'
 
 let api: TestApi

@@ -24,7 +24,7 @@ import { promisify } from 'node:util'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { buildResponder } from '../../bin/build-responder.ts'
 import { readReturnedMail } from '../../common/mail/inbound-mail.ts'
-import { scriptPath } from '../../coordinator/api/responder-files.ts'
+import { scriptPath } from '../../coordinator/api/monitors/responder-files.ts'
 import { makeTestMail, makeToken, probe, root, target } from '../support/mails.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'responder-install-'))

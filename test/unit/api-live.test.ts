@@ -1,7 +1,12 @@
 /** Between notifications and streams: who is told what, how often, and what happens if there is too much. */
 import { beforeEach, expect, test } from 'vitest'
 import { silentLogger } from '../../common/log.ts'
-import { type LiveHub, type LiveReader, type Notice, startLive } from '../../coordinator/api/live.ts'
+import {
+  type LiveHub,
+  type LiveReader,
+  type Notice,
+  startLive,
+} from '../../coordinator/api/incidents/live.ts'
 import type { Database } from '../../coordinator/store/db/database.ts'
 import { FakeRuntime } from '../support/fake-runtime.ts'
 

@@ -1,6 +1,7 @@
 /** The pure parts of the API: what a monitor may be, cursors, how often one may ask. */
 import { describe, expect, test } from 'vitest'
 import type { MonitorTarget, Target } from '../../common/wire/assignment.ts'
+import { presetServiceLevels } from '../../coordinator/api/access/presets.ts'
 import {
   readIdCursor,
   readResultCursor,
@@ -13,11 +14,10 @@ import {
   contradictions,
   modesGranted,
   needsReassignment,
-} from '../../coordinator/api/monitor-rules.ts'
-import { presetServiceLevels } from '../../coordinator/api/presets.ts'
+} from '../../coordinator/api/monitors/monitor-rules.ts'
+import { goesElsewhere } from '../../coordinator/api/monitors/target-identity.ts'
 import { problemOf } from '../../coordinator/api/problem.ts'
 import { TokenBuckets } from '../../coordinator/api/rate-limit.ts'
-import { goesElsewhere } from '../../coordinator/api/target-identity.ts'
 import type { MonitorSettings } from '../../coordinator/monitor-settings.ts'
 
 const request = { name: 'M', kind: 'roundtrip', target: { address: 'scout@x.example' } } as const

@@ -1,7 +1,7 @@
 /** What forms make of what people type, and times in the viewer's zone. */
 import fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
-import { nodeOf } from '../../coordinator/api/expectation.ts'
+import { nodeOf } from '../../coordinator/api/monitors/expectation.ts'
 import { partial } from '../../coordinator/api/schemas.ts'
 import { monitorSettings } from '../../coordinator/monitor-settings.ts'
 import { timeLabels, timeTicks } from '../../coordinator/web/charts/ticks.ts'

@@ -1,5 +1,5 @@
 /** Mail servers that run the responder for each test mail, installed by a script. */
-import { programName, scriptName } from '../responder-files.ts'
+import { programName, scriptName } from '../monitors/responder-files.ts'
 import {
   configFile,
   type Guide,

@@ -1,5 +1,5 @@
 /** Mail servers on Windows: IMail runs the responder itself; old Exchange servers leave mails in a folder. */
-import { eventSinkName, eventSinkScriptName, programName } from '../responder-files.ts'
+import { eventSinkName, eventSinkScriptName, programName } from '../monitors/responder-files.ts'
 import { configFile, type Guide, type GuideFile, type GuideInput, lastStep, programSource } from './guide.ts'
 
 /** Without blanks, so that no path needs quotes. */

@@ -9,7 +9,11 @@ import { after, afterEach, before, describe, test } from 'node:test'
 import { buildResponder } from '../../../bin/build-responder.ts'
 import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
 import { recipientHash } from '../../../common/mail/token.ts'
-import { downloadPath, eventSinkName, eventSinkScriptName } from '../../../coordinator/api/responder-files.ts'
+import {
+  downloadPath,
+  eventSinkName,
+  eventSinkScriptName,
+} from '../../../coordinator/api/monitors/responder-files.ts'
 import { makeTestMail, makeToken, probe, root } from '../../support/mails.ts'
 import { useLab } from '../lab/current.ts'
 import { install } from '../lab/install.ts'

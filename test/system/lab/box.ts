@@ -12,8 +12,8 @@ import {
   scriptPath,
   shProgramName,
   shProgramPath,
-} from '../../../coordinator/api/responder-files.ts'
-import { responderGuide } from '../../../coordinator/api/responder-guide.ts'
+} from '../../../coordinator/api/monitors/responder-files.ts'
+import { responderGuide } from '../../../coordinator/api/monitors/responder-guide.ts'
 import { makeTestMail, makeToken, root } from '../../support/mails.ts'
 import { apt } from './install.ts'
 import type { Lab } from './lab.ts'

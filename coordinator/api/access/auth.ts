@@ -1,0 +1,185 @@
+/**
+ * Who is asking: `Authorization: Bearer <key>`, or the cookie of a session that a key has opened.
+ *
+ * A key is `msk_<uuid>_<32 random bytes, base64url>`. The database holds only its SHA-256: keys cannot be
+ * guessed, so they need no slow hash as passwords do. An operator's key may also be any text
+ * (MAILSCOUT_OPERATOR_KEY). That one has a fixed id.
+ */
+
+import { createHash, timingSafeEqual } from 'node:crypto'
+import type { IncomingHttpHeaders } from 'node:http'
+import { isMailscoutError, MailscoutError } from '../../../common/errors.ts'
+import { type Runtime, uuidv7 } from '../../../common/runtime.ts'
+import { type KeyScope, roleOf } from '../../core/roles.ts'
+import {
+  anOperatorKeyIsInForce,
+  findKeysInForce,
+  insertApiKey,
+  lockOperatorKey,
+  noteKeyUse,
+  putOperatorKey,
+} from '../../store/access/api-keys.ts'
+import { findSession } from '../../store/access/sessions.ts'
+import type { Database } from '../../store/db/database.ts'
+import { readCookie } from './session-cookie.ts'
+
+export type Identity = {
+  key_id: string
+  scope: KeyScope
+  /** Null for an operator, who sees all customers. */
+  customer_id: string | null
+  /** Who it is, for the audit log and for those who are told. */
+  name: string
+  bySession: boolean
+}
+
+/** The key that a route needs: any, one that may change things, or an operator's. */
+export type Needs = 'read' | 'write' | 'operator'
+
+/** For this long a key that was revoked at another coordinator may still pass here. An event stream takes
+ * a second more to notice, and 5 s are promised. */
+const cacheMsMax = 3_000
+const cacheSizeMax = 10_000
+const bearerLengthMax = 512
+export const operatorKeyLengthMin = 32
+/** The key from MAILSCOUT_OPERATOR_KEY. */
+const configuredKeyId = '00000000-0000-7000-8000-000000000001'
+
+export function makeApiKey(runtime: Runtime): { id: string; key: string; secret_hash: string } {
+  const id = uuidv7(runtime)
+  const key = `msk_${id}_${Buffer.from(runtime.randomBytes(32)).toString('base64url')}`
+  return { id, key, secret_hash: hashKey(key) }
+}
+
+export const hashKey = (key: string): string => createHash('sha256').update(key).digest('base64url')
+
+const sameHash = (a: string, b: string): boolean =>
+  a.length === b.length && timingSafeEqual(Buffer.from(a), Buffer.from(b))
+
+export type Authenticator = {
+  /** Throws UNAUTHENTICATED. */
+  authenticate(headers: IncomingHttpHeaders): Promise<Identity>
+  /** The same, with null in the place of the refusal. */
+  identify(headers: IncomingHttpHeaders): Promise<Identity | null>
+  /** Call it when a key was changed here, or the customer with this id deleted: that then holds at once. */
+  forget(id: string): void
+  forgetSession(token: string): void
+}
+
+export function createAuthenticator(database: Database, runtime: Runtime, rootKid: string): Authenticator {
+  const cache = new Map<string, { identity: Identity; untilMs: number }>()
+
+  const cached = async (name: string, lookUp: () => Promise<Identity>): Promise<Identity> => {
+    const nowMs = runtime.monotonicMs()
+    const known = cache.get(name)
+    if (known !== undefined && nowMs < known.untilMs) return known.identity
+    cache.delete(name)
+    const identity = await lookUp()
+    if (cache.size >= cacheSizeMax) cache.clear()
+    cache.set(name, { identity, untilMs: nowMs + cacheMsMax })
+    return identity
+  }
+
+  const authenticate = async (headers: IncomingHttpHeaders): Promise<Identity> => {
+    // A proxy may ask for a password of its own in the same header.
+    const token = /^Bearer/i.test(headers.authorization ?? '') ? undefined : readCookie(rootKid, headers)
+    if (token !== undefined) return cached(`session ${hashKey(token)}`, () => ofSession(database, token))
+    const key = readBearer(headers.authorization)
+    return cached(hashKey(key), () => ofKey(database, key))
+  }
+
+  return {
+    authenticate,
+    identify: (headers) =>
+      authenticate(headers).catch((error: unknown) =>
+        isMailscoutError(error, 'UNAUTHENTICATED') ? null : Promise.reject(error),
+      ),
+    forget(id) {
+      for (const [name, { identity }] of cache)
+        if ([identity.key_id, identity.customer_id].includes(id)) cache.delete(name)
+    },
+    forgetSession: (token) => void cache.delete(`session ${hashKey(token)}`),
+  }
+}
+
+async function ofKey(database: Database, key: string): Promise<Identity> {
+  const id = /^msk_([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})_[A-Za-z0-9_-]{43}$/.exec(key)?.[1]
+  const used = await findAndNote(database, [configuredKeyId, id ?? configuredKeyId], hashKey(key))
+  if (used === undefined) throw unauthenticated('This API key is unknown or revoked')
+  return { ...used, name: used.name ?? `${used.scope} key ${used.key_id}`, bySession: false }
+}
+
+async function ofSession(database: Database, token: string): Promise<Identity> {
+  const session = await findSession(database.system, hashKey(token))
+  const used = session && (await findAndNote(database, [session.api_key_id], session.key_hash))
+  if (used === undefined)
+    throw unauthenticated('Your session has ended, or its key was revoked: sign in again')
+  return { ...used, name: used.name ?? roleOf(used), bySession: true }
+}
+
+async function findAndNote({ system }: Database, ids: string[], hash: string) {
+  const stored = (await findKeysInForce(system, ids)).find(({ secret_hash }) => sameHash(secret_hash, hash))
+  if (stored?.use_is_old) await noteKeyUse(system, stored.id)
+  return (
+    stored && { key_id: stored.id, scope: stored.scope, customer_id: stored.customer_id, name: stored.name }
+  )
+}
+
+function readBearer(authorization: string | undefined): string {
+  const key = /^Bearer +(\S+)$/i.exec(authorization ?? '')?.[1]
+  if (key === undefined) throw unauthenticated('Send your API key as "Authorization: Bearer <key>"')
+  if (key.length < operatorKeyLengthMin || key.length > bearerLengthMax)
+    throw unauthenticated('This is not an API key')
+  return key
+}
+
+const unauthenticated = (message: string) => new MailscoutError('UNAUTHENTICATED', message)
+
+/** Throws FORBIDDEN where the key's scope is too narrow. A key without a customer may read everything. */
+export function requireRights(identity: Identity, needs: Needs, onlyReads: boolean): void {
+  if (onlyReads && identity.customer_id === null) return
+  if (needs === 'operator' && identity.scope !== 'operator')
+    throw new MailscoutError('FORBIDDEN', "Only an operator may do this: use an operator's key")
+  if (needs === 'write' && identity.scope === 'read')
+    throw new MailscoutError('FORBIDDEN', 'This key may only read: use one of scope customer')
+}
+
+/** Operators see pages and incidents of the installation itself, which customers do not. */
+export const rightsOf = ({ customer_id }: Identity): 'operator' | 'customer' =>
+  customer_id === null ? 'operator' : 'customer'
+
+/**
+ * Makes sure that an operator's key exists. `configured` replaces any key that was configured earlier.
+ * Without it, a key is made if there is none, and returned so that it can be shown once. Throws
+ * CONFIG_INVALID.
+ */
+export async function ensureOperatorKey(
+  context: { database: Database; runtime: Runtime },
+  configured: string | undefined,
+): Promise<{ created: string | undefined }> {
+  if (
+    configured !== undefined &&
+    !(
+      configured.length >= operatorKeyLengthMin &&
+      configured.length <= bearerLengthMax &&
+      /^\S+$/.test(configured)
+    )
+  ) {
+    throw new MailscoutError(
+      'CONFIG_INVALID',
+      `MAILSCOUT_OPERATOR_KEY must have ${operatorKeyLengthMin} to ${bearerLengthMax} characters without ` +
+        'spaces: make one with "openssl rand -base64 32"',
+    )
+  }
+  return await context.database.system.begin(async (sql) => {
+    await lockOperatorKey(sql)
+    if (configured !== undefined) {
+      await putOperatorKey(sql, { id: configuredKeyId, secret_hash: hashKey(configured) })
+      return { created: undefined }
+    }
+    if (await anOperatorKeyIsInForce(sql)) return { created: undefined }
+    const { id, key, secret_hash } = makeApiKey(context.runtime)
+    await insertApiKey(sql, { id, customer_id: null, scope: 'operator', secret_hash, name: null })
+    return { created: key }
+  })
+}

@@ -1,0 +1,29 @@
+/** The cookie that stands for a key in a browser, and where a request with it may come from. */
+import type { IncomingHttpHeaders } from 'node:http'
+import { MailscoutError } from '../../../common/errors.ts'
+
+/** Browsers share cookies between the ports of a host, so each installation has a name of its own. */
+const nameOf = (rootKid: string): string => `mailscout_${rootKid.slice(0, 8)}`
+
+export const readCookie = (rootKid: string, { cookie = '' }: IncomingHttpHeaders): string | undefined =>
+  new RegExp(`(?:^|; *)${nameOf(rootKid)}=([\\w-]+)`).exec(cookie)?.[1]
+
+/** It has no Path, and so holds for the folder of /session, wherever a proxy has put that. */
+export function writeCookie(rootKid: string, origin: string, token: string, lastsS: number): string {
+  const secure = origin.startsWith('https:') ? '; Secure' : ''
+  return `${nameOf(rootKid)}=${token}; Max-Age=${lastsS}; HttpOnly; SameSite=Strict${secure}`
+}
+
+/**
+ * SameSite lets other hosts of the same domain pass. Browsers send Sec-Fetch-Site over https only, and
+ * Origin always. Throws FORBIDDEN.
+ */
+export function requireOwnOrigin(headers: IncomingHttpHeaders, publicUrl: string): void {
+  const { origin = '', host, 'sec-fetch-site': site } = headers
+  const own = [`http://${host}`, `https://${host}`, new URL(publicUrl).origin]
+  if (site === undefined ? own.includes(origin) : site === 'same-origin') return
+  throw new MailscoutError(
+    'FORBIDDEN',
+    'A session changes things only from the dashboard itself. Behind a proxy, set PUBLIC_URL to its address',
+  )
+}

@@ -1,0 +1,88 @@
+/** Signing a browser in and out. It stands outside /v1, where every request needs a key. */
+
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import { Type } from 'typebox'
+import { isConsole } from '../../core/sms/way.ts'
+import { deleteSession, insertSession } from '../../store/access/sessions.ts'
+import type { ApiContext, ApiServer } from '../context.ts'
+import { RateLimited } from '../problem.ts'
+import { TokenBuckets } from '../rate-limit.ts'
+import { CustomerId, field, Id, orNull, query, Text, Truth } from '../schemas.ts'
+import { Scope } from './api-keys.ts'
+import { hashKey, type Identity } from './auth.ts'
+import { readCookie, requireOwnOrigin, writeCookie } from './session-cookie.ts'
+
+const shiftS = 12 * 3600
+const keptS = 30 * 86_400
+/** For each customer, and for each operator's key. Signing in uses the connections of the workers. */
+const signInRate = { burst: 200, perSecond: 2 }
+
+const Person = Type.Object({
+  key_id: field(Id, 'The id of the key'),
+  name: field(Text, 'Under which name changes are logged', 'Ann Lee'),
+  scope: Scope,
+  customer_id: field(orNull(CustomerId), "The customer whose key it is; null: it is an operator's"),
+})
+const Session = Type.Object({
+  me: Type.Union([Person, Type.Null()], { description: 'Who is signed in; null: nobody' }),
+  public_url: field(Text, 'Where others reach this installation', 'https://mailscout.example'),
+  phones_ring: field(Truth, 'false: `console` is the only gateway, and SMS are merely printed', true),
+})
+const NewSession = query({
+  keep: Type.Optional(field(Truth, 'true: it lasts 30 days. Left out: 12 hours', false)),
+})
+
+export function registerSession(app: ApiServer, context: ApiContext): void {
+  const { authenticator, database, keys, runtime, setup } = context
+  const signIns = new TokenBuckets(signInRate)
+  const schema = { tags: ['me'], response: { 200: Session } }
+  const show = (me: Identity | null) => ({
+    me,
+    public_url: setup.publicUrl,
+    phones_ring: !setup.gateways.every(isConsole),
+  })
+
+  const replace = async ({ headers }: FastifyRequest, reply: FastifyReply, token: string, lastsS: number) => {
+    const before = readCookie(keys.rootKid, headers)
+    if (before !== undefined) {
+      await deleteSession(database.system, hashKey(before))
+      authenticator.forgetSession(before)
+    }
+    reply.header('set-cookie', writeCookie(keys.rootKid, headers.origin ?? setup.publicUrl, token, lastsS))
+  }
+
+  app.get(
+    '/session',
+    { schema: { ...schema, summary: 'Show whether a browser is signed in' } },
+    async ({ headers }) => show(await authenticator.identify(headers)),
+  )
+
+  app.post(
+    '/session',
+    {
+      schema: {
+        ...schema,
+        summary: 'Sign a browser in',
+        description: 'Send the key as `Authorization`. The cookie of the answer then stands for it.',
+        body: NewSession,
+      },
+    },
+    async (request, reply) => {
+      // By the key alone: a session cannot prolong itself.
+      const me = await authenticator.authenticate({ authorization: request.headers.authorization })
+      const allowed = signIns.take(me.customer_id ?? me.key_id, runtime.monotonicMs())
+      if (!allowed.taken) throw new RateLimited('Too many sign-ins', allowed.retryAfterS)
+      const token = Buffer.from(runtime.randomBytes(32)).toString('base64url')
+      const lastsS = request.body.keep ? keptS : shiftS
+      await insertSession(database.system, hashKey(token), me.key_id, lastsS)
+      await replace(request, reply, token, lastsS)
+      return show(me)
+    },
+  )
+
+  app.delete('/session', { schema: { ...schema, summary: 'Sign a browser out' } }, async (request, reply) => {
+    requireOwnOrigin(request.headers, setup.publicUrl)
+    await replace(request, reply, '', 0)
+    return show(null)
+  })
+}

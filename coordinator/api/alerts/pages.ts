@@ -1,0 +1,48 @@
+import { Type } from 'typebox'
+import { findPages, listPages } from '../../store/alerts/pages.ts'
+import { rightsOf } from '../access/auth.ts'
+import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
+import { found } from '../problem.ts'
+import { ById, field, IncidentId, listOf, OwnedListQuery, query } from '../schemas.ts'
+import { Page, showPage } from '../views.ts'
+
+const PagesQuery = query({
+  ...OwnedListQuery.properties,
+  incident_id: Type.Optional(field(IncidentId, 'Show only what belongs to this incident')),
+})
+
+export function registerPages(app: ApiServer, context: ApiContext): void {
+  const schema = { tags: ['pages'] }
+
+  app.get(
+    '/pages',
+    {
+      config: { needs: 'read' },
+      schema: { ...schema, summary: 'List pages', querystring: PagesQuery, response: { 200: listOf(Page) } },
+    },
+    async (request) => {
+      // Operators who look at one customer still see the pages that went to themselves.
+      const rights = rightsOf(request.identity)
+      const { incident_id } = request.query
+      return showList(
+        context,
+        request,
+        (sql, whose, paging) => listPages(sql, { whose, rights }, incident_id, paging),
+        showPage,
+      )
+    },
+  )
+
+  app.get(
+    '/pages/:id',
+    {
+      config: { needs: 'read' },
+      schema: { ...schema, summary: 'Show a page', params: ById, response: { 200: Page } },
+    },
+    async (request) => {
+      const whose = request.identity.customer_id
+      const [row] = await read(context, whose, (sql) => findPages(sql, whose, [request.params.id]))
+      return showPage(found(row, 'page'))
+    },
+  )
+}

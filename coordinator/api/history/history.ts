@@ -1,0 +1,111 @@
+import { Type } from 'typebox'
+import { dayMs, hourMs, isoTime, minuteMs } from '../../../common/durations.ts'
+import { gapReasons, gapsOf } from '../../core/gaps.ts'
+import { keptMs } from '../../core/history.ts'
+import { figuresOf } from '../../core/percentiles.ts'
+import type { Span } from '../../core/spans.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import { findProbes } from '../../store/fleet/probes.ts'
+import { readHistograms, type Tested } from '../../store/history/histograms.ts'
+import { findBareMonitor } from '../../store/monitors/monitors.ts'
+import { type ApiContext, type ApiServer, read } from '../context.ts'
+import { found } from '../problem.ts'
+import { ById, field, Int, Num, oneOf, orNull, query, Region, Time, Truth } from '../schemas.ts'
+import { at } from '../views.ts'
+import { PeriodQuery, periodOf, readPast } from './past.ts'
+
+const percentile = (percent: number, example: number) =>
+  field(orNull(Num), `${percent} % of the tests that passed took no longer; null: none passed`, example)
+const figures = {
+  tests: field(Int, 'How many tests began', 9),
+  failed: field(Int, 'How many of them failed', 3),
+  p50_ms: percentile(50, 4095),
+  p95_ms: percentile(95, 5791.6),
+  p99_ms: percentile(99, 5791.6),
+}
+const from = field(Time, 'Where it begins', at('15:00:00.000'))
+const to = field(Time, 'Where it ends', at('16:00:00.000'))
+const reason = field(oneOf(...gapReasons), 'Why. `no_tests`: no probe has reported any', 'down')
+
+const History = Type.Object({
+  from: field(from, 'Where the first step begins'),
+  to: field(to, 'Where the last step ends: now at the latest'),
+  step_s: field(Int, 'How long a step is: from a minute to a day, by UTC', 3600),
+  ...figures,
+  regions: Type.Array(Type.Object({ region: Region, ...figures }), { description: 'The same by region' }),
+  steps: Type.Array(Type.Object({ from, ...figures }), {
+    description: 'The same for each step that has tests, oldest first',
+  }),
+  gaps: Type.Array(Type.Object({ from, to, reason }), {
+    description: 'When the monitor was not simply up, oldest first',
+  }),
+  untested: Type.Array(Type.Object({ from, to }), {
+    description: 'When a test was due and none ran, whatever the reason in `gaps`, oldest first',
+  }),
+})
+const HistoryQuery = query({
+  ...PeriodQuery.properties,
+  daily: Type.Optional(field(Truth, 'true: a step is a day. Left out: the finest that makes 200 or fewer')),
+})
+
+const stepsMax = 200
+/** The finest first, with how long what it is made of is surely kept. */
+const steps = [
+  ...[1, 5, 15].map((minutes) => ({ ms: minutes * minuteMs, keptMs: 7 * dayMs })),
+  ...[1, 6].map((hours) => ({ ms: hours * hourMs, keptMs: keptMs.hour })),
+]
+const stepFor = ({ start_ms, end_ms }: Span, nowMs: number): number =>
+  steps.find((step) => end_ms - start_ms <= step.ms * stepsMax && nowMs - start_ms < step.keptMs)?.ms ?? dayMs
+
+export function registerHistory(app: ApiServer, context: ApiContext): void {
+  const schema = {
+    tags: ['monitors'],
+    summary: 'Show the times and gaps of a period',
+    description: 'For up to 366 days of the last three years. Percentiles are within 4.5 % of the truth.',
+    params: ById,
+    querystring: HistoryQuery,
+    response: { 200: History },
+  }
+  app.get('/monitors/:id/history', { config: { needs: 'read' }, schema }, async (request) => {
+    const whose = request.identity.customer_id
+    return read(context, whose, async (sql) => {
+      const monitor = found(await findBareMonitor(sql, whose, request.params.id), 'monitor')
+      const asked = periodOf(request.query, monitor.now_ms)
+      const stepMs = request.query.daily ? dayMs : stepFor(asked, monitor.now_ms)
+      const startOf = ({ start_ms }: { start_ms: number }) => start_ms - (start_ms % stepMs)
+      const whole = { start_ms: startOf(asked), end_ms: Math.ceil(asked.end_ms / stepMs) * stepMs }
+      const period = { ...whole, end_ms: Math.min(whole.end_ms, monitor.now_ms) }
+      const rows = await readHistograms(sql, monitor, whole, stepMs)
+      const byStep = [...Map.groupBy(rows, startOf)].sort(([a], [b]) => a - b)
+      const tested = byStep.map(([start_ms]) => ({ start_ms, end_ms: start_ms + stepMs }))
+      const past = await readPast(sql, monitor, period)
+      const gaps = gapsOf(period, monitor, past, tested)
+      return {
+        ...showSpan(period),
+        step_s: stepMs / 1000,
+        ...ofAll(rows),
+        regions: await byRegion(sql, rows),
+        steps: byStep.map(([startMs, its]) => ({ from: isoTime(startMs), ...ofAll(its) })),
+        gaps: gaps.map((gap) => ({ ...showSpan(gap), reason: gap.reason })),
+        untested: past.untested.map(showSpan),
+      }
+    })
+  })
+}
+
+const showSpan = ({ start_ms, end_ms }: Span) => ({ from: isoTime(start_ms), to: isoTime(end_ms) })
+
+const ofAll = (rows: readonly Tested[]) =>
+  figuresOf(rows.flatMap(({ histograms }) => Object.values(histograms)))
+
+async function byRegion(sql: Sql, rows: readonly Tested[]) {
+  const probes = await findProbes(sql, [
+    ...new Set(rows.flatMap(({ histograms }) => Object.keys(histograms))),
+  ])
+  return [...Map.groupBy(probes, ({ region }) => region)]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([region, its]) => ({
+      region,
+      ...figuresOf(its.flatMap(({ id }) => rows.map((row) => row.histograms[id] ?? {}))),
+    }))
+}

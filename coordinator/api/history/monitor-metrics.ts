@@ -1,0 +1,103 @@
+/** The customer's monitors in Prometheus' text format, for his own monitoring. */
+import { Registry } from 'prom-client'
+import { dayMs } from '../../../common/durations.ts'
+import { MailscoutError } from '../../../common/errors.ts'
+import { smtpPort } from '../../../common/smtp/mx.ts'
+import { certificatesOf } from '../../core/certificates.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
+import { type MeasuredMonitor, readMeasuredMonitors } from '../../store/history/monitor-metrics.ts'
+import { type ApiContext, type ApiServer, read, whoseList } from '../context.ts'
+import { decisions } from '../monitors/monitor-view.ts'
+import { field, OwnerFilter, query, Text } from '../schemas.ts'
+
+/** Prometheus gives a scrape 10 s. */
+const monitorsMax = 10_000
+
+const Metrics = field(
+  Text,
+  "Prometheus' text format",
+  'mailscout_monitor_decision{customer="Acme",monitor="Acme mail",' +
+    'monitor_id="01a10b30-11b7-78d0-9738-f7d93d9c1724",decision="up"} 1',
+)
+
+export function registerMonitorMetrics(app: ApiServer, context: ApiContext): void {
+  const schema = {
+    tags: ['monitors'],
+    summary: 'Get the metrics of monitors for Prometheus',
+    description:
+      'For your own monitoring. Prometheus sends the key as `authorization`, and one that may only read is ' +
+      'enough.',
+    produces: ['text/plain'],
+    querystring: query({ customer_id: OwnerFilter }),
+    response: { 200: Metrics },
+  }
+  app.get('/metrics', { config: { needs: 'read' }, schema }, async (request, reply) => {
+    const whose = whoseList(request, request.query.customer_id)
+    const [monitors, nowMs] = await read(context, whose, async (sql) => [
+      await readMeasuredMonitors(sql, whose, monitorsMax + 1),
+      await databaseNowMs(sql),
+    ])
+    if (monitors.length > monitorsMax)
+      throw new MailscoutError(
+        'REQUEST_INVALID',
+        `These are more than ${monitorsMax} monitors: name a customer_id, and scrape each customer by itself`,
+        { field: 'customer_id' },
+      )
+    return reply.type(Registry.PROMETHEUS_CONTENT_TYPE).send(metricsOf(monitors, nowMs))
+  })
+}
+
+type Labels = Record<string, string | number>
+/** The series of one metric, line by line. */
+type Metric = { name: string; help: string; lines: string[] }
+
+/**
+ * Written by hand: the registry of prom-client would take a second for thousands of monitors, and hold up
+ * all else meanwhile.
+ */
+export function metricsOf(monitors: readonly MeasuredMonitor[], nowMs: number): string {
+  const metric = (name: string, help: string): Metric => ({
+    name: `mailscout_monitor_${name}`,
+    help,
+    lines: [],
+  })
+  const decision = metric('decision', 'Whether this is the decision about the monitor (0 or 1)')
+  const incidents = metric('open_incidents', 'Open incidents of the monitor')
+  const paused = metric('paused', 'Whether it is paused, so that its decision says nothing (0 or 1)')
+  const duration = metric('test_seconds', 'How long the last test took, if it passed')
+  const passed = metric('last_pass_timestamp_seconds', 'When a test last passed, in Unix time')
+  const certificate = metric('certificate_days_left', 'Days until the certificate ends')
+  for (const { id, name, customer_name, target, vantages, ...monitor } of monitors) {
+    const own = written({ customer: customer_name, monitor: name, monitor_id: id })
+    const add = ({ name, lines }: Metric, value: number, labels: Labels = {}) =>
+      lines.push(`${name}{${[own, written(labels)].filter((part) => part !== '').join()}} ${value}`)
+    for (const one of decisions) add(decision, one === monitor.decision ? 1 : 0, { decision: one })
+    add(incidents, monitor.has_incident ? 1 : 0)
+    add(paused, monitor.is_paused ? 1 : 0)
+    // Two vantages in one region would be one series told twice, which Prometheus refuses.
+    for (const { region, rtt_ms, passed_ms } of lastOf(vantages, ({ region }) => region)) {
+      if (rtt_ms !== null) add(duration, rtt_ms / 1000, { region })
+      if (passed_ms !== null) add(passed, passed_ms / 1000, { region })
+    }
+    const port = target.port ?? smtpPort
+    const met = certificatesOf(vantages.map((vantage) => ({ ...vantage, port })))
+    // Of several behind one name, the one that ends first.
+    const lastToEnd = met.toSorted((a, b) => b.valid_until - a.valid_until)
+    for (const { host, valid_until } of lastOf(lastToEnd, ({ host }) => host))
+      add(certificate, (valid_until - nowMs) / dayMs, { host, port })
+  }
+  return [decision, incidents, paused, duration, passed, certificate]
+    .flatMap(({ name, help, lines }) => [`# HELP ${name} ${help}`, `# TYPE ${name} gauge`, ...lines, ''])
+    .join('\n')
+}
+
+/** The last with each key. */
+const lastOf = <T>(items: readonly T[], keyOf: (item: T) => string): T[] => [
+  ...new Map(items.map((item) => [keyOf(item), item])).values(),
+]
+
+const escapes: Record<string, string> = { '\\': '\\\\', '"': '\\"', '\n': '\\n' }
+const written = (labels: Labels): string =>
+  Object.entries(labels)
+    .map(([name, value]) => `${name}="${String(value).replace(/[\\"\n]/g, (char) => escapes[char] ?? char)}"`)
+    .join()

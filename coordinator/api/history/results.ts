@@ -1,0 +1,51 @@
+import { Type } from 'typebox'
+import type { Legs } from '../../core/legs.ts'
+import { listResults } from '../../store/history/results.ts'
+import { type ApiContext, type ApiServer, read } from '../context.ts'
+import { limitOf, pageOf, readResultCursor, writeResultCursor } from '../cursor.ts'
+import { knownMonitor } from '../monitors/monitors.ts'
+import { readTime } from '../read-time.ts'
+import { ById, field, listOf, pagingQuery, query, Time } from '../schemas.ts'
+import { Result, showResult } from '../views.ts'
+import { loadLegs } from './monitor-legs.ts'
+
+const ResultQuery = query({
+  ...pagingQuery,
+  since: Type.Optional(field(Time, 'Show only tests that started since then')),
+})
+
+export function registerResults(app: ApiServer, context: ApiContext): void {
+  app.get(
+    '/monitors/:id/results',
+    {
+      config: { needs: 'read' },
+      schema: {
+        tags: ['monitors'],
+        summary: 'List the results of a monitor',
+        description: 'The test that started last comes first.',
+        params: ById,
+        querystring: ResultQuery,
+        response: { 200: listOf(Result) },
+      },
+    },
+    async (request) => {
+      const { since, cursor } = request.query
+      const limit = limitOf(request.query)
+      const whose = request.identity.customer_id
+      const before = cursor === undefined ? undefined : readResultCursor(cursor)
+      let legs: ReadonlyMap<string, Legs> = new Map()
+      const rows = await read(context, whose, async (sql) => {
+        const monitor = await knownMonitor(sql, whose, request.params.id)
+        const found = await listResults(sql, monitor, {
+          sinceMs: since === undefined ? undefined : readTime('since', since),
+          before,
+          limit,
+        })
+        // Where a mail was late can only be told from a day of tests. They are read only if there is one.
+        if (found.some((row) => row.late_rtt_ms !== null)) legs = (await loadLegs(sql, monitor)).reading.legs
+        return found
+      })
+      return pageOf(rows, limit, (row) => showResult(row, legs.get(row.id) ?? null), writeResultCursor)
+    },
+  )
+}

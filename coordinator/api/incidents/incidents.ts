@@ -1,0 +1,194 @@
+import { Type } from 'typebox'
+import { isoTime } from '../../../common/durations.ts'
+import { acknowledge, endIncidentByHand } from '../../flow/incidents/incident.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Whose } from '../../store/db/listing.ts'
+import { transactionOn } from '../../store/flow-store.ts'
+import {
+  findIncident,
+  listIncidentEvents,
+  listIncidents,
+  type ReadIncident,
+} from '../../store/incidents/incidents.ts'
+import { rightsOf } from '../access/auth.ts'
+import { change } from '../change.ts'
+import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
+import { limitOf, pageOf, readIdCursor } from '../cursor.ts'
+import { found } from '../problem.ts'
+import { readTime } from '../read-time.ts'
+import {
+  ById,
+  Detail,
+  field,
+  Id,
+  ListQuery,
+  listOf,
+  MonitorId,
+  OwnedListQuery,
+  oneOf,
+  query,
+  Search,
+  Text,
+  Time,
+  Truth,
+} from '../schemas.ts'
+import { at } from '../views.ts'
+import { Incident, showIncident } from './incident-view.ts'
+
+const IncidentQuery = query({
+  ...OwnedListQuery.properties,
+  monitor_id: Type.Optional(field(MonitorId, 'Show only what belongs to this monitor')),
+  open: Type.Optional(field(Truth, 'true: show open incidents only; false: resolved ones only')),
+  acknowledged: Type.Optional(field(Truth, 'true: show those that somebody took on; false: the others')),
+  kind: Type.Optional(field(oneOf('down', 'unconfirmed'), 'Show only this kind')),
+  from: Type.Optional(field(Time, 'Leave out those that ended before')),
+  to: Type.Optional(field(Time, 'Leave out those that began from then on')),
+  search: Type.Optional(
+    Search("Show those with all of these words as their code, or in their monitor's name or target"),
+  ),
+})
+const Event = Type.Object({
+  id: field(Id, 'The id of the event', '01a2091d-8c3a-779e-830c-71c2cdcc6929'),
+  at: field(Time, 'When it happened', at('15:54:21.114')),
+  type: field(
+    Text,
+    'What happened: `opened`, `paged`, `acknowledged`, `resolved`, `nobody_to_page`, `returned_late`, … ' +
+      'There may be more one day',
+    'paged',
+  ),
+  detail: field(Detail, 'More about it, depending on `type`', { step: 0, round: 0, to: ['Ann Lee'] }),
+})
+
+const schema = { tags: ['incidents'] }
+
+export function registerIncidents(app: ApiServer, context: ApiContext): void {
+  addReads(app, context)
+  addChanges(app, context)
+}
+
+function addReads(app: ApiServer, context: ApiContext): void {
+  app.get(
+    '/incidents',
+    {
+      config: { needs: 'read' },
+      schema: {
+        ...schema,
+        summary: 'List incidents',
+        querystring: IncidentQuery,
+        response: { 200: listOf(Incident) },
+      },
+    },
+    async (request) => {
+      const [from_ms, to_ms] = (['from', 'to'] as const).map((name) => {
+        const time = request.query[name]
+        return time === undefined ? undefined : readTime(name, time)
+      })
+      return showList(
+        context,
+        request,
+        (sql, whose, paging) => listIncidents(sql, whose, { ...request.query, from_ms, to_ms }, paging),
+        showIncident,
+      )
+    },
+  )
+
+  app.get(
+    '/incidents/:id',
+    {
+      config: { needs: 'read' },
+      schema: { ...schema, summary: 'Show an incident', params: ById, response: { 200: Incident } },
+    },
+    async (request) => {
+      const whose = request.identity.customer_id
+      return showIncident(await read(context, whose, (sql) => known(sql, whose, request.params.id)))
+    },
+  )
+
+  app.get(
+    '/incidents/:id/events',
+    {
+      config: { needs: 'read' },
+      schema: {
+        ...schema,
+        summary: 'List what happened in an incident',
+        description: 'Oldest first. It also says who was not paged and why, and which mails came back late.',
+        params: ById,
+        querystring: ListQuery,
+        response: { 200: listOf(Event) },
+      },
+    },
+    async (request) => {
+      const whose = request.identity.customer_id
+      const { cursor } = request.query
+      const limit = limitOf(request.query)
+      const after = cursor === undefined ? undefined : readIdCursor(cursor)
+      const rows = await read(context, whose, async (sql) =>
+        listIncidentEvents(sql, await known(sql, whose, request.params.id), after, limit),
+      )
+      return pageOf(rows, limit, (row) => ({ ...row, at: isoTime(row.at) }))
+    },
+  )
+}
+
+function addChanges(app: ApiServer, context: ApiContext): void {
+  app.post(
+    '/incidents/:id/acknowledge',
+    {
+      config: { needs: 'write' },
+      schema: {
+        ...schema,
+        summary: 'Acknowledge an incident',
+        description:
+          'Somebody looks after it, so nobody else is paged. Pages that no gateway has taken yet are ' +
+          'cancelled. Repeating it changes nothing.',
+        params: ById,
+        body: query({}),
+        response: { 200: Incident },
+      },
+    },
+    async (request, reply) => {
+      const whose = request.identity.customer_id
+      return change(context, { request, reply, action: 'incident.acknowledge', whose }, async (sql) => {
+        const incident = await known(sql, whose, request.params.id)
+        const { identity } = request
+        await acknowledge({ ...context, ...transactionOn(sql) }, incident, identity.name, rightsOf(identity))
+        return answer(sql, whose, incident)
+      })
+    },
+  )
+
+  app.post(
+    '/incidents/:id/resolve',
+    {
+      config: { needs: 'write' },
+      schema: {
+        ...schema,
+        summary: 'Resolve an incident by hand',
+        description: 'The next failing test may open another one. Repeating it changes nothing.',
+        params: ById,
+        body: query({}),
+        response: { 200: Incident },
+      },
+    },
+    async (request, reply) => {
+      const whose = request.identity.customer_id
+      return change(context, { request, reply, action: 'incident.resolve', whose }, async (sql) => {
+        const incident = await known(sql, whose, request.params.id)
+        await endIncidentByHand(
+          { ...context, ...transactionOn(sql) },
+          incident,
+          'resolved_by_hand',
+          request.identity.name,
+        )
+        return answer(sql, whose, incident)
+      })
+    },
+  )
+}
+
+const known = async (sql: Sql, whose: Whose, id: string): Promise<ReadIncident> =>
+  found(await findIncident(sql, whose, id), 'incident')
+
+async function answer(sql: Sql, whose: Whose, { id, customer_id }: ReadIncident) {
+  return { body: showIncident(await known(sql, whose, id)), object: `incident ${id}`, customer_id }
+}

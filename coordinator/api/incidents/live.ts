@@ -1,0 +1,208 @@
+/**
+ * Tells dashboards of changes as they happen.
+ *
+ *   notification ─► gathered for 100 ms ─► read once per audience, with its rights
+ *                                            └► every stream of that audience
+ *
+ * A stream that might miss something is ended instead: its reader connects again and loads everything.
+ */
+import { FairShare } from '../../../common/fair-share.ts'
+import type { Logger } from '../../../common/log.ts'
+import type { Runtime } from '../../../common/runtime.ts'
+import type { LiveKind } from '../../store/db/announce.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Database } from '../../store/db/database.ts'
+import type { Whose } from '../../store/db/listing.ts'
+import { readAs } from '../read-as.ts'
+
+export type { LiveKind }
+/** One thing that has changed. A result also names its monitor. */
+export type Notice = { kind: LiveKind; customer_id: string | null; id: string; monitor_id?: string }
+
+/** Reads the named resources as the API shows them, as far as the audience may see them. */
+export type LiveReader = (sql: Sql, whose: Whose, notices: Notice[]) => Promise<unknown[]>
+
+export type LiveStream = {
+  send(event: LiveKind, data: string): void
+  end(): void
+}
+
+export type LiveHub = {
+  /** Returns how to leave again; undefined: too many streams are open. */
+  join(whose: Whose, stream: LiveStream): (() => void) | undefined
+  close(): Promise<void>
+}
+
+/** Long enough to gather what one batch of results tells of one monitor. */
+const gatherMs = 100
+/** Results beyond this are left out: charts load them anyway. */
+const pendingResultsMax = 500
+/** Nothing else may be left out: beyond this the streams are ended. */
+const pendingMax = 2_000
+/** For all customers together, and as many again for operators. */
+const streamsMax = 500
+
+const kinds: readonly LiveKind[] = ['result', 'monitor', 'incident', 'page', 'probe']
+
+type Audience = {
+  whose: Whose
+  streams: Set<LiveStream>
+  pending: Map<string, Notice>
+  /** Set while a flush is planned or running. */
+  cancelFlush: (() => void) | undefined
+}
+type LiveContext = { database: Database; runtime: Runtime; logger: Logger }
+
+export async function startLive(
+  context: LiveContext,
+  readers: Record<LiveKind, LiveReader>,
+): Promise<LiveHub> {
+  const audiences = new Audiences(context, readers)
+  let listening = false
+  const unlisten = await context.database.listen(
+    'live',
+    (payload) => {
+      for (const notice of readNotices(payload)) {
+        audiences.gather(notice)
+        // A new result may change its vantage's verdict, which the monitor shows.
+        const { kind, monitor_id, customer_id } = notice
+        if (kind === 'result' && monitor_id !== undefined)
+          audiences.gather({ kind: 'monitor', id: monitor_id, customer_id }, 'if there is room')
+      }
+    },
+    () => {
+      // Notifications sent while the connection was down are lost.
+      if (listening) audiences.endAll()
+      listening = true
+    },
+  )
+  return {
+    join: (whose, stream) => audiences.join(whose, stream),
+    async close() {
+      audiences.close()
+      await unlisten()
+    },
+  }
+}
+
+class Audiences {
+  readonly #context: LiveContext
+  readonly #readers: Record<LiveKind, LiveReader>
+  readonly #audiences = new Map<Whose, Audience>()
+  /** Each place is held as the function that ends its stream. */
+  readonly #places = { operators: new FairShare<() => void>(), customers: new FairShare<() => void>() }
+  #closed = false
+
+  constructor(context: LiveContext, readers: Record<LiveKind, LiveReader>) {
+    this.#context = context
+    this.#readers = readers
+  }
+
+  join(whose: Whose, stream: LiveStream): (() => void) | undefined {
+    if (this.#closed) return undefined
+    const places = this.#places[whose === null ? 'operators' : 'customers']
+    const holder = whose ?? ''
+    if (places.size >= streamsMax) {
+      const evictOther = places.displacedBy(holder)
+      if (evictOther === undefined) return undefined
+      evictOther()
+    }
+    const audience = this.#audiences.get(whose) ?? {
+      whose,
+      streams: new Set(),
+      pending: new Map(),
+      cancelFlush: undefined,
+    }
+    this.#audiences.set(whose, audience)
+    const leave = () => {
+      if (!audience.streams.delete(stream)) return
+      places.delete(holder, evict)
+      if (audience.streams.size > 0) return
+      audience.pending.clear()
+      audience.cancelFlush?.()
+      this.#audiences.delete(whose)
+    }
+    const evict = () => {
+      leave()
+      stream.end()
+    }
+    audience.streams.add(stream)
+    places.add(holder, evict)
+    return leave
+  }
+
+  gather(
+    notice: Notice,
+    when: 'always' | 'if there is room' = notice.kind === 'result' ? 'if there is room' : 'always',
+  ): void {
+    const key = `${notice.kind} ${notice.id}`
+    const full = when === 'always' ? pendingMax : pendingResultsMax
+    for (const audience of this.#audiences.values()) {
+      if (!concerns(audience.whose, notice)) continue
+      if (audience.pending.size < full || audience.pending.has(key)) audience.pending.set(key, notice)
+      else if (when === 'always') end(audience)
+      this.#planFlush(audience)
+    }
+  }
+
+  endAll(): void {
+    for (const audience of [...this.#audiences.values()]) end(audience)
+  }
+
+  close(): void {
+    this.#closed = true
+    for (const audience of this.#audiences.values()) audience.cancelFlush?.()
+    this.endAll()
+  }
+
+  /** One flush at a time for each audience, so that no stream gets an older state after a newer one. */
+  #planFlush(audience: Audience): void {
+    if (this.#closed || audience.pending.size === 0) return
+    audience.cancelFlush ??= this.#context.runtime.setTimer(gatherMs, async () => {
+      await this.#tell(audience)
+      audience.cancelFlush = undefined
+      this.#planFlush(audience)
+    })
+  }
+
+  async #tell(audience: Audience): Promise<void> {
+    const { database, logger } = this.#context
+    const byKind = Map.groupBy(audience.pending.values(), (notice) => notice.kind)
+    audience.pending.clear()
+    try {
+      for (const [kind, notices] of byKind) {
+        const resources = await readAs(database, audience.whose, (sql) =>
+          this.#readers[kind](sql, audience.whose, notices),
+        )
+        for (const data of resources.map((resource) => JSON.stringify(resource)))
+          for (const stream of [...audience.streams]) stream.send(kind, data)
+      }
+    } catch (error) {
+      logger.warn({ err: error }, 'live changes could not be read; the streams are ended')
+      end(audience)
+    }
+  }
+}
+
+function end(audience: Audience): void {
+  audience.pending.clear()
+  for (const stream of [...audience.streams]) stream.end()
+}
+
+/** Probes have no customer, so only operators hear of them. */
+const concerns = (whose: Whose, notice: Notice): boolean => whose === null || notice.customer_id === whose
+
+type Told = Partial<Omit<Notice, 'kind'>> & { kind?: string; results?: { id: string; monitor_id: string }[] }
+
+/** A payload names one thing, or many results of one customer. Kinds unknown here are ignored. */
+function readNotices(payload: string): Notice[] {
+  try {
+    const { kind: told, customer_id = null, id, monitor_id, results = [] } = JSON.parse(payload) as Told
+    if (told === 'results') return results.map((result) => ({ ...result, kind: 'result', customer_id }))
+    const kind = kinds.find((each) => each === told)
+    if (kind === undefined || typeof id !== 'string') return []
+    return [{ kind, customer_id, id, ...(monitor_id === undefined ? {} : { monitor_id }) }]
+  } catch {
+    return []
+  }
+}

@@ -1,0 +1,83 @@
+/**
+ * What a schema expects, in plain words: no message quotes a pattern or names a keyword of JSON Schema. The
+ * messages complete the sentence "FIELD …".
+ */
+import type { TSchema } from 'typebox'
+import type { Typed } from '../schemas.ts'
+
+/** The part of JSON Schema in which requests are described. */
+export type Node = Typed<never> & {
+  type?: string
+  format?: string
+  description?: string
+  anyOf?: Node[]
+  enum?: unknown[]
+  properties?: Record<string, Node>
+  required?: string[]
+  items?: Node
+  minItems?: number
+  maxItems?: number
+  uniqueItems?: boolean
+  minimum?: number
+  maximum?: number
+  default?: unknown
+  examples?: unknown[]
+}
+
+export const nodeOf = (schema: TSchema): Node => schema as Node
+
+/** The schema of a value that may be null, for when it is not. */
+export const withoutNull = (node: Node): Node => node.anyOf?.find(({ type }) => type !== 'null') ?? node
+
+export const missing = (node: Node): string => `is missing: it must be ${expectation(node)}`
+
+/** Whoever writes `serviceLevel` or `service-level` means service_level. */
+export function unheardOf(name: string, known: readonly string[]): string {
+  const bare = (text: string) => text.toLowerCase().replace(/[^a-z0-9]/g, '')
+  const meant = known.find((other) => bare(other) === bare(name))
+  if (meant !== undefined) return `is not known here: did you mean ${meant}?`
+  return `is not known here: ${known.length === 0 ? 'leave it out' : `there can be ${known.join(', ')}`}`
+}
+
+export function wrong(node: Node, value: unknown): string {
+  const { type, fault } = withoutNull(node)
+  const own = type === 'string' && typeof value === 'string' ? fault?.(value as never) : undefined
+  return own ?? `must be ${expectation(node)}${quotesAmiss(type, value)}`
+}
+
+function quotesAmiss(type: string | undefined, value: unknown): string {
+  if (type === 'string' && typeof value === 'number') return ', in quotes'
+  const meant = type === 'integer' ? /^-?\d+$/ : type === 'boolean' ? /^(true|false)$/i : undefined
+  return typeof value === 'string' && meant?.test(value) ? ', without quotes' : ''
+}
+
+/** Completes the sentence "must be …". */
+export function expectation(node: Node): string {
+  const { type, expects, examples, minItems = 0, maxItems } = node
+  if (node.anyOf !== undefined) return `${expectation(withoutNull(node))}, or null`
+  const like = `like ${JSON.stringify(exampleOf(node))}`
+  if (node.enum !== undefined) return expects === undefined ? alternatives(node.enum) : `${expects}, ${like}`
+  if (type === 'boolean') return 'true or false'
+  if (type === 'integer') return `a whole number from ${node.minimum} to ${node.maximum}, ${like}`
+  if (type === 'object') return `an object ${like}`
+  if (type === 'array')
+    return `a list of ${minItems} to ${maxItems}${node.uniqueItems ? ' different' : ''} entries, ${like}`
+  return `${expects}${examples === undefined ? '' : `, like ${examples[0]}`}`
+}
+
+const alternatives = (values: readonly unknown[]): string =>
+  values.length === 1 ? String(values[0]) : `one of ${values.join(', ')}`
+
+/** A valid value: the example, or one made of the required members. */
+export function exampleOf(node: Node): unknown {
+  const { type, examples, properties = {}, required = [] } = node
+  if (examples !== undefined) return examples[0]
+  if (node.default !== undefined) return node.default
+  if (node.anyOf !== undefined) return exampleOf(withoutNull(node))
+  if (node.enum !== undefined) return node.enum[0]
+  if (type === 'boolean') return true
+  if (type === 'array') return [exampleOf(node.items ?? {})]
+  if (type === 'object')
+    return Object.fromEntries(required.map((name) => [name, exampleOf(properties[name] ?? {})]))
+  return node.minimum
+}

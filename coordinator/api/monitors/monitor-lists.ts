@@ -1,0 +1,173 @@
+/** Many monitors at once: searched and listed, or counted by how they stand. */
+import { domainToASCII } from 'node:url'
+import { type Static, Type } from 'typebox'
+import { standings } from '../../core/monitor-standing.ts'
+import { searchWords } from '../../core/search-words.ts'
+import { countMonitors, type MonitorCount } from '../../store/monitors/monitor-counts.ts'
+import type { MonitorFilter } from '../../store/monitors/monitor-search.ts'
+import { listMonitors, listMonitorsWorstFirst, type MonitorRow } from '../../store/monitors/monitors.ts'
+import { type ApiContext, type ApiServer, read, showList, whoseList } from '../context.ts'
+import { limitOf, readWorstCursor, writeWorstCursor } from '../cursor.ts'
+import { field, Int, listOf, OwnedListQuery, OwnerFilter, oneOf, query, Time } from '../schemas.ts'
+import { at, isoOrNull } from '../views.ts'
+import { decisions, Monitor, showMonitor } from './monitor-view.ts'
+
+/** `down,unconfirmed`: any of them. */
+const anyOf = (words: readonly string[], description: string) =>
+  Type.String({
+    pattern: `^(${words.join('|')})(, ?(${words.join('|')}))*$`,
+    description: `${description}, or any of several with commas between them: ${words.join(', ')}`,
+    expects: `one of ${words.join(', ')}, or several with commas between them`,
+    examples: [words.slice(0, 2).join(',')],
+  })
+
+const MonitorsQuery = query({
+  ...OwnedListQuery.properties,
+  search: Type.Optional(
+    Type.String({
+      maxLength: 400,
+      expects:
+        "words, all of which are in the monitor's name, test address, host, id or customer's name, the " +
+        'code of its incident, or its decision',
+      description:
+        'Show monitors with all of these words, like `acme down`, in their name, test address, host, id ' +
+        "or decision, their customer's name, or the code of their incident",
+      examples: ['acme down'],
+    }),
+  ),
+  decision: Type.Optional(anyOf(decisions, 'Show monitors with this decision')),
+  standing: Type.Optional(anyOf(standings, 'Show monitors that stand like this')),
+  order: Type.Optional(
+    field(
+      oneOf('newest', 'worst_first'),
+      '`worst_first`: first those that are not up, the worst on top, then the others by customer. Left ' +
+        'out: newest',
+    ),
+  ),
+})
+type MonitorsQuery = Static<typeof MonitorsQuery>
+
+const Count = Type.Integer({ minimum: 0 })
+const decisionCounts = Object.fromEntries(
+  decisions.map((decision) => [
+    decision,
+    field(Count, `How many are \`${decision}\``, decision === 'up' ? 41 : decision === 'down' ? 1 : 0),
+  ]),
+) as Record<Decision, typeof Count>
+
+const StandingCount = Type.Object({
+  standing: field(oneOf(...standings), 'How they stand', 'down'),
+  monitors: field(Int, 'How many stand like this', 1),
+  since: field(
+    Type.Union([Time, Type.Null()]),
+    'Since when the first of them has stood like this; null: they are up',
+    at('15:54:21.114'),
+  ),
+  flapping: field(Int, 'For how many of them mail comes and goes', 0),
+})
+
+const Counts = Type.Object({
+  monitors: field(Int, 'How many there are', 42),
+  decisions: Type.Object(decisionCounts, { description: 'How many there are by decision' }),
+  standings: Type.Array(StandingCount, {
+    description:
+      'How they stand, worst first. That is their decision, except for `paused` and `maintenance` ' +
+      '(whatever the decision) and `recovering` (mail is back, and only the all-clear is still to come)',
+  }),
+})
+type Decision = (typeof decisions)[number]
+
+export function registerMonitorLists(app: ApiServer, context: ApiContext): void {
+  app.get(
+    '/monitors',
+    {
+      config: { needs: 'read' },
+      schema: {
+        tags: ['monitors'],
+        summary: 'List or search monitors',
+        querystring: MonitorsQuery,
+        response: { 200: listOf(Monitor) },
+      },
+    },
+    async (request) => {
+      const filter = filterOf(request.query)
+      const backing = await context.backing()
+      const show = (row: MonitorRow) => showMonitor(row, backing)
+      if (request.query.order !== 'worst_first')
+        return showList(
+          context,
+          request,
+          (sql, whose, paging) => listMonitors(sql, whose, filter, paging),
+          show,
+        )
+      const whose = whoseList(request, request.query.customer_id)
+      const { cursor } = request.query
+      const paging = {
+        after: cursor === undefined ? undefined : readWorstCursor(cursor),
+        limit: limitOf(request.query),
+      }
+      const { rows, next } = await read(context, whose, (sql) =>
+        listMonitorsWorstFirst(sql, whose, filter, paging),
+      )
+      return { data: rows.map(show), next_cursor: next === null ? null : writeWorstCursor(next) }
+    },
+  )
+
+  app.get(
+    '/monitors/counts',
+    {
+      config: { needs: 'read' },
+      schema: {
+        tags: ['monitors'],
+        summary: 'Count monitors by how they stand',
+        querystring: query({ customer_id: OwnerFilter }),
+        response: { 200: Counts },
+      },
+    },
+    async (request) => {
+      const whose = whoseList(request, request.query.customer_id)
+      return showCounts(await read(context, whose, (sql) => countMonitors(sql, whose)))
+    },
+  )
+}
+
+const filterOf = ({ search = '', decision, standing }: MonitorsQuery): MonitorFilter => ({
+  words: searchWords(search).map((text) => ({ text, ascii: asciiOf(text) })),
+  decisions: decision?.split(/, ?/),
+  standings: standing?.split(/, ?/),
+})
+
+/** Domains are stored as in DNS (xn--…), but people type them in their own script. */
+function asciiOf(word: string): string {
+  const at = word.lastIndexOf('@') + 1
+  const domain = domainToASCII(word.slice(at))
+  return domain === '' ? word : word.slice(0, at) + domain
+}
+
+function showCounts(counts: readonly MonitorCount[]): Static<typeof Counts> {
+  const sum = (of: readonly MonitorCount[], what: 'monitors' | 'flapping' = 'monitors') =>
+    of.reduce((total, count) => total + count[what], 0)
+  const firstOf = (of: readonly MonitorCount[]): number | null =>
+    of.reduce<number | null>(
+      (first, { since_ms }) => (since_ms === null ? first : Math.min(first ?? since_ms, since_ms)),
+      null,
+    )
+  const decided = decisions.map((decision) => [
+    decision,
+    sum(counts.filter((count) => count.decision === decision)),
+  ])
+  return {
+    monitors: sum(counts),
+    decisions: Object.fromEntries(decided) as Record<Decision, number>,
+    standings: standings.flatMap((standing) => {
+      const alike = counts.filter((count) => count.standing === standing)
+      const shown = {
+        standing,
+        monitors: sum(alike),
+        since: isoOrNull(firstOf(alike)),
+        flapping: sum(alike, 'flapping'),
+      }
+      return alike.length === 0 ? [] : [shown]
+    }),
+  }
+}

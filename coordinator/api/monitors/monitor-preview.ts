@@ -1,0 +1,58 @@
+/** What settings would mean, before anybody saves them. */
+import { Type } from 'typebox'
+import { contractS, reachOf } from '../../core/promise/promise.ts'
+import { monitorSettings } from '../../monitor-settings.ts'
+import { stepsOfPolicies } from '../../store/monitors/promises.ts'
+import { levelOf } from '../access/known-customer.ts'
+import { type ApiContext, type ApiServer, customerOf, read } from '../context.ts'
+import {
+  field,
+  Int,
+  LevelName,
+  Mode,
+  NewOwner,
+  Num,
+  orNull,
+  ProblemSchema,
+  partial,
+  query,
+} from '../schemas.ts'
+import { beyondLevel, completeTiming, modesGranted, timingFaults } from './monitor-rules.ts'
+
+const { name: _, target: __, accept_echo: ___, mail_system_id: ____, ...timing } = monitorSettings
+const PreviewQuery = query({ customer_id: NewOwner, ...partial(timing).properties })
+const Preview = Type.Object({
+  detection_bound_s: field(orNull(Num), 'As a monitor would show it; null: there are `errors`', 1660),
+  errors: field(ProblemSchema.properties.errors, 'Why these settings would be refused', []),
+  service_level: LevelName,
+  period_min_s: field(Int, 'The shortest period that it grants', 300),
+  vantages_max: field(Int, 'The most vantages that it grants', 3),
+  modes: Type.Array(Mode, { description: 'The modes that it grants' }),
+})
+
+export function registerMonitorPreview(app: ApiServer, context: ApiContext): void {
+  const schema = {
+    tags: ['monitors'],
+    summary: 'Show what settings would promise',
+    description: 'Nothing is changed. What is left out has its default.',
+    querystring: PreviewQuery,
+    response: { 200: Preview },
+  }
+  app.get('/monitors/preview', { config: { needs: 'read' }, schema }, async (request) => {
+    const customer_id = customerOf(request, request.query.customer_id)
+    return read(context, customer_id, async (sql) => {
+      const level = await levelOf(sql, customer_id)
+      const monitor = completeTiming({ kind: 'roundtrip', ...request.query }, level)
+      const errors = [...timingFaults(monitor), ...beyondLevel(monitor, level)]
+      const [steps = null] = (await stepsOfPolicies(sql, [{ ...monitor, customer_id }])).values()
+      return {
+        detection_bound_s: errors.length > 0 ? null : contractS(monitor, reachOf(steps)),
+        errors,
+        service_level: level.name,
+        period_min_s: level.period_min_s,
+        vantages_max: level.vantages,
+        modes: modesGranted(level),
+      }
+    })
+  })
+}

@@ -1,0 +1,100 @@
+/** The rules for a monitor's settings: defaults, contradictions, and what the contract grants. */
+import type { Mode } from '../../core/judgement/judgement.ts'
+import { completeTarget, usualTimes } from '../../monitor-kinds.ts'
+import { type MonitorSettings, monitorDefaults, planSettings } from '../../monitor-settings.ts'
+import type { ServiceLevel } from '../../store/access/service-levels.ts'
+import type { FieldFault } from '../problem.ts'
+import { targetFaults } from './target-rules.ts'
+
+export type MonitorRequest = Partial<MonitorSettings> & Pick<MonitorSettings, 'name' | 'kind' | 'target'>
+
+const openPeriodDefaultS = 300
+
+/**
+ * How often an open incident may be tested: as often as the contract allows, or by default if that is more
+ * often. More would flood a mail system that is already in trouble.
+ */
+export const openPeriodMinS = (level: Pick<ServiceLevel, 'period_min_s'>): number =>
+  Math.min(level.period_min_s, openPeriodDefaultS)
+
+/** From the lightest load on probes and mail systems to the heaviest. A level grants the lighter ones too. */
+const modes: readonly Mode[] = ['seed', 'fast', 'hedged']
+
+export const modesGranted = (level: Pick<ServiceLevel, 'mode'>): Mode[] =>
+  modes.slice(0, modes.indexOf(level.mode) + 1)
+
+export const completeMonitor = (request: MonitorRequest, level: ServiceLevel): MonitorSettings => ({
+  ...completeTiming(request, level),
+  name: request.name,
+  target: completeTarget(request.kind, request.target),
+})
+
+type Timing = Omit<MonitorSettings, 'name' | 'target'>
+
+export function completeTiming(request: Partial<Timing> & Pick<Timing, 'kind'>, level: ServiceLevel): Timing {
+  const usual = usualTimes(request.kind)
+  const period_s = request.period_s ?? Math.max(usual.period_s, level.period_min_s)
+  const vantages = request.vantages ?? level.vantages
+  return {
+    ...monitorDefaults,
+    ...usual,
+    open_period_s: Math.min(openPeriodDefaultS, period_s),
+    quorum: vantages === 1 ? 1 : Math.min(Math.max(2, level.quorum), vantages),
+    mode: vantages === 1 ? 'seed' : level.mode,
+    ...request,
+    period_s,
+    vantages,
+  }
+}
+
+/** Faults where settings contradict each other. */
+export const contradictions = (monitor: MonitorSettings): FieldFault[] => [
+  ...timingFaults(monitor),
+  ...targetFaults(monitor),
+]
+
+export function timingFaults(monitor: Timing): FieldFault[] {
+  const faults: FieldFault[] = []
+  const fault = (field: string, message: string) => faults.push({ field, message })
+  if (monitor.slow_s >= monitor.timeout_s)
+    fault(
+      'slow_s',
+      `must be less than timeout_s (${monitor.timeout_s}): a mail is slow before it counts as lost`,
+    )
+  if (monitor.open_period_s > monitor.period_s)
+    fault(
+      'open_period_s',
+      `must be at most period_s (${monitor.period_s}): an open incident is never tested more slowly`,
+    )
+  if (monitor.quorum > monitor.vantages)
+    fault('quorum', `must be at most vantages (${monitor.vantages}): more than all cannot agree`)
+  if (monitor.vantages >= 2 && monitor.quorum < 2)
+    fault('quorum', 'must be at least 2 where there are several vantages: one witness alone wakes nobody')
+  if (monitor.vantages === 1 && monitor.mode !== 'seed')
+    fault('mode', 'must be seed where there is one vantage: only its own second test can confirm the first')
+  return faults
+}
+
+/** Faults where settings ask for more than the contract grants. */
+export function beyondLevel(monitor: Timing, level: ServiceLevel): FieldFault[] {
+  const faults: FieldFault[] = []
+  const fault = (field: string, message: string) =>
+    faults.push({ field, message: `${message} by the service level ${level.name}` })
+  if (monitor.period_s < level.period_min_s) fault('period_s', `must be at least ${level.period_min_s}`)
+  if (monitor.open_period_s < openPeriodMinS(level))
+    fault('open_period_s', `must be at least ${openPeriodMinS(level)}`)
+  if (monitor.vantages > level.vantages) fault('vantages', `may be at most ${level.vantages}`)
+  const granted = modesGranted(level)
+  if (!granted.includes(monitor.mode)) fault('mode', `may be ${granted.join(' or ')}`)
+  return faults
+}
+
+/** Whether assignments must be made anew: probes need other orders, or other places in the timetable. */
+export const needsReassignment = (before: MonitorSettings, after: MonitorSettings): boolean =>
+  [...planSettings, 'vantages' as const].some((name) => canonical(before[name]) !== canonical(after[name]))
+
+/** jsonb returns the members of a target, and what is in them, in an order of its own. */
+const canonical = (value: unknown): string =>
+  JSON.stringify(value, (_, inner) =>
+    typeof inner === 'object' && inner !== null ? Object.fromEntries(Object.entries(inner).sort()) : inner,
+  )

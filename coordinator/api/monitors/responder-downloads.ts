@@ -1,0 +1,68 @@
+/** The downloads for mail servers. They need no key: nothing in them is secret or belongs to a customer. */
+import { MailscoutError } from '../../../common/errors.ts'
+import type { ApiContext, ApiServer } from '../context.ts'
+import { field, Text } from '../schemas.ts'
+import {
+  downloadPath,
+  eventSinkName,
+  eventSinkScriptName,
+  programName,
+  readDownload,
+  scriptName,
+  scriptPath,
+  shProgramName,
+  shProgramPath,
+} from './responder-files.ts'
+
+export function registerResponderFiles(app: ApiServer, context: Pick<ApiContext, 'responderPath'>): void {
+  const program = { name: programName, path: context.responderPath, what: 'the responder' }
+  const forSh = { name: shProgramName, path: shProgramPath, what: 'the responder in its form for sh' }
+  const script = { name: scriptName, path: scriptPath, what: 'the script that installs the responder' }
+  const eventSink = [
+    { name: eventSinkName, what: 'the event sink for Exchange 2000 and 2003' },
+    { name: eventSinkScriptName, what: 'the script that installs the event sink' },
+  ].map((file) => ({ ...file, path: downloadPath(file.name) }))
+  for (const { name, path, what } of [program, forSh, script, ...eventSink]) {
+    const schema = (summary: string, description: string, example: string) => ({
+      tags: ['responder'],
+      summary,
+      produces: ['text/plain'],
+      response: { 200: field(Text, description, example) },
+    })
+
+    app.get(
+      `/responder/${name}`,
+      { schema: schema(`Download ${what}`, 'The file', '#!/bin/sh') },
+      async (_request, reply) => {
+        const { content, sha256 } = await built(path)
+        return reply
+          .type('text/plain; charset=utf-8')
+          .headers({ 'cache-control': 'no-cache', 'repr-digest': `sha-256=:${sha256.toString('base64')}:` })
+          .send(content.toString())
+      },
+    )
+
+    app.get(
+      `/responder/${name}.sha256`,
+      { schema: schema(`Get the SHA-256 of ${what}`, 'As `sha256sum -c` reads it', sumLine('0a1b…', name)) },
+      async (_request, reply) => {
+        const { sha256 } = await built(path)
+        return reply
+          .type('text/plain; charset=utf-8')
+          .header('cache-control', 'no-cache')
+          .send(sumLine(sha256.toString('hex'), name))
+      },
+    )
+  }
+}
+
+const sumLine = (sha256: string, name: string): string => `${sha256}  ${name}\n`
+
+async function built(path: string) {
+  const download = await readDownload(path)
+  if (download !== undefined) return download
+  throw new MailscoutError(
+    'NOT_READY',
+    'The responder is not built: run "npm run build" where the coordinator is installed, then ask again',
+  )
+}

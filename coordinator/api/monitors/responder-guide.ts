@@ -1,0 +1,35 @@
+/** What a mail administrator must install, for each mail system. */
+
+import { exchangeGuide, googleGuide, mailboxGuide, microsoft365Guide } from '../guides/agent.ts'
+import type { Guide, GuideInput, ResponderConfig } from '../guides/guide.ts'
+import { sinkGuide } from '../guides/sink.ts'
+import { pipeGuide } from '../guides/unix.ts'
+import { eventSinkGuide, imailGuide } from '../guides/windows.ts'
+
+const guides = {
+  postfix: (input) => pipeGuide('postfix', input),
+  exim: (input) => pipeGuide('exim', input),
+  sendmail: (input) => pipeGuide('sendmail', input),
+  opensmtpd: (input) => pipeGuide('opensmtpd', input),
+  sieve: (input) => pipeGuide('sieve', input),
+  procmail: (input) => pipeGuide('procmail', input),
+  maildrop: (input) => pipeGuide('maildrop', input),
+  exchange: exchangeGuide,
+  microsoft365: microsoft365Guide,
+  google: googleGuide,
+  mailbox: mailboxGuide,
+  imail: imailGuide,
+  'exchange-event-sink': eventSinkGuide,
+  sink: sinkGuide,
+} satisfies Record<string, (input: GuideInput) => Guide>
+
+export type ResponderSystem = keyof typeof guides
+export const responderSystems = Object.keys(guides) as ResponderSystem[]
+
+export type ResponderGuide = { system: ResponderSystem; config: ResponderConfig } & Guide
+
+export const responderGuide = (system: ResponderSystem, input: GuideInput): ResponderGuide => ({
+  system,
+  config: input.config,
+  ...guides[system](input),
+})

@@ -1,0 +1,91 @@
+/** What the target of a monitor must and may have, by its kind. The schema has checked each member. */
+import { isIP } from 'node:net'
+import { bareAddressFault } from '../../../common/typed.ts'
+import { accessOf, type MailboxTarget, type MonitorTarget } from '../../../common/wire/assignment.ts'
+import { foreignPort, membersOf, sendsMail } from '../../monitor-kinds.ts'
+import type { MonitorSettings } from '../../monitor-settings.ts'
+import type { FieldFault } from '../problem.ts'
+import { missing, type Node, nodeOf } from './expectation.ts'
+import { Target } from './target.ts'
+
+const members: Record<string, Node> = nodeOf(Target).properties ?? {}
+
+export function targetFaults({ kind, target }: Pick<MonitorSettings, 'kind' | 'target'>): FieldFault[] {
+  const { required, known } = membersOf(kind)
+  const given = target as Record<string, unknown> &
+    Partial<Pick<MailboxTarget, 'address' | 'host' | 'mailbox'>>
+  const faults = [
+    ...required
+      .filter((name) => given[name] === undefined)
+      .map((name) => ({ field: `target.${name}`, message: missing(members[name] ?? {}) })),
+    ...Object.keys(given)
+      .filter((name) => !known.includes(name))
+      .map((name) => ({
+        field: `target.${name}`,
+        message: `does not belong to a monitor of kind ${kind}: there can be ${known.join(', ')}`,
+      })),
+  ]
+  if (kind === 'smtp' && given.address === undefined && given.host === undefined)
+    faults.push({ field: 'target.host', message: missing(members.host ?? {}) })
+  if (given.mailbox?.protocol === 'pop3' && given.mailbox.folder !== undefined)
+    faults.push({ field: 'target.mailbox.folder', message: 'belongs to IMAP: POP3 knows no folders' })
+  const { port } = target
+  const foreign = sendsMail(kind) || port === undefined ? undefined : foreignPort(kind, port)
+  if (foreign !== undefined)
+    faults.push({
+      field: 'target.port',
+      message: `is the port of ${foreign.toUpperCase()}, and the monitor is of kind ${kind}`,
+    })
+  const tls = tlsFault(kind, target)
+  if (tls !== undefined) faults.push({ field: 'target.tls', message: tls })
+  else if (tellsPassword(target))
+    faults.push({
+      field: 'mailbox' in target ? 'target.mailbox.tls' : 'target.tls',
+      message:
+        'would let the password travel in plain text: take implicit or starttls, or allow it by ' +
+        'verify_tls false',
+    })
+  const address = given.address === undefined ? undefined : addressFault(given.address, given.host)
+  return address === undefined ? faults : [...faults, { field: 'target.address', message: address }]
+}
+
+export const waysOfTls: Record<MonitorSettings['kind'], readonly string[]> = {
+  roundtrip: ['opportunistic', 'required', 'never'],
+  mailbox: ['opportunistic', 'required', 'never'],
+  smtp: ['opportunistic', 'required', 'implicit', 'starttls', 'none'],
+  imap: ['implicit', 'starttls', 'none'],
+  pop3: ['implicit', 'starttls', 'none'],
+}
+
+const tlsFault = (kind: MonitorSettings['kind'], { tls }: MonitorTarget): string | undefined =>
+  tls === undefined || waysOfTls[kind].includes(tls)
+    ? undefined
+    : `must be one of ${waysOfTls[kind].join(', ')} for a monitor of kind ${kind}`
+
+function tellsPassword(target: MonitorTarget): boolean {
+  const { auth, tls, verify_tls } = accessOf(target)
+  return auth !== undefined && verify_tls !== false && (tls === 'none' || tls === 'opportunistic')
+}
+
+/** Lengths by RFC 5321 §4.5.3.1 and RFC 1035 §2.3.4. The schema has already checked the characters. */
+function addressFault(address: string, host: string | undefined): string | undefined {
+  const [local = '', domain = ''] = address.split('@')
+  if (local.length > 64) return 'may have 64 characters before the @, like scout@acme.example'
+  if (local.startsWith('.') || local.endsWith('.') || local.includes('..'))
+    return (
+      'has a dot at an end of the part before the @, or two in a row: it should look like ' +
+      'scout.mail@acme.example'
+    )
+  const literal = /^\[(?:IPv6:)?(.*)\]$/.exec(domain)?.[1]
+  if (literal !== undefined)
+    return isIP(literal) === 0 ? 'has no IP address in its brackets, like scout@[192.0.2.1]' : undefined
+  // Where the server is named, nobody looks the domain up.
+  const bare = host === undefined ? bareAddressFault(address) : undefined
+  if (bare !== undefined) return bare
+  if (!domain.split('.').every((label) => /^(?!-)[A-Za-z0-9-]{1,63}(?<!-)$/.test(label)))
+    return (
+      'has a domain that is not valid: it needs labels of letters, digits and hyphens with dots between ' +
+      'them, like mail.acme.example'
+    )
+  return undefined
+}
