@@ -6,7 +6,7 @@
  *
  * The rules run from the plainest words to the vaguest; the first that knows the reply decides. To teach
  * another reply, add its words to the kind that it belongs to, with a line in
- * test/unit/probe-refusal.test.ts. The wordings come from what providers and mail servers document: Gmail,
+ * test/unit/probe/refusal.test.ts. The wordings come from what providers and mail servers document: Gmail,
  * Microsoft, Yahoo, Apple, GMX, Orange, Comcast, Proofpoint, Mimecast, Postfix, Exim, Sendmail and others.
  */
 import { serverWordsMax } from '../../common/limits.ts'

@@ -6,9 +6,9 @@ import type { Mutant } from './mutant.ts'
 
 const flapping = 'test/scenarios/flapping.test.ts'
 const transcripts = 'test/scenarios/judgement-transcripts.test.ts'
-const guard = 'test/unit/core-fleet-guard.test.ts'
-const verdict = 'test/unit/core-verdict.test.ts'
-const fleet = 'test/flow/judge-fleet.test.ts'
+const guard = 'test/unit/fleet/core-fleet-guard.test.ts'
+const verdict = 'test/unit/incidents/core-verdict.test.ts'
+const fleet = 'test/flow/fleet/judge-fleet.test.ts'
 
 export const noticeMutants: Mutant[] = [
   {
@@ -37,7 +37,7 @@ export const noticeMutants: Mutant[] = [
     replace: 'true',
     why: 'What nobody was told of makes no outage one of a series, and holds no all-clear.',
     caughtBy: {
-      file: 'test/flow/store-contract-pages.test.ts',
+      file: 'test/flow/db/contract-pages.test.ts',
       test: 'the store on PostgreSQL > a page > is a notice to the customer, one for all steps and recipients, unless nobody gets it',
     },
   },
@@ -48,7 +48,7 @@ export const noticeMutants: Mutant[] = [
     replace: 'withheld: false',
     why: 'Past outages wake nobody more often than the hour allows.',
     caughtBy: {
-      file: 'test/flow/judge-past.test.ts',
+      file: 'test/flow/incidents/judge-past.test.ts',
       test: 'what was over before we heard of it, told a result at a time beside a region that was there > and was many outages wakes nobody more than twice an hour; the log has the others',
     },
   },
@@ -59,7 +59,7 @@ export const noticeMutants: Mutant[] = [
     replace: 'true',
     why: 'An outage that is reported in several batches is one outage.',
     caughtBy: {
-      file: 'test/flow/judge-past.test.ts',
+      file: 'test/flow/incidents/judge-past.test.ts',
       test: 'what was over before we heard of it, told a result at a time beside a region that was there > is one outage with one notice where one vantage is the quorum',
     },
   },
@@ -70,7 +70,7 @@ export const noticeMutants: Mutant[] = [
     replace: '.failing >= 1000) wellSinceMs = null',
     why: 'One region that gets through does not end the outage of a quorum.',
     caughtBy: {
-      file: 'test/flow/judge-past.test.ts',
+      file: 'test/flow/incidents/judge-past.test.ts',
       test: 'what was over before we heard of it, told a result at a time beside a region that was there > is one outage with one notice: in mode seed',
     },
   },
@@ -168,7 +168,7 @@ export const noticeMutants: Mutant[] = [
     replace: 'found !== null && start_ms <= end_ms ? found : null',
     why: 'Maintenance keeps an outage from the customer only if it covers all of it.',
     caughtBy: {
-      file: 'test/flow/maintenance.test.ts',
+      file: 'test/flow/monitors/maintenance.test.ts',
       test: 'an outage that is heard of when it is over > and outlasted a weekly window is told of',
     },
   },
@@ -223,7 +223,7 @@ export const fleetMutants: Mutant[] = [
     replace: 'if (unjudged <= fewMax * 1000) return',
     why: 'One fault of ours is one page to the operator, not one a monitor.',
     caughtBy: {
-      file: 'test/unit/core-blind-spell.test.ts',
+      file: 'test/unit/fleet/core-blind-spell.test.ts',
       test: 'monitors that cannot be judged > are told of as one from the fifth on, whose code the page bears',
     },
   },
@@ -256,7 +256,7 @@ export const fleetMutants: Mutant[] = [
     replace: '',
     why: 'Mail that came back elsewhere before an outage began speaks against no probe that sees it first.',
     caughtBy: {
-      file: 'test/unit/core-contradiction.test.ts',
+      file: 'test/unit/incidents/core-contradiction.test.ts',
       test: 'mail that fails for one probe > and returned from elsewhere before is not: the outage may have begun since',
     },
   },

@@ -4,8 +4,8 @@
  */
 import type { Mutant } from './mutant.ts'
 
-const pages = 'test/flow/judge-pages.test.ts'
-const lateReturns = 'test/flow/judge-late-returns.test.ts'
+const pages = 'test/flow/alerts/judge-pages.test.ts'
+const lateReturns = 'test/flow/incidents/judge-late-returns.test.ts'
 const seeds = {
   file: 'test/sim/flows.test.ts',
   test: '48 fixed seeds through the whole flows > batch 4: outages reach a phone in time and once, whatever dies or falters meanwhile',

@@ -4,7 +4,7 @@
  */
 import type { Mutant } from './mutant.ts'
 
-const bound = 'test/unit/core-detection-bound.test.ts'
+const bound = 'test/unit/monitors/core-detection-bound.test.ts'
 const transcripts = 'test/scenarios/judgement-transcripts.test.ts'
 const evidence = 'test/scenarios/judgement-evidence.test.ts'
 const aheadUnknown =
@@ -258,7 +258,7 @@ export const suspicionMutants: Mutant[] = [
     replace: '(',
     why: 'Vantages that fail do not ask each other, and the customer, again and again.',
     caughtBy: {
-      file: 'test/unit/core-settling.test.ts',
+      file: 'test/unit/incidents/core-settling.test.ts',
       test: 'a test that was asked for > asks nothing in turn where its vantage failed before: two that fail beside one that passes would ask for ever',
     },
   },
@@ -299,7 +299,7 @@ export const suspicionMutants: Mutant[] = [
     replace: 'suspicionBy(newsOf, state',
     why: 'Nobody can be asked in the past, so every lost mail counts, even of a test that was asked for.',
     caughtBy: {
-      file: 'test/unit/core-settling.test.ts',
+      file: 'test/unit/incidents/core-settling.test.ts',
       test: 'a test that was asked for > counts in an outage that is over, although its vantage failed before',
     },
   },
@@ -414,7 +414,7 @@ export const incidentMutants: Mutant[] = [
     replace: 'settleUpTo(Math.max(nowMs, lastPass(votes)), state, evidence)',
     why: 'The all-clear settles no failure that was sent after the passes on which it rests.',
     caughtBy: {
-      file: 'test/unit/core-settling.test.ts',
+      file: 'test/unit/incidents/core-settling.test.ts',
       test: 'the all-clear settles no failure that was sent after the passes',
     },
   },
@@ -425,7 +425,7 @@ export const incidentMutants: Mutant[] = [
     replace: 'tests[0]?.started_ms ?? passMs',
     why: 'The first return settles no failure that was sent after it.',
     caughtBy: {
-      file: 'test/unit/core-settling.test.ts',
+      file: 'test/unit/incidents/core-settling.test.ts',
       test: 'the first return settles no failure that was sent after it',
     },
   },

@@ -23,7 +23,7 @@ export const legsMutants: Mutant[] = [
     replace: ' + setMs',
     why: "The probe's own clock drifts while a mail is held.",
     caughtBy: {
-      file: 'test/unit/core-legs.test.ts',
+      file: 'test/unit/history/core-legs.test.ts',
       test: 'a test as evidence > is as wrong as the own clock drifts while a mail is held for two hours',
     },
   },

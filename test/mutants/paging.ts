@@ -1,8 +1,8 @@
 /** Mutations of the flows: what is committed when, who is told, once, and what stops it. */
 import type { Mutant } from './mutant.ts'
 
-const pages = 'test/flow/judge-pages.test.ts'
-const votes = 'test/flow/judge-votes.test.ts'
+const pages = 'test/flow/alerts/judge-pages.test.ts'
+const votes = 'test/flow/incidents/judge-votes.test.ts'
 
 export const commitMutants: Mutant[] = [
   {
@@ -31,7 +31,7 @@ export const commitMutants: Mutant[] = [
     replace: 'order by judge_at limit 1',
     why: 'Whoever judges a monitor holds it.',
     caughtBy: {
-      file: 'test/flow/store-contract.test.ts',
+      file: 'test/flow/db/contract.test.ts',
       test: 'the store on PostgreSQL > judging > a marked monitor is claimed once: who comes meanwhile finds nothing due',
     },
   },
@@ -42,7 +42,7 @@ export const commitMutants: Mutant[] = [
     replace: '',
     why: 'A page is unique by incident, kind, step, round and recipient.',
     caughtBy: {
-      file: 'test/flow/store-outbox.test.ts',
+      file: 'test/flow/alerts/store-outbox.test.ts',
       test: 'a page is written once, however often its step is taken',
     },
   },
@@ -116,7 +116,7 @@ export const pagingMutants: Mutant[] = [
     replace: '',
     why: 'What tells of an open incident is tried until somebody acknowledges.',
     caughtBy: {
-      file: 'test/flow/judge-pages.test.ts',
+      file: 'test/flow/alerts/judge-pages.test.ts',
       test: 'sending > a gateway that never answers is asked further and further apart, and once an hour for as long as nobody acknowledges',
     },
   },
@@ -139,7 +139,7 @@ export const pagingMutants: Mutant[] = [
     replace: 'page.attempts >= doubtsMax : page.attempts',
     why: 'Attempts in which no gateway was there do not count as doubts.',
     caughtBy: {
-      file: 'test/flow/judge-pages.test.ts',
+      file: 'test/flow/alerts/judge-pages.test.ts',
       test: 'sending > an all-clear that found no gateway for long is not given up at the first doubt',
     },
   },
@@ -172,7 +172,7 @@ export const pagingMutants: Mutant[] = [
     replace: 'if (untilMs === null || nowMs > 0) return null',
     why: 'In maintenance nobody is paged.',
     caughtBy: {
-      file: 'test/flow/maintenance.test.ts',
+      file: 'test/flow/monitors/maintenance.test.ts',
       test: 'an incident that opens in maintenance > pages nobody before the window ends, and starts its escalation then',
     },
   },
@@ -183,7 +183,7 @@ export const pagingMutants: Mutant[] = [
     replace: '?? null',
     why: 'Maintenance that is over just in time wakes nobody.',
     caughtBy: {
-      file: 'test/flow/maintenance.test.ts',
+      file: 'test/flow/monitors/maintenance.test.ts',
       test: 'an incident that opens in maintenance > and ends as the window does: the look after it finds so, and nobody hears of it',
     },
   },

@@ -1,7 +1,7 @@
 /** Mutations of what is answered from the phone. */
 import type { Mutant } from './mutant.ts'
 
-const phones = 'test/flow/phone-page.test.ts'
+const phones = 'test/flow/alerts/phone-page.test.ts'
 
 export const phoneMutants: Mutant[] = [
   {

@@ -14,7 +14,7 @@ export const probeMutants: Mutant[] = [
     replace: 'return event.back.at.monotonicMs > 0',
     why: 'A mail that returns after the deadline annotates and is no pass.',
     caughtBy: {
-      file: 'test/unit/probe-round-trip.test.ts',
+      file: 'test/unit/probe/round-trip.test.ts',
       test: 'one round trip > counts a mail that arrived in time although this process read it too late',
     },
   },
@@ -24,7 +24,7 @@ export const probeMutants: Mutant[] = [
     find: "return test.cause === 'slot' && isFailure(outcome) ? firstFailure(test, plan) : undefined",
     replace: "return test.cause === 'open' && isFailure(outcome) ? firstFailure(test, plan) : undefined",
     why: 'The probe itself tests again 30 s after a lost mail.',
-    caughtBy: { file: 'test/unit/probe-retest.test.ts', test: 'the re-test > comes 30 s after a lost test' },
+    caughtBy: { file: 'test/unit/probe/retest.test.ts', test: 'the re-test > comes 30 s after a lost test' },
   },
   {
     name: 'restart-loses-the-return',
@@ -33,7 +33,7 @@ export const probeMutants: Mutant[] = [
     replace: "state.phase === 'out' && state.attempts < 0",
     why: 'A mail that may have come back while the probe was started again was not lost.',
     caughtBy: {
-      file: 'test/unit/probe-round-trip.test.ts',
+      file: 'test/unit/probe/round-trip.test.ts',
       test: 'one round trip > has not run where the mail might have come back during a restart',
     },
   },
@@ -44,7 +44,7 @@ export const probeMutants: Mutant[] = [
     replace: "if (state.phase === 'out' && !wasTakenTooLate({ ...state, sent: null })) {",
     why: 'A mail that a server put off by policy until the end of its time, and took at last, was not lost.',
     caughtBy: {
-      file: 'test/unit/probe-round-trip.test.ts',
+      file: 'test/unit/probe/round-trip.test.ts',
       test: 'one round trip > a test that was blocked is blocked where it is taken after 570 s and not back',
     },
   },
@@ -55,7 +55,7 @@ export const probeMutants: Mutant[] = [
     replace: 'startedAt.wallMs >= firstStartedAt.wallMs',
     why: 'A pass ends the faster rhythm, also where somebody has set the wall clock.',
     caughtBy: {
-      file: 'test/unit/probe-retest.test.ts',
+      file: 'test/unit/probe/retest.test.ts',
       test: 'the faster rhythm after a lost re-test > ends by a pass also where the wall clock was set back by hours since the first failure',
     },
   },
@@ -66,7 +66,7 @@ export const probeMutants: Mutant[] = [
     replace: 'due.wallMs - now.wallMs + 0 * waitMs',
     why: 'A machine that has booted hours behind puts no re-test off for hours.',
     caughtBy: {
-      file: 'test/unit/probe-retest.test.ts',
+      file: 'test/unit/probe/retest.test.ts',
       test: 'a sequence over a restart > puts the re-test off for no longer than before, where the machine has booted hours behind',
     },
   },

@@ -1,7 +1,7 @@
 /** Mutations of what keeps tests of routes from voting, and of when they are made and told of. */
 import type { Mutant } from './mutant.ts'
 
-const flow = 'test/flow/judge-routes.test.ts'
+const flow = 'test/flow/monitors/judge-routes.test.ts'
 
 export const routeMutants: Mutant[] = [
   {
@@ -51,7 +51,7 @@ export const routeMutants: Mutant[] = [
       }`,
     why: 'A probe tells of mail over one route apart from the results that vote.',
     caughtBy: {
-      file: 'test/flow/probe-routes.test.ts',
+      file: 'test/flow/probe/routes.test.ts',
       test: 'a survey of two mail servers > tells of a lost mail once: nothing overdue, no re-test, no control trip, and nothing when it comes late',
     },
   },
@@ -62,7 +62,7 @@ export const routeMutants: Mutant[] = [
     replace: 'return order.plan.target',
     why: 'A mail over one route goes to no other mail server.',
     caughtBy: {
-      file: 'test/flow/probe-routes.test.ts',
+      file: 'test/flow/probe/routes.test.ts',
       test: 'a survey of two mail servers > falls back to no other server: one that is gone is unreachable',
     },
   },
@@ -81,7 +81,7 @@ export const routeMutants: Mutant[] = [
     replace: 'const surveysToFail = 1',
     why: 'A route fails with its second survey in a row, and not while a mail server is being restarted.',
     caughtBy: {
-      file: 'test/unit/core-routes.test.ts',
+      file: 'test/unit/monitors/core-routes.test.ts',
       test: 'a route > of which one mail was lost works still',
     },
   },

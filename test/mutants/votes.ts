@@ -1,11 +1,11 @@
 /** Mutations of the core: how results become votes, and votes a decision. */
 import type { Mutant } from './mutant.ts'
 
-const quorum = 'test/unit/core-quorum.test.ts'
-const verdict = 'test/unit/core-verdict.test.ts'
-const health = 'test/unit/core-probe-health.test.ts'
+const quorum = 'test/unit/incidents/core-quorum.test.ts'
+const verdict = 'test/unit/incidents/core-verdict.test.ts'
+const health = 'test/unit/fleet/core-probe-health.test.ts'
 const evidence = 'test/scenarios/judgement-evidence.test.ts'
-const votes = 'test/unit/core-unconfirmed.test.ts'
+const votes = 'test/unit/incidents/core-unconfirmed.test.ts'
 const transcripts = 'test/scenarios/judgement-transcripts.test.ts'
 
 export const quorumMutants: Mutant[] = [
@@ -79,7 +79,7 @@ export const verdictMutants: Mutant[] = [
     replace: 'and least(o.at + 0 * ',
     why: 'How old the word of an overdue mail is, is told by a clock that is put right.',
     caughtBy: {
-      file: 'test/flow/store-contract-evidence.test.ts',
+      file: 'test/flow/db/contract-evidence.test.ts',
       test: 'the evidence on PostgreSQL > a mail that is overdue > was sent when it was told, its clock put right',
     },
   },
@@ -101,7 +101,7 @@ export const verdictMutants: Mutant[] = [
     replace: 'r.started_at >= ',
     why: 'Where a clock was ahead and has been set right, the tests since are read.',
     caughtBy: {
-      file: 'test/flow/judge-clocks.test.ts',
+      file: 'test/flow/incidents/judge-clocks.test.ts',
       test: 'where a clock was ahead and has been set right, the newest tests are seen among the old ones',
     },
   },

@@ -1,0 +1,139 @@
+/** SMS Server Tools: a real folder, and an smsd that takes a step whenever the gateway waits. */
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { mkdtemp } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, describe, expect, test } from 'vitest'
+import { systemRuntime } from '../../../common/runtime.ts'
+import { createGateways, parseGateways } from '../../../coordinator/gateways/config.ts'
+import type { Acceptance } from '../../../coordinator/gateways/gateway.ts'
+import { FakeRuntime } from '../../support/fake-runtime.ts'
+
+let spool: string
+beforeEach(async () => {
+  spool = await mkdtemp(join(tmpdir(), 'mailscout-smsd-'))
+  for (const folder of ['outgoing', 'checked', 'failed']) mkdirSync(join(spool, folder))
+})
+afterEach(() => rmSync(spool, { recursive: true, force: true }))
+
+const filesIn = (folder: string) => readdirSync(join(spool, folder))
+const move = (name: string, folder: string) =>
+  renameSync(join(spool, 'outgoing', name), join(spool, folder, name))
+/** smsd has its own rule for which files it ignores. */
+const isForSmsd = (name: string) =>
+  !name.endsWith('.LOCK') && !name.startsWith('LOCKED') && !name.startsWith('.')
+
+/** `smsd` gets each name that it may take, and for how many ms the gateway has waited. */
+function send(
+  smsd: (name: string, waitedMs: number) => void,
+  text = 'DOWN',
+  folder = join(spool, 'outgoing'),
+): Promise<Acceptance> {
+  const clock = new FakeRuntime({ wallMs: Date.now() })
+  const startMs = clock.monotonicMs()
+  const runtime = {
+    ...clock,
+    randomBytes: systemRuntime.randomBytes,
+    setTimer(delayMs: number, callback: () => void) {
+      const cancel = clock.setTimer(delayMs, callback)
+      setImmediate(() => {
+        for (const name of filesIn('outgoing').filter(isForSmsd)) smsd(name, clock.monotonicMs() - startMs)
+        clock.advance(delayMs)
+      })
+      return cancel
+    },
+  }
+  const [gateway] = createGateways(parseGateways(JSON.stringify([{ kind: 'smstools', folder }])), {
+    runtime,
+    write: () => {},
+  })
+  if (gateway === undefined) throw new Error('no gateway was made')
+  return gateway.send({ to: '+61400000000', text, reference: '0192f28f-5dc0-7d58' })
+}
+
+describe('a message for smsd', () => {
+  const alphabets: [string, string, BufferEncoding][] = [
+    ['DOWN Grün & Söhne: "no answer" {1}', 'ISO', 'latin1'],
+    ['Почта не работает. Код K7QX', 'UCS', 'utf16le'],
+    ['ΔΕΛΤΑ €5 ¤', 'UCS', 'utf16le'],
+    ['邮件中断 📵', 'UCS', 'utf16le'],
+  ]
+  test.each(alphabets)(
+    '%s is a file in the alphabet %s, whole when smsd sees it',
+    async (text, alphabet, encoding) => {
+      let file = Buffer.alloc(0)
+      await send((name) => {
+        file = readFileSync(join(spool, 'outgoing', name))
+        move(name, 'checked')
+      }, text)
+      const header = `To: 61400000000\nAlphabet: ${alphabet}\n\n`
+      expect(file.subarray(0, header.length).toString('latin1')).toBe(header)
+      const body = file.subarray(header.length)
+      expect((alphabet === 'UCS' ? Buffer.from(body).swap16() : body).toString(encoding)).toBe(text)
+    },
+  )
+
+  test('is accepted when smsd has taken it, and has another name each time', async () => {
+    const names = new Set<string>()
+    for (const waitMs of [0, 9_000]) {
+      const { providerId, said } = await send((name, waitedMs) => waitedMs >= waitMs && move(name, 'checked'))
+      expect(said).toBe('smsd has taken the message')
+      names.add(String(providerId))
+    }
+    expect(filesIn('checked').sort()).toEqual([...names].sort())
+    expect(names.size).toBe(2)
+  })
+
+  test('is had back where smsd does not run: no phone rings for it later', async () => {
+    await expect(send(() => {})).rejects.toMatchObject({
+      code: 'GATEWAY_UNAVAILABLE',
+      message: expect.stringMatching(/has not taken .* within 10 s: does it run\?/),
+    })
+    expect(filesIn('outgoing')).toEqual([])
+  })
+
+  test('is refused with the reason of smsd', async () => {
+    const refused = send((name) => {
+      const file = join(spool, 'outgoing', name)
+      writeFileSync(
+        file,
+        `Fail_reason: Destination is blacklisted\n${readFileSync(file, 'latin1')}`,
+        'latin1',
+      )
+      move(name, 'failed')
+    })
+    await expect(refused).rejects.toMatchObject({
+      code: 'GATEWAY_REFUSED',
+      message: expect.stringContaining('Destination is blacklisted'),
+    })
+  })
+
+  test('is only queued behind one that has waited for a modem for long: nobody knows when it goes out', async () => {
+    const waiting = join(spool, 'checked', 'earlier')
+    for (const [waitedS, outcome] of [
+      [200, { said: 'smsd has taken the message' }],
+      [
+        400,
+        {
+          code: 'GATEWAY_QUEUED',
+          message: expect.stringContaining('has not sent earlier for 6 min: does its modem work?'),
+        },
+      ],
+    ] as const) {
+      const sinceS = Date.now() / 1000 - waitedS
+      writeFileSync(waiting, 'To: 1\n\nx')
+      utimesSync(waiting, sinceS, sinceS)
+      expect(await send((name) => move(name, 'checked')).catch((error: unknown) => error)).toMatchObject(
+        outcome,
+      )
+    }
+    expect(filesIn('outgoing')).toEqual([])
+  })
+
+  test('needs a folder that is there', async () => {
+    await expect(send(() => {}, 'DOWN', join(spool, 'nowhere'))).rejects.toMatchObject({
+      code: 'GATEWAY_UNAVAILABLE',
+      message: expect.stringContaining('ENOENT'),
+    })
+  })
+})

@@ -1,0 +1,343 @@
+/** The link in an SMS: whoever is woken answers from the phone, without a key. */
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { MailscoutError } from '../../../common/errors.ts'
+import { escalateNext } from '../../../coordinator/flow/alerts/escalate.ts'
+import { endIncidentByHand } from '../../../coordinator/flow/incidents/incident.ts'
+import { startTestApi, type TestApi } from '../../support/api.ts'
+import {
+  alicesPhone,
+  bobsPhone,
+  linkIn,
+  publicUrl,
+  putBobOnCall,
+  sendDue,
+} from '../../support/phone-links.ts'
+import { WatchedMonitor } from '../../support/watched-monitor.ts'
+
+let api: TestApi
+beforeAll(async () => {
+  api = await startTestApi({ publicUrl })
+})
+afterAll(() => api?.stop())
+
+let callers = 0
+const open = async (url: string, method: 'GET' | 'HEAD' = 'GET') =>
+  api.app.inject({ method, url, headers: { 'x-forwarded-for': `192.0.2.1, 198.51.100.${++callers % 250}` } })
+const press = async (url: string, form: string, headers: Record<string, string> = {}) => {
+  const type = {
+    'content-type': 'application/x-www-form-urlencoded',
+    'x-forwarded-for': `198.51.100.${++callers % 250}`,
+  }
+  return api.app.inject({ method: 'POST', url, headers: { ...type, ...headers }, payload: form })
+}
+/** The text of the page. */
+const read = async (url: string): Promise<string> =>
+  (await open(url)).body
+    .replaceAll(/<(style|title)>[\s\S]*?<\/\1>|<[^>]*>/g, ' ')
+    .replaceAll('&#39;', "'")
+    .replaceAll(/\s+/g, ' ')
+/** Presses the second button, for the person that the page names. */
+const callNext = async (url: string) => {
+  const [, step, round] =
+    /name="step" value="(\d+)">\s<input type="hidden" name="round" value="(\d+)"/.exec(
+      (await open(url)).body,
+    ) ?? []
+  return () => press(url, `answer=next&step=${step}&round=${round}`)
+}
+
+/** Alice has been paged, and Bob would be in five minutes. */
+const woken = async () => {
+  await api.admin`update pages set state = 'cancelled' where state in ('pending', 'sending')`
+  await api.admin`update incidents set next_step_at = null where next_step_at is not null`
+  const monitor = await WatchedMonitor.create(api)
+  monitor.context.publicUrl = publicUrl
+  const bobsId = await putBobOnCall(monitor)
+  const id = await monitor.goDown()
+  const [sms] = await sendDue(monitor)
+  const incident = { customer_id: monitor.customerId, id, monitor_id: monitor.id }
+  const shown = async () => (await api.operator('GET', `/v1/incidents/${id}`)).body
+  return { monitor, incident, bobsId, sms, link: linkIn(sms), shown }
+}
+const callBob = async (monitor: WatchedMonitor) => {
+  await monitor.passTime(300)
+  await escalateNext(monitor.context)
+  return linkIn((await sendDue(monitor))[0])
+}
+
+describe('the link', () => {
+  test('stands in the SMS and nowhere else', async () => {
+    const { monitor, incident, sms, link } = await woken()
+    expect(sms?.text).toMatch(
+      /^DOWN Mail of Example since .* Code \w{4} https:\/\/scout\.example\/a\/[\w-]{12,13}$/,
+    )
+    expect(link).not.toBe('')
+    const token = link.slice('/a/'.length)
+    const stored = await monitor.admin<{ rows: string }[]>`
+      select json_agg(p)::text || (select json_agg(e)::text
+      from incident_events e) || (select json_agg(l)::text from phone_links l) as rows
+      from pages p`
+    expect(stored[0]?.rows).not.toContain(token)
+    for (const path of [`incidents/${incident.id}/events`, `pages?incident_id=${incident.id}`])
+      expect(JSON.stringify((await api.operator('GET', `/v1/${path}`)).body)).not.toContain(token)
+  })
+
+  test('is not kept where a gateway quotes the message as it says no', async () => {
+    const { monitor } = await woken()
+    await monitor.passTime(300)
+    await escalateNext(monitor.context)
+    const quoting = async ({ text }: { text: string }) => {
+      throw new MailscoutError('GATEWAY_REFUSED', `no credit for ${text} (${encodeURIComponent(text)})`)
+    }
+    const [sms] = await sendDue(monitor, quoting)
+    const page = (await monitor.pages()).at(-1)
+    expect(page?.last_error).toContain('no credit for DOWN')
+    expect(page?.last_error).not.toContain(linkIn(sms).slice('/a/'.length))
+  })
+
+  test('is given again with each attempt, and all of them work', async () => {
+    const { monitor, link } = await woken()
+    await monitor.admin`update pages set state = 'pending', doubts = 1
+      where customer_id = ${monitor.customerId}`
+    const [repeat] = await sendDue(monitor)
+    expect(repeat?.text).toMatch(/^\(repeat\) DOWN /)
+    expect(linkIn(repeat)).not.toBe(link)
+    for (const path of [link, linkIn(repeat)]) expect((await open(path)).statusCode).toBe(200)
+  })
+
+  test.each(['/a/AAAAAAAAAAAA', '/a/x', `/a/${'x'.repeat(60)}`, '/a/%00', '/a/'])(
+    'that is none tells nothing: %s',
+    async (url) => {
+      const answer = await open(url)
+      expect(answer.statusCode).toBe(404)
+      expect(answer.headers['content-type']).toContain('text/html')
+      expect(answer.body).toContain('This link is not valid')
+      expect((await press(url, 'answer=have')).statusCode).toBeGreaterThanOrEqual(404)
+    },
+  )
+
+  test('ends with the contact, and with the phone', async () => {
+    const { monitor, link } = await woken()
+    await monitor.sql`update contact_methods set address = '+61400000009' where id = ${monitor.methodId}`
+    expect((await open(link)).statusCode).toBe(404)
+    await monitor.sql`update contact_methods set address = ${alicesPhone} where id = ${monitor.methodId}`
+    expect((await open(link)).statusCode).toBe(200)
+    await monitor.sql`delete from contacts where id = ${monitor.contactId}`
+    expect((await press(link, 'answer=have')).statusCode).toBe(404)
+  })
+
+  test('is asked so often by one caller, and others are let through', async () => {
+    const headers = { 'x-forwarded-for': '203.0.113.7' }
+    const ask = async () =>
+      (await api.app.inject({ method: 'GET', url: '/a/AAAAAAAAAAAA', headers })).statusCode
+    const answers = await Promise.all(Array.from({ length: 40 }, ask))
+    expect(answers.filter((status) => status === 404)).toHaveLength(30)
+    const refused = await api.app.inject({ method: 'GET', url: '/a/AAAAAAAAAAAA', headers })
+    expect(refused.statusCode).toBe(429)
+    expect(Number(refused.headers['retry-after'])).toBeGreaterThan(0)
+    expect(refused.body).toContain('Wait a minute')
+    expect((await open('/a/AAAAAAAAAAAA')).statusCode).toBe(404)
+  })
+})
+
+describe('the page', () => {
+  test('says what is wrong, since when, the code, who was called and who is next, and opening it changes nothing', async () => {
+    const { monitor, link, shown } = await woken()
+    const before = [await monitor.incidents(), await monitor.events()]
+    const { code } = await shown()
+    for (const method of ['GET', 'HEAD'] as const) expect((await open(link, method)).statusCode).toBe(200)
+    const time = String.raw`\d\d:\d\d UTC`
+    expect(await read(link)).toMatch(
+      new RegExp(
+        `^ DOWN Mail of Example Since ${time}, for 20 min\\. Mail accepted, not back in 10 min\\. ` +
+          `I have it Then nobody else is called\\. Call the next person Bob, at once\\. Otherwise at ${time}\\. ` +
+          `Code ${code} Called so far Alice, ${time} Fails from ap, eu, us $`,
+      ),
+    )
+    expect([await monitor.incidents(), await monitor.events()]).toEqual(before)
+  })
+
+  test('is kept by nobody, found by nobody, framed by nobody, and needs no script', async () => {
+    const { link } = await woken()
+    const { headers, body } = await open(link)
+    expect(headers).toMatchObject({
+      'cache-control': 'no-store',
+      'referrer-policy': 'no-referrer',
+      'x-robots-tag': 'noindex, nofollow',
+      'x-frame-options': 'DENY',
+      'content-security-policy': expect.stringMatching(
+        /^default-src 'none'; style-src 'sha256-[^']+'; .*form-action 'self'/,
+      ),
+    })
+    expect(body).not.toContain('<script')
+  })
+
+  test('shows a name as text, whatever is in it', async () => {
+    const { monitor, link } = await woken()
+    await monitor.sql`update monitors set name = ${'<img src=x onerror="a()"> & \'Co\''}
+      where id = ${monitor.id}`
+    expect((await open(link)).body).toContain(
+      '&lt;img src=x onerror=&quot;a()&quot;&gt; &amp; &#39;Co&#39;</h1>',
+    )
+  })
+})
+
+describe('"I have it"', () => {
+  test('acknowledges in the name of the contact: nobody else is called, and whoever looks sees who has it', async () => {
+    const { monitor, incident, link, shown } = await woken()
+    const answer = await press(link, 'answer=have')
+    expect([
+      answer.statusCode,
+      new URL(String(answer.headers.location), `${publicUrl}${link}`).pathname,
+    ]).toEqual([303, link])
+    expect(await read(link)).toMatch(
+      /You took it at \d\d:\d\d UTC\. Nobody else is called\. An SMS tells you when it is over\./,
+    )
+    expect(await shown()).toMatchObject({ acknowledged_by: 'Alice' })
+    const { data } = (await api.operator('GET', `/v1/incidents/${incident.id}/events`)).body
+    expect(data.at(-1)).toMatchObject({ type: 'acknowledged', detail: { by: 'Alice' } })
+    await monitor.passTime(86_400)
+    expect(await escalateNext(monitor.context)).toBe(false)
+    expect(await sendDue(monitor)).toEqual([])
+    const [audited] =
+      await api.admin`select actor, action from audit_log where object = ${`incident ${incident.id}`}`
+    expect(audited).toEqual({ actor: 'contact Alice by SMS', action: 'incident.acknowledge' })
+  })
+
+  test('pressed again, or after somebody else, changes nothing and says who has it', async () => {
+    const { monitor, link, shown } = await woken()
+    const bobsLink = await callBob(monitor)
+    await press(bobsLink, 'answer=have')
+    const before = [await shown(), await monitor.events()]
+    for (const path of [bobsLink, link]) expect((await press(path, 'answer=have')).statusCode).toBe(303)
+    expect([await shown(), await monitor.events()]).toEqual(before)
+    expect(await read(link)).toContain('Bob took it at')
+    expect(await read(bobsLink)).toContain('You took it at')
+  })
+
+  test('after an acknowledgement by key says that somebody has it', async () => {
+    const { incident, link } = await woken()
+    await api.operator('POST', `/v1/incidents/${incident.id}/acknowledge`, {})
+    expect(await read(link)).toMatch(/Somebody took it at .* It was acknowledged on the dashboard\./)
+  })
+
+  test.each([
+    ['from another site', 'answer=have', { 'sec-fetch-site': 'cross-site' }],
+    ['without an answer', 'answer=', {}],
+    ['for a step that is none', 'answer=next&step=-1&round=x', {}],
+  ])('%s is no answer', async (_, form, headers) => {
+    const { link, shown } = await woken()
+    const answer = await press(link, form, headers)
+    expect([answer.statusCode, answer.body]).toEqual([400, expect.stringContaining('Nothing was done')])
+    expect(await shown()).toMatchObject({ acknowledged_at: null })
+  })
+})
+
+test('what goes wrong is told to people, not to programs', async () => {
+  const { link } = await woken()
+  const answer = await press(link, `answer=have&${'x'.repeat(2000)}`)
+  expect([answer.statusCode, answer.headers['content-type']]).toEqual([413, 'text/html; charset=utf-8'])
+  expect(answer.body).toContain('That did not work')
+})
+
+describe('"Call the next person"', () => {
+  test('calls whom it names at once, and one however often it is pressed', async () => {
+    const { monitor, link } = await woken()
+    await monitor.sql`update escalation_policies set repeat = 1 where id = ${monitor.policyId}`
+    const pressNext = await callNext(link)
+    await Promise.all([pressNext(), pressNext()])
+    expect(await read(link)).toContain('Bob is being called now.')
+    expect(await escalateNext(monitor.context)).toBe(true)
+    expect((await sendDue(monitor)).map(({ to }) => to)).toEqual([bobsPhone])
+    await pressNext()
+    expect(await escalateNext(monitor.context)).toBe(false)
+    expect((await monitor.events()).filter((type) => type === 'next_called')).toHaveLength(1)
+    expect(await read(link)).toMatch(/Called so far Alice, \d\d:\d\d UTC Bob, \d\d:\d\d UTC/)
+    const [event] = await api.admin`
+      select detail from incident_events where type = 'next_called' and customer_id = ${monitor.customerId}`
+    expect(event?.detail).toEqual({ by: 'Alice', to: ['Bob'] })
+  })
+
+  test('passes over whoever presses it, and is not there where nobody else is left', async () => {
+    const { monitor, bobsId } = await woken()
+    await monitor.sql`update escalation_policies set repeat = 1 where id = ${monitor.policyId}`
+    const bobsLink = await callBob(monitor)
+    expect(await read(bobsLink)).toMatch(/Call the next person Alice, at once/)
+    const onlyBob = [{ after_s: 0, contact_ids: [bobsId] }]
+    await monitor.sql`update escalation_policies set steps = ${monitor.sql.json(onlyBob)}
+      where id = ${monitor.policyId}`
+    expect(await read(bobsLink)).toContain('Nobody else is left to call.')
+  })
+
+  test('is not offered while maintenance holds all calls, nor while mail is back', async () => {
+    const { monitor, link } = await woken()
+    const pressNext = await callNext(link)
+    await monitor.sql`update incidents set held = true where monitor_id = ${monitor.id}`
+    expect(await read(link)).toMatch(/In maintenance nobody is called\. Bob is next, at \d\d:\d\d UTC/)
+    await pressNext()
+    expect(await monitor.events()).not.toContain('next_called')
+    await monitor.sql`update incidents set held = false where monitor_id = ${monitor.id}`
+    await monitor.sql`
+      update monitor_states set state = jsonb_set(state, '{incident,well_since_ms}',
+        to_jsonb(${Date.now()}::int8)) where monitor_id = ${monitor.id}`
+    expect(await read(link)).toMatch(
+      /Well again since .* if it stays\. .* Bob is called only if it fails again\./,
+    )
+  })
+})
+
+describe('after the incident', () => {
+  test('the link says how it ended, and does nothing', async () => {
+    const { monitor, link } = await woken()
+    await monitor.recover()
+    expect(await read(link)).toMatch(
+      /UP Mail of Example It is over\. There is nothing left to do\. Well again since .* and lasted /,
+    )
+    const before = await monitor.events()
+    expect((await press(link, 'answer=have')).statusCode).toBe(303)
+    await press(link, 'answer=next&step=1&round=0')
+    expect(await monitor.events()).toEqual(before)
+  })
+
+  test('that a person has closed, it says so', async () => {
+    const { monitor, incident, link } = await woken()
+    await monitor.context.store.transaction((tx) =>
+      endIncidentByHand({ ...monitor.context, ...tx }, incident, 'resolved_by_hand'),
+    )
+    expect(await read(link)).toContain('Closed by hand at')
+  })
+})
+
+describe('the operator', () => {
+  const operatorIsTold = async (kind: 'unconfirmed' | 'fleet') => {
+    const { monitor, incident, shown } = await woken()
+    await monitor.admin`
+      update pages set kind = ${kind}, recipient = 'operator', contact_method_id = null, state = 'pending'
+      where incident_id = ${incident.id}`
+    if (kind === 'unconfirmed')
+      await monitor.admin`update incidents set kind = 'unconfirmed' where id = ${incident.id}`
+    return { monitor, link: linkIn((await sendDue(monitor))[0]), shown }
+  }
+
+  test('acknowledges as operator', async () => {
+    const { link, shown } = await operatorIsTold('unconfirmed')
+    expect(await read(link)).toMatch(
+      /UNCONFIRMED Mail of Example .* I have it Then customers are told an hour from now, if it lasts\. Code/,
+    )
+    await press(link, 'answer=have')
+    expect(await shown()).toMatchObject({ acknowledged_by: 'operator' })
+    expect(await read(link)).toContain('You took it at')
+  })
+
+  test('looks into many failures, and the customer whose incident it began with is called all the same', async () => {
+    const { monitor, link, shown } = await operatorIsTold('fleet')
+    expect(await read(link)).toMatch(
+      /FLEET Many monitors at once Many mail domains fail at once\. Is it us\?/,
+    )
+    for (const _ of ['once', 'twice']) await press(link, 'answer=have')
+    expect(await read(link)).toContain('You took it at')
+    expect(await shown()).toMatchObject({ acknowledged_at: null })
+    expect((await monitor.events()).filter((type) => type === 'fleet_acknowledged')).toHaveLength(1)
+    await monitor.passTime(300)
+    expect(await escalateNext(monitor.context)).toBe(true)
+  })
+})

@@ -1,0 +1,97 @@
+/** A whole coordinator on a real database, whose clock the test moves. */
+import { EventEmitter, once } from 'node:events'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { pino } from 'pino'
+import { expect, onTestFinished, test } from 'vitest'
+import { systemRuntime } from '../../../common/runtime.ts'
+import { startCoordinator } from '../../../coordinator/app.ts'
+import { readCoordinatorConfig } from '../../../coordinator/config.ts'
+import { freshDatabase } from '../../support/database.ts'
+import { DatabaseRelay } from '../../support/database-relay.ts'
+import { FakeRuntime } from '../../support/fake-runtime.ts'
+import { freePort } from '../../support/free-port.ts'
+
+async function installation() {
+  const own = await freshDatabase()
+  onTestFinished(() => own.drop())
+  const relay = await DatabaseRelay.before(own.address, null)
+  onTestFinished(() => relay.close())
+  const dataDir = await mkdtemp(join(tmpdir(), 'mailscout-self-'))
+  onTestFinished(() => rm(dataDir, { recursive: true, force: true }))
+  const seen = { heartbeats: 0, printed: '' }
+  const log = new EventEmitter()
+  const logger = pino({}, { write: (line) => log.emit(JSON.parse(line).msg) })
+  const service = createServer((_request, response) => response.end(String(++seen.heartbeats)))
+  await once(service.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void service.close())
+  const config = readCoordinatorConfig({
+    PORT: String(await freePort()),
+    HOST: '127.0.0.1',
+    DATA_DIR: dataDir,
+    DATABASE_URL: relay.url,
+    MAILSCOUT_OPERATOR_PHONE: '+61400000001',
+    MAILSCOUT_HEARTBEAT_URL: `http://127.0.0.1:${(service.address() as AddressInfo).port}/ping`,
+  })
+  const runtime = Object.assign(new FakeRuntime({ wallMs: systemRuntime.wallMs() }), {
+    randomBytes: systemRuntime.randomBytes,
+  })
+  const write = (text: string) => {
+    seen.printed += text.replace(/\s*│\s*/g, ' ').replace(/\s+/g, ' ')
+  }
+  const readyz = async () => (await fetch(`http://127.0.0.1:${config.port}/readyz`)).status
+  return {
+    own,
+    relay,
+    seen,
+    readyz,
+    runtime,
+    nextFailedStart: () => once(log, 'the database failed during the start; trying again'),
+    sms: () => seen.printed.match(/MAILSCOUT (DOWN|UP) [^└]*/g) ?? [],
+    async start() {
+      const running = await startCoordinator({ config, runtime, logger, write, onFatal: () => {} })
+      onTestFinished(running.stop)
+    },
+    /** Moves the clock by seconds, with a write check in each, so that answers keep up. */
+    async until(isThere: () => boolean) {
+      while (!isThere()) {
+        await runtime.advanceAsync(1_000)
+        await readyz()
+      }
+    },
+  }
+}
+
+test('a coordinator that starts without its database alerts, waits, and reports the recovery', async () => {
+  const { own, relay, seen, sms, start, until, readyz, runtime, nextFailedStart } = await installation()
+  const [{ name } = {}] = await own.admin`select current_database() as name`
+  await own.admin.unsafe(`alter database ${name} set default_transaction_read_only = on`)
+  await relay.drop()
+  const starting = start()
+  await nextFailedStart()
+  await Promise.all([nextFailedStart(), runtime.advanceAsync(61_000)])
+  expect([sms(), seen.heartbeats]).toEqual([[expect.stringContaining('its database is read-only')], 0])
+
+  await own.admin.unsafe(`alter database ${name} reset default_transaction_read_only`)
+  await runtime.advanceAsync(1_000)
+  await starting
+  await until(() => sms().length === 2 && seen.heartbeats > 0)
+  expect([sms()[1], await readyz()]).toEqual([expect.stringContaining('it can send alerts again'), 200])
+})
+
+test('a stalled queue alerts the operator and stops the heartbeat, while /readyz stays 200', async () => {
+  const { own, seen, sms, start, until, readyz } = await installation()
+  await start()
+  await until(() => seen.heartbeats === 1)
+  await own.admin`revoke select on pages from mailscout_app`
+  await until(() => sms().length === 1)
+  expect([sms(), seen.heartbeats]).toEqual([[expect.stringContaining('its SMS worker is stalled')], 1])
+  expect(await readyz()).toBe(200)
+
+  await own.admin`grant select on pages to mailscout_app`
+  await until(() => sms().length === 2 && seen.heartbeats === 2)
+  expect(sms()[1]).toContain('MAILSCOUT UP')
+})

@@ -1,0 +1,62 @@
+/**
+ * More SMS in a day than the service level grants: the operator is told once a day, and no page is held
+ * back.
+ */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { Outgoing, sendNextPage } from '../../../coordinator/flow/alerts/send-pages.ts'
+import { reviewSmsAllowances } from '../../../coordinator/flow/alerts/sms-allowance.ts'
+import type { Gateway } from '../../../coordinator/gateways/gateway.ts'
+import { listOverdrafts } from '../../../coordinator/store/alerts/sms-allowance.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { WatchedMonitor } from '../../support/watched-monitor.ts'
+
+let own: TestDatabase
+beforeAll(async () => {
+  own = await freshDatabase()
+})
+afterAll(() => own?.drop())
+
+test('the operator is told once a day, and the pages have gone out', async () => {
+  const monitor = await WatchedMonitor.create(own)
+  const sent: string[] = []
+  const gateway: Gateway = {
+    name: 'sound',
+    kind: 'played',
+    async send({ to, text }) {
+      sent.push(`${to} ${text}`)
+      return {}
+    },
+  }
+  const sending = { ...monitor.context, gateways: [gateway], outgoing: new Outgoing() }
+  const sendAll = async () => {
+    while (await sendNextPage(sending)) {}
+    return sent.splice(0)
+  }
+  const customer = own.admin`(select service_level_id from customers where id = ${monitor.customerId})`
+  await monitor.goDown()
+  await own.admin`
+    insert into pages (customer_id, id, incident_id, kind, step, round, recipient, address, text, due_at)
+    select customer_id, gen_random_uuid(), id, 'down', 1, 0, 'somebody', '+61400000002', 'DOWN', now()
+    from incidents`
+  expect(await sendAll()).toHaveLength(2)
+
+  await reviewSmsAllowances(monitor.context)
+  expect(await sendAll()).toEqual([])
+  await own.admin`update service_levels set sms_per_day = 1, name = 'small' where id = ${customer}`
+  await reviewSmsAllowances(monitor.context)
+  await reviewSmsAllowances(monitor.context)
+  const told = await sendAll()
+  expect(told).toEqual([
+    expect.stringMatching(
+      /^\+61400000000 SMS LIMIT Example: 2 in 24 h, small names 1\. None is held back\. Code \w{4}$/,
+    ),
+  ])
+  expect(await listOverdrafts(own.admin)).toMatchObject([{ name: 'Example', sms: 2, sms_per_day: 1 }])
+
+  await own.admin`update customers set sms_exceeded_at = now() - interval '25 hours'`
+  await own.admin`update pages set round = round - 1 where kind = 'sms_exceeded'`
+  await reviewSmsAllowances(monitor.context)
+  expect(await sendAll()).toHaveLength(1)
+  await own.admin`update pages set accepted_at = accepted_at - interval '25 hours'`
+  expect(await listOverdrafts(own.admin)).toEqual([])
+})

@@ -1,0 +1,176 @@
+/**
+ * Test SMS: who may send them, what the gateway answers, and how often a phone may be tested. Only the
+ * gateways are fake.
+ */
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { MailscoutError } from '../../../common/errors.ts'
+import { testSmsText } from '../../../coordinator/core/sms/test-sms.ts'
+import type { Gateway } from '../../../coordinator/gateways/gateway.ts'
+import { type Json, startTestApi, type TestApi, testSetup } from '../../support/api.ts'
+
+const operatorPhone = '+61400000999'
+const sent: string[] = []
+/** The next answer of the provider; null: it accepts. */
+let refusal: MailscoutError | null = null
+const gateway = (name: string): Gateway => ({
+  name,
+  kind: 'http',
+  async send({ to, text }) {
+    if (refusal !== null) throw refusal
+    sent.push(`${name} ${to} ${text}`)
+    return { providerId: 'x1', said: `${name} answered 202: 0: Accepted for delivery` }
+  },
+})
+
+let api: TestApi
+let acme: Awaited<ReturnType<TestApi['customer']>>
+let contact: Json
+let numbers = 0
+const newPhone = () => `+614000001${String(++numbers).padStart(2, '0')}`
+
+beforeAll(async () => {
+  api = await startTestApi({
+    setup: testSetup({ gateways: [gateway('kannel'), gateway('provider')] }),
+    operatorPhone,
+  })
+  acme = await api.customer('Acme')
+})
+beforeEach(async () => {
+  sent.length = 0
+  refusal = null
+  const methods = [{ kind: 'sms', address: newPhone() }]
+  contact = (await acme.ask('POST', '/v1/contacts', { name: 'On call', methods })).body
+})
+afterAll(() => api?.stop())
+
+const phoneOf = ({ methods }: Json): string => methods[0].address
+const toContact = (ask = api.operator) => ask('POST', '/v1/sms-tests', { contact_id: contact.id })
+
+test("the operator sees the gateway's own words, and says whether it has arrived", async () => {
+  const { status, body } = await toContact()
+  expect(status).toBe(201)
+  expect(body).toMatchObject({
+    customer_id: acme.id,
+    address: phoneOf(contact),
+    state: 'accepted',
+    arrived: null,
+  })
+  expect(body.attempts).toEqual([
+    { gateway: 'kannel', outcome: 'accepted', said: 'kannel answered 202: 0: Accepted for delivery' },
+  ])
+  expect(sent).toEqual([`kannel ${phoneOf(contact)} ${testSmsText}`])
+  const answered = await api.operator('POST', `/v1/sms-tests/${body.id}/answer`, { arrived: true })
+  expect(answered.body).toMatchObject({ arrived: true, answered_at: expect.any(String) })
+})
+
+test('a customer sees whether it was accepted, and nothing of the gateways', async () => {
+  expect((await toContact(acme.ask)).body).toMatchObject({ state: 'accepted', attempts: [] })
+  refusal = new MailscoutError('GATEWAY_REFUSED', 'kannel answered 403: no credit on account 4711')
+  const { body } = await toContact(acme.ask)
+  expect(body).toMatchObject({ state: 'not_accepted', attempts: [] })
+  expect((await api.operator('GET', `/v1/sms-tests/${body.id}`)).body.attempts).toEqual([
+    { gateway: 'kannel', outcome: 'refused', said: 'kannel answered 403: no credit on account 4711' },
+    { gateway: 'provider', outcome: 'refused', said: 'kannel answered 403: no credit on account 4711' },
+  ])
+  expect((await acme.ask('POST', `/v1/sms-tests/${body.id}/answer`, { arrived: true })).status).toBe(409)
+})
+
+test("without a contact it goes to the operator's phone, by the gateway that is named", async () => {
+  const { body } = await api.operator('POST', '/v1/sms-tests', { gateway: 'provider' })
+  expect(body).toMatchObject({ customer_id: null, address: operatorPhone, state: 'accepted' })
+  expect(sent).toEqual([`provider ${operatorPhone} ${testSmsText}`])
+  expect((await acme.ask('GET', `/v1/sms-tests/${body.id}`)).status).toBe(404)
+  expect(
+    (await acme.ask('GET', '/v1/sms-tests')).body.data.map((row: Json) => row.customer_id),
+  ).not.toContain(null)
+})
+
+test('a phone gets three in 24 hours, whoever asks; what no gateway took is not counted', async () => {
+  refusal = new MailscoutError('GATEWAY_UNAVAILABLE', 'no connection')
+  await toContact()
+  refusal = null
+  const beta = await api.customer('Beta')
+  const methods = [{ kind: 'sms', address: phoneOf(contact) }]
+  const { body: same } = await beta.ask('POST', '/v1/contacts', { name: 'The same phone', methods })
+  await toContact()
+  await toContact(acme.ask)
+  // Both run at once. They wait for each other, and only one is still allowed.
+  const racing = await Promise.all([toContact(), beta.ask('POST', '/v1/sms-tests', { contact_id: same.id })])
+  expect(racing.map(({ status }) => status).sort()).toEqual([201, 429])
+  const refused = racing.find(({ status }) => status === 429)
+  expect(refused?.body.detail).toContain(
+    `${phoneOf(contact)} has had 3 test SMS within 24 hours: the next may go at `,
+  )
+  expect(sent).toHaveLength(3)
+  await api.admin`update sms_tests set created_at = created_at - interval '25 hours'
+    where address = ${phoneOf(contact)}`
+  expect((await toContact()).status).toBe(201)
+})
+
+test('a request that is repeated sends nothing again', async () => {
+  const ask = () =>
+    api.operator('POST', '/v1/sms-tests', { contact_id: contact.id }, { 'idempotency-key': phoneOf(contact) })
+  const [first, second] = [await ask(), await ask()]
+  expect(second.body).toEqual(first.body)
+  expect(sent).toHaveLength(1)
+})
+
+test('one that was being sent as we were killed is of unknown fate, counts, and is not sent again', async () => {
+  const { body } = await toContact()
+  await api.admin`update sms_tests
+    set state = 'sending', attempts = '[]', created_at = now() - interval '4 minutes' where id = ${body.id}`
+  expect((await api.operator('GET', `/v1/sms-tests/${body.id}`)).body.state).toBe('unknown')
+  expect(
+    (await api.operator('POST', `/v1/sms-tests/${body.id}/answer`, { arrived: true })).body.arrived,
+  ).toBe(true)
+  expect(sent).toHaveLength(1)
+})
+
+test('a contact with several phones has one of them named, however it is written', async () => {
+  const [first, second] = [newPhone(), newPhone()]
+  const methods = [first, second].map((address) => ({ kind: 'sms', address }))
+  const { body: two } = await acme.ask('POST', '/v1/contacts', { name: 'Two phones', methods })
+  const unnamed = await acme.ask('POST', '/v1/sms-tests', { contact_id: two.id })
+  expect([unnamed.status, unnamed.body.detail]).toEqual([
+    400,
+    `address must be one of this contact's phones: ${first}, ${second}`,
+  ])
+  const spaced = `${second.slice(0, 3)} ${second.slice(3, 6)}-${second.slice(6)}`
+  expect(
+    (await acme.ask('POST', '/v1/sms-tests', { contact_id: two.id, address: spaced })).body.address,
+  ).toBe(second)
+})
+
+test.each([
+  ['another customer tests a foreign contact', async () => (await api.customer('Gamma')).ask, {}, 404],
+  ['a customer names a gateway', async () => acme.ask, { gateway: 'kannel' }, 403],
+  ['the operator names one that is not set', async () => api.operator, { gateway: 'kanel' }, 400],
+])('it is refused where %s', async (_what, asks, more, status) => {
+  const ask = await asks()
+  expect((await ask('POST', '/v1/sms-tests', { contact_id: contact.id, ...more })).status).toBe(status)
+  expect(sent).toEqual([])
+})
+
+test("a customer's tests end with the SMS of its service level; the operator's do not", async () => {
+  await api.operator('POST', '/v1/service-levels', {
+    ...{
+      name: 'tiny',
+      vantages: 1,
+      quorum: 1,
+      period_min_s: 300,
+      mode: 'seed',
+      channels: ['sms'],
+      sms_per_day: 1,
+    },
+  })
+  const tiny = await api.customer('Tiny', 'tiny')
+  const create = async () =>
+    (await tiny.ask('POST', '/v1/contacts', { name: 'A', methods: [{ kind: 'sms', address: newPhone() }] }))
+      .body.id
+  const [first, second] = [await create(), await create()]
+  expect((await tiny.ask('POST', '/v1/sms-tests', { contact_id: first })).status).toBe(201)
+  expect((await tiny.ask('POST', '/v1/sms-tests', { contact_id: second })).body.code).toBe(
+    'SERVICE_LEVEL_EXCEEDED',
+  )
+  expect((await api.operator('POST', '/v1/sms-tests', { contact_id: second })).status).toBe(201)
+})

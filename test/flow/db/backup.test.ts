@@ -1,0 +1,129 @@
+import { cpSync, existsSync, globSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { gunzipSync, gzipSync } from 'node:zlib'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { silentLogger as logger } from '../../../common/log.ts'
+import { systemRuntime as runtime } from '../../../common/runtime.ts'
+import { type BackupOptions, backUp, restore } from '../../../coordinator/backup/commands.ts'
+import { loadCoordinatorKeys } from '../../../coordinator/keys.ts'
+import type { DatabaseAddress, SqlPool } from '../../../coordinator/store/db/connection.ts'
+import { openDatabase } from '../../../coordinator/store/db/database.ts'
+import { migrationsFolder } from '../../../coordinator/store/db/migrate.ts'
+import { beat } from '../../../coordinator/store/fleet/probe-link.ts'
+import { emptyDatabase, everyRow, freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { uuidOf } from '../../support/plans.ts'
+import { temporaryDirectory } from '../../support/probe-parts.ts'
+
+const directory = temporaryDirectory()
+const at = (name: string) => join(directory.path, name)
+const file = at('backup')
+const site = (name: string, { address }: { address: DatabaseAddress }): BackupOptions => ({
+  config: { dataDir: at(name), databaseUrl: address, programPath: '', secretKeys: null, secretKeyFile: null },
+  logger,
+  runtime,
+  write: () => {},
+})
+const rootOf = (name: string) => loadCoordinatorKeys(at(name), runtime).rootX
+const awkward = 'Zürich 東京 "a", (b) {c} \\N \t\r\n\u2028 NULL'
+
+/** With the columns that the first release had. */
+async function fill(sql: SqlPool): Promise<void> {
+  const id = uuidOf(1)
+  await sql`insert into service_levels values (${id}, '', 3, 2, 60, 'seed', ${[awkward, '']}::text[], 0)`
+  await sql`insert into customers values (${id}, ${awkward}, ${id})`
+  await sql`insert into probes (id, name, region, clock_offset_ms) values (${id}, 'eu-1', 'eu', 1 / 3::float8)`
+  await sql`
+    insert into monitors values (${id}, ${id}, ${awkward}, 'roundtrip', '{"address": "a@b.example"}',
+      60, 30, 10, 5, 5, 60, 3, 2, 'seed', false, null, now())`
+  await sql`
+    insert into audit_log select gen_random_uuid(), clock_timestamp(), null, ${awkward}, n, '', 'null'
+    from generate_series(1, 4500) n`
+}
+
+async function made<T extends { drop(): Promise<void> }>(make: () => Promise<T>): Promise<T> {
+  const database = await make()
+  onTestFinished(() => database.drop())
+  return database
+}
+const rowsOf = async (sql: SqlPool) =>
+  (await everyRow(sql))
+    .split('\n')
+    .filter((row) => !row.includes('.sql,'))
+    .sort()
+const constraintsOf = (sql: SqlPool) =>
+  sql`select conname, pg_get_constraintdef(oid) from pg_constraint order by 1, 2`
+
+let source: TestDatabase
+beforeAll(async () => {
+  source = await freshDatabase()
+  await fill(source.admin)
+  rootOf('source')
+  await backUp(site('source', source), file)
+})
+afterAll(async () => {
+  await source.drop()
+  directory.remove()
+})
+
+test('every row and key comes back, with orders that are newer than any a probe has', async () => {
+  const target = await made(emptyDatabase)
+  await restore(site('empty', target), file)
+  expect(
+    (await target.admin`update probes set manifest_version = 0 where manifest_version > 1e12`).count,
+  ).toBe(1)
+  expect(await rowsOf(target.admin)).toEqual(await rowsOf(source.admin))
+  expect(await constraintsOf(target.admin)).toEqual(await constraintsOf(source.admin))
+  expect(rootOf('empty')).toBe(rootOf('source'))
+  expect(statSync(file).mode & 0o777).toBe(0o600)
+})
+
+test('an installation that was only started is replaced once it has stopped, and its keys are kept', async () => {
+  const target = await made(freshDatabase)
+  rootOf('started')
+  await beat(target.admin, uuidOf(2))
+  await expect(restore(site('started', target), file)).rejects.toThrow('stop it first')
+  await target.admin`delete from coordinators`
+  await restore(site('started', target), file)
+  expect(rootOf('started')).toBe(rootOf('source'))
+  expect(globSync(at('started/keys.replaced-*/root.pem'))).toHaveLength(1)
+  await expect(restore(site('started', target), file)).rejects.toThrow('has customers or probes')
+})
+
+test('a database of the first release is backed up as it is, and opens whole', async () => {
+  for (const name of readdirSync(migrationsFolder).sort().slice(0, 18))
+    cpSync(join(migrationsFolder, name), at(`released/${name}`))
+  const [old, target] = [await made(emptyDatabase), await made(emptyDatabase)]
+  await (await openDatabase({ address: old.address, logger, runtime, migrations: at('released') })).close()
+  await fill(old.admin)
+  await backUp(site('source', old), at('old'))
+  expect(await old.admin`select from schema_migrations`).toHaveLength(18)
+  await restore(site('upgraded', target), at('old'))
+  const database = await openDatabase({ address: target.address, logger, runtime })
+  const names = (n: number) => database.asCustomer(uuidOf(n), (sql) => sql`select name from monitors`)
+  expect([await names(1), await names(2)]).toEqual([[{ name: awkward }], []])
+  await database.close()
+})
+
+test.each<[string, (bytes: Buffer) => Buffer, string]>([
+  ['cut in half', (bytes) => bytes.subarray(0, bytes.length / 2), 'no whole backup'],
+  ['without its last byte', (bytes) => bytes.subarray(0, -1), 'no whole backup'],
+  ['of something else', () => gzipSync('{}\n'), 'no backup that this Mailscout can read'],
+  [
+    'of a newer version',
+    (bytes) => gzipSync(String(gunzipSync(bytes)).replace('}]}\n', '},{"version":999}]}\n')),
+    'start a newer Mailscout',
+  ],
+])('a file %s changes nothing', async (_, spoil, words) => {
+  const target = await made(emptyDatabase)
+  writeFileSync(at('spoilt'), spoil(readFileSync(file)))
+  await expect(restore(site('untouched', target), at('spoilt'))).rejects.toThrow(words)
+  expect([await everyRow(target.admin), existsSync(at('untouched/keys'))]).toEqual(['', false])
+})
+
+test('a backup that cannot be made says why, and leaves the last one alone', async () => {
+  const before = readFileSync(file)
+  await expect(backUp(site('nowhere', source), file)).rejects.toThrow('set DATA_DIR')
+  await expect(backUp(site('source', await made(emptyDatabase)), file)).rejects.toThrow('no installation')
+  await expect(backUp(site('source', source), at('no/folder'))).rejects.toThrow('was not written: ENOENT')
+  expect(readFileSync(file).equals(before)).toBe(true)
+})

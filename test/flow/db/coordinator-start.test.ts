@@ -1,0 +1,85 @@
+/** A coordinator and a database that goes away while it starts: both may be killed at any moment. */
+import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { type TestContext, test } from 'vitest'
+import { freshDatabase } from '../../support/database.ts'
+import { DatabaseRelay } from '../../support/database-relay.ts'
+import { freePort } from '../../support/free-port.ts'
+
+/** A coordinator on a database of its own, which is gone when this statement first passes. */
+async function start(
+  { onTestFinished }: TestContext,
+  statement: string | null,
+  settings: Record<string, string> = {},
+): Promise<{ child: ChildProcess; relay: DatabaseRelay }> {
+  const own = await freshDatabase()
+  onTestFinished(() => own.drop())
+  const relay = await DatabaseRelay.before(own.address, statement)
+  onTestFinished(() => relay.close())
+  const dataDir = await mkdtemp(join(tmpdir(), 'mailscout-start-'))
+  onTestFinished(() => rm(dataDir, { recursive: true, force: true }))
+  const child = spawn(process.execPath, ['coordinator/main.ts'], {
+    cwd: join(import.meta.dirname, '../../..'),
+    env: {
+      PATH: process.env.PATH,
+      NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
+      PORT: String(await freePort()),
+      HOST: '127.0.0.1',
+      DATA_DIR: dataDir,
+      DATABASE_URL: relay.url,
+      ...settings,
+    },
+    stdio: ['ignore', 'pipe', 'inherit'],
+  })
+  onTestFinished(() => {
+    child.kill('SIGKILL')
+  })
+  return { child, relay }
+}
+
+/** Its lines until it says that it is ready, or what is asked for, or ends. */
+async function untilReady(child: ChildProcess, last = 'coordinator ready'): Promise<string[]> {
+  const lines: string[] = []
+  if (child.stdout === null) throw new Error('its output is not read')
+  for await (const line of createInterface({ input: child.stdout })) {
+    lines.push(line)
+    if (line.includes(last)) break
+  }
+  return lines
+}
+
+// Side by side: each spends most of its time waiting.
+test.concurrent.for(['insert into coordinators', 'pg_catalog.pg_type', 'listen "judge"'])(
+  'a database that is gone at »%s« is waited for, and the coordinator starts',
+  { timeout: 120_000 },
+  async (statement, context) => {
+    const { expect } = context
+    const { child, relay } = await start(context, statement)
+    const lines = await untilReady(child)
+    expect(lines.at(-1)).toContain('coordinator ready')
+    expect(relay.refusing).toBe(0)
+    child.kill('SIGTERM')
+    expect((await once(child, 'exit'))[0]).toBe(0)
+  },
+)
+
+test.concurrent('a start names slips in settings, and what an outage would fail on', {
+  timeout: 120_000,
+}, async (context) => {
+  const { expect } = context
+  const { child } = await start(context, null, { MAILSCOUT_SMS_GATEWAY: '[]' })
+  const lines = await untilReady(child, 'what to do about it')
+  const said = lines.flatMap((line) => (line.startsWith('{') ? [String(JSON.parse(line).msg)] : []))
+  expect(said[0]).toBe(
+    'MAILSCOUT_SMS_GATEWAY is set, and nothing reads it: MAILSCOUT_SMS_GATEWAYS was probably meant',
+  )
+  expect(said).toContain(
+    'not ready: SMS gateways: None is set: SMS are only printed in the output of the coordinator. No phone rings, whatever happens.',
+  )
+  child.kill('SIGTERM')
+  expect((await once(child, 'exit'))[0]).toBe(0)
+})

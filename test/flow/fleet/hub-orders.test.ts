@@ -1,0 +1,191 @@
+/** The orders of a probe with many monitors: what is signed again, and which jobs go first. */
+
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { decodeJwt } from 'jose'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import type { Job } from '../../../common/wire/assignment.ts'
+import type { Manifest, Page } from '../../../common/wire/documents.ts'
+import { type CoordinatorFrame, readCoordinatorFrame, writeFrame } from '../../../common/wire/frames.ts'
+import { assignNext } from '../../../coordinator/flow/fleet/assign.ts'
+import type { HubContext, Session } from '../../../coordinator/hub/context.ts'
+import { pagesOn } from '../../../coordinator/hub/order-pages.ts'
+import { noteJobTaken, sendJobs, sendManifest } from '../../../coordinator/hub/orders.ts'
+import { startHub } from '../../../coordinator/hub/server.ts'
+import { wakeSessions } from '../../../coordinator/hub/wake.ts'
+import { loadCoordinatorKeys } from '../../../coordinator/keys.ts'
+import { findProbe, testsNowAtOnce } from '../../../coordinator/store/fleet/probe-link.ts'
+import { insertJob, insertJobs } from '../../../coordinator/store/incidents/judging.ts'
+import { type Enrolled, enrolProbes, SimulatedProbe } from '../../bench/simulated-probe.ts'
+import { secretKeysOf } from '../../support/api.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { FakeRuntime } from '../../support/fake-runtime.ts'
+import { addNewMonitors } from '../../support/large-installation.ts'
+import { uuidOf } from '../../support/plans.ts'
+import { temporaryDirectory } from '../../support/probe-parts.ts'
+import { WatchedMonitor } from '../../support/watched-monitor.ts'
+
+const many = 600
+let own: TestDatabase
+let monitor: WatchedMonitor
+let context: HubContext
+
+async function addMonitors(count: number): Promise<void> {
+  await addNewMonitors(own.admin, count)
+  while (await assignNext(context)) {}
+}
+
+beforeAll(async () => {
+  own = await freshDatabase()
+  monitor = await WatchedMonitor.create(own, { regions: ['eu'] })
+  const directory = temporaryDirectory()
+  const keys = loadCoordinatorKeys(directory.path, monitor.context.runtime)
+  directory.remove()
+  context = { ...monitor.context, keys, secretKeys: secretKeysOf('any key'), references: [] }
+  await addMonitors(many)
+})
+afterAll(() => own.drop())
+
+async function connect(capabilities: Session['capabilities'] = []) {
+  const manifests: Manifest[] = []
+  const jobs: Job[] = []
+  const session = {
+    probe: await findProbe(own.admin, monitor.probe('eu').id),
+    version: '0.2.0',
+    capabilities,
+    shelves: [],
+    jobsSent: new Map(),
+    socket: {
+      sendFrame(frame: CoordinatorFrame) {
+        if (frame.type === 'manifest') manifests.push(bodyOf(frame.manifest))
+        if (frame.type === 'job') jobs.push(bodyOf(frame.job))
+      },
+    },
+  } as unknown as Session
+  await sendManifest(context, session)
+  const assignments = () =>
+    [...pagesOn(session.shelves, manifests.at(-1)?.page_hashes ?? [])].flatMap(
+      ({ page }) => bodyOf<Page>(page).assignments,
+    )
+  return { session, manifests, jobs, assignments }
+}
+const bodyOf = <T>(signed: string): T => decodeJwt<{ body: T }>(signed).body
+
+test('a confirmation goes first, and first tests follow as the probe takes them, each once', async () => {
+  const { session, jobs } = await connect()
+  const about = { customer_id: monitor.customerId, monitor_id: monitor.id, probe_id: session.probe.id }
+  await insertJob(own.admin, { id: uuidOf(1), ...about, cause: 'confirm', expires_in_ms: 90_000 })
+  await sendJobs(context, session)
+  expect([jobs[0]?.cause, jobs.length]).toEqual(['confirm', testsNowAtOnce + 1])
+  for (const { id } of jobs) await noteJobTaken(context, session, id)
+  expect([jobs.length, new Set(jobs.map(({ id }) => id)).size]).toEqual([many + 1, many + 1])
+})
+
+test('locations take turns on one mailbox: the next job is sent 5 s later', async () => {
+  const auth = { user: 'scout', secret: uuidOf(9) }
+  const target = { host: 'mail.acme.example', port: 995, tls: 'implicit', auth } as const
+  const probes = [monitor.probe('eu')]
+  const pop3 = await WatchedMonitor.create(own, {
+    regions: ['eu'],
+    probes,
+    settings: { kind: 'pop3', target },
+  })
+  const { session, jobs } = await connect()
+  const about = { customer_id: pop3.customerId, monitor_id: pop3.id, probe_id: session.probe.id }
+  const job = (id: number) => ({ ...about, id: uuidOf(id), retry_login: true })
+  await insertJobs(own.admin, [job(11), job(12)], 'confirm', 90_000)
+  await insertJobs(own.admin, [job(13)], 'test_now', 90_000)
+  const turns =
+    await own.admin`select turn_at, expires_at from jobs where monitor_id = ${pop3.id} order by id`
+  expect(turns.map(({ turn_at }) => turn_at - turns[0]?.turn_at)).toEqual([0, 5000, 10_000])
+  expect(turns.map(({ turn_at, expires_at }) => expires_at - turn_at)).toEqual([90_000, 90_000, 90_000])
+
+  const runtime = new FakeRuntime()
+  await sendJobs({ ...context, runtime }, Object.assign(session, { capabilities: [] }))
+  expect(jobs).toEqual([{ id: uuidOf(11), cause: 'confirm', plan: expect.anything() }])
+  await own.admin`update jobs set turn_at = now() where id = ${uuidOf(12)}`
+  session.capabilities = ['login_backoff']
+  runtime.advance(5100)
+  await vi.waitFor(() => expect(jobs).toMatchObject([{}, { id: uuidOf(12), retry_login: true }]))
+  await own.admin`delete from jobs where monitor_id = ${pop3.id}`
+  await own.admin`update assignments set withdrawn_at = now() where monitor_id = ${pop3.id}`
+})
+
+test('an assignment that ends has one page signed again, and a new session gets the same orders', async () => {
+  const { session, manifests, assignments } = await connect()
+  const before = new Set(session.shelves.values())
+  const ended = await own.admin`
+    update assignments set last_slot = 7 where monitor_id = ${monitor.id} returning spot`
+  for (let times = 0; times < 2; times++) await sendManifest(context, session, [ended[0]?.spot])
+  expect(manifests).toHaveLength(2)
+  expect([before.size, new Set(session.shelves.values()).difference(before).size]).toEqual([4, 1])
+  expect(assignments()).toHaveLength(many + 1)
+  expect(assignments().filter(({ last_slot }) => last_slot === 7)).toHaveLength(1)
+  const { version, page_hashes } = manifests[1] ?? {}
+  expect((await connect()).manifests).toMatchObject([{ version, page_hashes }])
+})
+
+test('a burst of new monitors reaches the probe whole, though its pages are spread anew', async () => {
+  const { session, assignments } = await connect()
+  const stop = await wakeSessions(context, new Map([[session.probe.id, session]]))
+  await addMonitors(many)
+  await vi.waitFor(() => expect(assignments()).toHaveLength(2 * many + 1), 40_000)
+  await stop()
+  expect(new Set(assignments().map(({ plan }) => plan.monitor_id)).size).toBe(2 * many + 1)
+})
+
+test("another customer's job overtakes a backlog, and only probes that know the member learn whose it is", async () => {
+  const other = await WatchedMonitor.create(own, { regions: ['eu'], probes: [monitor.probe('eu')] })
+  const probe_id = monitor.probe('eu').id
+  const jobOf = ({ customerId, id }: WatchedMonitor, n: number) => ({
+    ...{ id: uuidOf(n), customer_id: customerId, monitor_id: id, probe_id },
+  })
+  const backlog = Array.from({ length: 700 }, (_, n) => jobOf(monitor, 1000 + n))
+  await insertJobs(own.admin, backlog, 'confirm', 60_000)
+  await insertJobs(own.admin, [jobOf(other, 20)], 'confirm', 90_000)
+  const customersSentTo = async (capabilities: Session['capabilities']) => {
+    const { session, jobs, assignments } = await connect(capabilities)
+    await sendJobs(context, session)
+    return [jobs, assignments()].map((orders) =>
+      orders.filter(({ plan }) => plan.monitor_id === other.id).map(({ customer_id }) => customer_id),
+    )
+  }
+  expect(await customersSentTo([])).toEqual([[undefined], [undefined]])
+  expect(await customersSentTo(['fair_share'])).toEqual([[other.customerId], [other.customerId]])
+  await own.admin`delete from jobs`
+})
+
+test('a page of the longest targets still fits into a frame', async () => {
+  const [text, host] = ['\u{1f4e7}', `${'h'.repeat(245)}.example`]
+  const auth = { user: text.repeat(320), secret: uuidOf(9) }
+  const mailbox = { protocol: 'imap', host, port: 993, tls: 'implicit', auth, folder: text.repeat(200) }
+  const long = own.admin.json({ kind: 'mailbox', target: { address: `s@${host}`, host, mailbox } })
+  // With 1,000 assignments, pages are at their fullest.
+  await own.admin`
+    update assignments set withdrawn_at = now()
+    where id in (select id from assignments where withdrawn_at is null offset 1000)`
+  await own.admin`update assignments set plan = plan || ${long}`
+  const { session, manifests, assignments } = await connect()
+  for (const page of pagesOn(session.shelves, manifests[0]?.page_hashes ?? []))
+    expect(readCoordinatorFrame(writeFrame({ v: 1, type: 'page', ...page })).type).toBe('page')
+  expect(assignments().filter(({ plan }) => plan.kind === 'mailbox')).toHaveLength(1000)
+})
+
+test('a probe that sends thousands of frames at once is made to wait, and not cut off', async () => {
+  const server = createServer().listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const hub = await startHub(context, server)
+  const [enrolled] = await enrolProbes(own.admin, 1)
+  const probe = new SimulatedProbe(enrolled as Enrolled, (server.address() as AddressInfo).port)
+  await probe.connected
+  for (let n = 0; n < 2500; n++) probe.send({ type: 'applied', manifest_version: 1 })
+  const about = { customer_id: monitor.customerId, monitor_id: monitor.id, probe_id: enrolled?.id ?? '' }
+  await insertJob(own.admin, { id: uuidOf(2), ...about, cause: 'confirm', expires_in_ms: 90_000 })
+  probe.send({ type: 'job_taken', job_id: uuidOf(2) })
+  const taken = () => own.admin`select from jobs where id = ${uuidOf(2)} and taken_at is not null`
+  await vi.waitFor(async () => expect(await taken()).toHaveLength(1), 20_000)
+  expect([...hub.sessions.values()]).toMatchObject([{ socket: { readyState: 1 } }])
+  await hub.close()
+  server.close()
+})

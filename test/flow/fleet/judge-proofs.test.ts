@@ -1,0 +1,77 @@
+/**
+ * What control trips say about a test, on a real database: everything that the rule needs is loaded
+ * (test/unit/fleet/core-probe-health.test.ts).
+ */
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { recordProofs } from '../../../coordinator/store/fleet/ingest.ts'
+import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
+import { lockMonitor } from '../../../coordinator/store/incidents/judging.ts'
+import { findMonitors } from '../../../coordinator/store/monitors/monitors.ts'
+import { type ControlTripCase, controlTripCases } from '../../support/control-trip-cases.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { startUptimeOf } from '../../support/uptime.ts'
+import { WatchedMonitor } from '../../support/watched-monitor.ts'
+
+let own: TestDatabase
+beforeAll(async () => {
+  own = await freshDatabase()
+})
+afterAll(() => own?.drop())
+
+/** A probe that was cut off reports results from its spool that are this old. */
+const testAgoS = 8 * 3600
+
+describe('the control trips beside a test', () => {
+  /**
+   * `setS`: how far the wall clock was set back during the test, which shifts the reported start of control
+   * trips.
+   */
+  const expectIn = async (known: ControlTripCase, setS = 0) => {
+    const { trips, elsewhereAtS, toCustomerAtS, outcome = 'timeout', doubted, proved } = known
+    const monitor = await WatchedMonitor.create(own, { regions: ['eu'] })
+    // The other regions had answered before.
+    for (const reference of ['echo@a.example', 'echo@b.example'])
+      await monitor.sql`
+        insert into reference_answers (reference, answers) values (${reference}, true)
+        on conflict (reference) do update set answers = true`
+    const controls = trips.map(({ to, atS, lost }) => {
+      const sent = monitor.controlTrip(testAgoS - atS)
+      const trip = { ...sent, reference: `echo@${to}.example`, started_at: sent.started_at - setS * 1000 }
+      if (lost === undefined) return trip
+      return {
+        ...trip,
+        returned_at: null,
+        outcome: lost === true ? ('timeout' as const) : lost,
+        rtt_ms: null,
+      }
+    })
+    const returned = (domain: string, atS: number | undefined) => {
+      if (atS === undefined) return []
+      const started_at = monitor.startMs - (testAgoS - atS) * 1000
+      const times = { started_at, returned_at: started_at + 1000, ...startUptimeOf(started_at) }
+      return [{ domain, ...times, control: false, reached: null }]
+    }
+    await recordProofs(monitor.sql, monitor.probe('eu').id, [
+      ...returned('other.example', elsewhereAtS),
+      ...returned('customer.example', toCustomerAtS),
+    ])
+    const test = { outcome, agoS: testAgoS, cause: 'retest' as const, attempt: 2, tookS: 600 }
+    await monitor.report('eu', [test], { controls })
+    const claimed = await lockMonitor(monitor.sql, monitor.customerId, monitor.id)
+    if (claimed === null) throw new Error('the monitor is not there')
+    const evidence = await loadEvidence(monitor.sql, claimed)
+    expect(evidence.vantages[0]?.tests).toMatchObject([{ outcome, doubted, proved }])
+    const [shown] = await findMonitors(monitor.sql, monitor.customerId, [monitor.id])
+    expect(shown?.standing[0]?.test).toMatchObject({ doubted, proved })
+  }
+
+  test.each(controlTripCases)('$what', (known) => expectIn(known))
+
+  test.each([-3600, 584])(
+    'of a clock that was set by %i s meanwhile are beside it all the same',
+    async (setS) => {
+      for (const known of controlTripCases.filter(({ trips }) => trips.length < 5))
+        await expectIn(known, setS)
+    },
+  )
+})

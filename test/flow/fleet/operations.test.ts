@@ -1,0 +1,55 @@
+/** What an operator reads and sets: metrics, the log of an outage of the database, the retention. */
+import { pino } from 'pino'
+import { expect, onTestFinished, test } from 'vitest'
+import { readCoordinatorConfig } from '../../../coordinator/config.ts'
+import type { Readiness } from '../../../coordinator/core/readiness/readiness.ts'
+import { createMetrics } from '../../../coordinator/metrics.ts'
+import { outageInOneLine } from '../../../coordinator/outage-log.ts'
+import { connect } from '../../../coordinator/store/db/connection.ts'
+import { deleteMonitor } from '../../../coordinator/store/monitors/monitors.ts'
+import { freshDatabase } from '../../support/database.ts'
+import { adminSession } from '../../support/database-address.ts'
+import { FakeRuntime } from '../../support/fake-runtime.ts'
+import { WatchedMonitor } from '../../support/watched-monitor.ts'
+
+test('each scrape counts the monitors of its own moment', async () => {
+  const own = await freshDatabase()
+  onTestFinished(() => own.drop())
+  const { registry } = createMetrics(own.database, async () => ({ items: [] }) as unknown as Readiness)
+  const first = await WatchedMonitor.create(own)
+  await WatchedMonitor.create(own, { beside: first })
+  expect(await registry.metrics()).toContain('mailscout_monitors{decision="up"} 2')
+  await deleteMonitor(first.sql, first.customerId, first.id)
+  expect(await registry.metrics()).toContain('mailscout_monitors{decision="up"} 1')
+})
+
+test('a database that is away is one line a minute, and hides no other fault', async () => {
+  const [runtime, lines] = [new FakeRuntime(), [] as string[]]
+  const logger = pino(
+    { hooks: { logMethod: outageInOneLine(runtime) } },
+    { write: (line) => lines.push(JSON.parse(line).msg) },
+  )
+  const sql = connect({ host: '/nonexistent', port: 5432, user: 'a', database: 'a' }, adminSession)
+  const err = await sql`select 1`.catch((error: unknown) => error)
+  for (let second = 0; second < 90; second++) {
+    logger.child({}).error({ err }, 'a worker failed')
+    runtime.advance(1000)
+  }
+  logger.error({ err: { code: 'ENOENT' } }, 'a file is missing')
+  expect(lines).toEqual([
+    ...Array(2).fill('the database is away; all work waits for it'),
+    'a file is missing',
+  ])
+})
+
+test('the retention is read as people write it, and never so short that roll-ups would lose by it', () => {
+  const read = (text: string) => readCoordinatorConfig({ MAILSCOUT_RETENTION_DAYS: text }).retentionDays
+  expect(['', ' 30 ', '90d', '14 Days', 'Forever'].map(read)).toEqual([
+    null,
+    30,
+    90,
+    14,
+    Number.POSITIVE_INFINITY,
+  ])
+  for (const text of ['0', '13', '3 months']) expect(() => read(text)).toThrow('14 days or more')
+})

@@ -1,0 +1,99 @@
+/** Monitors with a single probe: what the customer is told when no other location can confirm an outage. */
+import { afterEach, beforeEach, expect, test } from 'vitest'
+import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { type Told, WatchedMonitor } from '../../support/watched-monitor.ts'
+
+let own: TestDatabase
+beforeEach(async () => {
+  own = await freshDatabase()
+})
+afterEach(() => own?.drop())
+
+async function alone(settings: object = {}, probes?: WatchedMonitor): Promise<WatchedMonitor> {
+  const monitor = await WatchedMonitor.create(own, {
+    ...{ regions: ['eu'], settings },
+    ...(probes && { probes: [probes.probe('eu')] }),
+  })
+  monitor.context.withoutReferences = true
+  await own.admin`update probes set connected_at = now() - interval '1 day'`
+  return monitor
+}
+
+async function tell(monitor: WatchedMonitor, region: string, told: Omit<Told, 'tookS'> & { tookS?: number }) {
+  await monitor.report(region, [{ tookS: 1, cause: 'open', ...told }], { controls: [] })
+  await monitor.judge()
+}
+
+const stopped = { outcome: 'unreachable', detail: { stage: 'connect', mx: 'mx.customer.example' } } as const
+const rejected = { outcome: 'blocked', detail: { server_words: '554 5.7.1 Service unavailable' } } as const
+
+async function failsTwice(monitor: WatchedMonitor, how: Pick<Told, 'outcome' | 'detail'>): Promise<void> {
+  await tell(monitor, 'eu', { outcome: 'ok', agoS: 400 })
+  await tell(monitor, 'eu', { ...how, agoS: 200 })
+  await tell(monitor, 'eu', { ...how, agoS: 5 })
+}
+
+const toCustomer = async (monitor: WatchedMonitor) =>
+  (await monitor.pages()).filter(({ recipient }) => recipient !== 'operator').map(({ text }) => text)
+
+test('one probe for a quorum of two: MAYBE DOWN after the second failure', async () => {
+  const monitor = await alone({ vantages: 3, quorum: 2 })
+  await failsTwice(monitor, stopped)
+  expect(await toCustomer(monitor)).toEqual([expect.stringMatching(/^MAYBE DOWN .*no connection to mx/)])
+})
+
+test('also where the incident about the missing locations was open before, and it counts from the outage', async () => {
+  const monitor = await alone({ vantages: 3, quorum: 2 })
+  await own.admin`update assignments set assigned_at = now() - interval '1 day'`
+  await tell(monitor, 'eu', { outcome: 'slow', agoS: 900 })
+  expect((await monitor.state()).state.reason).toBe('too_few_witnesses')
+  await failsTwice(monitor, stopped)
+  expect(await toCustomer(monitor)).toEqual([expect.stringMatching(/^MAYBE DOWN /)])
+  expect(await monitor.incidents()).toMatchObject([{ since_at: monitor.startMs - 200_000 }])
+})
+
+test('a quorum of one without a reference: a plain DOWN', async () => {
+  const monitor = await alone()
+  await failsTwice(monitor, stopped)
+  expect(await toCustomer(monitor)).toEqual([expect.stringMatching(/^DOWN .*no connection to mx/)])
+})
+
+test('but not while the probe reaches no other mail system either', async () => {
+  const monitor = await alone()
+  const other = await alone({ target: { address: 'scout@other.example' } }, monitor)
+  await tell(other, 'eu', { outcome: 'unreachable', detail: { stage: 'connect' }, agoS: 2 })
+  await failsTwice(monitor, stopped)
+  expect((await monitor.state()).decision).toBe('suspected')
+})
+
+test("nor for a lost message while the probe's inbox is out of order", async () => {
+  const monitor = await alone()
+  await own.admin`update probes set health = '{"inbox_ok": false}'`
+  await failsTwice(monitor, { outcome: 'timeout' })
+  expect((await monitor.state()).decision).toBe('suspected')
+})
+
+test('the only probe is rejected: MAYBE DOWN', async () => {
+  const monitor = await alone()
+  await failsTwice(monitor, rejected)
+  expect(await toCustomer(monitor)).toEqual([
+    expect.stringMatching(/^MAYBE DOWN .*all our locations are rejected: 554/),
+  ])
+})
+
+test.each([
+  ['ok', 'up', []],
+  ['blocked', 'down', [expect.stringMatching(/^DOWN .*all our locations are rejected: 554/)]],
+] as const)(
+  'a spare probe is asked, and where its test is %s the monitor is %s',
+  async (outcome, decision, sent) => {
+    const monitor = await alone()
+    await monitor.addProbe('sa')
+    await tell(monitor, 'eu', { outcome: 'ok', agoS: 400 })
+    await tell(monitor, 'eu', { ...rejected, agoS: 200 })
+    expect(await monitor.askedRegions()).toContain('sa')
+    await tell(monitor, 'sa', { ...rejected, outcome, agoS: 190, ...(await monitor.job('sa')) })
+    await tell(monitor, 'eu', { ...rejected, agoS: 5 })
+    expect([(await monitor.state()).decision, await toCustomer(monitor)]).toEqual([decision, sent])
+  },
+)

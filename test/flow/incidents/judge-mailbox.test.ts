@@ -1,0 +1,90 @@
+/**
+ * What proves a probe's health where it sends a mail and looks for it in its mailbox: mail for sending, and
+ * the mailbox's port at other mail systems for reading.
+ */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { dayMs } from '../../../common/durations.ts'
+import type { MailboxTarget } from '../../../common/wire/assignment.ts'
+import type { ResultDetail } from '../../../common/wire/results.ts'
+import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
+import { lockMonitor } from '../../../coordinator/store/incidents/judging.ts'
+import { findMonitors } from '../../../coordinator/store/monitors/monitors.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { type KnownProbe, newId, type Told, WatchedMonitor } from '../../support/watched-monitor.ts'
+
+let own: TestDatabase
+beforeAll(async () => {
+  own = await freshDatabase()
+})
+afterAll(() => own?.drop())
+
+const targetAt = (domain: string): MailboxTarget => ({
+  address: `scout@${domain}`,
+  mailbox: {
+    protocol: 'imap',
+    host: `imap.${domain}`,
+    port: 993,
+    tls: 'implicit',
+    auth: { user: 'scout', secret: newId() },
+  },
+})
+const monitorOf = (domain: string, probes?: KnownProbe[]) =>
+  WatchedMonitor.create(own, {
+    regions: ['eu'],
+    settings: { kind: 'mailbox', target: targetAt(domain) },
+    ...(probes && { probes }),
+  })
+
+/** What is made of the newest test, by judging and by the dashboard alike. */
+async function healthIn(monitor: WatchedMonitor) {
+  const claimed = await lockMonitor(monitor.sql, monitor.customerId, monitor.id)
+  if (claimed === null) throw new Error('the monitor is not there')
+  const { doubted, proved } = (await loadEvidence(monitor.sql, claimed)).vantages[0]?.tests[0] ?? {}
+  const [shown] = await findMonitors(monitor.sql, monitor.customerId, [monitor.id])
+  expect(shown?.standing[0]?.test).toMatchObject({ doubted, proved })
+  return { doubted, proved }
+}
+
+test('a mailbox that cannot be reached is judged by its port, and the way to it by mail', async () => {
+  const monitor = await monitorOf('customer.example')
+  const other = await monitorOf('other.example', [monitor.probe('eu')])
+  const failed = (agoS: number, detail: ResultDetail): Told => ({
+    ...{ outcome: 'unreachable', agoS, tookS: 5, cause: 'retest', attempt: 2 },
+    detail: { stage: 'connect', ...detail },
+  })
+  const inMailbox = { port: 993, mx: 'imap.customer.example' }
+  await monitor.report('eu', [failed(600, inMailbox)])
+  await other.report('eu', [failed(590, { port: 993, mx: 'imap.other.example' })])
+  expect(await healthIn(monitor)).toMatchObject({ doubted: true })
+
+  await monitor.report('eu', [failed(500, { mx: 'mx.customer.example' })], {
+    controls: [monitor.controlTrip(498)],
+  })
+  expect(await healthIn(monitor)).toEqual({ doubted: false, proved: true })
+
+  await monitor.report('eu', [failed(400, inMailbox)])
+  const found: Told = { outcome: 'ok', agoS: 390, cause: 'open', detail: { port: 993 }, reached: ['ehlo'] }
+  await other.report('eu', [found], { controls: [] })
+  expect(await healthIn(monitor)).toEqual({ doubted: false, proved: true })
+  // Nothing has come back to the probe from there.
+  const proofs = await monitor.sql`select domain from probe_proofs where not control`
+  expect(proofs).toEqual([])
+})
+
+test.each([
+  ['has expired says enough', -1, 'R11', 60, true],
+  ['has not expired needs a proof that others are well', 1, 'R11', 60, false],
+  ['has expired by a clock that is ahead needs one too', 1 / 1440, 'R11', -200, false],
+  ['has expired and is self-signed needs one too', -1, 'mail.customer.example', 60, false],
+])('a refused certificate that %s', async (_, daysLeft, issuer, agoS, proved) => {
+  const monitor = await monitorOf('customer.example')
+  const certificate = {
+    ...{ subject: 'mail.customer.example', issuer, problem: 'is refused' },
+    ...{ valid_from: 0, valid_until: Date.now() + daysLeft * dayMs },
+  }
+  const detail = { port: 993, mx: 'imap.customer.example', stage: 'tls', certificate }
+  await monitor.report('eu', [{ outcome: 'tls', agoS, tookS: 1, cause: 'retest', attempt: 2, detail }], {
+    controls: [{ ...monitor.controlTrip(agoS - 2), reached: ['lookup', 'ehlo'] }],
+  })
+  expect(await healthIn(monitor)).toMatchObject({ proved })
+})

@@ -1,0 +1,70 @@
+/** What the newest results say of certificates and of full mailboxes, as the API shows it with a monitor. */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { dayMs } from '../../../common/durations.ts'
+import type { Finding, ResultDetail } from '../../../common/wire/results.ts'
+import { startTestApi, type TestApi } from '../../support/api.ts'
+import { WatchedMonitor } from '../../support/watched-monitor.ts'
+
+let api: TestApi
+beforeAll(async () => {
+  api = await startTestApi()
+})
+afterAll(() => api?.stop())
+
+const service = {
+  kind: 'imap' as const,
+  target: { host: 'mail.acme.example', port: 993, tls: 'implicit' as const },
+}
+const watch = () => WatchedMonitor.create(api, { settings: service })
+const shown = async ({ id }: WatchedMonitor) => (await api.operator('GET', `/v1/monitors/${id}`)).body
+
+const server = { mx: 'mail.acme.example', address: '192.0.2.7' }
+const withCertificate = (leftDays: number, problem?: string): ResultDetail => ({
+  ...server,
+  certificate: {
+    subject: 'mail.acme.example',
+    issuer: 'R11',
+    valid_from: Date.now() + (leftDays - 90) * dayMs,
+    valid_until: Date.now() + leftDays * dayMs,
+    ...(problem === undefined ? {} : { problem }),
+  },
+})
+
+test('a certificate that ends soon is one notice, however many regions see it, until it is renewed', async () => {
+  const monitor = await watch()
+  await monitor.report('eu', [{ outcome: 'ok', agoS: 100, detail: withCertificate(2.5) }])
+  await monitor.report('us', [{ outcome: 'slow', agoS: 90, detail: withCertificate(2.5) }])
+  await monitor.judge()
+  expect(await shown(monitor)).toMatchObject({
+    decision: 'up',
+    notices: [{ kind: 'certificate_expires', urgency: 'high', text: expect.stringContaining('in 2 days') }],
+    certificates: [{ host: 'mail.acme.example', port: 993, issuer: 'R11', problem: null }],
+  })
+  expect([await monitor.incidents(), await monitor.pages()]).toEqual([[], []])
+  await monitor.report('eu', [{ outcome: 'ok', agoS: 80, detail: withCertificate(89) }])
+  await monitor.report('us', [{ outcome: 'ok', agoS: 70, detail: withCertificate(89) }])
+  expect(await shown(monitor)).toMatchObject({ notices: [], certificates: [{ host: 'mail.acme.example' }] })
+})
+
+test('a certificate by which the test fails is no notice', async () => {
+  const monitor = await watch()
+  const detail = withCertificate(-1, 'expired on 20 Dec 2026')
+  await monitor.report('eu', [{ outcome: 'tls', agoS: 100, detail }])
+  expect(await shown(monitor)).toMatchObject({
+    notices: [],
+    certificates: [{ problem: 'expired on 20 Dec 2026' }],
+  })
+})
+
+test('a mailbox that fills is a notice by the newest test that could look into it', async () => {
+  const monitor = await watch()
+  const full = (value: number): Finding => ({ what: 'quota_percent', value, limit: 80, level: 'warn' })
+  await monitor.report('eu', [{ outcome: 'ok', agoS: 100, detail: { ...server, findings: [full(81)] } }])
+  await monitor.report('us', [{ outcome: 'ok', agoS: 90, detail: { ...server, findings: [full(83)] } }])
+  await monitor.report('ap', [{ outcome: 'unreachable', agoS: 50, detail: server }])
+  expect((await shown(monitor)).notices).toMatchObject([
+    { kind: 'near_limit', region: 'us', text: 'the mailbox is 83 % full, and a notice is due from 80 % on' },
+  ])
+  await monitor.report('eu', [{ outcome: 'ok', agoS: 40, detail: server }])
+  expect((await shown(monitor)).notices).toEqual([])
+})

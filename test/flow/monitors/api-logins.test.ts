@@ -1,0 +1,190 @@
+/** Monitors that log in: their passwords go in, and never come out. */
+import { createHash } from 'node:crypto'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { type Answer, type Ask, secretKeysOf, startTestApi, type TestApi } from '../../support/api.ts'
+import { everyRow } from '../../support/database.ts'
+
+const password = '  Tr0ub4dor "&" 3 '
+const auth = { user: 'scout', password }
+const mailbox = { host: 'imap.acme.example', auth }
+const secretKeys = secretKeysOf('the key under which this test keeps passwords')
+
+let api: TestApi
+let acme: { id: string; ask: Ask }
+beforeAll(async () => {
+  api = await startTestApi({ secretKeys })
+  acme = await api.customer('Acme')
+})
+afterAll(() => api.stop())
+
+const create = (target: object, { kind = 'imap', headers = {} } = {}): Promise<Answer> =>
+  acme.ask('POST', '/v1/monitors', { name: 'Mailbox', kind, target }, headers)
+const change = (id: string, target: object): Promise<Answer> =>
+  acme.ask('PATCH', `/v1/monitors/${id}`, { target })
+
+/** What a probe would be given. */
+async function storedPasswords(monitorId: string): Promise<string[]> {
+  const rows = await api.admin<{ customer_id: string; id: string; key_id: string; box: Uint8Array }[]>`
+    select s.* from secrets s join monitors m on m.customer_id = s.customer_id
+      and m.target#>>'{auth,secret}' = s.id::text
+    where m.id = ${monitorId}`
+  return rows.map(secretKeys().decrypt)
+}
+const countSecrets = async () => (await api.admin`select from secrets`).length
+
+describe('a password', () => {
+  test('is stored to the letter, and shown nowhere', async () => {
+    const headers = { 'idempotency-key': 'login-1' }
+    const { status, body } = await create(mailbox, { headers })
+    expect({ status, target: body.target }).toEqual({
+      status: 201,
+      target: { host: 'imap.acme.example', port: 993, tls: 'implicit', auth: { user: 'scout' } },
+    })
+    expect(await storedPasswords(body.id)).toEqual([password])
+
+    const again = await create(mailbox, { headers })
+    expect(again).toMatchObject({ status: 201, body: { id: body.id } })
+    const guessed = await create({ ...mailbox, auth: { ...auth, password: 'guess' } }, { headers })
+    expect(guessed.body.code).toBe('IDEMPOTENCY_CONFLICT')
+
+    expect(
+      (await change(body.id, { ...mailbox, auth: { ...auth, password: 'another-Tr0ub4dor' } })).status,
+    ).toBe(200)
+    const answers = await Promise.all(
+      [`monitors/${body.id}`, 'monitors', 'audit-log'].map((path) => api.operator('GET', `/v1/${path}`)),
+    )
+    const everything = JSON.stringify([body, again.body, answers]) + (await everyRow(api.admin))
+    expect(everything).toContain('imap.acme.example')
+    expect(everything).toContain('password_changed')
+    expect(everything).not.toContain('Tr0ub4dor')
+  })
+
+  test('stays where the rest of the target changes, and must be given again for another place', async () => {
+    const { body } = await create(mailbox)
+    const withoutPassword = { ...mailbox, auth: { user: 'scout' } }
+    const kept = await change(body.id, { ...withoutPassword, messages: { fail: 100 }, port: 993 })
+    expect(kept).toMatchObject({ status: 200, body: { target: { auth: { user: 'scout' } } } })
+    expect((await acme.ask('PATCH', `/v1/monitors/${body.id}`, { name: 'Box' })).status).toBe(200)
+    expect(await storedPasswords(body.id)).toEqual([password])
+
+    const elsewhere = [{ host: 'imap.thief.example' }, { port: 1993 }, { auth: { user: 'other' } }]
+    for (const part of elsewhere) {
+      expect((await change(body.id, { ...withoutPassword, ...part })).body.errors).toEqual([
+        {
+          field: 'target.auth.password',
+          message: 'must be given again: with another host, port or user it goes elsewhere',
+        },
+      ])
+    }
+    expect(await storedPasswords(body.id)).toEqual([password])
+  })
+
+  test('must be given again where somebody else could read it', async () => {
+    const withoutPassword = { ...mailbox, auth: { user: 'scout' } }
+    const any = { verify_tls: false }
+    const { body } = await create(mailbox)
+    const weaken = async (part: object) =>
+      (await change(body.id, { ...withoutPassword, ...part })).body.errors
+    const fault = {
+      field: 'target.auth.password',
+      message: 'must be given again: with this tls and verify_tls somebody else could read it',
+    }
+    expect(await weaken(any)).toEqual([fault])
+    expect(await weaken({ ...any, port: 993, tls: 'none' })).toEqual([fault])
+
+    expect((await change(body.id, { ...mailbox, ...any })).status).toBe(200)
+    expect((await change(body.id, { ...withoutPassword, ...any, messages: { fail: 9 } })).status).toBe(200)
+    expect(await weaken({ ...any, port: 993, tls: 'none' })).toEqual([fault])
+    expect((await change(body.id, withoutPassword)).status).toBe(200)
+    expect(await storedPasswords(body.id)).toEqual([password])
+  })
+
+  test('without a host is bound to the domain of the address', async () => {
+    const target = { address: 'info@acme.example', port: 587 }
+    const { body } = await create({ ...target, auth }, { kind: 'smtp' })
+    const login = { auth: { user: 'scout' } }
+    expect((await change(body.id, { ...target, ...login, address: 'sales@acme.example' })).status).toBe(200)
+    expect((await change(body.id, { ...target, ...login, address: 'info@thief.example' })).status).toBe(400)
+  })
+
+  test('is deleted with its login, and with its monitor', async () => {
+    const before = await countSecrets()
+    const { body } = await create(mailbox)
+    await change(body.id, { ...mailbox, auth: { ...auth, password: 'new' } })
+    expect(await countSecrets()).toBe(before + 1)
+    await change(body.id, { host: 'imap.acme.example' })
+    expect(await countSecrets()).toBe(before)
+    await change(body.id, mailbox)
+    expect(await countSecrets()).toBe(before + 1)
+    await acme.ask('DELETE', `/v1/monitors/${body.id}`)
+    expect(await countSecrets()).toBe(before)
+  })
+
+  test('cannot be guessed from what is kept of a repeatable request', async () => {
+    const hashOf = (target: object) =>
+      createHash('sha256')
+        .update(`POST /v1/monitors\n${JSON.stringify({ name: 'Mailbox', kind: 'imap', target })}`)
+        .digest('base64url')
+    const bare = { host: 'imap.acme.example' }
+    await create(bare, { headers: { 'idempotency-key': 'hash-1' } })
+    await create(mailbox, { headers: { 'idempotency-key': 'hash-2' } })
+    const kept = await api.admin<{ key: string; request_hash: string }[]>`
+      select key, request_hash from idempotency_keys where key like 'hash-%' order by key`
+    expect(kept[0]?.request_hash).toBe(hashOf(bare))
+    expect(kept[1]?.request_hash).not.toBe(hashOf(mailbox))
+  })
+
+  test('is not quoted by the refusal of a body that is no JSON', async () => {
+    const { statusCode, body } = await api.app.inject({
+      method: 'POST',
+      url: '/v1/monitors',
+      headers: { authorization: `Bearer ${api.operatorKey}`, 'content-type': 'application/json' },
+      payload: '{"target":{"auth":{"password": hunter2}}}',
+    })
+    expect(statusCode).toBe(400)
+    expect(body).toContain('Unexpected token')
+    expect(body).not.toContain('unter2')
+  })
+})
+
+describe('a login is refused', () => {
+  test.each<[string, object, string, { field: string; message: unknown }]>([
+    [
+      'in plain text',
+      { ...mailbox, tls: 'none' },
+      'imap',
+      { field: 'target.tls', message: expect.stringContaining('plain text') },
+    ],
+    [
+      'where TLS is only tried',
+      { host: 'mx.acme.example', auth },
+      'smtp',
+      { field: 'target.tls', message: expect.stringContaining('plain text') },
+    ],
+    [
+      'without a password',
+      { ...mailbox, auth: { user: 'scout' } },
+      'imap',
+      { field: 'target.auth.password', message: 'is missing: a login needs one' },
+    ],
+    [
+      'with a password that would begin another command',
+      { ...mailbox, auth: { user: 'scout', password: 'x\r\nDELE 1' } },
+      'pop3',
+      { field: 'target.auth.password', message: expect.stringMatching(/^must be a password/) },
+    ],
+    [
+      'where a mail is sent',
+      { address: 'scout@acme.example', auth },
+      'roundtrip',
+      { field: 'target.auth', message: expect.stringContaining('does not belong') },
+    ],
+  ])('%s', async (_, target, kind, fault) => {
+    const { status, body } = await create(target, { kind })
+    expect({ status, errors: body.errors }).toEqual({ status: 400, errors: [fault] })
+  })
+
+  test('unless plain text is asked for', async () => {
+    expect((await create({ ...mailbox, tls: 'none', verify_tls: false })).status).toBe(201)
+  })
+})

@@ -1,0 +1,138 @@
+/** What the coordinator gives to whoever installs the responder: the program, the script, and the steps. */
+import { createHash } from 'node:crypto'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { downloadPath, scriptPath, shProgramPath } from '../../../coordinator/api/monitors/responder-files.ts'
+import { readAccounts } from '../../../responder/agent/accounts.ts'
+import { startTestApi, type TestApi, testSetup } from '../../support/api.ts'
+import { addProbe } from '../../support/records.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'mailscout-downloads-'))
+const responderPath = join(folder, 'mailscout-responder.cjs')
+const program = '#!/usr/bin/env node\n// Grüße\n'
+const hashOf = (text: string | Buffer) => createHash('sha256').update(text).digest()
+
+let api: TestApi
+let monitorId: string
+beforeAll(async () => {
+  api = await startTestApi({ responderPath })
+  await addProbe(api.admin, 'eu')
+  const acme = await api.customer('Acme')
+  const monitor = { name: 'Acme mail', kind: 'roundtrip', target: { address: "o'neil@acme.example" } }
+  monitorId = (await acme.ask('POST', '/v1/monitors', monitor)).body.id
+})
+afterAll(async () => {
+  await api.stop()
+  rmSync(folder, { recursive: true, force: true })
+})
+beforeEach(() => writeFileSync(responderPath, program))
+
+const get = (url: string) => api.as('')('GET', url)
+const guideFor = async (system: string) =>
+  (await api.operator('GET', `/v1/monitors/${monitorId}/responder?system=${system}`)).body
+
+test.each([
+  ['mailscout-responder.cjs', () => program],
+  ['mailscout-responder.sh', () => readFileSync(shProgramPath, 'utf8')],
+  ['install.sh', () => readFileSync(scriptPath, 'utf8')],
+  ['event-sink.vbs', () => readFileSync(downloadPath('event-sink.vbs'), 'utf8')],
+  ['install-event-sink.vbs', () => readFileSync(downloadPath('install-event-sink.vbs'), 'utf8')],
+])('%s is downloaded without a key, with its hash', async (name, content) => {
+  const hash = hashOf(content())
+  expect(await get(`/responder/${name}`)).toMatchObject({
+    status: 200,
+    body: content(),
+    headers: { 'repr-digest': `sha-256=:${hash.toString('base64')}:`, 'cache-control': 'no-cache' },
+  })
+  expect(await get(`/responder/${name}.sha256`)).toMatchObject({
+    status: 200,
+    body: `${hash.toString('hex')}  ${name}\n`,
+  })
+})
+
+test('a program that is not built says what to do, and is served once it is', async () => {
+  rmSync(responderPath)
+  for (const url of ['/responder/mailscout-responder.cjs', '/responder/mailscout-responder.cjs.sha256'])
+    expect(await get(url)).toMatchObject({
+      status: 503,
+      body: { code: 'NOT_READY', detail: expect.stringContaining('npm run build') },
+    })
+  const { install, steps } = await guideFor('postfix')
+  expect(install).not.toContain('--sha256')
+  expect(steps.join('\n')).toContain('npm run build')
+  writeFileSync(responderPath, program)
+  expect((await get('/responder/mailscout-responder.cjs')).status).toBe(200)
+})
+
+test('nothing else is served from there', async () => {
+  for (const name of ['', 'package.json', '..%2fpackage.json', 'responder.json'])
+    expect((await get(`/responder/${name}`)).status).toBe(404)
+})
+
+test.each(['postfix', 'exim', 'sendmail'])(
+  'the guide for %s has the commands, filled in, and the hash of the program',
+  async (system) => {
+    const { install, files, steps } = await guideFor(system)
+    const from = 'https://mailscout.example/responder'
+    expect(install).toBe(`curl -fsSLO ${from}/install.sh
+sh install.sh --from ${from} \\
+  --sha256 ${hashOf(program).toString('hex')},${hashOf(readFileSync(shProgramPath)).toString('hex')} \\
+  --address 'o'\\''neil@acme.example' \\
+  --root-keys ${api.installation.root.x} \\
+  --return-domains eu.probe.example \\
+  --wait 600
+`)
+    expect(steps.join('\n')).toContain(
+      `${from}/mailscout-responder.cjs (SHA-256 ${hashOf(program).toString('hex')})`,
+    )
+    expect(files.at(-1).content).toMatch(/\|\| exit 75'?"\n$/)
+  },
+)
+
+test('the guide for a mail server of its own has commands that write its files', async () => {
+  const { install, files } = await guideFor('sink')
+  expect(install).toContain(`echo '${hashOf(program).toString('hex')}  /usr/local/bin/mailscout-responder'`)
+  for (const { content } of files) expect(install).toContain(content)
+})
+
+test('the return domains may be named before any probe has enrolled', async () => {
+  const early = await startTestApi({
+    responderPath,
+    setup: testSetup({ returnDomains: ['eu.probe.example'] }),
+  })
+  const acme = await early.customer('Acme')
+  const monitor = { name: 'Acme mail', kind: 'roundtrip', target: { address: 'scout@acme.example' } }
+  const { id } = (await acme.ask('POST', '/v1/monitors', monitor)).body
+  const domains = async () =>
+    (await early.operator('GET', `/v1/monitors/${id}/responder`)).body.config.return_domains
+  expect(await domains()).toEqual(['eu.probe.example'])
+  for (const region of ['eu', 'us']) await addProbe(early.admin, region)
+  expect(await domains()).toEqual(['eu.probe.example', 'us.probe.example'])
+  await early.stop()
+})
+
+test('the guides for Windows name each command with the customer’s address', async () => {
+  const imail = await guideFor('imail')
+  expect(imail.steps.join('\n')).toContain(
+    "its name is o'neil, and its program C:\\Mailscout\\node.exe C:\\Mailscout\\mailscout-responder.cjs imail",
+  )
+  expect(imail.files).toMatchObject([{ path: 'C:\\ProgramData\\Mailscout\\responder.json' }])
+  const { install, steps } = await guideFor('exchange-event-sink')
+  expect(install).toBeNull()
+  expect(steps.join('\n')).toContain(`install-event-sink.vbs "o'neil@acme.example" C:\\Mailscout\\mails`)
+})
+
+test.each([
+  ['exchange', ['imap.host', 'smtp.host', 'password']],
+  ['mailbox', ['imap.host', 'smtp.host', 'password']],
+  ['microsoft365', ['graph.tenant', 'graph.client_id', 'graph.client_secret']],
+  ['google', ['service_account.private_key', 'service_account.client_email']],
+])('agent.json for %s lacks only what we cannot know', async (system, lacking) => {
+  const [, accounts] = (await guideFor(system)).files
+  expect(accounts).toMatchObject({ path: '/etc/mailscout/agent.json', mode: '0600' })
+  expect(() => readAccounts(JSON.parse(accounts.content))).toThrow(
+    new RegExp(`has ${lacking.length} fault.*${lacking.join('.*')}`, 's'),
+  )
+})

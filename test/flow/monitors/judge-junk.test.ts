@@ -1,0 +1,98 @@
+/**
+ * Mail comes back, but into the folder for junk. That is a pass and nobody is paged, but a notice stays until
+ * a mail comes back in its place.
+ */
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { noteJunkReturns } from '../../../coordinator/flow/monitors/junk-returns.ts'
+import { tidyUp } from '../../../coordinator/store/db/housekeeping.ts'
+import { readBacklog } from '../../../coordinator/store/fleet/backlog.ts'
+import { leaveTarget } from '../../../coordinator/store/monitors/targets.ts'
+import { startTestApi, type TestApi } from '../../support/api.ts'
+import { recordingLogger } from '../../support/probe-parts.ts'
+import { type Told, WatchedMonitor } from '../../support/watched-monitor.ts'
+
+let api: TestApi
+let monitor: WatchedMonitor
+beforeAll(async () => {
+  api = await startTestApi()
+})
+beforeEach(async () => {
+  monitor = await WatchedMonitor.create(api)
+})
+afterAll(() => api?.stop())
+
+const returned = (agoS: number, detail: Told['detail'] = { via: 'imap' }): Told => ({
+  outcome: 'ok',
+  agoS,
+  cause: 'open',
+  detail,
+})
+const asJunk = (agoS: number) => returned(agoS, { via: 'imap', filed_as_junk: true })
+const notices = async () => (await api.operator('GET', `/v1/monitors/${monitor.id}`)).body.notices
+const sinceS = (agoS: number) => ({ since: new Date(monitor.startMs - agoS * 1000).toISOString() })
+const counted = async () =>
+  (await readBacklog(api.database.system)).junk.find(({ probe }) => probe.endsWith(monitor.id.slice(-6)))
+
+test('mail that is filed as junk is a pass and a notice that says what to do', async () => {
+  await monitor.report('eu', [asJunk(300)])
+  await monitor.report('us', [returned(200)])
+  await monitor.judge()
+  expect(await notices()).toEqual([
+    {
+      kind: 'filed_as_junk',
+      urgency: 'normal',
+      probe_id: monitor.probe('eu').id,
+      region: 'eu',
+      ...sinceS(300),
+      text:
+        'mail comes back to rt@eu.probe.example, but is filed as junk there. Others may treat mail from here ' +
+        'alike: check SPF, DKIM and DMARC of its sender, and whether its server is on a block list',
+    },
+  ])
+  expect(await monitor.state()).toMatchObject({ decision: 'up', quiet: true })
+  expect([await monitor.incidents(), await monitor.pages()]).toEqual([[], []])
+  expect(await counted()).toEqual({ probe: `eu ${monitor.id.slice(-6)}`, count: 1 })
+})
+
+test('the notice stands since the first such mail, until one of the same probe comes back in its place', async () => {
+  await monitor.report('eu', [asJunk(300), asJunk(200)])
+  await monitor.report('eu', [{ outcome: 'timeout', agoS: 190, tookS: 1, cause: 'open' }, asJunk(180)])
+  await monitor.report('us', [returned(170)])
+  expect(await notices()).toMatchObject([{ region: 'eu', ...sinceS(300) }])
+  await monitor.report('eu', [returned(160)])
+  expect(await notices()).toEqual([])
+  expect(await counted()).toBeUndefined()
+})
+
+test('what is told again, or late, changes nothing', async () => {
+  const [junk, well] = [monitor.result(asJunk(300)), monitor.result(returned(200))]
+  for (const result of [junk, well, junk]) await monitor.report('eu', [result])
+  expect(await notices()).toEqual([])
+  await monitor.report('eu', [asJunk(100)])
+  await monitor.report('eu', [well])
+  expect(await notices()).toMatchObject([sinceS(100)])
+})
+
+test('the log says when it begins and when it ends, once each', async () => {
+  const { logger, lines } = recordingLogger()
+  const context = { database: api.database, logger }
+  for (const told of [asJunk(300), asJunk(200), returned(100), returned(50)])
+    await noteJunkReturns(context, monitor.probe('eu'), [
+      { ...monitor.result(told), customer_id: monitor.customerId },
+    ])
+  expect(lines.map(({ msg }) => msg)).toEqual([
+    'mail comes back, but is filed as junk; nobody is paged',
+    'mail is not filed as junk any more',
+  ])
+})
+
+test('a target that is left, and a probe that tests the monitor no more, take the notice with them', async () => {
+  await monitor.report('eu', [asJunk(300)])
+  await leaveTarget(monitor.sql, { customer_id: monitor.customerId, monitor_id: monitor.id })
+  expect(await notices()).toEqual([])
+  await monitor.report('eu', [asJunk(200)])
+  expect(await notices()).toHaveLength(1)
+  await monitor.sql`update assignments set withdrawn_at = now() where monitor_id = ${monitor.id}`
+  expect([await notices(), await counted()]).toEqual([[], undefined])
+  expect(await tidyUp(monitor.sql)).toMatchObject({ junk_returns: 1 })
+})

@@ -1,0 +1,329 @@
+/** A test mail that is sent to an address and found in its mailbox, over real sockets. */
+import { ImapFlow } from 'imapflow'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { instantNow, systemRuntime } from '../../../common/runtime.ts'
+import { checkTarget, createAddressPolicy } from '../../../common/smtp/address-policy.ts'
+import { createResolver } from '../../../common/smtp/mx.ts'
+import type { MailboxTarget, TestPlan } from '../../../common/wire/assignment.ts'
+import { TestResult } from '../../../common/wire/results.ts'
+import { checker } from '../../../common/wire/schema.ts'
+import { Pop3Reader } from '../../../probe/checks/mailbox-pop3.ts'
+import type { StandingOrders } from '../../../probe/link/assignments.ts'
+import { createCourier } from '../../../probe/trips/courier.ts'
+import { isMailboxOrder, jobOrder } from '../../../probe/trips/trip-order.ts'
+import { makeCertificate } from '../../support/certificate.ts'
+import { tokenFor } from '../../support/customer-mail.ts'
+import { createDovecot, type Dovecot, hasPop3, whyNoDovecot } from '../../support/dovecot.ts'
+import { Installation } from '../../support/installation.ts'
+import { loopbackProbe } from '../../support/loopback-probe.ts'
+import { testPlan, uuidOf } from '../../support/plans.ts'
+import { pop3Server } from '../../support/pop3-server.ts'
+import { enrolledIdentity, temporaryDirectory } from '../../support/probe-parts.ts'
+import { acceptingScript, type Step, scriptServer } from '../../support/smtp-script-server.ts'
+
+const certificate = makeCertificate('localhost')
+const obstacle = whyNoDovecot() ?? (certificate === undefined ? 'there is no openssl command' : undefined)
+if (obstacle !== undefined) console.warn(`skipped, mailboxes on a real Dovecot: ${obstacle}`)
+else if (!hasPop3()) console.warn('skipped, mailboxes by POP3: dovecot-pop3d is not installed')
+
+const checkResult = checker(TestResult, 'RESULT_MALFORMED')
+const address = 'scout@customer.example'
+const auth = { user: 'scout', secret: uuidOf(1) }
+const hour = 3_600_000
+const day = 24 * hour
+
+describe('a test with a mailbox', () => {
+  /** One probe's way to its mails and mailboxes, and a test of this mailbox. */
+  function testOf(mailbox: Pick<MailboxTarget['mailbox'], 'protocol' | 'port'>, smtpPort: number) {
+    const directory = temporaryDirectory()
+    onTestFinished(directory.remove)
+    const courier = createCourier({
+      runtime: systemRuntime,
+      identity: enrolledIdentity(new Installation(), directory.path, systemRuntime.wallMs()),
+      resolver: createResolver([]),
+      policy: createAddressPolicy(['127.0.0.0/8']),
+      passwordOf: async () => 'secret',
+    })
+    const access = { host: '127.0.0.1', tls: 'none', auth } as const
+    const target: MailboxTarget = {
+      address,
+      host: '127.0.0.1',
+      port: smtpPort,
+      mailbox: { ...access, ...mailbox },
+    }
+    const order = jobOrder(uuidOf(3), {
+      id: uuidOf(4),
+      cause: 'confirm',
+      plan: testPlan({ kind: 'mailbox', target, timeout_s: 10, slow_s: 5 }),
+    })
+    if (!isMailboxOrder(order)) throw new Error('this is no test of a mailbox')
+    const how = (budgetMs: number) => ({ budgetMs, signal: new AbortController().signal })
+    return {
+      send: (budgetMs = 5000) => courier.send(order, instantNow(systemRuntime), how(budgetMs)),
+      look: (budgetMs: number) =>
+        courier.look(order, { ...how(budgetMs), startedAt: instantNow(systemRuntime) }),
+    }
+  }
+
+  test('sends nothing while the login is refused, and tries that once', async () => {
+    const greeting: Step = { say: '* OK [CAPABILITY IMAP4rev1] ready' }
+    await using mailServer = await scriptServer(acceptingScript())
+    await using server = await scriptServer(
+      [greeting, { expect: /^a1 LOGIN/, say: 'a1 NO wrong' }],
+      [greeting],
+    )
+    const { send } = testOf({ protocol: 'imap', port: server.port }, mailServer.port)
+    const refused = {
+      kind: 'failed',
+      failure: { outcome: 'auth', permanent: true, detail: { port: server.port } },
+    }
+    expect(await send()).toMatchObject(refused)
+    expect(await send()).toMatchObject({
+      failure: { outcome: 'not_run', detail: { login_skipped: 'backoff' } },
+    })
+    expect(server.received.filter((line) => line.includes('LOGIN'))).toHaveLength(1)
+    expect(mailServer.connections()).toBe(0)
+  })
+
+  test('keeps to the LOGIN-DELAY of a POP3 server, and still looks at the end', async () => {
+    await using mailServer = await scriptServer(acceptingScript(), acceptingScript())
+    await using server = await pop3Server({ loginDelayS: 1 })
+    const { send, look } = testOf({ protocol: 'pop3', port: server.port }, mailServer.port)
+    expect([await send(), await send()]).toMatchObject([{ kind: 'sent' }, { kind: 'sent' }])
+    expect(server.attempts).toBe(1)
+    expect(await look(1500)).toBeUndefined()
+    expect(server.attempts).toBe(2)
+  })
+
+  test('does not blame the mailbox where the last attempt has no time left to log in', async () => {
+    await using server = await scriptServer([])
+    const { send } = testOf({ protocol: 'imap', port: server.port }, 1)
+    // So what an earlier attempt met is the outcome.
+    expect(await send(300)).toMatchObject({ kind: 'failed', failure: { cutOff: true, permanent: false } })
+  })
+
+  test('says that the mailbox cannot be read, where that is so at the end', async () => {
+    await using server = await scriptServer([{ say: '-ERR [SYS/TEMP] closed' }])
+    const { look } = testOf({ protocol: 'pop3', port: server.port }, 1)
+    expect(await look(300)).toMatchObject({
+      kind: 'unread',
+      failure: { outcome: 'deferred', detail: { port: server.port, server_words: '-ERR [SYS/TEMP] closed' } },
+    })
+  })
+
+  test('leaves the mail of others alone by POP3, and reads none of them whole', async () => {
+    const begin: Step[] = [
+      { say: '+OK ready' },
+      { expect: /^USER/, say: '+OK' },
+      { expect: /^PASS/, say: '+OK' },
+      { expect: /^UIDL$/, say: '+OK\r\n1 a\r\n2 b\r\n.' },
+    ]
+    const end: Step = { expect: /^QUIT$/, say: '+OK', close: 'end' }
+    const headers = `${'X-Trace: x\r\n'.repeat(40)}Subject: Lunch\r\n`
+    const about = 'Subject: What is Mailscout?\r\n'
+    await using server = await scriptServer(
+      [
+        ...begin,
+        { expect: /^TOP 1 0$/, say: `+OK\r\n${headers}\r\n.` },
+        { expect: /^TOP 2 0$/, say: `+OK\r\n${about}\r\n.` },
+        { expect: /^TOP 2 \d+$/, say: `+OK\r\n${about}\r\n..\r\n.` },
+        end,
+      ],
+      [...begin, end],
+    )
+    expect(await testOf({ protocol: 'pop3', port: server.port }, 1).look(2000)).toBeUndefined()
+    expect(server.connections()).toBe(2)
+  })
+
+  test.each<[string, Step[]]>([
+    [
+      'another test deletes its own meanwhile',
+      [
+        { expect: /^DELE 2$/, say: '+OK' },
+        { expect: /^TOP 3 0$/, say: "-ERR Can't open the message file - it's gone!" },
+        { expect: /^QUIT$/, say: '+OK', close: 'end' },
+      ],
+    ],
+    ['it cannot be deleted', [{ expect: /^DELE 2$/, say: '-ERR read only' }]],
+    ['the connection ends', [{ expect: /^DELE 2$/, say: '+OK', close: 'reset' }]],
+  ])('finds its mail by POP3 although %s', async (_, end) => {
+    const ours = 'Subject: Mailscout\r\n\r\n.'
+    await using server = await scriptServer([
+      { say: '+OK ready' },
+      { expect: /^USER/, say: '+OK' },
+      { expect: /^PASS/, say: '+OK' },
+      { expect: /^UIDL$/, say: '+OK\r\n1 a\r\n2 b\r\n3 c\r\n.' },
+      { expect: /^TOP 1 0$/, say: "-ERR Can't open the message file - it's gone!" },
+      { expect: /^TOP 2 0$/, say: `+OK\r\n${ours}` },
+      { expect: /^TOP 2 \d+$/, say: `+OK\r\n${ours}` },
+      ...end,
+    ])
+    const access = { host: '127.0.0.1', port: server.port, tls: 'none', auth } as const
+    const reader = new Pop3Reader(
+      { protocol: 'pop3', ...access },
+      {
+        runtime: systemRuntime,
+        resolver: createResolver([]),
+        signal: new AbortController().signal,
+        sender: 'rt@eu.probe.example',
+        admit: (address, port) => checkTarget(address, port, createAddressPolicy(['127.0.0.0/8'])),
+        login: { user: 'scout', password: 'secret' },
+        claim: () => 'wanted',
+      },
+    )
+    expect(await reader.look(2000)).toBeDefined()
+  })
+})
+
+describe.skipIf(obstacle !== undefined)('a mail that must arrive in its mailbox', () => {
+  let dovecot: Dovecot
+  let users = 0
+  beforeAll(async () => {
+    if (certificate === undefined) return
+    dovecot = await createDovecot(certificate)
+    await dovecot.start()
+  })
+  afterAll(async () => await dovecot?.[Symbol.asyncDispose]())
+
+  /** A probe, the mail server of a customer, and a mailbox behind it that others use too. */
+  async function world(protocol: 'imap' | 'pop3') {
+    users += 1
+    const user = `user${users}`
+    const owner = async <T>(work: (client: ImapFlow) => Promise<T>): Promise<T> => {
+      const auth = { user, pass: dovecot.password }
+      const client = new ImapFlow({
+        host: '127.0.0.1',
+        port: dovecot.imapPort,
+        auth,
+        doSTARTTLS: false,
+        logger: false,
+      })
+      await client.connect()
+      try {
+        return await work(client)
+      } finally {
+        await client.logout()
+      }
+    }
+    const put = (raw: string | Buffer) => owner((client) => client.append('INBOX', Buffer.from(raw)))
+    const probe = loopbackProbe()
+    const server = await probe.mailServer({ deliver: async (raw) => void (await put(raw)) })
+    server.mode = 'deliver'
+    const target: MailboxTarget = {
+      address,
+      host: '127.0.0.1',
+      port: server.port,
+      mailbox: {
+        protocol,
+        host: '127.0.0.1',
+        port: protocol === 'imap' ? dovecot.imapPort : dovecot.pop3Port,
+        tls: 'none',
+        auth: { user, secret: uuidOf(1) },
+      },
+    }
+    const plan = testPlan({ kind: 'mailbox', target, timeout_s: 600, slow_s: 300 })
+    const orders: StandingOrders = { assignments: [], references: [], validUntilMs: Number.MAX_SAFE_INTEGER }
+    const options = {
+      config: {
+        dnsServers: [],
+        ntpServers: [],
+        allowTargets: [{ address: '127.0.0.0', prefix: 8, family: 'ipv4' as const }],
+      },
+      orders: { current: () => orders, onChange: () => () => {} },
+      passwordOf: async () => dovecot.password,
+    }
+    let machinery = await probe.start(options)
+    return {
+      probe,
+      server,
+      put,
+      target,
+      run: (changes: Partial<TestPlan> = {}) =>
+        machinery.startJob({ id: uuidOf(77), cause: 'test_now', plan: { ...plan, ...changes } }),
+      restart: async () => {
+        await probe.stop()
+        machinery = await probe.start(options)
+      },
+      result: async () => {
+        for (;;) {
+          const found = probe.spooled().find((record) => record.kind === 'result')
+          if (found !== undefined) return checkResult(JSON.parse(found.json))
+          await probe.nextRecord()
+        }
+      },
+      /** Subject and flags of each mail. */
+      mails: () =>
+        owner(async (client) => {
+          const { exists } = await client.mailboxOpen('INBOX', { readOnly: true })
+          const all = exists === 0 ? [] : await client.fetchAll('1:*', { envelope: true, flags: true })
+          return all.map(({ envelope, flags }) => [
+            envelope?.subject,
+            ...[...(flags ?? [])].filter((flag) => flag !== '\\Recent'),
+          ])
+        }),
+    }
+  }
+
+  const ours = (testId: string, sentMs: number, { identity }: Awaited<ReturnType<typeof world>>['probe']) => {
+    const { text, token } = tokenFor(identity, testId, sentMs)
+    return `Subject: Mailscout test\r\nMessage-ID: ${token.mid}\r\nX-Mailscout-Token: ${text}\r\n\r\n\r\n`
+  }
+
+  describe.each(['imap', 'pop3'] as const)('read by %s', (protocol) => {
+    const may = test.skipIf(protocol === 'pop3' && !hasPop3())
+
+    may('is found and deleted, with what a broken test has left, and nothing else is touched', async () => {
+      const { mails, probe, put, result, run, server, target } = await world(protocol)
+      await put('Subject: Lunch?\r\n\r\nAt noon\r\n')
+      await put('Subject: What is this Mailscout test?\r\n\r\nSomebody asks\r\n')
+      await put(ours(uuidOf(501), probe.runtime.wallMs() - 2 * day, probe))
+      await put(
+        ours(uuidOf(502), probe.runtime.wallMs() + hour, probe).replace(
+          'Mailscout test',
+          'Mailscout, running',
+        ),
+      )
+      run()
+      const found = await result()
+      expect(found).toMatchObject({
+        outcome: 'ok',
+        stamp_at: null,
+        detail: { port: target.mailbox.port, address: '127.0.0.1', attempts: 1 },
+        reached: ['ehlo'],
+      })
+      const names = found.stages.map(({ name }) => name)
+      expect(names).toEqual([
+        'login',
+        ...['route', 'connect', 'banner', 'ehlo', 'mail', 'rcpt', 'data', 'accept'],
+        'delivery',
+      ])
+      expect(found.returned_at).toBeGreaterThanOrEqual(found.sent_at ?? Number.POSITIVE_INFINITY)
+      expect(String(server.taken[0]?.raw)).toContain('looks for it in this mailbox')
+      expect(await mails()).toEqual([['Lunch?'], ['What is this Mailscout test?'], ['Mailscout, running']])
+    })
+
+    may('that does not arrive is lost', async () => {
+      const { result, run, server } = await world(protocol)
+      server.mode = 'swallow'
+      run({ timeout_s: 60, slow_s: 30 })
+      const lost = await result()
+      expect(lost).toMatchObject({ outcome: 'timeout', returned_at: null, sent_at: expect.any(Number) })
+      expect(lost.detail).toMatchObject({
+        reason: 'The mail was accepted and was not found in its mailbox in time.',
+      })
+      expect(lost.detail.port).toBeUndefined()
+    })
+  })
+
+  test('has not run where the probe stops while it looks', async () => {
+    const { probe, restart, result, run, server } = await world('imap')
+    server.mode = 'swallow'
+    run({ slow_s: 20 })
+    // It is overdue, so it is out.
+    await probe.nextRecord()
+    await restart()
+    const broken = await result()
+    expect(broken).toMatchObject({ outcome: 'not_run' })
+    expect(broken.detail.reason).toContain('while it looked for this mail')
+  })
+})

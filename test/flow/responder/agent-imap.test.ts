@@ -1,0 +1,167 @@
+/** The mailbox agent on a real Dovecot, whose files show what was touched. */
+import { execFileSync } from 'node:child_process'
+import { once } from 'node:events'
+import { globSync, mkdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
+import type { AddressInfo } from 'node:net'
+import { join } from 'node:path'
+import { SMTPServer } from 'smtp-server'
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { systemRuntime } from '../../../common/runtime.ts'
+import { asReturned, letters, lookAlikes, testAgent, testMailOf } from '../../support/agent.ts'
+import { makeCertificate } from '../../support/certificate.ts'
+import { createDovecot, type Dovecot, whyNoDovecot, withTokensAndJunk } from '../../support/dovecot.ts'
+import { returnAddress, target } from '../../support/mails.ts'
+import { uuidOf } from '../../support/plans.ts'
+import { temporaryDirectory } from '../../support/probe-parts.ts'
+import { type TokenEndpoint, tokenEndpoint } from '../../support/token-endpoint.ts'
+
+const certificate = makeCertificate('localhost')
+const obstacle = whyNoDovecot() ?? (certificate === undefined ? 'there is no openssl command' : undefined)
+if (obstacle !== undefined) console.warn(`skipped, mailbox agent on a real Dovecot: ${obstacle}`)
+
+describe.skipIf(obstacle !== undefined)('the agent by IMAP', () => {
+  let directory: ReturnType<typeof temporaryDirectory>
+  let dovecot: Dovecot
+  let provider: TokenEndpoint
+  const sent: { mail: string; login: unknown; from: unknown; to: unknown }[] = []
+  const smtp = new SMTPServer({
+    ...certificate,
+    disableReverseLookup: true,
+    authMethods: ['PLAIN', 'XOAUTH2'],
+    async onAuth({ method, username, password, accessToken }, _, done) {
+      const isGood = password === 'secret' || (await fetch(provider.checkUrl + accessToken)).ok
+      done(isGood ? null : new Error('refused'), { user: `${method} ${username}` })
+    },
+    async onData(stream, { user, envelope: { mailFrom, rcptTo } }, done) {
+      const mail = await new Response(stream).text()
+      sent.push({ mail, login: user, from: mailFrom ? mailFrom.address : '', to: rcptTo[0]?.address })
+      // As Gmail and Exchange Online do.
+      put([mail], { folder: '.Sent' })
+      done()
+    },
+  })
+
+  const start = async (more = '') => {
+    if (certificate === undefined) return
+    await dovecot?.[Symbol.asyncDispose]()
+    dovecot = await createDovecot(certificate, withTokensAndJunk(provider.checkUrl, directory.path) + more)
+    await dovecot.start()
+  }
+  beforeAll(async () => {
+    directory = temporaryDirectory()
+    writeFileSync(join(directory.path, 'ca.pem'), certificate?.cert ?? '')
+    provider = await tokenEndpoint('google', target)
+    await once(smtp.listen(0, '127.0.0.1'), 'listening')
+  })
+  afterEach(() => {
+    sent.length = 0
+    rmSync(join(directory.path, 'state'), { recursive: true, force: true })
+  })
+  afterAll(async () => {
+    await dovecot?.[Symbol.asyncDispose]()
+    await provider.close()
+    smtp.close()
+    directory.remove()
+  })
+
+  const receivedS = Math.floor(Date.now() / 1000) - 7
+  let count = 0
+  function put(mails: readonly string[], { folder = '', marks = '' } = {}): void {
+    const home = join(dovecot.mailDirectory, target)
+    for (const part of ['cur', 'new', 'tmp']) mkdirSync(join(home, folder, part), { recursive: true })
+    for (const mail of mails) {
+      const file = join(home, folder, `cur/${1_000_000 + count++}.test:2,${marks}`)
+      writeFileSync(file, mail)
+      utimesSync(file, receivedS, receivedS)
+    }
+    execFileSync('chown', ['-R', String(statSync(dovecot.mailDirectory).uid), join(home, folder)])
+  }
+  /** The name of a file has the marks of its mail. */
+  const files = () =>
+    globSync('*/{,.*/}{cur,new}/*', { cwd: dovecot.mailDirectory })
+      .sort()
+      .map((name) => `${name} ${readFileSync(join(dovecot.mailDirectory, name), 'latin1')}`)
+
+  const agentWith = (settings: object) =>
+    testAgent(
+      {
+        imap: { host: '127.0.0.1', port: dovecot.imapsPort, tls: 'implicit' },
+        smtp: { host: `127.0.0.1:${(smtp.server.address() as AddressInfo).port}` },
+        ca_file: join(directory.path, 'ca.pem'),
+        ...settings,
+      },
+      systemRuntime,
+      join(directory.path, 'state'),
+    )
+  const password = 'secret'
+
+  test('logs in by OAuth2, and leaves 10,000 mails of others bit for bit as they were', async () => {
+    await start()
+    put([...letters(10_000), ...lookAlikes])
+    put(letters(1), { marks: 'T' })
+    put(lookAlikes, { folder: '.Sent' })
+    const before = files()
+    expect(before).toHaveLength(10_009)
+    put([testMailOf(1)])
+    put([testMailOf(2)], { folder: '.Quarantine' })
+    const { agent } = agentWith({
+      oauth: { token_url: provider.tokenUrl, client_id: 'app', client_secret: 'let+me/in~' },
+    })
+    expect([await agent.look(), await agent.look()]).toEqual([0, 0])
+    expect(sent).toMatchObject(Array(2).fill({ login: `XOAUTH2 ${target}`, from: target, to: returnAddress }))
+    expect(sent.map(({ mail }) => asReturned(mail))).toMatchObject(
+      [1, 2].map((n) => ({ token: { tid: uuidOf(n) }, stampMs: receivedS * 1000 })),
+    )
+    expect(files()).toEqual(before)
+  })
+
+  test('logs in at Gmail as a service account, and moves its mails to the bin', async () => {
+    await start('\nimap_capability = +X-GM-EXT-1')
+    put([testMailOf(1)])
+    for (const folder of ['.Sent', '.Trash']) put([], { folder })
+    const { agent } = agentWith({ service_account: provider.serviceAccount() })
+    await agent.look()
+    await agent.look()
+    expect(sent).toMatchObject([{ login: `XOAUTH2 ${target}` }])
+    expect(files()).toEqual(Array(2).fill(expect.stringContaining('/.Trash/')))
+  })
+
+  test('logs in by password after STARTTLS, and again when the server was restarted', async () => {
+    await start()
+    const { agent } = agentWith({ password, imap: { host: `127.0.0.1:${dovecot.imapPort}` } })
+    await agent.look()
+    await dovecot.stop()
+    put([testMailOf(1)])
+    await dovecot.start()
+    await agent.look()
+    expect(sent).toMatchObject([{ login: `PLAIN ${target}` }])
+  })
+
+  test('only marks its mail where the server cannot expunge one alone', async () => {
+    await start('\nimap_capability = IMAP4rev1')
+    put(letters(1), { marks: 'T' })
+    put([testMailOf(1)])
+    const { agent, submitted } = agentWith({ password, smtp: undefined })
+    await agent.look()
+    expect(submitted).toMatchObject([{ from: '', to: returnAddress }])
+    expect(files()).toEqual(Array(2).fill(expect.stringContaining(':2,T ')))
+  })
+
+  test('answers from the inbox although another folder cannot be opened', async () => {
+    await start('\nmail_plugins = acl\nplugin {\nacl = vfile\n}')
+    put([testMailOf(1)])
+    put([], { folder: '.Sent' })
+    writeFileSync(join(dovecot.mailDirectory, target, '.Sent/dovecot-acl'), 'owner l\n')
+    await agentWith({ password }).agent.look()
+    expect(sent).toHaveLength(1)
+  })
+
+  test('rests after a wrong password, and gives none to a server that it cannot trust', async () => {
+    await start()
+    await expect(agentWith({ password: 'wrong' }).agent.look()).rejects.toMatchObject({
+      restMs: 180_000,
+      message: expect.stringMatching(/cannot log in at 127.0.0.1 .*AUTHENTICATIONFAILED/),
+    })
+    await expect(agentWith({ password, ca_file: undefined }).agent.look()).rejects.toThrow(/certificate/)
+  })
+})

@@ -1,0 +1,204 @@
+/** `explain` and `doctor` of the bundle, as an administrator runs them on the mail host. */
+import { spawn } from 'node:child_process'
+import { createSocket } from 'node:dgram'
+import { once } from 'node:events'
+import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir, userInfo } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { buildResponder } from '../../../bin/build-responder.ts'
+import { freePort } from '../../support/free-port.ts'
+import { makeTestMail, makeToken, returnAddress, root, target } from '../../support/mails.ts'
+import { acceptingScript, scriptServer } from '../../support/smtp-script-server.ts'
+
+let directory: string
+let bundle: string
+const at = (name: string) => join(directory, name)
+
+beforeAll(async () => {
+  directory = mkdtempSync(join(tmpdir(), 'responder-doctor-'))
+  bundle = await buildResponder(at('mailscout-responder.cjs'))
+})
+afterAll(() => rmSync(directory, { recursive: true, force: true }))
+beforeEach(() => {
+  for (const name of readdirSync(directory))
+    if (name !== 'mailscout-responder.cjs') rmSync(at(name), { recursive: true, force: true })
+  writeConfig()
+})
+
+function writeConfig(changes: object = {}): void {
+  const config = {
+    root_keys: [root.x],
+    return_domains: ['probe.example'],
+    addresses: [target],
+    state_dir: at('state'),
+    sendmail: at('sendmail'),
+    ...changes,
+  }
+  writeFileSync(at('responder.json'), JSON.stringify(config))
+}
+
+type Ended = { status: number | null; stdout: string; stderr: string }
+
+async function run(args: string[], input = ''): Promise<Ended> {
+  const env = { HOME: at('home'), MAILSCOUT_RESPONDER_CONFIG: at('responder.json') }
+  const child = spawn(process.execPath, [bundle, ...args], { env, stdio: 'pipe' })
+  const output = { stdout: '', stderr: '' }
+  for (const name of ['stdout', 'stderr'] as const) {
+    child[name].setEncoding('utf8').on('data', (text: string) => {
+      output[name] += text
+    })
+  }
+  child.stdin.end(input)
+  const [status] = await once(child, 'close')
+  return { status, ...output }
+}
+
+describe('explain', () => {
+  test('says that a test mail would be answered, sends nothing and leaves no trace', async () => {
+    const before = readdirSync(directory)
+    const { status, stdout, stderr } = await run(['explain'], makeTestMail())
+    expect({ status, stderr }).toEqual({ status: 0, stderr: '' })
+    expect(stdout).toMatch(/^(ok .*\n){7}/)
+    expect(stdout).toContain(`The answer would go to ${returnAddress}`)
+    expect(stdout).toContain('This mail would be answered.')
+    expect(readdirSync(directory)).toEqual(before)
+  })
+
+  test('says why another mail would not', async () => {
+    const { status, stdout } = await run(['explain'], 'Subject: hello\n\nhello\n')
+    expect(status).toBe(0)
+    expect(stdout).toMatch(
+      /FAULT {2}It carries no Mailscout token.*\n +→ .*\nThis mail would not be answered\.\n$/,
+    )
+  })
+
+  test('names every fault of the configuration, and defers a mail that an alias sends there', async () => {
+    writeConfig({ adresses: [], from: 'x' })
+    const { status, stdout } = await run(['explain'], makeTestMail())
+    expect(status).toBe(75)
+    expect(stdout).toMatch(/FAULT .*2 fault\(s\):\n +adresses: .*\n +from: .*\n +→ Mend this first/)
+  })
+})
+
+describe('doctor', () => {
+  const sendmail = (mode = 0o755) => {
+    writeFileSync(at('sendmail'), '#!/bin/sh\n')
+    chmodSync(at('sendmail'), mode)
+  }
+  const submitBy = (port: number) => writeConfig({ sendmail: undefined, submit: { host: '127.0.0.1', port } })
+
+  test('finds no fault in what is in order, and leaves no trace', async () => {
+    sendmail()
+    const before = readdirSync(directory)
+    const { status, stdout, stderr } = await run(['doctor', '--here'])
+    expect({ status, stderr }).toEqual({ status: 0, stderr: '' })
+    expect(stdout.split('\n')).toEqual([
+      expect.stringMatching(/^ok .*Node \d+/),
+      expect.stringMatching(/^ok .*responder\.json is in order.*scout@customer\.example/),
+      `ok     It remembers in ${at('state')}.`,
+      'note   No test mail has come through here yet.',
+      `ok     Answers leave by ${at('sendmail')}.`,
+      '',
+    ])
+    expect(readdirSync(directory)).toEqual(before)
+  })
+
+  test('tells how the last test mail went', async () => {
+    sendmail()
+    await run([], makeTestMail())
+    expect((await run(['doctor', '--here'])).stdout).toMatch(/note {3}The last test mail was answered at 20/)
+    writeFileSync(at('sendmail'), '#!/bin/sh\nexit 75\n')
+    expect((await run([], makeTestMail())).status).toBe(75)
+    expect((await run(['doctor', '--here'])).stdout).toMatch(/an answer could not leave: .*status 75/)
+    await run([], makeTestMail(makeToken({ rcpt: 'A'.repeat(43) })))
+    expect((await run(['doctor', '--here'])).stdout).toMatch(/was not answered: other_recipient/)
+  })
+
+  test.each<[string, () => unknown, RegExp]>([
+    ['no configuration', () => rmSync(at('responder.json')), /cannot be read: ENOENT.*\n +→ Write it/],
+    ['a faulty configuration', () => writeConfig({ from: 'x' }), /1 fault\(s\):\n +from: .*\n +→ Correct it/],
+    ['no sendmail', () => {}, /Answers cannot leave.*\n +→ Set "sendmail"/],
+    ['a sendmail that nobody may run', () => sendmail(0o644), /Answers cannot leave/],
+    [
+      'no place for the state',
+      () => ['state', 'home'].map((name) => writeFileSync(at(name), 'a file, not a folder')),
+      /It cannot remember anything.*\n +→ Make the folder: install -d/,
+    ],
+    [
+      'a relay that is down',
+      async () => submitBy(await freePort()),
+      /cannot leave by 127\.0\.0\.1, port \d+: .*\n +→ Compare "submit"/,
+    ],
+  ])('%s is a fault, with its remedy', async (_, spoil, words) => {
+    await spoil()
+    const { status, stdout } = await run(['doctor', '--here'])
+    expect(status).toBe(1)
+    expect(stdout).toMatch(words)
+  })
+
+  test('a relay is asked whether it takes mail from the null sender, and given none', async () => {
+    await using relay = await scriptServer(acceptingScript())
+    submitBy(relay.port)
+    expect((await run(['doctor', '--here'])).stdout).toMatch(/ok .*Answers can leave by .*takes mail from <>/)
+    expect(relay.received.filter((line) => !/^(EHLO|MAIL FROM:<>|QUIT)/.test(line))).toEqual([])
+    const mail = { expect: /^MAIL/, say: '501 5.1.7 Invalid MAIL FROM address' }
+    await using strict = await scriptServer(acceptingScript({ mail }))
+    submitBy(strict.port)
+    const { status, stdout } = await run(['doctor', '--here'])
+    expect(status).toBe(1)
+    expect(stdout).toMatch(/FAULT .*501 5\.1\.7.*\n +→ .*set "envelope_from"/)
+  })
+
+  test('return domains without a mail server of their own are no fault', async () => {
+    const dns = createSocket('udp4')
+    dns.on('message', (query, from) => {
+      const answer = Buffer.from(query)
+      answer.writeUInt16BE(0x8183, 2) // a response, NXDOMAIN
+      dns.send(answer, from.port, from.address)
+    })
+    await new Promise<void>((resolve) => dns.bind(0, '127.0.0.1', resolve))
+    writeConfig({ sendmail: undefined, submit: 'mx', dns: [`127.0.0.1:${dns.address().port}`] })
+    const { status, stdout } = await run(['doctor', '--here'])
+    dns.close()
+    expect(stdout).toMatch(/note {3}DNS does not know the mail server of probe\.example/)
+    expect(status).toBe(0)
+  })
+
+  test('looks as the user that runs the pipe, without our own environment', async () => {
+    const me = userInfo().username
+    const user = me === 'root' ? 'nobody' : me
+    chmodSync(directory, 0o755)
+    const { stdout } = await run(['doctor', user])
+    expect(stdout).toMatch(new RegExp(`^ok .* as ${user}; PATH is /(usr/)?bin:/(usr/)?bin\\.$`, 'm'))
+    expect(stdout).toContain('MAILSCOUT_RESPONDER_CONFIG is set for you')
+    expect(stdout).not.toContain(at('responder.json'))
+  })
+
+  describe('with --send, a mail of its own', () => {
+    const deliver = (script: string) => {
+      writeFileSync(at('sendmail'), `#!/bin/sh\n${script}\n`)
+      chmodSync(at('sendmail'), 0o755)
+    }
+    const trip = async () => (await run(['doctor', '--send'])).stdout.split('A mail through it all\n')[1]
+
+    test('leaves as answers do, and is answered by nobody when it comes in', async () => {
+      // The mail server of this story: whatever leaves comes in, with the sender in its environment.
+      const pipe = `SENDER= '${process.execPath}' '${bundle}'`
+      deliver(`printf '%s ' "$@" >> ${at('sent')}; ${pipe}`)
+      expect(await trip()).toMatch(
+        /^ok .*scout@customer\.example left as answers do, and was in the responder/,
+      )
+      expect(readFileSync(at('sent'), 'utf8')).toBe(`-i -f <> -- ${target} `)
+    })
+
+    test('that cannot leave is a fault', async () => {
+      deliver('echo queue full; exit 75')
+      expect(await trip()).toMatch(/^FAULT .*could not leave: .*queue full\n +→ /)
+    })
+  })
+
+  test.each([[['doctor', 'no-such-user']], [['doctor', 'a', 'b']]])('%j is refused', async (args) => {
+    expect((await run(args)).status).toBe(64)
+  })
+})

@@ -1,0 +1,90 @@
+/** The program of an alias in IMail: each form of its command line, as a process, answering by real SMTP. */
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
+import { BuiltResponder } from '../../support/built-responder.ts'
+import { makeKeys, makeTestMail, makeToken, probe, root, tid } from '../../support/mails.ts'
+import { acceptingScript, type ScriptServer, scriptServer } from '../../support/smtp-script-server.ts'
+
+const responder = new BuiltResponder()
+const spool = responder.at('IMail Server/spool')
+const file = `${spool}/a1b2.tmp`
+beforeAll(() => responder.build())
+afterAll(() => responder.remove())
+beforeEach(() => {
+  rmSync(spool, { recursive: true, force: true })
+  mkdirSync(spool, { recursive: true })
+  writeFileSync(file, makeTestMail())
+  responder.configure()
+})
+
+const run = (...words: string[]) => responder.start(['imail', ...words]).ended
+const done = { status: 0, stderr: '' }
+const answerIn = ({ received }: ScriptServer) =>
+  readReturnedMail(received.find((line) => line.includes('X-Mailscout-Stamp')) ?? '', {
+    rootKeysX: [root.x],
+    probeX: probe.x,
+  })
+
+test.each<[string, (port: number) => string[], string]>([
+  ['the mail server', (port) => [`127.0.0.1:${port}`, file], ''],
+  [
+    'the mail server and the sender',
+    (port) => [`127.0.0.1:${port}`, 'bounces@customer.example', file],
+    'bounces@customer.example',
+  ],
+  ['a path in pieces', (port) => [`127.0.0.1:${port}`, ...file.split(' ')], ''],
+  ['quotes that came along', (port) => [`"127.0.0.1:${port}"`, `"${file}"`], ''],
+])('with %s before the file, the mail is answered and its file removed', async (_, words, sender) => {
+  await using server = await scriptServer(acceptingScript())
+  expect(await run(...words(server.port))).toEqual(done)
+  expect(answerIn(server)).toMatchObject({ kind: 'returned', token: { tid } })
+  expect(server.received).toContainEqual(expect.stringContaining(`MAIL FROM:<${sender}>`))
+  expect(existsSync(file)).toBe(false)
+})
+
+test('with the file alone, the answer goes where the configuration says, even if that is UTF-16', async () => {
+  await using server = await scriptServer(acceptingScript())
+  responder.configure({ submit: { host: '127.0.0.1', port: server.port } }, 'utf16le')
+  expect(await run(file)).toEqual(done)
+  expect(answerIn(server)).toMatchObject({ kind: 'returned' })
+})
+
+test('a sender that would make reports come back as tests is not used, and the journal says why', async () => {
+  await using server = await scriptServer(acceptingScript())
+  expect(await run(`127.0.0.1:${server.port}`, 'scout@customer.example', file)).toEqual(done)
+  expect(server.received).toContainEqual(expect.stringContaining('MAIL FROM:<>'))
+  expect(responder.journal()).toMatchObject([
+    { msg: expect.stringContaining('must not be a test address') },
+    { msg: 'answered' },
+  ])
+})
+
+test('a mail server that is away for a moment gets the answer when it is back', async () => {
+  await using server = await scriptServer([{ close: 'reset' }], [{ close: 'reset' }], acceptingScript())
+  expect(await run(`127.0.0.1:${server.port}`, file)).toEqual(done)
+  expect(answerIn(server)).toMatchObject({ kind: 'returned' })
+  expect(responder.journal().map(({ msg }) => msg)).toEqual(['not sent', 'not sent', 'answered'])
+})
+
+test.each<[string, () => string]>([
+  ['a letter', () => 'From: a@b.example\r\nSubject: hello\r\n\r\nHello!\r\n'],
+  ['a forged test', () => makeTestMail(makeToken({ rootKey: makeKeys() }))],
+])('%s gets no answer, and its file stays', async (_, mail) => {
+  writeFileSync(file, mail())
+  await using server = await scriptServer(acceptingScript())
+  expect(await run(`127.0.0.1:${server.port}`, file)).toEqual(done)
+  expect(server.connections()).toBe(0)
+  expect(existsSync(file)).toBe(true)
+})
+
+test.each<[string, string[], string]>([
+  ['no such file', ['127.0.0.1', `${spool}/gone.tmp`], 'ENOENT'],
+  ['a folder', ['127.0.0.1', spool], 'is not a file'],
+  ['no words at all', [], 'The alias must say: imail'],
+  ['too many words', ['127.0.0.1', 'a@b.example', 'more', file], 'The alias must say: imail'],
+  ['a mail server that is none', ['mx:25:25', file], 'must be HOST:PORT'],
+])('%s is told in the journal, as IMail reads nothing', async (_, words, why) => {
+  expect(await run(...words)).toMatchObject({ status: 75, stderr: expect.stringContaining(why) })
+  expect(responder.journal()).toMatchObject([{ msg: 'given up', error: expect.stringContaining(why) }])
+})

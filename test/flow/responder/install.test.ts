@@ -1,0 +1,414 @@
+/**
+ * install.sh on a mail server made of folders: it works below MAILSCOUT_PREFIX, and the tools of the mail
+ * server and of the user database are stand-ins. What it installs is run as the mail server would run it.
+ */
+import { execFile, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
+import { dirname, join, relative } from 'node:path'
+import { promisify } from 'node:util'
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { buildResponder } from '../../../bin/build-responder.ts'
+import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
+import { scriptPath } from '../../../coordinator/api/monitors/responder-files.ts'
+import { makeTestMail, makeToken, probe, root, target } from '../../support/mails.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'responder-install-'))
+const server = join(folder, 'server')
+const tools = join(folder, 'tools')
+const bundle = join(folder, 'mailscout-responder.cjs')
+const command = join(server, 'usr/local/bin/mailscout-responder')
+const configFile = 'etc/mailscout/responder.json'
+const forwardFile = 'home/scout/.forward'
+const pipeLine = `"|${command} || exit 75"`
+const eximLine = `"|/bin/sh -c '${command} 2>/dev/null || exit 75'"`
+
+/** The mail server's own PATH, for what it runs. */
+const path = [tools, dirname(process.execPath), '/usr/bin', '/bin'].join(':')
+const run = (file: string, args: string[], input = '', env: Record<string, string> = {}) => {
+  const { status, stdout, stderr } = spawnSync(file, args, {
+    input,
+    encoding: 'utf8',
+    env: { PATH: path, HOME: join(server, 'home/scout'), ...env },
+  })
+  return { status, stdout, stderr }
+}
+
+const write = (name: string, text: string) => {
+  mkdirSync(dirname(join(server, name)), { recursive: true })
+  writeFileSync(join(server, name), text)
+}
+const read = (name: string) => readFileSync(join(server, name), 'utf8')
+
+const tool = (name: string, script: string) => {
+  writeFileSync(join(tools, name), `#!/bin/sh\n${script}\n`)
+  chmodSync(join(tools, name), 0o755)
+}
+
+/** Every file with its content. */
+const everything = () =>
+  Object.fromEntries(
+    readdirSync(server, { recursive: true, withFileTypes: true })
+      .filter((entry) => !entry.isDirectory())
+      .map((entry) => join(entry.parentPath, entry.name))
+      .map((file) => [relative(server, file), readFileSync(file, 'utf8')]),
+  )
+
+const settings = ['--address', target, '--root-keys', root.x, '--return-domains', 'probe.example']
+const script = (...options: string[]) =>
+  run('/bin/sh', [scriptPath, ...options], '', { MAILSCOUT_PREFIX: server })
+const install = (...options: string[]) => script('--program', bundle, ...settings, ...options)
+const installed = (...options: string[]) => {
+  const { status, stdout, stderr } = install(...options)
+  expect({ status, stderr }).toEqual({ status: 0, stderr: '' })
+  return stdout
+}
+
+/** Runs the pipe of the .forward: Exim splits the words itself, the others ask a shell. */
+function deliver(mail: string, forward = forwardFile) {
+  const line = /"\|(.*)"/.exec(read(forward))?.[1] ?? ''
+  return run('/bin/sh', ['-c', /^\/bin\/sh -c '(.*)'$/.exec(line)?.[1] ?? line], mail)
+}
+const letter = 'From: a@b.example\nSubject: hello\n\nHello!\n'
+const done = { status: 0, stdout: '', stderr: '' }
+
+beforeAll(() => buildResponder(bundle))
+afterAll(() => rmSync(folder, { recursive: true, force: true }))
+
+beforeEach(() => {
+  rmSync(server, { recursive: true, force: true })
+  rmSync(tools, { recursive: true, force: true })
+  mkdirSync(tools)
+  write('etc/passwd', 'root:x:0:0:root:/root:/bin/bash\n')
+  write('etc/shells', '/bin/sh\n')
+  write('etc/aliases', 'postmaster: root\n')
+  // The answers go to a file.
+  write(configFile, JSON.stringify({ sendmail: join(tools, 'answers'), addresses: ['old@customer.example'] }))
+  tool('answers', `cat >${join(server, 'answer')}`)
+  tool('sendmail', 'exit 1')
+  tool('su', 'shift 3; exec /bin/sh "$@"')
+  tool('chown', '')
+  tool('newaliases', `echo renewed >>${join(server, 'newaliases')}`)
+  tool(
+    'useradd',
+    `[ "$1 $3 $4 $6" = "--prefix --create-home --shell --comment" ] || exit 1
+mkdir -p "$2/home/$8" && echo "$8:x:1001:1001:$7:$2/home/$8:$5" >>"$2/etc/passwd"`,
+  )
+  tool(
+    'postconf',
+    `case "$*" in
+      *allow_mail_to_commands) echo alias, forward ;;
+      *alias_maps) echo hash:/etc/aliases ;;
+      *mydestination) echo localhost, customer.example ;;
+    esac`,
+  )
+})
+
+const addUser = (shell = '/bin/sh') => {
+  mkdirSync(join(server, 'home/scout'), { recursive: true })
+  write('etc/passwd', `scout:x:1000:1000:Scout:${join(server, 'home/scout')}:${shell}\n`)
+}
+/** Exim and others bring a sendmail of their own. */
+const beServer = (program: string) => {
+  rmSync(join(tools, 'sendmail'))
+  tool(program, 'exit 1')
+  symlinkSync(join(tools, program), join(tools, 'sendmail'))
+}
+
+describe('after the installation', () => {
+  test.each([
+    ['postfix', pipeLine, () => undefined],
+    ['exim', eximLine, () => beServer('exim4')],
+    ['opensmtpd', pipeLine, () => beServer('smtpctl')],
+    ['sendmail', pipeLine, () => beServer('sendmail.sendmail')],
+  ])('%s returns a genuine mail and leaves others alone, without a word', (system, line, prepare) => {
+    prepare()
+    expect(installed()).toContain(`mail server: ${system}\n`)
+    expect(read(forwardFile)).toBe(`${line}\n`)
+    expect(deliver(letter)).toEqual(done)
+    expect(existsSync(join(server, 'answer'))).toBe(false)
+    expect(deliver(makeTestMail())).toEqual(done)
+    const answer = readReturnedMail(read('answer'), { rootKeysX: [root.x], probeX: probe.x })
+    expect(answer.kind).toBe('returned')
+  })
+
+  test('the settings that were there are kept and extended', () => {
+    installed()
+    expect(JSON.parse(read(configFile))).toEqual({
+      root_keys: [root.x],
+      return_domains: ['probe.example'],
+      addresses: ['old@customer.example', target],
+      state_dir: join(server, 'var/lib/mailscout-responder'),
+      sendmail: join(tools, 'answers'),
+    })
+  })
+
+  test('settings without addresses go on meaning all of them', () => {
+    write(configFile, '{"addresses": []}')
+    installed()
+    expect(JSON.parse(read(configFile)).addresses).toEqual([])
+  })
+
+  test('settings that Windows has saved are extended too', () => {
+    writeFileSync(join(server, configFile), '\ufeff{\r\n"addresses": [\r\n"a@[192.0.2.1]"\r\n]}', 'utf16le')
+    installed()
+    expect(JSON.parse(read(configFile)).addresses).toEqual(['a@[192.0.2.1]', target])
+  })
+
+  test.each([
+    ['procmail', 'home/scout/.procmailrc'],
+    ['maildrop', 'home/scout/.mailfilter'],
+  ])("our rules for %s stand once before the user's, until they are uninstalled", (system, file) => {
+    addUser()
+    write(file, 'MINE=1\n')
+    installed('--system', system)
+    installed('--system', system, '--keep-copies')
+    expect(read(file)).toMatch(/^# Mailscout: begin\n[^#]+# Mailscout: end\nMINE=1\n$/)
+    script('--uninstall')
+    expect(read(file)).toBe('MINE=1\n')
+  })
+
+  test('a second run changes nothing', () => {
+    installed()
+    const before = everything()
+    const words = installed()
+    expect(everything()).toEqual(before)
+    expect(words).not.toMatch(/^(write|make|link|run)/m)
+  })
+
+  test('uninstalling leaves what was there before', () => {
+    rmSync(join(server, 'etc/mailscout'), { recursive: true })
+    addUser()
+    write(forwardFile, '\\scout, bob@customer.example\n')
+    write('etc/smrsh/other', '')
+    const before = everything()
+    installed()
+    expect(everything()).not.toEqual(before)
+    const { status, stderr } = script('--uninstall')
+    expect({ status, stderr }).toEqual({ status: 0, stderr: '' })
+    expect(everything()).toEqual(before)
+    expect(script('--uninstall').status).toBe(0)
+  })
+})
+
+describe('it waits for the first test mail', () => {
+  /** Instead of time passing, a mail arrives. */
+  const meanwhile = (mail: string) => {
+    writeFileSync(join(folder, 'mail'), mail)
+    tool('sleep', `'${command}' <'${join(folder, 'mail')}'`)
+  }
+
+  test('and says that it was answered', () => {
+    meanwhile(makeTestMail())
+    expect(installed('--wait', '3')).toMatch(/a test mail has come, and its answer is on the way/)
+  })
+
+  test('and says why it was not', () => {
+    meanwhile(makeTestMail(makeToken({ rcpt: 'A'.repeat(43) })))
+    expect(install('--wait', '3')).toMatchObject({
+      status: 1,
+      stderr: expect.stringMatching(/was not answered: .*"other_recipient"/),
+    })
+  })
+
+  test('and says where to look if none comes', () => {
+    meanwhile(letter)
+    expect(install('--wait', '2')).toMatchObject({
+      status: 1,
+      stderr: expect.stringMatching(/no test mail has come\. The log of the mail server/),
+    })
+  })
+})
+
+test('the program is downloaded from the coordinator', async () => {
+  const coordinator = createServer((request, response) => {
+    response.statusCode = request.url === '/responder/mailscout-responder.cjs' ? 200 : 404
+    response.end(readFileSync(bundle))
+  }).listen(0, '127.0.0.1')
+  await once(coordinator, 'listening')
+  const from = `http://127.0.0.1:${(coordinator.address() as AddressInfo).port}`
+  const env = { PATH: path, MAILSCOUT_PREFIX: server }
+  const download = (url: string) =>
+    promisify(execFile)('/bin/sh', [scriptPath, '--from', url, ...settings], { env })
+  await expect(download(`${from}/nowhere`)).rejects.toThrow('/nowhere/mailscout-responder.cjs cannot be')
+  await download(`${from}/responder/`)
+  coordinator.close()
+  expect(read('usr/local/lib/mailscout/mailscout-responder.cjs')).toBe(readFileSync(bundle, 'utf8'))
+})
+
+describe('a mailbox that is in use', () => {
+  // Postfix stops at a line that must wait, so ours stands before each mailbox that would get one more copy.
+  const comment = '# mine\n\nal@b.example,\n'
+  test.each([
+    ['without .forward keeps its mail', undefined, `${pipeLine}\n\\scout\n`],
+    ['keeps its other addresses', `bob@b.example\n${comment}`, `${pipeLine}\nbob@b.example\n${comment}`],
+    ['gets the pipe of the older guide mended', `\\scout, "|${command}"\n`, `${pipeLine}\n\\scout\n`],
+    [
+      'gets a pipe between others mended',
+      `a@b.example, "|${command}", \\scout\n`,
+      `${pipeLine}\na@b.example, \\scout\n`,
+    ],
+    ['gets the plain pipe of the older guide mended', `|${command}\n`, `${pipeLine}\n`],
+    [
+      'keeps a responder of its own making',
+      '"|env A=b mailscout-responder"\n',
+      '"|env A=b mailscout-responder"\n',
+    ],
+  ])('%s', (_, before, after) => {
+    addUser()
+    if (before !== undefined) write(forwardFile, before)
+    installed()
+    expect(read(forwardFile)).toBe(after)
+    installed()
+    expect(read(forwardFile)).toBe(after)
+  })
+
+  test('and whose address is an alias: whoever got the mail still does', () => {
+    write('etc/aliases', '# scout: nobody\npostmaster: root\nScout: bob,\n\tal\n')
+    installed()
+    expect(read('etc/aliases')).toBe('# scout: nobody\npostmaster: root\nScout: mailscout, bob,\n\tal\n')
+    expect(read('newaliases')).toBe('renewed\n')
+    expect(deliver(makeTestMail(), 'home/mailscout/.forward')).toEqual(done)
+    expect(installed()).not.toMatch(/newaliases/)
+    script('--uninstall')
+    expect(read('etc/aliases')).toBe('# scout: nobody\npostmaster: root\nScout: bob,\n\tal\n')
+  })
+})
+
+describe('when Node is gone or broken', () => {
+  const spoilNode = (text: string) => {
+    const launcher = read('usr/local/bin/mailscout-responder')
+    tool('broken', text)
+    writeFileSync(
+      command,
+      launcher.replace(/^node=.*$/m, `node='${join(tools, text === '' ? 'none' : 'broken')}'`),
+    )
+  }
+  test.each([
+    ['gone', ''],
+    ['broken', 'echo "cannot load libnode.so" >&2; exit 127'],
+    ['killed', 'kill -9 $$'],
+  ])('%s: a genuine mail waits, and that of others does not', (_, text) => {
+    installed()
+    spoilNode(text)
+    expect(deliver(makeTestMail())).toEqual({
+      status: 75,
+      stdout: '',
+      stderr: expect.stringMatching(/^4\.3\.0 mailscout-responder: \S+ does not run/),
+    })
+    expect(deliver(letter)).toEqual(done)
+    expect(read('var/lib/mailscout-responder/pipe.log')).toMatch(/status \d+: /)
+  })
+
+  test('a crash after the mail was read lets it wait', () => {
+    installed()
+    spoilNode('cat >/dev/null; exit 1')
+    expect(deliver(letter).status).toBe(75)
+  })
+
+  test('Exim gets status 75 and no word, even if everything is missing', () => {
+    beServer('exim4')
+    installed()
+    rmSync(command)
+    expect(deliver(makeTestMail())).toEqual({ ...done, status: 75 })
+  })
+
+  test('the reason of the program reaches Postfix, whatever Node warns of before', () => {
+    installed()
+    write(configFile, '{')
+    expect(deliver(makeTestMail())).toMatchObject({
+      status: 75,
+      stderr: expect.stringMatching(/^4\.3\.0 mailscout-responder: .*not JSON/),
+    })
+  })
+})
+
+describe('nothing is changed', () => {
+  test('by a dry run, which says what it would do', () => {
+    const before = everything()
+    const words = installed('--dry-run')
+    expect(everything()).toEqual(before)
+    expect(words).toContain('would make the user scout\n')
+    expect(words).toContain(`would write ${command}\n`)
+    expect(words).toContain(pipeLine)
+    installed()
+    const full = everything()
+    expect(script('--uninstall', '--dry-run').stdout).toContain(`would remove ${command}\n`)
+    expect(everything()).toEqual(full)
+  })
+
+  test.each<[string, string[], () => void, RegExp]>([
+    ['the program is another', ['--sha256', 'ab'], () => undefined, /its SHA-256 is \w{64}, not ab/],
+    ['the settings are no JSON', [], () => write(configFile, '{'), /is it JSON/],
+    ['the mail server is unknown', ['--system', 'qmail'], () => undefined, /no system qmail/],
+    ['the address is none', ['--address', 'scout'], () => undefined, /not a mail address: scout/],
+    [
+      'the address could mislead a shell',
+      ['--address', '$(id)@b.example'],
+      () => undefined,
+      /cannot be that of a plain user/,
+    ],
+    ['an option is misspelt', ['--adress', 'x'], () => undefined, /no option --adress/],
+    [
+      'Postfix runs no pipes',
+      [],
+      () => tool('postconf', 'echo alias'),
+      /allow_mail_to_commands=alias,forward/,
+    ],
+    ['only root can run Node', [], () => tool('su', '[ $3 != nobody ]'), /only root can run .*node/],
+    ['the time to wait is none', ['--wait', 'long'], () => undefined, /--wait takes seconds: long/],
+    [
+      'Node is too old',
+      ['--node', join(tools, 'old')],
+      () => tool('old', 'echo 16'),
+      /is Node.js 16, but 18/,
+    ],
+  ])('if %s', (_, options, prepare, words) => {
+    prepare()
+    const before = everything()
+    const { status, stderr } = install(...options)
+    expect({ status, stderr }).toEqual({ status: 1, stderr: expect.stringMatching(words) })
+    expect(everything()).toEqual(before)
+  })
+})
+
+test('sendmail gets a user with a shell, and the program where smrsh looks', () => {
+  beServer('sendmail.sendmail')
+  mkdirSync(join(server, 'etc/mail/smrsh'), { recursive: true })
+  symlinkSync(command, join(server, 'etc/mail/smrsh/mailscout-responder'))
+  installed()
+  expect(read('etc/passwd')).toMatch(/^scout:.*:\/bin\/sh$/m)
+  // A link would bounce mail as soon as it leads nowhere.
+  rmSync(command)
+  rmSync(join(server, 'usr/local/lib/mailscout'), { recursive: true })
+  const inFolder = join(server, 'etc/mail/smrsh/mailscout-responder')
+  expect(run(inFolder, [], makeTestMail()).status).toBe(75)
+  expect(run(inFolder, [], letter)).toEqual(done)
+  addUser('/usr/sbin/nologin')
+  expect(install()).toMatchObject({ status: 1, stderr: expect.stringContaining('usermod -s /bin/sh scout') })
+})
+
+test('the files can be read by the user who runs the pipe, whatever the umask of root', () => {
+  run('/bin/sh', ['-c', `umask 077; sh ${scriptPath} "$@"`, 'sh', '--program', bundle, ...settings], '', {
+    MAILSCOUT_PREFIX: server,
+  })
+  const mode = (name: string) => (statSync(join(server, name)).mode & 0o777).toString(8)
+  expect(mode('usr/local/bin/mailscout-responder')).toBe('755')
+  expect(mode('usr/local/lib/mailscout')).toBe('755')
+  expect(mode(configFile)).toBe('644')
+  expect(mode(forwardFile)).toBe('644')
+})

@@ -1,0 +1,23 @@
+/** Where a link leads, and what a text leaves free for it. */
+import { expect, test } from 'vitest'
+import { linkRoom, urlForPhones } from '../../../coordinator/flow/alerts/phone-link.ts'
+
+test.each([
+  ['https://scout.example', 'http', true],
+  ['http://192.168.1.20:8080', 'http', true],
+  ['http://localhost:8080', 'http', false],
+  ['http://127.0.0.1:8080', 'http', false],
+  ['http://[::1]:8080', 'http', false],
+  ['http://localhost:8080', 'console', true],
+])('%s is an address for the SMS of a gateway of the kind %s: %s', (publicUrl, kind, isOne) => {
+  expect(urlForPhones({ publicUrl, gateways: [{ kind: 'console' }, { kind }] })).toBe(
+    isOne ? publicUrl : null,
+  )
+})
+
+test('a text leaves room for the link, where there is one', () => {
+  expect(linkRoom({ publicUrl: 'https://scout.example' })).toBe(
+    ' https://scout.example/a/0123456789abc'.length,
+  )
+  expect(linkRoom({ publicUrl: null })).toBe(0)
+})

@@ -1,0 +1,226 @@
+/** What the operator and a heartbeat service hear of a coordinator's own trouble. */
+import { once } from 'node:events'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { createServer, type RequestListener } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { pino } from 'pino'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { type ErrorCode, MailscoutError } from '../../../common/errors.ts'
+import { silentLogger } from '../../../common/log.ts'
+import { type Problem, stalledWorker } from '../../../coordinator/core/self-monitoring.ts'
+import type { Gateway } from '../../../coordinator/gateways/gateway.ts'
+import { watchGatewayReach } from '../../../coordinator/self-monitoring/gateway-reach.ts'
+import { heartbeatTo } from '../../../coordinator/self-monitoring/heartbeat-url.ts'
+import { startWatchdog } from '../../../coordinator/self-monitoring/watchdog.ts'
+import { FakeRuntime } from '../../support/fake-runtime.ts'
+
+/** Notes every text that it is given, and then fails with `fault`, if that is set. */
+function fakeGateway(name = 'first') {
+  const gateway = {
+    name,
+    kind: 'test',
+    given: [] as string[],
+    fault: null as ErrorCode | null,
+    async send({ text }: { text: string }) {
+      gateway.given.push(text)
+      if (gateway.fault !== null) throw new MailscoutError(gateway.fault, 'on purpose')
+      return {}
+    },
+  }
+  return gateway
+}
+
+function machine(gateways: Gateway[]) {
+  const runtime = new FakeRuntime()
+  const folder = mkdtempSync(join(tmpdir(), 'mailscout-watchdog-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const options = {
+    runtime,
+    gateways,
+    logger: silentLogger,
+    operatorPhone: '+61400000001',
+    heartbeatUrl: null,
+    host: 'mon1',
+    outageFile: join(folder, 'outage.json'),
+  }
+  type Kind = Exclude<Problem['kind'], 'stalled'>
+  const problem = (kind: Kind): Problem => ({ kind, since_ms: runtime.monotonicMs() })
+  /** A new process. */
+  const start = () => {
+    let present: Problem | null = null
+    const watchdog = startWatchdog(options, () => present)
+    return {
+      async spend(seconds: number, kind: Kind | null) {
+        present = kind && problem(kind)
+        await runtime.advanceAsync(seconds * 1000)
+      },
+      die: (kind: Kind) => watchdog.stopWith(problem(kind)),
+    }
+  }
+  return { runtime, start }
+}
+
+const down = (cause: string) => `MAILSCOUT DOWN mon1 since 12:00 UTC 23 Nov: ${cause}. It cannot send alerts`
+const keywords = (texts: string[]) => texts.map((text) => /^.*?(DOWN|UP)/.exec(text)?.[0])
+
+describe('alerts about the coordinator itself', () => {
+  test('one after 60 s without a usable database, and one on recovery', async () => {
+    const gateway = fakeGateway()
+    const process = machine([gateway]).start()
+    await process.spend(59, 'disk_full')
+    expect(gateway.given).toEqual([])
+    await process.spend(240, 'disk_full')
+    await process.spend(120, null)
+    expect(gateway.given).toEqual([
+      down('the disk of its database is full'),
+      'MAILSCOUT UP mon1 since 12:05 UTC 23 Nov, after 5 min: it can send alerts again',
+    ])
+  })
+
+  test('none for short outages, and one for a database that works only for moments', async () => {
+    const gateway = fakeGateway()
+    const process = machine([gateway]).start()
+    const alternate = async (healthyS: number) => {
+      for (let round = 0; round < 4; round++) {
+        await process.spend(45, 'unavailable')
+        await process.spend(healthyS, null)
+      }
+    }
+    await alternate(20)
+    expect(gateway.given).toEqual([])
+    await alternate(3)
+    expect(keywords(gateway.given)).toEqual(['MAILSCOUT DOWN'])
+  })
+
+  test('an alert that no gateway took is retried until one does', async () => {
+    const gateway = fakeGateway()
+    const process = machine([gateway]).start()
+    gateway.fault = 'GATEWAY_UNAVAILABLE'
+    await process.spend(100, 'unavailable')
+    gateway.fault = null
+    await process.spend(200, 'unavailable')
+    expect(gateway.given).toEqual(Array(3).fill(down('its database is unavailable')))
+  })
+
+  test('after a gateway that gave no answer, the next one sends it as a repeat', async () => {
+    const [first, second] = [fakeGateway(), fakeGateway('second')]
+    first.fault = 'GATEWAY_OUTCOME_UNKNOWN'
+    await machine([first, second]).start().spend(300, 'read_only')
+    expect(keywords([...first.given, ...second.given])).toEqual(['MAILSCOUT DOWN', '(repeat) MAILSCOUT DOWN'])
+  })
+
+  test('an alert that may have arrived is followed by its recovery', async () => {
+    const gateway = fakeGateway()
+    const process = machine([gateway]).start()
+    gateway.fault = 'GATEWAY_OUTCOME_UNKNOWN'
+    await process.spend(65, 'unavailable')
+    gateway.fault = null
+    await process.spend(60, null)
+    expect(keywords(gateway.given)).toEqual(['MAILSCOUT DOWN', 'MAILSCOUT UP'])
+  })
+
+  test('a process that ends with its embedded database alerts at once, and its successors do not again', async () => {
+    const gateway = fakeGateway()
+    const { start, runtime } = machine([gateway])
+    await start().die('database_stopped')
+    runtime.advance(120_000)
+    await start().die('not_started')
+    expect(gateway.given).toEqual([down('its embedded database has stopped')])
+    await start().spend(15, null)
+    expect(gateway.given.slice(1)).toEqual([expect.stringMatching(/^MAILSCOUT UP .* after 2 min/)])
+  })
+
+  test('starts that keep failing alert once, after a minute', async () => {
+    const gateway = fakeGateway()
+    const { start, runtime } = machine([gateway])
+    const sent: number[] = []
+    for (let round = 0; round < 5; round++) {
+      await start().die('not_started')
+      sent.push(gateway.given.length)
+      runtime.advance(25_000)
+    }
+    expect(sent).toEqual([0, 0, 0, 1, 1])
+  })
+
+  test('a start that succeeds long after one that failed alerts nobody', async () => {
+    const gateway = fakeGateway()
+    const { start, runtime } = machine([gateway])
+    await start().die('not_started')
+    runtime.advance(600_000)
+    const process = start()
+    await process.spend(5, 'not_started')
+    await process.spend(60, null)
+    expect(gateway.given).toEqual([])
+  })
+
+  test('a stalled worker counts from its last progress', () => {
+    const progress = { evaluation: 1_000, SMS: 29_000 }
+    expect(stalledWorker(progress, 30_000)).toBeNull()
+    expect(stalledWorker(progress, 31_000)).toEqual({
+      kind: 'stalled',
+      worker: 'evaluation',
+      since_ms: 1_000,
+    })
+  })
+})
+
+describe('the heartbeat', () => {
+  async function service(answer: RequestListener) {
+    const requests: string[] = []
+    const server = createServer((request, response) => {
+      requests.push(`${request.method} ${request.url}`)
+      answer(request, response)
+    }).listen(0, '127.0.0.1')
+    await once(server, 'listening')
+    onTestFinished(() => void server.close())
+    const url = new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}/ping/s3cret`)
+    const [runtime, log] = [new FakeRuntime(), [] as string[]]
+    const logger = pino({ base: null, timestamp: false }, { write: (line) => void log.push(line) })
+    return { server, requests, runtime, log, beat: heartbeatTo(url, runtime, logger) }
+  }
+
+  test('is one request a minute', async () => {
+    const { requests, runtime, log, beat } = await service((_request, response) => response.end())
+    for (let second = 0; second < 150; second++) {
+      await beat()
+      runtime.advance(1_000)
+    }
+    expect([requests, log]).toEqual([Array(3).fill('GET /ping/s3cret'), []])
+  })
+
+  test('follows no redirect, and logs nothing of the URL', async () => {
+    const { requests, log, beat } = await service((_request, response) =>
+      response.writeHead(302, { location: '/s3cret/moved' }).end('s3cret'),
+    )
+    await beat()
+    expect(requests).toHaveLength(1)
+    expect(log).toEqual([expect.stringContaining('status 302; redirects are not followed')])
+    expect(log.join()).not.toMatch(/s3cret|127\.0\.0\.1/)
+  })
+
+  test('gives up on a service that does not answer', async () => {
+    const { server, runtime, log, beat } = await service(() => {})
+    const beating = beat()
+    await once(server, 'request')
+    runtime.advance(10_000)
+    await beating
+    expect(log).toEqual([expect.stringContaining('no answer in time')])
+    expect(log.join()).not.toMatch(/s3cret|127\.0\.0\.1/)
+  })
+
+  test.each([
+    ['GATEWAY_UNAVAILABLE', 'GATEWAY_OUTCOME_UNKNOWN', false],
+    ['GATEWAY_UNAVAILABLE', null, true],
+    ['GATEWAY_REFUSED', 'GATEWAY_REFUSED', true],
+  ] as const)('after gateways have answered %s and %s, it goes on: %s', async (one, other, goesOn) => {
+    const fakes = [one, other].map((fault, index) => Object.assign(fakeGateway(`no-${index}`), { fault }))
+    const runtime = new FakeRuntime()
+    const { gateways, isAnyReachable } = watchGatewayReach(fakes, runtime)
+    await Promise.allSettled(gateways.map((gateway) => gateway.send({ to: '+1', text: '', reference: '' })))
+    expect(isAnyReachable()).toBe(goesOn)
+    runtime.advance(120_000)
+    expect(isAnyReachable()).toBe(true)
+  })
+})

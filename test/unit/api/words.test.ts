@@ -1,0 +1,142 @@
+/**
+ * No schema of the API refuses anything by a pattern or a keyword: each fault is a sentence with an example.
+ */
+import Fastify from 'fastify'
+import type { TSchema } from 'typebox'
+import { describe, expect, test } from 'vitest'
+import type { ApiContext, ApiServer } from '../../../coordinator/api/context.ts'
+import { exampleOf, type Node, nodeOf, withoutNull } from '../../../coordinator/api/monitors/expectation.ts'
+import type { FieldFault } from '../../../coordinator/api/problem.ts'
+import { registerResources } from '../../../coordinator/api/server.ts'
+import { validatorCompiler } from '../../../coordinator/api/validation.ts'
+
+type Part = { name: string; schema: TSchema; check: (value: unknown) => unknown }
+
+const parts: Part[] = []
+const app = Fastify() as unknown as ApiServer
+app.addHook('onRoute', ({ method, url, schema }) => {
+  for (const httpPart of ['params', 'querystring', 'body'] as const)
+    if (schema?.[httpPart] !== undefined && method !== 'HEAD') {
+      const described = schema[httpPart] as TSchema
+      const check = validatorCompiler({ schema: described, httpPart, method: '', url })
+      parts.push({ name: `${method} ${url} ${httpPart}`, schema: described, check })
+    }
+})
+registerResources(app, {} as ApiContext)
+
+type Place = { path: string[]; node: Node }
+
+/** Every value that a request may hold, the whole first. */
+function places(node: Node, path: string[] = []): Place[] {
+  const inner = withoutNull(node)
+  const members = Object.entries(inner.properties ?? {}).flatMap(([name, member]) =>
+    places(member, [...path, name]),
+  )
+  return [
+    { path, node },
+    ...members,
+    ...(inner.items === undefined ? [] : places(inner.items, [...path, '0'])),
+  ]
+}
+
+const wrong = [
+  ...[null, true, 7, -1, 1.5, 1e12, {}, { unheardOf: 1 }, [], [{}], ['x', 'x'], new Array(600).fill('x')],
+  ...['7', 'true', '', ' ', 'x', '\u0007', 'ü@ü.example', 'mx.example:0', 'x'.repeat(400)],
+]
+
+function withValue(whole: unknown, [name, ...rest]: string[], value: unknown): unknown {
+  if (name === undefined) return value
+  const inner = (whole as Record<string, unknown> | undefined)?.[name]
+  if (name === '0') return [withValue(inner, rest, value)]
+  return { ...(whole as object), [name]: withValue(inner, rest, value) }
+}
+
+function faultsOf({ check }: Part, value: unknown): FieldFault[] {
+  const { error } = check(value) as { error?: { errors: FieldFault[] } }
+  return error?.errors ?? []
+}
+
+const sentence = /^(must be|is|has|holds|names) [^{}]/
+const helpful =
+  /\blike \S|one of \S+, |true or false|must be (sms|roundtrip)|did you mean|there can be \S|leave it out/
+const jargon =
+  /pattern|schema|anyOf|format|\^|[<>]=|undefined|\bNaN\b|additional|fewer than|equal to|\[object/i
+
+test('the routes are found', () => {
+  expect(parts.length).toBeGreaterThan(50)
+  expect(parts.flatMap(({ schema }) => places(nodeOf(schema))).length).toBeGreaterThan(150)
+})
+
+describe('each fault says what is expected', () => {
+  test.each(parts)('$name', (part) => {
+    const example = exampleOf(nodeOf(part.schema))
+    expect(faultsOf(part, example), `the example ${JSON.stringify(example)}`).toEqual([])
+    for (const { path } of places(nodeOf(part.schema))) {
+      const faults = wrong.flatMap((value) => faultsOf(part, withValue(example, path, value)))
+      expect(faults.length, `nothing is refused as ${path.join('.')}`).toBeGreaterThan(0)
+      for (const { field, message } of faults) {
+        expect(message, field).toMatch(sentence)
+        expect(message, field).toMatch(helpful)
+        expect(message, field).not.toMatch(jargon)
+      }
+    }
+  })
+})
+
+test('a request full of faults is answered at once, with the first of them', () => {
+  const part = parts.find(({ name }) => name === 'PATCH /monitors/:id body')
+  const target = { address: '@'.repeat(120_000), host: ';'.repeat(120_000) }
+  const many = Object.fromEntries(Array.from({ length: 5000 }, (_, at) => [`x${at}`, at]))
+  const startedMs = performance.now()
+  expect(part && faultsOf(part, { target }).map(({ field }) => field)).toEqual([
+    'target.address',
+    'target.host',
+  ])
+  expect(part && faultsOf(part, many)).toHaveLength(20)
+  expect(performance.now() - startedMs).toBeLessThan(2000)
+})
+
+test.each<[string, unknown, string, string]>([
+  [
+    'a number in quotes',
+    { period_s: '300' },
+    'period_s',
+    'must be a whole number from 1 to 86400, like 1200, without quotes',
+  ],
+  ['a truth in quotes', { accept_echo: 'true' }, 'accept_echo', 'must be true or false, without quotes'],
+  [
+    'text without quotes',
+    { name: 7 },
+    'name',
+    'must be a name of 1 to 120 characters on one line, like Acme, in quotes',
+  ],
+  ['a name of blanks', { name: ' \t ' }, 'name', 'is blank: give it a name, like Acme'],
+  [
+    'a name with a mark that turns the reading direction',
+    { name: 'A\u202eB' },
+    'name',
+    'holds the character U+202E',
+  ],
+  ['camel case', { escalationPolicyId: null }, 'escalationPolicyId', 'did you mean escalation_policy_id?'],
+  [
+    'a letter that few servers take',
+    { target: { address: 'josé@acme.example' } },
+    'target.address',
+    'has "é"',
+  ],
+  [
+    'two ports',
+    { target: { address: 'a@x.example', host: 'mx:26', port: 25 } },
+    'target.host',
+    'names port 26, and port is another',
+  ],
+  [
+    'a web address',
+    { target: { address: 'a@x.example', host: 'https://x' } },
+    'target.host',
+    'like mx.acme.example',
+  ],
+])('%s is explained', (_, body, field, message) => {
+  const part = parts.find(({ name }) => name === 'PATCH /monitors/:id body')
+  expect(part && faultsOf(part, body)).toEqual([{ field, message: expect.stringContaining(message) }])
+})

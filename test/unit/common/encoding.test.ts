@@ -1,0 +1,45 @@
+import { describe, expect, test } from 'vitest'
+import { decodeJson } from '../../../common/encoding.ts'
+
+const text = '{"name":"Zürich €"}'
+const utf16be = Buffer.from(text, 'utf16le').swap16()
+/** Windows has the euro at 80, where ISO-8859-1 has nothing. */
+const windows = Buffer.from(text.replace('€', '\u0080'), 'latin1')
+const mark = (bytes: Buffer, ...first: number[]) => Buffer.concat([Buffer.from(first), bytes])
+
+describe('JSON is read in the encoding that it has', () => {
+  test.each<[string, Buffer, string?]>([
+    ['UTF-8', Buffer.from(text)],
+    ['UTF-8 with a mark', mark(Buffer.from(text), 0xef, 0xbb, 0xbf)],
+    ['UTF-16 as Windows writes it', mark(Buffer.from(text, 'utf16le'), 0xff, 0xfe)],
+    ['UTF-16 the other way round', mark(utf16be, 0xfe, 0xff)],
+    ['UTF-16 without a mark', Buffer.from(text, 'utf16le')],
+    ['UTF-16 without a mark, the other way round', utf16be],
+    ['what is declared', windows, 'windows-1252'],
+    ['the same by its older name', windows, 'ISO-8859-1'],
+    ['UTF-8 that is declared', Buffer.from(text), 'UTF-8'],
+    ['UTF-8 that is declared as something else out of habit', Buffer.from(text), 'iso-8859-1'],
+  ])('%s', (_, bytes, declared) => {
+    expect(decodeJson(bytes, declared)).toBe(text)
+  })
+})
+
+test.each<[string, Buffer, string | undefined, string]>([
+  [
+    'bytes of an older encoding',
+    windows,
+    undefined,
+    'is not UTF-8 (see the character after {"name":"Z): save it as UTF-8',
+  ],
+  ['the same, declared as UTF-8', windows, 'utf-8', 'is not UTF-8'],
+  [
+    'the same on a line of its own',
+    Buffer.from('{\r\n  "name": "Zürich"', 'latin1'),
+    undefined,
+    'is not UTF-8 (see the character after { "name": "Z): save it as UTF-8',
+  ],
+  ['half a character', Buffer.from('"é').subarray(0, 2), undefined, 'is not UTF-8'],
+  ['an encoding that nobody knows', Buffer.from(text), 'klingon', 'has a charset that is not known here'],
+])('%s: the cause is named', (_, bytes, declared, message) => {
+  expect(() => decodeJson(bytes, declared)).toThrow(message)
+})

@@ -1,0 +1,277 @@
+/** What the readiness list says about an installation, and that it is green only if nothing is missing. */
+import { describe, expect, it } from 'vitest'
+import type { ReadinessFacts } from '../../../coordinator/core/readiness/facts.ts'
+import type { ReadinessItem } from '../../../coordinator/core/readiness/item.ts'
+import { judgeReadiness } from '../../../coordinator/core/readiness/readiness.ts'
+import {
+  bareFacts,
+  kannelTest,
+  probeFact,
+  readyFacts,
+  sampleNowMs,
+  tripTo,
+} from '../../support/readiness-samples.ts'
+
+const itemOf = (facts: ReadinessFacts, id: string): ReadinessItem => {
+  const item = judgeReadiness(facts).items.find((one) => one.id === id)
+  if (item === undefined) throw new Error(`there is no item ${id}`)
+  return item
+}
+const statuses = (facts: ReadinessFacts) =>
+  Object.fromEntries(
+    judgeReadiness(facts).items.flatMap(({ id, status }) => (status === 'ok' ? [] : [[id, status]])),
+  )
+
+describe('the readiness list', () => {
+  it('is green where all is there', () => {
+    expect(statuses(readyFacts)).toEqual({})
+    expect(judgeReadiness(readyFacts).status).toBe('ok')
+  })
+
+  it('names everything that an empty installation lacks, each with its consequence and what to do', () => {
+    expect(statuses(bareFacts)).toEqual({
+      public_url: 'warning',
+      independent_probes: 'failing',
+      references: 'failing',
+      sms_gateways: 'failing',
+      operator_phone: 'failing',
+      monitors: 'warning',
+    })
+    const { status, items } = judgeReadiness(bareFacts)
+    expect(status).toBe('failing')
+    for (const { status, consequence, steps } of items.filter((item) => item.status !== 'ok'))
+      expect([status, consequence, steps.length]).not.toEqual([status, null, 0])
+  })
+
+  it('is green in a trial, where somebody watches the terminal, and not where nobody need be there', () => {
+    const { gateways, operator_tests, public_url } = bareFacts
+    const printing = { ...readyFacts, gateways, operator_tests, public_url }
+    expect(statuses({ ...printing, trial: true })).toEqual({})
+    expect(statuses(printing)).toEqual({
+      public_url: 'warning',
+      sms_gateways: 'failing',
+      operator_phone: 'warning',
+    })
+  })
+
+  const named = { id: 'm1', name: 'Head office', customer: 'Acme', policy_id: null }
+  const phone = {
+    id: 'c1',
+    name: 'Alice',
+    customer: 'Acme',
+    address: '+61412345000',
+    fault: null,
+    test: null,
+  }
+  it.each<[string, Partial<ReadinessFacts>, string, string, string]>([
+    [
+      'a slip in a name',
+      { unread: [{ name: 'MAILSCOUT_SMS_GATEWAY', meant: 'MAILSCOUT_SMS_GATEWAYS' }] },
+      'settings',
+      'warning',
+      'MAILSCOUT_SMS_GATEWAY (probably MAILSCOUT_SMS_GATEWAYS was meant) is set, and nothing reads it.',
+    ],
+    [
+      'two probes in one region',
+      {
+        probes: [
+          probeFact('eu'),
+          probeFact('eu', { id: 'p2', name: 'eu-2', return_domain: 'eu2.probe.example' }),
+        ],
+      },
+      'independent_probes',
+      'failing',
+      '2 probes are connected, and count as 1: eu-1 and eu-2 share the region eu.',
+    ],
+    [
+      'two probes in one network, with one return domain',
+      {
+        probes: [
+          probeFact('eu', { asn: 64500 }),
+          probeFact('us', { asn: 64500, return_domain: 'eu.probe.example' }),
+        ],
+      },
+      'independent_probes',
+      'failing',
+      '2 probes are connected, and count as 1: eu-1 and us-1 share the network AS64500 and the return domain eu.probe.example.',
+    ],
+    [
+      'one of two lost',
+      { probes: [probeFact('eu'), probeFact('us', { state: 'lost' })] },
+      'independent_probes',
+      'failing',
+      'Only one probe is connected: eu-1.',
+    ],
+    [
+      'a reference that does not answer',
+      { probes: [probeFact('eu', { trips: [tripTo('timeout'), tripTo('timeout')] }), probeFact('us')] },
+      'references',
+      'failing',
+      'scout@reference.example does not answer eu-1 (the mail was taken and did not come back), and did so last 1 min ago.',
+    ],
+    [
+      'a reference that was never asked',
+      { probes: [probeFact('eu', { trips: [] }), probeFact('us', { trips: [] })] },
+      'references',
+      'warning',
+      'scout@reference.example has not answered eu-1 and us-1 yet.',
+    ],
+    [
+      'no reference, and many customers',
+      { references: [], watched_domains: 10 },
+      'references',
+      'warning',
+      'There is none: probes prove their health by the mail of your customers alone.',
+    ],
+    [
+      'a gateway that refuses',
+      { operator_tests: [kannelTest('refused', null, 'kannel answered 403: no credit')] },
+      'sms_gateways',
+      'failing',
+      'kannel did not take the test SMS 1 h ago: kannel answered 403: no credit',
+    ],
+    [
+      'a page that nobody takes',
+      { stuck: { count: 1, since_ms: sampleNowMs - 300_000, error: 'kannel: no connection' } },
+      'sms_gateways',
+      'failing',
+      'No gateway takes SMS at this moment: one has been waiting for 5 min (kannel: no connection). A test SMS by kannel arrived 1 h ago.',
+    ],
+    [
+      'a test SMS of which nobody has said anything',
+      { operator_tests: [kannelTest('accepted', null)] },
+      'operator_phone',
+      'warning',
+      'A test SMS went to +61412345678: has it arrived?',
+    ],
+    [
+      'a test SMS that did not arrive',
+      { operator_tests: [kannelTest('accepted', false)] },
+      'operator_phone',
+      'failing',
+      'A test SMS to +61412345678 has not arrived.',
+    ],
+    [
+      'a number that cannot exist',
+      { operator_phone: { address: '+6141', fault: 'is too short' } },
+      'operator_phone',
+      'failing',
+      '+6141 is too short.',
+    ],
+    [
+      'monitors without a policy',
+      { monitors: { count: 9, quorum_max: 2, unpaged: { count: 7, first: [named] } } },
+      'monitors',
+      'warning',
+      'Without an escalation policy: Head office and 6 more.',
+    ],
+    [
+      'a step that reaches nobody',
+      { silent_steps: { count: 1, first: [{ id: 'p1', name: 'Wake', customer: 'Acme', step: 2 }] } },
+      'policies',
+      'failing',
+      'No phone is reached by step 2 of “Wake” (Acme).',
+    ],
+    [
+      'a contact that was never tested',
+      { untested: { count: 1, first: [phone] } },
+      'contacts',
+      'warning',
+      'No test SMS has arrived yet at +61412345000 (Alice, Acme).',
+    ],
+    [
+      'a contact whose number is wrong',
+      { untested: { count: 3, first: [{ ...phone, fault: 'is too short' }, phone] } },
+      'contacts',
+      'failing',
+      '+61412345000 of Alice is too short.',
+    ],
+    [
+      'a clock that is off',
+      { probes: [probeFact('eu', { clock_offset_ms: -4000 }), probeFact('us')] },
+      'clocks',
+      'warning',
+      'eu-1 is 4 s ahead.',
+    ],
+    [
+      'a clock that cuts its probe off',
+      { probes: [probeFact('eu', { clock_offset_ms: -70_000, state: 'lost' }), probeFact('us')] },
+      'clocks',
+      'failing',
+      'eu-1 is 1 min 10 s ahead.',
+    ],
+    [
+      'an inbox that fails',
+      { probes: [probeFact('eu', { inbox_ok: false, inbox_detail: 'login refused' }), probeFact('us')] },
+      'inboxes',
+      'failing',
+      'The inbox fails of eu-1 (login refused).',
+    ],
+    [
+      'a probe outside the return domains that were named',
+      { return_domains: ['eu.probe.example'] },
+      'return_domains',
+      'warning',
+      'MAILSCOUT_RETURN_DOMAINS does not cover the return address of us-1 (us.probe.example).',
+    ],
+    [
+      'monitors that are tested from there',
+      {
+        return_domains: ['eu.probe.example'],
+        unanswered: { count: 7, first: [{ id: readyFacts.probes[0]?.id ?? '', name: 'Acme' }] },
+      },
+      'return_domains',
+      'failing',
+      'MAILSCOUT_RETURN_DOMAINS does not cover the return address of us-1 (us.probe.example).',
+    ],
+    [
+      'passwords whose key is lost',
+      { password_fault: 'Stored passwords whose key is not here: 3. Add the key from your backup' },
+      'passwords',
+      'failing',
+      'Stored passwords whose key is not here: 3. Add the key from your backup.',
+    ],
+    [
+      'more SMS than agreed',
+      {
+        overdrafts: [
+          { customer_id: 'c1', name: 'Acme', service_level: 'standard', sms: 51, sms_per_day: 50 },
+        ],
+      },
+      'sms_per_day',
+      'warning',
+      'More SMS than agreed went to Acme (51 in 24 h, 50 agreed).',
+    ],
+  ])('tells of %s', (_what, changes, id, status, finding) => {
+    expect(itemOf({ ...readyFacts, ...changes }, id)).toMatchObject({ status, finding })
+  })
+
+  it('has commands with the real address, the ids that are known and the names of the settings', () => {
+    const codeOf = (facts: ReadinessFacts, id: string) =>
+      itemOf(facts, id).steps.map(({ code }) => code ?? '')
+    const facts = {
+      ...bareFacts,
+      public_url: 'https://scout.acme.example',
+      newest: { ...bareFacts.newest, customer_id: 'c-17' },
+    }
+    const [create = '', , start = ''] = codeOf(facts, 'independent_probes')
+    expect(create).toContain('https://scout.acme.example/v1/probes')
+    expect(start).toContain('MAILSCOUT_COORDINATORS=wss://scout.acme.example/probe')
+    expect(codeOf(facts, 'monitors').join('\n')).toContain('"customer_id":"c-17"')
+    expect(codeOf(facts, 'sms_gateways')[0]).toContain('MAILSCOUT_SMS_GATEWAYS=')
+    const responder =
+      codeOf({ ...readyFacts, references: [] }, 'references').find((code) => code.startsWith('{')) ?? ''
+    expect(JSON.parse(responder)).toMatchObject({
+      root_keys: [readyFacts.root_key],
+      return_domains: ['eu.probe.example', 'us.probe.example'],
+    })
+  })
+})
+
+it('the examples of gateways are settings that the coordinator takes', async () => {
+  const { parseGateways } = await import('../../../coordinator/gateways/config.ts')
+  const examples = itemOf(bareFacts, 'sms_gateways').steps.flatMap(
+    ({ code }) => /='(.*)'$/.exec(code ?? '')?.[1] ?? [],
+  )
+  expect(examples.map((example) => parseGateways(example).length)).toEqual([1, 1])
+})

@@ -1,0 +1,62 @@
+/** When the customer hears of an outage that nobody can confirm, and how. */
+import { describe, expect, test } from 'vitest'
+import type { VantageEvidence, VoteView } from '../../../coordinator/core/judgement/evidence.ts'
+import { customerWord, type Unconfirmed } from '../../../coordinator/core/judgement/unconfirmed.ts'
+import type { CastVote } from '../../../coordinator/core/judgement/votes.ts'
+import { isWitnessedByQuorum } from '../../../coordinator/core/judgement/witnessed.ts'
+
+const minuteMs = 60_000
+const seen: Unconfirmed = {
+  ...{ opened_ms: 0, witnessed_ms: 0, unjudged_systems: 1, operator_hears: true, put_off_ms: null },
+}
+
+describe('the customer is told', () => {
+  test.each<[string, Partial<Unconfirmed>, 'escalation' | 'not_watched', number]>([
+    ['as of any outage, when the operator has had his ten minutes', {}, 'escalation', 10],
+    ['at once where the operator hears nothing', { operator_hears: false }, 'escalation', 0],
+    [
+      'an hour after the operator has said that he looks after it',
+      { put_off_ms: 4 * minuteMs },
+      'escalation',
+      64,
+    ],
+    [
+      'at once as a quorum sees it later, where the hour of the operator is over',
+      { put_off_ms: 0, witnessed_ms: 90 * minuteMs },
+      'escalation',
+      90,
+    ],
+    ['with four mail systems that cannot be judged at once', { unjudged_systems: 4 }, 'escalation', 10],
+    ['with five only that his mail is not watched', { unjudged_systems: 5 }, 'not_watched', 60],
+    ['and so where no quorum saw it', { witnessed_ms: null }, 'not_watched', 60],
+  ])('%s', (_, changes, kind, minutes) => {
+    expect(customerWord({ ...seen, ...changes }, 10 * minuteMs)).toEqual({ kind, at_ms: minutes * minuteMs })
+  })
+})
+
+describe('what a quorum saw', () => {
+  const cast = (region: string, vote: VoteView['vote'], reason: VoteView['reason']): CastVote => ({
+    ...{ probe_id: region, region, vote, reason, outcome: 'timeout', test_id: null, test: null },
+    vantage: { domain: { region, asn: null, return_domain: `${region}.example` } } as VantageEvidence,
+  })
+  const unproven = (region: string) => cast(region, 'abstain', 'probe_unproven')
+
+  test('proven or not, unless somebody saw it pass', () => {
+    expect(isWitnessedByQuorum([unproven('eu'), cast('us', 'fail', 'failed')], 2)).toBe(true)
+    expect(isWitnessedByQuorum([unproven('eu'), unproven('us'), cast('ap', 'pass', 'returned')], 2)).toBe(
+      false,
+    )
+  })
+
+  test.each(['sender_blocked', 'not_run', 'never_passed_greylisting', 'fails_widely'] as const)(
+    'never by who abstains as %s',
+    (reason) => {
+      expect(isWitnessedByQuorum([unproven('eu'), cast('us', 'abstain', reason)], 2)).toBe(false)
+    },
+  )
+
+  test('by witnesses, and not by two probes in one region', () => {
+    const twin = { ...unproven('eu'), probe_id: 'eu-2' }
+    expect(isWitnessedByQuorum([unproven('eu'), twin], 2)).toBe(false)
+  })
+})

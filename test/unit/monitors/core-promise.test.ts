@@ -1,0 +1,180 @@
+/** A time is promised only while somebody would be told within it. */
+
+import { describe, expect, it } from 'vitest'
+import {
+  type Backing,
+  canProveItself,
+  type PromisedVantage,
+  promise,
+  type Reach,
+} from '../../../coordinator/core/promise/promise.ts'
+import { gatewayStanding, smsWay, type TestOfWay } from '../../../coordinator/core/sms/way.ts'
+import { sampleRules } from '../../support/sample-settings.ts'
+
+const timing = { ...sampleRules, vantages: 2 }
+const monitor = { ...timing, domain: 'customer.example', pending: false }
+const trip = (reference: string, returned = true) => ({
+  reference,
+  domain: reference.split('@')[1] ?? '',
+  returned,
+})
+const reference = 'scout@reference.example'
+const vantage = (region: string, changes: Partial<PromisedVantage> = {}): PromisedVantage => ({
+  start_ms: region === 'eu' ? 0 : 600_000,
+  domain: { region, asn: null, return_domain: `${region}.probe.example` },
+  lost: false,
+  verdict: 'pass',
+  trips: [trip(reference)],
+  contradicted: 0,
+  monitors_held: 1,
+  ...changes,
+})
+const both = [vantage('eu'), vantage('us')]
+const phones = ['+61412345678']
+const atOnce: Reach = [{ after_s: 0, phones }]
+const backing: Backing = { sms: 'gateway', references: [reference], watched_domains: 1 }
+const boundS = 600 + 600 + 630 + 30
+
+describe('the promise of a monitor', () => {
+  it.each<[string, Parameters<typeof promise>, number | null, string[]]>([
+    ['all is there', [monitor, both, atOnce, backing], boundS, []],
+    ['a person watches the terminal', [monitor, both, atOnce, { ...backing, sms: 'terminal' }], boundS, []],
+    [
+      'the console is the only gateway',
+      [monitor, both, atOnce, { ...backing, sms: 'console' }],
+      null,
+      ['gateway'],
+    ],
+    [
+      'no gateway takes messages',
+      [monitor, both, atOnce, { ...backing, sms: 'failing' }],
+      null,
+      ['gateway_answer'],
+    ],
+    ['there is no policy', [monitor, both, null, backing], null, ['policy']],
+    ['its only step has no phone', [monitor, both, [{ after_s: 0, phones: [] }], backing], null, ['contact']],
+    [
+      'the first phone is in the second step',
+      [
+        monitor,
+        both,
+        [
+          { after_s: 60, phones: [] },
+          { after_s: 300, phones },
+        ],
+        backing,
+      ],
+      boundS + 360,
+      [],
+    ],
+    ['no mail has come back', [{ ...monitor, pending: true }, both, atOnce, backing], null, ['return']],
+    [
+      'one of two is lost',
+      [monitor, [vantage('eu'), vantage('us', { lost: true })], atOnce, backing],
+      null,
+      ['vantages'],
+    ],
+    [
+      'both are in one region',
+      [monitor, [vantage('eu'), vantage('eu')], atOnce, backing],
+      null,
+      ['vantages'],
+    ],
+    [
+      'the reference was never asked',
+      [monitor, [vantage('eu'), vantage('us', { trips: [] })], atOnce, backing],
+      null,
+      ['proof'],
+    ],
+    [
+      'a probe fails for everybody',
+      [monitor, [vantage('eu'), vantage('us', { contradicted: 5, monitors_held: 10 })], atOnce, backing],
+      null,
+      ['proof'],
+    ],
+    [
+      'nothing is there',
+      [{ ...monitor, pending: true }, [], null, { ...backing, sms: 'console' }],
+      null,
+      ['policy', 'gateway', 'return', 'vantages'],
+    ],
+  ])('where %s', (_what, asked, now_s, lacks) => {
+    expect(promise(...asked)).toMatchObject({ now_s, lacks })
+  })
+})
+
+describe('a probe can prove its health', () => {
+  const other = 'scout@other.example'
+  it.each([
+    ['by the newest mail', [trip(reference)], backing, true],
+    ['by the one before it: a mail may get lost', [trip(reference, false), trip(reference)], backing, true],
+    [
+      'not where the newest two were lost',
+      [trip(reference, false), trip(reference, false), trip(reference)],
+      backing,
+      false,
+    ],
+    [
+      'by another reference',
+      [trip(reference, false), trip(other), trip(reference, false)],
+      { ...backing, references: [reference, other] },
+      true,
+    ],
+    ['not by one that is no reference any more', [trip(other)], backing, false],
+    [
+      "not by one in the monitor's own mail domain",
+      [trip('x@customer.example')],
+      { ...backing, references: ['x@customer.example'] },
+      false,
+    ],
+    [
+      'by the mail of many customers, without any reference',
+      [],
+      { ...backing, references: [], watched_domains: 10 },
+      true,
+    ],
+    ['not by that of a few', [], { ...backing, references: [], watched_domains: 9 }, false],
+  ])('%s', (_what, trips, behind, can) => {
+    expect(canProveItself(trips, 'customer.example', behind)).toBe(can)
+  })
+})
+
+describe('the way of an SMS', () => {
+  const kannel = { name: 'kannel', kind: 'http' }
+  const print = { name: 'console', kind: 'console' }
+  const tested = (outcome: string, arrived: boolean | null = null, gateway = 'kannel'): TestOfWay => ({
+    created_ms: 1,
+    attempts: [{ gateway, outcome, said: `${gateway} said ${outcome}` }],
+    arrived,
+  })
+  it.each([
+    ['an untested gateway', [kannel], [], null, 'gateway'],
+    [
+      'one that refused the newest test',
+      [kannel],
+      [tested('refused'), tested('accepted', true)],
+      null,
+      'failing',
+    ],
+    ['one whose test did not arrive', [kannel], [tested('accepted', false)], null, 'failing'],
+    ['one of two that refuses', [kannel, { name: 'b', kind: 'http' }], [tested('refused')], null, 'gateway'],
+    ['a page that nobody takes', [kannel], [], { count: 1, since_ms: 0, error: 'x' }, 'failing'],
+    ['the console alone', [print], [], null, 'console'],
+  ])('%s', (_what, gateways, tests, stuck, way) => {
+    expect(smsWay({ gateways, trial: false }, tests, stuck)).toBe(way)
+  })
+
+  it('ends at the terminal in a trial', () => {
+    expect(smsWay({ gateways: [print], trial: true }, [], null)).toBe('terminal')
+  })
+
+  it('is known of each gateway by the newest test in which it had a say', () => {
+    const tests = [tested('accepted', true, 'b'), tested('unavailable')]
+    expect(gatewayStanding('b', tests)).toEqual({ standing: 'proven', at_ms: 1 })
+    expect(gatewayStanding('kannel', tests)).toMatchObject({
+      standing: 'refusing',
+      said: 'kannel said unavailable',
+    })
+    expect(gatewayStanding('c', tests)).toEqual({ standing: 'untested' })
+  })
+})

@@ -1,0 +1,87 @@
+import { chmodSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { ImapParser } from '../../../common/imap/reply.ts'
+import { loadAccounts, readAccounts } from '../../../responder/agent/accounts.ts'
+import { foldersIn, uidsIn } from '../../../responder/agent/imap-words.ts'
+import { temporaryDirectory } from '../../support/probe-parts.ts'
+
+const mailbox = { address: 'scout@acme.example', imap: { host: 'mail.acme.example' }, password: ' hünter2 ' }
+const read = (changes: object) => readAccounts({ mailboxes: [{ ...mailbox, ...changes }] })
+
+function load(bytes: string | Buffer, mode = 0o600) {
+  const directory = temporaryDirectory()
+  onTestFinished(() => directory.remove())
+  const path = join(directory.path, 'agent.json')
+  writeFileSync(path, bytes)
+  chmodSync(path, mode)
+  return loadAccounts(path)
+}
+
+describe('agent.json', () => {
+  const text = JSON.stringify({ mailboxes: [mailbox] })
+
+  test('is read as people type and save it, but a password stays as it is', () => {
+    const typed = {
+      address: ' Scout <Scout@ACME.example>',
+      imap: { host: 'imaps://Mail.acme.example./', port: '993' },
+    }
+    expect(read(typed)).toEqual(read({}))
+    expect(load(Buffer.from(`\ufeff${text}\r\n`, 'utf16le'))).toEqual(read({}))
+    expect(read({})).toMatchObject([{ user: mailbox.address, secret: ' hünter2 ', pollMs: 15_000 }])
+  })
+
+  test.each([
+    ['imap', {}, 993, 'implicit'],
+    ['imap', { port: 143 }, 143, 'starttls'],
+    ['imap', { tls: 'STARTTLS' }, 143, 'starttls'],
+    ['smtp', {}, 587, 'starttls'],
+    ['smtp', { port: 465 }, 465, 'implicit'],
+    ['smtp', { tls: 'implicit' }, 465, 'implicit'],
+  ])('%s with %j means port %i and %s', (protocol, given, port, tls) => {
+    expect(read({ [protocol]: { host: 'a.example', ...given } })).toMatchObject([
+      { [protocol]: { port, tls } },
+    ])
+  })
+
+  test.each([
+    [{ password: '' }, 'mailboxes[0].password: must be filled in'],
+    [{ password: 'a\r\nb LOGOUT' }, 'password: must be one line'],
+    [{ pasword: 'x' }, 'pasword: there is no such setting'],
+    [{ imap: 'a.example' }, '1 fault(s):\n  mailboxes[0].imap: must be an object'],
+    [{ imap: { host: '127.0.0.1.example', tls: 'none' } }, 'imap.tls: may be none for localhost only'],
+    [{ oauth: { token_url: 'http://localhost@a.example/' } }, 'token_url: must begin with https://'],
+    [{ service_account: {} }, "private_key: must be as in Google's key file"],
+    [{ ca_file: import.meta.filename }, 'ca_file: must be a certificate file'],
+    [{ poll_s: 0 }, 'poll_s: must be from 1 to 300'],
+  ])('%j is refused', (changes, words) => expect(() => read(changes)).toThrow(words))
+
+  test('is refused with an address twice, or if others can read it', () => {
+    expect(() => readAccounts({ mailboxes: [mailbox, mailbox] })).toThrow('an address twice')
+    expect(() => load(text, 0o640)).toThrow('chmod 600')
+  })
+
+  test.each([
+    ['{"password": hunter2}', /is not JSON: look for missing quotes, or a comma too many$/],
+    [Buffer.from('{"password": "hunter2ü"}', 'latin1'), /is not UTF-8: save it as UTF-8$/],
+  ])('is not quoted where it cannot be read', (bytes, words) => expect(() => load(bytes)).toThrow(words))
+})
+
+const data = (...lines: string[]) =>
+  new ImapParser(false).push(Buffer.from(`${lines.map((line) => `* ${line}\r\n`).join('')}a OK\r\n`))[0]
+    ?.data ?? []
+
+test.each([
+  [['LIST () "/" Spam', 'LIST (\\HasNoChildren \\Junk) "/" "[Gmail]/Spam"'], '[Gmail]/Spam'],
+  [['LIST (\\Marked) "/" "Junk E-Mail"'], 'Junk E-Mail'],
+  [['LIST () "." INBOX.spam'], 'INBOX.spam'],
+  [['LIST (\\Junk) NIL {8}\r\n"M&APw-"'], '"M&APw-"'],
+  [['LIST (\\Noselect) "/" Junk', 'LIST () "/" Projects/Junk'], undefined],
+])('of %j the folder for junk is %s', (lines, junk) => expect(foldersIn(data(...lines)).junk).toBe(junk))
+
+test.each([
+  ['SEARCH', []],
+  ['SEARCH 9 4 10', [10, 9, 4]],
+  ['ESEARCH (TAG "a") UID', []],
+  ['ESEARCH (TAG "a") UID ALL 4:6,9', [9, 6, 5, 4]],
+])('%s finds %j', (line, uids) => expect(uidsIn(data(line))).toEqual(uids))

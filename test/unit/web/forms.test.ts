@@ -1,0 +1,110 @@
+/** What forms make of what people type, and times in the viewer's zone. */
+import fc from 'fast-check'
+import { afterEach, expect, test, vi } from 'vitest'
+import { nodeOf } from '../../../coordinator/api/monitors/expectation.ts'
+import { partial } from '../../../coordinator/api/schemas.ts'
+import { monitorSettings } from '../../../coordinator/monitor-settings.ts'
+import { timeLabels, timeTicks } from '../../../coordinator/web/charts/ticks.ts'
+import { faultSentence } from '../../../coordinator/web/forms/labels.ts'
+import { count, dateAndTime, duration } from '../../../coordinator/web/forms/typed.ts'
+import { changes, faultsOf, settable, withValue } from '../../../coordinator/web/forms/values.ts'
+import { byCustomer, monitorsInOrder } from '../../../coordinator/web/state/select.ts'
+import { whyStillWaiting } from '../../../coordinator/web/words/first-mail.ts'
+import { daysOf } from '../../../coordinator/web/words/history.ts'
+import { moment, showTimesIn } from '../../../coordinator/web/words/time.ts'
+import { sampleMonitor } from '../../support/web-samples.ts'
+
+const schema = nodeOf(partial(monitorSettings))
+
+test.each(['90 min', ' 1H30m ', '1,5 hours', '1.5\u00a0h', '５４００ｓ', '5400 seconds'])(
+  '%j is an hour and a half',
+  (text) => expect(duration.read(text)).toBe(5400),
+)
+
+test.each(['20', '5 ms', '1 month', '-5 s', '1,200 s', '1:30'])('%j is refused, not guessed', (text) =>
+  expect(faultsOf(schema, { period_s: duration.read(text) }).map((fault) => faultSentence(fault))).toEqual([
+    'Period must be a time with its unit, from 1 s to 1 d, like 20 min.',
+  ]),
+)
+
+test('a length is written as it is read', () =>
+  fc.assert(fc.property(fc.nat(1e7), (s) => duration.read(duration.write(s)) === s)))
+
+test('a number may have its thousands marked', () =>
+  expect(['5,000', '5.000', ' 5 000', '5.5'].map(count.read)).toEqual([5000, 5000, 5000, '5.5']))
+
+test('a change holds what was touched, and only what may be null can be emptied', () => {
+  const before = settable(schema, sampleMonitor({ escalation_policy_id: 'p' })) as Record<string, unknown>
+  const changed = changes(before, { ...before, name: undefined, escalation_policy_id: undefined, quorum: 3 })
+  expect(changed).toEqual({ name: null, escalation_policy_id: null, quorum: 3 })
+  expect(faultsOf(schema, changed)).toEqual([{ field: 'name', message: 'is missing' }])
+  expect(withValue({ host: 'a', auth: { user: 'b' } }, 'auth.user', undefined)).toEqual({ host: 'a' })
+})
+
+test('the wait for the first mail has its reason', () => {
+  const underWay = ['us', 'eu'].map((region) => ({ region, so_far: 'sent' as const, detail: {} }))
+  expect(whyStillWaiting(sampleMonitor(), [], underWay).join()).toMatch(
+    /^From eu, us: The server has the mail/,
+  )
+  expect(whyStillWaiting(sampleMonitor({ verdicts: [] }), [], []).join()).toMatch(/^No probe/)
+})
+
+test('customers stand together, but no healthy monitor above an outage', () => {
+  const monitors = (
+    [
+      ['a', 'up'],
+      ['a', 'slow'],
+      ['b', 'up'],
+      ['b', 'down'],
+      ['b', 'slow'],
+    ] as const
+  ).map(([customer_id, decision]) =>
+    sampleMonitor({ id: `${customer_id} ${decision}`, customer_id, customer_name: customer_id, decision }),
+  )
+  expect(byCustomer(monitorsInOrder(monitors), 0).map((its) => its.map(({ id }) => id))).toEqual([
+    ['b down', 'b slow'],
+    ['a slow'],
+    ['a up'],
+    ['b up'],
+  ])
+})
+
+function liveIn(zone: string): void {
+  vi.stubEnv('TZ', zone)
+  showTimesIn('local')
+}
+afterEach(() => {
+  vi.unstubAllEnvs()
+  showTimesIn('utc')
+})
+
+test.each([
+  ['Asia/Kolkata', '08:42\u00a0UTC+5:30'],
+  ['America/New_York', '22 Nov 22:12\u00a0UTC−5'],
+])('in %s a time reads %s, and is typed so', (zone, shown) => {
+  liveIn(zone)
+  const time = '2026-11-23T03:12:00.000Z'
+  expect(moment(time, Date.parse('2026-11-23T12:00Z'))).toBe(shown)
+  expect(dateAndTime.read(dateAndTime.write(time as never))).toBe(time)
+})
+
+test('days begin at midnight on both sides of a change of the clocks', () => {
+  liveIn('Europe/Berlin')
+  const gap = { reason: 'down', from: '2026-10-24T22:00Z', to: '2026-10-25T23:10Z' } as const
+  const to = '2026-10-27T23:30Z'
+  expect(
+    daysOf({ gaps: [gap], to })
+      .slice(-5)
+      .map(({ words }) => words),
+  ).toEqual([
+    '24 Oct: up',
+    '25 Oct: down',
+    '26 Oct: down for 10 min, otherwise up',
+    '27 Oct: up',
+    '28 Oct: up',
+  ])
+  const toS = Date.parse(to) / 1000
+  expect(timeLabels(timeTicks(toS - 5 * 86_400, toS, 5), toS * 1000)).toEqual(
+    [24, 25, 26, 27, 28].map((day) => `${day} Oct`),
+  )
+})

@@ -1,0 +1,117 @@
+/** What the dashboard says of services, which are asked whether they are well, and of mails. */
+import { describe, expect, it, test } from 'vitest'
+import type { Monitor } from '../../../coordinator/web/api/resources.ts'
+import { monitorFacts } from '../../../coordinator/web/words/configuration.ts'
+import { eventWords } from '../../../coordinator/web/words/events.ts'
+import { recoverySentence, resolvesItself } from '../../../coordinator/web/words/incidents.ts'
+import { targetName } from '../../../coordinator/web/words/kinds.ts'
+import { placeMeaning, stations } from '../../../coordinator/web/words/places.ts'
+import { boundSentence } from '../../../coordinator/web/words/promise.ts'
+import { decisionReason, verdictReason } from '../../../coordinator/web/words/reasons.ts'
+import { outcomeMark, standingMark, verdictMark } from '../../../coordinator/web/words/verdicts.ts'
+import { at, nightMs, sampleIncident, sampleMonitor } from '../../support/web-samples.ts'
+
+const decisions = ['up', 'slow', 'suspected', 'partial', 'down', 'unconfirmed', 'pending'] as const
+const verdicts = ['pass', 'slow', 'fail', 'abstain', 'no_data'] as const
+/** Those that the check of a service can have. */
+const outcomes = [
+  'ok',
+  'slow',
+  'timeout',
+  'refused',
+  'deferred',
+  'unreachable',
+  'tls',
+  'dns',
+  'auth',
+] as const
+const reasons = ['no_return_yet', 'first_return', 'all_well', 'mail_is_slow', 'flapping', 'recovered']
+
+describe.each(['smtp', 'imap', 'pop3'] as const)('of %s', (kind) => {
+  test('nothing is said that is true of a mail only', () => {
+    const recovery = { since: at(300), closes_at: at(-1500) }
+    const said = [
+      ...[...decisions, 'recovering' as const].map((standing) => standingMark(standing, kind)),
+      ...verdicts.map((verdict) => verdictMark(verdict, kind)),
+      ...outcomes.map((outcome) => outcomeMark(outcome, kind)),
+    ].flatMap(({ word, meaning }) => [word, meaning])
+    const others = [
+      ...reasons.map((reason) => decisionReason(reason, kind)),
+      ...['returned', 'returned_slow', 'failed'].map((reason) => verdictReason(reason, kind)),
+      ...(['connection', 'tls', 'refused', 'deferred'] as const).map((place) => placeMeaning(place, kind)),
+      ...['opened', 'witnessed', 'passes_again', 'all_clear_waits', 'fails_again', 'resolved'].map(
+        (type) => eventWords({ type, detail: { flapping: true } }, kind).title,
+      ),
+      recoverySentence(recovery, nightMs, kind),
+      resolvesItself(sampleIncident({ flapping: true }), null, nightMs, kind),
+      boundSentence(sampleMonitor({ kind, decision: 'pending' })),
+    ]
+    const mails = [...said, ...others].filter((text) => /\bmail\b(?! server)|\bback\b|return/i.test(text))
+    expect(mails).toEqual([])
+  })
+})
+
+it('says the same things of mails as of mails', () => {
+  expect(standingMark('up', 'roundtrip').meaning).toBe('Mail comes back in time.')
+  expect(decisionReason('recovered', 'roundtrip')).toBe('Mail comes back again')
+})
+
+it('ends the way to a service at its server', () => {
+  expect(stations('refused', 'imap').map(({ name }) => name)).toEqual(['name', 'connection', 'server'])
+  expect(stations('refused')).toHaveLength(6)
+  const delivery = stations('accepted_then_lost', 'mailbox')
+  expect(delivery.map(({ name, mark }) => `${name} ${mark.word}`).slice(2)).toEqual([
+    'server passed',
+    'mailbox here',
+  ])
+})
+
+it.each<[Monitor['kind'], Monitor['target'], string]>([
+  ['roundtrip', { address: 'scout@acme.example', host: 'mx.acme.example', port: 25 }, 'scout@acme.example'],
+  ['imap', { host: 'mail.acme.example', port: 993 }, 'mail.acme.example:993'],
+  ['pop3', { host: '2001:db8::1', port: 995 }, '[2001:db8::1]:995'],
+  ['smtp', { address: 'info@acme.example', port: 25 }, 'MX of acme.example'],
+  ['smtp', { address: 'info@acme.example', port: 2525 }, 'MX of acme.example, port 2525'],
+])('names the target of %s %j', (kind, target, name) => {
+  expect(targetName({ kind, target })).toBe(name)
+})
+
+it('describes how a service is asked, what it may hold, and its certificate', () => {
+  const certificate = { host: 'mail.acme.example', port: 993, subject: 'mail.acme.example', issuer: 'R11' }
+  const facts = monitorFacts(
+    sampleMonitor({
+      kind: 'imap',
+      target: {
+        ...{ host: 'mail.acme.example', port: 993, tls: 'implicit', verify_tls: false },
+        ...{ auth: { user: 'scout' }, messages: { warn: 1000, fail: 5000 }, oldest_s: { fail: 3600 } },
+      },
+      certificates: [
+        { ...certificate, valid_from: at(0), valid_until: '2027-01-12T00:00:00.000Z', problem: null },
+        { ...certificate, valid_from: at(0), valid_until: at(0), problem: 'is self-signed' },
+      ],
+    }),
+    Date.UTC(2027, 0, 10, 12),
+  )
+  const said = facts.map(({ term, value, note }) => [term, value, note].join(' | '))
+  expect(said).toEqual(
+    expect.arrayContaining([
+      'Target | mail.acme.example:993 | TLS from the start, and any certificate will do',
+      'Login | scout | ',
+      'Messages | a notice from 1,000 on, fails from 5,000 on | ',
+      'Oldest message | fails from 1 h on | ',
+      'Certificate | 1 day left, valid until 12 Jan 2027 | mail.acme.example:993, issued by R11',
+      'Certificate | is self-signed | mail.acme.example:993, issued by R11',
+    ]),
+  )
+  expect(said.join('\n')).not.toMatch(/stamp|bounce|not back/)
+})
+
+it('says in which mailbox a mail must arrive, and nothing of a responder', () => {
+  const mailbox = { protocol: 'imap', host: 'imap.acme.example', port: 993, tls: 'implicit' } as const
+  const target = { address: 'scout@acme.example', mailbox: { ...mailbox, auth: { user: 'scout' } } }
+  const facts = monitorFacts(sampleMonitor({ kind: 'mailbox', target }), 0)
+  const said = facts.map(({ term, value, note }) => [term, value, note].join(' | '))
+  expect(said).toContain('Mailbox | imap.acme.example:993 | IMAP, TLS from the start')
+  expect(said).toContain('Login | scout | ')
+  expect(said.join()).not.toMatch(/responder/)
+})

@@ -1,0 +1,79 @@
+/** The words around the readiness list and the test SMS. */
+import { expect, it } from 'vitest'
+import { judgeReadiness } from '../../../coordinator/core/readiness/readiness.ts'
+import type { SmsTest } from '../../../coordinator/web/api/resources.ts'
+import {
+  awaitsAnswer,
+  phoneMark,
+  readinessHeadline,
+  stepWords,
+  testWords,
+} from '../../../coordinator/web/words/readiness.ts'
+import { bareFacts, probeFact, readyFacts, sampleNowMs } from '../../support/readiness-samples.ts'
+
+const sms = (changes: Partial<SmsTest> = {}): SmsTest => ({
+  id: '1',
+  address: '+61412345678',
+  state: 'accepted',
+  attempts: [{ gateway: 'kannel', outcome: 'accepted', said: null }],
+  created_at: new Date(sampleNowMs - 3_600_000).toISOString(),
+  arrived: null,
+  ...changes,
+})
+
+it('the headline says at once whether an outage reaches a phone', () => {
+  const headline = (facts: typeof readyFacts) => readinessHeadline(judgeReadiness(facts))
+  expect(headline(readyFacts)).toBe('Ready: an outage reaches a phone')
+  expect(headline({ ...readyFacts, public_url: 'http://localhost:8080' })).toBe(
+    'Ready, with 1 thing to look at',
+  )
+  expect(headline({ ...readyFacts, probes: [probeFact('eu')] })).toBe(
+    'Not ready: an outage may end in silence. 1 thing to put right',
+  )
+  expect(headline(bareFacts)).toBe('Not ready: an outage may end in silence. 4 things to put right')
+})
+
+it.each<[string, Partial<SmsTest>, string]>([
+  ['taken', {}, 'Accepted for +61412345678 by kannel.'],
+  ['seen by a customer', { attempts: [] }, 'Accepted for +61412345678.'],
+  [
+    'refused',
+    {
+      state: 'not_accepted',
+      attempts: [{ gateway: 'kannel', outcome: 'refused', said: 'kannel answered 403: no credit' }],
+    },
+    'Not accepted for +61412345678. kannel answered 403: no credit',
+  ],
+  [
+    'of unknown fate',
+    { state: 'unknown', attempts: [] },
+    'Whether it went out to +61412345678 is not known, and it is not sent again.',
+  ],
+])('a test SMS that was %s is told in words', (_what, changes, text) => {
+  expect(testWords(sms(changes)).text).toBe(text)
+})
+
+it('only what may have left is asked about, until somebody has said', () => {
+  expect(
+    [sms(), sms({ state: 'unknown' }), sms({ state: 'not_accepted' }), sms({ arrived: false })].map(
+      awaitsAnswer,
+    ),
+  ).toEqual([true, true, false, false])
+})
+
+it('a phone is as good as the newest test of which somebody has said', () => {
+  const word = (tests: SmsTest[]) => phoneMark(tests, sampleNowMs).word
+  expect(word([])).toBe('never tested')
+  expect(word([sms()])).toBe('tested, and nobody has said whether it arrived')
+  expect(word([sms(), sms({ arrived: true })])).toBe('a test SMS arrived 1 h ago')
+  expect(word([sms({ arrived: false }), sms({ arrived: true })])).toBe('a test SMS 1 h ago did not arrive')
+})
+
+it('the steps of an escalation say when they are due', () => {
+  expect([stepWords(0, 0), stepWords(0, 60_000), stepWords(1, 0), stepWords(1, 300_000)]).toEqual([
+    'At once',
+    'After 1 min',
+    'At the same time',
+    '5 min later, if nobody acknowledges',
+  ])
+})

@@ -1,0 +1,397 @@
+/** How the dashboard's state changes, and how it stays live. */
+import { describe, expect, it } from 'vitest'
+import { type Api, serverClockOffsetMs } from '../../../coordinator/web/api/client.ts'
+import { createStreamParser } from '../../../coordinator/web/api/event-stream.ts'
+import { calmly, readStreamMessage, retryDelayMs, runLive } from '../../../coordinator/web/api/live.ts'
+import type { Incident, Monitor, Page } from '../../../coordinator/web/api/resources.ts'
+import {
+  mergeResults,
+  pagesMax,
+  reduce,
+  resultsPerMonitorMax,
+} from '../../../coordinator/web/state/reduce.ts'
+import {
+  bySystem,
+  changesCounts,
+  isOutdated,
+  listedMonitors,
+  type MonitorQuery,
+  monitorsInOrder,
+  openIncidents,
+  pagesInOrder,
+  probesInOrder,
+  searchMonitors,
+} from '../../../coordinator/web/state/select.ts'
+import {
+  type Action,
+  initialState,
+  type Picture,
+  type State,
+  type StreamEvent,
+} from '../../../coordinator/web/state/state.ts'
+import { countsOf } from '../../support/dashboard-counts.ts'
+import { FakeRuntime } from '../../support/fake-runtime.ts'
+import {
+  at,
+  lost,
+  nightMs,
+  sampleIncident,
+  sampleMonitor,
+  samplePage,
+  sampleProbe,
+  sampleResult,
+} from '../../support/web-samples.ts'
+
+type Told = {
+  monitors?: Monitor[]
+  next?: string | null
+  incidents?: Incident[]
+  complete?: boolean
+  pages?: Page[]
+}
+const picture = ({
+  monitors = [sampleMonitor()],
+  next = null,
+  incidents = [],
+  complete = true,
+  pages = [],
+}: Told): Picture => ({
+  counts: countsOf(monitors, incidents, nightMs),
+  list: { monitors, next },
+  open: { incidents, complete },
+  pages,
+  probes: [sampleProbe()],
+})
+
+const play = (...actions: Action[]): State => actions.reduce(reduce, initialState)
+const events = (...list: StreamEvent[]): Action => ({ type: 'events', events: list, nowMs: nightMs })
+const loaded = (given: Told = {}): Action => ({ type: 'loaded', picture: picture(given) })
+
+describe('the picture', () => {
+  it('takes a changed monitor from the stream', () => {
+    const state = play(loaded(), events({ kind: 'monitor', resource: sampleMonitor({ decision: 'down' }) }))
+    expect(state.monitors.get('m1')?.decision).toBe('down')
+  })
+
+  it('is not set back by a load that began before an event', () => {
+    const state = play(
+      { type: 'load_started' },
+      events({ kind: 'monitor', resource: sampleMonitor({ decision: 'down' }) }),
+      loaded(),
+    )
+    expect(state.monitors.get('m1')?.decision).toBe('down')
+    expect(state.duringLoad).toBeNull()
+  })
+
+  it('forgets a monitor that is gone at the next load', () => {
+    expect(play(loaded(), loaded({ monitors: [] })).monitors.size).toBe(0)
+  })
+
+  it('keeps old incidents that a view has loaded', () => {
+    const state = play(
+      loaded(),
+      { type: 'incidents_loaded', incidents: [sampleIncident({ id: 'old', resolved_at: at(1) })] },
+      loaded(),
+    )
+    expect(state.incidents.has('old')).toBe(true)
+  })
+
+  it('gathers nothing for a load that has failed', () => {
+    const state = play(
+      { type: 'load_started' },
+      { type: 'load_failed' },
+      events({ kind: 'monitor', resource: sampleMonitor() }),
+    )
+    expect(state.duringLoad).toBeNull()
+  })
+
+  it('keeps results only of monitors that a view shows', () => {
+    const ignored = play(loaded(), events({ kind: 'result', resource: sampleResult() }))
+    expect(ignored.results.size).toBe(0)
+    const shown = play(
+      loaded(),
+      { type: 'results_loaded', monitorId: 'm1', results: [] },
+      events({ kind: 'result', resource: sampleResult() }),
+    )
+    expect(shown.results.get('m1')).toHaveLength(1)
+  })
+
+  it('freshens a verdict by a mail that came back, and leaves a failure to the coordinator', () => {
+    const fresh = play(
+      loaded(),
+      events({ kind: 'result', resource: sampleResult({ outcome: 'slow', rtt_ms: 130_000 }) }),
+    )
+    expect(fresh.monitors.get('m1')?.verdicts[0]).toMatchObject({
+      verdict: 'slow',
+      at: at(9),
+      rtt_ms: 130_000,
+    })
+    const failing = play(loaded(), events({ kind: 'result', resource: lost() }))
+    expect(failing.monitors.get('m1')?.verdicts[0]).toMatchObject({ verdict: 'pass', at: at(60) })
+    const older = play(loaded(), events({ kind: 'result', resource: sampleResult({ returned_at: at(500) }) }))
+    expect(older.monitors.get('m1')?.verdicts[0]).toMatchObject({ at: at(60), rtt_ms: 900 })
+  })
+
+  it('lets the oldest pages go', () => {
+    const many = Array.from({ length: pagesMax + 5 }, (_, index) =>
+      samplePage({ id: `s${index}`, due_at: at(1000 - index) }),
+    )
+    const state = play(loaded({ pages: many }))
+    expect(state.pages.size).toBe(pagesMax)
+    expect(state.pages.has('s0')).toBe(false)
+  })
+
+  it('tells a screen reader of an incident that opens, and not of those that were open before', () => {
+    const open = sampleIncident()
+    expect(play(loaded({ incidents: [open] })).announcement).toEqual({ serial: 0, text: '' })
+    const state = play(loaded(), events({ kind: 'incident', resource: open }))
+    expect(state.announcement.text).toContain('Incident K7QX')
+    expect(reduce(state, events({ kind: 'incident', resource: open })).announcement.serial).toBe(1)
+  })
+
+  it('lets go of an incident that ended while the connection was lost, and says so', () => {
+    const state = play(loaded({ incidents: [sampleIncident()] }), loaded())
+    expect(state.incidents.size).toBe(0)
+    expect(state.announcement.text).toBe('Incident K7QX, Head office mail is resolved.')
+  })
+
+  it('keeps open incidents that are older than those it was given', () => {
+    const [older, newer] = [sampleIncident({ id: 'i1' }), sampleIncident({ id: 'i2' })]
+    const state = play(loaded({ incidents: [newer, older] }), loaded({ incidents: [newer], complete: false }))
+    expect([...state.incidents.keys()].toSorted()).toEqual(['i1', 'i2'])
+    expect(state.moreOpen).toBe(true)
+  })
+
+  it('hears of an incident that opened while the connection was lost', () => {
+    const state = play(
+      loaded(),
+      { type: 'lost', retryAtMs: nightMs, sentence: '' },
+      loaded({ incidents: [sampleIncident()] }),
+    )
+    expect(state.announcement.serial).toBe(1)
+  })
+
+  it('remembers since when it is not live', () => {
+    const state = play(
+      { type: 'live', nowMs: nightMs },
+      { type: 'lost', retryAtMs: nightMs + 1000, sentence: 'away' },
+    )
+    expect(state.link).toEqual({
+      state: 'lost',
+      liveAtMs: nightMs,
+      retryAtMs: nightMs + 1000,
+      sentence: 'away',
+    })
+    expect(reduce(state, { type: 'connecting' }).link.liveAtMs).toBe(nightMs)
+  })
+})
+
+describe('of very many monitors', () => {
+  const up = (id: string, name = id) => sampleMonitor({ id, name })
+  const heard = (monitor: Monitor) => events({ kind: 'monitor', resource: monitor })
+  const names = (state: State) => listedMonitors(state).map(({ name }) => name)
+  const first = loaded({ monitors: [up('b'), up('c')], next: 'more' })
+
+  it('those that are well and were not asked for stay out, and trouble comes in at once', () => {
+    expect(names(play(first, heard(up('a'))))).toEqual(['b', 'c'])
+    const troubled = play(first, heard({ ...up('z'), decision: 'suspected' }))
+    expect(names(troubled)).toEqual(['z', 'b', 'c'])
+    expect(names(reduce(troubled, heard(up('z'))))).toEqual(['b', 'c'])
+  })
+
+  it('a new one is listed where the list is whole', () => {
+    expect(names(play(loaded({ monitors: [up('b')] }), heard(up('a'))))).toEqual(['a', 'b'])
+  })
+
+  it('one that a view has asked for is no part of the list, until the list comes to it', () => {
+    const asked = play(first, { type: 'monitors_loaded', monitors: [up('x')] })
+    expect(asked.monitors.has('x')).toBe(true)
+    expect(names(asked)).toEqual(['b', 'c'])
+    expect(
+      names(reduce(asked, { type: 'list_continued', page: { monitors: [up('x')], next: null } })),
+    ).toEqual(['b', 'c', 'x'])
+  })
+
+  it.each<[string, Monitor, boolean]>([
+    ['a result of one that is well', up('b'), false],
+    ['one that is well and not loaded', up('q'), false],
+    ['one that is suspected', { ...up('b'), decision: 'suspected' }, true],
+    ['a new one', { ...up('q'), decision: 'pending' }, true],
+    ['one whose maintenance has begun', { ...up('b'), maintenance: { id: 'w1', ends_at: null } }, true],
+  ])('%s: are they counted anew?', (_, resource, expected) => {
+    expect(changesCounts(play(first), { kind: 'monitor', resource })).toBe(expected)
+  })
+
+  it('sees by the counts that what is shown is out of date', () => {
+    const down = { ...up('d'), decision: 'down' as const }
+    const counted = (state: State, monitors: Monitor[]) => ({
+      ...state,
+      counts: countsOf(monitors, [], nightMs),
+    })
+    const shown = play(loaded({ monitors: [down, up('b')], next: 'more' }))
+    expect(isOutdated(shown, nightMs)).toBe(false)
+    expect(isOutdated(counted(shown, [up('b')]), nightMs)).toBe(true)
+    expect(isOutdated(counted(shown, [down, { ...down, id: 'e' }]), nightMs)).toBe(true)
+    expect(isOutdated(counted(play(loaded({ monitors: [up('a'), up('b')] })), [up('a')]), nightMs)).toBe(true)
+    const maintained = { ...down, maintenance: { id: 'w1', ends_at: null } }
+    expect(isOutdated(counted(shown, [maintained, up('b')]), nightMs)).toBe(true)
+  })
+})
+
+describe('results', () => {
+  it('are merged by id, in the order of time, within their limit', () => {
+    const merged = mergeResults(
+      [sampleResult({ id: 'b', sent_at: at(5) })],
+      [sampleResult({ id: 'a', sent_at: at(50) }), lost({ id: 'b', sent_at: at(5) })],
+    )
+    expect(merged.map(({ id, outcome }) => `${id} ${outcome}`)).toEqual(['a ok', 'b timeout'])
+    const many = Array.from({ length: resultsPerMonitorMax + 1 }, (_, index) =>
+      sampleResult({ id: `${index}`, sent_at: at(index) }),
+    )
+    expect(mergeResults([], many)).toHaveLength(resultsPerMonitorMax)
+  })
+})
+
+describe('orders', () => {
+  it('put what is worst on top', () => {
+    const monitors = [
+      sampleMonitor({ id: '1', decision: 'up' }),
+      sampleMonitor({ id: '2', decision: 'down' }),
+      sampleMonitor({ id: '3', decision: 'slow' }),
+    ]
+    expect(monitorsInOrder(monitors).map(({ decision }) => decision)).toEqual(['down', 'slow', 'up'])
+    expect(
+      probesInOrder([sampleProbe(), sampleProbe({ id: 'p2', state: 'lost' })]).map(({ id }) => id),
+    ).toEqual(['p2', 'p1'])
+  })
+
+  it('keep the monitors of one mail system together, where the worst of them stands', () => {
+    const monitors = [
+      sampleMonitor({ id: 'imap', mail_system_id: 'acme' }),
+      sampleMonitor({ id: 'other', mail_system_id: null }),
+      sampleMonitor({ id: 'smtp', mail_system_id: 'acme' }),
+      sampleMonitor({ id: 'old' }),
+    ]
+    expect(bySystem(monitors).map((together) => together.map(({ id }) => id))).toEqual([
+      ['imap', 'smtp'],
+      ['other'],
+      ['old'],
+    ])
+  })
+  it('put what is newest on top', () => {
+    const state = play(
+      loaded({
+        incidents: [
+          sampleIncident(),
+          sampleIncident({ id: 'i2', opened_at: at(1) }),
+          sampleIncident({ id: 'i3', resolved_at: at(2) }),
+        ],
+      }),
+    )
+    expect(openIncidents(state, nightMs).map(({ id }) => id)).toEqual(['i2', 'i1'])
+    expect(
+      pagesInOrder([samplePage(), samplePage({ id: 's2', accepted_at: null, due_at: at(5) })]).map(
+        ({ id }) => id,
+      ),
+    ).toEqual(['s2', 's1'])
+  })
+  it('find monitors by every word of a search', () => {
+    const sydney = sampleMonitor({ id: 'm2', name: 'Sydney', customer_name: 'Acme', decision: 'down' })
+    const monitors = [sampleMonitor({ name: 'Perth' }), sydney]
+    const state = play(loaded({ monitors, incidents: [sampleIncident({ monitor_id: 'm2' })] }))
+    const found = (search: string, standing: MonitorQuery['standing'] = null) =>
+      searchMonitors(state, { search, standing }, nightMs).map(({ name }) => name)
+    expect(found('')).toEqual(['Sydney', 'Perth'])
+    expect(found('acme DOWN')).toEqual(['Sydney'])
+    expect(found(' <Scout@Example.com.> perth')).toEqual(['Perth'])
+    expect(found('#k7qx')).toEqual(['Sydney'])
+    expect(found('', 'up')).toEqual(['Perth'])
+  })
+})
+
+describe('a live connection', () => {
+  it('is lost when the coordinator answers no more, though its stream is open', async () => {
+    const runtime = new FakeRuntime()
+    const told: string[] = []
+    const away = new Error('the database does not answer')
+    const stream = async (_: string, signal: AbortSignal) =>
+      new ReadableStream<Uint8Array>({
+        start: (control) => signal.addEventListener('abort', () => control.error(away)),
+      })
+    const end = runLive({ stream } as unknown as Api, Object.assign(runtime, { random: () => 0 }), {
+      onConnecting: () => void told.push('connecting'),
+      load: async () => void told.push('loaded'),
+      onLive: () => void told.push('live'),
+      refresh: async () => {
+        told.push('refresh')
+        if (told.filter((word) => word === 'refresh').length > 1) throw away
+      },
+      onEvents: () => {},
+      onLost: (error) => void told.push(String(error)),
+      onRefused: () => {},
+    })
+    await expect.poll(() => told.at(-1)).toBe('live')
+    await runtime.advanceAsync(20_000)
+    await runtime.advanceAsync(20_000)
+    await expect.poll(() => told.at(-1)).toBe('Error: the database does not answer')
+    expect(told).toEqual(['connecting', 'loaded', 'live', 'refresh', 'refresh', String(away)])
+    end()
+  })
+})
+
+describe('what is done calmly', () => {
+  it('is done at once, and a burst after that once more', () => {
+    const runtime = new FakeRuntime()
+    const done: number[] = []
+    const ask = calmly(runtime, 2000, () => done.push(runtime.monotonicMs()))
+    const startMs = runtime.monotonicMs()
+    for (let times = 0; times < 5; times += 1) ask()
+    runtime.advance(1999)
+    expect(done).toEqual([startMs])
+    runtime.advance(10_000)
+    expect(done).toEqual([startMs, startMs + 2000])
+    ask()
+    expect(done).toHaveLength(3)
+  })
+})
+
+describe('the event stream', () => {
+  it('is read however it is cut', () => {
+    const text =
+      ': ping\n\nevent: monitor\r\ndata: {"id":\r\ndata: "m1"}\r\n\r\ndata: plain\n\nevent: empty\n\n'
+    for (let size = 1; size <= text.length; size += 1) {
+      const parse = createStreamParser()
+      const messages = Array.from({ length: Math.ceil(text.length / size) }, (_, index) =>
+        parse(text.slice(index * size, (index + 1) * size)),
+      ).flat()
+      expect(messages).toEqual([
+        { event: 'monitor', data: '{"id":\n"m1"}' },
+        { event: 'message', data: 'plain' },
+      ])
+    }
+  })
+  it('refuses a message without end', () =>
+    expect(() => createStreamParser()('x'.repeat(2 ** 20 + 1))).toThrow(RangeError))
+  it.each(['{', '{"no":"id"}', 'null', '7'])('skips what is no resource: %s', (data) => {
+    expect(readStreamMessage({ event: 'monitor', data })).toEqual([])
+  })
+  it('skips events that it does not know', () =>
+    expect(readStreamMessage({ event: 'weather', data: '{"id":"1"}' })).toEqual([]))
+  it('waits longer after each failure, to half a minute and a bit', () => {
+    expect([1, 2, 3, 4, 5, 6, 40].map((failures) => retryDelayMs(failures, 0))).toEqual([
+      1000, 2000, 4000, 8000, 16_000, 30_000, 30_000,
+    ])
+    expect(retryDelayMs(6, 0.999)).toBeLessThanOrEqual(37_500)
+  })
+})
+
+describe("the coordinator's clock", () => {
+  it.each([
+    ['Mon, 23 Nov 2026 03:26:14 GMT', nightMs + 400, 0],
+    ['Mon, 23 Nov 2026 03:26:14 GMT', nightMs - 60_000, 60_500],
+    [null, nightMs, undefined],
+    ['yesterday', nightMs, undefined],
+  ])('by Date %s on a device at %s is ahead by %s', (date, deviceMs, offsetMs) => {
+    expect(serverClockOffsetMs(date, deviceMs, deviceMs)).toBe(offsetMs)
+  })
+})
