@@ -1,8 +1,8 @@
 /** Finds variables that look like our settings but that nothing reads, such as misspelt names. */
 
 /**
- * The settings of all parts, because one .env file often serves them all. test/unit/common/setting-names.test.ts
- * keeps the list complete.
+ * The settings of all parts, because one .env file often serves them all.
+ * test/unit/common/setting-names.test.ts keeps the list complete.
  */
 export const prefixedSettings: readonly string[] = [
   'MAILSCOUT_ALLOW_TARGETS',

@@ -71,7 +71,9 @@ export type MonitorSettings = {
   [K in SettingName]: K extends 'target' ? MonitorTarget : Static<(typeof monitorSettings)[K]>
 }
 
-/** The defaults of settings that depend on the contract or on each other are in api/monitors/monitor-rules.ts. */
+/**
+ * The defaults of settings that depend on the contract or on each other are in api/monitors/monitor-rules.ts.
+ */
 export const monitorDefaults = {
   retest_wait_s: 30,
   hard_confirm_s: 180,

@@ -25,7 +25,10 @@ import { nextAssignmentDue } from './store/fleet/assignments.ts'
 import { beat, signOff } from './store/fleet/probe-link.ts'
 import { nextJudgementDue } from './store/incidents/judging.ts'
 
-/** A silent coordinator counts as gone after 5 s (store/alerts/outbox.ts) and 10 s (store/incidents/evidence.ts). */
+/**
+ * A silent coordinator counts as gone after 5 s (store/alerts/outbox.ts) and 10 s
+ * (store/incidents/evidence.ts).
+ */
 const beatMs = 1_000
 const reviewMs = 10_000
 const tidyMs = 3_600_000

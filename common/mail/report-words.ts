@@ -1,7 +1,8 @@
 /**
  * What a report says in words, where it has no fields for programs or these say too little. Mail systems word
  * their reports in many ways; `cues` lists what stands before the reason, a line a way. To teach it another
- * report, add the words that introduce the reason there, with a sample in test/unit/common/mail-reports.test.ts.
+ * report, add the words that introduce the reason there, with a sample in
+ * test/unit/common/mail-reports.test.ts.
  */
 import { anyOf } from '../patterns.ts'
 
