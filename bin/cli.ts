@@ -131,7 +131,7 @@ Its settings are environment variables:
   DATA_DIR                   ${dataDirOf(command)}
 ${command.help ?? ''}
 
-All of them: ${manual('docs/settings.md')}`
+All of them: ${manual('docs/reference/settings.md')}`
 }
 
 function manual(page: string): string {

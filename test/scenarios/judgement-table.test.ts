@@ -1,5 +1,5 @@
 /**
- * The tables of decisions in docs/judgement.md have every step that the judgement takes, in the transcripts
+ * The tables of decisions in docs/internals/evaluation-rules.md have every step that the judgement takes, in the transcripts
  * and in hundreds of random histories, and no others.
  */
 import { globSync, readFileSync } from 'node:fs'
@@ -19,7 +19,7 @@ const historyCount = 600
 const stepOf = ({ from, to, reason }: Change): string =>
   from === to ? `${to} stands: ${reason}` : `${from} → ${to}: ${reason}`
 
-const page = readFileSync(join(import.meta.dirname, '../../docs/judgement.md'), 'utf8')
+const page = readFileSync(join(import.meta.dirname, '../../docs/internals/evaluation-rules.md'), 'utf8')
 const words = (cell: string): string[] => cell.replaceAll('`', '').split(', ')
 const turns = [...page.matchAll(/^\| ([`\w, ]+) \| ([\w, ]+) \| `(\w+)` \| .+ \|$/gm)].flatMap(
   ([, to = '', from = '', reason = '']) =>

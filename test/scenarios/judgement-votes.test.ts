@@ -1,5 +1,5 @@
 /**
- * The table of votes in docs/judgement.md. Each row is what the code makes of such a test, and the first row
+ * The table of votes in docs/internals/evaluation-rules.md. Each row is what the code makes of such a test, and the first row
  * that applies decides.
  */
 import { readFileSync } from 'node:fs'
@@ -79,7 +79,7 @@ function voteOn({ test: latest, vantage, suspected }: Situation): string {
   return `${vote} ${reason}`
 }
 
-const page = readFileSync(join(import.meta.dirname, '../../docs/judgement.md'), 'utf8')
+const page = readFileSync(join(import.meta.dirname, '../../docs/internals/evaluation-rules.md'), 'utf8')
 const rows = [...page.matchAll(/^\| .+ \| (pass|fail|abstain|missing) \| `(\w+)` \|$/gm)].map(
   ([, vote = '', reason = '']) => ({
     vote,

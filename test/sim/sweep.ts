@@ -2,7 +2,7 @@
  * node test/sim/sweep.ts [--step S]
  *
  * Sweeps the start of an outage over one period, for every number of vantages, quorum and mode. Prints the
- * table of docs/proof.md: the worst measured detection beside the formula, both without the budget of 30 s.
+ * table of docs/internals/measurements.md: the worst measured detection beside the formula, both without the budget of 30 s.
  */
 
 import { parseArgs } from 'node:util'

@@ -1,7 +1,7 @@
 /**
  * Where on its way a mail died, by the evidence of its result. The first rule that holds decides, and each
- * claims no more than its evidence shows. docs/judgement.md has the same table for people; a test keeps the
- * two equal.
+ * claims no more than its evidence shows. docs/internals/evaluation-rules.md has the same table for people; a
+ * test keeps the two equal.
  *
  *   name resolution ─► connection ─► TLS ─► server (refused, deferred)
  *                                             └► mailbox (lost) ─► responder ─► return leg ─► probe

@@ -320,8 +320,11 @@ describe('where did it die', () => {
     expect(new Set(rules.map(({ place }) => place))).toEqual(new Set(places))
   })
 
-  it('stands in docs/judgement.md as it stands in the code', () => {
-    const page = readFileSync(join(import.meta.dirname, '../../../docs/judgement.md'), 'utf8')
+  it('stands in docs/internals/evaluation-rules.md as it stands in the code', () => {
+    const page = readFileSync(
+      join(import.meta.dirname, '../../../docs/internals/evaluation-rules.md'),
+      'utf8',
+    )
     const section = page.split(/^## /m).find((text) => text.startsWith('Where did it die'))
     const rows = [...(section ?? '').matchAll(/^\| (.+?) \| `(\w+)` \|$/gm)].map(([, means, place]) => ({
       means,
