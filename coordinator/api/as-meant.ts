@@ -4,7 +4,7 @@
  * that form.
  */
 import { oneLine } from '../../common/typed.ts'
-import { type Node, withoutNull } from './monitors/expectation.ts'
+import { type Node, withoutNull } from '../contract/expectation.ts'
 
 export function asMeant(schema: Node, value: unknown): unknown {
   const node = withoutNull(schema)

@@ -1,8 +1,8 @@
 /** The schemas of all requests at /forms.json. The dashboard builds and checks its forms by them. */
 import type { FastifyInstance } from 'fastify'
 import { kinds } from '../../common/wire/assignment.ts'
-import { membersOf } from '../monitor-kinds.ts'
-import { waysOfTls } from './monitors/target-rules.ts'
+import { membersOf } from '../contract/monitor-kinds.ts'
+import { waysOfTls } from '../manage/target-rules.ts'
 
 /** Call it before the routes are added: it collects them. */
 export function serveForms(app: FastifyInstance): void {

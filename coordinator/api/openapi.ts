@@ -4,7 +4,7 @@ import swagger from '@fastify/swagger'
 import swaggerUi from '@fastify/swagger-ui'
 import type { FastifyInstance } from 'fastify'
 import type { TSchema } from 'typebox'
-import { ProblemSchema } from './schemas.ts'
+import { ProblemSchema } from '../contract/schemas.ts'
 
 const description = `Send your API key as \`Authorization: Bearer msk_…\`. **Authorize** does so on this page.
 

@@ -8,8 +8,8 @@ import { Compile } from 'typebox/compile'
 import { Settings } from 'typebox/system'
 import { Value } from 'typebox/value'
 import { isStorable } from '../../common/storable.ts'
+import { missing, type Node, nodeOf, unheardOf, withoutNull, wrong } from '../contract/expectation.ts'
 import { asMeant } from './as-meant.ts'
-import { missing, type Node, nodeOf, unheardOf, withoutNull, wrong } from './monitors/expectation.ts'
 import { type FieldFault, RequestFault } from './problem.ts'
 
 /** More than a person reads at once. */

@@ -2,12 +2,6 @@
 import { type Static, Type } from 'typebox'
 import { isoTime } from '../../common/durations.ts'
 import { outcomes } from '../../common/wire/results.ts'
-import { failsWidely } from '../core/judgement/verdict.ts'
-import type { Legs } from '../core/legs.ts'
-import { diagnose, places } from '../core/sms/diagnosis.ts'
-import type { PageRow } from '../store/alerts/pages.ts'
-import type { ProbeRow } from '../store/fleet/probes.ts'
-import type { ResultRow } from '../store/history/results.ts'
 import {
   CustomerId,
   Detail,
@@ -24,7 +18,13 @@ import {
   Text,
   Time,
   Truth,
-} from './schemas.ts'
+} from '../contract/schemas.ts'
+import { failsWidely } from '../core/judgement/verdict.ts'
+import type { Legs } from '../core/legs.ts'
+import { diagnose, places } from '../core/sms/diagnosis.ts'
+import type { PageRow } from '../store/alerts/pages.ts'
+import type { ProbeRow } from '../store/fleet/probes.ts'
+import type { ResultRow } from '../store/history/results.ts'
 
 export const isoOrNull = (ms: number | null): string | null => (ms === null ? null : isoTime(ms))
 

@@ -2,19 +2,6 @@ import { type Static, Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import {
-  type ApiKeyRow,
-  findApiKey,
-  insertApiKey,
-  listApiKeys,
-  renameApiKey,
-  revokeApiKey,
-} from '../../store/access/api-keys.ts'
-import { deleteSessionsOfKey } from '../../store/access/sessions.ts'
-import { change } from '../change.ts'
-import { type ApiContext, type ApiServer, customerOf, whoseList } from '../context.ts'
-import { pageOf, pagingOf } from '../cursor.ts'
-import { fieldFault, found } from '../problem.ts'
-import {
   ById,
   CustomerId,
   field,
@@ -28,10 +15,23 @@ import {
   query,
   Text,
   Time,
-} from '../schemas.ts'
+} from '../../contract/schemas.ts'
+import { requireCustomer } from '../../manage/known-customer.ts'
+import {
+  type ApiKeyRow,
+  findApiKey,
+  insertApiKey,
+  listApiKeys,
+  renameApiKey,
+  revokeApiKey,
+} from '../../store/access/api-keys.ts'
+import { deleteSessionsOfKey } from '../../store/access/sessions.ts'
+import { change } from '../change.ts'
+import { type ApiContext, type ApiServer, customerOf, whoseList } from '../context.ts'
+import { pageOf, pagingOf } from '../cursor.ts'
+import { fieldFault, found } from '../problem.ts'
 import { at, isoOrNull } from '../views.ts'
 import { makeApiKey } from './auth.ts'
-import { requireCustomer } from './known-customer.ts'
 
 /** What a key may do. */
 export const Scope = field(

@@ -1,8 +1,18 @@
 import { Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
+import {
+  CustomerId,
+  Detail,
+  field,
+  Id,
+  listOf,
+  OwnedListQuery,
+  orNull,
+  Text,
+  Time,
+} from '../../contract/schemas.ts'
 import { listAudit } from '../../store/access/audit-log.ts'
 import { type ApiContext, type ApiServer, showList } from '../context.ts'
-import { CustomerId, Detail, field, Id, listOf, OwnedListQuery, orNull, Text, Time } from '../schemas.ts'
 import { at } from '../views.ts'
 
 const AuditLine = Type.Object({

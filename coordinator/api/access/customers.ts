@@ -2,24 +2,6 @@ import { type Static, Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
-import { type Country as CountryCode, countries } from '../../core/sms/phone-numbers.ts'
-import { startCustomerAction } from '../../flow/access/customer-actions.ts'
-import { saveCustomerAction } from '../../store/access/customer-actions.ts'
-import {
-  type CustomerRow,
-  deleteCustomer,
-  findCustomer,
-  insertCustomer,
-  listCustomers,
-  updateCustomer,
-} from '../../store/access/customers.ts'
-import { findServiceLevelByName, type ServiceLevelRow } from '../../store/access/service-levels.ts'
-import type { Sql } from '../../store/db/connection.ts'
-import { monitorsBeyond } from '../../store/monitors/monitors.ts'
-import { change } from '../change.ts'
-import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
-import { modesGranted, openPeriodMinS } from '../monitors/monitor-rules.ts'
-import { fieldFault, found } from '../problem.ts'
 import {
   ById,
   CustomerId,
@@ -35,8 +17,26 @@ import {
   Search,
   Text,
   Time,
-} from '../schemas.ts'
-import { lockKnownCustomer } from './known-customer.ts'
+} from '../../contract/schemas.ts'
+import { type Country as CountryCode, countries } from '../../core/sms/phone-numbers.ts'
+import { startCustomerAction } from '../../flow/access/customer-actions.ts'
+import { lockKnownCustomer } from '../../manage/known-customer.ts'
+import { modesGranted, openPeriodMinS } from '../../manage/monitor-rules.ts'
+import { saveCustomerAction } from '../../store/access/customer-actions.ts'
+import {
+  type CustomerRow,
+  deleteCustomer,
+  findCustomer,
+  insertCustomer,
+  listCustomers,
+  updateCustomer,
+} from '../../store/access/customers.ts'
+import { findServiceLevelByName, type ServiceLevelRow } from '../../store/access/service-levels.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import { monitorsBeyond } from '../../store/monitors/monitors.ts'
+import { change } from '../change.ts'
+import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
+import { fieldFault, found } from '../problem.ts'
 
 const Country = Type.Unsafe<CountryCode>({
   type: 'string',

@@ -1,6 +1,6 @@
 import { Type } from 'typebox'
+import { CustomerId, field, orNull, Text } from '../../contract/schemas.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
-import { CustomerId, field, orNull, Text } from '../schemas.ts'
 import { Scope } from './api-keys.ts'
 
 const Me = Type.Object({

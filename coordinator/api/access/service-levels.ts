@@ -3,6 +3,20 @@ import { isoTime } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import {
+  ById,
+  field,
+  Id,
+  LevelName,
+  ListQuery,
+  listOf,
+  Mode,
+  oneOf,
+  partial,
+  query,
+  Seconds,
+  Time,
+} from '../../contract/schemas.ts'
+import {
   customersHaveLevel,
   deleteServiceLevel,
   findLevelOfCustomer,
@@ -19,20 +33,6 @@ import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { pageOf, pagingOf } from '../cursor.ts'
 import { fieldFault, found, withFreeName } from '../problem.ts'
-import {
-  ById,
-  field,
-  Id,
-  LevelName,
-  ListQuery,
-  listOf,
-  Mode,
-  oneOf,
-  partial,
-  query,
-  Seconds,
-  Time,
-} from '../schemas.ts'
 
 const settings = {
   name: field(LevelName, 'The name by which customers refer to it'),

@@ -2,12 +2,12 @@
 
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { Type } from 'typebox'
+import { CustomerId, field, Id, orNull, query, Text, Truth } from '../../contract/schemas.ts'
 import { isConsole } from '../../core/sms/way.ts'
 import { deleteSession, insertSession } from '../../store/access/sessions.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { RateLimited } from '../problem.ts'
 import { TokenBuckets } from '../rate-limit.ts'
-import { CustomerId, field, Id, orNull, query, Text, Truth } from '../schemas.ts'
 import { Scope } from './api-keys.ts'
 import { hashKey, type Identity } from './auth.ts'
 import { readCookie, requireOwnOrigin, writeCookie } from './session-cookie.ts'

@@ -1,26 +1,6 @@
 import { type Static, Type } from 'typebox'
 import { errorMessage, MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
-import { judgePhone, readPhone } from '../../core/sms/phone-numbers.ts'
-import { findCustomer } from '../../store/access/customers.ts'
-import {
-  type ContactMethod,
-  type ContactRow,
-  deleteContact,
-  findContact,
-  insertContact,
-  listContacts,
-  lockContactForChange,
-  replaceContact,
-} from '../../store/alerts/contacts.ts'
-import { monitorIdsWithContact, policiesWithContact } from '../../store/alerts/escalation-policies.ts'
-import { amendPaging } from '../../store/alerts/incident-steps.ts'
-import type { Sql } from '../../store/db/connection.ts'
-import type { Whose } from '../../store/db/listing.ts'
-import { levelOf } from '../access/known-customer.ts'
-import { change, readLocked } from '../change.ts'
-import { type ApiContext, type ApiServer, customerOf, read, showList } from '../context.ts'
-import { type FieldFault, fieldFault, found, RequestFault } from '../problem.ts'
 import {
   ById,
   ContactId,
@@ -36,7 +16,27 @@ import {
   partial,
   query,
   Text,
-} from '../schemas.ts'
+} from '../../contract/schemas.ts'
+import { judgePhone, readPhone } from '../../core/sms/phone-numbers.ts'
+import { levelOf } from '../../manage/known-customer.ts'
+import { findCustomer } from '../../store/access/customers.ts'
+import {
+  type ContactMethod,
+  type ContactRow,
+  deleteContact,
+  findContact,
+  insertContact,
+  listContacts,
+  lockContactForChange,
+  replaceContact,
+} from '../../store/alerts/contacts.ts'
+import { monitorIdsWithContact, policiesWithContact } from '../../store/alerts/escalation-policies.ts'
+import { amendPaging } from '../../store/alerts/incident-steps.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Whose } from '../../store/db/listing.ts'
+import { change, readLocked } from '../change.ts'
+import { type ApiContext, type ApiServer, customerOf, read, showList } from '../context.ts'
+import { type FieldFault, fieldFault, found, RequestFault } from '../problem.ts'
 import { pagedAtOnce } from './escalation-policies.ts'
 
 /** Only a digit is required here: `readNumbers` knows the customer's country and what is stored. */

@@ -1,7 +1,21 @@
 import { Type } from 'typebox'
 import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
+import {
+  ById,
+  ContactId,
+  CustomerId,
+  field,
+  listOf,
+  Name,
+  NewOwner,
+  OwnedListQuery,
+  PolicyId,
+  partial,
+  query,
+} from '../../contract/schemas.ts'
 import type { PolicyStep } from '../../core/escalation.ts'
+import { requireCustomer } from '../../manage/known-customer.ts'
 import { lockContacts } from '../../store/alerts/contacts.ts'
 import {
   deleteEscalationPolicy,
@@ -17,23 +31,9 @@ import {
 import { amendPaging } from '../../store/alerts/incident-steps.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
-import { requireCustomer } from '../access/known-customer.ts'
 import { change, readLocked } from '../change.ts'
 import { type ApiContext, type ApiServer, customerOf, read, showList } from '../context.ts'
 import { fieldFault, found } from '../problem.ts'
-import {
-  ById,
-  ContactId,
-  CustomerId,
-  field,
-  listOf,
-  Name,
-  NewOwner,
-  OwnedListQuery,
-  PolicyId,
-  partial,
-  query,
-} from '../schemas.ts'
 
 const Step = query({
   after_s: Type.Integer({

@@ -1,9 +1,9 @@
 import { Type } from 'typebox'
+import { ById, field, IncidentId, listOf, OwnedListQuery, query } from '../../contract/schemas.ts'
 import { findPages, listPages } from '../../store/alerts/pages.ts'
 import { rightsOf } from '../access/auth.ts'
 import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
 import { found } from '../problem.ts'
-import { ById, field, IncidentId, listOf, OwnedListQuery, query } from '../schemas.ts'
 import { Page, showPage } from '../views.ts'
 
 const PagesQuery = query({

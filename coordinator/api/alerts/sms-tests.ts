@@ -4,6 +4,20 @@ import { type Static, Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import { sleep, uuidv7 } from '../../../common/runtime.ts'
+import {
+  ById,
+  ContactId,
+  CustomerId,
+  field,
+  Id,
+  listOf,
+  OwnedListQuery,
+  oneOf,
+  orNull,
+  query,
+  Text,
+  Time,
+} from '../../contract/schemas.ts'
 import { testableAgainMs, testSmsText, testsPerDayMax } from '../../core/sms/test-sms.ts'
 import { sendTestSms } from '../../flow/alerts/test-sms.ts'
 import type { Gateway } from '../../gateways/gateway.ts'
@@ -22,20 +36,6 @@ import type { Whose } from '../../store/db/listing.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
 import { fieldFault, found, RateLimited } from '../problem.ts'
-import {
-  ById,
-  ContactId,
-  CustomerId,
-  field,
-  Id,
-  listOf,
-  OwnedListQuery,
-  oneOf,
-  orNull,
-  query,
-  Text,
-  Time,
-} from '../schemas.ts'
 import { isoOrNull } from '../views.ts'
 
 const NewTest = Type.With(

@@ -1,9 +1,9 @@
 /** For whoever runs the coordinator: is it alive, can it work, how much does it do? */
 import type { Registry } from 'prom-client'
 import { Type } from 'typebox'
+import { field, Text } from '../../contract/schemas.ts'
 import type { ApiServer } from '../context.ts'
 import { describeProblem, sendProblem } from '../problem.ts'
-import { field, Text } from '../schemas.ts'
 
 const Ok = Type.Object({ status: field(Text, 'Always `ok`', 'ok') })
 const Ready = Type.Object({ status: field(Text, 'Always `ready`', 'ready') })

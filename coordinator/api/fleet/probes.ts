@@ -3,6 +3,19 @@ import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { writeEnrolmentToken } from '../../../common/wire/enrolment-token.ts'
 import { sha256 } from '../../../common/wire/keys.ts'
+import {
+  ById,
+  field,
+  ListQuery,
+  listOf,
+  Name,
+  orNull,
+  partial,
+  query,
+  Region,
+  Text,
+  Truth,
+} from '../../contract/schemas.ts'
 import { announce } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import {
@@ -21,19 +34,6 @@ import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { pageOf, pagingOf } from '../cursor.ts'
 import { found, withFreeName } from '../problem.ts'
-import {
-  ById,
-  field,
-  ListQuery,
-  listOf,
-  Name,
-  orNull,
-  partial,
-  query,
-  Region,
-  Text,
-  Truth,
-} from '../schemas.ts'
 import { Probe, showProbe } from '../views.ts'
 
 const Asn = Type.Integer({ minimum: 1, maximum: 4_294_967_295, examples: [64500] })

@@ -1,8 +1,8 @@
 /** Whether an outage would reach a phone. */
 import { Type } from 'typebox'
+import { ContactId, field, Id, Int, oneOf, orNull, Text } from '../../contract/schemas.ts'
 import { readReadiness } from '../../flow/fleet/readiness.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
-import { ContactId, field, Id, Int, oneOf, orNull, Text } from '../schemas.ts'
 
 const Status = oneOf('ok', 'warning', 'failing')
 

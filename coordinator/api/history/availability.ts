@@ -1,10 +1,10 @@
 import { type Static, Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
+import { ById, field, Int, Num, orNull, Time } from '../../contract/schemas.ts'
 import { availability, type Availability as Found, type Period } from '../../core/availability.ts'
 import { findBareMonitor } from '../../store/monitors/monitors.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 import { found } from '../problem.ts'
-import { ById, field, Int, Num, orNull, Time } from '../schemas.ts'
 import { PeriodQuery, periodOf, readPast } from './past.ts'
 
 const Share = orNull(Num)

@@ -1,10 +1,5 @@
 import { type Static, Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import { errorAt, type Legs } from '../../core/legs.ts'
-import type { StampedTestRow } from '../../store/history/legs.ts'
-import { type ApiContext, type ApiServer, read } from '../context.ts'
-import { knownMonitor } from '../monitors/monitors.ts'
-import { readTime } from '../read-time.ts'
 import {
   ById,
   field,
@@ -20,7 +15,12 @@ import {
   Text,
   Time,
   Truth,
-} from '../schemas.ts'
+} from '../../contract/schemas.ts'
+import { errorAt, type Legs } from '../../core/legs.ts'
+import { readTime } from '../../manage/read-time.ts'
+import type { StampedTestRow } from '../../store/history/legs.ts'
+import { type ApiContext, type ApiServer, read } from '../context.ts'
+import { knownMonitor } from '../monitors/monitors.ts'
 import { at, isoOrNull } from '../views.ts'
 import { loadLegs, type MonitorLegs } from './monitor-legs.ts'
 

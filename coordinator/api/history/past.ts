@@ -1,9 +1,11 @@
 /** The period that a request asks about, and what is known of a monitor in it. */
 import { Type } from 'typebox'
 import { dayMs } from '../../../common/durations.ts'
+import { field, query, Time } from '../../contract/schemas.ts'
 import { type Past, resultWaitMs, untestedSpans } from '../../core/gaps.ts'
 import { maintenanceSpans } from '../../core/maintenance.ts'
 import { merged, type Span } from '../../core/spans.ts'
+import { readTime } from '../../manage/read-time.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { readCoverage } from '../../store/history/coverage.ts'
 import { incidentsBetween, incidentsMax, watchedSince } from '../../store/history/outages.ts'
@@ -12,8 +14,6 @@ import type { BareMonitor } from '../../store/monitors/monitors.ts'
 import { pausesSince } from '../../store/monitors/pauses.ts'
 import { pendingAgain } from '../../store/monitors/targets.ts'
 import { fieldFault } from '../problem.ts'
-import { readTime } from '../read-time.ts'
-import { field, query, Time } from '../schemas.ts'
 
 export const PeriodQuery = query({
   from: Type.Optional(field(Time, 'Where the period begins. Left out: 30 days before its end')),

@@ -1,11 +1,11 @@
 import { Type } from 'typebox'
+import { ById, field, listOf, pagingQuery, query, Time } from '../../contract/schemas.ts'
 import type { Legs } from '../../core/legs.ts'
+import { readTime } from '../../manage/read-time.ts'
 import { listResults } from '../../store/history/results.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 import { limitOf, pageOf, readResultCursor, writeResultCursor } from '../cursor.ts'
 import { knownMonitor } from '../monitors/monitors.ts'
-import { readTime } from '../read-time.ts'
-import { ById, field, listOf, pagingQuery, query, Time } from '../schemas.ts'
 import { Result, showResult } from '../views.ts'
 import { loadLegs } from './monitor-legs.ts'
 

@@ -2,11 +2,6 @@
 import { type Static, Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { outcomes } from '../../../common/wire/results.ts'
-import { outageBounds } from '../../core/availability.ts'
-import { everyTestFailed } from '../../core/judgement/every-test-failed.ts'
-import type { VoteView } from '../../core/judgement/evidence.ts'
-import type { ReadIncident } from '../../store/incidents/incidents.ts'
-import { verdicts } from '../monitors/monitor-view.ts'
 import {
   CustomerId,
   field,
@@ -19,7 +14,12 @@ import {
   Text,
   Time,
   Truth,
-} from '../schemas.ts'
+} from '../../contract/schemas.ts'
+import { outageBounds } from '../../core/availability.ts'
+import { everyTestFailed } from '../../core/judgement/every-test-failed.ts'
+import type { VoteView } from '../../core/judgement/evidence.ts'
+import type { ReadIncident } from '../../store/incidents/incidents.ts'
+import { verdicts } from '../monitors/monitor-view.ts'
 import { at, isoOrNull, Place } from '../views.ts'
 
 const IncidentVantage = Type.Object({

@@ -1,21 +1,5 @@
 import { Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import { acknowledge, endIncidentByHand } from '../../flow/incidents/incident.ts'
-import type { Sql } from '../../store/db/connection.ts'
-import type { Whose } from '../../store/db/listing.ts'
-import { transactionOn } from '../../store/flow-store.ts'
-import {
-  findIncident,
-  listIncidentEvents,
-  listIncidents,
-  type ReadIncident,
-} from '../../store/incidents/incidents.ts'
-import { rightsOf } from '../access/auth.ts'
-import { change } from '../change.ts'
-import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
-import { limitOf, pageOf, readIdCursor } from '../cursor.ts'
-import { found } from '../problem.ts'
-import { readTime } from '../read-time.ts'
 import {
   ById,
   Detail,
@@ -31,7 +15,23 @@ import {
   Text,
   Time,
   Truth,
-} from '../schemas.ts'
+} from '../../contract/schemas.ts'
+import { acknowledge, endIncidentByHand } from '../../flow/incidents/incident.ts'
+import { readTime } from '../../manage/read-time.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Whose } from '../../store/db/listing.ts'
+import { transactionOn } from '../../store/flow-store.ts'
+import {
+  findIncident,
+  listIncidentEvents,
+  listIncidents,
+  type ReadIncident,
+} from '../../store/incidents/incidents.ts'
+import { rightsOf } from '../access/auth.ts'
+import { change } from '../change.ts'
+import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
+import { limitOf, pageOf, readIdCursor } from '../cursor.ts'
+import { found } from '../problem.ts'
 import { at } from '../views.ts'
 import { Incident, showIncident } from './incident-view.ts'
 

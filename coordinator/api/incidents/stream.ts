@@ -1,8 +1,8 @@
 /** `GET /v1/stream`: Server-Sent Events, over fetch. */
 import type { IncomingHttpHeaders, ServerResponse } from 'node:http'
+import { field, Text } from '../../contract/schemas.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { RateLimited } from '../problem.ts'
-import { field, Text } from '../schemas.ts'
 
 /** How often the key is looked at again. Most times the cache answers. */
 const checkMs = 1000

@@ -1,9 +1,9 @@
 import { Type } from 'typebox'
+import { ById, Detail, field, Region, Text } from '../../contract/schemas.ts'
 import { readJobProgress } from '../../store/monitors/job-progress.ts'
 import { findBareMonitor } from '../../store/monitors/monitors.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 import { found } from '../problem.ts'
-import { ById, Detail, field, Region, Text } from '../schemas.ts'
 
 const Test = Type.Object({
   region: Region,

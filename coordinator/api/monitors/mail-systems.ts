@@ -1,8 +1,21 @@
 import { type Static, Type } from 'typebox'
 import { uuidv7 } from '../../../common/runtime.ts'
+import { monitorSettings } from '../../contract/monitor-settings.ts'
+import {
+  ById,
+  CustomerId,
+  field,
+  listOf,
+  Name,
+  NewOwner,
+  OwnedListQuery,
+  partial,
+  query,
+  SystemId,
+} from '../../contract/schemas.ts'
 import { kindName } from '../../core/mail-system.ts'
 import type { Backing } from '../../core/promise/promise.ts'
-import { monitorSettings } from '../../monitor-settings.ts'
+import { requireCustomer } from '../../manage/known-customer.ts'
 import { amendPaging } from '../../store/alerts/incident-steps.ts'
 import { announce } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -17,23 +30,10 @@ import {
   renameMailSystem,
 } from '../../store/monitors/mail-systems.ts'
 import { findMonitors } from '../../store/monitors/monitors.ts'
-import { requireCustomer } from '../access/known-customer.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, customerOf, read, whoseList } from '../context.ts'
 import { pageOf, pagingOf } from '../cursor.ts'
 import { type FieldFault, found, RequestFault } from '../problem.ts'
-import {
-  ById,
-  CustomerId,
-  field,
-  listOf,
-  Name,
-  NewOwner,
-  OwnedListQuery,
-  partial,
-  query,
-  SystemId,
-} from '../schemas.ts'
 import { Monitor, showMonitor } from './monitor-view.ts'
 import { createMonitor, type NewMonitorRequest, type PreparedMonitor, prepareMonitor } from './monitors.ts'
 

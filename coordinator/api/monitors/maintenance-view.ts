@@ -1,17 +1,6 @@
 /** A maintenance window as the API takes and shows it: once from `starts_at` to `ends_at`, or `weekly`. */
 import { type Static, Type } from 'typebox'
 import { dayMs, isoTime } from '../../../common/durations.ts'
-import { isTimeZone } from '../../core/local-time.ts'
-import {
-  isPermanent,
-  nextOccurrence,
-  type Schedule,
-  type WeeklySchedule,
-  weekdays,
-  weeklyDurationMaxS,
-} from '../../core/maintenance.ts'
-import type { MaintenanceWindowRow } from '../../store/monitors/maintenance.ts'
-import type { FieldFault } from '../problem.ts'
 import {
   CustomerId,
   field,
@@ -25,7 +14,18 @@ import {
   Text,
   Time,
   Truth,
-} from '../schemas.ts'
+} from '../../contract/schemas.ts'
+import { isTimeZone } from '../../core/local-time.ts'
+import {
+  isPermanent,
+  nextOccurrence,
+  type Schedule,
+  type WeeklySchedule,
+  weekdays,
+  weeklyDurationMaxS,
+} from '../../core/maintenance.ts'
+import type { MaintenanceWindowRow } from '../../store/monitors/maintenance.ts'
+import type { FieldFault } from '../problem.ts'
 import { isoOrNull } from '../views.ts'
 
 const Weekly = query({

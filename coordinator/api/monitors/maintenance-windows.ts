@@ -1,7 +1,18 @@
 import { Type } from 'typebox'
 import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
+import {
+  ById,
+  field,
+  listOf,
+  MonitorId,
+  NewOwner,
+  OwnedListQuery,
+  partial,
+  query,
+} from '../../contract/schemas.ts'
 import type { Schedule } from '../../core/maintenance.ts'
+import { requireCustomer } from '../../manage/known-customer.ts'
 import { announce } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -18,11 +29,9 @@ import {
   replaceMaintenanceWindow,
   reviewHeldPaging,
 } from '../../store/monitors/maintenance.ts'
-import { requireCustomer } from '../access/known-customer.ts'
 import { change, readLocked } from '../change.ts'
 import { type ApiContext, type ApiServer, customerOf, read, showList } from '../context.ts'
 import { fieldFault, found, RequestFault } from '../problem.ts'
-import { ById, field, listOf, MonitorId, NewOwner, OwnedListQuery, partial, query } from '../schemas.ts'
 import {
   MaintenanceWindow,
   type ScheduleRequest,

@@ -2,6 +2,7 @@
 import { type Static, Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { smtpPort } from '../../../common/smtp/mx.ts'
+import { field, Int, orNull, Text, Time } from '../../contract/schemas.ts'
 import {
   certificatesOf,
   expiryNotice,
@@ -14,7 +15,6 @@ import {
 import { isPass } from '../../core/judgement/verdict.ts'
 import { limitNotice } from '../../core/mailbox-limits.ts'
 import type { MonitorRow } from '../../store/monitors/monitors.ts'
-import { field, Int, orNull, Text, Time } from '../schemas.ts'
 import type { Notice } from './monitor-routes.ts'
 
 export const Certificate = Type.Object({

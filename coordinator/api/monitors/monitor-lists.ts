@@ -1,6 +1,16 @@
 /** Many monitors at once: searched and listed, or counted by how they stand. */
 import { domainToASCII } from 'node:url'
 import { type Static, Type } from 'typebox'
+import {
+  field,
+  Int,
+  listOf,
+  OwnedListQuery,
+  OwnerFilter,
+  oneOf,
+  query,
+  Time,
+} from '../../contract/schemas.ts'
 import { standings } from '../../core/monitor-standing.ts'
 import { searchWords } from '../../core/search-words.ts'
 import { countMonitors, type MonitorCount } from '../../store/monitors/monitor-counts.ts'
@@ -8,7 +18,6 @@ import type { MonitorFilter } from '../../store/monitors/monitor-search.ts'
 import { listMonitors, listMonitorsWorstFirst, type MonitorRow } from '../../store/monitors/monitors.ts'
 import { type ApiContext, type ApiServer, read, showList, whoseList } from '../context.ts'
 import { limitOf, readWorstCursor, writeWorstCursor } from '../cursor.ts'
-import { field, Int, listOf, OwnedListQuery, OwnerFilter, oneOf, query, Time } from '../schemas.ts'
 import { at, isoOrNull } from '../views.ts'
 import { decisions, Monitor, showMonitor } from './monitor-view.ts'
 

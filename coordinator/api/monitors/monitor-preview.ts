@@ -1,10 +1,6 @@
 /** What settings would mean, before anybody saves them. */
 import { Type } from 'typebox'
-import { contractS, reachOf } from '../../core/promise/promise.ts'
-import { monitorSettings } from '../../monitor-settings.ts'
-import { stepsOfPolicies } from '../../store/monitors/promises.ts'
-import { levelOf } from '../access/known-customer.ts'
-import { type ApiContext, type ApiServer, customerOf, read } from '../context.ts'
+import { monitorSettings } from '../../contract/monitor-settings.ts'
 import {
   field,
   Int,
@@ -16,8 +12,12 @@ import {
   ProblemSchema,
   partial,
   query,
-} from '../schemas.ts'
-import { beyondLevel, completeTiming, modesGranted, timingFaults } from './monitor-rules.ts'
+} from '../../contract/schemas.ts'
+import { contractS, reachOf } from '../../core/promise/promise.ts'
+import { levelOf } from '../../manage/known-customer.ts'
+import { beyondLevel, completeTiming, modesGranted, timingFaults } from '../../manage/monitor-rules.ts'
+import { stepsOfPolicies } from '../../store/monitors/promises.ts'
+import { type ApiContext, type ApiServer, customerOf, read } from '../context.ts'
 
 const { name: _, target: __, accept_echo: ___, mail_system_id: ____, ...timing } = monitorSettings
 const PreviewQuery = query({ customer_id: NewOwner, ...partial(timing).properties })

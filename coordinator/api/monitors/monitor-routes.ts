@@ -2,6 +2,7 @@
 import { type Static, Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { outcomes } from '../../../common/wire/results.ts'
+import { field, oneOf, orNull, ProbeId, Text, Time } from '../../contract/schemas.ts'
 import { urgencies } from '../../core/certificates.ts'
 import { blockedNotice } from '../../core/judgement/blocked.ts'
 import { junkNotice } from '../../core/junk-returns.ts'
@@ -9,7 +10,6 @@ import { routeNotice, standingOf } from '../../core/mail-routes.ts'
 import type { BlockRow } from '../../store/monitors/blocks.ts'
 import type { JunkRow } from '../../store/monitors/junk-returns.ts'
 import type { RouteRow } from '../../store/monitors/mail-routes.ts'
-import { field, oneOf, orNull, ProbeId, Text, Time } from '../schemas.ts'
 import { at, isoOrNull } from '../views.ts'
 
 export const Notice = Type.Object({

@@ -1,18 +1,7 @@
 /** A monitor as the API and the event stream show it. */
 import { type Static, Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import { domainOfTarget } from '../../core/judgement/contradiction.ts'
-import { standingVerdict } from '../../core/judgement/verdict.ts'
-import { type Lack, lacks } from '../../core/promise/lacks.ts'
-import {
-  type Backing,
-  isProofWaived,
-  type PromisedVantage,
-  promise,
-  reachOf,
-} from '../../core/promise/promise.ts'
-import { monitorSettings } from '../../monitor-settings.ts'
-import type { MonitorRow, StandingTest } from '../../store/monitors/monitors.ts'
+import { monitorSettings } from '../../contract/monitor-settings.ts'
 import {
   CustomerId,
   field,
@@ -28,9 +17,20 @@ import {
   SystemId,
   Text,
   Time,
-} from '../schemas.ts'
+} from '../../contract/schemas.ts'
+import { domainOfTarget } from '../../core/judgement/contradiction.ts'
+import { standingVerdict } from '../../core/judgement/verdict.ts'
+import { type Lack, lacks } from '../../core/promise/lacks.ts'
+import {
+  type Backing,
+  isProofWaived,
+  type PromisedVantage,
+  promise,
+  reachOf,
+} from '../../core/promise/promise.ts'
+import { showTarget } from '../../manage/login.ts'
+import type { MonitorRow, StandingTest } from '../../store/monitors/monitors.ts'
 import { at, isoOrNull } from '../views.ts'
-import { showTarget } from './login.ts'
 import {
   Certificate,
   expiryNotices,

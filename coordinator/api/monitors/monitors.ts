@@ -3,9 +3,21 @@ import { MailscoutError } from '../../../common/errors.ts'
 import { jobStartMsMax } from '../../../common/limits.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { secretsOf } from '../../../common/wire/assignment.ts'
+import { type MonitorSettings, monitorSettings } from '../../contract/monitor-settings.ts'
+import { ById, field, Id, NewOwner, ProbeId, partial, query } from '../../contract/schemas.ts'
+import type { ApiTarget } from '../../contract/target.ts'
 import { removeMonitor } from '../../flow/monitors/remove-monitor.ts'
 import { moveTarget } from '../../flow/monitors/target.ts'
-import { type MonitorSettings, monitorSettings } from '../../monitor-settings.ts'
+import { levelOf, requireWithinQuota } from '../../manage/known-customer.ts'
+import { showTarget, type TakenTarget, takeTarget } from '../../manage/login.ts'
+import {
+  beyondLevel,
+  completeMonitor,
+  contradictions,
+  type MonitorRequest,
+  needsReassignment,
+} from '../../manage/monitor-rules.ts'
+import { goesElsewhere } from '../../manage/target-identity.ts'
 import { lockEscalationPolicy } from '../../store/alerts/escalation-policies.ts'
 import { amendPaging } from '../../store/alerts/incident-steps.ts'
 import { announce } from '../../store/db/announce.ts'
@@ -23,23 +35,11 @@ import {
   replaceMonitor,
 } from '../../store/monitors/monitors.ts'
 import { deleteSecrets, insertSecret } from '../../store/monitors/secrets.ts'
-import { levelOf, requireWithinQuota } from '../access/known-customer.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, customerOf, read } from '../context.ts'
 import { type FieldFault, fieldFault, found, RateLimited, RequestFault } from '../problem.ts'
-import { ById, field, Id, NewOwner, ProbeId, partial, query } from '../schemas.ts'
-import { showTarget, type TakenTarget, takeTarget } from './login.ts'
 import { registerMonitorLists } from './monitor-lists.ts'
-import {
-  beyondLevel,
-  completeMonitor,
-  contradictions,
-  type MonitorRequest,
-  needsReassignment,
-} from './monitor-rules.ts'
 import { Monitor, showMonitor } from './monitor-view.ts'
-import type { ApiTarget } from './target.ts'
-import { goesElsewhere } from './target-identity.ts'
 
 const { name, kind, target, ...optional } = monitorSettings
 const NewMonitor = query({

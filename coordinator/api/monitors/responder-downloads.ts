@@ -1,7 +1,7 @@
 /** The downloads for mail servers. They need no key: nothing in them is secret or belongs to a customer. */
 import { MailscoutError } from '../../../common/errors.ts'
+import { field, Text } from '../../contract/schemas.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
-import { field, Text } from '../schemas.ts'
 import {
   downloadPath,
   eventSinkName,

@@ -1,8 +1,8 @@
 /** Claiming a monitor for a judgement and saving the outcome. Its state stays locked until the commit. */
 import type { JobCause } from '../../../common/wire/assignment.ts'
+import { type MonitorSettings, settingsOf } from '../../contract/monitor-settings.ts'
 import type { MonitorRules, MonitorState } from '../../core/judgement/evidence.ts'
 import { lateNewsMs } from '../../core/judgement/past-outage.ts'
-import { type MonitorSettings, settingsOf } from '../../monitor-settings.ts'
 import { type Due, earliestDue } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'

@@ -1,6 +1,7 @@
 /** Monitors: what is watched and, for those who look, how it stands. Judging them is in judging.ts. */
 
 import type { ResultDetail } from '../../../common/wire/results.ts'
+import { type MonitorSettings, planSettings, settingNames } from '../../contract/monitor-settings.ts'
 import type { OwnTest } from '../../core/fleet/probe-health.ts'
 import { healthOf } from '../../core/fleet/service-health.ts'
 import { type CountsByCustomer, countFor } from '../../core/fleet/system-counts.ts'
@@ -11,7 +12,6 @@ import { initialMonitorState, type Mode, type MonitorState } from '../../core/ju
 import type { TestFact } from '../../core/judgement/verdict.ts'
 import { type Maintenance, maintenanceAt } from '../../core/maintenance.ts'
 import type { TripToReference } from '../../core/promise/promise.ts'
-import { type MonitorSettings, planSettings, settingNames } from '../../monitor-settings.ts'
 import { databaseNowMs } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'

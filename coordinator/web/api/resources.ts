@@ -4,7 +4,7 @@
  */
 
 import type { Outcome, Progress } from '../../../common/wire/results.ts'
-import type { Node } from '../../api/monitors/expectation.ts'
+import type { Node } from '../../contract/expectation.ts'
 import type { GapReason } from '../../core/gaps.ts'
 import type { Decision } from '../../core/judgement/evidence.ts'
 import type { Verdict as VerdictWord } from '../../core/judgement/verdict.ts'

@@ -1,7 +1,7 @@
 /** The fields of a form. Kind, choices, hint and example come from the schema, unless they are given. */
 import type { ComponentChildren } from 'preact'
 import { useId, useState } from 'preact/hooks'
-import { type Node, withoutNull } from '../../api/monitors/expectation.ts'
+import { type Node, withoutNull } from '../../contract/expectation.ts'
 import { type Option, Options } from '../parts/select.tsx'
 import { clockTimeUtc, timeOf, zoneName } from '../words/time.ts'
 import { useForm } from './form.tsx'

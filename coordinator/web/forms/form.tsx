@@ -1,7 +1,7 @@
 /** A form for one request of the API. The schema of that request gives its fields their rules. */
 import { type ComponentChildren, createContext } from 'preact'
 import { useContext, useEffect, useMemo, useRef, useState } from 'preact/hooks'
-import type { Node } from '../../api/monitors/expectation.ts'
+import type { Node } from '../../contract/expectation.ts'
 import { ApiError, errorSentence } from '../api/problem.ts'
 import type { Forms } from '../api/resources.ts'
 import { browser } from '../browser.ts'

@@ -1,5 +1,5 @@
 /** What a form holds, and what the API's schema says of it. Fields are named as the API names them. Pure. */
-import { type Node, withoutNull, wrong } from '../../api/monitors/expectation.ts'
+import { type Node, withoutNull, wrong } from '../../contract/expectation.ts'
 
 export type Values = Record<string, unknown>
 export type Fault = { field: string; message: string }

@@ -1,5 +1,5 @@
 import { useMemo } from 'preact/hooks'
-import { withoutNull } from '../../api/monitors/expectation.ts'
+import { withoutNull } from '../../contract/expectation.ts'
 import type { Customer, ServiceLevel } from '../api/resources.ts'
 import { Field } from '../forms/fields.tsx'
 import { useForm } from '../forms/form.tsx'

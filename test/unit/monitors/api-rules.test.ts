@@ -8,17 +8,17 @@ import {
   writeIdCursor,
   writeResultCursor,
 } from '../../../coordinator/api/cursor.ts'
+import { problemOf } from '../../../coordinator/api/problem.ts'
+import { TokenBuckets } from '../../../coordinator/api/rate-limit.ts'
+import type { MonitorSettings } from '../../../coordinator/contract/monitor-settings.ts'
 import {
   beyondLevel,
   completeMonitor,
   contradictions,
   modesGranted,
   needsReassignment,
-} from '../../../coordinator/api/monitors/monitor-rules.ts'
-import { goesElsewhere } from '../../../coordinator/api/monitors/target-identity.ts'
-import { problemOf } from '../../../coordinator/api/problem.ts'
-import { TokenBuckets } from '../../../coordinator/api/rate-limit.ts'
-import type { MonitorSettings } from '../../../coordinator/monitor-settings.ts'
+} from '../../../coordinator/manage/monitor-rules.ts'
+import { goesElsewhere } from '../../../coordinator/manage/target-identity.ts'
 
 const request = { name: 'M', kind: 'roundtrip', target: { address: 'scout@x.example' } } as const
 

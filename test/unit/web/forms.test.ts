@@ -1,9 +1,9 @@
 /** What forms make of what people type, and times in the viewer's zone. */
 import fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
-import { nodeOf } from '../../../coordinator/api/monitors/expectation.ts'
-import { partial } from '../../../coordinator/api/schemas.ts'
-import { monitorSettings } from '../../../coordinator/monitor-settings.ts'
+import { nodeOf } from '../../../coordinator/contract/expectation.ts'
+import { monitorSettings } from '../../../coordinator/contract/monitor-settings.ts'
+import { partial } from '../../../coordinator/contract/schemas.ts'
 import { timeLabels, timeTicks } from '../../../coordinator/web/charts/ticks.ts'
 import { faultSentence } from '../../../coordinator/web/forms/labels.ts'
 import { count, dateAndTime, duration } from '../../../coordinator/web/forms/typed.ts'

@@ -1,15 +1,15 @@
 /** A change for a customer that does not exist is refused, and says so. */
-import { MailscoutError } from '../../../common/errors.ts'
+import { MailscoutError } from '../../common/errors.ts'
+import { fieldFault, found } from '../api/problem.ts'
 import {
   type CustomerRow,
   countMonitors,
   findCustomer,
   keepCustomer,
   lockCustomer,
-} from '../../store/access/customers.ts'
-import { findLevelOfCustomer, type ServiceLevelRow } from '../../store/access/service-levels.ts'
-import type { Sql } from '../../store/db/connection.ts'
-import { fieldFault, found } from '../problem.ts'
+} from '../store/access/customers.ts'
+import { findLevelOfCustomer, type ServiceLevelRow } from '../store/access/service-levels.ts'
+import type { Sql } from '../store/db/connection.ts'
 
 const noCustomer = () => fieldFault('customer_id', 'is no customer')
 

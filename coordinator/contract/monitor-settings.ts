@@ -7,9 +7,9 @@
  * (common/wire/assignment.ts).
  */
 import { type Static, Type } from 'typebox'
-import { kinds, type MonitorTarget, planMembers } from '../common/wire/assignment.ts'
-import { Target } from './api/monitors/target.ts'
-import { field, Mode, Name, oneOf, PolicyId, Seconds, SystemId } from './api/schemas.ts'
+import { kinds, type MonitorTarget, planMembers } from '../../common/wire/assignment.ts'
+import { field, Mode, Name, oneOf, PolicyId, Seconds, SystemId } from './schemas.ts'
+import { Target } from './target.ts'
 
 /** With the bounds that hold whatever the contract grants. */
 export const monitorSettings = {
@@ -66,13 +66,13 @@ export const monitorSettings = {
   ),
 }
 type SettingName = keyof typeof monitorSettings
-/** As they are stored: the target names a password in the place of holding it (api/monitors/login.ts). */
+/** As they are stored: the target names a password in the place of holding it (manage/login.ts). */
 export type MonitorSettings = {
   [K in SettingName]: K extends 'target' ? MonitorTarget : Static<(typeof monitorSettings)[K]>
 }
 
 /**
- * The defaults of settings that depend on the contract or on each other are in api/monitors/monitor-rules.ts.
+ * The defaults of settings that depend on the contract or on each other are in manage/monitor-rules.ts.
  */
 export const monitorDefaults = {
   retest_wait_s: 30,

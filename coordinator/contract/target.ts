@@ -1,10 +1,10 @@
 /** Where a monitor's test mail goes: the target of the wire, in every form in which people write it. */
 import { type Static, Type } from 'typebox'
-import { passwordCharsMax } from '../../../common/limits.ts'
-import { domainFault, mailboxFault, readMailbox, readServer } from '../../../common/typed.ts'
-import type { MailboxTarget, MonitorTarget } from '../../../common/wire/assignment.ts'
-import { HostName, Port, Recipient } from '../../../common/wire/schema.ts'
-import { field, oneOf } from '../schemas.ts'
+import { passwordCharsMax } from '../../common/limits.ts'
+import { domainFault, mailboxFault, readMailbox, readServer } from '../../common/typed.ts'
+import type { MailboxTarget, MonitorTarget } from '../../common/wire/assignment.ts'
+import { HostName, Port, Recipient } from '../../common/wire/schema.ts'
+import { field, oneOf } from './schemas.ts'
 
 // A line end would begin another command.
 const withoutControls = '^[^\\u0000-\\u001f\\u007f]*$'

@@ -3,7 +3,7 @@
  * messages complete the sentence "FIELD …".
  */
 import type { TSchema } from 'typebox'
-import type { Typed } from '../schemas.ts'
+import type { Typed } from './schemas.ts'
 
 /** The part of JSON Schema in which requests are described. */
 export type Node = Typed<never> & {

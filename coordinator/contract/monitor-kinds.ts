@@ -6,7 +6,7 @@ import {
   type MonitorTarget,
   type ServiceKind,
   targets,
-} from '../common/wire/assignment.ts'
+} from '../../common/wire/assignment.ts'
 
 /** A mail may take minutes. People wait for a service, and turn away after seconds. */
 const mailTimes = { period_s: 1200, timeout_s: 600, slow_s: 120 }

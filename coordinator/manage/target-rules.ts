@@ -1,12 +1,12 @@
 /** What the target of a monitor must and may have, by its kind. The schema has checked each member. */
 import { isIP } from 'node:net'
-import { bareAddressFault } from '../../../common/typed.ts'
-import { accessOf, type MailboxTarget, type MonitorTarget } from '../../../common/wire/assignment.ts'
-import { foreignPort, membersOf, sendsMail } from '../../monitor-kinds.ts'
-import type { MonitorSettings } from '../../monitor-settings.ts'
-import type { FieldFault } from '../problem.ts'
-import { missing, type Node, nodeOf } from './expectation.ts'
-import { Target } from './target.ts'
+import { bareAddressFault } from '../../common/typed.ts'
+import { accessOf, type MailboxTarget, type MonitorTarget } from '../../common/wire/assignment.ts'
+import type { FieldFault } from '../api/problem.ts'
+import { missing, type Node, nodeOf } from '../contract/expectation.ts'
+import { foreignPort, membersOf, sendsMail } from '../contract/monitor-kinds.ts'
+import type { MonitorSettings } from '../contract/monitor-settings.ts'
+import { Target } from '../contract/target.ts'
 
 const members: Record<string, Node> = nodeOf(Target).properties ?? {}
 

@@ -1,7 +1,7 @@
 /** Whether two targets are the same, however each is written. Pure. */
 import { isIP, SocketAddress } from 'node:net'
-import { readServer } from '../../../common/typed.ts'
-import type { MonitorTarget } from '../../../common/wire/assignment.ts'
+import { readServer } from '../../common/typed.ts'
+import type { MonitorTarget } from '../../common/wire/assignment.ts'
 
 /** Whether something else is tested than before. How it is encrypted, and the limits, do not matter. */
 export const goesElsewhere = (before: MonitorTarget, after: MonitorTarget): boolean =>

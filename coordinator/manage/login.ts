@@ -2,10 +2,10 @@
  * The password of a monitor's login: taken out of a request, stored encrypted, and shown to nobody. The
  * target itself only names it.
  */
-import { accessOf, type Kind, type MonitorTarget } from '../../../common/wire/assignment.ts'
-import { completeTarget } from '../../monitor-kinds.ts'
-import type { FieldFault } from '../problem.ts'
-import type { ApiTarget } from './target.ts'
+import { accessOf, type Kind, type MonitorTarget } from '../../common/wire/assignment.ts'
+import type { FieldFault } from '../api/problem.ts'
+import { completeTarget } from '../contract/monitor-kinds.ts'
+import type { ApiTarget } from '../contract/target.ts'
 
 /** The target as it is stored, and what is to be stored beside it. */
 export type TakenTarget = {
