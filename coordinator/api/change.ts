@@ -6,13 +6,13 @@ import { createHash, createHmac } from 'node:crypto'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { MailscoutError } from '../../common/errors.ts'
 import { uuidv7 } from '../../common/runtime.ts'
+import { fieldFault } from '../manage/faults.ts'
 import { insertAudit } from '../store/access/audit-log.ts'
 import { claimIdempotencyKey, type IdempotencyKey, keepAnswer } from '../store/access/idempotency.ts'
 import type { Sql } from '../store/db/connection.ts'
 import type { Whose } from '../store/db/listing.ts'
 import { withRetry } from '../store/db/retry.ts'
 import type { ApiContext } from './context.ts'
-import { fieldFault } from './problem.ts'
 
 export type Changed<T> = {
   body: T

@@ -1,10 +1,10 @@
 /** Cursors are opaque to callers: base64url of the last row's place in the order. */
 
 import { uuidPattern } from '../contract/schemas.ts'
+import { fieldFault } from '../manage/faults.ts'
 import type { Paging } from '../store/db/listing.ts'
 import type { ResultsBefore } from '../store/history/results.ts'
 import type { WorstPlace } from '../store/monitors/monitor-search.ts'
-import { fieldFault } from './problem.ts'
 
 const limitDefault = 50
 

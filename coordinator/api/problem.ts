@@ -1,10 +1,10 @@
 /** Every error of the API as application/problem+json (RFC 9457) with a code from the closed list. */
+
 import { STATUS_CODES } from 'node:http'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { type ErrorCode, isMailscoutError, MailscoutError } from '../../common/errors.ts'
-import { isConnectionFault, isDuplicate } from '../store/db/faults.ts'
-
-export type FieldFault = { field: string; message: string }
+import { type FieldFault, RequestFault } from '../manage/faults.ts'
+import { isConnectionFault } from '../store/db/faults.ts'
 
 export type Problem = {
   type: string
@@ -13,43 +13,6 @@ export type Problem = {
   code: ErrorCode
   detail: string
   errors?: FieldFault[]
-}
-
-/** A request with faults in one or more fields. It names them all at once. */
-export class RequestFault extends MailscoutError {
-  readonly errors: FieldFault[]
-
-  constructor(errors: FieldFault[], code: ErrorCode = 'REQUEST_INVALID') {
-    super(code, errors.map(({ field, message }) => `${field} ${message}`).join('; '), {
-      field: errors[0]?.field ?? '',
-    })
-    this.errors = errors
-  }
-}
-
-export const fieldFault = (
-  field: string,
-  message: string,
-  code: ErrorCode = 'REQUEST_INVALID',
-): RequestFault => new RequestFault([{ field, message }], code)
-
-export const notFound = (what: string): MailscoutError =>
-  new MailscoutError('NOT_FOUND', `There is no ${what} with this id that your key may see`)
-
-/** The row that was looked for, or the refusal that there is none. */
-export function found<Row>(row: Row | undefined, what: string): Row {
-  if (row === undefined) throw notFound(what)
-  return row
-}
-
-/** Runs a change that the database refuses where `what` of this name exists. */
-export async function withFreeName<T>(what: string, work: () => Promise<T>): Promise<T> {
-  try {
-    return await work()
-  } catch (error) {
-    if (!isDuplicate(error)) throw error
-    throw fieldFault('name', `is taken by another ${what}`, 'CONFLICT')
-  }
 }
 
 /** A refusal that says when to try again. */

@@ -2,8 +2,9 @@
  * Limits on the size and depth of a request, checked before its schema. Validation recurses, and it looks for
  * all faults at once, so it also runs patterns and `uniqueItems` on values that it knows to be too large.
  */
+
+import { type FieldFault, RequestFault } from '../manage/faults.ts'
 import type { ApiServer } from './context.ts'
-import { type FieldFault, RequestFault } from './problem.ts'
 
 /** The deepest valid value has 6 levels: `monitors.0.target.mailbox.auth.user`. */
 const depthMax = 16

@@ -9,8 +9,8 @@ import { Settings } from 'typebox/system'
 import { Value } from 'typebox/value'
 import { isStorable } from '../../common/storable.ts'
 import { missing, type Node, nodeOf, unheardOf, withoutNull, wrong } from '../contract/expectation.ts'
+import { type FieldFault, RequestFault } from '../manage/faults.ts'
 import { asMeant } from './as-meant.ts'
-import { type FieldFault, RequestFault } from './problem.ts'
 
 /** More than a person reads at once. */
 const faultsMax = 20

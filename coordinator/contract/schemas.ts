@@ -1,4 +1,3 @@
-/** Building blocks of the API's schemas: one value is the type, the validation and the documentation. */
 import { type Static, type TSchema, Type } from 'typebox'
 
 /**
@@ -185,3 +184,6 @@ export const ProblemSchema = Type.Object({
     ),
   ),
 })
+
+/** A time of the outage that the examples of the reference tell of. */
+export const at = (time: string): string => `2026-11-23T${time}Z`

@@ -1,6 +1,5 @@
 /** A change for a customer that does not exist is refused, and says so. */
 import { MailscoutError } from '../../common/errors.ts'
-import { fieldFault, found } from '../api/problem.ts'
 import {
   type CustomerRow,
   countMonitors,
@@ -10,6 +9,7 @@ import {
 } from '../store/access/customers.ts'
 import { findLevelOfCustomer, type ServiceLevelRow } from '../store/access/service-levels.ts'
 import type { Sql } from '../store/db/connection.ts'
+import { fieldFault, found } from './faults.ts'
 
 const noCustomer = () => fieldFault('customer_id', 'is no customer')
 

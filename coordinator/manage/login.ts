@@ -3,9 +3,9 @@
  * target itself only names it.
  */
 import { accessOf, type Kind, type MonitorTarget } from '../../common/wire/assignment.ts'
-import type { FieldFault } from '../api/problem.ts'
 import { completeTarget } from '../contract/monitor-kinds.ts'
 import type { ApiTarget } from '../contract/target.ts'
+import type { FieldFault } from './faults.ts'
 
 /** The target as it is stored, and what is to be stored beside it. */
 export type TakenTarget = {

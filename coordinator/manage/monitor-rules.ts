@@ -1,10 +1,10 @@
 /** The rules for a monitor's settings: defaults, contradictions, and what the contract grants. */
 
-import type { FieldFault } from '../api/problem.ts'
 import { completeTarget, usualTimes } from '../contract/monitor-kinds.ts'
 import { type MonitorSettings, monitorDefaults, planSettings } from '../contract/monitor-settings.ts'
 import type { Mode } from '../core/judgement/judgement.ts'
 import type { ServiceLevel } from '../store/access/service-levels.ts'
+import type { FieldFault } from './faults.ts'
 import { targetFaults } from './target-rules.ts'
 
 export type MonitorRequest = Partial<MonitorSettings> & Pick<MonitorSettings, 'name' | 'kind' | 'target'>

@@ -1,5 +1,5 @@
 /** A time in a query, in milliseconds. */
-import { fieldFault } from '../api/problem.ts'
+import { fieldFault } from './faults.ts'
 
 /** The schema lets a leap second pass, which no clock here knows. Nothing was tested before 1970. */
 export function readTime(field: string, text: string): number {

@@ -2,11 +2,11 @@
 import { isIP } from 'node:net'
 import { bareAddressFault } from '../../common/typed.ts'
 import { accessOf, type MailboxTarget, type MonitorTarget } from '../../common/wire/assignment.ts'
-import type { FieldFault } from '../api/problem.ts'
 import { missing, type Node, nodeOf } from '../contract/expectation.ts'
 import { foreignPort, membersOf, sendsMail } from '../contract/monitor-kinds.ts'
 import type { MonitorSettings } from '../contract/monitor-settings.ts'
 import { Target } from '../contract/target.ts'
+import type { FieldFault } from './faults.ts'
 
 const members: Record<string, Node> = nodeOf(Target).properties ?? {}
 

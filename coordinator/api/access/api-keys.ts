@@ -1,21 +1,9 @@
 import { type Static, Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
-import {
-  ById,
-  CustomerId,
-  field,
-  Id,
-  listOf,
-  Name,
-  OwnedListQuery,
-  oneOf,
-  orNull,
-  partial,
-  query,
-  Text,
-  Time,
-} from '../../contract/schemas.ts'
+import { ApiKey, ApiKeyChange, CreatedApiKey, NewApiKey } from '../../contract/api-keys.ts'
+import { ById, listOf, OwnedListQuery } from '../../contract/schemas.ts'
+import { fieldFault, found } from '../../manage/faults.ts'
 import { requireCustomer } from '../../manage/known-customer.ts'
 import {
   type ApiKeyRow,
@@ -29,49 +17,8 @@ import { deleteSessionsOfKey } from '../../store/access/sessions.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, customerOf, whoseList } from '../context.ts'
 import { pageOf, pagingOf } from '../cursor.ts'
-import { fieldFault, found } from '../problem.ts'
-import { at, isoOrNull } from '../views.ts'
+import { isoOrNull } from '../views.ts'
 import { makeApiKey } from './auth.ts'
-
-/** What a key may do. */
-export const Scope = field(
-  oneOf('operator', 'customer', 'read'),
-  '`operator`: everything, for all customers. `customer`: read and change what belongs to one customer. ' +
-    '`read`: only read it, or everything if the key has no customer',
-  'customer',
-)
-const name = field(Name, 'The person or program that holds it, as logs and incidents name them', 'Ann Lee')
-const NewApiKey = query({
-  // Left out it is refused: a forgotten customer must not open all of them.
-  customer_id: Type.Optional(
-    field(
-      Type.Union([CustomerId, Type.Null()]),
-      "Whose key it is; a customer's key implies it. null with scope `read`: it reads all customers",
-      '01a10b1f-1afb-7650-a69e-0d37f2a74de4',
-    ),
-  ),
-  scope: Scope,
-  name: Type.Optional(name),
-})
-
-const shown = {
-  id: field(Id, 'The id of the key, which is also part of it', '01a10b20-7caf-76b5-8a23-d5962217bead'),
-  customer_id: field(orNull(CustomerId), "The customer whose key it is; null: it is an operator's"),
-  scope: Scope,
-  name: field(orNull(Text), 'Who holds it; null: it has no name', 'Ann Lee'),
-  created_at: field(Time, 'When it was created', '2026-10-05T08:14:00.879Z'),
-  last_used_at: field(orNull(Time), 'When it was last used, to the minute; null: never', at('15:12:09.004')),
-  revoked_at: field(orNull(Time), 'When it was revoked; null: it is in force', null),
-}
-const ApiKey = Type.Object(shown)
-const CreatedApiKey = Type.Object({
-  ...shown,
-  key: field(
-    orNull(Text),
-    'The key itself. It is shown only once: null if an Idempotency-Key repeats the request',
-    'msk_01a10b20-7caf-76b5-8a23-d5962217bead_…',
-  ),
-})
 
 const show = (row: ApiKeyRow): Static<typeof ApiKey> => ({
   ...row,
@@ -168,7 +115,7 @@ function addChanges(app: ApiServer, context: ApiContext): void {
         ...schema,
         summary: 'Rename an API key',
         params: ById,
-        body: partial({ name }),
+        body: ApiKeyChange,
         response: { 200: ApiKey },
       },
     },

@@ -2,24 +2,10 @@ import { type Static, Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
-import {
-  ById,
-  CustomerId,
-  field,
-  Int,
-  LevelName,
-  ListQuery,
-  listOf,
-  Name,
-  orNull,
-  partial,
-  query,
-  Search,
-  Text,
-  Time,
-} from '../../contract/schemas.ts'
-import { type Country as CountryCode, countries } from '../../core/sms/phone-numbers.ts'
+import { Customer, CustomerChange, NewCustomer } from '../../contract/customers.ts'
+import { ById, ListQuery, listOf, query, Search } from '../../contract/schemas.ts'
 import { startCustomerAction } from '../../flow/access/customer-actions.ts'
+import { fieldFault, found } from '../../manage/faults.ts'
 import { lockKnownCustomer } from '../../manage/known-customer.ts'
 import { modesGranted, openPeriodMinS } from '../../manage/monitor-rules.ts'
 import { saveCustomerAction } from '../../store/access/customer-actions.ts'
@@ -36,31 +22,6 @@ import type { Sql } from '../../store/db/connection.ts'
 import { monitorsBeyond } from '../../store/monitors/monitors.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
-import { fieldFault, found } from '../problem.ts'
-
-const Country = Type.Unsafe<CountryCode>({
-  type: 'string',
-  enum: countries,
-  expects: 'the two letters of a country in ISO 3166 (GB for the United Kingdom)',
-  examples: ['AU'],
-})
-const countryMeaning =
-  'Phone numbers may be written as they are dialled in this country; null: always with + and code'
-const settings = {
-  name: field(Name, 'The name of the customer', 'Acme'),
-  service_level: LevelName,
-  country: field(Type.Union([Country, Type.Null()]), countryMeaning),
-}
-const { country, ...required } = settings
-const NewCustomer = query({ ...required, country: Type.Optional(country) })
-const Customer = Type.Object({
-  id: field(CustomerId, 'The id of the customer'),
-  ...required,
-  country: field(orNull(Text), countryMeaning, 'AU'),
-  monitors: field(Int, 'How many monitors it has', 3),
-  monitors_paused: field(Int, 'How many of them were paused together, by pausing the customer', 0),
-  created_at: field(Time, 'When it was created', '2026-10-05T08:12:30.331Z'),
-})
 
 const show = (row: CustomerRow): Static<typeof Customer> => ({ ...row, created_at: isoTime(row.created_at) })
 
@@ -137,7 +98,7 @@ function addChanges(app: ApiServer, context: ApiContext): void {
         summary: 'Change a customer',
         description: 'A lower service level is rejected while the monitors exceed its limits or its quota.',
         params: ById,
-        body: partial(settings),
+        body: CustomerChange,
         response: { 200: Customer },
       },
     },

@@ -2,20 +2,9 @@ import { type Static, Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
-import {
-  ById,
-  field,
-  Id,
-  LevelName,
-  ListQuery,
-  listOf,
-  Mode,
-  oneOf,
-  partial,
-  query,
-  Seconds,
-  Time,
-} from '../../contract/schemas.ts'
+import { ById, ListQuery, listOf } from '../../contract/schemas.ts'
+import { NewServiceLevel, ServiceLevelChange, ShownServiceLevel } from '../../contract/service-levels.ts'
+import { fieldFault, found, withFreeName } from '../../manage/faults.ts'
 import {
   customersHaveLevel,
   deleteServiceLevel,
@@ -32,49 +21,8 @@ import type { Sql } from '../../store/db/connection.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { pageOf, pagingOf } from '../cursor.ts'
-import { fieldFault, found, withFreeName } from '../problem.ts'
 
-const settings = {
-  name: field(LevelName, 'The name by which customers refer to it'),
-  vantages: Type.Integer({
-    minimum: 1,
-    maximum: 50,
-    examples: [3],
-    description: 'How many vantages a monitor may have, and has if it does not say otherwise',
-  }),
-  quorum: Type.Integer({
-    minimum: 1,
-    maximum: 50,
-    examples: [2],
-    description: 'How many of them must agree that mail is down, if the monitor does not say otherwise',
-  }),
-  period_min_s: field(Seconds(1, 86_400, 300), 'The shortest `period_s` that a monitor may have, in seconds'),
-  mode: field(Mode, 'The fastest `mode` that a monitor may have. The slower ones are granted too'),
-  channels: Type.Array(oneOf('sms'), {
-    maxItems: 5,
-    uniqueItems: true,
-    description: 'How contacts may be paged',
-    examples: [['sms']],
-  }),
-  sms_per_day: Type.Integer({
-    minimum: 0,
-    maximum: 100_000,
-    examples: [100],
-    description: 'How many SMS are agreed for 24 hours. Pages beyond go out all the same; test SMS do not',
-  }),
-  monitors_max: Type.Union([Type.Integer({ minimum: 0, maximum: 10_000_000, examples: [25] }), Type.Null()], {
-    description: 'How many monitors a customer may have, paused ones included; null or left out: unlimited',
-  }),
-}
-const NewServiceLevel = query({ ...settings, monitors_max: Type.Optional(settings.monitors_max) })
-const ServiceLevelChange = partial(settings)
-const Shown = Type.Object({
-  id: field(Id, 'The id of the service level', '01a0f678-65da-7d20-928b-2f330c5c7fd0'),
-  ...settings,
-  created_at: field(Time, 'When it was created', '2026-10-01T07:58:00.666Z'),
-})
-
-const show = (row: ServiceLevelRow): Static<typeof Shown> => ({
+const show = (row: ServiceLevelRow): Static<typeof ShownServiceLevel> => ({
   ...row,
   channels: row.channels as 'sms'[],
   created_at: isoTime(row.created_at),
@@ -98,7 +46,7 @@ function addReads(app: ApiServer, context: ApiContext): void {
         summary: 'List service levels',
         description: "A customer's key sees the level of its customer.",
         querystring: ListQuery,
-        response: { 200: listOf(Shown) },
+        response: { 200: listOf(ShownServiceLevel) },
       },
     },
     async (request) => {
@@ -114,7 +62,12 @@ function addReads(app: ApiServer, context: ApiContext): void {
     '/service-levels/:id',
     {
       config: { needs: 'operator' },
-      schema: { ...schema, summary: 'Show a service level', params: ById, response: { 200: Shown } },
+      schema: {
+        ...schema,
+        summary: 'Show a service level',
+        params: ById,
+        response: { 200: ShownServiceLevel },
+      },
     },
     async ({ params }) =>
       show(found(await findServiceLevel(context.database.system, params.id), 'service level')),
@@ -130,7 +83,7 @@ function addChanges(app: ApiServer, context: ApiContext): void {
         ...schema,
         summary: 'Create a service level',
         body: NewServiceLevel,
-        response: { 201: Shown },
+        response: { 201: ShownServiceLevel },
       },
     },
     async (request, reply) => {
@@ -156,7 +109,7 @@ function addChanges(app: ApiServer, context: ApiContext): void {
           'over a lowered quota keeps its monitors, and cannot add any.',
         params: ById,
         body: ServiceLevelChange,
-        response: { 200: Shown },
+        response: { 200: ShownServiceLevel },
       },
     },
     async (request, reply) =>

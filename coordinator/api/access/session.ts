@@ -2,13 +2,13 @@
 
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { Type } from 'typebox'
-import { CustomerId, field, Id, orNull, query, Text, Truth } from '../../contract/schemas.ts'
+import { Session } from '../../contract/api-keys.ts'
+import { field, query, Truth } from '../../contract/schemas.ts'
 import { isConsole } from '../../core/sms/way.ts'
 import { deleteSession, insertSession } from '../../store/access/sessions.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { RateLimited } from '../problem.ts'
 import { TokenBuckets } from '../rate-limit.ts'
-import { Scope } from './api-keys.ts'
 import { hashKey, type Identity } from './auth.ts'
 import { readCookie, requireOwnOrigin, writeCookie } from './session-cookie.ts'
 
@@ -17,17 +17,6 @@ const keptS = 30 * 86_400
 /** For each customer, and for each operator's key. Signing in uses the connections of the workers. */
 const signInRate = { burst: 200, perSecond: 2 }
 
-const Person = Type.Object({
-  key_id: field(Id, 'The id of the key'),
-  name: field(Text, 'Under which name changes are logged', 'Ann Lee'),
-  scope: Scope,
-  customer_id: field(orNull(CustomerId), "The customer whose key it is; null: it is an operator's"),
-})
-const Session = Type.Object({
-  me: Type.Union([Person, Type.Null()], { description: 'Who is signed in; null: nobody' }),
-  public_url: field(Text, 'Where others reach this installation', 'https://mailscout.example'),
-  phones_ring: field(Truth, 'false: `console` is the only gateway, and SMS are merely printed', true),
-})
 const NewSession = query({
   keep: Type.Optional(field(Truth, 'true: it lasts 30 days. Left out: 12 hours', false)),
 })

@@ -1,23 +1,10 @@
 import { type Static, Type } from 'typebox'
 import { errorMessage, MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
-import {
-  ById,
-  ContactId,
-  CustomerId,
-  field,
-  listOf,
-  MethodId,
-  Name,
-  NewOwner,
-  OwnedListQuery,
-  oneOf,
-  orNull,
-  partial,
-  query,
-  Text,
-} from '../../contract/schemas.ts'
+import { Contact, ContactChange, NewContact } from '../../contract/contacts.ts'
+import { ById, listOf, OwnedListQuery } from '../../contract/schemas.ts'
 import { judgePhone, readPhone } from '../../core/sms/phone-numbers.ts'
+import { type FieldFault, fieldFault, found, RequestFault } from '../../manage/faults.ts'
 import { levelOf } from '../../manage/known-customer.ts'
 import { findCustomer } from '../../store/access/customers.ts'
 import {
@@ -36,40 +23,7 @@ import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
 import { change, readLocked } from '../change.ts'
 import { type ApiContext, type ApiServer, customerOf, read, showList } from '../context.ts'
-import { type FieldFault, fieldFault, found, RequestFault } from '../problem.ts'
 import { pagedAtOnce } from './escalation-policies.ts'
-
-/** Only a digit is required here: `readNumbers` knows the customer's country and what is stored. */
-const Telephone = Type.String({
-  maxLength: 64,
-  pattern: '\\p{Nd}',
-  expects: 'a phone number',
-  description: "The number with + and country code, or as it is dialled in the customer's `country`",
-  examples: ['+61412345678'],
-})
-const method = { kind: field(oneOf('sms'), 'How the contact is paged', 'sms'), address: Telephone }
-const name = field(Name, 'The name of the person, as other contacts see it', 'Ann Lee')
-const methods = Type.Array(query(method), {
-  minItems: 1,
-  maxItems: 10,
-  description: 'The phones. Each gets every page',
-})
-const settings = { name, methods }
-const NewContact = query({ customer_id: NewOwner, ...settings })
-const ContactChange = partial(settings)
-const Contact = Type.Object({
-  id: ContactId,
-  customer_id: CustomerId,
-  name,
-  methods: Type.Array(
-    Type.Object({
-      id: MethodId,
-      ...method,
-      notice: field(orNull(Text), 'Why an SMS may never arrive there; null: nothing speaks against it', null),
-    }),
-    { description: 'The phones' },
-  ),
-})
 
 const show = ({ methods, ...contact }: ContactRow): Static<typeof Contact> => ({
   ...contact,

@@ -1,20 +1,10 @@
 import { Type } from 'typebox'
 import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
-import {
-  ById,
-  ContactId,
-  CustomerId,
-  field,
-  listOf,
-  Name,
-  NewOwner,
-  OwnedListQuery,
-  PolicyId,
-  partial,
-  query,
-} from '../../contract/schemas.ts'
+import { NewPolicy, Policy, PolicyChange } from '../../contract/escalation-policies.ts'
+import { ById, listOf, OwnedListQuery } from '../../contract/schemas.ts'
 import type { PolicyStep } from '../../core/escalation.ts'
+import { fieldFault, found } from '../../manage/faults.ts'
 import { requireCustomer } from '../../manage/known-customer.ts'
 import { lockContacts } from '../../store/alerts/contacts.ts'
 import {
@@ -33,44 +23,6 @@ import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
 import { change, readLocked } from '../change.ts'
 import { type ApiContext, type ApiServer, customerOf, read, showList } from '../context.ts'
-import { fieldFault, found } from '../problem.ts'
-
-const Step = query({
-  after_s: Type.Integer({
-    minimum: 0,
-    maximum: 86_400,
-    examples: [300],
-    description: 'How long to wait after the step before, or after the incident opened, in seconds',
-  }),
-  contact_ids: Type.Array(ContactId, {
-    minItems: 1,
-    maxItems: 20,
-    uniqueItems: true,
-    description: 'The contacts who are paged, all at once',
-  }),
-})
-const settings = {
-  name: field(Name, 'The name of the policy', 'Mail on call'),
-  steps: Type.Array(Step, {
-    minItems: 1,
-    maxItems: 20,
-    description: 'Taken one after the other until somebody acknowledges',
-  }),
-  repeat: Type.Integer({
-    minimum: 0,
-    maximum: 20,
-    examples: [2],
-    description: 'How often to start over from the first step while nobody acknowledges',
-  }),
-}
-const { repeat, ...required } = settings
-const NewPolicy = query({
-  customer_id: NewOwner,
-  ...required,
-  repeat: Type.Optional(repeat),
-})
-const PolicyChange = partial(settings)
-const Policy = Type.Object({ id: PolicyId, customer_id: CustomerId, ...settings })
 
 /** The effect of every change of who is paged. */
 export const pagedAtOnce =

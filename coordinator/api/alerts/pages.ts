@@ -1,10 +1,11 @@
 import { Type } from 'typebox'
+import { Page } from '../../contract/pages.ts'
 import { ById, field, IncidentId, listOf, OwnedListQuery, query } from '../../contract/schemas.ts'
+import { found } from '../../manage/faults.ts'
 import { findPages, listPages } from '../../store/alerts/pages.ts'
 import { rightsOf } from '../access/auth.ts'
 import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
-import { found } from '../problem.ts'
-import { Page, showPage } from '../views.ts'
+import { showPage } from '../views.ts'
 
 const PagesQuery = query({
   ...OwnedListQuery.properties,

@@ -1,26 +1,16 @@
 /** Test SMS to a contact or the operator: does a gateway take it, and does it arrive? */
+
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { type Static, Type } from 'typebox'
+import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import { sleep, uuidv7 } from '../../../common/runtime.ts'
-import {
-  ById,
-  ContactId,
-  CustomerId,
-  field,
-  Id,
-  listOf,
-  OwnedListQuery,
-  oneOf,
-  orNull,
-  query,
-  Text,
-  Time,
-} from '../../contract/schemas.ts'
+import { ById, listOf, OwnedListQuery } from '../../contract/schemas.ts'
+import { Answer, NewTest, SmsTest } from '../../contract/sms-tests.ts'
 import { testableAgainMs, testSmsText, testsPerDayMax } from '../../core/sms/test-sms.ts'
 import { sendTestSms } from '../../flow/alerts/test-sms.ts'
 import type { Gateway } from '../../gateways/gateway.ts'
+import { fieldFault, found } from '../../manage/faults.ts'
 import { findContact } from '../../store/alerts/contacts.ts'
 import { smsLeftForTests } from '../../store/alerts/sms-allowance.ts'
 import {
@@ -35,67 +25,8 @@ import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
-import { fieldFault, found, RateLimited } from '../problem.ts'
+import { RateLimited } from '../problem.ts'
 import { isoOrNull } from '../views.ts'
-
-const NewTest = Type.With(
-  query({
-    contact_id: Type.Optional(
-      field(ContactId, "Whose phone to test. Left out: the operator's own, `MAILSCOUT_OPERATOR_PHONE`"),
-    ),
-    address: Type.Optional(
-      Type.String({
-        maxLength: 40,
-        expects: 'a phone number of the contact, where it has several',
-        description: 'Which phone, if the contact has several',
-        examples: ['+61412345678'],
-      }),
-    ),
-    gateway: Type.Optional(
-      Type.String({
-        maxLength: 32,
-        expects:
-          "the name of a gateway, to try it alone (an operator's key); without it, it goes as a page would",
-        description:
-          'The name of a gateway, to try only that one. Only an operator may choose. Left out: the SMS ' +
-          'goes as a page would',
-        examples: ['twilio'],
-      }),
-    ),
-  }),
-  { examples: [{ contact_id: '01a10b26-20b4-7951-9d9d-c9f81818e811' }] },
-)
-const Answer = query({
-  arrived: Type.Optional(
-    Type.Boolean({ default: true, description: 'Whether it arrived, as the person with the phone says' }),
-  ),
-})
-
-const Attempt = Type.Object({
-  gateway: field(Text, 'The name of the gateway', 'twilio'),
-  outcome: field(Text, '`accepted`, `refused`, `unavailable`, `queued` or `unknown`', 'accepted'),
-  said: field(orNull(Text), 'What it answered; null: nothing', 'queued'),
-})
-
-const SmsTest = Type.Object({
-  id: field(Id, 'The id of the test SMS', '01a10b38-483b-7aeb-90ed-a82f8f6d0558'),
-  customer_id: field(orNull(CustomerId), "The contact's customer; null: it went to the operator's own phone"),
-  address: field(Text, 'The phone number', '+61412345678'),
-  state: field(
-    oneOf('sending', 'accepted', 'not_accepted', 'unknown'),
-    '`unknown`: a gateway did not answer, or the coordinator was stopped meanwhile. The SMS is not sent ' +
-      'again',
-    'accepted',
-  ),
-  attempts: Type.Array(Attempt, { description: 'Each gateway that was tried. Only operators see them' }),
-  created_at: field(Time, 'When it was asked for', '2026-10-05T08:40:00.315Z'),
-  arrived: field(
-    Type.Union([Type.Boolean(), Type.Null()]),
-    'Whether it arrived; null: nobody has said yet',
-    true,
-  ),
-  answered_at: field(orNull(Time), 'When somebody said so; null: nobody has', '2026-10-05T08:40:41.002Z'),
-})
 
 const show = (request: FastifyRequest, row: SmsTestRow): Static<typeof SmsTest> => ({
   ...row,

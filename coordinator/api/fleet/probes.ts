@@ -1,21 +1,11 @@
-import { type Static, Type } from 'typebox'
+import type { Static } from 'typebox'
 import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { writeEnrolmentToken } from '../../../common/wire/enrolment-token.ts'
 import { sha256 } from '../../../common/wire/keys.ts'
-import {
-  ById,
-  field,
-  ListQuery,
-  listOf,
-  Name,
-  orNull,
-  partial,
-  query,
-  Region,
-  Text,
-  Truth,
-} from '../../contract/schemas.ts'
+import { Enrolling, NewProbe, Probe, ProbeChange, TokenRequest } from '../../contract/probes.ts'
+import { ById, ListQuery, listOf } from '../../contract/schemas.ts'
+import { found, withFreeName } from '../../manage/faults.ts'
 import { announce } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import {
@@ -33,40 +23,7 @@ import {
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { pageOf, pagingOf } from '../cursor.ts'
-import { found, withFreeName } from '../problem.ts'
-import { Probe, showProbe } from '../views.ts'
-
-const Asn = Type.Integer({ minimum: 1, maximum: 4_294_967_295, examples: [64500] })
-const settings = {
-  name: field(Name, 'What you call the probe', 'Virginia'),
-  region: Region,
-  asn: Type.Optional(
-    field(Type.Union([Asn, Type.Null()]), 'The number of its network (ASN); null: not known', 64500),
-  ),
-  provider: Type.Optional(
-    field(Type.Union([Name, Type.Null()]), 'Who hosts it; null: not known', 'Example Cloud'),
-  ),
-}
-const NewProbe = query(settings)
-const ProbeChange = partial(settings)
-const TokenRequest = query({
-  reset: Type.Optional(
-    field(
-      Truth,
-      'true: also for a probe that has enrolled. Its key is taken away, and it must enrol again',
-      true,
-    ),
-  ),
-})
-const Enrolling = Type.Object({
-  ...Probe.properties,
-  enrolment_token: field(
-    orNull(Text),
-    'For `MAILSCOUT_ENROLMENT_TOKEN` of the probe. It works once, within 24 hours. It is shown only ' +
-      'once: null if an Idempotency-Key repeats the request',
-    'mse1.Zr4f…8Qk.NzbL…x9s',
-  ),
-})
+import { showProbe } from '../views.ts'
 
 const schema = { tags: ['probes'] }
 

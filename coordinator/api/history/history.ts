@@ -1,48 +1,19 @@
 import { Type } from 'typebox'
 import { dayMs, hourMs, isoTime, minuteMs } from '../../../common/durations.ts'
-import { ById, field, Int, Num, oneOf, orNull, query, Region, Time, Truth } from '../../contract/schemas.ts'
-import { gapReasons, gapsOf } from '../../core/gaps.ts'
+import { History } from '../../contract/history.ts'
+import { ById, field, query, Truth } from '../../contract/schemas.ts'
+import { gapsOf } from '../../core/gaps.ts'
 import { keptMs } from '../../core/history.ts'
 import { figuresOf } from '../../core/percentiles.ts'
 import type { Span } from '../../core/spans.ts'
+import { found } from '../../manage/faults.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { findProbes } from '../../store/fleet/probes.ts'
 import { readHistograms, type Tested } from '../../store/history/histograms.ts'
 import { findBareMonitor } from '../../store/monitors/monitors.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
-import { found } from '../problem.ts'
-import { at } from '../views.ts'
 import { PeriodQuery, periodOf, readPast } from './past.ts'
 
-const percentile = (percent: number, example: number) =>
-  field(orNull(Num), `${percent} % of the tests that passed took no longer; null: none passed`, example)
-const figures = {
-  tests: field(Int, 'How many tests began', 9),
-  failed: field(Int, 'How many of them failed', 3),
-  p50_ms: percentile(50, 4095),
-  p95_ms: percentile(95, 5791.6),
-  p99_ms: percentile(99, 5791.6),
-}
-const from = field(Time, 'Where it begins', at('15:00:00.000'))
-const to = field(Time, 'Where it ends', at('16:00:00.000'))
-const reason = field(oneOf(...gapReasons), 'Why. `no_tests`: no probe has reported any', 'down')
-
-const History = Type.Object({
-  from: field(from, 'Where the first step begins'),
-  to: field(to, 'Where the last step ends: now at the latest'),
-  step_s: field(Int, 'How long a step is: from a minute to a day, by UTC', 3600),
-  ...figures,
-  regions: Type.Array(Type.Object({ region: Region, ...figures }), { description: 'The same by region' }),
-  steps: Type.Array(Type.Object({ from, ...figures }), {
-    description: 'The same for each step that has tests, oldest first',
-  }),
-  gaps: Type.Array(Type.Object({ from, to, reason }), {
-    description: 'When the monitor was not simply up, oldest first',
-  }),
-  untested: Type.Array(Type.Object({ from, to }), {
-    description: 'When a test was due and none ran, whatever the reason in `gaps`, oldest first',
-  }),
-})
 const HistoryQuery = query({
   ...PeriodQuery.properties,
   daily: Type.Optional(field(Truth, 'true: a step is a day. Left out: the finest that makes 200 or fewer')),

@@ -3,12 +3,12 @@ import { Registry } from 'prom-client'
 import { dayMs } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import { smtpPort } from '../../../common/smtp/mx.ts'
+import { decisions } from '../../contract/monitors.ts'
 import { field, OwnerFilter, query, Text } from '../../contract/schemas.ts'
 import { certificatesOf } from '../../core/certificates.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import { type MeasuredMonitor, readMeasuredMonitors } from '../../store/history/monitor-metrics.ts'
 import { type ApiContext, type ApiServer, read, whoseList } from '../context.ts'
-import { decisions } from '../monitors/monitor-view.ts'
 
 /** Prometheus gives a scrape 10 s. */
 const monitorsMax = 10_000

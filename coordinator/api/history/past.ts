@@ -5,6 +5,7 @@ import { field, query, Time } from '../../contract/schemas.ts'
 import { type Past, resultWaitMs, untestedSpans } from '../../core/gaps.ts'
 import { maintenanceSpans } from '../../core/maintenance.ts'
 import { merged, type Span } from '../../core/spans.ts'
+import { fieldFault } from '../../manage/faults.ts'
 import { readTime } from '../../manage/read-time.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { readCoverage } from '../../store/history/coverage.ts'
@@ -13,7 +14,6 @@ import { windowHistory } from '../../store/monitors/maintenance.ts'
 import type { BareMonitor } from '../../store/monitors/monitors.ts'
 import { pausesSince } from '../../store/monitors/pauses.ts'
 import { pendingAgain } from '../../store/monitors/targets.ts'
-import { fieldFault } from '../problem.ts'
 
 export const PeriodQuery = query({
   from: Type.Optional(field(Time, 'Where the period begins. Left out: 30 days before its end')),

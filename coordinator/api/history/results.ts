@@ -1,4 +1,5 @@
 import { Type } from 'typebox'
+import { Result } from '../../contract/results.ts'
 import { ById, field, listOf, pagingQuery, query, Time } from '../../contract/schemas.ts'
 import type { Legs } from '../../core/legs.ts'
 import { readTime } from '../../manage/read-time.ts'
@@ -6,7 +7,7 @@ import { listResults } from '../../store/history/results.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 import { limitOf, pageOf, readResultCursor, writeResultCursor } from '../cursor.ts'
 import { knownMonitor } from '../monitors/monitors.ts'
-import { Result, showResult } from '../views.ts'
+import { showResult } from '../views.ts'
 import { loadLegs } from './monitor-legs.ts'
 
 const ResultQuery = query({

@@ -1,10 +1,9 @@
 import { Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
+import { Incident, IncidentEvent } from '../../contract/incidents.ts'
 import {
   ById,
-  Detail,
   field,
-  Id,
   ListQuery,
   listOf,
   MonitorId,
@@ -12,11 +11,11 @@ import {
   oneOf,
   query,
   Search,
-  Text,
   Time,
   Truth,
 } from '../../contract/schemas.ts'
 import { acknowledge, endIncidentByHand } from '../../flow/incidents/incident.ts'
+import { found } from '../../manage/faults.ts'
 import { readTime } from '../../manage/read-time.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
@@ -31,9 +30,7 @@ import { rightsOf } from '../access/auth.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
 import { limitOf, pageOf, readIdCursor } from '../cursor.ts'
-import { found } from '../problem.ts'
-import { at } from '../views.ts'
-import { Incident, showIncident } from './incident-view.ts'
+import { showIncident } from './incident-view.ts'
 
 const IncidentQuery = query({
   ...OwnedListQuery.properties,
@@ -47,18 +44,6 @@ const IncidentQuery = query({
     Search("Show those with all of these words as their code, or in their monitor's name or target"),
   ),
 })
-const Event = Type.Object({
-  id: field(Id, 'The id of the event', '01a2091d-8c3a-779e-830c-71c2cdcc6929'),
-  at: field(Time, 'When it happened', at('15:54:21.114')),
-  type: field(
-    Text,
-    'What happened: `opened`, `paged`, `acknowledged`, `resolved`, `nobody_to_page`, `returned_late`, … ' +
-      'There may be more one day',
-    'paged',
-  ),
-  detail: field(Detail, 'More about it, depending on `type`', { step: 0, round: 0, to: ['Ann Lee'] }),
-})
-
 const schema = { tags: ['incidents'] }
 
 export function registerIncidents(app: ApiServer, context: ApiContext): void {
@@ -114,7 +99,7 @@ function addReads(app: ApiServer, context: ApiContext): void {
         description: 'Oldest first. It also says who was not paged and why, and which mails came back late.',
         params: ById,
         querystring: ListQuery,
-        response: { 200: listOf(Event) },
+        response: { 200: listOf(IncidentEvent) },
       },
     },
     async (request) => {

@@ -1,16 +1,14 @@
 import { Type } from 'typebox'
-import { ById, Detail, field, Region, Text } from '../../contract/schemas.ts'
+import { TestUnderWay } from '../../contract/results.ts'
+import { ById } from '../../contract/schemas.ts'
+import { found } from '../../manage/faults.ts'
 import { readJobProgress } from '../../store/monitors/job-progress.ts'
 import { findBareMonitor } from '../../store/monitors/monitors.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
-import { found } from '../problem.ts'
 
-const Test = Type.Object({
-  region: Region,
-  so_far: field(Text, '`sending`, `sent`, `echo`, or the outcome of an attempt that is repeated', 'deferred'),
-  detail: field(Detail, 'As in a result', { server_words: '450 4.2.0 Greylisted' }),
+const Progress = Type.Object({
+  tests: Type.Array(TestUnderWay, { description: 'The newest of each vantage' }),
 })
-const Progress = Type.Object({ tests: Type.Array(Test, { description: 'The newest of each vantage' }) })
 
 export function registerJobProgress(app: ApiServer, context: ApiContext): void {
   const schema = {

@@ -1,20 +1,10 @@
 import { type Static, Type } from 'typebox'
 import { uuidv7 } from '../../../common/runtime.ts'
-import { monitorSettings } from '../../contract/monitor-settings.ts'
-import {
-  ById,
-  CustomerId,
-  field,
-  listOf,
-  Name,
-  NewOwner,
-  OwnedListQuery,
-  partial,
-  query,
-  SystemId,
-} from '../../contract/schemas.ts'
+import { MailSystem, NewSystem, SystemName } from '../../contract/mail-systems.ts'
+import { ById, listOf, OwnedListQuery, partial } from '../../contract/schemas.ts'
 import { kindName } from '../../core/mail-system.ts'
 import type { Backing } from '../../core/promise/promise.ts'
+import { type FieldFault, found, RequestFault } from '../../manage/faults.ts'
 import { requireCustomer } from '../../manage/known-customer.ts'
 import { amendPaging } from '../../store/alerts/incident-steps.ts'
 import { announce } from '../../store/db/announce.ts'
@@ -33,49 +23,8 @@ import { findMonitors } from '../../store/monitors/monitors.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, customerOf, read, whoseList } from '../context.ts'
 import { pageOf, pagingOf } from '../cursor.ts'
-import { type FieldFault, found, RequestFault } from '../problem.ts'
-import { Monitor, showMonitor } from './monitor-view.ts'
+import { showMonitor } from './monitor-view.ts'
 import { createMonitor, type NewMonitorRequest, type PreparedMonitor, prepareMonitor } from './monitors.ts'
-
-/** Shorter than that of a monitor, which may be made of it. */
-const nameLengthMax = 100
-const SystemName = Type.String({
-  ...Name,
-  maxLength: nameLengthMax,
-  expects: `a name of 1 to ${nameLengthMax} characters on one line`,
-  description: 'The name of the mail system. SMS about its monitors begin with it',
-  examples: ['Acme mail'],
-})
-
-const { name, kind, target, mail_system_id: _, ...optional } = monitorSettings
-const shared = partial(optional).properties
-const NewMember = query({
-  name: Type.Optional(
-    field(name, 'Left out: the names of the mail system and of the kind', 'Acme mail IMAP'),
-  ),
-  kind,
-  target,
-  ...shared,
-})
-const NewSystem = query({
-  customer_id: NewOwner,
-  name: SystemName,
-  monitors: Type.Optional(
-    Type.Array(NewMember, {
-      maxItems: 20,
-      description: 'What is created with it. An existing monitor joins by its `mail_system_id`',
-    }),
-  ),
-  ...shared,
-})
-type NewSystem = Static<typeof NewSystem>
-
-const MailSystem = Type.Object({
-  id: SystemId,
-  customer_id: CustomerId,
-  name: SystemName,
-  monitors: Type.Array(Monitor, { description: 'Its monitors, by name' }),
-})
 
 const schema = { tags: ['mail-systems'] }
 

@@ -1,17 +1,10 @@
 import { Type } from 'typebox'
 import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
-import {
-  ById,
-  field,
-  listOf,
-  MonitorId,
-  NewOwner,
-  OwnedListQuery,
-  partial,
-  query,
-} from '../../contract/schemas.ts'
+import { MaintenanceWindow, NewWindow, WindowChange } from '../../contract/maintenance-windows.ts'
+import { ById, field, listOf, MonitorId, OwnedListQuery, query } from '../../contract/schemas.ts'
 import type { Schedule } from '../../core/maintenance.ts'
+import { fieldFault, found, RequestFault } from '../../manage/faults.ts'
 import { requireCustomer } from '../../manage/known-customer.ts'
 import { announce } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
@@ -31,22 +24,8 @@ import {
 } from '../../store/monitors/maintenance.ts'
 import { change, readLocked } from '../change.ts'
 import { type ApiContext, type ApiServer, customerOf, read, showList } from '../context.ts'
-import { fieldFault, found, RequestFault } from '../problem.ts'
-import {
-  MaintenanceWindow,
-  type ScheduleRequest,
-  scheduleOf,
-  showMaintenanceWindow,
-  windowExample,
-  windowSettings,
-} from './maintenance-view.ts'
+import { type ScheduleRequest, scheduleOf, showMaintenanceWindow } from './maintenance-view.ts'
 
-const { name, ...optional } = windowSettings
-const examples = [windowExample]
-const NewWindow = Type.With(query({ customer_id: NewOwner, name, ...partial(optional).properties }), {
-  examples,
-})
-const WindowChange = Type.With(partial(windowSettings), { examples })
 const WindowQuery = query({
   ...OwnedListQuery.properties,
   monitor_id: Type.Optional(field(MonitorId, 'Show only the windows that apply to this monitor')),

@@ -1,8 +1,9 @@
 /** The certificates that a monitor's tests met, and notices of what its newest results warn of. */
-import { type Static, Type } from 'typebox'
+
+import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { smtpPort } from '../../../common/smtp/mx.ts'
-import { field, Int, orNull, Text, Time } from '../../contract/schemas.ts'
+import type { Certificate, Notice } from '../../contract/monitor-warnings.ts'
 import {
   certificatesOf,
   expiryNotice,
@@ -15,22 +16,6 @@ import {
 import { isPass } from '../../core/judgement/verdict.ts'
 import { limitNotice } from '../../core/mailbox-limits.ts'
 import type { MonitorRow } from '../../store/monitors/monitors.ts'
-import type { Notice } from './monitor-routes.ts'
-
-export const Certificate = Type.Object({
-  host: field(Text, 'The server that showed it', 'mx.acme.example'),
-  port: field(Int, 'On which port', 25),
-  subject: field(Text, 'The name it is for; the first, if there are several', 'mx.acme.example'),
-  issuer: field(Text, 'Who issued it', 'R11'),
-  valid_from: field(Time, 'From when it is valid', '2026-10-20T06:12:09.000Z'),
-  valid_until: field(Time, 'When it expires', '2027-01-18T06:12:08.000Z'),
-  problem: field(
-    orNull(Text),
-    'Why clients refuse it, as the end of a sentence: `is self-signed`. Between mail servers that does no ' +
-      'harm; null: they take it',
-    null,
-  ),
-})
 
 type Seen = Pick<MonitorRow, 'target' | 'standing' | 'routes'>
 

@@ -1,16 +1,9 @@
 /** Many monitors at once: searched and listed, or counted by how they stand. */
+
 import { domainToASCII } from 'node:url'
 import { type Static, Type } from 'typebox'
-import {
-  field,
-  Int,
-  listOf,
-  OwnedListQuery,
-  OwnerFilter,
-  oneOf,
-  query,
-  Time,
-} from '../../contract/schemas.ts'
+import { Counts, type Decision, decisions, Monitor } from '../../contract/monitors.ts'
+import { field, listOf, OwnedListQuery, OwnerFilter, oneOf, query } from '../../contract/schemas.ts'
 import { standings } from '../../core/monitor-standing.ts'
 import { searchWords } from '../../core/search-words.ts'
 import { countMonitors, type MonitorCount } from '../../store/monitors/monitor-counts.ts'
@@ -18,8 +11,8 @@ import type { MonitorFilter } from '../../store/monitors/monitor-search.ts'
 import { listMonitors, listMonitorsWorstFirst, type MonitorRow } from '../../store/monitors/monitors.ts'
 import { type ApiContext, type ApiServer, read, showList, whoseList } from '../context.ts'
 import { limitOf, readWorstCursor, writeWorstCursor } from '../cursor.ts'
-import { at, isoOrNull } from '../views.ts'
-import { decisions, Monitor, showMonitor } from './monitor-view.ts'
+import { isoOrNull } from '../views.ts'
+import { showMonitor } from './monitor-view.ts'
 
 /** `down,unconfirmed`: any of them. */
 const anyOf = (words: readonly string[], description: string) =>
@@ -55,36 +48,6 @@ const MonitorsQuery = query({
   ),
 })
 type MonitorsQuery = Static<typeof MonitorsQuery>
-
-const Count = Type.Integer({ minimum: 0 })
-const decisionCounts = Object.fromEntries(
-  decisions.map((decision) => [
-    decision,
-    field(Count, `How many are \`${decision}\``, decision === 'up' ? 41 : decision === 'down' ? 1 : 0),
-  ]),
-) as Record<Decision, typeof Count>
-
-const StandingCount = Type.Object({
-  standing: field(oneOf(...standings), 'How they stand', 'down'),
-  monitors: field(Int, 'How many stand like this', 1),
-  since: field(
-    Type.Union([Time, Type.Null()]),
-    'Since when the first of them has stood like this; null: they are up',
-    at('15:54:21.114'),
-  ),
-  flapping: field(Int, 'For how many of them mail comes and goes', 0),
-})
-
-const Counts = Type.Object({
-  monitors: field(Int, 'How many there are', 42),
-  decisions: Type.Object(decisionCounts, { description: 'How many there are by decision' }),
-  standings: Type.Array(StandingCount, {
-    description:
-      'How they stand, worst first. That is their decision, except for `paused` and `maintenance` ' +
-      '(whatever the decision) and `recovering` (mail is back, and only the all-clear is still to come)',
-  }),
-})
-type Decision = (typeof decisions)[number]
 
 export function registerMonitorLists(app: ApiServer, context: ApiContext): void {
   app.get(

@@ -1,18 +1,8 @@
 /** What settings would mean, before anybody saves them. */
-import { Type } from 'typebox'
+
 import { monitorSettings } from '../../contract/monitor-settings.ts'
-import {
-  field,
-  Int,
-  LevelName,
-  Mode,
-  NewOwner,
-  Num,
-  orNull,
-  ProblemSchema,
-  partial,
-  query,
-} from '../../contract/schemas.ts'
+import { Preview } from '../../contract/monitors.ts'
+import { NewOwner, partial, query } from '../../contract/schemas.ts'
 import { contractS, reachOf } from '../../core/promise/promise.ts'
 import { levelOf } from '../../manage/known-customer.ts'
 import { beyondLevel, completeTiming, modesGranted, timingFaults } from '../../manage/monitor-rules.ts'
@@ -21,15 +11,6 @@ import { type ApiContext, type ApiServer, customerOf, read } from '../context.ts
 
 const { name: _, target: __, accept_echo: ___, mail_system_id: ____, ...timing } = monitorSettings
 const PreviewQuery = query({ customer_id: NewOwner, ...partial(timing).properties })
-const Preview = Type.Object({
-  detection_bound_s: field(orNull(Num), 'As a monitor would show it; null: there are `errors`', 1660),
-  errors: field(ProblemSchema.properties.errors, 'Why these settings would be refused', []),
-  service_level: LevelName,
-  period_min_s: field(Int, 'The shortest period that it grants', 300),
-  vantages_max: field(Int, 'The most vantages that it grants', 3),
-  modes: Type.Array(Mode, { description: 'The modes that it grants' }),
-})
-
 export function registerMonitorPreview(app: ApiServer, context: ApiContext): void {
   const schema = {
     tags: ['monitors'],

@@ -3,11 +3,13 @@ import { MailscoutError } from '../../../common/errors.ts'
 import { jobStartMsMax } from '../../../common/limits.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { secretsOf } from '../../../common/wire/assignment.ts'
-import { type MonitorSettings, monitorSettings } from '../../contract/monitor-settings.ts'
-import { ById, field, Id, NewOwner, ProbeId, partial, query } from '../../contract/schemas.ts'
+import type { MonitorSettings } from '../../contract/monitor-settings.ts'
+import { Jobs, Monitor, MonitorChange, NewMonitor } from '../../contract/monitors.ts'
+import { ById, query } from '../../contract/schemas.ts'
 import type { ApiTarget } from '../../contract/target.ts'
 import { removeMonitor } from '../../flow/monitors/remove-monitor.ts'
 import { moveTarget } from '../../flow/monitors/target.ts'
+import { type FieldFault, fieldFault, found, RequestFault } from '../../manage/faults.ts'
 import { levelOf, requireWithinQuota } from '../../manage/known-customer.ts'
 import { showTarget, type TakenTarget, takeTarget } from '../../manage/login.ts'
 import {
@@ -37,24 +39,9 @@ import {
 import { deleteSecrets, insertSecret } from '../../store/monitors/secrets.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, customerOf, read } from '../context.ts'
-import { type FieldFault, fieldFault, found, RateLimited, RequestFault } from '../problem.ts'
+import { RateLimited } from '../problem.ts'
 import { registerMonitorLists } from './monitor-lists.ts'
-import { Monitor, showMonitor } from './monitor-view.ts'
-
-const { name, kind, target, ...optional } = monitorSettings
-const NewMonitor = query({
-  customer_id: NewOwner,
-  name,
-  kind,
-  target,
-  ...partial(optional).properties,
-})
-const MonitorChange = partial(monitorSettings)
-const Job = Type.Object({
-  id: field(Id, 'The id of the job', '01a2092d-db90-7245-8dab-b4817253edc6'),
-  probe_id: ProbeId,
-})
-const Jobs = Type.Object({ jobs: Type.Array(Job, { description: 'One for each vantage' }) })
+import { showMonitor } from './monitor-view.ts'
 
 const schema = { tags: ['monitors'] }
 

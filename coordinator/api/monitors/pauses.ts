@@ -1,8 +1,11 @@
 /** Pausing one monitor, or all of a customer. */
+
 import { type Static, Type } from 'typebox'
-import { ById, field, Int, query, Time } from '../../contract/schemas.ts'
+import { Monitor, NewPause } from '../../contract/monitors.ts'
+import { ById, field, Int, query } from '../../contract/schemas.ts'
 import { startCustomerAction } from '../../flow/access/customer-actions.ts'
 import { pauseMonitor, resumeMonitor } from '../../flow/monitors/pause.ts'
+import { fieldFault } from '../../manage/faults.ts'
 import { lockKnownCustomer } from '../../manage/known-customer.ts'
 import { readTime } from '../../manage/read-time.ts'
 import { countRemainingMonitors, saveCustomerAction } from '../../store/access/customer-actions.ts'
@@ -10,19 +13,9 @@ import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
-import { fieldFault } from '../problem.ts'
-import { Monitor, showMonitor } from './monitor-view.ts'
+import { showMonitor } from './monitor-view.ts'
 import { knownMonitor, monitorForChange } from './monitors.ts'
 
-const NewPause = query({
-  until: Type.Optional(
-    field(
-      Type.Union([Time, Type.Null()]),
-      'When tests go on; null or left out: when somebody resumes them',
-      '2026-11-29T03:00:00.000Z',
-    ),
-  ),
-})
 const Touched = Type.Object({ monitors: field(Int, 'How many monitors it applies to', 3) })
 
 const verbs = {

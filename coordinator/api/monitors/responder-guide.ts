@@ -1,5 +1,6 @@
 /** What a mail administrator must install, for each mail system. */
 
+import type { ResponderSystem } from '../../contract/responder.ts'
 import { exchangeGuide, googleGuide, mailboxGuide, microsoft365Guide } from '../guides/agent.ts'
 import type { Guide, GuideInput, ResponderConfig } from '../guides/guide.ts'
 import { sinkGuide } from '../guides/sink.ts'
@@ -21,10 +22,7 @@ const guides = {
   imail: imailGuide,
   'exchange-event-sink': eventSinkGuide,
   sink: sinkGuide,
-} satisfies Record<string, (input: GuideInput) => Guide>
-
-export type ResponderSystem = keyof typeof guides
-export const responderSystems = Object.keys(guides) as ResponderSystem[]
+} satisfies Record<ResponderSystem, (input: GuideInput) => Guide>
 
 export type ResponderGuide = { system: ResponderSystem; config: ResponderConfig } & Guide
 

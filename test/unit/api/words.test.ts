@@ -5,10 +5,10 @@ import Fastify from 'fastify'
 import type { TSchema } from 'typebox'
 import { describe, expect, test } from 'vitest'
 import type { ApiContext, ApiServer } from '../../../coordinator/api/context.ts'
-import type { FieldFault } from '../../../coordinator/api/problem.ts'
 import { registerResources } from '../../../coordinator/api/server.ts'
 import { validatorCompiler } from '../../../coordinator/api/validation.ts'
 import { exampleOf, type Node, nodeOf, withoutNull } from '../../../coordinator/contract/expectation.ts'
+import type { FieldFault } from '../../../coordinator/manage/faults.ts'
 
 type Part = { name: string; schema: TSchema; check: (value: unknown) => unknown }
 

@@ -1,0 +1,28 @@
+import { Type } from 'typebox'
+import { type Country as CountryCode, countries } from '../core/sms/phone-numbers.ts'
+import { CustomerId, field, Int, LevelName, Name, orNull, partial, query, Text, Time } from './schemas.ts'
+
+const Country = Type.Unsafe<CountryCode>({
+  type: 'string',
+  enum: countries,
+  expects: 'the two letters of a country in ISO 3166 (GB for the United Kingdom)',
+  examples: ['AU'],
+})
+const countryMeaning =
+  'Phone numbers may be written as they are dialled in this country; null: always with + and code'
+const settings = {
+  name: field(Name, 'The name of the customer', 'Acme'),
+  service_level: LevelName,
+  country: field(Type.Union([Country, Type.Null()]), countryMeaning),
+}
+const { country, ...required } = settings
+export const NewCustomer = query({ ...required, country: Type.Optional(country) })
+export const CustomerChange = partial(settings)
+export const Customer = Type.Object({
+  id: field(CustomerId, 'The id of the customer'),
+  ...required,
+  country: field(orNull(Text), countryMeaning, 'AU'),
+  monitors: field(Int, 'How many monitors it has', 3),
+  monitors_paused: field(Int, 'How many of them were paused together, by pausing the customer', 0),
+  created_at: field(Time, 'When it was created', '2026-10-05T08:12:30.331Z'),
+})

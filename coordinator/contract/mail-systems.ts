@@ -1,0 +1,45 @@
+/** Mail systems: monitors that belong together. */
+import { type Static, Type } from 'typebox'
+import { monitorSettings } from './monitor-settings.ts'
+import { Monitor } from './monitors.ts'
+import { CustomerId, field, Name, NewOwner, partial, query, SystemId } from './schemas.ts'
+
+/** Shorter than that of a monitor, which may be made of it. */
+const nameLengthMax = 100
+export const SystemName = Type.String({
+  ...Name,
+  maxLength: nameLengthMax,
+  expects: `a name of 1 to ${nameLengthMax} characters on one line`,
+  description: 'The name of the mail system. SMS about its monitors begin with it',
+  examples: ['Acme mail'],
+})
+
+const { name, kind, target, mail_system_id: _, ...optional } = monitorSettings
+const shared = partial(optional).properties
+const NewMember = query({
+  name: Type.Optional(
+    field(name, 'Left out: the names of the mail system and of the kind', 'Acme mail IMAP'),
+  ),
+  kind,
+  target,
+  ...shared,
+})
+export const NewSystem = query({
+  customer_id: NewOwner,
+  name: SystemName,
+  monitors: Type.Optional(
+    Type.Array(NewMember, {
+      maxItems: 20,
+      description: 'What is created with it. An existing monitor joins by its `mail_system_id`',
+    }),
+  ),
+  ...shared,
+})
+export type NewSystem = Static<typeof NewSystem>
+
+export const MailSystem = Type.Object({
+  id: SystemId,
+  customer_id: CustomerId,
+  name: SystemName,
+  monitors: Type.Array(Monitor, { description: 'Its monitors, by name' }),
+})

@@ -1,0 +1,41 @@
+import { type ErrorCode, MailscoutError } from '../../common/errors.ts'
+import { isDuplicate } from '../store/db/faults.ts'
+
+export type FieldFault = { field: string; message: string }
+
+/** A request with faults in one or more fields. It names them all at once. */
+export class RequestFault extends MailscoutError {
+  readonly errors: FieldFault[]
+
+  constructor(errors: FieldFault[], code: ErrorCode = 'REQUEST_INVALID') {
+    super(code, errors.map(({ field, message }) => `${field} ${message}`).join('; '), {
+      field: errors[0]?.field ?? '',
+    })
+    this.errors = errors
+  }
+}
+
+export const fieldFault = (
+  field: string,
+  message: string,
+  code: ErrorCode = 'REQUEST_INVALID',
+): RequestFault => new RequestFault([{ field, message }], code)
+
+export const notFound = (what: string): MailscoutError =>
+  new MailscoutError('NOT_FOUND', `There is no ${what} with this id that your key may see`)
+
+/** The row that was looked for, or the refusal that there is none. */
+export function found<Row>(row: Row | undefined, what: string): Row {
+  if (row === undefined) throw notFound(what)
+  return row
+}
+
+/** Runs a change that the database refuses where `what` of this name exists. */
+export async function withFreeName<T>(what: string, work: () => Promise<T>): Promise<T> {
+  try {
+    return await work()
+  } catch (error) {
+    if (!isDuplicate(error)) throw error
+    throw fieldFault('name', `is taken by another ${what}`, 'CONFLICT')
+  }
+}
