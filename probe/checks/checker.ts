@@ -87,8 +87,11 @@ export function createChecker({ runtime, identity, resolver, policy, passwordOf 
     async check(plan, { budgetMs, signal, startedAt = instantNow(runtime), forced = false }) {
       const endMs = runtime.monotonicMs() + budgetMs
       const auth = 'auth' in plan.target ? plan.target.auth : undefined
-      const skipReason = auth && logins.skipReason(plan, { forced })
       try {
+        // Waiting out a short LOGIN-DELAY says more than skipping the login.
+        const delayMs = auth === undefined ? 0 : logins.delayLeftMs(plan)
+        if (delayMs > 0 && delayMs < budgetMs / 2) await sleep(runtime, delayMs + 1, signal)
+        const skipReason = auth && logins.skipReason(plan, { forced })
         if (auth === undefined || skipReason !== undefined) {
           const { checked, begunAt } = await attempt(plan, endMs, signal)
           if (skipReason === undefined) return verdictOf(plan, checked, begunAt, instantNow(runtime))
@@ -96,15 +99,17 @@ export function createChecker({ runtime, identity, resolver, policy, passwordOf 
           return skipped({ stages: [...checked.stages], detail, reached: reachOf(checked) })
         }
         const { checked, begunAt } = await logins.trying(plan, async () => {
-          // The wait counts as part of the test: it must not make a service seem slow.
           const password = await passwordOf(auth.secret, Math.min(passwordMsMax, (plan.slow_s * 1000) / 2))
           return await attemptInTurn(plan, endMs, signal, { user: auth.user, password })
         })
         logins.succeeded(plan)
-        return verdictOf(plan, checked, begunAt, instantNow(runtime))
+        const outcome = verdictOf(plan, checked, begunAt, instantNow(runtime))
+        const waitedMs = begunAt.monotonicMs - (endMs - budgetMs)
+        return outcome.kind === 'checked' ? { ...outcome, sent: { ...outcome.sent, waitedMs } } : outcome
       } catch (error) {
         const failure = failureOf(error)
-        if (failure.outcome === 'auth') logins.failed(plan, startedAt.monotonicMs)
+        if (auth === undefined) return failed(failure)
+        logins.failed(plan, failure.outcome, startedAt.monotonicMs)
         return failure.detail.stage === 'auth' ? loginFailed(failure, logins.delayS(plan)) : failed(failure)
       }
     },

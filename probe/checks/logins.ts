@@ -3,7 +3,7 @@ import { dayMs, hourMs, isoTime } from '../../common/durations.ts'
 import { afterFailedLogin, type LoginBackoff } from '../../common/login-backoff.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { secretsOf, type TestPlan } from '../../common/wire/assignment.ts'
-import type { ResultDetail } from '../../common/wire/results.ts'
+import type { Outcome, ResultDetail } from '../../common/wire/results.ts'
 
 type Memory = {
   /** A new password is another secret, and starts afresh. */
@@ -13,6 +13,8 @@ type Memory = {
   /** A login is under way. */
   isTrying?: boolean
   loggedInMs?: number
+  /** The last session logged in and ended well. */
+  isWorking?: boolean
   /** What the server announced as LOGIN-DELAY when it was last asked; 0: none. */
   delay?: { seconds: number; askedMs: number }
 }
@@ -56,12 +58,22 @@ export class Logins {
   }
 
   succeeded(plan: TestPlan): void {
-    Object.assign(this.#of(plan), { backoff: undefined, loggedInMs: this.#clock.monotonicMs() })
+    Object.assign(this.#of(plan), {
+      backoff: undefined,
+      loggedInMs: this.#clock.monotonicMs(),
+      isWorking: true,
+    })
   }
 
-  /** The early retry is due at the same time as the re-test (trips/retest.ts). */
-  failed(plan: TestPlan, testStartedMs: number): void {
+  isWorking(plan: TestPlan): boolean {
+    return this.#of(plan).isWorking === true
+  }
+
+  /** After a rejected login, the early retry is due at the same time as the re-test (trips/retest.ts). */
+  failed(plan: TestPlan, outcome: Outcome, testStartedMs: number): void {
     const memory = this.#of(plan)
+    memory.isWorking = false
+    if (outcome !== 'auth') return
     const confirmAtMs = Math.max(
       testStartedMs + plan.hard_confirm_s * 1000,
       this.#clock.monotonicMs() + plan.retest_wait_s * 1000,

@@ -43,6 +43,9 @@ export function createMailboxes({ mailer, checker, ...parts }: Parts): {
     async send(order, startedAt, { budgetMs, signal }) {
       const begunAt = instantNow(runtime)
       const { mailbox } = order.plan.target
+      // Under a LOGIN-DELAY, a login now would hold up the first look. The last one vouches for the account.
+      if (checker.logins.delayS(order.plan) && checker.logins.isWorking(order.plan))
+        return await mailer.send(order, startedAt, { budgetMs, signal })
       const forced = order.forcesLogin === true
       const login = await checker.check(loginPlan(order.plan), { budgetMs, signal, startedAt, forced })
       // A login that has to wait for the server's delay follows one that succeeded.
@@ -95,7 +98,7 @@ export function createMailboxes({ mailer, checker, ...parts }: Parts): {
         }
       } catch (error) {
         const failure = failureOf(error)
-        if (failure.outcome === 'auth') logins.failed(order.plan, how.startedAt.monotonicMs)
+        logins.failed(order.plan, failure.outcome, how.startedAt.monotonicMs)
         const isEarly = loginDelayCode.test(failure.detail.server_words ?? '')
         return {
           kind: 'unread',
@@ -150,7 +153,8 @@ async function lookUntil(
   { runtime, budgetMs, signal }: How & Pick<Parts, 'runtime'>,
 ): Promise<Instant | undefined> {
   const endMs = runtime.monotonicMs() + budgetMs
-  const beforeMs = Math.min(beforeMarkMsMax, budgetMs / 10)
+  // Under a LOGIN-DELAY the last look may be the only one, and needs the time for a whole session.
+  const beforeMs = Math.min(beforeMarkMsMax, budgetMs / (delay.everyMs > 0 ? 4 : 10))
   // A mail that is there by the slow mark must be seen by then, or our pauses would make it slow.
   const marks = [endMs - (timeout_s - slow_s) * 1000, endMs].map((markMs) => markMs - beforeMs)
   /** A look that would keep the last one from logging in waits for that one. */

@@ -22,6 +22,10 @@ export type Course = {
 /** A dialogue that ended in acceptance, or broke off after the final dot: the mail must not go out again. */
 export type Sent = {
   startedAt: Instant
+  /**
+   * Of a service check: the probe's own wait for a password or its turn, which is no slowness of the server.
+   */
+  waitedMs?: number
   /** When the last byte had left. */
   at: Instant
   stages: Stage[]

@@ -114,7 +114,7 @@ export function nextWakeAt(state: RoundTrip): number | null {
 
 /** Between arrival and start, on the monotonic clock of the one boot that saw both. */
 export const rttMs = (state: RoundTrip, back: Back): number =>
-  back.at.monotonicMs - state.startedAt.monotonicMs
+  back.at.monotonicMs - state.startedAt.monotonicMs - (state.sent?.waitedMs ?? 0)
 
 /**
  * Mail that arrived in time counts, even if this process read it a moment too late. So does a bounce, and a

@@ -196,6 +196,15 @@ describe('a POP3 server with a LOGIN-DELAY', () => {
     expect(await outcome(plan)).toBe('ok')
   })
 
+  test('that is short is waited out, so that the login is really tried', async () => {
+    await using server = await pop3Server({ loginDelayS: 10 })
+    const [{ outcome, pass }, plan] = [newProbe(), planOf('pop3', server.port)]
+    await outcome(plan)
+    pass(9900)
+    server.rejection = '-ERR [SYS/TEMP] no database'
+    expect(await outcome(plan)).toBe('deferred')
+  })
+
   test.each([
     ['-ERR [LOGIN-DELAY] too early', 'not_run', { login_skipped: 'delay', login_delay_s: 300 }],
     ['-ERR too early', 'auth', { login_delay_s: 300 }],
