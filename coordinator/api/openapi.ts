@@ -6,37 +6,37 @@ import type { FastifyInstance } from 'fastify'
 import type { TSchema } from 'typebox'
 import { ProblemSchema } from '../contract/schemas.ts'
 
-const description = `Send your API key as \`Authorization: Bearer msk_…\`. **Authorize** does so on this page.
+const description = `Send your API key as \`Authorization: Bearer msk_…\`. On this page, use **Authorize**.
 
 - Times are UTC in ISO 8601. Durations are in seconds (\`_s\`) or milliseconds (\`_ms\`).
-- Lists are newest first. To read on, send \`next_cursor\` as \`cursor\`.
+- Lists are sorted newest first. To get the next page, pass \`next_cursor\` as \`cursor\`.
 - Errors are \`application/problem+json\` with a stable \`code\`.
-- A \`POST\` with an \`Idempotency-Key\` can safely be repeated for 24 hours. The repetition does nothing and
-  gets the first answer again, with the header \`idempotency-replayed\`. Secrets are null in it, because they
-  are shown only once.
+- A \`POST\` with an \`Idempotency-Key\` can safely be retried for 24 hours. A retry changes nothing and
+  returns the original response, with the header \`idempotency-replayed\` and any secrets set to null.
+- In field names and paths, \`vantages\` are locations, \`pages\` are notifications, \`notices\` are warnings.
 
-The examples tell one story: on 23 November the mail of Acme stops for half an hour.`
+The examples all describe the same outage: Acme's mail is down for half an hour on 23 November.`
 
 /** In the order of the page: what is watched, who is called, the installation. */
 const tags = {
-  monitors: 'What is watched: a test address on a mail system, tested by round trips',
-  'mail-systems': 'Monitors that belong together, such as the services of one mail server',
-  incidents: 'Outages, each with a beginning, an end, a code and a log',
-  pages: 'The SMS that ask somebody to acknowledge an incident',
-  'maintenance-windows': 'Announced times in which tests run and nobody is paged',
-  contacts: 'People and their phones',
-  'escalation-policies': 'Who is paged, and when',
-  'sms-tests': 'Test SMS, which show whether a phone is reached',
-  customers: 'Whose mail is watched',
-  'service-levels': 'What a contract grants',
+  monitors: 'What is monitored: round trips, mailbox checks, and SMTP, IMAP and POP3 service checks',
+  'mail-systems': 'Named groups of monitors, such as the services of one mail server',
+  incidents: 'Outages, each with a start, an end, a short code and an event log',
+  pages: 'Alerts and other notifications sent by SMS',
+  'maintenance-windows': 'Planned periods in which tests run but nobody is alerted',
+  contacts: 'The people to alert, and their phone numbers',
+  'escalation-policies': 'Who is alerted, and when',
+  'sms-tests': 'Test SMS, to verify that alerts reach a phone',
+  customers: 'The organizations whose mail is monitored',
+  'service-levels': 'The limits and defaults that apply to a customer',
   'api-keys': 'Keys for this API',
-  me: 'The key that asks',
-  responder: 'What a mail administrator installs. It needs no key',
-  probes: 'The programs that test, each in a region and a network',
-  readiness: 'Whether an outage would reach a phone',
+  me: 'The current API key and browser session',
+  responder: 'Downloads of the responder, which replies to test messages. No API key is needed',
+  probes: 'The programs that run the tests, one at each location',
+  readiness: 'A checklist of problems that would prevent an alert',
   'audit-log': 'Who changed what',
-  stream: 'Changes as they happen',
-  operations: 'For monitoring this coordinator. They need no key',
+  stream: 'Live updates as Server-Sent Events',
+  operations: 'Health checks and metrics of this coordinator. No API key is needed',
 }
 
 /** Call it before the routes are added: it collects them. */
@@ -99,7 +99,7 @@ const describedAnswers = (response: Record<string, TSchema>): object =>
   Object.fromEntries(
     Object.entries(response).map(([status, schema]) => [
       status,
-      { 'x-response-description': STATUS_CODES[status] ?? 'Any problem', ...published(schema) },
+      { 'x-response-description': STATUS_CODES[status] ?? 'Error', ...published(schema) },
     ]),
   )
 
@@ -110,7 +110,7 @@ const idempotencyHeader = {
       type: 'string',
       maxLength: 255,
       description:
-        'Any text of your choice, such as a new UUID. Repeating the request with it is safe for 24 hours',
+        'A unique string, such as a new UUID. Retrying the request with the same value is safe for 24 hours',
     },
   },
 }

@@ -18,15 +18,16 @@ const Telephone = Type.String({
   maxLength: 64,
   pattern: '\\p{Nd}',
   expects: 'a phone number',
-  description: "The number with + and country code, or as it is dialled in the customer's `country`",
+  description:
+    "The phone number with + and country code, or in the national format of the customer's `country`",
   examples: ['+61412345678'],
 })
-const method = { kind: field(oneOf('sms'), 'How the contact is paged', 'sms'), address: Telephone }
-const name = field(Name, 'The name of the person, as other contacts see it', 'Ann Lee')
+const method = { kind: field(oneOf('sms'), 'How the contact is alerted', 'sms'), address: Telephone }
+const name = field(Name, "The person's name, as shown to other contacts", 'Ann Lee')
 const methods = Type.Array(query(method), {
   minItems: 1,
   maxItems: 10,
-  description: 'The phones. Each gets every page',
+  description: 'The phone numbers. Every alert goes to all of them',
 })
 const settings = { name, methods }
 export const NewContact = query({ customer_id: NewOwner, ...settings })
@@ -39,8 +40,8 @@ export const Contact = Type.Object({
     Type.Object({
       id: MethodId,
       ...method,
-      notice: field(orNull(Text), 'Why an SMS may never arrive there; null: nothing speaks against it', null),
+      notice: field(orNull(Text), 'Why SMS may not reach this number; null if no problem is known', null),
     }),
-    { description: 'The phones' },
+    { description: 'The phone numbers' },
   ),
 })

@@ -9,7 +9,7 @@ const Country = Type.Unsafe<CountryCode>({
   examples: ['AU'],
 })
 const countryMeaning =
-  'Phone numbers may be written as they are dialled in this country; null: always with + and code'
+  "Allows phone numbers in this country's national format; null: numbers need + and a country code"
 const settings = {
   name: field(Name, 'The name of the customer', 'Acme'),
   service_level: LevelName,
@@ -22,7 +22,7 @@ export const Customer = Type.Object({
   id: field(CustomerId, 'The id of the customer'),
   ...required,
   country: field(orNull(Text), countryMeaning, 'AU'),
-  monitors: field(Int, 'How many monitors it has', 3),
-  monitors_paused: field(Int, 'How many of them were paused together, by pausing the customer', 0),
+  monitors: field(Int, 'The number of monitors', 3),
+  monitors_paused: field(Int, 'How many of them were paused by pausing the customer', 0),
   created_at: field(Time, 'When it was created', '2026-10-05T08:12:30.331Z'),
 })

@@ -6,13 +6,14 @@ const Step = query({
     minimum: 0,
     maximum: 86_400,
     examples: [300],
-    description: 'How long to wait after the step before, or after the incident opened, in seconds',
+    description:
+      'The delay after the previous step (for the first step, after the incident opens), in seconds',
   }),
   contact_ids: Type.Array(ContactId, {
     minItems: 1,
     maxItems: 20,
     uniqueItems: true,
-    description: 'The contacts who are paged, all at once',
+    description: 'The contacts to alert at this step, all at the same time',
   }),
 })
 const settings = {
@@ -20,13 +21,13 @@ const settings = {
   steps: Type.Array(Step, {
     minItems: 1,
     maxItems: 20,
-    description: 'Taken one after the other until somebody acknowledges',
+    description: 'The steps, which run in order until someone acknowledges the incident',
   }),
   repeat: Type.Integer({
     minimum: 0,
     maximum: 20,
     examples: [2],
-    description: 'How often to start over from the first step while nobody acknowledges',
+    description: 'How many times to repeat all steps if nobody acknowledges the incident',
   }),
 }
 const { repeat, ...required } = settings

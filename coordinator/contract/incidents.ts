@@ -25,13 +25,13 @@ export const IncidentVantage = Type.Object({
   region: field(Text, 'The region of the probe', 'us-east-1'),
   verdict: field(
     oneOf(...verdicts),
-    '`abstain`: its word does not count, because it has not proved its own health. `no_data`: it has no ' +
-      'test to go by',
+    "The location's result. `abstain`: it does not count, for example because the probe has not passed its " +
+      'self-check. `no_data`: there is no recent test',
     'fail',
   ),
   outcome: field(
     Type.Union([oneOf(...outcomes), Type.Null()]),
-    'How its test ended; null: there was none',
+    'The outcome of its test; null if there was no test',
     'unreachable',
   ),
 })
@@ -40,22 +40,22 @@ export const Outage = Type.Object(
   {
     earliest_start_at: field(
       orNull(Time),
-      'When the last good test before was sent; null: there was none',
+      'When the last passed test before the outage started; null if there was none',
       at('15:13:48.655'),
     ),
-    latest_start_at: field(Time, 'When the first failing test was sent', at('15:33:48.123')),
+    latest_start_at: field(Time, 'When the first failed test started', at('15:33:48.123')),
     earliest_end_at: field(
       orNull(Time),
-      'When the last failing test was sent; null: not over',
+      'When the last failed test started; null while the outage lasts',
       at('16:04:22.102'),
     ),
     latest_end_at: field(
       orNull(Time),
-      'When the first mail was accepted again; null: not over',
+      'When the server first accepted a message or passed a check again; null while the outage lasts',
       at('16:09:20.310'),
     ),
   },
-  { description: 'Tests are moments, so the outage began and ended between two of them' },
+  { description: 'The exact start and end are unknown, because each falls between two tests' },
 )
 
 export const Incident = Type.Object({
@@ -63,47 +63,50 @@ export const Incident = Type.Object({
   customer_id: CustomerId,
   monitor_id: MonitorId,
   monitor_name: field(Text, "The monitor's name", 'Acme'),
-  monitor_kind: field(Text, "The monitor's kind", 'roundtrip'),
-  code: field(Text, 'The short code in its SMS, to name it on the phone', 'K7QX'),
+  monitor_kind: field(Text, "The monitor's type", 'roundtrip'),
+  code: field(Text, 'The short code that identifies the incident in SMS and on the phone', 'K7QX'),
   kind: field(
     oneOf('down', 'unconfirmed'),
-    '`down`: a quorum agrees. `unconfirmed`: too few healthy probes could decide',
+    '`down`: a quorum of locations confirmed the failure. `unconfirmed`: too few healthy probes to ' +
+      'determine the status',
     'down',
   ),
-  since_at: field(Time, 'When the first failing test started', at('15:33:48.123')),
+  since_at: field(Time, 'When the first failed test started', at('15:33:48.123')),
   outage: Type.Union([Outage, Type.Null()], {
-    description: 'Between which tests mail stopped and returned; null: the incident is `unconfirmed`',
+    description:
+      'The earliest and latest possible start and end of the outage; null for an `unconfirmed` incident',
   }),
-  opened_at: field(Time, 'When it was decided', at('15:54:21.114')),
+  opened_at: field(Time, 'When the incident was opened', at('15:54:21.114')),
   flapping: field(
     Truth,
-    'Mail comes and goes: the incident stays open until it has returned steadily',
+    'Whether the monitor is flapping. If so, the incident stays open until it is stable',
     false,
   ),
-  acknowledged_at: field(orNull(Time), 'When somebody took it on; null: nobody has', at('15:57:02.460')),
-  acknowledged_by: field(orNull(Text), 'Who took it on: a contact, or the API key', 'Ann Lee'),
-  resolved_at: field(orNull(Time), 'When it ended; null: it is open', at('16:10:05.870')),
+  acknowledged_at: field(orNull(Time), 'When it was acknowledged; null if not yet', at('15:57:02.460')),
+  acknowledged_by: field(orNull(Text), 'Who acknowledged it: a contact or an API key', 'Ann Lee'),
+  resolved_at: field(orNull(Time), 'When it was resolved; null while it is open', at('16:10:05.870')),
   joined_incident_id: field(
     orNull(Id),
-    'The incident of the same mail system whose SMS speak for this one too; null: it has its own',
+    'The incident in the same mail system whose alerts also cover this one; null if it has its own alerts',
     null,
   ),
   cause: Type.Object(
     {
       outcome: field(
         Text,
-        'How most failing tests ended; `no_data`: no probe has a result to show',
+        'The most common outcome of the failed tests; `no_data` if no probe has a result',
         'unreachable',
       ),
-      place: field(Place, 'Where the mail dies; null: nobody knows', 'connection'),
-      text: field(Text, 'The same in words, as in the SMS', 'no connection to mx.acme.example'),
+      place: field(Place, 'The failure stage; null if unknown', 'connection'),
+      text: field(Text, 'The cause as text, as in the SMS', 'no connection to mx.acme.example'),
     },
-    { description: 'What is wrong. It is worked out again if one of the missing mails comes back late' },
+    { description: 'The cause of the incident. It is updated if a missing reply arrives late' },
   ),
-  vantages: Type.Array(IncidentVantage, { description: 'How each probe voted' }),
+  vantages: Type.Array(IncidentVantage, { description: 'The result from each location' }),
   every_test_failed: field(
     Truth,
-    'Of an `unconfirmed` incident: no test passed, but too few healthy probes could agree that mail is down',
+    'For an `unconfirmed` incident: whether no test passed, although too few probes were healthy to ' +
+      'confirm an outage',
     false,
   ),
 })
@@ -113,9 +116,9 @@ export const IncidentEvent = Type.Object({
   at: field(Time, 'When it happened', at('15:54:21.114')),
   type: field(
     Text,
-    'What happened: `opened`, `paged`, `acknowledged`, `resolved`, `nobody_to_page`, `returned_late`, … ' +
-      'There may be more one day',
+    'The event type, such as `opened`, `paged`, `acknowledged`, `resolved`, `nobody_to_page` or ' +
+      '`returned_late`. More may be added',
     'paged',
   ),
-  detail: field(Detail, 'More about it, depending on `type`', { step: 0, round: 0, to: ['Ann Lee'] }),
+  detail: field(Detail, 'Details, depending on `type`', { step: 0, round: 0, to: ['Ann Lee'] }),
 })

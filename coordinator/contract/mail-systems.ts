@@ -10,7 +10,8 @@ export const SystemName = Type.String({
   ...Name,
   maxLength: nameLengthMax,
   expects: `a name of 1 to ${nameLengthMax} characters on one line`,
-  description: 'The name of the mail system. SMS about its monitors begin with it',
+  description:
+    'The name of the mail system (a group of monitors). It appears at the start of their SMS alerts',
   examples: ['Acme mail'],
 })
 
@@ -18,7 +19,7 @@ const { name, kind, target, mail_system_id: _, ...optional } = monitorSettings
 const shared = partial(optional).properties
 const NewMember = query({
   name: Type.Optional(
-    field(name, 'Left out: the names of the mail system and of the kind', 'Acme mail IMAP'),
+    field(name, "The monitor's name. Default: the mail system's name plus the type", 'Acme mail IMAP'),
   ),
   kind,
   target,
@@ -30,7 +31,7 @@ export const NewSystem = query({
   monitors: Type.Optional(
     Type.Array(NewMember, {
       maxItems: 20,
-      description: 'What is created with it. An existing monitor joins by its `mail_system_id`',
+      description: 'The monitors to create with it. To add an existing monitor, set its `mail_system_id`',
     }),
   ),
   ...shared,
@@ -41,5 +42,5 @@ export const MailSystem = Type.Object({
   id: SystemId,
   customer_id: CustomerId,
   name: SystemName,
-  monitors: Type.Array(Monitor, { description: 'Its monitors, by name' }),
+  monitors: Type.Array(Monitor, { description: 'Its monitors, sorted by name' }),
 })

@@ -22,7 +22,7 @@ export const Weekly = query({
     minItems: 1,
     maxItems: 7,
     uniqueItems: true,
-    description: 'The days on which it begins',
+    description: 'The weekdays on which the window starts',
     examples: [['sun']],
   }),
   start_time: Type.String({
@@ -31,8 +31,8 @@ export const Weekly = query({
       'a local time (where the clocks skip it, what the old clocks would show; where it comes twice, ' +
       'the first)',
     description:
-      'When it begins, in local time. If the clocks are set forward over that time, it begins when the ' +
-      'old clocks would show it. If that time comes twice, it begins at the first',
+      'The start time, in local time. If daylight saving skips this time, the window starts as if the ' +
+      'clocks had not changed yet. If the time occurs twice, the first one is used',
     examples: ['02:30'],
     read: (time: string) => time.replace(/^\d:/, '0$&'),
   }),
@@ -40,24 +40,24 @@ export const Weekly = query({
   time_zone: Type.String({
     maxLength: 64,
     expects: 'an IANA time zone',
-    description: 'The time zone of `start_time`, by its IANA name',
+    description: 'The IANA time zone of the start time',
     examples: ['Europe/Berlin'],
   }),
 })
 
-const starts_at = field(Time, 'When it begins', '2026-11-29T02:00:00.000Z')
-const ends_at = field(Time, 'When it ends: at most 31 days later', '2026-11-29T03:00:00.000Z')
+const starts_at = field(Time, 'When the window starts', '2026-11-29T02:00:00.000Z')
+const ends_at = field(Time, 'When it ends, at most 31 days after the start', '2026-11-29T03:00:00.000Z')
 
 /** What can be set. `scheduleOf` checks which of them go together. */
 const windowSettings = {
-  name: field(Name, 'What is announced', 'New mail server'),
+  name: field(Name, 'The name or purpose of the maintenance', 'New mail server'),
   monitor_ids: Type.Union(
     [Type.Array(MonitorId, { minItems: 1, maxItems: 500, uniqueItems: true }), Type.Null()],
-    { description: 'For which monitors; null or left out: all of the customer, also future ones' },
+    { description: "The monitors covered; null or left out: all of the customer's, including new ones" },
   ),
   starts_at,
   ends_at,
-  weekly: Type.With(Weekly, { description: 'Every week, in place of `starts_at` and `ends_at`' }),
+  weekly: Type.With(Weekly, { description: 'A weekly schedule, instead of `starts_at` and `ends_at`' }),
 }
 
 /** The example of a request. All settings together would not be valid. */
@@ -70,21 +70,21 @@ const windowExample = {
 export const MaintenanceWindow = Type.Object({
   id: field(Id, 'The id of the window', '01a1f867-e5a7-78e8-8bec-d7b03898d190'),
   customer_id: CustomerId,
-  name: field(Text, 'What is announced', 'New mail server'),
+  name: field(Text, 'The name or purpose of the maintenance', 'New mail server'),
   monitor_ids: Type.Union([Type.Array(MonitorId), Type.Null()], {
-    description: 'For which monitors; null: all of the customer, also future ones',
+    description: "The monitors it covers; null for all of the customer's monitors, including new ones",
     examples: [null],
   }),
-  starts_at: field(orNull(starts_at), 'When it begins; null: it is weekly'),
-  ends_at: field(orNull(ends_at), 'When it ends; null: it is weekly'),
+  starts_at: field(orNull(starts_at), 'When the window starts; null for a weekly window'),
+  ends_at: field(orNull(ends_at), 'When the window ends; null for a weekly window'),
   weekly: Type.Union([Weekly, Type.Null()], {
-    description: 'When it comes every week; null: it comes once',
+    description: 'The weekly schedule; null for a one-time window',
     examples: [null],
   }),
   created_at: field(Time, 'When it was created', '2026-11-20T10:02:00.999Z'),
-  active: field(Truth, 'Whether it is maintenance at this moment', false),
+  active: field(Truth, 'Whether the window is active now', false),
   next: Type.Union([Type.Object({ starts_at, ends_at }), Type.Null()], {
-    description: 'The maintenance that is under way or comes next; null: there is none left',
+    description: 'The current or next occurrence; null if there are no more',
   }),
 })
 

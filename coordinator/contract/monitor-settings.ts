@@ -13,55 +13,58 @@ import { Target } from './target.ts'
 
 /** With the bounds that hold whatever the contract grants. */
 export const monitorSettings = {
-  name: field(Name, 'The name of the monitor. SMS begin with it'),
+  name: field(Name, 'The name of the monitor. It appears at the start of SMS alerts'),
   kind: field(
     oneOf(...kinds),
-    'How it is tested. `roundtrip`: a mail goes there and must come back. `mailbox`: a mail goes there and ' +
-      'must arrive in its mailbox. `smtp`, `imap`, `pop3`: the service is asked whether it is well',
+    'The monitor type. `roundtrip`: sends a test message and waits for the reply. `mailbox`: sends a test ' +
+      'message and looks for it in the mailbox. `smtp`, `imap`, `pop3`: connects to the service and checks ' +
+      'its responses',
     'roundtrip',
   ),
   target: Target,
-  period_s: field(Seconds(1, 86_400, 1200), 'The time between two tests from one vantage, in seconds'),
-  timeout_s: field(Seconds(2, 6 * 3600, 600), 'When a mail that is not back counts as lost, in seconds'),
-  slow_s: field(Seconds(1, 6 * 3600, 120), 'When a mail that is not back counts as slow, in seconds'),
+  period_s: field(Seconds(1, 86_400, 1200), 'How often each location runs a test, in seconds'),
+  timeout_s: field(Seconds(2, 6 * 3600, 600), 'How long a test may take before it fails, in seconds'),
+  slow_s: field(Seconds(1, 6 * 3600, 120), 'How long a test may take before it counts as slow, in seconds'),
   retest_wait_s: field(
     Seconds(1, 3600, 30),
-    'How long a probe waits after a lost mail before it tests again, in seconds',
+    'How long a probe waits after a failed test before it tests again, in seconds',
   ),
   hard_confirm_s: field(
     Seconds(0, 3600, 180),
-    'How long a failure that is known at once (a refusal, a bounce, no such domain) must last, in seconds',
+    'How long a permanent error (such as a 5xx rejection, bounce, unknown domain or failed login) must ' +
+      'last before an alert is sent, in seconds',
   ),
   open_period_s: field(
     Seconds(1, 86_400, 300),
-    'The time between two tests from one vantage while an incident is open, in seconds',
+    'How often each location runs a test while an incident is open, in seconds',
   ),
   vantages: Type.Integer({
     minimum: 1,
     maximum: 50,
     examples: [3],
-    description: 'From how many vantages it is tested',
+    description: 'The number of locations to test from',
   }),
   quorum: Type.Integer({
     minimum: 1,
     maximum: 50,
     examples: [2],
-    description: 'How many independent vantages must agree that mail is down',
+    description: 'How many independent locations must see a failure before the monitor is down',
   }),
   mode: Mode,
   accept_echo: field(
     Type.Boolean(),
-    'true: a mail also counts if it comes back without the stamp of a responder, as from a plain forward',
+    'Also accept a test message that comes back without a responder timestamp, as from a plain forward',
     false,
   ),
   escalation_policy_id: field(
     Type.Union([PolicyId, Type.Null()]),
-    'Who is paged; null: nobody',
+    'The escalation policy that decides who is alerted; null: nobody is alerted',
     '01a10b2a-50ee-76b1-af03-675a1600a35a',
   ),
   mail_system_id: field(
     Type.Union([SystemId, Type.Null()]),
-    'The mail system to which it belongs: one outage of several of its monitors makes one SMS; null: none',
+    'The mail system (group of monitors) it belongs to. Monitors of one mail system that fail together ' +
+      'share one alert; null: none',
     null,
   ),
 }

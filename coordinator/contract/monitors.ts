@@ -36,111 +36,113 @@ export const Verdict = Type.Object({
   region: field(Text, 'The region of the probe', 'us-east-1'),
   verdict: field(
     oneOf(...verdicts),
-    '`abstain`: its word does not count, for example because it has not proved its own health. ' +
-      '`no_data`: it has no test to go by',
+    "The location's result. `abstain`: it does not count, for example because the probe has not passed its " +
+      'self-check. `no_data`: there is no recent test',
     'pass',
   ),
-  at: field(orNull(Time), 'When its last test ended; null: it has made none', at('15:13:52.865')),
-  reason: field(Text, 'Why: `returned`, `failed`, `probe_unproven`, … There may be more one day', 'returned'),
-  rtt_ms: field(orNull(Num), 'The round trip of that test in milliseconds; null: no mail came back', 4210.7),
+  at: field(orNull(Time), 'When its last test ended; null if it has run none', at('15:13:52.865')),
+  reason: field(Text, 'The reason: `returned`, `failed`, `probe_unproven`, … More may be added', 'returned'),
+  rtt_ms: field(orNull(Num), 'Its round-trip or response time in ms; null if it did not complete', 4210.7),
 })
 
 const InMaintenance = Type.Object({
   id: field(Id, 'The maintenance window', '01a1f867-e5a7-78e8-8bec-d7b03898d190'),
   ends_at: field(
     orNull(Time),
-    'When maintenance ends; null: windows follow each other, and no end can be seen',
+    'When maintenance ends; null if consecutive windows leave no foreseeable end',
     '2026-11-29T03:00:00.000Z',
   ),
 })
 
 const Pause = Type.Object({
   since: field(Time, 'When it was paused', at('16:09:20.310')),
-  until: field(orNull(Time), 'When tests go on; null: when somebody resumes them', null),
+  until: field(orNull(Time), 'When testing resumes; null if it must be resumed manually', null),
   by: field(Text, 'Who paused it', 'Ann Lee'),
 })
 
 const Recovery = Type.Object({
-  since: field(Time, 'Since when mail has been back', at('16:09:20.310')),
-  closes_at: field(Time, 'When the incident closes if mail stays', at('16:39:20.310')),
+  since: field(Time, 'When tests started passing again', at('16:09:20.310')),
+  closes_at: field(Time, 'When the incident will be resolved if tests keep passing', at('16:39:20.310')),
 })
 
-const bound = 'The longest time from the first second of an outage until a gateway has the SMS, in seconds'
+const bound =
+  'The maximum time to alert, in seconds, from the start of an outage until a gateway accepts the SMS'
 
 export const Monitor = Type.Object({
   id: field(MonitorId, 'The id of the monitor'),
   customer_id: CustomerId,
   customer_name: field(Text, "The customer's name", 'Acme'),
   ...monitorSettings,
-  escalation_policy_id: field(orNull(PolicyId), 'Who is paged; null: nobody'),
-  mail_system_id: field(orNull(SystemId), 'The mail system to which it belongs; null: none', null),
-  mail_system_name: field(orNull(Text), 'The name of that', null),
-  generation: field(Int, 'How often probes have been given new orders for it', 1),
+  escalation_policy_id: field(orNull(PolicyId), 'The escalation policy; null if nobody is alerted'),
+  mail_system_id: field(orNull(SystemId), 'The mail system it belongs to; null if none', null),
+  mail_system_name: field(orNull(Text), 'The name of that mail system', null),
+  generation: field(Int, 'A counter that increases whenever the probes get new assignments for it', 1),
   created_at: field(Time, 'When it was created', '2026-10-05T08:31:02.071Z'),
   decision: field(
     oneOf(...decisions),
-    'What the quorum makes of the tests. `pending`: no mail has come back yet. `suspected`: the other ' +
-      'vantages are being asked. `partial`: mail fails from some of them, and nobody is paged. ' +
-      '`unconfirmed`: too few healthy probes can tell',
+    'The status, evaluated from the results of all locations. `pending`: no test has passed yet. ' +
+      '`suspected`: a test failed and the other locations are checking. `partial`: tests fail from some ' +
+      'locations only, and nobody is alerted. `unconfirmed`: too few healthy probes to determine the status',
     'up',
   ),
   decision_reason: field(
     Text,
-    'Why: `first_return`, `quorum_fails`, `recovered`, … There may be more one day',
+    'The reason for the status, such as `first_return`, `quorum_fails` or `recovered`. More may be added',
     'first_return',
   ),
-  decision_since: field(Time, 'When it was decided', '2026-10-05T09:02:44.190Z'),
-  incident_id: field(orNull(IncidentId), 'The open incident; null: there is none', null),
+  decision_since: field(Time, 'When the monitor entered this status', '2026-10-05T09:02:44.190Z'),
+  incident_id: field(orNull(IncidentId), 'The open incident; null if there is none', null),
   maintenance: Type.Union([InMaintenance, Type.Null()], {
-    description: 'The maintenance that is under way, in which nobody is paged; null: there is none',
+    description: 'The active maintenance window, during which nobody is alerted; null if there is none',
     examples: [null],
   }),
   pause: Type.Union([Pause, Type.Null()], {
-    description: 'It is not tested, and `decision` says nothing of the mail; null: it runs',
+    description:
+      'Set while the monitor is paused: no tests run, and `decision` is not current. Otherwise null',
     examples: [null],
   }),
   recovery: Type.Union([Recovery, Type.Null()], {
     description:
-      'Where mail comes and goes, the incident stays open for a while after mail is back; null: no ' +
-      'incident is open, or mail is not back',
+      'Set while tests pass again but the incident is kept open because of flapping. Otherwise null',
     examples: [null],
   }),
-  verdicts: Type.Array(Verdict, { description: 'What each vantage last said' }),
+  verdicts: Type.Array(Verdict, { description: 'The latest result from each location' }),
   notices: Type.Array(Notice, {
-    description: 'What somebody should look into. It is no outage, and nobody is paged',
+    description: 'Warnings: problems that need attention but are not outages and trigger no alert',
     examples: [[]],
   }),
   routes: Type.Array(Route, {
     description:
-      'The ways to the target, if there are several: each mail server over each address family. One ' +
-      'vantage tests each by itself every hour. These tests never vote',
+      'The per-MX checks of a round trip whose target has several MX hosts or IP versions. Every hour, one ' +
+      "location tests each combination separately. These checks never affect the monitor's status",
   }),
   certificates: Type.Array(Certificate, {
-    description: 'What the newest tests met under TLS: one for each server',
+    description: 'The TLS certificates seen in the latest tests, one per server',
   }),
   detection_bound_s: field(
     Num,
-    `${bound}, while all vantages are well. If many mail systems fail at once, it may take 180 seconds more`,
+    `${bound}, with all locations healthy. In a mass outage it can be up to 180 seconds longer`,
     1660,
   ),
   detection_bound_now_s: field(
     orNull(Num),
-    `${bound}, with the vantages that are well at this moment; null: nothing can be promised, and ` +
-      '`detection_bound_lacks` says why',
+    `${bound}, with the locations that are healthy now; null if it cannot be guaranteed (see ` +
+      '`detection_bound_lacks`)',
     1660,
   ),
   detection_bound_lacks: Type.Array(
     Type.Unsafe<Lack>({
       type: 'string',
-      description: `One of ${lacks.join(', ')}; there may be more one day`,
+      description: `One of ${lacks.join(', ')}. More may be added`,
     }),
     {
       description:
-        'What is missing for a promise at this moment. `policy`: nobody is paged. `contact`: no step of ' +
-        'the policy reaches a phone. `gateway`: none is set that reaches phones. `gateway_answer`: none ' +
-        'takes messages, or they do not arrive. `return`: no mail has come back yet. `vantages`: too ' +
-        'few are well for the quorum. `proof`: too few can prove their own health, which needs a ' +
-        'reference mail system that answers. `running`: it is paused',
+        'Why no maximum time to alert can be given right now. `policy`: there is no escalation policy. ' +
+        '`contact`: no step of the policy has a usable phone number. `gateway`: no real SMS gateway is ' +
+        'configured. `gateway_answer`: no gateway accepts messages, or they do not arrive. `return`: no ' +
+        'test has passed yet. `vantages`: too few locations are healthy for the quorum. `proof`: too few ' +
+        'probes pass their self-check, which needs a working reference server. `running`: the monitor is ' +
+        'paused',
       examples: [[]],
     },
   ),
@@ -157,16 +159,16 @@ export const NewMonitor = query({
 })
 export const MonitorChange = partial(monitorSettings)
 const Job = Type.Object({
-  id: field(Id, 'The id of the job', '01a2092d-db90-7245-8dab-b4817253edc6'),
+  id: field(Id, 'The id of the test request', '01a2092d-db90-7245-8dab-b4817253edc6'),
   probe_id: ProbeId,
 })
-export const Jobs = Type.Object({ jobs: Type.Array(Job, { description: 'One for each vantage' }) })
+export const Jobs = Type.Object({ jobs: Type.Array(Job, { description: 'One test per location' }) })
 
 export const NewPause = query({
   until: Type.Optional(
     field(
       Type.Union([Time, Type.Null()]),
-      'When tests go on; null or left out: when somebody resumes them',
+      'When to resume testing; null or left out: paused until resumed manually',
       '2026-11-29T03:00:00.000Z',
     ),
   ),
@@ -181,33 +183,34 @@ const decisionCounts = Object.fromEntries(
 ) as Record<Decision, typeof Count>
 
 const StandingCount = Type.Object({
-  standing: field(oneOf(...standings), 'How they stand', 'down'),
-  monitors: field(Int, 'How many stand like this', 1),
+  standing: field(oneOf(...standings), 'The displayed status', 'down'),
+  monitors: field(Int, 'The number of monitors with this status', 1),
   since: field(
     Type.Union([Time, Type.Null()]),
-    'Since when the first of them has stood like this; null: they are up',
+    'The earliest time at which one of them entered this status; null for `up`',
     at('15:54:21.114'),
   ),
-  flapping: field(Int, 'For how many of them mail comes and goes', 0),
+  flapping: field(Int, 'How many of them are flapping', 0),
 })
 
 export const Counts = Type.Object({
-  monitors: field(Int, 'How many there are', 42),
-  decisions: Type.Object(decisionCounts, { description: 'How many there are by decision' }),
+  monitors: field(Int, 'The total number of monitors', 42),
+  decisions: Type.Object(decisionCounts, { description: 'The number of monitors per `decision`' }),
   standings: Type.Array(StandingCount, {
     description:
-      'How they stand, worst first. That is their decision, except for `paused` and `maintenance` ' +
-      '(whatever the decision) and `recovering` (mail is back, and only the all-clear is still to come)',
+      'The number of monitors per displayed status, worst first. This is their `decision`, except for ' +
+      '`paused` and `maintenance` (which override it) and `recovering` (tests pass again, but the ' +
+      'recovery notification has not been sent yet)',
   }),
 })
 
 export const Preview = Type.Object({
-  detection_bound_s: field(orNull(Num), 'As a monitor would show it; null: there are `errors`', 1660),
-  errors: field(ProblemSchema.properties.errors, 'Why these settings would be refused', []),
+  detection_bound_s: field(orNull(Num), 'The maximum time to alert; null if there are `errors`', 1660),
+  errors: field(ProblemSchema.properties.errors, 'Why these settings would be rejected', []),
   service_level: LevelName,
-  period_min_s: field(Int, 'The shortest period that it grants', 300),
-  vantages_max: field(Int, 'The most vantages that it grants', 3),
-  modes: Type.Array(Mode, { description: 'The modes that it grants' }),
+  period_min_s: field(Int, 'The shortest interval that the service level allows, in seconds', 300),
+  vantages_max: field(Int, 'The maximum number of locations that the service level allows', 3),
+  modes: Type.Array(Mode, { description: 'The modes that the service level allows' }),
 })
 
 export type Decision = (typeof decisions)[number]

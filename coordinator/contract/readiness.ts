@@ -7,12 +7,12 @@ const Step = Type.Object({
   text: field(Text, 'What to do', 'Set the gateways and start the coordinator again.'),
   label: field(
     orNull(Text),
-    'What `code` is: a command, a setting, a file; null: there is no code',
+    'What `code` is: a command, a setting or a file; null if there is no code',
     'setting',
   ),
   code: field(
     orNull(Text),
-    'What to paste; null: nothing',
+    'Text to copy and paste; null if there is none',
     'MAILSCOUT_SMS_GATEWAYS=[{"kind":"twilio","account":"AC…","secret":"…"}]',
   ),
 })
@@ -31,40 +31,41 @@ export const Testable = Type.Object({
       address: Type.Optional(field(Text, 'The phone number', '+61412345678')),
       gateway: Type.Optional(field(Text, 'The name of the gateway', 'twilio')),
     },
-    { description: 'The body for `POST /v1/sms-tests`' },
+    { description: 'The request body for `POST /v1/sms-tests`' },
   ),
   unanswered_id: field(
     orNull(Text),
-    'An earlier test SMS of which nobody has said whether it arrived; null: there is none',
+    'The id of an earlier test SMS whose receipt has not been reported yet; null if there is none',
     null,
   ),
 })
 
 export const Item = Type.Object({
-  id: field(Text, 'Which item: `sms_gateways`, `references`, … There may be more one day', 'sms_gateways'),
+  id: field(Text, 'The check: `sms_gateways`, `references`, … More may be added', 'sms_gateways'),
   status: field(
     Status,
-    '`failing`: an outage may end in silence. `warning`: it may if something else goes wrong as well',
+    '`failing`: an outage may not trigger an alert. `warning`: an alert may be missed if something else ' +
+      'also fails',
     'failing',
   ),
   title: field(Text, 'What is checked', 'SMS gateways'),
   finding: field(Text, 'What was found', 'No gateway is set that reaches phones.'),
   consequence: field(
     orNull(Text),
-    'What that means in an outage; null: nothing is wrong',
+    'The impact during an outage; null if there is no problem',
     'Pages are printed on the terminal, and nobody is woken.',
   ),
-  steps: Type.Array(Step, { description: 'What to do about it, in order' }),
+  steps: Type.Array(Step, { description: 'The steps to fix it, in order' }),
   concerns: Type.Object(
     {
-      count: field(Int, 'How many', 1),
-      first: Type.Array(Concerned, { description: 'The first few' }),
+      count: field(Int, 'How many are affected', 1),
+      first: Type.Array(Concerned, { description: 'The first few of them' }),
     },
-    { description: 'Which monitors, probes, … are concerned' },
+    { description: 'The affected monitors, probes or other resources' },
   ),
-  testable: Type.Array(Testable, { description: 'What a test SMS could show' }),
+  testable: Type.Array(Testable, { description: 'The phones and gateways that a test SMS can verify' }),
 })
 export const Readiness = Type.Object({
   status: field(Status, 'The worst status of all items', 'failing'),
-  items: Type.Array(Item, { description: 'One entry for each thing that must work in an outage' }),
+  items: Type.Array(Item, { description: 'One check for each thing that alerting depends on' }),
 })

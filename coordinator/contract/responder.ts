@@ -10,8 +10,8 @@ export type ResponderSystem = (typeof responderSystems)[number]
 
 export const System = field(
   oneOf(...responderSystems),
-  'The mail system. `exchange`: 2007 and later, on premises. `mailbox`: any other one with IMAP. ' +
-    '`sink`: any other one that can deliver to a port by SMTP or LMTP',
+  'The mail server software or service. `exchange`: 2007 and later, on premises. `mailbox`: any other ' +
+    'server with IMAP. `sink`: any other server that can deliver to a port by SMTP or LMTP',
   'postfix',
 )
 const texts = (description: string, ...example: string[]) =>
@@ -19,29 +19,30 @@ const texts = (description: string, ...example: string[]) =>
 
 const config = {
   root_keys: texts(
-    "The installation's public root key: mail signed by others gets no answer",
+    "The installation's public root key. Messages signed with other keys get no reply",
     '11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo',
   ),
-  return_domains: texts('Where answers may go', 'eu.probe.example', 'us.probe.example'),
-  addresses: texts('The test addresses that are answered', 'scout@acme.example'),
+  return_domains: texts('The domains that replies may be sent to', 'eu.probe.example', 'us.probe.example'),
+  addresses: texts('The test addresses that the responder handles', 'scout@acme.example'),
 }
 const File = Type.Object({
-  path: field(Text, 'Where it belongs', '/home/scout/.forward'),
+  path: field(Text, 'The path to install it at', '/home/scout/.forward'),
   mode: field(Text, 'Its permissions, in octal', '0644'),
-  content: field(Text, 'What is in it', '"|/usr/local/bin/mailscout-responder || exit 75"\n'),
+  content: field(Text, 'Its content', '"|/usr/local/bin/mailscout-responder || exit 75"\n'),
 })
 export const Guide = Type.Object({
   system: System,
-  config: Type.Object(config, { description: 'What the responder must know. It is also one of `files`' }),
+  config: Type.Object(config, { description: "The responder's configuration, also included in `files`" }),
   install: field(
     orNull(Text),
-    'Shell commands that install it, for root on the mail server; null where only `steps` lead there',
+    'Shell commands that install it, to run as root on the mail server; null if it can only be installed ' +
+      'by following `steps`',
     'curl -fsSLO https://mailscout.example/responder/install.sh\n' +
       'sh install.sh --from https://mailscout.example/responder --address scout@acme.example …\n',
   ),
-  files: Type.Array(File, { description: 'The files that are there in the end' }),
+  files: Type.Array(File, { description: 'The files of the finished installation' }),
   steps: texts(
-    'What to do, in order. Further lines of a step are commands',
+    'The installation steps, in order. In each step, any lines after the first are commands',
     'Install Node.js 18 or later on the mail server; nothing else is needed.',
     'Press "Test now": the first returned mail ends the state "pending".',
   ),

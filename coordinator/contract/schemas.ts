@@ -25,7 +25,7 @@ export const Id = Type.String({
   examples: ['0192f0c1-5b7a-7c3e-9d21-4f6a8b0c2d1e'],
   read: lowerCase,
 })
-export const CustomerId = field(Id, 'The customer to whom it belongs', '01a10b1f-1afb-7650-a69e-0d37f2a74de4')
+export const CustomerId = field(Id, 'The customer it belongs to', '01a10b1f-1afb-7650-a69e-0d37f2a74de4')
 export const MonitorId = field(Id, 'The monitor', '01a10b30-11b7-78d0-9738-f7d93d9c1724')
 export const ProbeId = field(Id, 'The probe', '01a0fbe5-8df2-790f-93ac-94af0f21ddb6')
 export const ContactId = field(Id, 'The contact', '01a10b26-20b4-7951-9d9d-c9f81818e811')
@@ -38,12 +38,12 @@ export const IncidentId = field(Id, 'The incident', '01a2091d-8c3a-7739-b734-d7c
 export const NewOwner = Type.Optional(
   field(
     CustomerId,
-    "The customer for whom it is made: required with an operator's key, and implied by a customer's key",
+    'The customer it belongs to. Required with an operator key; a customer key implies its own customer',
   ),
 )
 /** For the query of a list. */
 export const OwnerFilter = Type.Optional(
-  field(CustomerId, "Show only what belongs to this customer. A customer's key never sees anything else"),
+  field(CustomerId, 'Filter by customer. A customer key only ever sees its own data'),
 )
 
 /**
@@ -62,7 +62,7 @@ export const Name = Type.String({
 export const LevelName = Type.String({
   ...Name,
   expects: 'the name of a service level',
-  description: 'What the contract grants, by the name of the service level',
+  description: "The name of the service level, which sets the customer's limits",
   examples: ['standard'],
 })
 export const Time = Type.String({
@@ -77,7 +77,8 @@ export const Seconds = (minimum: number, maximum: number, usual = minimum) =>
 export const Region = Type.String({
   pattern: '^[a-z0-9][a-z0-9-]{0,30}$',
   expects: 'a region of letters, digits and hyphens',
-  description: 'The region of the probe. Probes that share a region, or a network, count as one witness',
+  description:
+    'The region of the probe. Probes that share a region or a network count as one independent location',
   examples: ['us-east-1'],
   read: lowerCase,
 })
@@ -106,9 +107,9 @@ export const oneOf = <const T extends readonly string[]>(...values: T) =>
 
 export const Mode = field(
   oneOf('seed', 'fast', 'hedged'),
-  'How soon an outage is certain. `seed`: once the vantage that noticed it has lost a second mail. ' +
-    '`fast`: one lost mail from each vantage is enough. `hedged`: also, the others test as soon as a mail ' +
-    'is slow',
+  'How an outage is confirmed. `seed` (Retry first): the location that saw the failure must also fail a ' +
+    're-test. `fast` (Fast): one failed test per location is enough. `hedged` (Confirm early): like Fast, ' +
+    'but the other locations start testing as soon as a test is slow',
   'seed',
 )
 
@@ -124,11 +125,11 @@ export const Detail = Type.Record(Type.String(), Type.Unknown())
 
 export const listOf = <T extends TSchema>(item: T) =>
   Type.Object({
-    data: Type.Array(item, { description: 'This part of the list' }),
-    next_cursor: field(orNull(Text), 'Send it as `cursor` to get the next part; null: this is the end', null),
+    data: Type.Array(item, { description: 'The items on this page' }),
+    next_cursor: field(orNull(Text), 'Pass it as `cursor` to get the next page; null on the last page', null),
   })
 
-export const ById = Type.Object({ id: field(Id, 'The id, as the list shows it') })
+export const ById = Type.Object({ id: field(Id, 'The id of the resource') })
 
 export const Search = (description: string) =>
   Type.String({
@@ -142,13 +143,13 @@ export const Search = (description: string) =>
 export const listQueryMax = 500
 export const pagingQuery = {
   limit: Type.Optional(
-    Type.Integer({ minimum: 1, maximum: listQueryMax, default: 50, description: 'How many to show at most' }),
+    Type.Integer({ minimum: 1, maximum: listQueryMax, default: 50, description: 'The page size' }),
   ),
   cursor: Type.Optional(
     Type.String({
       maxLength: 200,
       expects: 'next_cursor of the page before',
-      description: '`next_cursor` of the last answer: the list goes on from there',
+      description: 'The `next_cursor` of the previous response, to get the next page',
       examples: ['aSAwMTkyZjBjMS01YjdhLTdjM2UtOWQyMS00ZjZhOGIwYzJkMWU'],
     }),
   ),
@@ -169,18 +170,18 @@ export const ListQuery = query(pagingQuery)
 const tooShort = 'has too few digits: it should look like +61412345678'
 /** One answer for every refusal (RFC 9457). The example is that of a new contact with a digit missing. */
 export const ProblemSchema = Type.Object({
-  type: field(Text, 'The code as a URN', 'urn:mailscout:problem:REQUEST_INVALID'),
-  title: field(Text, 'The HTTP status in words', 'Bad Request'),
-  status: Type.Integer({ description: 'The HTTP status', examples: [400] }),
-  code: field(Text, 'What kind of problem it is. Stable: let programs switch on this', 'REQUEST_INVALID'),
-  detail: field(Text, 'What is wrong and what to do, for a person', `methods.0.address ${tooShort}`),
+  type: field(Text, 'The error code as a URN', 'urn:mailscout:problem:REQUEST_INVALID'),
+  title: field(Text, 'The HTTP status text', 'Bad Request'),
+  status: Type.Integer({ description: 'The HTTP status code', examples: [400] }),
+  code: field(Text, 'A stable, machine-readable error code', 'REQUEST_INVALID'),
+  detail: field(Text, 'What is wrong and how to fix it', `methods.0.address ${tooShort}`),
   errors: Type.Optional(
     Type.Array(
       Type.Object({
-        field: field(Text, 'Where it is: `methods.0.address` is in the first method', 'methods.0.address'),
-        message: field(Text, 'What is wrong with it; completes the sentence "FIELD …"', tooShort),
+        field: field(Text, 'The path of the field, such as `methods.0.address`', 'methods.0.address'),
+        message: field(Text, 'The error message, written to follow the field name', tooShort),
       }),
-      { description: 'Each field that is at fault, where a request is refused because of its fields' },
+      { description: 'The invalid fields, if the request failed validation' },
     ),
   ),
 })

@@ -2,35 +2,36 @@ import { Type } from 'typebox'
 import { field, Id, LevelName, Mode, oneOf, partial, query, Seconds, Time } from './schemas.ts'
 
 const settings = {
-  name: field(LevelName, 'The name by which customers refer to it'),
+  name: field(LevelName, 'The name of the service level, used to assign it to customers'),
   vantages: Type.Integer({
     minimum: 1,
     maximum: 50,
     examples: [3],
-    description: 'How many vantages a monitor may have, and has if it does not say otherwise',
+    description: 'The maximum and default number of locations per monitor',
   }),
   quorum: Type.Integer({
     minimum: 1,
     maximum: 50,
     examples: [2],
-    description: 'How many of them must agree that mail is down, if the monitor does not say otherwise',
+    description: 'The default number of locations that must see a failure before a monitor is down',
   }),
-  period_min_s: field(Seconds(1, 86_400, 300), 'The shortest `period_s` that a monitor may have, in seconds'),
-  mode: field(Mode, 'The fastest `mode` that a monitor may have. The slower ones are granted too'),
+  period_min_s: field(Seconds(1, 86_400, 300), 'The shortest interval a monitor may use, in seconds'),
+  mode: field(Mode, 'The fastest mode that a monitor may use. Slower modes are also allowed'),
   channels: Type.Array(oneOf('sms'), {
     maxItems: 5,
     uniqueItems: true,
-    description: 'How contacts may be paged',
+    description: 'The channels through which contacts may be alerted',
     examples: [['sms']],
   }),
   sms_per_day: Type.Integer({
     minimum: 0,
     maximum: 100_000,
     examples: [100],
-    description: 'How many SMS are agreed for 24 hours. Pages beyond go out all the same; test SMS do not',
+    description: 'The SMS allowance per 24 hours. Above it, alerts are still sent but test SMS are not',
   }),
   monitors_max: Type.Union([Type.Integer({ minimum: 0, maximum: 10_000_000, examples: [25] }), Type.Null()], {
-    description: 'How many monitors a customer may have, paused ones included; null or left out: unlimited',
+    description:
+      'The maximum number of monitors per customer, including paused ones; null or left out: unlimited',
   }),
 }
 export const NewServiceLevel = query({ ...settings, monitors_max: Type.Optional(settings.monitors_max) })

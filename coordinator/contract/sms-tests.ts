@@ -4,13 +4,13 @@ import { ContactId, CustomerId, field, Id, oneOf, orNull, query, Text, Time } fr
 export const NewTest = Type.With(
   query({
     contact_id: Type.Optional(
-      field(ContactId, "Whose phone to test. Left out: the operator's own, `MAILSCOUT_OPERATOR_PHONE`"),
+      field(ContactId, "The recipient. Default: the operator's phone (`MAILSCOUT_OPERATOR_PHONE`)"),
     ),
     address: Type.Optional(
       Type.String({
         maxLength: 40,
         expects: 'a phone number of the contact, where it has several',
-        description: 'Which phone, if the contact has several',
+        description: 'The phone number to test, if the contact has several',
         examples: ['+61412345678'],
       }),
     ),
@@ -20,8 +20,8 @@ export const NewTest = Type.With(
         expects:
           "the name of a gateway, to try it alone (an operator's key); without it, it goes as a page would",
         description:
-          'The name of a gateway, to try only that one. Only an operator may choose. Left out: the SMS ' +
-          'goes as a page would',
+          'The name of a single gateway to test (operators only). By default, the SMS is routed like an ' +
+          'alert',
         examples: ['twilio'],
       }),
     ),
@@ -30,32 +30,32 @@ export const NewTest = Type.With(
 )
 export const Answer = query({
   arrived: Type.Optional(
-    Type.Boolean({ default: true, description: 'Whether it arrived, as the person with the phone says' }),
+    Type.Boolean({ default: true, description: 'Whether the recipient received the SMS' }),
   ),
 })
 
 const Attempt = Type.Object({
   gateway: field(Text, 'The name of the gateway', 'twilio'),
   outcome: field(Text, '`accepted`, `refused`, `unavailable`, `queued` or `unknown`', 'accepted'),
-  said: field(orNull(Text), 'What it answered; null: nothing', 'queued'),
+  said: field(orNull(Text), "The gateway's response; null if there was none", 'queued'),
 })
 
 export const SmsTest = Type.Object({
   id: field(Id, 'The id of the test SMS', '01a10b38-483b-7aeb-90ed-a82f8f6d0558'),
-  customer_id: field(orNull(CustomerId), "The contact's customer; null: it went to the operator's own phone"),
+  customer_id: field(orNull(CustomerId), "The contact's customer; null for a test of the operator's phone"),
   address: field(Text, 'The phone number', '+61412345678'),
   state: field(
     oneOf('sending', 'accepted', 'not_accepted', 'unknown'),
-    '`unknown`: a gateway did not answer, or the coordinator was stopped meanwhile. The SMS is not sent ' +
-      'again',
+    'The sending status. `unknown`: a gateway did not respond, or the coordinator was stopped while ' +
+      'sending. The SMS is not sent again',
     'accepted',
   ),
-  attempts: Type.Array(Attempt, { description: 'Each gateway that was tried. Only operators see them' }),
-  created_at: field(Time, 'When it was asked for', '2026-10-05T08:40:00.315Z'),
+  attempts: Type.Array(Attempt, { description: 'The gateways that were tried. Visible to operators only' }),
+  created_at: field(Time, 'When it was requested', '2026-10-05T08:40:00.315Z'),
   arrived: field(
     Type.Union([Type.Boolean(), Type.Null()]),
-    'Whether it arrived; null: nobody has said yet',
+    'Whether the SMS was received; null if nobody has reported that yet',
     true,
   ),
-  answered_at: field(orNull(Time), 'When somebody said so; null: nobody has', '2026-10-05T08:40:41.002Z'),
+  answered_at: field(orNull(Time), 'When that was reported; null if not yet', '2026-10-05T08:40:41.002Z'),
 })

@@ -16,8 +16,8 @@ function limit(description: string, usual: number) {
   return Type.Optional(
     Type.Object(
       {
-        warn: bound('From here on it is a notice', Math.floor(usual * 0.9)),
-        fail: bound('From here on the test fails', usual),
+        warn: bound('Show a warning at or above this value', Math.floor(usual * 0.9)),
+        fail: bound('Fail the test at or above this value', usual),
       },
       { additionalProperties: false, description, examples: [{ fail: usual }] },
     ),
@@ -32,7 +32,7 @@ const Login = Type.Object(
       maxLength: 320,
       pattern: withoutControls,
       expects: 'the name of an account',
-      description: 'The account. Make one for this test alone',
+      description: 'The user name. Use an account dedicated to monitoring',
       examples: ['scout@acme.example'],
     }),
     password: Type.Optional(
@@ -44,15 +44,15 @@ const Login = Type.Object(
         writeOnly: true,
         expects: `a password of 1 to ${passwordCharsMax} characters on one line`,
         description:
-          'Stored encrypted, and never shown. A change of the target may leave it out while host, port and ' +
-          'user stay the same, and TLS protects it no less',
+          'Stored encrypted and never shown. When editing, you can omit it if host, port and user stay the ' +
+          'same and the TLS settings are not weakened',
         examples: ['correct horse battery staple'],
       }),
     ),
   },
   {
     additionalProperties: false,
-    description: 'Whom to log in as. Left out: the test ends before a login',
+    description: 'The login credentials. Without them, the test does not log in',
     examples: [{ user: 'scout@acme.example', password: 'correct horse battery staple' }],
   },
 )
@@ -79,7 +79,7 @@ const host = (description: string, example: string) =>
     fault: hostFault,
   })
 const port = (example: number) =>
-  Type.Integer({ ...Port, description: 'Left out: that of the protocol and its TLS', examples: [example] })
+  Type.Integer({ ...Port, description: 'Default: set by protocol and TLS mode', examples: [example] })
 const folder = (description: string) =>
   Type.Optional(
     Type.String({
@@ -94,25 +94,26 @@ const folder = (description: string) =>
 const Mailbox = Type.Unsafe<WithPassword<MailboxTarget['mailbox']>>({
   ...Type.Object(
     {
-      protocol: field(oneOf('imap', 'pop3'), 'How it is read. IMAP sees a mail as it arrives', 'imap'),
-      host: host('The server that keeps the mailbox', 'imap.acme.example'),
+      protocol: field(oneOf('imap', 'pop3'), 'How to read the mailbox. IMAP sees new mail at once', 'imap'),
+      host: host('The server that hosts the mailbox', 'imap.acme.example'),
       port: Type.Optional(port(993)),
       tls: Type.Optional(
         field(
           { ...oneOf('implicit', 'starttls', 'none'), read: readTls },
-          'Left out: that of the port, or `implicit`',
+          'The TLS mode. Default: the usual mode for the port, otherwise `implicit`',
           'implicit',
         ),
       ),
       verify_tls: Type.Optional(
-        field(Type.Boolean(), 'Whether the certificate must be one that clients trust. Left out: true', true),
+        field(Type.Boolean(), 'Require a valid, trusted certificate. Default: true', true),
       ),
       auth: Login,
-      folder: folder('`imap`: where the mail is delivered. Left out: INBOX'),
+      folder: folder('IMAP only: the folder that the test message is delivered to. Default: INBOX'),
     },
     { additionalProperties: false },
   ),
-  description: '`mailbox`: where the test mail is looked for, and deleted',
+  description:
+    'Mailbox checks only: the mailbox in which the probe looks for the test message and then deletes it',
   read: readTarget,
 })
 
@@ -125,9 +126,9 @@ export const Target = Type.Unsafe<ApiTarget>({
           ...Recipient,
           expects: 'a mail address',
           description:
-            "`roundtrip`: the test address on the customer's mail system, which a responder answers. " +
-            '`mailbox`: the address whose mail arrives in `mailbox`. ' +
-            '`smtp`: the server is asked whether it takes mail for it',
+            'For a round trip, the test address that the responder handles. For a mailbox check, an ' +
+            'address that delivers to the mailbox. For an SMTP check, a recipient that the server must ' +
+            'accept',
           examples: ['scout@acme.example'],
           read: readMailbox,
           fault: mailboxFault,
@@ -135,7 +136,7 @@ export const Target = Type.Unsafe<ApiTarget>({
       ),
       host: Type.Optional(
         host(
-          "The server. Left out, where there is an address: the MX of the address's domain",
+          'The host name or IP address of the server. Default, if an address is given: the MX of its domain',
           'mx.acme.example',
         ),
       ),
@@ -146,30 +147,30 @@ export const Target = Type.Unsafe<ApiTarget>({
             ...oneOf('opportunistic', 'required', 'never', 'implicit', 'starttls', 'none'),
             read: readTls,
           },
-          'Mail to an MX: `opportunistic` (also when left out) encrypts if the server offers it, ' +
-            '`required` fails without a good certificate, `never` is plain text. Services: `implicit` from ' +
-            'the first byte, `starttls`, or `none`',
+          'The TLS mode. For delivery to an MX: `opportunistic` (the default) encrypts if the server ' +
+            'offers it, `required` fails without a valid certificate, `never` uses plain text. For service ' +
+            'checks: `implicit` (TLS from the start), `starttls` or `none`',
           'opportunistic',
         ),
       ),
       verify_tls: Type.Optional(
         field(
           Type.Boolean(),
-          'Services: whether the certificate must be one that clients trust. Left out: true, but on port ' +
-            '25 only where `tls` is `required`',
+          'Service checks only: require a valid, trusted certificate. Default: true, except on port 25 ' +
+            'unless `tls` is `required`',
           true,
         ),
       ),
       auth: Type.Optional(Login),
-      folder: folder('`imap`: the folder that is opened after the login. Left out: INBOX'),
-      messages: limit('`imap`, `pop3`: how many messages the mailbox may hold', 5000),
-      oldest_s: limit('`imap`: how old the oldest message may be, in seconds', 86_400),
-      quota_percent: limit('`imap`: how full the mailbox may be, in percent', 95),
+      folder: folder('IMAP only: the folder to open after login. Default: INBOX'),
+      messages: limit('IMAP and POP3 only: limits on the number of messages in the mailbox', 5000),
+      oldest_s: limit('IMAP only: limits on the age of the oldest message, in seconds', 86_400),
+      quota_percent: limit('IMAP only: limits on quota usage, in percent', 95),
       mailbox: Type.Optional(Mailbox),
     },
     { additionalProperties: false },
   ),
-  description: 'What is tested. Each kind has its own members',
+  description: 'What to test. The available fields depend on the monitor type',
   examples: [{ address: 'scout@acme.example' }],
   read: readTarget,
 })

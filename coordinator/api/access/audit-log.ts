@@ -11,7 +11,7 @@ export function registerAuditLog(app: ApiServer, context: ApiContext): void {
       config: { needs: 'write' },
       schema: {
         tags: ['audit-log'],
-        summary: 'List who changed what',
+        summary: 'List audit log entries',
         querystring: OwnedListQuery,
         response: { 200: listOf(AuditLine) },
       },

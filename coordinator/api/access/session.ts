@@ -18,7 +18,7 @@ const keptS = 30 * 86_400
 const signInRate = { burst: 200, perSecond: 2 }
 
 const NewSession = query({
-  keep: Type.Optional(field(Truth, 'true: it lasts 30 days. Left out: 12 hours', false)),
+  keep: Type.Optional(field(Truth, 'Stay signed in for 30 days instead of 12 hours', false)),
 })
 
 export function registerSession(app: ApiServer, context: ApiContext): void {
@@ -52,7 +52,7 @@ export function registerSession(app: ApiServer, context: ApiContext): void {
       schema: {
         ...schema,
         summary: 'Sign a browser in',
-        description: 'Send the key as `Authorization`. The cookie of the answer then stands for it.',
+        description: 'Send the API key in `Authorization`. The response sets a cookie to use in its place.',
         body: NewSession,
       },
     },

@@ -9,7 +9,7 @@ import { showPage } from '../views.ts'
 
 const PagesQuery = query({
   ...OwnedListQuery.properties,
-  incident_id: Type.Optional(field(IncidentId, 'Show only what belongs to this incident')),
+  incident_id: Type.Optional(field(IncidentId, 'Filter by incident')),
 })
 
 export function registerPages(app: ApiServer, context: ApiContext): void {
@@ -19,7 +19,12 @@ export function registerPages(app: ApiServer, context: ApiContext): void {
     '/pages',
     {
       config: { needs: 'read' },
-      schema: { ...schema, summary: 'List pages', querystring: PagesQuery, response: { 200: listOf(Page) } },
+      schema: {
+        ...schema,
+        summary: 'List notifications',
+        querystring: PagesQuery,
+        response: { 200: listOf(Page) },
+      },
     },
     async (request) => {
       // Operators who look at one customer still see the pages that went to themselves.
@@ -38,7 +43,7 @@ export function registerPages(app: ApiServer, context: ApiContext): void {
     '/pages/:id',
     {
       config: { needs: 'read' },
-      schema: { ...schema, summary: 'Show a page', params: ById, response: { 200: Page } },
+      schema: { ...schema, summary: 'Show a notification', params: ById, response: { 200: Page } },
     },
     async (request) => {
       const whose = request.identity.customer_id

@@ -8,7 +8,7 @@ import { describeProblem, sendProblem } from '../problem.ts'
 const Ok = Type.Object({ status: field(Text, 'Always `ok`', 'ok') })
 const Ready = Type.Object({ status: field(Text, 'Always `ready`', 'ready') })
 
-const Metrics = field(Text, "Prometheus' text format", 'mailscout_probe_sessions 3')
+const Metrics = field(Text, 'Prometheus text format', 'mailscout_probe_sessions 3')
 
 export function registerOperations(
   app: ApiServer,
@@ -18,7 +18,7 @@ export function registerOperations(
 
   app.get(
     '/healthz',
-    { schema: { ...schema, summary: 'Ask whether the process is alive', response: { 200: Ok } } },
+    { schema: { ...schema, summary: 'Check that the process is alive', response: { 200: Ok } } },
     async () => ({ status: 'ok' }),
   )
 
@@ -27,10 +27,10 @@ export function registerOperations(
     {
       schema: {
         ...schema,
-        summary: 'Ask whether the coordinator can work',
+        summary: 'Check that the coordinator is ready',
         description:
-          'It can while this process can write to its database. Otherwise the status is 503. ' +
-          'Work that waits in a shared queue does not change the answer.',
+          'Returns 200 if this process can write to its database, otherwise 503. A backlog in a shared ' +
+          'queue does not affect the result.',
         response: { 200: Ready },
       },
     },
@@ -48,7 +48,7 @@ export function registerOperations(
     },
   )
 
-  const metrics = { ...schema, summary: 'Get the metrics for Prometheus', produces: ['text/plain'] }
+  const metrics = { ...schema, summary: 'Get Prometheus metrics', produces: ['text/plain'] }
   app.get('/metrics', { schema: { ...metrics, response: { 200: Metrics } } }, async (_request, reply) =>
     reply.type(context.registry.contentType).send(await context.registry.metrics()),
   )

@@ -10,8 +10,8 @@ export function registerReadiness(app: ApiServer, context: ApiContext): void {
       config: { needs: 'operator' },
       schema: {
         tags: ['readiness'],
-        summary: 'Show whether an outage would reach a phone',
-        description: 'And what to do about whatever stands in the way.',
+        summary: 'List problems that would prevent an alert',
+        description: 'Returns the readiness checklist, with the steps to fix each problem.',
         response: { 200: Readiness },
       },
     },

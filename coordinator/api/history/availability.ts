@@ -15,10 +15,10 @@ export function registerAvailability(app: ApiServer, context: ApiContext): void 
       config: { needs: 'read' },
       schema: {
         tags: ['monitors'],
-        summary: 'Show how much of a period mail was available',
+        summary: 'Show the uptime of a monitor',
         description:
-          'As an interval: tests are moments, and an outage began and ended at some time between two of ' +
-          'them.',
+          'Uptime is given as a range, because an outage starts and ends at an unknown time between two ' +
+          'tests.',
         params: ById,
         querystring: PeriodQuery,
         response: { 200: Availability },

@@ -16,7 +16,7 @@ import { PeriodQuery, periodOf, readPast } from './past.ts'
 
 const HistoryQuery = query({
   ...PeriodQuery.properties,
-  daily: Type.Optional(field(Truth, 'true: a step is a day. Left out: the finest that makes 200 or fewer')),
+  daily: Type.Optional(field(Truth, 'Use one-day steps. Default: the shortest that gives at most 200 steps')),
 })
 
 const stepsMax = 200
@@ -31,8 +31,8 @@ const stepFor = ({ start_ms, end_ms }: Span, nowMs: number): number =>
 export function registerHistory(app: ApiServer, context: ApiContext): void {
   const schema = {
     tags: ['monitors'],
-    summary: 'Show the times and gaps of a period',
-    description: 'For up to 366 days of the last three years. Percentiles are within 4.5 % of the truth.',
+    summary: 'Show the latency and status history of a monitor',
+    description: 'Covers up to 366 days within the last three years. Percentiles are accurate to 4.5%.',
     params: ById,
     querystring: HistoryQuery,
     response: { 200: History },

@@ -12,7 +12,7 @@ import { loadLegs, type MonitorLegs } from './monitor-legs.ts'
 
 const LegsQuery = query({
   limit: pagingQuery.limit,
-  since: Type.Optional(field(Time, 'Show only tests that started since then')),
+  since: Type.Optional(field(Time, 'Return only tests that started at or after this time')),
 })
 
 export function registerLegs(app: ApiServer, context: ApiContext): void {
@@ -22,10 +22,10 @@ export function registerLegs(app: ApiServer, context: ApiContext): void {
       config: { needs: 'read' },
       schema: {
         tags: ['monitors'],
-        summary: 'Show how long mails take there and back',
+        summary: 'Show delivery and return times',
         description:
-          'From the tests of the last 24 hours, as intervals: it depends on what is known of the mail ' +
-          "server's clock.",
+          'Based on the tests of the last 24 hours. Times are given as ranges, because the offset of the ' +
+          "mail server's clock can only be estimated.",
         params: ById,
         querystring: LegsQuery,
         response: { 200: LegsAnswer },

@@ -15,7 +15,7 @@ const monitorsMax = 10_000
 
 const Metrics = field(
   Text,
-  "Prometheus' text format",
+  'Prometheus text format',
   'mailscout_monitor_decision{customer="Acme",monitor="Acme mail",' +
     'monitor_id="01a10b30-11b7-78d0-9738-f7d93d9c1724",decision="up"} 1',
 )
@@ -23,10 +23,10 @@ const Metrics = field(
 export function registerMonitorMetrics(app: ApiServer, context: ApiContext): void {
   const schema = {
     tags: ['monitors'],
-    summary: 'Get the metrics of monitors for Prometheus',
+    summary: 'Get Prometheus metrics for monitors',
     description:
-      'For your own monitoring. Prometheus sends the key as `authorization`, and one that may only read is ' +
-      'enough.',
+      'For your own monitoring. Put the API key in the `authorization` section of the scrape ' +
+      'configuration. A read-only key is enough.',
     produces: ['text/plain'],
     querystring: query({ customer_id: OwnerFilter }),
     response: { 200: Metrics },

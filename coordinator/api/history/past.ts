@@ -16,8 +16,8 @@ import { pausesSince } from '../../store/monitors/pauses.ts'
 import { pendingAgain } from '../../store/monitors/targets.ts'
 
 export const PeriodQuery = query({
-  from: Type.Optional(field(Time, 'Where the period begins. Left out: 30 days before its end')),
-  to: Type.Optional(field(Time, 'Where the period ends. Left out: now')),
+  from: Type.Optional(field(Time, 'The start of the period. Default: 30 days before its end')),
+  to: Type.Optional(field(Time, 'The end of the period. Default: now')),
 })
 
 const daysDefault = 30

@@ -12,7 +12,7 @@ import { loadLegs } from './monitor-legs.ts'
 
 const ResultQuery = query({
   ...pagingQuery,
-  since: Type.Optional(field(Time, 'Show only tests that started since then')),
+  since: Type.Optional(field(Time, 'Return only tests that started at or after this time')),
 })
 
 export function registerResults(app: ApiServer, context: ApiContext): void {
@@ -22,8 +22,8 @@ export function registerResults(app: ApiServer, context: ApiContext): void {
       config: { needs: 'read' },
       schema: {
         tags: ['monitors'],
-        summary: 'List the results of a monitor',
-        description: 'The test that started last comes first.',
+        summary: 'List the test results of a monitor',
+        description: 'Sorted by start time, newest first.',
         params: ById,
         querystring: ResultQuery,
         response: { 200: listOf(Result) },

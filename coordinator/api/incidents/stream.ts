@@ -12,7 +12,7 @@ const unreadBytesMax = 1024 * 1024
 
 const Events = field(
   Text,
-  'The stream',
+  'The event stream',
   'event: incident\ndata: {"id":"01a2091d-8c3a-7739-b734-d7c1c7fde805","code":"K7QX",…}\n\n',
 )
 
@@ -24,11 +24,12 @@ export function registerStream(app: ApiServer, context: ApiContext): void {
       exposeHeadRoute: false,
       schema: {
         tags: ['stream'],
-        summary: 'Follow changes as they happen',
+        summary: 'Stream live updates',
         description:
-          'Server-Sent Events named `result`, `monitor`, `incident`, `page` and `probe`. The data of ' +
-          'each is the resource as its own route shows it. A comment comes every 15 seconds. If the ' +
-          'stream ends, connect again and load everything: changes may have been missed.',
+          'Server-Sent Events named `result`, `monitor`, `incident`, `page` and `probe`. Each carries the ' +
+          'resource in the same format as its own endpoint. A keep-alive comment is sent every 15 ' +
+          'seconds. If the stream ends, reconnect and reload your data, because events may have been ' +
+          'missed.',
         produces: ['text/event-stream'],
         response: { 200: Events },
       },

@@ -7,14 +7,14 @@ import { findBareMonitor } from '../../store/monitors/monitors.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 
 const Progress = Type.Object({
-  tests: Type.Array(TestUnderWay, { description: 'The newest of each vantage' }),
+  tests: Type.Array(TestUnderWay, { description: 'The latest running test of each location' }),
 })
 
 export function registerJobProgress(app: ApiServer, context: ApiContext): void {
   const schema = {
     tags: ['monitors'],
-    summary: 'Show how far tests on demand are',
-    description: 'First tests too. They are listed from their fifth second until they have a result.',
+    summary: 'Show the progress of on-demand tests',
+    description: "Includes a monitor's first tests. A test is listed from its fifth second until it ends.",
     params: ById,
     response: { 200: Progress },
   }

@@ -18,7 +18,7 @@ import { showMonitor } from './monitor-view.ts'
 const anyOf = (words: readonly string[], description: string) =>
   Type.String({
     pattern: `^(${words.join('|')})(, ?(${words.join('|')}))*$`,
-    description: `${description}, or any of several with commas between them: ${words.join(', ')}`,
+    description: `${description}. One or more of these, separated by commas: ${words.join(', ')}`,
     expects: `one of ${words.join(', ')}, or several with commas between them`,
     examples: [words.slice(0, 2).join(',')],
   })
@@ -32,18 +32,18 @@ const MonitorsQuery = query({
         "words, all of which are in the monitor's name, test address, host, id or customer's name, the " +
         'code of its incident, or its decision',
       description:
-        'Show monitors with all of these words, like `acme down`, in their name, test address, host, id ' +
-        "or decision, their customer's name, or the code of their incident",
+        "Search words, such as `acme down`. Each must appear in the monitor's name, test address, host, " +
+        'id, status (`decision`), customer name or incident code',
       examples: ['acme down'],
     }),
   ),
-  decision: Type.Optional(anyOf(decisions, 'Show monitors with this decision')),
-  standing: Type.Optional(anyOf(standings, 'Show monitors that stand like this')),
+  decision: Type.Optional(anyOf(decisions, 'Filter by evaluated status')),
+  standing: Type.Optional(anyOf(standings, 'Filter by displayed status')),
   order: Type.Optional(
     field(
       oneOf('newest', 'worst_first'),
-      '`worst_first`: first those that are not up, the worst on top, then the others by customer. Left ' +
-        'out: newest',
+      'The sort order. `worst_first`: monitors that are not up, by severity, then the rest by customer. ' +
+        'Default: `newest`',
     ),
   ),
 })
@@ -91,7 +91,7 @@ export function registerMonitorLists(app: ApiServer, context: ApiContext): void 
       config: { needs: 'read' },
       schema: {
         tags: ['monitors'],
-        summary: 'Count monitors by how they stand',
+        summary: 'Count monitors by status',
         querystring: query({ customer_id: OwnerFilter }),
         response: { 200: Counts },
       },

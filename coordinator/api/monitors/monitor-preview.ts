@@ -14,8 +14,8 @@ const PreviewQuery = query({ customer_id: NewOwner, ...partial(timing).propertie
 export function registerMonitorPreview(app: ApiServer, context: ApiContext): void {
   const schema = {
     tags: ['monitors'],
-    summary: 'Show what settings would promise',
-    description: 'Nothing is changed. What is left out has its default.',
+    summary: 'Preview the maximum time to alert for monitor settings',
+    description: 'Nothing is saved. Omitted settings use their defaults.',
     querystring: PreviewQuery,
     response: { 200: Preview },
   }

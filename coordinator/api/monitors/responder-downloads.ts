@@ -16,7 +16,7 @@ import {
 
 export function registerResponderFiles(app: ApiServer, context: Pick<ApiContext, 'responderPath'>): void {
   const program = { name: programName, path: context.responderPath, what: 'the responder' }
-  const forSh = { name: shProgramName, path: shProgramPath, what: 'the responder in its form for sh' }
+  const forSh = { name: shProgramName, path: shProgramPath, what: 'the shell version of the responder' }
   const script = { name: scriptName, path: scriptPath, what: 'the script that installs the responder' }
   const eventSink = [
     { name: eventSinkName, what: 'the event sink for Exchange 2000 and 2003' },
@@ -44,7 +44,7 @@ export function registerResponderFiles(app: ApiServer, context: Pick<ApiContext,
 
     app.get(
       `/responder/${name}.sha256`,
-      { schema: schema(`Get the SHA-256 of ${what}`, 'As `sha256sum -c` reads it', sumLine('0a1b…', name)) },
+      { schema: schema(`Get the SHA-256 of ${what}`, 'Input for `sha256sum -c`', sumLine('0a1b…', name)) },
       async (_request, reply) => {
         const { sha256 } = await built(path)
         return reply

@@ -11,7 +11,7 @@ import { knownMonitor } from './monitors.ts'
 import { readDownload, shProgramPath } from './responder-files.ts'
 import { responderGuide } from './responder-guide.ts'
 
-const GuideQuery = query({ system: Type.Optional(field(System, 'The mail server. Left out: `postfix`')) })
+const GuideQuery = query({ system: Type.Optional(field(System, 'The server type. Default: `postfix`')) })
 
 export function registerResponder(app: ApiServer, context: ApiContext): void {
   app.get(
@@ -20,7 +20,7 @@ export function registerResponder(app: ApiServer, context: ApiContext): void {
       config: { needs: 'read' },
       schema: {
         tags: ['monitors'],
-        summary: 'Show what to install on the mail system',
+        summary: 'Show how to install the responder',
         params: ById,
         querystring: GuideQuery,
         response: { 200: Guide },
