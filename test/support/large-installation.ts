@@ -171,7 +171,7 @@ async function addTrouble(
     const said = unproven ? { vote: 'abstain', reason: 'probe_unproven' } : { vote: 'fail', reason: 'failed' }
     const vote = { ...said, outcome: 'timeout', test_id: null } as Omit<VoteView, 'probe_id' | 'region'>
     const vantages: VoteView[] = probes.map(({ id, region }) => ({ probe_id: id, region, ...vote }))
-    const text = `${unproven ? 'our probe unproven: ' : ''}mail accepted, not back in 10 min`
+    const text = `${unproven ? 'probe not verified: ' : ''}mail accepted, not back in 10 min`
     const cause = { outcome: 'timeout', place: unproven ? 'our_side' : 'accepted_then_lost', text } as const
     const times = { last_good_at: since_at - 5 * minuteMs, opened_at: since_at + 11 * minuteMs }
     await insertIncident(sql, { ...incident, ...times, flapping: backMs !== undefined, cause, vantages })

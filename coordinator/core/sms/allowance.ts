@@ -10,6 +10,6 @@ export function smsExceededText(customer: {
 }): string {
   const { name, service_level, sms, sms_per_day } = customer
   const [who, level] = [name, service_level].map((text) => nameOf({ monitor_name: text }))
-  const rest = [` names ${sms_per_day}. None is held back`, codeOf(customer)]
+  const rest = [` allows ${sms_per_day}. Alerts are still sent`, codeOf(customer)]
   return compose(['SMS LIMIT ', who ?? '', `: ${sms} in 24 h, `, level ?? '', ...rest])
 }

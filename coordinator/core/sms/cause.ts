@@ -54,25 +54,28 @@ const asVoted = ({ vote }: VoteView, diagnosis: Diagnosis | null): Diagnosis | n
 
 const silenceText = (passing: readonly string[]): string =>
   passing.length === 0
-    ? 'no probe has a result to show'
-    : `only ${passing.join(', ')} can tell, too few to agree: add a probe elsewhere`
+    ? 'no results from any probe'
+    : `only ${passing.join(', ')} reporting, too few for a quorum: add a location`
 
 /**
  * Why a probe's vote does not count. This comes before what the probe saw, so that the reader knows at once
  * that the trouble may be ours.
  */
 const whyNotCounted: Partial<Record<VoteView['reason'], string>> = {
-  probe_unproven: 'our probe unproven',
+  probe_unproven: 'probe not verified',
   // When the question was given up, the proof was still missing: tests that follow each other within a minute
   // each get a new minute for it.
-  awaiting_proof: 'our probe unproven',
-  fails_widely: 'our probe fails widely',
-  never_passed_greylisting: 'our probe perhaps greylisted',
+  awaiting_proof: 'probe not verified',
+  fails_widely: 'probe may be faulty',
+  never_passed_greylisting: 'probe may be greylisted',
 }
+
+/** Causes are stored, so an open incident may still have the wording of an earlier version. */
+const earlierDoubts = ['our probe unproven', 'our probe fails widely', 'our probe perhaps greylisted']
 
 /** What the probe saw, for a text that expresses the doubt in its own words. */
 export function withoutDoubt(text: string): string {
-  const doubt = Object.values(whyNotCounted).find((why) => text.startsWith(`${why}: `))
+  const doubt = [...Object.values(whyNotCounted), ...earlierDoubts].find((why) => text.startsWith(`${why}: `))
   return doubt === undefined ? text : text.slice(doubt.length + 2)
 }
 
@@ -97,40 +100,40 @@ function sentence(
     case 'not_run':
       return 'our probe could not run the test'
     case 'blocked':
-      return `our address is blocked${said}${by}`
+      return `our probe is blocked${said}${by}`
     case 'refuses_all':
       return `all our locations are rejected${said}${by}`
     case 'late_on_the_way_back':
-      return `mail late on its way back${after}${said}`
+      return `reply delayed on its way back${after}${said}`
     case 'late':
-      return `mail comes back late${after}${said}`
+      return `mail came back late${after}${said}`
     case 'no_route':
-      return `no mail server is found in DNS${said}`
+      return `no mail server found in DNS${said}`
     case 'no_connection':
-      if (brokeOff(detail.stage)) return `connection breaks off at ${detail.stage}${said}${by}`
+      if (brokeOff(detail.stage)) return `connection lost at ${detail.stage}${said}${by}`
       return `no connection to ${detail.mx ?? 'the mail server'}`
     case 'no_tls':
       if (detail.certificate?.problem !== undefined) return `certificate ${detail.certificate.problem}${by}`
       return `no TLS${said}${by}`
     case 'no_login':
-      return `login fails${said}${by}`
+      return `login failed${said}${by}`
     case 'over_limit':
-      return detail.reason ?? 'the mailbox holds too much'
+      return detail.reason ?? 'mailbox over limit'
     case 'refused':
-      return `${detail.stage === 'auth' ? 'no usable login method' : `${what} refused`}${said}${by}`
+      return `${detail.stage === 'auth' ? 'no usable login method' : `${what} rejected`}${said}${by}`
     case 'deferred':
-      return `${detail.stage === 'auth' ? 'login fails' : `${what} deferred`}${said}${by}`
+      return `${detail.stage === 'auth' ? 'login failed' : `${what} deferred`}${said}${by}`
     case 'unstamped':
-      return 'mail came back without the stamp of the responder'
+      return 'mail came back, but not through the responder'
     case 'responder_failed':
-      return `responder fails${said}`
+      return `responder failed${said}`
     case 'bounced_after_delay':
     case 'bounced':
       return `mail bounced${said}`
     case 'delayed':
-      return `mail held up${said}`
+      return `mail delayed${said}`
     case 'unanswered':
-      return `no answer to the mail, ${notBack}${by}`
+      return `no response to DATA, mail ${notBack}${by}`
     case 'nothing':
       return `mail accepted, ${notBack}${said}${by}`
   }

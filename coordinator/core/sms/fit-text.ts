@@ -23,8 +23,19 @@ export function nameOf({ monitor_name }: { monitor_name: string }): Piece {
   const text = tidy(monitor_name)
   return { text, keeps: [Math.min(shortestName(text).length, 60), 50], shorten: shortenName }
 }
+
+/** `550 5.1.1 <scout@acme.example>: `. Exchange writes `[…]: `, sendmail `<…>... `. */
+const echoedAddress = /(?<=\b[45]\d\d[ -](?:\d\.\d+\.\d+ )?)[<[][^\s@]+@\S+?[>\]](?::|\.{3})? (?=[^(])/g
+/** What Postfix puts before the reason. It goes only if a reason follows. */
+const preamble = /\b(?:Recipient address rejected:|Service unavailable;) (?=[^(])/g
+/** These keep their first word, or `Domain not found` would seem to be about the recipient. */
+const otherPreamble = /(?:<\S+>: )?\b(Sender|Client|Helo) (?:address|host|command) rejected: /g
+
 /** It begins with what happened, followed by what the mail server said. */
-export const causeOf = ({ cause }: { cause: string }): Piece => ({ text: tidy(cause), keeps: [24, 36] })
+export function causeOf({ cause }: { cause: string }): Piece {
+  const text = tidy(cause).replace(echoedAddress, '')
+  return { text, brief: text.replace(preamble, '').replace(otherPreamble, '$1: '), keeps: [24, 36] }
+}
 /** The regions that agree. `lead`: the words before them. */
 export const witnesses = (lead: string, who: string): Piece => ({
   text: `${lead}${tidy(who)}`,

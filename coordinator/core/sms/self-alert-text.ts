@@ -7,9 +7,9 @@ import { shortTime } from './text.ts'
 const causes: Record<Exclude<Problem['kind'], 'stalled'>, string> = {
   unavailable: 'its database is unavailable',
   read_only: 'its database is read-only',
-  disk_full: 'the disk of its database is full',
+  disk_full: 'its database disk is full',
   wrong_session: 'its database session is wrong (a pooler?)',
-  not_started: 'it has not been able to start',
+  not_started: 'it cannot start',
   database_stopped: 'its embedded database has stopped',
 }
 

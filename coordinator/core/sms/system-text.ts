@@ -18,16 +18,16 @@ export function partOf({ part }: SystemFacts, { cause }: { cause: string }): Pie
   ]
 }
 
-/** `; IMAP down`, `; round trip unclear; POP3 well` */
+/** `; IMAP down`, `; round trip unknown; POP3 up` */
 export const othersNow = ({ others: { down, unclear, well } }: SystemFacts): Piece[] => [
   listed(down, 'down'),
-  wholly([said(unclear, 'unclear'), said(well, 'well')].join('')),
+  wholly([said(unclear, 'unknown'), said(well, 'up')].join('')),
 ]
 
-/** `; IMAP still down; round trip unclear`. Nothing follows if all are well. */
+/** `; IMAP still down; round trip unknown`. Nothing follows if all are well. */
 export const stillOthers = ({ others: { down, unclear } }: SystemFacts): Piece[] => [
   listed(down, 'still down'),
-  wholly(said(unclear, 'unclear')),
+  wholly(said(unclear, 'unknown')),
 ]
 
 export const isAllWell = ({ others: { down, unclear } }: SystemFacts): boolean =>

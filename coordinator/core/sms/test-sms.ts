@@ -3,8 +3,8 @@ import { dayMs } from '../../../common/durations.ts'
 
 /** One SMS in the GSM alphabet. The caller cannot change the text, as it may go to a mistyped number. */
 export const testSmsText =
-  'TEST: Mailscout watches e-mail and will wake this phone by SMS when mail stops. ' +
-  'Nothing is wrong now. Please tell who asked you that this has arrived.'
+  'TEST: Mailscout monitors e-mail and will send outage alerts to this phone. ' +
+  'Nothing is wrong now. Please confirm receipt to your administrator.'
 
 /** An earlier test of the same phone. `may_have_reached`: a gateway took it, or nobody knows. */
 export type EarlierTest = { created_ms: number; may_have_reached: boolean }

@@ -58,19 +58,19 @@ export function downText(facts: PageFacts, linkRoom = 0): string {
 function nextWord({ flapping, up_from_ms }: PageFacts): Piece {
   if (!flapping || up_from_ms === undefined) return fixed('')
   const time = shortTime(up_from_ms).slice(0, 'hh:mm'.length)
-  return fixed(`, UP at ${time} at the earliest`, `, UP after ${time}`)
+  return fixed(`, down again, no UP before ${time}`, `, down, no UP before ${time}`)
 }
 
 const agreed = ({ failing_regions, passing_regions }: PageFacts): Piece =>
   witnesses(
-    '. Agreed: ',
+    '. Seen by: ',
     regions(failing_regions) + (passing_regions.length === 0 ? '' : `; ${regions(passing_regions)} ok`),
   )
 
 export function resolvedText(facts: PageFacts & { resolved_ms: number }): string {
   const when = ` since ${shortTime(facts.resolved_ms)}, after ${lasted(facts)}`
   const { system, passing_regions } = facts
-  const back = witnesses(facts.is_service ? '. Well from: ' : '. Mail returns to: ', regions(passing_regions))
+  const back = witnesses(facts.is_service ? '. OK from: ' : '. Mail OK from: ', regions(passing_regions))
   if (!system) return compose(['UP ', nameOf(facts), when, back, codeOf(facts)])
   const name = isAllWell(system) ? systemName(system) : nameOf(facts)
   const who = passing_regions.length === 0 ? [] : [back]
@@ -80,11 +80,11 @@ export function resolvedText(facts: PageFacts & { resolved_ms: number }): string
 /** Nobody was woken: the outage was over before we heard of it. */
 export function pastText(facts: PageFacts & { ended_ms: number }): string {
   const when = ` ${shortTime(facts.since_ms)} for ${formatDuration(facts.ended_ms - facts.since_ms)}`
-  const who = witnesses('. Agreed: ', regions(facts.failing_regions))
+  const who = witnesses('. Seen by: ', regions(facts.failing_regions))
   return compose([
     'WAS DOWN ',
     nameOf(facts),
-    fixed(`${when}, heard only now: `, `${when}: `),
+    fixed(`${when}, reported late: `, `${when}: `),
     causeOf(facts),
     who,
     codeOf(facts),
@@ -99,19 +99,19 @@ export function fleetText(
   linkRoom = 0,
 ): string {
   const share = watched === 0 ? '' : ` of ${watched}`
-  const what = `FLEET ${failing}${share} mail domains fail at once`
+  const what = `FLEET ${failing}${share} mail domains failing at once`
   const when = shortTime(untilMs)
   const next = fixed(
-    `. Customers are paged at ${when}. Is it us? Check probes`,
-    `, customers paged at ${when}. Check probes`,
+    `. Customer alerts held until ${when}. Check the probes`,
+    `, alerts held until ${when}. Check probes`,
   )
   return compose([what, next, codeOf({ code })], linkRoom)
 }
 
 /** To the operator: nobody can tell whether the mail of many monitors works. */
 export function blindText(unjudged: number, code: string, linkRoom = 0): string {
-  const what = `BLIND ${unjudged} monitors or more cannot be judged: too few healthy probes`
-  const look = '. Check that probes are connected, their health, the references'
+  const what = `BLIND ${unjudged} or more monitors have unknown status: too few healthy probes`
+  const look = '. Check the probes and reference servers'
   return compose([fixed(`${what}${look}`, what), codeOf({ code })], linkRoom)
 }
 
@@ -123,8 +123,7 @@ export function blindOverText(spell: {
   unjudged: number
 }): string {
   const { since_ms, over_ms, unjudged } = spell
-  const left =
-    unjudged === 0 ? 'all monitors are judged again' : `all monitors but ${unjudged} are judged again`
+  const left = unjudged === 0 ? 'monitoring has resumed' : `monitoring has resumed, ${unjudged} still unknown`
   return compose([
     `BLIND OVER at ${shortTime(over_ms)}, after ${formatDuration(over_ms - since_ms)}: ${left}`,
     codeOf(spell),
@@ -132,10 +131,10 @@ export function blindOverText(spell: {
 }
 
 const closings = {
-  resolved_by_hand: 'closed by hand',
+  resolved_by_hand: 'resolved manually',
   monitor_deleted: 'no longer monitored',
   monitor_paused: 'monitoring is paused',
-  target_changed: 'another address is monitored now',
+  target_changed: 'the target was changed',
 }
 
 /** A person has ended the incident, or its target is no longer monitored. Nobody says that mail returns. */
@@ -158,7 +157,7 @@ export function maybeDownText(facts: PageFacts, linkRoom = 0): string {
       'MAYBE DOWN ',
       nameOf(facts),
       since(facts),
-      fixed(', perhaps our fault: ', ', our fault?: '),
+      fixed(', not confirmed: ', ', unconfirmed: '),
       causeOf(facts),
       seenBy,
       codeOf(facts),
@@ -183,8 +182,8 @@ export function notWatchedText(
 }
 
 export function unconfirmedResolvedText(facts: PageFacts & { resolved_ms: number }): string {
-  const what = facts.is_service ? 'it is well' : 'mail returns'
-  const when = ` at ${shortTime(facts.resolved_ms)}: enough probes report, ${what}`
+  const what = facts.is_service ? 'the service is up' : 'mail is working'
+  const when = ` at ${shortTime(facts.resolved_ms)}: enough probes are reporting, ${what}`
   return compose(['CONFIRMED OK ', nameOf(facts), when, codeOf(facts)])
 }
 

@@ -26,7 +26,7 @@ export async function alertOfRejectedProbes(
     isRejectedWidely,
   )) {
     if (!(await claimRejectionAlert(database.system, id, retryMs))) continue
-    const advice = `: ${rejected_by} mail systems reject its mail. Check blocklists, reverse DNS and SPF`
+    const advice = `: ${rejected_by} domains reject its mail. Check blocklists, reverse DNS and SPF`
     const text = compose(['PROBE REJECTED ', nameOf({ monitor_name: name }), advice])
     if (await new DirectSms(context, operatorPhone, text).send())
       await putOffRejectionAlert(database.system, id, dayMs)

@@ -507,7 +507,7 @@ describe('the end of an incident', () => {
     )
     await monitor.judge()
     await send(sending(sound))
-    expect(sound.sent[1]).toMatch(/CLOSED Mail of Example at .* closed by hand\. Code \w{4}$/)
+    expect(sound.sent[1]).toMatch(/CLOSED Mail of Example at .* resolved manually\. Code \w{4}$/)
     expect(await monitor.incidents()).toMatchObject([{ closed: true }])
     // Tests that began before are known. Later ones are news.
     await monitor.report('us', [{ outcome: 'timeout', agoS: 500, cause: 'open' }])

@@ -48,7 +48,7 @@ test('the operator is told once a day, and the pages have gone out', async () =>
   const told = await sendAll()
   expect(told).toEqual([
     expect.stringMatching(
-      /^\+61400000000 SMS LIMIT Example: 2 in 24 h, small names 1\. None is held back\. Code \w{4}$/,
+      /^\+61400000000 SMS LIMIT Example: 2 in 24 h, small allows 1\. Alerts are still sent\. Code \w{4}$/,
     ),
   ])
   expect(await listOverdrafts(own.admin)).toMatchObject([{ name: 'Example', sms: 2, sms_per_day: 1 }])

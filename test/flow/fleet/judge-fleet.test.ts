@@ -49,7 +49,7 @@ describe('a mass failure', () => {
     const [operatorPage] = (await fifth?.pages()) ?? []
     expect(operatorPage).toMatchObject({
       recipient: 'operator',
-      text: expect.stringMatching(/^FLEET 5 mail domains fail at once\./),
+      text: expect.stringMatching(/^FLEET 5 mail domains failing at once\./),
     })
 
     // Three minutes later, everything that still fails is reported on its own.
@@ -157,7 +157,7 @@ describe('monitors that cannot be judged', () => {
     const last = monitors.at(-1) as WatchedMonitor
     expect(await last.events()).toEqual(['opened', 'page_suppressed_by_blind_spell'])
     expect(await tell(last)).toEqual([
-      expect.stringMatching(/^BLIND 5 monitors or more cannot be judged: /),
+      expect.stringMatching(/^BLIND 5 or more monitors have unknown status: /),
       ...['a', 'b', 'c', 'd'].map((name) => expect.stringMatching(new RegExp(`^UNCONFIRMED ${name} `))),
     ])
 
@@ -168,7 +168,7 @@ describe('monitors that cannot be judged', () => {
       expect(await monitor.state()).toMatchObject({ decision: 'up', state: { incident: null } })
     }
     expect(await tell(last)).toEqual([
-      expect.stringMatching(/^BLIND OVER at .*: all monitors but 4 are judged again/),
+      expect.stringMatching(/^BLIND OVER at .*: monitoring has resumed, 4 still unknown/),
       ...['a', 'b', 'c', 'd'].map((name) => expect.stringMatching(new RegExp(`^CONFIRMED OK ${name} `))),
     ])
   })

@@ -371,5 +371,5 @@ test('a monitor says since when mail is back whose all-clear waits, and when the
   const { incident } = (await monitor.state()).state
   const closes_at = isoTime(Number(allClear?.created_at) + hourMs)
   expect(await recovery()).toEqual({ since: isoTime(Number(incident?.well_since_ms)), closes_at })
-  expect(unstable?.text).toContain(`, UP at ${closes_at.slice(11, 16)} at the earliest: `)
+  expect(unstable?.text).toContain(`, down again, no UP before ${closes_at.slice(11, 16)}: `)
 })

@@ -60,7 +60,7 @@ describe('vantages that say nothing', () => {
     expect(await judged()).toBe('unconfirmed, 1 pages')
     const [page] = await monitor.pages()
     expect(page).toMatchObject({ recipient: 'operator', kind: 'unconfirmed' })
-    expect(page?.text).toMatch(/our address is blocked: 554 5\.7\.1 Service unavailable/)
+    expect(page?.text).toMatch(/our probe is blocked: 554 5\.7\.1 Client host .* blocked using zen/)
   })
 
   test('and fewer witnesses than the quorum: the operator is told who is left, and what to do', async () => {
@@ -70,7 +70,7 @@ describe('vantages that say nothing', () => {
       where monitor_id = ${monitor.id} and probe_id <> ${monitor.probe('eu').id}`
     expect(await judged()).toBe('unconfirmed, 1 pages')
     expect((await monitor.pages())[0]?.text).toMatch(
-      /too few healthy probes: only eu can tell, too few to agree: add a probe/,
+      /too few healthy probes: only eu reporting, too few for a quorum: add a location/,
     )
   })
 

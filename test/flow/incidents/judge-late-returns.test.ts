@@ -86,7 +86,7 @@ describe('a mail behind an open incident that comes back late', () => {
     })
     expect(await incident()).toMatchObject({
       resolved_at: null,
-      cause: { outcome: 'timeout', place: 'returned_late', text: 'mail comes back late, after 15 min' },
+      cause: { outcome: 'timeout', place: 'returned_late', text: 'mail came back late, after 15 min' },
       vantages: [{ vote: 'fail' }, { vote: 'fail' }, { vote: 'fail' }],
     })
     expect((await monitor.state()).decision).toBe('down')
@@ -104,7 +104,7 @@ describe('a mail behind an open incident that comes back late', () => {
     })
     expect((await incident()).cause).toMatchObject({
       place: 'return_leg',
-      text: 'mail late on its way back, after 15 min',
+      text: 'reply delayed on its way back, after 15 min',
     })
   })
 

@@ -121,7 +121,7 @@ test('the operator is told of a probe that many systems reject, until they accep
     write: (text) => sent.push(text),
   })
   for (const _ of ['first', 'again']) await alertOfRejectedProbes({ ...monitor.context, gateways })
-  expect(sent).toEqual([expect.stringMatching(/PROBE REJECTED eu .*3 mail systems reject its mail/)])
+  expect(sent).toEqual([expect.stringMatching(/PROBE REJECTED eu .*3 domains reject its mail/)])
   for (const other of rejecting) await tell(other, 'eu', { outcome: 'ok', agoS: 10 })
   await reviewFleet(monitor.context)
   expect(await readinessOf('rejected_probes')).toMatchObject({ status: 'ok' })

@@ -86,7 +86,7 @@ describe('what was over before we heard of it, told a result at a time beside a 
       )
       const pages = await monitor.pages()
       expect(pages).toMatchObject([
-        { kind: 'past', text: expect.stringMatching(/^WAS DOWN .* for 5 h, heard only now/) },
+        { kind: 'past', text: expect.stringMatching(/^WAS DOWN .* for 5 h, reported late/) },
       ])
       expect(await count(monitor, 'opened')).toBe(1)
       expect((await monitor.state()).state).toMatchObject({ decision: 'up', late: null })

@@ -21,7 +21,7 @@ const lateS = 700
 
 /** What both probes see, and what people are told. */
 const cases: [(typeof places)[number], Seen, string][] = [
-  ['name_resolution', { outcome: 'dns' }, 'no mail server is found in DNS'],
+  ['name_resolution', { outcome: 'dns' }, 'no mail server found in DNS'],
   ['connection', { outcome: 'unreachable', detail: { stage: 'connect', mx } }, 'no connection to mx.example'],
   [
     'tls',
@@ -31,7 +31,7 @@ const cases: [(typeof places)[number], Seen, string][] = [
   [
     'refused',
     { outcome: 'refused', detail: { server_words: '550 5.1.1 no such user', mx } },
-    'mail refused: 550 5.1.1 no such user (mx.example)',
+    'mail rejected: 550 5.1.1 no such user (mx.example)',
   ],
   [
     'deferred',
@@ -43,20 +43,16 @@ const cases: [(typeof places)[number], Seen, string][] = [
     { outcome: 'timeout', detail: taken },
     'mail accepted, not back in 10 min: 250 2.0.0 Ok: queued as 4F1 (mx.example)',
   ],
-  [
-    'responder_silent',
-    { outcome: 'echo', detail: taken },
-    'mail came back without the stamp of the responder',
-  ],
+  ['responder_silent', { outcome: 'echo', detail: taken }, 'mail came back, but not through the responder'],
   [
     'returned_late',
     { outcome: 'timeout', detail: taken, lateStampMs: 600_000 },
-    'mail comes back late, after 11 min 40 s',
+    'mail came back late, after 11 min 40 s',
   ],
   [
     'return_leg',
     { outcome: 'timeout', detail: taken, lateStampMs: 500 },
-    'mail late on its way back, after 11 min 40 s',
+    'reply delayed on its way back, after 11 min 40 s',
   ],
 ]
 
@@ -119,19 +115,19 @@ test.each(cases)('%s', async (place, seen, text) => {
   await tell(monitor, 'us', seen, { agoS: 900, ...(await monitor.job('us')) })
   await tell(monitor, 'eu', seen, { agoS: 900, cause: 'retest', attempt: 2 })
   await monitor.judge()
-  const sms = expect.stringMatching(/^DOWN Acme since \d\d:\d\d UTC .*\. Agreed: eu, us\. Code \w{4}$/)
+  const sms = expect.stringMatching(/^DOWN Acme since \d\d:\d\d UTC .*\. Seen by: eu, us\. Code \w{4}$/)
   const told = await toldOf(monitor)
   expect(told).toEqual({ kind: 'down', outcome: seen.outcome, place, text, sms })
-  expect(told.sms).toContain(`: ${text}. Agreed`)
+  expect(told.sms).toContain(`: ${text}. Seen by`)
 })
 
 test('our_side', async () => {
   const monitor = await watchedFor(1)
   await monitor.becomeUnconfirmed(() => api.admin`update probes set contradicted = 50, monitors_held = 50`)
   const told = await toldOf(monitor)
-  const text = 'our probe fails widely: mail accepted, not back in 10 min'
+  const text = 'probe may be faulty: mail accepted, not back in 10 min'
   const sms = expect.stringMatching(
-    /^UNCONFIRMED Acme since .*, too few healthy probes: our probe fails widely: mail accepted, /,
+    /^UNCONFIRMED Acme since .*, too few healthy probes: probe may be faulty: mail accepted, /,
   )
   expect(told).toEqual({ kind: 'unconfirmed', outcome: 'timeout', place: 'our_side', text, sms })
 })

@@ -113,7 +113,7 @@ describe('an outage of several monitors of one mail system', () => {
     await fail(smtp)
     expect(sent).toEqual([
       expect.stringMatching(
-        /^DOWN Acme mail since \d\d:\d\d UTC \d+ \w+: SMTP: mail accepted, not back in 10 min; IMAP, POP3, flow unclear/,
+        /^DOWN Acme mail since \d\d:\d\d UTC \d+ \w+: SMTP: mail accepted, not back in 10 min; IMAP, POP3, flow unknown/,
       ),
     ])
     for (const monitor of others) {
@@ -141,7 +141,7 @@ describe('an outage of several monitors of one mail system', () => {
     await fail(imap)
     await smtp.passTime(300)
     await work(smtp)
-    expect(sent).toEqual([expect.stringContaining('; IMAP unclear'), expect.stringContaining('; IMAP down')])
+    expect(sent).toEqual([expect.stringContaining('; IMAP unknown'), expect.stringContaining('; IMAP down')])
   })
 
   test('is over with one SMS where all come back within a minute', async () => {
@@ -167,7 +167,7 @@ describe('what an SMS has reported as healthy', () => {
     const [smtp, imap] = await two()
     await pass(imap)
     await fail(smtp)
-    expect(sent).toEqual([expect.stringContaining('; IMAP well')])
+    expect(sent).toEqual([expect.stringContaining('; IMAP up')])
     await failLater(imap)
     expect(told()).toEqual(['DOWN Acme mail: SMTP', 'DOWN Acme mail: IMAP'])
     expect(await imap.events()).not.toContain('joined')
@@ -179,7 +179,7 @@ describe('what an SMS has reported as healthy', () => {
     await pass(imap)
     await smtp.passTime(300)
     await work(smtp)
-    expect(sent).toEqual([expect.stringContaining('; IMAP unclear'), expect.stringContaining('; IMAP well')])
+    expect(sent).toEqual([expect.stringContaining('; IMAP unknown'), expect.stringContaining('; IMAP up')])
     await failLater(imap)
     expect(told().at(-1)).toBe('DOWN Acme mail: IMAP')
   })
@@ -209,7 +209,7 @@ describe('what an SMS has reported as healthy', () => {
     await pass(imap, 1220)
     await fail(smtp)
     await failLater(imap)
-    expect(sent).toEqual([expect.stringContaining('; IMAP unclear')])
+    expect(sent).toEqual([expect.stringContaining('; IMAP unknown')])
     expect(await imap.events()).toEqual(['opened', 'joined'])
   })
 })
@@ -223,7 +223,7 @@ describe('somebody who has acknowledged', () => {
     expect(await imap.incidents()).toMatchObject([{ acknowledged_by: 'Alice' }])
     await fail(pop3)
     expect(told()).toEqual(['DOWN Acme mail: SMTP', 'DOWN Acme mail: POP3'])
-    expect(sent[1]).toContain('; IMAP, SMTP down; flow unclear')
+    expect(sent[1]).toContain('; IMAP, SMTP down; flow unknown')
   })
 
   test('hears once that all of it is back', async () => {
@@ -249,7 +249,7 @@ describe('what still fails after the incident that has paged', () => {
     await work(imap)
     expect(told().toSorted()).toEqual(['DOWN Acme mail: IMAP', 'DOWN Acme mail: SMTP', 'UP Acme mail SMTP'])
     expect(sent.find((text) => text.startsWith('UP'))).toContain('; IMAP still down')
-    expect(sent.find((text) => text.includes(': IMAP:'))).toContain('; SMTP well')
+    expect(sent.find((text) => text.includes(': IMAP:'))).toContain('; SMTP up')
     await recover(imap)
     expect(told().at(-1)).toBe('UP Acme mail')
   })
@@ -268,7 +268,7 @@ describe('what still fails after the incident that has paged', () => {
     expect(await smtp.events()).toContain('all_clear_waits')
     await imap.passTime(60)
     await work(imap)
-    expect(sent.at(-1)).toMatch(/^DOWN Acme mail since .*: IMAP: .*; SMTP unclear/)
+    expect(sent.at(-1)).toMatch(/^DOWN Acme mail since .*: IMAP: .*; SMTP unknown/)
   })
 
   test('gets it at once where a person has closed that incident', async () => {

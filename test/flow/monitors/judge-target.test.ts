@@ -104,7 +104,7 @@ describe('a monitor whose mail goes elsewhere', () => {
       { kind: 'down' },
       {
         kind: 'resolved',
-        text: expect.stringMatching(/^CLOSED Mail of Example at .*: another address is monitored now\. Code/),
+        text: expect.stringMatching(/^CLOSED Mail of Example at .*: the target was changed\. Code/),
       },
     ])
     expect(await shown()).toMatchObject({ decision: 'pending', incident_id: null })

@@ -28,16 +28,16 @@ const atOnce = { concurrency: true }
 /** The outcome, and how the SMS names it. */
 const siteOutages: [Trouble, string, RegExp][] = [
   ['stopped', 'unreachable', /no connection to stopped\.services\.test/],
-  ['hanging', 'unreachable', /connection breaks off at banner \(hanging\.services\.test\)/],
+  ['hanging', 'unreachable', /connection lost at banner \(hanging\.services\.test\)/],
   ['expired', 'tls', /(certificate|no TLS).* \(expired\.services\.test\)/],
   ['misnamed', 'tls', /(certificate|no TLS).* \(misnamed\.services\.test\)/],
   ['plain', 'tls', /no TLS.* \(plain\.services\.test\)/],
 ]
 
 const accountOutages: [Service, Account, string, RegExp][] = [
-  ['smtp', 'locked', 'auth', /login fails: 535 5\.7\.8 /],
-  ['imap', 'locked', 'auth', /login fails: Authentication failed/],
-  ['pop3', 'locked', 'auth', /login fails: Authentication failed/],
+  ['smtp', 'locked', 'auth', /login failed: 535 5\.7\.8 /],
+  ['imap', 'locked', 'auth', /login failed: Authentication failed/],
+  ['pop3', 'locked', 'auth', /login failed: Authentication failed/],
   ['smtp', 'full', 'deferred', /SMTP deferred: 452 4\.2\.2 /],
   ['imap', 'full', 'over_limit', /mailbox is \d+ % full/],
   ['pop3', 'full', 'over_limit', /mailbox holds 4 messages/],
@@ -156,7 +156,7 @@ describe('services', () => {
 
     sites.setPassword('unsteady', changedPassword)
     const [alert] = await watched.awaitSms(1, (await watched.monitor()).detection_bound_s * 1000)
-    assert.match(alert?.text ?? '', /^DOWN imap-unsteady .*login fails/)
+    assert.match(alert?.text ?? '', /^DOWN imap-unsteady .*login failed/)
     sites.setPassword('unsteady', password)
     await testNow()
     const [, recovery] = await watched.awaitSms(2, recoveryWithinMs)

@@ -34,15 +34,15 @@ describe('the text of a page', () => {
   test.each([
     [
       downText(facts),
-      'DOWN Mail of Example since 03:12 UTC 24 Nov: mail accepted, not back in 10 min. Agreed: eu, us; ap ok. Code K7QX',
+      'DOWN Mail of Example since 03:12 UTC 24 Nov: mail accepted, not back in 10 min. Seen by: eu, us; ap ok. Code K7QX',
     ],
     [
       resolvedText(facts),
-      'UP Mail of Example since 04:02 UTC 24 Nov, after 50 min 30 s. Mail returns to: ap. Code K7QX',
+      'UP Mail of Example since 04:02 UTC 24 Nov, after 50 min 30 s. Mail OK from: ap. Code K7QX',
     ],
     [
       closedText(facts, 'resolved_by_hand'),
-      'CLOSED Mail of Example at 04:02 UTC 24 Nov, after 50 min 30 s: closed by hand. Code K7QX',
+      'CLOSED Mail of Example at 04:02 UTC 24 Nov, after 50 min 30 s: resolved manually. Code K7QX',
     ],
     [
       closedText(facts, 'monitor_deleted'),
@@ -50,7 +50,7 @@ describe('the text of a page', () => {
     ],
     [
       closedText(facts, 'target_changed'),
-      'CLOSED Mail of Example at 04:02 UTC 24 Nov, after 50 min 30 s: another address is monitored now. Code K7QX',
+      'CLOSED Mail of Example at 04:02 UTC 24 Nov, after 50 min 30 s: the target was changed. Code K7QX',
     ],
     [
       unconfirmedText(facts),
@@ -58,31 +58,31 @@ describe('the text of a page', () => {
     ],
     [
       downText({ ...facts, flapping: true, up_from_ms: Date.UTC(2026, 10, 24, 4, 12) }),
-      'UNSTABLE Mail of Example since 03:12 UTC 24 Nov, UP at 04:12 at the earliest: mail accepted, not back in 10 min. Agreed: eu, us; ap ok. Code K7QX',
+      'UNSTABLE Mail of Example since 03:12 UTC 24 Nov, down again, no UP before 04:12: mail accepted, not back in 10 min. Seen by: eu, us; ap ok. Code K7QX',
     ],
     [
       pastText({ ...facts, ended_ms: facts.resolved_ms }),
-      'WAS DOWN Mail of Example 03:12 UTC 24 Nov for 50 min 30 s, heard only now: mail accepted, not back in 10 min. Agreed: eu, us. Code K7QX',
+      'WAS DOWN Mail of Example 03:12 UTC 24 Nov for 50 min 30 s, reported late: mail accepted, not back in 10 min. Seen by: eu, us. Code K7QX',
     ],
     [
       fleetText({ failing: 12, watched: 40 }, facts.since_ms, 'K7QX'),
-      'FLEET 12 of 40 mail domains fail at once. Customers are paged at 03:12 UTC 24 Nov. Is it us? Check probes. Code K7QX',
+      'FLEET 12 of 40 mail domains failing at once. Customer alerts held until 03:12 UTC 24 Nov. Check the probes. Code K7QX',
     ],
     [
       blindText(500, 'K7QX'),
-      'BLIND 500 monitors or more cannot be judged: too few healthy probes. Check that probes are connected, their health, the references. Code K7QX',
+      'BLIND 500 or more monitors have unknown status: too few healthy probes. Check the probes and reference servers. Code K7QX',
     ],
     [
       blindOverText({ code: 'K7QX', since_ms: facts.since_ms, over_ms: facts.resolved_ms, unjudged: 4 }),
-      'BLIND OVER at 04:02 UTC 24 Nov, after 50 min 30 s: all monitors but 4 are judged again. Code K7QX',
+      'BLIND OVER at 04:02 UTC 24 Nov, after 50 min 30 s: monitoring has resumed, 4 still unknown. Code K7QX',
     ],
     [
       blindOverText({ code: 'K7QX', since_ms: facts.since_ms, over_ms: facts.resolved_ms, unjudged: 0 }),
-      'BLIND OVER at 04:02 UTC 24 Nov, after 50 min 30 s: all monitors are judged again. Code K7QX',
+      'BLIND OVER at 04:02 UTC 24 Nov, after 50 min 30 s: monitoring has resumed. Code K7QX',
     ],
     [
       maybeDownText(facts),
-      'MAYBE DOWN Mail of Example since 03:12 UTC 24 Nov, perhaps our fault: mail accepted, not back in 10 min. Seen by: eu, us. Code K7QX',
+      'MAYBE DOWN Mail of Example since 03:12 UTC 24 Nov, not confirmed: mail accepted, not back in 10 min. Seen by: eu, us. Code K7QX',
     ],
     [
       notWatchedText({ ...facts, others: 0 }),
@@ -94,7 +94,7 @@ describe('the text of a page', () => {
     ],
     [
       unconfirmedResolvedText(facts),
-      'CONFIRMED OK Mail of Example at 04:02 UTC 24 Nov: enough probes report, mail returns. Code K7QX',
+      'CONFIRMED OK Mail of Example at 04:02 UTC 24 Nov: enough probes are reporting, mail is working. Code K7QX',
     ],
   ])('%s', (text, expected) => {
     expect(text).toBe(expected)
@@ -167,6 +167,48 @@ describe('the text of a page', () => {
   })
 })
 
+describe('an SMTP response in an SMS', () => {
+  const down = (response: string, linkRoom = 0) =>
+    downText(
+      { ...facts, monitor_name: 'Acme', passing_regions: [], cause: `mail rejected: ${response}` },
+      linkRoom,
+    )
+
+  test.each([
+    ['550 5.7.1 <scout@customer.test>: Relay access denied', '550 5.7.1 Relay access denied'],
+    ['550 5.1.1 <scout@customer.test>... User unknown', '550 5.1.1 User unknown'],
+    ['550 <scout@customer.test> No such user', '550 No such user'],
+    ['550 5.4.1 [scout@customer.test]: Access denied', '550 5.4.1 Access denied'],
+    [
+      '550 5.1.1 <scout@customer.test>: Recipient address rejected: User unknown',
+      '550 5.1.1 Recipient address rejected: User unknown',
+    ],
+    [
+      '550 5.7.1 Write to <abuse@customer.test> for help',
+      '550 5.7.1 Write to <abuse@customer.test> for help',
+    ],
+    ['550 <scout@customer.test> (mx.example)', '550 <scout@customer.test> (mx.example)'],
+  ])('loses an address that is only echoed: %s', (response, shown) => {
+    expect(down(response)).toContain(`: mail rejected: ${shown}. Seen by`)
+  })
+
+  test.each([
+    ['550 5.7.1 <scout@customer.test>: Recipient address rejected: Access denied', '550 5.7.1 Access denied'],
+    [
+      '450 4.1.8 <rt@probe.test>: Sender address rejected: Domain not found',
+      '450 4.1.8 Sender: Domain not found',
+    ],
+    [
+      '554 5.7.1 <unknown[192.0.2.1]>: Client host rejected: Access denied',
+      '554 5.7.1 Client: Access denied',
+    ],
+    ['554 5.7.1 Service unavailable; blocked using bl.example', '554 5.7.1 blocked using bl.example'],
+    ['550 5.7.1 <scout@customer.test>: Recipient address rejected', '550 5.7.1 Recipient address rejected'],
+  ])('loses its preamble before its reason where room is short: %s', (response, shown) => {
+    expect(down(`${response} (mx.customer.test)`, 51)).toContain(`: mail rejected: ${shown}`)
+  })
+})
+
 describe('a link', () => {
   const link = 'https://scout.northwind-hosting.com/a/AbCdEfGh1234'
   const ordinary: PageFacts = {
@@ -209,9 +251,9 @@ describe('a text in another writing', () => {
   test.each(['Почта Москва', 'Ταχυδρομείο Αθήνα', '北京办公室邮件', 'דואר חיפה', 'ईमेल दिल्ली', 'Acme 📮'])(
     'goes out as it is where there are none: %s',
     (monitor_name) => {
-      const cause = 'mail refused: 550 5.1.1 no such user – “scout”'
+      const cause = 'mail rejected: 550 5.1.1 no such user – “scout”'
       expect(downText({ ...facts, monitor_name, cause })).toBe(
-        `DOWN ${monitor_name} since 03:12 UTC 24 Nov: ${cause}. Agreed: eu, us; ap ok. Code K7QX`,
+        `DOWN ${monitor_name} since 03:12 UTC 24 Nov: ${cause}. Seen by: eu, us; ap ok. Code K7QX`,
       )
     },
   )

@@ -74,7 +74,7 @@ describe('alerts about the coordinator itself', () => {
     await process.spend(240, 'disk_full')
     await process.spend(120, null)
     expect(gateway.given).toEqual([
-      down('the disk of its database is full'),
+      down('its database disk is full'),
       'MAILSCOUT UP mon1 since 12:05 UTC 23 Nov, after 5 min: it can send alerts again',
     ])
   })

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { Outcome } from '../../../common/wire/results.ts'
 import type { VoteView } from '../../../coordinator/core/judgement/evidence.ts'
-import { leadingFailures } from '../../../coordinator/core/sms/cause.ts'
+import { leadingFailures, withoutDoubt } from '../../../coordinator/core/sms/cause.ts'
 
 describe('the cause that people are told', () => {
   const vote = (of: VoteView['vote'], outcome: Outcome | null): VoteView => ({
@@ -30,4 +30,16 @@ describe('the cause that people are told', () => {
   ])('%s', (_, votes, outcome) => {
     expect(leadingFailures(votes)[0]?.outcome ?? undefined).toBe(outcome)
   })
+})
+
+test.each([
+  'probe not verified: ',
+  'probe may be faulty: ',
+  'probe may be greylisted: ',
+  'our probe unproven: ',
+  'our probe fails widely: ',
+  'our probe perhaps greylisted: ',
+  '',
+])('a cause that this or an earlier version stored loses its doubt: %j', (doubt) => {
+  expect(withoutDoubt(`${doubt}mail rejected: 550 no`)).toBe('mail rejected: 550 no')
 })

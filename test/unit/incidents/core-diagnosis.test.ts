@@ -45,7 +45,7 @@ const cases: [string, EvidenceKind, Place, Partial<TestEvidence>, string][] = [
     'refused',
     'refused',
     { outcome: 'refused', service: 'IMAP', detail: { server_words: 'NO closed' } },
-    'IMAP refused: NO closed',
+    'IMAP rejected: NO closed',
   ],
   [
     'a blocklist',
@@ -55,9 +55,9 @@ const cases: [string, EvidenceKind, Place, Partial<TestEvidence>, string][] = [
       outcome: 'blocked',
       detail: { server_words: '554 5.7.1 blocked using zen.spamhaus.org', mx: 'mx.example' },
     },
-    'our address is blocked: 554 5.7.1 blocked using zen.spamhaus.org (mx.example)',
+    'our probe is blocked: 554 5.7.1 blocked using zen.spamhaus.org (mx.example)',
   ],
-  ['no MX', 'no_route', 'name_resolution', { outcome: 'dns' }, 'no mail server is found in DNS'],
+  ['no MX', 'no_route', 'name_resolution', { outcome: 'dns' }, 'no mail server found in DNS'],
   [
     'nobody listens',
     'no_connection',
@@ -70,7 +70,7 @@ const cases: [string, EvidenceKind, Place, Partial<TestEvidence>, string][] = [
     'no_connection',
     'connection',
     { outcome: 'unreachable', detail: { stage: 'rcpt', mx: 'mx.example' } },
-    'connection breaks off at rcpt (mx.example)',
+    'connection lost at rcpt (mx.example)',
   ],
   [
     'a server that throws us out',
@@ -80,7 +80,7 @@ const cases: [string, EvidenceKind, Place, Partial<TestEvidence>, string][] = [
       outcome: 'unreachable',
       detail: { stage: 'data', server_words: '421 4.3.2 shutting down', mx: 'mx.example' },
     },
-    'connection breaks off at data: 421 4.3.2 shutting down (mx.example)',
+    'connection lost at data: 421 4.3.2 shutting down (mx.example)',
   ],
   [
     'a broken handshake',
@@ -120,14 +120,14 @@ const cases: [string, EvidenceKind, Place, Partial<TestEvidence>, string][] = [
     'no_login',
     'refused',
     { outcome: 'auth', detail: { server_words: '535 5.7.8 no' } },
-    'login fails: 535 5.7.8 no',
+    'login failed: 535 5.7.8 no',
   ],
   [
     'no such user',
     'refused',
     'refused',
     { outcome: 'refused', detail: { server_words: '550 5.1.1 no such user', mx: 'mx.example' } },
-    'mail refused: 550 5.1.1 no such user (mx.example)',
+    'mail rejected: 550 5.1.1 no such user (mx.example)',
   ],
   [
     'a full disk',
@@ -145,7 +145,7 @@ const cases: [string, EvidenceKind, Place, Partial<TestEvidence>, string][] = [
       service: 'IMAP',
       detail: { stage: 'auth', server_words: 'BYE Temporary problem, please try again later' },
     },
-    'login fails: BYE Temporary problem, please try again later',
+    'login failed: BYE Temporary problem, please try again later',
   ],
   [
     'a false password for a mailbox',
@@ -156,14 +156,14 @@ const cases: [string, EvidenceKind, Place, Partial<TestEvidence>, string][] = [
       service: 'IMAP',
       detail: { server_words: 'NO [AUTHENTICATIONFAILED] Authentication failed.', mx: 'imap.example' },
     },
-    'login fails: Authentication failed. (imap.example)',
+    'login failed: Authentication failed. (imap.example)',
   ],
   [
     'a plain forward',
     'unstamped',
     'responder_silent',
     { outcome: 'echo' },
-    'mail came back without the stamp of the responder',
+    'mail came back, but not through the responder',
   ],
   [
     'a responder that is not installed any more',
@@ -176,7 +176,7 @@ const cases: [string, EvidenceKind, Place, Partial<TestEvidence>, string][] = [
         dsn_words: 'Command died with status 127: "/usr/local/bin/mailscout-responder"',
       },
     },
-    'responder fails: Command died with status 127: "/usr/local/bin/mailscout-responder"',
+    'responder failed: Command died with status 127: "/usr/local/bin/mailscout-responder"',
   ],
   [
     'a responder that fails for now',
@@ -189,7 +189,7 @@ const cases: [string, EvidenceKind, Place, Partial<TestEvidence>, string][] = [
         dsn_words: 'temporary failure. Command output: exec: node: not found',
       },
     },
-    'responder fails: temporary failure. Command output: exec: node: not found',
+    'responder failed: temporary failure. Command output: exec: node: not found',
   ],
   [
     'a mailbox server that was away too long',
@@ -213,14 +213,14 @@ const cases: [string, EvidenceKind, Place, Partial<TestEvidence>, string][] = [
     'delayed',
     'deferred',
     { detail: { ...accepted, dsn_status: '4.4.1', dsn_words: 'connect to mbx.example: Connection refused' } },
-    'mail held up: connect to mbx.example: Connection refused',
+    'mail delayed: connect to mbx.example: Connection refused',
   ],
   [
     'no answer to the final dot',
     'unanswered',
     'connection',
     { detail: { stage: 'accept', mx: 'mx.example' } },
-    'no answer to the mail, not back in 10 min (mx.example)',
+    'no response to DATA, mail not back in 10 min (mx.example)',
   ],
   [
     'nothing at all',
@@ -241,7 +241,7 @@ const cases: [string, EvidenceKind, Place, Partial<TestEvidence>, string][] = [
     'late',
     'returned_late',
     { detail: accepted, late },
-    'mail comes back late, after 14 min',
+    'mail came back late, after 14 min',
   ],
   [
     'held on its way back',
@@ -251,7 +251,7 @@ const cases: [string, EvidenceKind, Place, Partial<TestEvidence>, string][] = [
       detail: accepted,
       late: { ...late, legs: { outbound_ms: span(0, 2000), return_ms: span(836_000, 838_000) } },
     },
-    'mail late on its way back, after 14 min',
+    'reply delayed on its way back, after 14 min',
   ],
   [
     'held on its way out',
@@ -261,21 +261,21 @@ const cases: [string, EvidenceKind, Place, Partial<TestEvidence>, string][] = [
       detail: accepted,
       late: { ...late, legs: { outbound_ms: span(836_000, 838_000), return_ms: span(0, 2000) } },
     },
-    'mail comes back late, after 14 min',
+    'mail came back late, after 14 min',
   ],
   [
     'late after a notice of delay',
     'late',
     'returned_late',
     { detail: { ...accepted, dsn_words: '452 4.2.2 mailbox full' }, late },
-    'mail comes back late, after 14 min: 452 4.2.2 mailbox full',
+    'mail came back late, after 14 min: 452 4.2.2 mailbox full',
   ],
   [
     'an echo whose stamped mail came late',
     'late',
     'returned_late',
     { outcome: 'echo', late },
-    'mail comes back late, after 14 min',
+    'mail came back late, after 14 min',
   ],
 ]
 
@@ -367,14 +367,14 @@ describe('the cause of an incident', () => {
     const votes = [voteOf(lost), voteOf(delayed, { probe_id: 'p2', test_id: 't2' })]
     expect(describeCause(votes, evidence, 600)).toMatchObject({
       place: 'deferred',
-      text: 'mail held up: 452 full',
+      text: 'mail delayed: 452 full',
     })
   })
 
   it.each([
-    ['probe_unproven', 'our probe unproven: '],
-    ['fails_widely', 'our probe fails widely: '],
-    ['never_passed_greylisting', 'our probe perhaps greylisted: '],
+    ['probe_unproven', 'probe not verified: '],
+    ['fails_widely', 'probe may be faulty: '],
+    ['never_passed_greylisting', 'probe may be greylisted: '],
   ] as const)(
     'lies on our side, and says so, where the word of no probe counts, whatever it saw: %s',
     (reason, ours) => {
@@ -396,7 +396,7 @@ describe('the cause of an incident', () => {
     expect(describeCause(votes, new Map([['t1', test]]), 600)).toEqual({
       outcome: 'unreachable',
       place: 'our_side',
-      text: 'our probe unproven: no connection to mx.example',
+      text: 'probe not verified: no connection to mx.example',
     })
   })
 
@@ -404,16 +404,16 @@ describe('the cause of an incident', () => {
     expect(describeCause([], new Map(), 600)).toEqual({
       outcome: 'no_data',
       place: null,
-      text: 'no probe has a result to show',
+      text: 'no results from any probe',
     })
     expect(describeCause([], new Map(), 600, ['eu'])).toMatchObject({
       outcome: 'no_data',
-      text: 'only eu can tell, too few to agree: add a probe elsewhere',
+      text: 'only eu reporting, too few for a quorum: add a location',
     })
     expect(describeCause([voteOf(testOf({ outcome: 'refused' }))], new Map(), 600)).toEqual({
       outcome: 'refused',
       place: 'refused',
-      text: 'mail refused',
+      text: 'mail rejected',
     })
   })
 })
@@ -491,14 +491,14 @@ describe('the SMS of a cause', () => {
       return downText({ ...facts, cause: describeCause([voteOf(test)], new Map([['t1', test]]), 600).text })
     }
     expect(smsOf('550 5.1.1 no such user')).toBe(
-      'DOWN Acme since 00:00 UTC 1 Jan: mail refused: 550 5.1.1 no such user (mx.example). Agreed: eu. Code K7QX',
+      'DOWN Acme since 00:00 UTC 1 Jan: mail rejected: 550 5.1.1 no such user (mx.example). Seen by: eu. Code K7QX',
     )
     expect(
       smsOf(
         `550 5.1.1 The email account that you tried to reach does not exist. ${'Please check it. '.repeat(9)}`,
       ),
     ).toBe(
-      'DOWN Acme 00:00 UTC 1 Jan: mail refused: 550 5.1.1 The email account that you tried to reach does not exist. Please check it. Please check it.. (eu). Code K7QX',
+      'DOWN Acme 00:00 UTC 1 Jan: mail rejected: 550 5.1.1 The email account that you tried to reach does not exist. Please check it. Please check it.. (eu). Code K7QX',
     )
   })
 })

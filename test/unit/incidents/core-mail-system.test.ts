@@ -104,30 +104,30 @@ describe('an SMS about a monitor of a mail system', () => {
     const others = [failing('imap'), member('pop3'), member('roundtrip', { decision: 'suspected' })]
     expect(downText({ ...facts, system: among(...others) })).toBe(
       'DOWN Acme mail since 03:12 UTC 24 Nov: SMTP: no connection to mx.acme.example; IMAP down; round trip ' +
-        'unclear; POP3 well. Agreed: eu, us. Code K7QX',
+        'unknown; POP3 up. Seen by: eu, us. Code K7QX',
     )
   })
 
   test('calls nothing well that has not passed a test since the outage began', () => {
     const system = among(member('imap', { passed_ms: nowMs - 11 * minuteMs }), member('pop3'))
-    expect(downText({ ...facts, system })).toContain('; IMAP unclear; POP3 well')
+    expect(downText({ ...facts, system })).toContain('; IMAP unknown; POP3 up')
   })
 
   test('says nothing of what has never been well', () => {
     const text = downText({ ...facts, system: among(member('imap', { decision: 'pending' })) })
-    expect(text).toContain(': SMTP: no connection to mx.acme.example. Agreed')
+    expect(text).toContain(': SMTP: no connection to mx.acme.example. Seen by')
   })
 
   test('tells several monitors of one kind apart by their names', () => {
     const system = among(member('smtp', { monitor_id: 'second', name: 'Acme mail submission' }))
     expect(downText({ ...facts, system })).toContain(
-      ': smtp: no connection to mx.acme.example; submission well',
+      ': smtp: no connection to mx.acme.example; submission up',
     )
   })
 
   test('does not say the name of the service twice', () => {
-    expect(downText({ ...facts, system: among(), cause: 'SMTP refused: 554 no' })).toContain(
-      ': SMTP: refused: 554 no.',
+    expect(downText({ ...facts, system: among(), cause: 'SMTP rejected: 554 no' })).toContain(
+      ': SMTP: rejected: 554 no.',
     )
   })
 
