@@ -1,6 +1,6 @@
 /**
- * The tables of decisions in docs/internals/evaluation-rules.md have every step that the judgement takes, in the transcripts
- * and in hundreds of random histories, and no others.
+ * The tables of status changes in docs/internals/evaluation-rules.md have every step that the judgement
+ * takes, in the transcripts and in hundreds of random histories, and no others.
  */
 import { globSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'

@@ -1,6 +1,6 @@
 /**
- * The table of votes in docs/internals/evaluation-rules.md. Each row is what the code makes of such a test, and the first row
- * that applies decides.
+ * The table of votes in docs/internals/evaluation-rules.md. Each row is what the code makes of such a
+ * test, and the first row that applies decides.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -81,96 +81,100 @@ export const rules: readonly Rule[] = [
   {
     evidence: 'blocked',
     place: 'our_side',
-    means: 'a server refuses the address of the probe by policy',
+    means: "a server rejects the probe's address by policy",
     holds: has('blocked'),
   },
   {
     evidence: 'late_on_the_way_back',
     place: 'return_leg',
-    means: 'the stamped mail came back after the deadline, and surely was longer on its way back than out',
+    means:
+      'the reply arrived after the timeout, and its return time was certainly longer than the delivery time',
     holds: ({ late }) =>
       late !== null && late.legs !== null && late.legs.return_ms.min > late.legs.outbound_ms.max,
   },
   {
     evidence: 'late',
     place: 'returned_late',
-    means: 'the stamped mail came back after the deadline',
+    means: 'the reply arrived after the timeout',
     holds: ({ late }) => late !== null,
   },
   {
     evidence: 'no_route',
     place: 'name_resolution',
-    means: 'the domain has no mail server that can be looked up',
+    means: 'no mail server can be found for the domain in DNS',
     holds: has('dns'),
   },
   {
     evidence: 'no_connection',
     place: 'connection',
-    means: 'no address answers, or the dialogue breaks off before the mail is taken',
+    means: 'no address responds, or the connection breaks before the message is accepted',
     holds: has('unreachable'),
   },
-  { evidence: 'no_tls', place: 'tls', means: 'the encrypted connection cannot be made', holds: has('tls') },
+  { evidence: 'no_tls', place: 'tls', means: 'the TLS connection cannot be established', holds: has('tls') },
   {
     evidence: 'no_login',
     place: 'refused',
-    means: 'the server does not accept the login',
+    means: 'the server rejects the login',
     holds: has('auth'),
   },
   {
     evidence: 'over_limit',
     place: 'refused',
-    means: 'the mailbox holds more than its monitor allows',
+    means: 'the mailbox has reached a failure threshold of the monitor',
     holds: has('over_limit'),
   },
-  { evidence: 'refused', place: 'refused', means: 'the server answers 5xx', holds: has('refused') },
+  { evidence: 'refused', place: 'refused', means: 'the server responds with 5xx', holds: has('refused') },
   {
     evidence: 'deferred',
     place: 'deferred',
-    means: 'the server answers 4xx until the deadline',
+    means: 'the server responds with 4xx until the timeout',
     holds: has('deferred'),
   },
   {
     evidence: 'unstamped',
     place: 'responder_silent',
-    means: 'the mail came back without a stamp: it is delivered and forwarded, and no responder answers it',
+    means:
+      'the message came back without a timestamp: it was delivered and forwarded, but no responder replied',
     holds: has('echo'),
   },
   {
     evidence: 'responder_failed',
     place: 'responder_silent',
-    means: "a bounce or a notice of delay names the responder's program or the command that should run it",
+    means: 'a bounce or delay notification names the responder or the command that should run it',
     holds: ({ detail }) => namesTheProgram(detail.dsn_words),
   },
   {
     evidence: 'bounced_after_delay',
     place: 'deferred',
-    means: 'a bounce with status 4.x: a server behind the first has given up trying',
+    means: 'a bounce with status 4.x: a downstream server has given up retrying',
     holds: ({ outcome, detail }) => outcome === 'bounced' && detail.dsn_status?.startsWith('4') === true,
   },
   {
     evidence: 'bounced',
     place: 'refused',
-    means: 'any other bounce: a server behind the first refuses',
+    means: 'any other bounce: a downstream server rejected the message',
     holds: has('bounced'),
   },
   {
     evidence: 'delayed',
     place: 'deferred',
-    means: 'accepted, then a notice of delay: a server behind the first still tries',
+    means:
+      'the message was accepted, then a delay notification arrived: a downstream server is still retrying',
     holds: ({ detail }) => detail.dsn_words !== undefined || detail.dsn_status !== undefined,
   },
   {
     evidence: 'unanswered',
     place: 'connection',
-    means: 'the connection broke after the mail and before the answer to it, and nothing came back',
+    means:
+      'the connection broke after the message was sent but before the server responded, and no reply arrived',
     holds: ({ detail }) => detail.stage === 'accept',
   },
   {
     evidence: 'nothing',
     place: 'accepted_then_lost',
     means:
-      'accepted with 250, then nothing at all: lost behind the server or left unanswered by the responder, ' +
-      'which nobody outside can tell apart',
+      'the message was accepted with 250 and nothing came back: ' +
+      'either it was lost downstream or the responder did not reply',
     holds: has('timeout'),
   },
 ]
