@@ -1,39 +1,31 @@
 /**
- * The only way in which a request changes anything: the change, its line in the audit log and the answer kept
- * for its Idempotency-Key commit in one transaction.
+ * The only way in which a request changes anything: the change, with its line in the audit log, and the
+ * answer kept for its Idempotency-Key commit in one transaction.
  */
 import { createHash, createHmac } from 'node:crypto'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { MailscoutError } from '../../common/errors.ts'
-import { uuidv7 } from '../../common/runtime.ts'
+import type { Tx } from '../manage/actor.ts'
 import { fieldFault } from '../manage/faults.ts'
-import { insertAudit } from '../store/access/audit-log.ts'
 import { claimIdempotencyKey, type IdempotencyKey, keepAnswer } from '../store/access/idempotency.ts'
 import type { Sql } from '../store/db/connection.ts'
 import type { Whose } from '../store/db/listing.ts'
 import { withRetry } from '../store/db/retry.ts'
 import type { ApiContext } from './context.ts'
 
-export type Changed<T> = {
-  body: T
-  /** What was changed, as the audit log names it: `monitor 0192…`. */
-  object: string
-  customer_id: string | null
-  /** For the audit log, without secrets. */
-  detail?: Record<string, unknown>
-  /** The answer to a repeated request, if `body` holds a secret: secrets are shown once and never kept. */
-  repeatable?: T
+type Options = {
+  request: FastifyRequest
+  reply: FastifyReply
+  /** Whose rows the transaction sees; by default those that the key sees. */
+  whose?: Whose
+  /** A member of the answer that is shown once and never kept: a repeated request gets null. */
+  secret?: string
 }
 
 export async function change<T>(
   context: ApiContext,
-  {
-    request,
-    reply,
-    action,
-    whose,
-  }: { request: FastifyRequest; reply: FastifyReply; action: string; whose: Whose },
-  work: (sql: Sql) => Promise<Changed<T>>,
+  { request, reply, whose = request.identity.customer_id, secret }: Options,
+  work: (tx: Tx) => Promise<T>,
 ): Promise<T> {
   const { database, runtime } = context
   const claim = idempotencyKeyOf(request)
@@ -51,33 +43,15 @@ export async function change<T>(
         return known.response as T
       }
     }
-    const changed = await work(sql)
-    await insertAudit(sql, {
-      id: uuidv7(runtime),
-      customer_id: changed.customer_id,
-      actor: request.identity.name,
-      api_key_id: request.identity.key_id,
-      action,
-      object: changed.object,
-      detail: changed.detail ?? {},
-    })
+    const answer = await work({ ...context, sql })
     if (claim !== undefined)
-      await keepAnswer(sql, claim, reply.statusCode, changed.repeatable ?? changed.body)
-    return changed.body
+      await keepAnswer(sql, claim, reply.statusCode, secret ? { ...answer, [secret]: null } : answer)
+    return answer
   }
   return withRetry(runtime, async () => {
     if (whose !== null) return database.asCustomer(whose, transaction)
     return database.system.begin(transaction)
   })
-}
-
-/** Reads a row again once it is locked, so that the change starts from what is stored. */
-export async function readLocked<Row>(
-  read: () => Promise<Row>,
-  lock: (row: Row) => Promise<unknown>,
-): Promise<Row> {
-  await lock(await read())
-  return read()
 }
 
 /** Any printable ASCII. Most clients send a UUID. */

@@ -3,11 +3,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox'
 import type { FastifyBaseLogger, FastifyInstance, FastifyRequest, RawServerDefault } from 'fastify'
-import { MailscoutError } from '../../common/errors.ts'
-import type { DatabaseContext } from '../flow/context.ts'
 import type { ReadBacking, Setup } from '../flow/monitors/backing.ts'
-import type { CoordinatorKeys } from '../keys.ts'
-import type { ReadSecretKeys } from '../secret-keys.ts'
+import { customerOf, type ManageContext } from '../manage/actor.ts'
 import type { Sql } from '../store/db/connection.ts'
 import type { Paging, Whose } from '../store/db/listing.ts'
 import type { Authenticator, Identity, Needs } from './access/auth.ts'
@@ -16,10 +13,8 @@ import type { LiveHub } from './incidents/live.ts'
 import type { TokenBuckets } from './rate-limit.ts'
 import { readAs } from './read-as.ts'
 
-export type ApiContext = DatabaseContext & {
+export type ApiContext = ManageContext & {
   version: string
-  keys: Pick<CoordinatorKeys, 'rootX' | 'rootKid'>
-  secretKeys: ReadSecretKeys
   authenticator: Authenticator
   live: LiveHub
   setup: Setup
@@ -52,37 +47,8 @@ declare module 'fastify' {
 type Caller = Pick<FastifyRequest, 'identity'>
 
 /** A customer's key lists its own rows, an operator's key those of the named customer, or all. */
-export function whoseList({ identity }: Caller, customerId: string | undefined): Whose {
-  const own = identity.customer_id
-  if (own === null) return customerId ?? null
-  refuseForeign(own, customerId)
-  return own
-}
-
-/** For whom something is made: an operator's key must name the customer, a customer's key implies it. */
-export function customerOf({ identity }: Caller, customerId: string | undefined): string {
-  const own = identity.customer_id
-  if (own !== null) {
-    refuseForeign(own, customerId)
-    return own
-  }
-  if (customerId === undefined)
-    throw new MailscoutError(
-      'REQUEST_INVALID',
-      "customer_id is missing: an operator's key names the customer",
-      {
-        field: 'customer_id',
-      },
-    )
-  return customerId
-}
-
-function refuseForeign(own: string, named: string | undefined): void {
-  if (named !== undefined && named !== own)
-    throw new MailscoutError('FORBIDDEN', 'This key belongs to another customer: leave customer_id out', {
-      field: 'customer_id',
-    })
-}
+export const whoseList = ({ identity }: Caller, customerId: string | undefined): Whose =>
+  identity.customer_id === null ? (customerId ?? null) : customerOf(identity, customerId)
 
 export const read = <T>(context: ApiContext, whose: Whose, work: (sql: Sql) => Promise<T>): Promise<T> =>
   readAs(context.database, whose, work)

@@ -6,11 +6,13 @@
  * (MAILSCOUT_OPERATOR_KEY). That one has a fixed id.
  */
 
-import { createHash, timingSafeEqual } from 'node:crypto'
+import { timingSafeEqual } from 'node:crypto'
 import type { IncomingHttpHeaders } from 'node:http'
 import { isMailscoutError, MailscoutError } from '../../../common/errors.ts'
-import { type Runtime, uuidv7 } from '../../../common/runtime.ts'
-import { type KeyScope, roleOf } from '../../core/roles.ts'
+import type { Runtime } from '../../../common/runtime.ts'
+import { roleOf } from '../../core/roles.ts'
+import type { Actor } from '../../manage/actor.ts'
+import { hashKey, makeApiKey } from '../../manage/api-keys.ts'
 import {
   anOperatorKeyIsInForce,
   findKeysInForce,
@@ -23,15 +25,7 @@ import { findSession } from '../../store/access/sessions.ts'
 import type { Database } from '../../store/db/database.ts'
 import { readCookie } from './session-cookie.ts'
 
-export type Identity = {
-  key_id: string
-  scope: KeyScope
-  /** Null for an operator, who sees all customers. */
-  customer_id: string | null
-  /** Who it is, for the audit log and for those who are told. */
-  name: string
-  bySession: boolean
-}
+export type Identity = Actor & { bySession: boolean }
 
 /** The key that a route needs: any, one that may change things, or an operator's. */
 export type Needs = 'read' | 'write' | 'operator'
@@ -44,14 +38,6 @@ const bearerLengthMax = 512
 export const operatorKeyLengthMin = 32
 /** The key from MAILSCOUT_OPERATOR_KEY. */
 const configuredKeyId = '00000000-0000-7000-8000-000000000001'
-
-export function makeApiKey(runtime: Runtime): { id: string; key: string; secret_hash: string } {
-  const id = uuidv7(runtime)
-  const key = `msk_${id}_${Buffer.from(runtime.randomBytes(32)).toString('base64url')}`
-  return { id, key, secret_hash: hashKey(key) }
-}
-
-export const hashKey = (key: string): string => createHash('sha256').update(key).digest('base64url')
 
 const sameHash = (a: string, b: string): boolean =>
   a.length === b.length && timingSafeEqual(Buffer.from(a), Buffer.from(b))

@@ -5,11 +5,12 @@ import { Type } from 'typebox'
 import { Session } from '../../contract/api-keys.ts'
 import { field, query, Truth } from '../../contract/schemas.ts'
 import { isConsole } from '../../core/sms/way.ts'
+import { hashKey } from '../../manage/api-keys.ts'
 import { deleteSession, insertSession } from '../../store/access/sessions.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { RateLimited } from '../problem.ts'
 import { TokenBuckets } from '../rate-limit.ts'
-import { hashKey, type Identity } from './auth.ts'
+import type { Identity } from './auth.ts'
 import { readCookie, requireOwnOrigin, writeCookie } from './session-cookie.ts'
 
 const shiftS = 12 * 3600

@@ -10,6 +10,7 @@ import { Answer, NewTest, SmsTest } from '../../contract/sms-tests.ts'
 import { testableAgainMs, testSmsText, testsPerDayMax } from '../../core/sms/test-sms.ts'
 import { sendTestSms } from '../../flow/alerts/test-sms.ts'
 import type { Gateway } from '../../gateways/gateway.ts'
+import { audit } from '../../manage/actor.ts'
 import { fieldFault, found } from '../../manage/faults.ts'
 import { findContact } from '../../store/alerts/contacts.ts'
 import { smsLeftForTests } from '../../store/alerts/sms-allowance.ts'
@@ -90,13 +91,12 @@ export function registerSmsTests(app: ApiServer, context: ApiContext): void {
     async (request, reply) => {
       const whose = request.identity.customer_id
       const { arrived = true } = request.body
-      return change(context, { request, reply, action: 'sms_test.answer', whose }, async (sql) => {
-        const test = found(await findSmsTest(sql, whose, request.params.id), 'test SMS')
+      return change(context, { request, reply }, async (tx) => {
+        const test = found(await findSmsTest(tx.sql, whose, request.params.id), 'test SMS')
         if (test.state === 'not_accepted')
           throw new MailscoutError('CONFLICT', 'No gateway has taken this test SMS: send another one')
-        const { id, customer_id } = test
-        const row = await answerSmsTest(sql, id, arrived)
-        return { body: show(request, row), object: `sms_test ${id}`, customer_id, detail: { arrived } }
+        await audit(tx, request.identity, 'sms_test.answer', test, { arrived })
+        return show(request, await answerSmsTest(tx.sql, test.id, arrived))
       })
     },
   )
@@ -152,8 +152,8 @@ function gatewaysFor({ setup: { gateways } }: ApiContext, { identity, body }: As
  * phone counts the tests of all customers.
  */
 async function writeTest(context: ApiContext, request: Asked, reply: FastifyReply): Promise<SmsTestRow> {
-  const options = { request, reply: reply.code(201), action: 'sms_test.send', whose: null }
-  return await change(context, options, async (sql) => {
+  return await change(context, { request, reply: reply.code(201), whose: null }, async (tx) => {
+    const { sql } = tx
     const { customer_id, address } = await recipientOf(context, sql, request)
     const againMs = testableAgainMs(await lockTestsOf(sql, address), context.runtime.wallMs())
     if (againMs !== null) throw tooMany(address, againMs, context.runtime.wallMs())
@@ -167,7 +167,8 @@ async function writeTest(context: ApiContext, request: Asked, reply: FastifyRepl
           'the same',
       )
     const row = await insertSmsTest(sql, { id: uuidv7(context.runtime), customer_id, address })
-    return { body: row, object: `sms_test ${row.id}`, customer_id, detail: { ...request.body, address } }
+    await audit(tx, request.identity, 'sms_test.send', row, { ...request.body, address })
+    return row
   })
 }
 

@@ -15,6 +15,7 @@ import {
   Truth,
 } from '../../contract/schemas.ts'
 import { acknowledge, endIncidentByHand } from '../../flow/incidents/incident.ts'
+import { audit } from '../../manage/actor.ts'
 import { found } from '../../manage/faults.ts'
 import { readTime } from '../../manage/read-time.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -133,11 +134,13 @@ function addChanges(app: ApiServer, context: ApiContext): void {
     },
     async (request, reply) => {
       const whose = request.identity.customer_id
-      return change(context, { request, reply, action: 'incident.acknowledge', whose }, async (sql) => {
+      return change(context, { request, reply }, async (tx) => {
+        const { sql } = tx
         const incident = await known(sql, whose, request.params.id)
         const { identity } = request
         await acknowledge({ ...context, ...transactionOn(sql) }, incident, identity.name, rightsOf(identity))
-        return answer(sql, whose, incident)
+        await audit(tx, request.identity, 'incident.acknowledge', incident)
+        return showIncident(await known(sql, whose, incident.id))
       })
     },
   )
@@ -157,7 +160,8 @@ function addChanges(app: ApiServer, context: ApiContext): void {
     },
     async (request, reply) => {
       const whose = request.identity.customer_id
-      return change(context, { request, reply, action: 'incident.resolve', whose }, async (sql) => {
+      return change(context, { request, reply }, async (tx) => {
+        const { sql } = tx
         const incident = await known(sql, whose, request.params.id)
         await endIncidentByHand(
           { ...context, ...transactionOn(sql) },
@@ -165,7 +169,8 @@ function addChanges(app: ApiServer, context: ApiContext): void {
           'resolved_by_hand',
           request.identity.name,
         )
-        return answer(sql, whose, incident)
+        await audit(tx, request.identity, 'incident.resolve', incident)
+        return showIncident(await known(sql, whose, incident.id))
       })
     },
   )
@@ -173,7 +178,3 @@ function addChanges(app: ApiServer, context: ApiContext): void {
 
 const known = async (sql: Sql, whose: Whose, id: string): Promise<ReadIncident> =>
   found(await findIncident(sql, whose, id), 'incident')
-
-async function answer(sql: Sql, whose: Whose, { id, customer_id }: ReadIncident) {
-  return { body: showIncident(await known(sql, whose, id)), object: `incident ${id}`, customer_id }
-}

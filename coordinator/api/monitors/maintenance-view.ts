@@ -1,11 +1,7 @@
-/** A maintenance window as the API takes and shows it: once from `starts_at` to `ends_at`, or `weekly`. */
-
 import type { Static } from 'typebox'
-import { dayMs, isoTime } from '../../../common/durations.ts'
-import type { MaintenanceWindow, Weekly } from '../../contract/maintenance-windows.ts'
-import { isTimeZone } from '../../core/local-time.ts'
-import { isPermanent, nextOccurrence, type Schedule, type WeeklySchedule } from '../../core/maintenance.ts'
-import type { FieldFault } from '../../manage/faults.ts'
+import { isoTime } from '../../../common/durations.ts'
+import type { MaintenanceWindow } from '../../contract/maintenance-windows.ts'
+import { nextOccurrence } from '../../core/maintenance.ts'
 import type { MaintenanceWindowRow } from '../../store/monitors/maintenance.ts'
 import { isoOrNull } from '../views.ts'
 
@@ -25,63 +21,4 @@ export function showMaintenanceWindow(row: MaintenanceWindowRow): Static<typeof 
     active: next !== null && next.start_ms <= now_ms,
     next: next === null ? null : { starts_at: isoTime(next.start_ms), ends_at: isoTime(next.end_ms) },
   }
-}
-
-export type ScheduleRequest = { starts_at?: string; ends_at?: string; weekly?: Static<typeof Weekly> }
-
-const permanent =
-  'must leave a time without maintenance before the next of `days` begins. To have nobody paged for a ' +
-  'monitor at all, set its `escalation_policy_id` to null'
-
-/** A longer silence would be forgotten. */
-const onceDaysMax = 31
-
-/** The requested schedule, or the faults of the request. `before`: the schedule that is to be changed. */
-export function scheduleOf(
-  request: ScheduleRequest,
-  before: Schedule | null,
-  nowMs: number,
-): Schedule | FieldFault[] {
-  const { starts_at, ends_at, weekly } = request
-  const saysOnce = starts_at !== undefined || ends_at !== undefined
-  if (weekly !== undefined)
-    return saysOnce
-      ? [{ field: 'weekly', message: 'cannot be combined with starts_at and ends_at' }]
-      : weeklySchedule(weekly)
-  if (before !== null && !saysOnce) return before
-  const once = before?.kind === 'once' ? before : null
-  return onceSchedule(
-    starts_at === undefined ? once?.starts_ms : Date.parse(starts_at),
-    ends_at === undefined ? once?.ends_ms : Date.parse(ends_at),
-    nowMs,
-  )
-}
-
-function weeklySchedule(weekly: WeeklySchedule): Schedule | FieldFault[] {
-  if (!isTimeZone(weekly.time_zone))
-    return [{ field: 'weekly.time_zone', message: 'must be an IANA time zone like Europe/Berlin' }]
-  if (isPermanent(weekly)) return [{ field: 'weekly.duration_s', message: permanent }]
-  return { kind: 'weekly', weekly }
-}
-
-/** A time is NaN for a leap second, which no clock here knows. */
-function onceSchedule(
-  starts_ms: number | undefined,
-  ends_ms: number | undefined,
-  nowMs: number,
-): Schedule | FieldFault[] {
-  const missing = 'is missing: a window has starts_at and ends_at, or weekly'
-  const faults: FieldFault[] = []
-  const fault = (field: string, message: string) => faults.push({ field, message })
-  if (starts_ms === undefined) fault('starts_at', missing)
-  else if (Number.isNaN(starts_ms)) fault('starts_at', 'is no time')
-  if (ends_ms === undefined) fault('ends_at', missing)
-  else if (Number.isNaN(ends_ms)) fault('ends_at', 'is no time')
-  else if (ends_ms <= nowMs)
-    fault('ends_at', 'must be in the future: what has happened cannot become maintenance')
-  if (faults.length > 0 || starts_ms === undefined || ends_ms === undefined) return faults
-  if (ends_ms <= starts_ms) return [{ field: 'ends_at', message: 'must be after starts_at' }]
-  if (ends_ms - starts_ms > onceDaysMax * dayMs)
-    return [{ field: 'ends_at', message: `must be at most ${onceDaysMax} days after starts_at` }]
-  return { kind: 'once', starts_ms, ends_ms }
 }

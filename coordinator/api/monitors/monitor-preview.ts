@@ -4,10 +4,11 @@ import { monitorSettings } from '../../contract/monitor-settings.ts'
 import { Preview } from '../../contract/monitors.ts'
 import { NewOwner, partial, query } from '../../contract/schemas.ts'
 import { contractS, reachOf } from '../../core/promise/promise.ts'
+import { customerOf } from '../../manage/actor.ts'
 import { levelOf } from '../../manage/known-customer.ts'
 import { beyondLevel, completeTiming, modesGranted, timingFaults } from '../../manage/monitor-rules.ts'
 import { stepsOfPolicies } from '../../store/monitors/promises.ts'
-import { type ApiContext, type ApiServer, customerOf, read } from '../context.ts'
+import { type ApiContext, type ApiServer, read } from '../context.ts'
 
 const { name: _, target: __, accept_echo: ___, mail_system_id: ____, ...timing } = monitorSettings
 const PreviewQuery = query({ customer_id: NewOwner, ...partial(timing).properties })
@@ -20,7 +21,7 @@ export function registerMonitorPreview(app: ApiServer, context: ApiContext): voi
     response: { 200: Preview },
   }
   app.get('/monitors/preview', { config: { needs: 'read' }, schema }, async (request) => {
-    const customer_id = customerOf(request, request.query.customer_id)
+    const customer_id = customerOf(request.identity, request.query.customer_id)
     return read(context, customer_id, async (sql) => {
       const level = await levelOf(sql, customer_id)
       const monitor = completeTiming({ kind: 'roundtrip', ...request.query }, level)

@@ -78,7 +78,7 @@ test('the largest requests that the schemas allow pass', async () => {
   expect(system.status).toBe(201)
   const monitor_ids = Array.from({ length: 500 }, () => uuidv7(systemRuntime))
   const { body } = await ask('POST', '/v1/maintenance-windows', { ...window, monitor_ids })
-  expect(body.detail).toContain('no monitor of this customer')
+  expect(body.detail).toContain('not a monitor of this customer')
 })
 
 test.each([

@@ -1,0 +1,131 @@
+/** The usual routes of a resource: list, show, create, change and delete, on the functions of `manage`. */
+import type { FastifyReply, FastifyRequest, HTTPMethods } from 'fastify'
+import { type Static, type TSchema, Type } from 'typebox'
+import { ById as IdParameter, listOf, OwnedListQuery } from '../contract/schemas.ts'
+import { type Actor, type ById, customerOf, type Tx } from '../manage/actor.ts'
+import { found } from '../manage/faults.ts'
+import type { Sql } from '../store/db/connection.ts'
+import type { Paging, Whose } from '../store/db/listing.ts'
+import type { Needs } from './access/auth.ts'
+import { change } from './change.ts'
+import { type ApiContext, type ApiServer, read, whoseList } from './context.ts'
+import { type PageQuery, pageOf, pagingOf } from './cursor.ts'
+
+type View<Row, Shown extends TSchema> = (row: Row) => Static<Shown>
+
+type Resource<Row, Shown extends TSchema> = {
+  /** Also its tag in the API reference: `contacts`. */
+  path: string
+  /** As an error message calls one: `contact`. */
+  name: string
+  Shown: Shown
+  /** Only operators change it, and such a change is not limited to one customer's rows. */
+  ofOperator?: true
+  /** Called before any transaction begins, so that it may load what the view needs. */
+  view: () => View<Row, Shown> | Promise<View<Row, Shown>>
+}
+
+type Operation = { summary: string; description?: string; needs?: Needs }
+type Changing<Body extends TSchema> = Operation & { body: Body }
+/** `prepare` brings the body into its stored form before a repeated request is compared with the first. */
+type Prepare<Body extends TSchema> = { prepare?: (actor: Actor, body: Static<Body>) => Promise<void> }
+/** `after` runs once the change is committed. */
+type After = { after?: (id: string) => unknown }
+type Request<Body, Query> = FastifyRequest<{ Params: ById; Body: Body; Querystring: Query }>
+type ListQuery = PageQuery & { customer_id?: string }
+
+export function resourceRoutes<Row extends ById, Shown extends TSchema>(
+  app: ApiServer,
+  context: ApiContext,
+  { path, name, Shown, ofOperator, view }: Resource<Row, Shown>,
+) {
+  /** `tail` follows the resource's path. */
+  function route<Body = unknown, Query = unknown>(
+    method: HTTPMethods,
+    tail: string,
+    { needs, ...schema }: Operation & { body?: TSchema; querystring?: TSchema; response: object },
+    handler: (request: Request<Body, Query>, reply: FastifyReply) => Promise<unknown>,
+  ): void {
+    app.route({
+      method,
+      url: `/${path}${tail}`,
+      config: { needs: needs ?? (method === 'GET' ? 'read' : ofOperator ? 'operator' : 'write') },
+      schema: { tags: [path], ...(tail === '' ? {} : { params: IdParameter }), ...schema },
+      handler: (request, reply) => handler(request as Request<Body, Query>, reply),
+    })
+  }
+
+  return {
+    route,
+
+    list<Query extends TSchema = typeof OwnedListQuery>(
+      operation: Operation & { querystring?: Query },
+      list: (sql: Sql, whose: Whose, paging: Paging, query: Static<Query>) => Promise<Row[]>,
+    ): void {
+      const schema = { querystring: OwnedListQuery, ...operation, response: { 200: listOf(Shown) } }
+      route<unknown, ListQuery>('GET', '', schema, async (request) => {
+        const query = request.query as ListQuery & Static<Query>
+        const [paging, whose, show] = [pagingOf(query), whoseList(request, query.customer_id), await view()]
+        return pageOf(
+          await read(context, whose, (sql) => list(sql, whose, paging, query)),
+          paging.limit,
+          show,
+        )
+      })
+    },
+
+    show(operation: Operation, find: (sql: Sql, whose: Whose, id: string) => Promise<Row | undefined>): void {
+      route('GET', '/:id', { ...operation, response: { 200: Shown } }, async ({ identity, params }) => {
+        const [whose, show] = [identity.customer_id, await view()]
+        return show(found(await read(context, whose, (sql) => find(sql, whose, params.id)), name))
+      })
+    },
+
+    create<Body extends TSchema>(
+      { prepare, ...operation }: Changing<Body> & Prepare<Body>,
+      create: (tx: Tx, actor: Actor, input: Static<Body>) => Promise<Row>,
+    ): void {
+      route('POST', '', { ...operation, response: { 201: Shown } }, async (request, reply) => {
+        const [actor, input] = [request.identity, request.body as Static<Body> & { customer_id?: string }]
+        const whose = ofOperator ? null : customerOf(actor, input.customer_id)
+        await prepare?.(actor, input)
+        const show = await view()
+        return change(context, { request, reply: reply.code(201), whose }, async (tx) =>
+          show(await create(tx, actor, input)),
+        )
+      })
+    },
+
+    /** With a `verb`, it is `POST /:id/VERB` instead of `PATCH /:id`. */
+    change<Body extends TSchema>(
+      { verb, after, ...operation }: Changing<Body> & After & { verb?: string },
+      apply: (tx: Tx, actor: Actor, input: ById & Static<Body>) => Promise<Row>,
+    ): void {
+      const [method, tail] = verb === undefined ? ['PATCH', '/:id'] : ['POST', `/:id/${verb}`]
+      route(method, tail, { ...operation, response: { 200: Shown } }, async (request, reply) => {
+        const [actor, body, { id }] = [
+          request.identity,
+          request.body as Static<Body> & object,
+          request.params,
+        ]
+        const show = await view()
+        const shown = await change(context, { request, reply }, async (tx) =>
+          show(await apply(tx, actor, { ...body, id })),
+        )
+        await after?.(id)
+        return shown
+      })
+    },
+
+    remove(
+      { after, ...operation }: Operation & After,
+      remove: (tx: Tx, actor: Actor, input: ById) => Promise<void>,
+    ): void {
+      route('DELETE', '/:id', { ...operation, response: { 204: Type.Null() } }, async (request, reply) => {
+        await change(context, { request, reply }, (tx) => remove(tx, request.identity, request.params))
+        await after?.(request.params.id)
+        return reply.code(204).send(null)
+      })
+    },
+  }
+}

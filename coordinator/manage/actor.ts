@@ -1,0 +1,64 @@
+/**
+ * What every change works with. A change is a function of (transaction, actor, input): it checks the rules,
+ * writes the rows and its line in the audit log, and knows nothing of HTTP. The input has passed its schema
+ * in `contract`, and the caller has checked that the actor may use the operation at all.
+ */
+import { MailscoutError } from '../../common/errors.ts'
+import { uuidv7 } from '../../common/runtime.ts'
+import type { KeyScope } from '../core/roles.ts'
+import type { DatabaseContext } from '../flow/context.ts'
+import type { CoordinatorKeys } from '../keys.ts'
+import type { ReadSecretKeys } from '../secret-keys.ts'
+import { insertAudit } from '../store/access/audit-log.ts'
+import type { Sql } from '../store/db/connection.ts'
+
+export type ManageContext = DatabaseContext & {
+  keys: Pick<CoordinatorKeys, 'rootX' | 'rootKid'>
+  secretKeys: ReadSecretKeys
+}
+
+/** An open transaction. Whoever opened it commits it, or rolls it back for a dry run. */
+export type Tx = ManageContext & { sql: Sql }
+
+export type Actor = {
+  key_id: string
+  scope: KeyScope
+  /** Null for an operator, who sees all customers. */
+  customer_id: string | null
+  /** As the audit log and incidents name the actor. */
+  name: string
+}
+
+export type ById = { id: string }
+
+/** For whom something is created: an operator names the customer, a customer's key implies it. */
+export function customerOf({ customer_id: own }: Actor, named: string | undefined): string {
+  const field = 'customer_id'
+  if (own !== null && named !== undefined && named !== own)
+    throw new MailscoutError('FORBIDDEN', 'This key belongs to another customer: omit customer_id', { field })
+  const customerId = own ?? named
+  if (customerId !== undefined) return customerId
+  throw new MailscoutError('REQUEST_INVALID', "customer_id is required with an operator's key", { field })
+}
+
+/** `action` is `KIND.VERB`, and the log names the object as `KIND ID`. `detail` must hold no secret. */
+export function audit(
+  { sql, runtime }: Tx,
+  { name, key_id }: Actor,
+  action: `${string}.${string}`,
+  { id, customer_id = null }: { id: string; customer_id?: string | null },
+  detail: object = {},
+): Promise<void> {
+  const object = `${action.split('.')[0]} ${id}`
+  const line = { id: uuidv7(runtime), customer_id, actor: name, api_key_id: key_id, action, object }
+  return insertAudit(sql, { ...line, detail: { ...detail } })
+}
+
+/** Reads a row again once it is locked, so that the change starts from what is stored. */
+export async function readLocked<Row>(
+  read: () => Promise<Row>,
+  lock: (row: Row) => Promise<unknown>,
+): Promise<Row> {
+  await lock(await read())
+  return read()
+}

@@ -1,0 +1,82 @@
+import type { Static } from 'typebox'
+import { MailscoutError } from '../../common/errors.ts'
+import { uuidv7 } from '../../common/runtime.ts'
+import type { NewPolicy, PolicyChange } from '../contract/escalation-policies.ts'
+import type { PolicyStep } from '../core/escalation.ts'
+import { lockContacts } from '../store/alerts/contacts.ts'
+import {
+  deleteEscalationPolicy,
+  type EscalationPolicyRow,
+  findEscalationPolicy,
+  insertEscalationPolicy,
+  lockEscalationPolicyForChange,
+  monitorIdsWithPolicy,
+  monitorsWithPolicy,
+  replaceEscalationPolicy,
+} from '../store/alerts/escalation-policies.ts'
+import { amendPaging } from '../store/alerts/incident-steps.ts'
+import type { Sql } from '../store/db/connection.ts'
+import { type Actor, audit, type ById, customerOf, readLocked, type Tx } from './actor.ts'
+import { fieldFault, found } from './faults.ts'
+import { requireCustomer } from './known-customer.ts'
+
+export async function createPolicy(
+  tx: Tx,
+  actor: Actor,
+  input: Static<typeof NewPolicy>,
+): Promise<EscalationPolicyRow> {
+  const { name, steps, repeat = 0 } = input
+  const customer_id = customerOf(actor, input.customer_id)
+  const policy = { id: uuidv7(tx.runtime), customer_id, name, steps, repeat }
+  await requireCustomer(tx.sql, customer_id)
+  await checkSteps(tx.sql, customer_id, steps)
+  await insertEscalationPolicy(tx.sql, policy)
+  await audit(tx, actor, 'escalation_policy.create', policy, input)
+  return policy
+}
+
+export async function changePolicy(
+  tx: Tx,
+  actor: Actor,
+  { id, ...change }: ById & Static<typeof PolicyChange>,
+): Promise<EscalationPolicyRow> {
+  const { sql } = tx
+  const policy = { ...(await lockedPolicy(sql, actor, id)), ...change }
+  if (change.steps !== undefined) await checkSteps(sql, policy.customer_id, policy.steps)
+  await replaceEscalationPolicy(sql, policy)
+  await amendPaging(sql, policy.customer_id, await monitorIdsWithPolicy(sql, policy.customer_id, id))
+  await audit(tx, actor, 'escalation_policy.change', policy, change)
+  return policy
+}
+
+export async function removePolicy(tx: Tx, actor: Actor, { id }: ById): Promise<void> {
+  const policy = await lockedPolicy(tx.sql, actor, id)
+  const monitors = await monitorsWithPolicy(tx.sql, policy.customer_id, id)
+  if (monitors.length > 0)
+    throw new MailscoutError(
+      'CONFLICT',
+      `Monitors use this policy: give ${monitors.join(', ')} another one first`,
+    )
+  await deleteEscalationPolicy(tx.sql, policy.customer_id, id)
+  await audit(tx, actor, 'escalation_policy.delete', policy)
+}
+
+/** The lock also keeps monitors from taking up a policy while it is being deleted. */
+const lockedPolicy = (sql: Sql, actor: Actor, id: string): Promise<EscalationPolicyRow> =>
+  readLocked(
+    async () => found(await findEscalationPolicy(sql, actor.customer_id, id), 'escalation policy'),
+    ({ customer_id }) => lockEscalationPolicyForChange(sql, customer_id, id),
+  )
+
+/** Throws unless every contact exists, belongs to this customer and has a phone. */
+async function checkSteps(sql: Sql, customerId: string, steps: PolicyStep[]): Promise<void> {
+  const reachable = await lockContacts(sql, customerId, [
+    ...new Set(steps.flatMap((step) => step.contact_ids)),
+  ])
+  for (const [s, step] of steps.entries()) {
+    for (const [c, contactId] of step.contact_ids.entries()) {
+      if (!reachable.has(contactId))
+        throw fieldFault(`steps.${s}.contact_ids.${c}`, 'is not a contact of this customer, or has no phone')
+    }
+  }
+}

@@ -1,0 +1,178 @@
+import type { Static } from 'typebox'
+import { MailscoutError } from '../../common/errors.ts'
+import { jobStartMsMax } from '../../common/limits.ts'
+import { uuidv7 } from '../../common/runtime.ts'
+import { secretsOf } from '../../common/wire/assignment.ts'
+import type { MonitorSettings } from '../contract/monitor-settings.ts'
+import type { MonitorChange, NewMonitor } from '../contract/monitors.ts'
+import type { ApiTarget } from '../contract/target.ts'
+import { removeMonitor as removeWithIncident } from '../flow/monitors/remove-monitor.ts'
+import { moveTarget } from '../flow/monitors/target.ts'
+import { lockEscalationPolicy } from '../store/alerts/escalation-policies.ts'
+import { amendPaging } from '../store/alerts/incident-steps.ts'
+import { announce } from '../store/db/announce.ts'
+import type { Sql } from '../store/db/connection.ts'
+import type { Whose } from '../store/db/listing.ts'
+import { transactionOn } from '../store/flow-store.ts'
+import { insertJob } from '../store/incidents/judging.ts'
+import { keepMailSystem } from '../store/monitors/mail-systems.ts'
+import {
+  assignedProbes,
+  findMonitor,
+  insertMonitor,
+  lockMonitorForChange,
+  type MonitorRow,
+  replaceMonitor,
+} from '../store/monitors/monitors.ts'
+import { deleteSecrets, insertSecret } from '../store/monitors/secrets.ts'
+import { type Actor, audit, type ById, customerOf, type Tx } from './actor.ts'
+import { type FieldFault, fieldFault, found, RequestFault } from './faults.ts'
+import { levelOf, requireWithinQuota } from './known-customer.ts'
+import { showTarget, type TakenTarget, takeTarget } from './login.ts'
+import {
+  beyondLevel,
+  completeMonitor,
+  contradictions,
+  type MonitorRequest,
+  needsReassignment,
+} from './monitor-rules.ts'
+import { goesElsewhere } from './target-identity.ts'
+
+export async function createMonitor(
+  tx: Tx,
+  actor: Actor,
+  { customer_id: named, ...settings }: Static<typeof NewMonitor>,
+): Promise<MonitorRow> {
+  const customer_id = customerOf(actor, named)
+  const prepared = await prepareMonitor(tx, customer_id, settings)
+  const id = await addMonitor(tx, customer_id, prepared)
+  const detail = { ...prepared.monitor, target: showTarget(prepared.monitor.target) }
+  await audit(tx, actor, 'monitor.create', { id, customer_id }, detail)
+  return await knownMonitor(tx.sql, customer_id, id)
+}
+
+export async function changeMonitor(
+  tx: Tx,
+  actor: Actor,
+  { id, ...change }: ById & Static<typeof MonitorChange>,
+): Promise<MonitorRow> {
+  const { sql } = tx
+  const before = await monitorForChange(sql, actor.customer_id, id)
+  const { customer_id } = before
+  if ((change.kind ?? before.kind) !== before.kind)
+    throw fieldFault('kind', 'cannot be changed: create a monitor of that type, and delete this one')
+  const given = change.target ?? showTarget(before.target)
+  const taken = takeTarget(before.kind, given, () => uuidv7(tx.runtime), before.target)
+  const after = { ...before, ...change, target: taken.target }
+  await checkMonitor(sql, customer_id, after, taken.faults)
+  await keepPassword(tx, customer_id, taken)
+  const reassign = needsReassignment(before, after)
+  const moved = goesElsewhere(before.target, after.target)
+  if (moved) await moveTarget({ ...tx, ...transactionOn(sql) }, { customer_id, monitor_id: id })
+  await replaceMonitor(sql, after, { reassign, moved })
+  const left = secretsOf(before).filter((secret) => !secretsOf(after).includes(secret))
+  await deleteSecrets(sql, customer_id, left)
+  if (
+    after.escalation_policy_id !== before.escalation_policy_id ||
+    after.mail_system_id !== before.mail_system_id
+  )
+    await amendPaging(sql, customer_id, [id])
+  if (reassign) await announce(sql, 'assign')
+  await announce(sql, 'judge')
+  await announce(sql, 'live', { kind: 'monitor', customer_id, id })
+  await audit(tx, actor, 'monitor.change', before, {
+    ...change,
+    ...(change.target && { target: showTarget(after.target) }),
+    ...(taken.secret && { password_changed: true }),
+  })
+  return await knownMonitor(sql, actor.customer_id, id)
+}
+
+export async function removeMonitor(tx: Tx, actor: Actor, { id }: ById): Promise<void> {
+  const monitor = await monitorForChange(tx.sql, actor.customer_id, id)
+  await removeWithIncident(tx, tx.sql, monitor, actor.name)
+  await audit(tx, actor, 'monitor.delete', monitor)
+}
+
+/** Asks every location for a test now. */
+export async function testMonitor(tx: Tx, actor: Actor, { id, customer_id }: MonitorRow) {
+  const probeIds = await assignedProbes(tx.sql, customer_id, id)
+  if (probeIds.length === 0)
+    throw new MailscoutError(
+      'CONFLICT',
+      'No probe has been assigned to this monitor yet: wait, or add a probe',
+    )
+  const jobs = probeIds.map((probe_id) => ({ id: uuidv7(tx.runtime), probe_id }))
+  for (const job of jobs) {
+    await insertJob(tx.sql, {
+      ...job,
+      customer_id,
+      monitor_id: id,
+      cause: 'test_now',
+      expires_in_ms: jobStartMsMax,
+    })
+    await announce(tx.sql, 'probe', { probe_id: job.probe_id })
+  }
+  await audit(tx, actor, 'monitor.test', { id, customer_id }, { jobs })
+  return { jobs }
+}
+
+/** Throws if the settings cannot be had. */
+export async function prepareMonitor(
+  { sql, runtime }: Tx,
+  customer_id: string,
+  { target, ...settings }: NewMonitorRequest,
+): Promise<PreparedMonitor> {
+  const taken = takeTarget(settings.kind, target, () => uuidv7(runtime))
+  const monitor = completeMonitor({ ...settings, target: taken.target }, await levelOf(sql, customer_id))
+  await checkMonitor(sql, customer_id, monitor, taken.faults)
+  return { monitor, taken }
+}
+
+/** Adds a monitor that `prepareMonitor` gave, and returns its id. */
+export async function addMonitor(
+  tx: Tx,
+  customer_id: string,
+  { monitor, taken }: PreparedMonitor,
+): Promise<string> {
+  const id = uuidv7(tx.runtime)
+  await keepPassword(tx, customer_id, taken)
+  await insertMonitor(tx.sql, { ...monitor, id, customer_id })
+  await requireWithinQuota(tx.sql, customer_id)
+  await announce(tx.sql, 'assign')
+  await announce(tx.sql, 'live', { kind: 'monitor', customer_id, id })
+  return id
+}
+
+async function keepPassword({ sql, secretKeys }: Tx, customer_id: string, { secret }: TakenTarget) {
+  if (secret) await insertSecret(sql, secretKeys().encrypt({ customer_id, id: secret.id }, secret.password))
+}
+
+export const knownMonitor = async (sql: Sql, whose: Whose, id: string): Promise<MonitorRow> =>
+  found(await findMonitor(sql, whose, id), 'monitor')
+
+export const monitorForChange = async (sql: Sql, whose: Whose, id: string) =>
+  found(await lockMonitorForChange(sql, whose, id), 'monitor')
+
+/** As it was asked for: the target may hold a password. */
+export type NewMonitorRequest = Omit<MonitorRequest, 'target'> & { target: ApiTarget }
+/** A monitor with all its settings, and the password that is kept beside it. */
+export type PreparedMonitor = { monitor: MonitorSettings; taken: TakenTarget }
+
+async function checkMonitor(
+  sql: Sql,
+  customerId: string,
+  monitor: MonitorSettings,
+  faultsOfLogin: FieldFault[],
+): Promise<void> {
+  const faults = [...contradictions(monitor), ...faultsOfLogin]
+  const policyId = monitor.escalation_policy_id
+  if (policyId !== null && !(await lockEscalationPolicy(sql, customerId, policyId)))
+    faults.push({ field: 'escalation_policy_id', message: 'is not an escalation policy of this customer' })
+  const systemId = monitor.mail_system_id
+  if (systemId !== null && !(await keepMailSystem(sql, customerId, systemId)))
+    faults.push({ field: 'mail_system_id', message: 'is not a mail system of this customer' })
+  if (faults.length > 0) throw new RequestFault(faults)
+  const beyond = beyondLevel(monitor, await levelOf(sql, customerId))
+  if (beyond.length > 0) throw new RequestFault(beyond, 'SERVICE_LEVEL_EXCEEDED')
+}
