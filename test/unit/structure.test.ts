@@ -74,6 +74,27 @@ test('common imports no part, no part imports another, and none imports tests or
   expect(foreign.map(show)).toEqual([])
 })
 
+/** From the bottom up. The hub stands beside the API: neither may use the other. */
+const layers = [
+  ['core'],
+  ['contract', 'gateways'],
+  ['store'],
+  ['self-monitoring'],
+  ['flow'],
+  ['manage'],
+  ['api', 'hub'],
+]
+
+test('a folder of the coordinator imports only itself and the layers below it', () => {
+  const folderOf = (file: string) => /^coordinator\/([\w-]+)\//.exec(file)?.[1] ?? ''
+  const layerOf = (file: string) => layers.findIndex((folders) => folders.includes(folderOf(file)))
+  const upwards = imports.filter(
+    ({ file, target }) =>
+      layerOf(file) >= 0 && layerOf(target) >= layerOf(file) && folderOf(target) !== folderOf(file),
+  )
+  expect(upwards.map(show)).toEqual([])
+})
+
 test('the responder, and all that it imports, needs no npm package', () => {
   const reached = new Set(sources.filter((file) => file.startsWith('responder/')))
   for (const file of reached)
