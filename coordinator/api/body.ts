@@ -41,6 +41,6 @@ function jsonFault(text: string): Error | undefined {
     const quotes = /['`\u00ab\u00bb\u2018-\u201f]/.test(stumble)
       ? `. It needs plain quotes (") instead of ${stumble}`
       : ''
-    return new MailscoutError('REQUEST_INVALID', `The body is no JSON: ${words}${quotes}`)
+    return new MailscoutError('REQUEST_INVALID', `The body is not valid JSON: ${words}${quotes}`)
   }
 }

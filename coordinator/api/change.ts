@@ -35,7 +35,7 @@ export async function change<T>(
       if (known.kind === 'other_request') {
         throw new MailscoutError(
           'IDEMPOTENCY_CONFLICT',
-          'This Idempotency-Key was used for another request within 24 h: make a new key for a new request',
+          'This Idempotency-Key was used for a different request in the last 24 hours: use a new key',
         )
       }
       if (known.kind === 'repeated') {

@@ -55,11 +55,11 @@ export function describeProblem(code: ErrorCode, detail: string, errors?: FieldF
 
 /** What the framework itself refuses, told by its status. */
 function frameworkProblem(status: number, message: string): Problem | undefined {
-  if (status === 413) return describeProblem('BODY_TOO_LARGE', 'A request body may have at most 256 KiB')
+  if (status === 413) return describeProblem('BODY_TOO_LARGE', 'The request body must be at most 256 KiB')
   if (status === 415) return describeProblem('MEDIA_TYPE_UNSUPPORTED', 'Send the body as application/json')
-  if (status === 404) return describeProblem('NOT_FOUND', 'There is nothing at this address')
+  if (status === 404) return describeProblem('NOT_FOUND', 'No such endpoint')
   if (status === 503)
-    return describeProblem('NOT_READY', 'This coordinator is stopping; ask again, another will answer')
+    return describeProblem('NOT_READY', 'This coordinator is shutting down: retry the request')
   if (status >= 400 && status < 500)
     return { ...describeProblem('REQUEST_INVALID', message), status, title: titleOf(status) }
   return undefined
@@ -80,18 +80,14 @@ export function problemOf(error: unknown, requestId: string): Problem {
   }
   if (isMailscoutError(error, 'NOT_READY')) return describeProblem('NOT_READY', error.message)
   if (isMailscoutError(error, 'DATABASE_UNAVAILABLE') || isConnectionFault(error))
-    return describeProblem('DATABASE_UNAVAILABLE', 'The database does not answer; ask again in a few seconds')
-  if (isBusy(error))
-    return describeProblem(
-      'NOT_READY',
-      'The database is too busy to answer in time; ask again in a few seconds',
-    )
+    return describeProblem('DATABASE_UNAVAILABLE', 'The database is unavailable: retry in a few seconds')
+  if (isBusy(error)) return describeProblem('NOT_READY', 'The database is too busy: retry in a few seconds')
   const { statusCode, message } = (error ?? {}) as { statusCode?: unknown; message?: string }
   const known = typeof statusCode === 'number' ? frameworkProblem(statusCode, message ?? '') : undefined
   // The error may name files, addresses or SQL, so only the log gets it.
   return (
     known ??
-    describeProblem('INTERNAL', `Something went wrong here. The log tells more under request ${requestId}`)
+    describeProblem('INTERNAL', `Internal error. For details, search the log for request ${requestId}`)
   )
 }
 

@@ -32,7 +32,7 @@ function sizeFault(whole: unknown, name: string): FieldFault | undefined {
     values += Array.isArray(value) ? value.length : Object.keys(value).length
     if (values > valuesMax) return fault(`has too many entries: a request may have ${valuesMax} in all`)
     for (const [key, member] of Object.entries(value)) {
-      if (key.length > textLengthMax) return fault('has a member whose name is too long')
+      if (key.length > textLengthMax) return fault('has a field whose name is too long')
       const inside = visit(member, [...path, key])
       if (inside !== undefined) return inside
     }

@@ -241,12 +241,12 @@ function refuseUnknownRoutes(app: ApiServer): void {
     if (methods.length === 0 || methods.includes(request.method))
       return sendProblem(
         reply,
-        describeProblem('NOT_FOUND', 'There is nothing at this address; /docs shows what there is'),
+        describeProblem('NOT_FOUND', 'No such endpoint: see /docs for the API reference'),
       )
     const allow = [...new Set(methods)].sort().join(', ')
     return sendProblem(
       reply.header('allow', allow),
-      describeProblem('METHOD_NOT_ALLOWED', `This address takes ${allow}`),
+      describeProblem('METHOD_NOT_ALLOWED', `This endpoint only supports ${allow}`),
     )
   })
 }
@@ -261,7 +261,7 @@ const pathPattern = (url: string): RegExp => {
 function measure(app: ApiServer, registry: Registry): void {
   const seconds = new Histogram({
     name: 'mailscout_http_request_seconds',
-    help: 'Time to answer, by route and status',
+    help: 'Response time, by route and status',
     labelNames: ['method', 'route', 'status'],
     buckets: [0.005, 0.02, 0.05, 0.2, 1, 5],
     registers: [registry],

@@ -5,7 +5,7 @@ import { CustomerId, field, Int, LevelName, Name, orNull, partial, query, Text, 
 const Country = Type.Unsafe<CountryCode>({
   type: 'string',
   enum: countries,
-  expects: 'the two letters of a country in ISO 3166 (GB for the United Kingdom)',
+  expects: 'a two-letter ISO 3166 country code (GB for the United Kingdom)',
   examples: ['AU'],
 })
 const countryMeaning =

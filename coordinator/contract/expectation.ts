@@ -35,8 +35,8 @@ export const missing = (node: Node): string => `is missing: it must be ${expecta
 export function unheardOf(name: string, known: readonly string[]): string {
   const bare = (text: string) => text.toLowerCase().replace(/[^a-z0-9]/g, '')
   const meant = known.find((other) => bare(other) === bare(name))
-  if (meant !== undefined) return `is not known here: did you mean ${meant}?`
-  return `is not known here: ${known.length === 0 ? 'leave it out' : `there can be ${known.join(', ')}`}`
+  if (meant !== undefined) return `is not a known field: did you mean ${meant}?`
+  return `is not a known field: ${known.length === 0 ? 'leave it out' : `use ${known.join(', ')}`}`
 }
 
 export function wrong(node: Node, value: unknown): string {

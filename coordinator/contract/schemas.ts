@@ -67,7 +67,7 @@ export const LevelName = Type.String({
 })
 export const Time = Type.String({
   format: 'date-time',
-  expects: 'a time in ISO 8601 with its zone (Z is UTC)',
+  expects: 'an ISO 8601 time with a time zone (Z is UTC)',
   examples: ['2026-11-23T15:33:48.123Z'],
   read: readTime,
 })
@@ -84,11 +84,11 @@ export const Region = Type.String({
 })
 
 function nameFault(name: string): string | undefined {
-  if (name === '') return 'is blank: give it a name, like Acme'
+  if (name === '') return 'is blank: enter a name, like Acme'
   const unfit = new RegExp(`[${unfitForNames}]`, 'u').exec(name)?.[0].codePointAt(0)
   if (unfit === undefined) return undefined
   const code = unfit.toString(16).toUpperCase().padStart(4, '0')
-  return `holds the character U+${code}, which nobody can see: leave it out`
+  return `contains the invisible character U+${code}: remove it`
 }
 
 /** Takes a blank for the T, no seconds, and a blank for the + (a URL decodes a plain + to a blank). */
@@ -148,7 +148,7 @@ export const pagingQuery = {
   cursor: Type.Optional(
     Type.String({
       maxLength: 200,
-      expects: 'next_cursor of the page before',
+      expects: 'the next_cursor of the previous page',
       description: 'The `next_cursor` of the previous response, to get the next page',
       examples: ['aSAwMTkyZjBjMS01YjdhLTdjM2UtOWQyMS00ZjZhOGIwYzJkMWU'],
     }),

@@ -9,7 +9,7 @@ export const NewTest = Type.With(
     address: Type.Optional(
       Type.String({
         maxLength: 40,
-        expects: 'a phone number of the contact, where it has several',
+        expects: 'one of the phone numbers of the contact',
         description: 'The phone number to test, if the contact has several',
         examples: ['+61412345678'],
       }),

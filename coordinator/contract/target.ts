@@ -196,5 +196,5 @@ function hostFault(host: string): string | undefined {
   const { port } = readServer(host)
   return port === undefined
     ? domainFault(host)
-    : `names port ${port}, and port is another: leave one of them out`
+    : `includes port ${port}, which differs from the port field: remove one of them`
 }

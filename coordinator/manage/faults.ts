@@ -22,7 +22,7 @@ export const fieldFault = (
 ): RequestFault => new RequestFault([{ field, message }], code)
 
 export const notFound = (what: string): MailscoutError =>
-  new MailscoutError('NOT_FOUND', `There is no ${what} with this id that your key may see`)
+  new MailscoutError('NOT_FOUND', `No ${what} with this id exists, or your key has no access to it`)
 
 /** The row that was looked for, or the refusal that there is none. */
 export function found<Row>(row: Row | undefined, what: string): Row {

@@ -11,7 +11,7 @@ import { findLevelOfCustomer, type ServiceLevelRow } from '../store/access/servi
 import type { Sql } from '../store/db/connection.ts'
 import { fieldFault, found } from './faults.ts'
 
-const noCustomer = () => fieldFault('customer_id', 'is no customer')
+const noCustomer = () => fieldFault('customer_id', 'is not the id of a customer')
 
 export async function requireCustomer(sql: Sql, customerId: string): Promise<void> {
   if (!(await keepCustomer(sql, customerId))) throw noCustomer()

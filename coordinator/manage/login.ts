@@ -38,10 +38,10 @@ export function takeTarget(
     return { target: withSecret(held.secret), faults: [] }
   const message =
     held === undefined
-      ? 'is missing: a login needs one'
+      ? 'is required for a login'
       : staysThere
-        ? 'must be given again: with this tls and verify_tls somebody else could read it'
-        : 'must be given again: with another host, port or user it goes elsewhere'
+        ? 'must be entered again, because the new tls and verify_tls settings protect it less'
+        : 'must be entered again, because the host, port or user has changed'
   const field = `target.${isMailbox ? 'mailbox.' : ''}auth.password`
   return { target: withSecret(id), faults: [{ field, message }] }
 }

@@ -58,21 +58,18 @@ export function timingFaults(monitor: Timing): FieldFault[] {
   const faults: FieldFault[] = []
   const fault = (field: string, message: string) => faults.push({ field, message })
   if (monitor.slow_s >= monitor.timeout_s)
-    fault(
-      'slow_s',
-      `must be less than timeout_s (${monitor.timeout_s}): a mail is slow before it counts as lost`,
-    )
+    fault('slow_s', `must be less than timeout_s (${monitor.timeout_s})`)
   if (monitor.open_period_s > monitor.period_s)
     fault(
       'open_period_s',
-      `must be at most period_s (${monitor.period_s}): an open incident is never tested more slowly`,
+      `must be at most period_s (${monitor.period_s}): tests must not be less frequent during an incident`,
     )
   if (monitor.quorum > monitor.vantages)
-    fault('quorum', `must be at most vantages (${monitor.vantages}): more than all cannot agree`)
+    fault('quorum', `must be at most vantages (${monitor.vantages}), the number of locations`)
   if (monitor.vantages >= 2 && monitor.quorum < 2)
-    fault('quorum', 'must be at least 2 where there are several vantages: one witness alone wakes nobody')
+    fault('quorum', 'must be at least 2 when there are several locations')
   if (monitor.vantages === 1 && monitor.mode !== 'seed')
-    fault('mode', 'must be seed where there is one vantage: only its own second test can confirm the first')
+    fault('mode', 'must be seed (Retry first) with a single location: only a re-test can confirm a failure')
   return faults
 }
 
@@ -80,13 +77,13 @@ export function timingFaults(monitor: Timing): FieldFault[] {
 export function beyondLevel(monitor: Timing, level: ServiceLevel): FieldFault[] {
   const faults: FieldFault[] = []
   const fault = (field: string, message: string) =>
-    faults.push({ field, message: `${message} by the service level ${level.name}` })
+    faults.push({ field, message: `${message} in the service level ${level.name}` })
   if (monitor.period_s < level.period_min_s) fault('period_s', `must be at least ${level.period_min_s}`)
   if (monitor.open_period_s < openPeriodMinS(level))
     fault('open_period_s', `must be at least ${openPeriodMinS(level)}`)
-  if (monitor.vantages > level.vantages) fault('vantages', `may be at most ${level.vantages}`)
+  if (monitor.vantages > level.vantages) fault('vantages', `must be at most ${level.vantages}`)
   const granted = modesGranted(level)
-  if (!granted.includes(monitor.mode)) fault('mode', `may be ${granted.join(' or ')}`)
+  if (!granted.includes(monitor.mode)) fault('mode', `must be ${granted.join(' or ')}`)
   return faults
 }
 

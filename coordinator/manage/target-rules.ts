@@ -22,19 +22,19 @@ export function targetFaults({ kind, target }: Pick<MonitorSettings, 'kind' | 't
       .filter((name) => !known.includes(name))
       .map((name) => ({
         field: `target.${name}`,
-        message: `does not belong to a monitor of kind ${kind}: there can be ${known.join(', ')}`,
+        message: `is not allowed for a monitor of kind ${kind}. Allowed fields: ${known.join(', ')}`,
       })),
   ]
   if (kind === 'smtp' && given.address === undefined && given.host === undefined)
     faults.push({ field: 'target.host', message: missing(members.host ?? {}) })
   if (given.mailbox?.protocol === 'pop3' && given.mailbox.folder !== undefined)
-    faults.push({ field: 'target.mailbox.folder', message: 'belongs to IMAP: POP3 knows no folders' })
+    faults.push({ field: 'target.mailbox.folder', message: 'applies to IMAP only: POP3 has no folders' })
   const { port } = target
   const foreign = sendsMail(kind) || port === undefined ? undefined : foreignPort(kind, port)
   if (foreign !== undefined)
     faults.push({
       field: 'target.port',
-      message: `is the port of ${foreign.toUpperCase()}, and the monitor is of kind ${kind}`,
+      message: `is a port for ${foreign.toUpperCase()}, but the monitor is of kind ${kind}`,
     })
   const tls = tlsFault(kind, target)
   if (tls !== undefined) faults.push({ field: 'target.tls', message: tls })
@@ -42,8 +42,8 @@ export function targetFaults({ kind, target }: Pick<MonitorSettings, 'kind' | 't
     faults.push({
       field: 'mailbox' in target ? 'target.mailbox.tls' : 'target.tls',
       message:
-        'would let the password travel in plain text: take implicit or starttls, or allow it by ' +
-        'verify_tls false',
+        'would send the password in plain text: use implicit or starttls, or allow it by setting ' +
+        'verify_tls to false',
     })
   const address = given.address === undefined ? undefined : addressFault(given.address, given.host)
   return address === undefined ? faults : [...faults, { field: 'target.address', message: address }]
@@ -70,11 +70,10 @@ function tellsPassword(target: MonitorTarget): boolean {
 /** Lengths by RFC 5321 §4.5.3.1 and RFC 1035 §2.3.4. The schema has already checked the characters. */
 function addressFault(address: string, host: string | undefined): string | undefined {
   const [local = '', domain = ''] = address.split('@')
-  if (local.length > 64) return 'may have 64 characters before the @, like scout@acme.example'
+  if (local.length > 64) return 'must have at most 64 characters before the @, like scout@acme.example'
   if (local.startsWith('.') || local.endsWith('.') || local.includes('..'))
     return (
-      'has a dot at an end of the part before the @, or two in a row: it should look like ' +
-      'scout.mail@acme.example'
+      'has a leading, trailing or double dot before the @: it should look like ' + 'scout.mail@acme.example'
     )
   const literal = /^\[(?:IPv6:)?(.*)\]$/.exec(domain)?.[1]
   if (literal !== undefined)

@@ -127,7 +127,7 @@ export function requireRights(identity: Identity, needs: Needs, onlyReads: boole
   if (needs === 'operator' && identity.scope !== 'operator')
     throw new MailscoutError('FORBIDDEN', "Only an operator may do this: use an operator's key")
   if (needs === 'write' && identity.scope === 'read')
-    throw new MailscoutError('FORBIDDEN', 'This key may only read: use one of scope customer')
+    throw new MailscoutError('FORBIDDEN', 'This key is read-only: use a key with scope customer')
 }
 
 /** Operators see pages and incidents of the installation itself, which customers do not. */
@@ -154,7 +154,7 @@ export async function ensureOperatorKey(
     throw new MailscoutError(
       'CONFIG_INVALID',
       `MAILSCOUT_OPERATOR_KEY must have ${operatorKeyLengthMin} to ${bearerLengthMax} characters without ` +
-        'spaces: make one with "openssl rand -base64 32"',
+        'spaces: generate one with "openssl rand -base64 32"',
     )
   }
   return await context.database.system.begin(async (sql) => {

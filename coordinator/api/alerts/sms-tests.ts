@@ -51,7 +51,7 @@ export function registerSmsTests(app: ApiServer, context: ApiContext): void {
         ...schema,
         summary: 'Send a test SMS',
         description:
-          'It is sent once, and the answer says whether a gateway took it. ' +
+          'It is sent once, and the response says whether a gateway accepted it. ' +
           `A phone gets at most ${testsPerDayMax} within 24 hours. The text is always: “${testSmsText}”`,
         body: NewTest,
         response: { 201: SmsTest },
@@ -80,9 +80,9 @@ export function registerSmsTests(app: ApiServer, context: ApiContext): void {
       config: { needs: 'write' },
       schema: {
         ...schema,
-        summary: 'Say whether a test SMS has arrived',
+        summary: 'Report whether a test SMS has arrived',
         description:
-          'Only a person can know. In `GET /v1/readiness`, a phone counts as tested once an SMS has arrived.',
+          'In `GET /v1/readiness`, a phone counts as tested once an SMS is reported as received.',
         params: ById,
         body: Answer,
         response: { 200: SmsTest },
@@ -94,7 +94,7 @@ export function registerSmsTests(app: ApiServer, context: ApiContext): void {
       return change(context, { request, reply }, async (tx) => {
         const test = found(await findSmsTest(tx.sql, whose, request.params.id), 'test SMS')
         if (test.state === 'not_accepted')
-          throw new MailscoutError('CONFLICT', 'No gateway has taken this test SMS: send another one')
+          throw new MailscoutError('CONFLICT', 'No gateway accepted this test SMS: send another one')
         await audit(tx, request.identity, 'sms_test.answer', test, { arrived })
         return show(request, await answerSmsTest(tx.sql, test.id, arrived))
       })
@@ -163,8 +163,7 @@ async function writeTest(context: ApiContext, request: Asked, reply: FastifyRepl
     )
       throw new MailscoutError(
         'SERVICE_LEVEL_EXCEEDED',
-        'The SMS that the service level names for a day are used up: test tomorrow. Pages go out all ' +
-          'the same',
+        'The daily SMS limit of the service level is reached: test again tomorrow. Alerts are still sent',
       )
     const row = await insertSmsTest(sql, { id: uuidv7(context.runtime), customer_id, address })
     await audit(tx, request.identity, 'sms_test.send', row, { ...request.body, address })
@@ -175,7 +174,7 @@ async function writeTest(context: ApiContext, request: Asked, reply: FastifyRepl
 function tooMany(address: string, againMs: number, nowMs: number): RateLimited {
   const time = isoTime(againMs).slice(0, 16).replace('T', ' ')
   return new RateLimited(
-    `${address} has had ${testsPerDayMax} test SMS within 24 hours: the next may go at ${time} UTC`,
+    `${address} was sent ${testsPerDayMax} test SMS within 24 hours: try again at ${time} UTC`,
     Math.ceil((againMs - nowMs) / 1000),
   )
 }
@@ -187,7 +186,7 @@ async function recipientOf(
 ): Promise<{ customer_id: Whose; address: string }> {
   if (body.contact_id === undefined) {
     if (identity.scope !== 'operator')
-      throw fieldFault('contact_id', 'is missing: whose phone is to be tested?')
+      throw fieldFault('contact_id', 'is required: name the contact whose phone to test')
     if (operatorPhone === null)
       throw new MailscoutError(
         'CONFLICT',

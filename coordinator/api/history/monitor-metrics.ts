@@ -40,7 +40,7 @@ export function registerMonitorMetrics(app: ApiServer, context: ApiContext): voi
     if (monitors.length > monitorsMax)
       throw new MailscoutError(
         'REQUEST_INVALID',
-        `These are more than ${monitorsMax} monitors: name a customer_id, and scrape each customer by itself`,
+        `There are more than ${monitorsMax} monitors: scrape each customer separately, with customer_id`,
         { field: 'customer_id' },
       )
     return reply.type(Registry.PROMETHEUS_CONTENT_TYPE).send(metricsOf(monitors, nowMs))
@@ -61,12 +61,12 @@ export function metricsOf(monitors: readonly MeasuredMonitor[], nowMs: number): 
     help,
     lines: [],
   })
-  const decision = metric('decision', 'Whether this is the decision about the monitor (0 or 1)')
+  const decision = metric('decision', 'Whether the monitor has this status (0 or 1)')
   const incidents = metric('open_incidents', 'Open incidents of the monitor')
-  const paused = metric('paused', 'Whether it is paused, so that its decision says nothing (0 or 1)')
+  const paused = metric('paused', 'Whether the monitor is paused, so its status is not current (0 or 1)')
   const duration = metric('test_seconds', 'How long the last test took, if it passed')
   const passed = metric('last_pass_timestamp_seconds', 'When a test last passed, in Unix time')
-  const certificate = metric('certificate_days_left', 'Days until the certificate ends')
+  const certificate = metric('certificate_days_left', 'Days until the certificate expires')
   for (const { id, name, customer_name, target, vantages, ...monitor } of monitors) {
     const own = written({ customer: customer_name, monitor: name, monitor_id: id })
     const add = ({ name, lines }: Metric, value: number, labels: Labels = {}) =>

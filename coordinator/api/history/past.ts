@@ -40,7 +40,7 @@ export async function readPast(sql: Sql, monitor: BareMonitor, period: Span): Pr
   if (incidents.length >= incidentsMax)
     throw fieldFault(
       'from',
-      `is too early: there are more than ${incidentsMax} incidents since; ask for a shorter period`,
+      `is too early: the period has more than ${incidentsMax} incidents, so choose a shorter one`,
     )
   const { covered, exact_since_ms } = await readCoverage(sql, monitor, {
     start_ms,

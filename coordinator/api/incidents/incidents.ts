@@ -35,12 +35,12 @@ import { showIncident } from './incident-view.ts'
 
 const IncidentQuery = query({
   ...OwnedListQuery.properties,
-  monitor_id: Type.Optional(field(MonitorId, 'Show only what belongs to this monitor')),
-  open: Type.Optional(field(Truth, 'true: show open incidents only; false: resolved ones only')),
-  acknowledged: Type.Optional(field(Truth, 'true: show those that somebody took on; false: the others')),
-  kind: Type.Optional(field(oneOf('down', 'unconfirmed'), 'Show only this kind')),
-  from: Type.Optional(field(Time, 'Leave out those that ended before')),
-  to: Type.Optional(field(Time, 'Leave out those that began from then on')),
+  monitor_id: Type.Optional(field(MonitorId, 'Filter by monitor')),
+  open: Type.Optional(field(Truth, 'true: only open incidents; false: only resolved ones')),
+  acknowledged: Type.Optional(field(Truth, 'true: only acknowledged incidents; false: only the others')),
+  kind: Type.Optional(field(oneOf('down', 'unconfirmed'), 'Filter by kind')),
+  from: Type.Optional(field(Time, 'Exclude incidents that ended before this time')),
+  to: Type.Optional(field(Time, 'Exclude incidents that began at or after this time')),
   search: Type.Optional(
     Search("Show those with all of these words as their code, or in their monitor's name or target"),
   ),
@@ -96,8 +96,8 @@ function addReads(app: ApiServer, context: ApiContext): void {
       config: { needs: 'read' },
       schema: {
         ...schema,
-        summary: 'List what happened in an incident',
-        description: 'Oldest first. It also says who was not paged and why, and which mails came back late.',
+        summary: 'List the events of an incident',
+        description: 'Oldest first. Includes who was not alerted and why, and replies that arrived late.',
         params: ById,
         querystring: ListQuery,
         response: { 200: listOf(IncidentEvent) },
@@ -125,8 +125,7 @@ function addChanges(app: ApiServer, context: ApiContext): void {
         ...schema,
         summary: 'Acknowledge an incident',
         description:
-          'Somebody looks after it, so nobody else is paged. Pages that no gateway has taken yet are ' +
-          'cancelled. Repeating it changes nothing.',
+          'Stops the escalation and cancels alerts that no gateway has accepted yet. Safe to repeat.',
         params: ById,
         body: query({}),
         response: { 200: Incident },
@@ -151,8 +150,8 @@ function addChanges(app: ApiServer, context: ApiContext): void {
       config: { needs: 'write' },
       schema: {
         ...schema,
-        summary: 'Resolve an incident by hand',
-        description: 'The next failing test may open another one. Repeating it changes nothing.',
+        summary: 'Resolve an incident manually',
+        description: 'The next failed test may open a new one. Safe to repeat.',
         params: ById,
         body: query({}),
         response: { 200: Incident },

@@ -178,7 +178,7 @@ class Audiences {
           for (const stream of [...audience.streams]) stream.send(kind, data)
       }
     } catch (error) {
-      logger.warn({ err: error }, 'live changes could not be read; the streams are ended')
+      logger.warn({ err: error }, 'could not read live changes; closing the event streams')
       end(audience)
     }
   }

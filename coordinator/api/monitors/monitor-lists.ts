@@ -30,7 +30,7 @@ const MonitorsQuery = query({
       maxLength: 400,
       expects:
         "words, all of which are in the monitor's name, test address, host, id or customer's name, the " +
-        'code of its incident, or its decision',
+        'code of its incident, or its status',
       description:
         "Search words, such as `acme down`. Each must appear in the monitor's name, test address, host, " +
         'id, status (`decision`), customer name or incident code',

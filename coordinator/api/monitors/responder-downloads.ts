@@ -63,6 +63,6 @@ async function built(path: string) {
   if (download !== undefined) return download
   throw new MailscoutError(
     'NOT_READY',
-    'The responder is not built: run "npm run build" where the coordinator is installed, then ask again',
+    'The responder is not built: run "npm run build" where the coordinator is installed, then try again',
   )
 }

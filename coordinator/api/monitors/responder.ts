@@ -39,8 +39,8 @@ export function registerResponder(app: ApiServer, context: ApiContext): void {
       if (return_domains.length === 0)
         throw new MailscoutError(
           'CONFLICT',
-          'No probe has enrolled yet, so it is not known where answers go: enrol one, ' +
-            'or name the domains beforehand in MAILSCOUT_RETURN_DOMAINS',
+          'No probe has enrolled yet, so the domains for replies are unknown: enroll one, ' +
+            'or list the domains in MAILSCOUT_RETURN_DOMAINS',
         )
       // Without this list, a test mail captured on its way to somebody else would be answered here too.
       const domain = address.split('@')[1]?.toLowerCase() ?? ''
