@@ -9,6 +9,7 @@ import { globSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { run } from 'node:test'
 import { spec } from 'node:test/reporters'
+import { casePackages } from './lab/case-packages.ts'
 import { setLab } from './lab/current.ts'
 import { install } from './lab/install.ts'
 import { kannelPackages } from './lab/kannel.ts'
@@ -21,16 +22,16 @@ const started = performance.now()
 const runId = String(process.pid)
 const keep = process.argv.includes('--keep')
 const chosen = process.argv.slice(2).filter((argument) => argument !== '--keep')
+const all = globSync(join(import.meta.dirname, 'cases/*.ts')).sort()
+const files =
+  chosen.length === 0 ? all : all.filter((file) => chosen.some((part) => basename(file).includes(part)))
 
-install([...kannelPackages, ...smsdPackages])
+install([...kannelPackages, ...smsdPackages, ...files.flatMap((file) => casePackages[basename(file)] ?? [])])
 removeLeftovers()
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   process.on(signal, () => end(1, `stopped by ${signal}`))
 await startLab()
 
-const all = globSync(join(import.meta.dirname, 'cases/*.ts')).sort()
-const files =
-  chosen.length === 0 ? all : all.filter((file) => chosen.some((part) => basename(file).includes(part)))
 // In one process, so that the cases share the lab. The runner finishes once all of them have ended.
 const tests = run({ files, isolation: 'none', timeout: caseTimeoutMs })
 let verdict: Parameters<typeof end> = [1, 'system tests: the run ended without a summary']

@@ -12,10 +12,9 @@ import { recipientHash } from '../../../common/mail/token.ts'
 import { downloadPath, eventSinkName, eventSinkScriptName } from '../../../coordinator/api/responder-files.ts'
 import { makeTestMail, makeToken, probe, root } from '../../support/mails.ts'
 import { useLab } from '../lab/current.ts'
-import { install } from '../lab/install.ts'
 import { relayPorts } from '../lab/postfix.ts'
 import { until } from '../lab/until.ts'
-import { Wine, winePackages } from '../lab/wine.ts'
+import { Wine } from '../lab/wine.ts'
 
 const lab = useLab()
 const address = 'scout@customer.test'
@@ -28,7 +27,6 @@ describe('the event sink', () => {
   const written = () => readdirSync(wine.path('mails')).map((name) => wine.path(`mails/${name}`))
 
   before(async () => {
-    install(winePackages)
     wine = await Wine.start(join(lab.directory, 'wine'))
     wine.write(`sink/${eventSinkName}`, readFileSync(downloadPath(eventSinkName), 'utf8'))
     returnAddress = lab.returns.addUser('sink')

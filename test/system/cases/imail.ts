@@ -8,15 +8,13 @@ import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
 import { makeTestMail, probe, root, target } from '../../support/mails.ts'
 import { acceptingScript, scriptServer } from '../../support/smtp-script-server.ts'
 import { useLab } from '../lab/current.ts'
-import { install } from '../lab/install.ts'
-import { Wine, winePackages } from '../lab/wine.ts'
+import { Wine } from '../lab/wine.ts'
 
 const lab = useLab()
 
 describe('the responder on Windows', () => {
   let wine: Wine
   before(async () => {
-    install(winePackages)
     wine = await Wine.start(join(lab.directory, 'wine-imail'))
     wine.installNode('Mailscout/node.exe')
     await buildResponder(wine.path('Mailscout/mailscout-responder.cjs'))

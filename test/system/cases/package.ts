@@ -6,7 +6,6 @@ import { before, describe, test } from 'node:test'
 import { promisify } from 'node:util'
 import { Box } from '../lab/box.ts'
 import { useLab } from '../lab/current.ts'
-import { install } from '../lab/install.ts'
 
 const expected = `installed: round trips from three regions
 PORT=8081 mailscout start
@@ -74,11 +73,6 @@ describe('the package', () => {
   })
 
   test('its units run an installation behind a proxy, and the doctor finds what is broken', async () => {
-    install([
-      ['systemd', '/lib/systemd/systemd'],
-      ['caddy', '/usr/bin/caddy'],
-      ['jq', '/usr/bin/jq'],
-    ])
     assert.equal(await box.run('new-operator.sh', { systemd: true }), ofNewOperator)
   })
 })

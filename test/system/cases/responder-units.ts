@@ -3,12 +3,10 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Box, genuineMail } from '../lab/box.ts'
 import { useLab } from '../lab/current.ts'
-import { install } from '../lab/install.ts'
 
 const address = 'scout@acme.test'
 
 async function story(system: 'sink' | 'mailbox'): Promise<string> {
-  install([['systemd', '/lib/systemd/systemd']])
   const box = new Box(useLab(), system)
   const page = await box.page(system, address)
   box.write({

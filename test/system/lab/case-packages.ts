@@ -1,0 +1,16 @@
+/**
+ * The Debian packages that single cases need. They are installed before the lab starts: a package that adds a
+ * user replaces /etc/passwd, which detaches the copy that each running mail host has mounted over it.
+ */
+import type { Wanted } from './install.ts'
+import { winePackages } from './wine.ts'
+
+const systemd: Wanted = ['systemd', '/lib/systemd/systemd']
+
+/** By the name of the case's file. */
+export const casePackages: Readonly<Record<string, readonly Wanted[]>> = {
+  'event-sink.ts': winePackages,
+  'imail.ts': winePackages,
+  'package.ts': [systemd, ['caddy', '/usr/bin/caddy'], ['jq', '/usr/bin/jq']],
+  'responder-units.ts': [systemd],
+}
