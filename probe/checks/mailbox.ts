@@ -162,7 +162,10 @@ async function lookUntil(
     const untilLastMs = Math.max(0, endMs - beforeMs - runtime.monotonicMs())
     return reader.rest(restMs + delay.everyMs > untilLastMs ? untilLastMs : restMs)
   }
-  if (delay.leftMs > 0) await rest(delay.leftMs)
+  // A first look that comes before the delivery costs a whole LOGIN-DELAY.
+  const headStartMs = Math.min(restMsMin, delay.everyMs / 4, budgetMs / 4)
+  if (delay.leftMs > headStartMs) await rest(delay.leftMs)
+  else if (headStartMs > 0) await reader.rest(headStartMs)
   let fault: unknown
   for (let looks = 0; ; looks += 1) {
     const nowMs = runtime.monotonicMs()
