@@ -9,7 +9,7 @@
 # PUBLIC_URL, MAILSCOUT_OPERATOR_PHONE and MAILSCOUT_SMS_GATEWAYS (without line breaks) may stand in .env too,
 # and MAILSCOUT_TRIAL=on while somebody watches the log of the coordinator: without a gateway, SMS are printed
 # there. In production every probe runs on a machine of its own, in another region and network
-# (docs/guides/operator.md).
+# (docs/guides/probes.md).
 version: "3.9"
 
 x-mailscout: &mailscout

@@ -325,7 +325,7 @@ describe('where did it die', () => {
       join(import.meta.dirname, '../../../docs/internals/evaluation-rules.md'),
       'utf8',
     )
-    const section = page.split(/^## /m).find((text) => text.startsWith('Where did it die'))
+    const section = page.split(/^## /m).find((text) => text.startsWith('Causes of failure'))
     const rows = [...(section ?? '').matchAll(/^\| (.+?) \| `(\w+)` \|$/gm)].map(([, means, place]) => ({
       means,
       place,
