@@ -1,14 +1,14 @@
-# A small installation on one host: coordinator, PostgreSQL, three probes, and two mail systems made of the
-# responder. A demo monitor watches `customer`, which may be broken; by `reference` the probes prove their own
-# health. Before the first start:
+# A small installation on one host: coordinator, PostgreSQL, three probes, and two standalone responders as
+# mail servers. A demo monitor tests `customer`, which you can stop; the probes use `reference` for their
+# self-checks. Before the first start:
 #
 #   (umask 077; printf 'MAILSCOUT_OPERATOR_KEY=%s\nPOSTGRES_PASSWORD=%s\n' \
 #     "$(openssl rand -hex 32)" "$(openssl rand -hex 16)" > .env)
 #   docker-compose up -d --build
 #
-# PUBLIC_URL, MAILSCOUT_OPERATOR_PHONE and MAILSCOUT_SMS_GATEWAYS (without line breaks) may stand in .env too,
-# and MAILSCOUT_TRIAL=on while somebody watches the log of the coordinator: without a gateway, SMS are printed
-# there. In production every probe runs on a machine of its own, in another region and network
+# PUBLIC_URL, MAILSCOUT_OPERATOR_PHONE and MAILSCOUT_SMS_GATEWAYS (without line breaks) can go into .env too.
+# Without a gateway, SMS are printed in the coordinator's log: set MAILSCOUT_TRIAL=on while you watch it.
+# In production, each probe runs on its own host, in a different region and network
 # (docs/guides/probes.md).
 version: "3.9"
 
