@@ -18,8 +18,7 @@ export function createApi(baseUrl: string, key: string): Api {
       signal: AbortSignal.timeout(15_000),
     })
     const text = await response.text()
-    if (!response.ok)
-      throw new Error(`${method} ${path} was answered ${response.status}: ${text.slice(0, 500)}`)
+    if (!response.ok) throw new Error(`${method} ${path} returned ${response.status}: ${text.slice(0, 500)}`)
     return JSON.parse(text) as T
   }
   return { get: (path) => call('GET', path), post: (path, body) => call('POST', path, body) }

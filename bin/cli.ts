@@ -24,86 +24,86 @@ const root = join(import.meta.dirname, '..')
 const ofTrial = { program: 'bin/trial-signal.ts', named: true, data: 'trial' } as const
 const ofCoordinator = { program: 'coordinator/main.ts', named: true, data: 'coordinator' } as const
 const databaseUrl =
-  '  DATABASE_URL               postgres://user:password@host/database; else an embedded one'
+  '  DATABASE_URL               postgres://user:password@host/database (default: embedded database)'
 
 const commands: Record<string, Command> = {
   start: {
-    summary: 'a trial on this machine: coordinator, three probes and a demo customer',
-    help: `  PORT                       of the dashboard; 8080
-  MAILSCOUT_OPERATOR_KEY     32 characters or more; else one is made`,
+    summary: 'runs a local demo: a coordinator, three probes and a demo customer',
+    help: `  PORT                       dashboard port (default: 8080)
+  MAILSCOUT_OPERATOR_KEY     at least 32 characters (default: generated)`,
     program: 'bin/trial.ts',
     data: 'trial',
   },
-  break: { summary: "stops the demo customer's mail system", ...ofTrial },
-  mend: { summary: 'starts it again', ...ofTrial },
+  break: { summary: "stops the demo customer's mail server", ...ofTrial },
+  mend: { summary: "restarts the demo customer's mail server", ...ofTrial },
   coordinator: {
-    summary: 'runs the API, the dashboard, the judgement and the SMS',
-    help: `  PORT, PUBLIC_URL           where it listens (8080), and where people reach it
+    summary: 'runs the API, the dashboard, evaluation and alerting',
+    help: `  PORT, PUBLIC_URL           listening port (default: 8080) and public URL
 ${databaseUrl}
-  MAILSCOUT_OPERATOR_KEY     32 characters or more; else one is made and shown once
-  MAILSCOUT_OPERATOR_PHONE   who hears of faults on our side
-  MAILSCOUT_SMS_GATEWAYS     how SMS leave; else they are only printed
-  MAILSCOUT_REFERENCES       test addresses by which probes prove their own health`,
+  MAILSCOUT_OPERATOR_KEY     at least 32 characters (default: generated and shown once)
+  MAILSCOUT_OPERATOR_PHONE   phone number for alerts about Mailscout itself
+  MAILSCOUT_SMS_GATEWAYS     SMS gateways (default: SMS are only printed)
+  MAILSCOUT_REFERENCES       test addresses of the reference servers, for probe self-checks`,
     program: 'coordinator/main.ts',
     data: 'coordinator',
   },
   probe: {
-    summary: 'tests mail systems from here',
+    summary: 'runs tests from this location',
     help: `  MAILSCOUT_COORDINATORS     wss://mailscout.example/probe
-  MAILSCOUT_ENROLMENT_TOKEN  at the first start, from POST /v1/probes
-  MAILSCOUT_RETURN_ADDRESS   where test mails come back to: rt@eu.probe.example
+  MAILSCOUT_ENROLMENT_TOKEN  needed for the first start; returned by POST /v1/probes
+  MAILSCOUT_RETURN_ADDRESS   address that replies are sent to: rt@eu.probe.example
   MAILSCOUT_INBOX            smtp://0.0.0.0:25, or imaps://user:password@host/INBOX`,
     program: 'probe/main.ts',
     data: 'probe',
   },
-  responder: { usage: '…', summary: 'returns test mails', program: 'dist/mailscout-responder.cjs' },
+  responder: { usage: '…', summary: 'replies to test messages', program: 'dist/mailscout-responder.cjs' },
   doctor: {
     usage: '[PART]',
-    summary: 'examines the probe or the coordinator of this machine, and says what to do',
-    help: `  and all others, as that part has them.
+    summary: 'checks the probe or coordinator on this machine and suggests fixes',
+    help: `  and the other settings of that probe or coordinator.
 
-mailscout doctor probe ADDRESS …  also tries the inboxes of other probes from here`,
+mailscout doctor probe ADDRESS …  also tests other probes' inboxes from here`,
     program: 'bin/doctor.ts',
     data: patient,
   },
   backup: {
     usage: 'FILE',
-    summary: 'writes the database and the keys into one file, while the coordinator runs',
+    summary: 'saves the database and keys to one file; the coordinator can keep running',
     help: databaseUrl,
     ...ofCoordinator,
   },
   restore: {
     usage: 'FILE',
-    summary: 'reads it into an installation without customers and probes',
+    summary: 'restores a backup into an installation with no customers or probes',
     help: databaseUrl,
     ...ofCoordinator,
   },
   move: {
-    summary: 'copies the embedded database of a stopped coordinator to another PostgreSQL',
+    summary: "copies a stopped coordinator's embedded database to another PostgreSQL server",
     help: '  DATABASE_URL               the empty database to move to',
     ...ofCoordinator,
   },
   'rotate-secrets': {
-    summary: 'encrypts the passwords of monitors with the newest key',
+    summary: 're-encrypts monitor passwords with the newest key',
     help: databaseUrl,
     ...ofCoordinator,
   },
 }
 
-const overview = `mailscout ${version}: watches e-mail from several regions, and sends an SMS when it stops
+const overview = `mailscout ${version}: monitors e-mail from several locations and alerts by SMS
 
 ${Object.entries(commands)
   .map(([name, { usage = '', summary }]) => `  ${`${name} ${usage}`.padEnd(17)}${summary}`)
   .join('\n')}
 
-mailscout COMMAND --help names its settings. The manual is ${manual('README.md')}`
+mailscout COMMAND --help lists a command's settings. Documentation: ${manual('README.md')}`
 
 if (name === 'doctor' && words.length === 0) words.push(patient)
 const command = Object.hasOwn(commands, name) ? commands[name] : undefined
 const isHelp = (word: string) => ['--help', '-h', 'help'].includes(word)
 if (name === '--version') console.log(version)
 else if (isHelp(name)) console.log(overview)
-else if (command === undefined) refuse(`there is no command ${name}\n\n${overview}`)
+else if (command === undefined) refuse(`unknown command ${name}\n\n${overview}`)
 // The responder has a help of its own.
 else if (command.data !== undefined && words.some(isHelp)) console.log(helpOf(command))
 else if (command.usage === undefined && words.length > 0)
@@ -126,12 +126,12 @@ function dataDirOf({ data = '' }: Command): string {
 function helpOf(command: Command): string {
   return `${`mailscout ${name} ${command.usage ?? ''}`.trim()}: ${command.summary}
 
-Its settings are environment variables:
+Settings (environment variables):
 
   DATA_DIR                   ${dataDirOf(command)}
 ${command.help ?? ''}
 
-All of them: ${manual('docs/reference/settings.md')}`
+All settings: ${manual('docs/reference/settings.md')}`
 }
 
 function manual(page: string): string {

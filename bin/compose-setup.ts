@@ -22,4 +22,4 @@ for (const region of demoRegions) write(region, (await setUpProbe(api, region)).
 await setUpMonitor(api, { host: 'customer', port: 2525 })
 const responder = await responderConfig(api, (region) => `probe-${region}:2525`)
 write('responder.json', JSON.stringify({ ...responder, state_dir: '/data' }, null, 2))
-console.log('setup: probes, monitor and mail systems are known')
+console.log('setup: probes, monitor and mail servers are configured')

@@ -77,7 +77,7 @@ export async function setUpMonitor(api: Api, server: { host: string; port: numbe
   const policy = await findOrCreate<Named>(
     api,
     '/v1/escalation-policies',
-    'Wake the night shift',
+    'Alert the night shift',
     { ...owned, steps: [{ after_s: 0, contact_ids: [contact.id] }], repeat: 0 },
     ofCustomer,
   )

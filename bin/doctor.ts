@@ -13,11 +13,11 @@ async function examinePart([part, ...addresses]: string[]): Promise<Finding[]> {
   if (part === 'coordinator')
     return await examineCoordinator(readCoordinatorConfig(process.env), systemRuntime)
   return [
-    fault('which part is to be examined?', 'Say: doctor probe, doctor coordinator or responder doctor.'),
+    fault('no component to check was given', 'Use: doctor probe, doctor coordinator or responder doctor.'),
   ]
 }
 
 const findings = await examinePart(process.argv.slice(2)).catch((error: unknown) => [
-  fault(errorMessage(error), 'Run this with the environment of the service.'),
+  fault(errorMessage(error), "Run this with the service's environment variables."),
 ])
 process.exit(tellFindings(findings, (text) => process.stdout.write(text)))

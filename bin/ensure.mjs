@@ -30,8 +30,7 @@ const installed = () => existsSync(stamp) && readFileSync(stamp, 'utf8') === wan
 // npm ci would empty the folder behind a link, which others may use.
 if (!installed() && lstatSync(packages, { throwIfNoEntry: false })?.isSymbolicLink()) {
   console.error(
-    'mailscout: node_modules is a link, so it is left alone. It lacks packages of package-lock.json: ' +
-      'run "npm ci" where it leads, or remove the link.',
+    'mailscout: node_modules is a symlink and lacks packages from package-lock.json. Run "npm ci" at its target, or remove the link.',
   )
 } else if (!installed()) {
   takeLock()

@@ -9,7 +9,7 @@ const isFromGit = basename(process.cwd()).startsWith('git-clone')
 
 // npm would link the command to its temporary clone, delete that, and report success.
 if (isFromGit && npm_config_global === 'true' && npm_config_install_links !== 'true') {
-  console.error('mailscout: from a git address, say: npm install -g --install-links ADDRESS')
+  console.error('mailscout: to install from a git URL, run: npm install -g --install-links ADDRESS')
   process.exit(1)
 }
 

@@ -6,10 +6,10 @@ import { commands, runningTrial } from './trial-process.ts'
 const order = process.argv[2] ?? ''
 const dataDir = resolve(process.env.DATA_DIR ?? join(import.meta.dirname, '..', 'data'))
 
-if (order !== 'break' && order !== 'mend') throw new Error('say break or mend')
+if (order !== 'break' && order !== 'mend') throw new Error('expected break or mend')
 const pid = await runningTrial(join(dataDir, 'trial.pid'))
 if (pid === undefined) {
-  console.error(`No trial is running with the data in ${dataDir}: start one with ${commands.start}.`)
+  console.error(`No demo is running with the data in ${dataDir}: start one with ${commands.start}.`)
   process.exitCode = 1
 } else {
   writeFileSync(join(dataDir, 'trial.order'), order)

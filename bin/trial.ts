@@ -52,8 +52,8 @@ async function start(): Promise<void> {
   await claim()
   await freePort(port, host).catch((error: unknown) => {
     throw new Error(
-      `port ${port} cannot be used (${errorMessage(error)}).\n` +
-        `  Stop what has it, or take another: PORT=${port === 8081 ? 8082 : 8081} ${commands.start}`,
+      `port ${port} cannot be used (${errorMessage(error)}).\n  Stop the program using it, or choose ` +
+        `another: PORT=${port === 8081 ? 8082 : 8081} ${commands.start}`,
     )
   })
   const kept = await loadState()
@@ -96,7 +96,7 @@ async function startMailSystems(api: Api, state: TrialState): Promise<Child> {
       return child
     }),
   )
-  if (customer === undefined || reference === undefined) throw new Error('the mail systems did not start')
+  if (customer === undefined || reference === undefined) throw new Error('the mail servers did not start')
   return customer
 }
 
@@ -105,7 +105,7 @@ async function startProbe(api: Api, region: DemoRegion, state: TrialState): Prom
   const { retired, token } = await setUpProbe(api, region)
   if (retired) {
     console.log(
-      `  The probe demo-${region} was retired, so it is not started. To begin anew, delete ${dataDir}.`,
+      `  The probe demo-${region} was retired, so it is not started. To start over, delete ${dataDir}.`,
     )
     return false
   }
@@ -130,9 +130,10 @@ function run(name: string, args: string[], environment: Record<string, string>):
   child.ended.then((how) => {
     if (stopping || child.stoppedOnPurpose()) return
     console.error(
-      `\n  ${name} has ended (${how}). Its log is ${child.logFile} and ends with\n\n${child.lastLines()}\n`,
+      `\n  ${name} has exited (${how}). The last lines of its log, ` +
+        `${child.logFile}:\n\n${child.lastLines()}\n`,
     )
-    void stop(1, `${name} has ended (${how})`)
+    void stop(1, `${name} has exited (${how})`)
   })
   return child
 }
@@ -144,15 +145,15 @@ function controlCustomer(customer: Child): void {
   obey = (order) => {
     if (order === 'break' && !customer.stoppedOnPurpose()) {
       console.log(
-        "\n  The customer's mail system has been stopped. An incident should open in about half a minute.\n" +
-          '  If one is still open, it continues, and nobody is paged again.',
+        "\n  The customer's mail server has been stopped. An incident should open in about half a " +
+          'minute.\n  If one is already open, it continues without a new alert.',
       )
       void customer.stop()
     }
     if (order === 'mend' && customer.stoppedOnPurpose()) {
       console.log(
-        "\n  The customer's mail system is running again, and the incident should end within seconds.\n" +
-          '  If mail broke for the second time within the hour, it ends after 30 minutes of working mail.',
+        "\n  The customer's mail server is running again. The incident should resolve within seconds.\n " +
+          ' After a second outage within an hour, it resolves once mail has worked for 30 minutes.',
       )
       customer.restart()
     }
@@ -170,13 +171,13 @@ function greet(state: TrialState, regions: readonly DemoRegion[]): void {
     Operator's key  ${state.operatorKey}
     Logs            ${join(dataDir, 'logs')}
 
-  Every 10 s each probe (${regions.join(', ')}) sends a mail to scout@${demoDomains.customer}
-  and waits for it to come back.
+  Every 10 s each probe (${regions.join(', ')}) sends a test message to scout@${demoDomains.customer}
+  and waits for the reply.
 
     Break the customer's mail    ${theSame}${commands.break}
-    and mend it                  ${theSame}${commands.mend}
+    Restore it                   ${theSame}${commands.mend}
 
-  When two regions agree that mail has stopped, the SMS appears here. Ctrl-C stops everything.
+  When two locations confirm an outage, the SMS alert appears here. Ctrl-C stops everything.
 `)
 }
 
@@ -190,7 +191,9 @@ async function stop(code: number, because?: string): Promise<void> {
   await coordinator?.stop()
   if (claimed) rmSync(pidFile, { force: true })
   if (because !== undefined)
-    console.error(`  Everything has stopped, because ${because}. The next start goes on from here.\n`)
+    console.error(
+      `  Everything has stopped, because ${because}. The next start resumes with the same data.\n`,
+    )
   process.exit(code)
 }
 

@@ -71,7 +71,7 @@ export class SettingsReader {
     if (this.#faults.length > 0) {
       throw new MailscoutError(
         'CONFIG_INVALID',
-        `The configuration has ${this.#faults.length} fault(s):\n  ${this.#faults.join('\n  ')}`,
+        `The configuration has ${this.#faults.length} error(s):\n  ${this.#faults.join('\n  ')}`,
       )
     }
   }
@@ -84,7 +84,7 @@ export function parseHost(text: string): string {
   const { host, port } = readServer(text)
   if (port === undefined) return host
   throw new Error(
-    `must be an address without a port, like 0.0.0.0, not ${JSON.stringify(text)}: PORT is for the port`,
+    `must be an address without a port, like 0.0.0.0, not ${JSON.stringify(text)}: set the port with PORT`,
   )
 }
 

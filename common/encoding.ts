@@ -35,6 +35,6 @@ function encodingNamed(charset: string): string {
   try {
     return new TextDecoder(charset).encoding
   } catch (error) {
-    throw new Error(`has a charset that is not known here (${errorMessage(error)}): save it as UTF-8`)
+    throw new Error(`has an unknown charset (${errorMessage(error)}): save it as UTF-8`)
   }
 }

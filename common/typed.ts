@@ -55,12 +55,8 @@ export function mailboxFault(address: string): string {
   const bare = bareAddressFault(address)
   if (bare !== undefined) return bare
   const letter = foreignLetter.exec(local)?.[0]
-  if (letter === undefined)
-    return domainFault(domain) ?? `must be a mail address of plain characters, ${example}`
-  return (
-    `has "${letter}" before the @, which not every mail server takes: ` +
-    `choose an address of plain letters, ${example}`
-  )
+  if (letter === undefined) return domainFault(domain) ?? `must be an ASCII mail address, ${example}`
+  return `has "${letter}" before the @, which not every mail server accepts: use an ASCII address, ${example}`
 }
 
 /** Why `scout@192.0.2.1` reaches nobody; undefined where a domain or brackets follow the @. */

@@ -107,7 +107,7 @@ async function startWhenDatabaseWorks(
     } catch (error) {
       if (config.databaseUrl === null || !isDatabaseAway(error)) throw error
       onDatabaseFault(error)
-      logger.warn({ err: error }, 'the database failed during the start; trying again')
+      logger.warn({ err: error }, 'database error during startup; trying again')
       await sleep(runtime, startPauseMs)
     }
   }
@@ -168,9 +168,7 @@ export async function openCoordinatorDatabase(
     logger,
     runtime,
     onUnexpectedExit: () =>
-      onFatal(
-        new Error('The embedded PostgreSQL has stopped. Its data are safe: start the coordinator again.'),
-      ),
+      onFatal(new Error('The embedded PostgreSQL has stopped. Its data is safe: restart the coordinator.')),
   })
   stops.push(() => embedded.stop())
   return open(embedded.connection)

@@ -18,6 +18,6 @@ export function readCommand(words: readonly string[]): Command | undefined {
   if (name === 'rotate-secrets' && words.length === 1) return runRotation
   throw new MailscoutError(
     'CONFIG_INVALID',
-    `There is no command ${words.join(' ')}, only rotate-secrets, backup FILE, restore FILE and move`,
+    `Unknown command ${words.join(' ')}. Use rotate-secrets, backup FILE, restore FILE or move`,
   )
 }

@@ -75,7 +75,7 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
     unread: unreadSettings(environment),
   }
   if (config.secretKeys !== null && config.secretKeyFile !== null)
-    settings.fault('MAILSCOUT_SECRET_KEY_FILE', 'is set beside MAILSCOUT_SECRET_KEY: leave one of them out')
+    settings.fault('MAILSCOUT_SECRET_KEY_FILE', 'cannot be combined with MAILSCOUT_SECRET_KEY: set only one')
   settings.finish()
   return config
 }
@@ -106,7 +106,9 @@ function parseHeartbeatUrl(text: string): URL {
 
 function parseOperatorKey(text: string): string {
   if (text.length >= operatorKeyLengthMin) return text
-  throw new Error(`must have at least ${operatorKeyLengthMin} characters; openssl rand -base64 32 makes one`)
+  throw new Error(
+    `must have at least ${operatorKeyLengthMin} characters; generate one with openssl rand -base64 32`,
+  )
 }
 
 /** One key, or several with commas or line ends between them. */
@@ -114,7 +116,7 @@ export function parseSecretKeys(text: string): [string, ...string[]] {
   const [first = '', ...others] = text.split(/[\s,]+/).filter((key) => key !== '')
   if ([first, ...others].every((key) => key.length >= secretKeyLengthMin)) return [first, ...others]
   throw new Error(
-    `must have keys of at least ${secretKeyLengthMin} characters; openssl rand -base64 32 makes one`,
+    `must have keys of at least ${secretKeyLengthMin} characters; generate one with openssl rand -base64 32`,
   )
 }
 
@@ -127,7 +129,9 @@ function parseReturnDomains(text: string): string[] {
   const domains = listed(text).map((item) => readServer(item.replace(/^.*@/, '')).host)
   for (const domain of domains)
     if (!isPinnableDomain(domain))
-      throw new Error(`names ${JSON.stringify(domain)}: domains with a dot are expected, like probe.example`)
+      throw new Error(
+        `contains ${JSON.stringify(domain)}: expected fully qualified domains, like probe.example`,
+      )
   return [...new Set(domains)]
 }
 
@@ -140,7 +144,7 @@ function parseReferences(text: string): Reference[] {
     const [mailbox = '', server] = item.split('=')
     const address = readMailbox(mailbox)
     if (!isMailAddress(address))
-      throw new Error(`names ${JSON.stringify(mailbox)}, which ${mailboxFault(address)}`)
+      throw new Error(`contains ${JSON.stringify(mailbox)}, which ${mailboxFault(address)}`)
     return { address, ...(server === undefined ? {} : parseHostPort(server, 25)) }
   })
 }

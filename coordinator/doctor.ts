@@ -21,16 +21,16 @@ export async function examineCoordinator(config: CoordinatorConfig, runtime: Run
     )
   const findings = await Promise.all([
     examineDisk(dataDir),
-    examine('keys', 'The first start makes them. If they are lost, restore a backup.', async () => {
+    examine('keys', 'They are created at the first start. If they are lost, restore a backup.', async () => {
       accessSync(join(dataDir, 'keys/coordinator.pem'), constants.R_OK)
       return `in ${join(dataDir, 'keys')}`
     }),
     databaseAndClock(config, runtime),
-    reach('coordinator', local, 'Start it, and read its log.'),
+    reach('coordinator', local, 'Start it and check its log.'),
     reach(
       'public address',
       publicUrl,
-      'Check PUBLIC_URL, its DNS and certificate, and that the proxy passes WebSockets on.',
+      'Check PUBLIC_URL, its DNS record and certificate, and that the proxy forwards WebSockets.',
     ),
     readiness(local, config.operatorKey),
   ])
@@ -41,8 +41,8 @@ async function databaseAndClock({ databaseUrl, dataDir }: CoordinatorConfig, run
   const clock: Finding[] = []
   const advice =
     databaseUrl === null
-      ? 'The embedded one runs with the coordinator: start that.'
-      : 'Check DATABASE_URL, and that PostgreSQL runs.'
+      ? 'The embedded database runs with the coordinator: start the coordinator.'
+      : 'Check DATABASE_URL and that PostgreSQL is running.'
   const database = await examine('database', advice, async () => {
     const address = databaseUrl ?? (await runningConnection({ dataDir, logger, runtime }))
     const facts = await asAdministrator({ address, logger, runtime, waitMs: 0 }, (pool) =>
@@ -64,8 +64,8 @@ async function readiness(url: string, key: string | null): Promise<Finding[]> {
   if (!answer?.ok)
     return [
       remark(
-        'probes and phones: not looked at',
-        'That needs a running coordinator and MAILSCOUT_OPERATOR_KEY.',
+        'probes and phones: not checked',
+        'This needs a running coordinator and MAILSCOUT_OPERATOR_KEY.',
       ),
     ]
   const { items } = (await answer.json()) as Readiness

@@ -76,13 +76,13 @@ function offlineKeys(rootX: string, certificatePath: string, signing: KeyPair): 
   if (!isPublicKeyX(rootX))
     throw new MailscoutError(
       'KEY_UNREADABLE',
-      'keys/root.pub must hold the public root key, base64url of 32 bytes',
+      'keys/root.pub must contain the public root key (32 bytes in base64url)',
     )
   if (!existsSync(certificatePath)) {
     throw new MailscoutError(
       'KEY_UNREADABLE',
-      `The root key is off-line and ${certificatePath} is missing: ` +
-        `certify the key ${signing.x} with the root key, and put the certificate there`,
+      `The root key is offline and ${certificatePath} is missing: certify the key ${signing.x} with the ` +
+        'root key and save the certificate there',
     )
   }
   const certificate = readFileSync(certificatePath, 'utf8').trim()

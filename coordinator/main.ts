@@ -53,7 +53,7 @@ try {
     runtime: systemRuntime,
     write: (text) => void process.stdout.write(text),
     onFatal: (error) => {
-      logger.fatal({ reason: errorMessage(error) }, 'the coordinator cannot go on')
+      logger.fatal({ reason: errorMessage(error) }, 'the coordinator stopped with a fatal error')
       void end(1)
     },
   }

@@ -76,28 +76,28 @@ function addBacklog(registry: Registry, database: Database): void {
         for (const [key, value] of values(backlog)) this.inc({ [label]: key }, value)
       },
     })
-  gauge('monitors', 'Monitors by decision', 'decision', ({ monitors }) =>
+  gauge('monitors', 'Monitors by status', 'decision', ({ monitors }) =>
     monitors.map((count) => [count.decision, count.monitors]),
   )
-  gauge('pages', 'Pages of the last 24 h by state', 'state', ({ pages }) =>
+  gauge('pages', 'Notifications in the last 24 h, by state', 'state', ({ pages }) =>
     pages.map(({ state, count }) => [state, count]),
   )
   gauge(
     'blocked_monitors',
-    'Monitors whose mail server refuses the address of this probe by policy',
+    'Monitors whose mail server rejects this probe by policy',
     'probe',
     ({ blocked }) => blocked.map(({ probe, count }) => [probe, count]),
   )
   gauge(
     'junk_monitors',
-    'Monitors whose mail comes back to this probe, but is filed as junk',
+    'Monitors whose replies to this probe land in the spam folder',
     'probe',
     ({ junk }) => junk.map(({ probe, count }) => [probe, count]),
   )
   gauge('due_work_oldest_seconds', 'Age of the oldest overdue work, by kind', 'kind', ({ oldest_s }) =>
     Object.entries(oldest_s),
   )
-  gauge('rollup_age_seconds', 'Time since the end of the newest roll-ups', 'period', ({ rollup_age_s }) => [
+  gauge('rollup_age_seconds', 'Time since the end of the latest rollup', 'period', ({ rollup_age_s }) => [
     ['hour', rollup_age_s],
   ])
 }

@@ -12,6 +12,6 @@ export function outageInOneLine(runtime: Pick<Runtime, 'monotonicMs'>): LogFilte
     if (!isDatabaseAway(err)) return write.apply(this, line)
     if (runtime.monotonicMs() - toldMs < minuteMs) return
     toldMs = runtime.monotonicMs()
-    this.error({ reason: errorMessage(err) }, 'the database is away; all work waits for it')
+    this.error({ reason: errorMessage(err) }, 'the database is unavailable; all work is paused')
   }
 }

@@ -10,7 +10,7 @@ export async function runRotation(options: CoordinatorOptions): Promise<void> {
   const stops: Stop[] = []
   try {
     const count = await rotateSecrets(await openCoordinatorDatabase(options, stops), keys)
-    write(`Passwords encrypted anew: ${count}. All are under the first key, ${keys.current}.\n`)
+    write(`Passwords re-encrypted: ${count}. All now use the first key, ${keys.current}.\n`)
   } finally {
     for (const stop of stops.reverse()) await stop()
   }

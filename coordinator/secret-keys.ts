@@ -48,14 +48,17 @@ export const secretKeysFrom =
       decrypt: ({ customer_id, id, key_id, box }) => {
         const known = all.find((key) => key.id === key_id)
         if (known !== undefined) return decrypt(known.key, box, [customer_id, id])
-        throw new MailscoutError('SECRET_UNREADABLE', `Its key, ${key_id}, is not here. ${whereKeysAre}`)
+        throw new MailscoutError(
+          'SECRET_UNREADABLE',
+          `Its encryption key, ${key_id}, is missing. ${whereKeysAre}`,
+        )
       },
     }
   }
 
 export const whereKeysAre =
-  'Add the key from your backup, or from another coordinator, below the one in force. ' +
-  'If it is lost, give the monitors their passwords again'
+  'Add the key from your backup or another coordinator below the current key. If it is lost, enter the ' +
+  "monitors' passwords again"
 
 /** The id follows from the key, and says nothing of it. */
 function keyOf(text: string): { id: string; key: Uint8Array } {
@@ -77,7 +80,7 @@ function keysInFile(
     refuseOpenFile(own)
     return parseSecretKeys(readFileSync(own, 'utf8'))
   } catch (cause) {
-    const problem = `The key for passwords, ${secretKeyFile ?? own}: ${errorMessage(cause)}`
+    const problem = `The password encryption key, ${secretKeyFile ?? own}: ${errorMessage(cause)}`
     throw new MailscoutError('KEY_UNREADABLE', problem, { cause })
   }
 }

@@ -86,7 +86,7 @@ export async function startProbe(options: ProbeOptions): Promise<RunningProbe> {
 
   return {
     async stop() {
-      logger.info('the probe stops')
+      logger.info('the probe is stopping')
       await inbox.stop()
       await tester.stop()
       await Promise.race([coordination.drained(), sleep(runtime, farewellMsMax)])
@@ -110,8 +110,7 @@ async function identify({ config, runtime, logger, signal }: ProbeOptions): Prom
     throw new MailscoutError(
       'CONFIG_INVALID',
       `MAILSCOUT_RETURN_ADDRESS is ${returnAddress}, but this probe was enrolled with ` +
-        `${identity.returnAddress}: set it back, ` +
-        'or create a new probe and start it with a DATA_DIR of its own',
+        `${identity.returnAddress}: change it back, or create a new probe and start it with its own DATA_DIR`,
     )
   }
   if (token === undefined) {

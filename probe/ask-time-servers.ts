@@ -44,8 +44,8 @@ export function createTimeAsker({ runtime, logger }: { runtime: Runtime; logger:
       const name = host === address ? host : `${host} (${address})`
       const duration = kiss === 'RATE' ? `for ${formatDuration(restMs)}` : 'until the probe starts again'
       logger.warn(
-        `the time server ${name} refuses this probe (${kiss}) and is not asked ${duration}: ` +
-          'name one in MAILSCOUT_NTP that the probe may ask',
+        `the time server ${name} rejects this probe (${kiss}) and will not be queried ${duration}: set ` +
+          'MAILSCOUT_NTP to a server that the probe may use',
       )
     }
     return answer

@@ -48,7 +48,7 @@ export function createClock(options: {
     if (best !== undefined || !isIncomplete) waitMs = hourMs
     if (best === undefined) {
       if (isIncomplete)
-        logger.warn({ servers: wanted }, 'no NTP server answered: the offset of the clock is unknown')
+        logger.warn({ servers: wanted }, 'no NTP server answered: the clock offset is unknown')
       return
     }
     const errorMs = best.delayMs / 2 + best.rootErrorMs

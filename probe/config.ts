@@ -38,11 +38,11 @@ export function readProbeConfig(environment: Environment): ProbeConfig {
   )
   settings.required(
     'MAILSCOUT_RETURN_ADDRESS',
-    'the address that test mails come back to, such as rt@eu.probe.example',
+    'the address that replies are sent to, such as rt@eu.probe.example',
   )
   settings.required(
     'MAILSCOUT_INBOX',
-    'smtp://0.0.0.0:25 for a listener of its own, or imaps://user:password@host/INBOX',
+    'smtp://0.0.0.0:25 for the built-in SMTP listener, or imaps://user:password@host/INBOX',
   )
   const config: ProbeConfig = {
     coordinators: settings.parsed('MAILSCOUT_COORDINATORS', [], (text) => list(text).map(parseCoordinator)),
@@ -73,7 +73,7 @@ function parseCoordinator(text: string): string {
   if (url.protocol !== 'ws:' && url.protocol !== 'wss:')
     throw new Error(`must be ws:// or wss:// addresses, not ${url.protocol}`)
   if (url.username !== '' || url.password !== '')
-    throw new Error('must hold no user or password: the probe proves itself by its key')
+    throw new Error('must not contain a user or password: the probe authenticates with its key')
   url.hostname = url.hostname.replace(/\.$/, '')
   // The link is at /probe, so that a bare host is enough.
   if (url.pathname === '/' || url.pathname === '') url.pathname = '/probe'
@@ -85,7 +85,7 @@ function parseToken(text: string): string {
     readEnrolmentToken(text)
   } catch (error) {
     // The token is a secret: the message must not repeat it.
-    throw new Error(`is no enrolment token: ${errorMessage(error)}`)
+    throw new Error(`is not an enrollment token: ${errorMessage(error)}`)
   }
   return text
 }
@@ -106,7 +106,7 @@ function parseDnsServer(text: string): string {
   if (isIP(text) !== 0) return text
   const { host, port } = parseHostPort(text, 53)
   if (isIP(host) === 0)
-    throw new Error(`must be IP addresses, with a port where it is not 53, not ${JSON.stringify(text)}`)
+    throw new Error(`must be IP addresses, optionally with a port (default 53), not ${JSON.stringify(text)}`)
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 }
 

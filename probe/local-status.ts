@@ -22,7 +22,7 @@ export function serveLocalStatus(dataDir: string, reasons: () => readonly string
 
 /** Throws unless the probe runs and is ready. */
 export async function askLocalStatus(dataDir: string, signal: AbortSignal): Promise<void> {
-  const silent = () => [`no enrolled probe runs with the DATA_DIR ${dataDir}`]
+  const silent = () => [`no enrolled probe is running with DATA_DIR ${dataDir}`]
   const reasons = (await json(connect({ path: pathOf(dataDir), signal })).catch(silent)) as string[]
   if (reasons.length > 0) throw new Error(reasons.join('; '))
 }

@@ -51,9 +51,9 @@ export function machineTimeServers(logger: Logger, root = '/'): () => NtpServer[
     if (names !== told)
       logger.info(
         names === ''
-          ? 'this machine names no time server, so the coordinator estimates its clock: ' +
-              'for exact legs name one in MAILSCOUT_NTP'
-          : `the clock is checked by the time servers of this machine: ${names}`,
+          ? 'this machine has no time server configured, so the coordinator estimates its clock offset: ' +
+              'set MAILSCOUT_NTP for exact delivery and return times'
+          : `checking the clock against this machine's time servers: ${names}`,
       )
     told = names
     return servers

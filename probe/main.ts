@@ -15,7 +15,7 @@ let running: RunningProbe | undefined
 
 async function end(code: number): Promise<void> {
   if (stopping.signal.aborted) return
-  stopping.abort(new Error('The probe stops'))
+  stopping.abort(new Error('The probe is stopping'))
   setTimeout(() => process.exit(1), stopMsMax).unref()
   await running?.stop()
   process.exit(code)
@@ -27,7 +27,7 @@ function fail(error: unknown): void {
   const coded = isMailscoutError(error)
   logger?.fatal(
     { code: coded ? error.code : undefined, err: coded ? undefined : error },
-    `the probe ends: ${errorMessage(error)}`,
+    `the probe is exiting: ${errorMessage(error)}`,
   )
   console.error(coded ? `${error.code}: ${error.message}` : error)
   process.exit(1)

@@ -57,7 +57,7 @@ export async function startStatusServer(
   } catch (cause) {
     throw new MailscoutError(
       'CONFIG_INVALID',
-      `PORT: ${at.host} port ${at.port} cannot be listened on: ${errorMessage(cause)}`,
+      `PORT: cannot listen on ${at.host} port ${at.port}: ${errorMessage(cause)}`,
       {
         cause,
       },

@@ -23,29 +23,29 @@ export function readStatus({ identity, coordination, tester, inbox, runtime }: P
   const reasons = [
     trouble === undefined ? undefined : `the coordinator: ${trouble}`,
     ok ? undefined : `the inbox: ${detail}`,
-    ordersHold ? undefined : 'no standing orders: the probe waits for its coordinator',
+    ordersHold ? undefined : 'no assignments: the probe is waiting for its coordinator',
     identity.certificateEndsMs() > nowMs
       ? undefined
-      : 'the probe certificate has ended: responders will not trust our clock',
+      : "the probe certificate has expired: responders will not trust this probe's clock",
   ].filter((reason) => reason !== undefined)
   const figures: Figures = {
     link_open: {
       value: Number(coordination.isConnected()),
       help: '1 while a session with a coordinator is open',
     },
-    inbox_ok: { value: Number(ok), help: '1 while returned mail can arrive' },
+    inbox_ok: { value: Number(ok), help: '1 while the probe can receive replies' },
     orders_version: {
       value: coordination.ordersVersion(),
-      help: 'Version of the standing orders that are followed',
+      help: 'Version of the current assignments',
     },
     orders_left_seconds: {
       value: (orders.validUntilMs - nowMs) / 1000,
-      help: 'Until the standing orders end; negative once they have',
+      help: 'Time until the assignments expire; negative once they have',
     },
-    assignments: { value: orders.assignments.length, help: 'Assignments in the standing orders' },
+    assignments: { value: orders.assignments.length, help: 'Number of assignments' },
     certificate_left_seconds: {
       value: (identity.certificateEndsMs() - nowMs) / 1000,
-      help: 'Until the probe certificate ends',
+      help: 'Time until the probe certificate expires',
     },
     spool_records: {
       value: coordination.spool.depth(),
@@ -53,7 +53,7 @@ export function readStatus({ identity, coordination, tester, inbox, runtime }: P
     },
     spool_dropped_total: {
       value: coordination.spool.dropped(),
-      help: 'Records lost because the spool was full, since the start',
+      help: 'Records dropped since startup because the queue of unsent results was full',
     },
     ...ofReports(coordination),
     ...ofTests(tester),
@@ -65,9 +65,9 @@ export function readStatus({ identity, coordination, tester, inbox, runtime }: P
 function ofReports(coordination: Coordination): Figures {
   const { batches, acknowledged, refused, malformed } = coordination.counts()
   return {
-    batches_total: { value: batches, help: 'Batches sent since the start' },
-    records_acknowledged_total: { value: acknowledged, help: 'Records that the coordinator made durable' },
-    records_refused_total: { value: refused, help: 'Records that the coordinator refused' },
+    batches_total: { value: batches, help: 'Batches sent since startup' },
+    records_acknowledged_total: { value: acknowledged, help: 'Records that the coordinator has stored' },
+    records_refused_total: { value: refused, help: 'Records that the coordinator rejected' },
     records_malformed_total: { value: malformed, help: 'Records that could not be sent' },
   }
 }
@@ -76,17 +76,17 @@ function ofTests(tester: Tester): Figures {
   const { tests_running: running, clock_offset_ms: offsetMs } = tester.health()
   const { started, refused, missedSlots, lateSlots } = tester.counts()
   return {
-    tests_running: { value: running, help: 'Tests under way' },
-    tests_started_total: { value: started, help: 'Tests begun since the start' },
+    tests_running: { value: running, help: 'Tests in progress' },
+    tests_started_total: { value: started, help: 'Tests started since startup' },
     tests_refused_total: { value: refused, help: 'Tests that were not run' },
-    slots_missed_total: { value: missedSlots, help: 'Slots that no test ran for' },
+    slots_missed_total: { value: missedSlots, help: 'Scheduled tests that were missed' },
     slots_late_total: {
       value: lateSlots,
-      help: 'Slots that started later than the detection bound has room for',
+      help: 'Scheduled tests that started too late to meet the maximum time to alert',
     },
     clock_offset_ms: {
       value: offsetMs ?? undefined,
-      help: 'Offset of the wall clock by NTP; positive if it is behind',
+      help: 'Clock offset measured by NTP; positive if the clock is behind',
     },
   }
 }

@@ -66,7 +66,7 @@ function checkVersion(database: DatabaseSync, path: string): void {
   if (found > storeVersion) {
     throw new MailscoutError(
       'STORE_UNREADABLE',
-      `${path} was written by a newer version of Mailscout: start that version again`,
+      `${path} was written by a newer version of Mailscout: run that version`,
     )
   }
   if (found < storeVersion) database.exec(`PRAGMA user_version = ${storeVersion}`)

@@ -106,7 +106,7 @@ export function parseResponderConfig(text: string, path = 'responder.json'): Res
 
   // If a misspelt "adresses" were ignored, the responder would answer more than it should.
   for (const name of Object.keys(settings))
-    if (!settingNames.has(name)) faults.push(`${name}: there is no such setting`)
+    if (!settingNames.has(name)) faults.push(`${name}: unknown setting`)
   const config: ResponderConfig = {
     rootKeysX: list('root_keys', {
       isValid: isPublicKeyX,
@@ -130,7 +130,7 @@ export function parseResponderConfig(text: string, path = 'responder.json'): Res
     stateDir: optional(settings.state_dir, isAbsolutePath, 'state_dir: must be an absolute path', faults),
     dns: list('dns', {
       isValid: isServer,
-      meaning: 'IP addresses, with a port where it is not 53, like 192.0.2.53',
+      meaning: 'IP addresses, optionally with a port (default 53), like 192.0.2.53',
     }),
   }
   // Only judged beside sound settings: a fault in "addresses" would look like one of its own.
@@ -184,8 +184,7 @@ function optional(
 
 function readSubmission({ submit, sendmail }: Record<string, unknown>, faults: string[]): Submission {
   const own = optional(sendmail, isAbsolutePath, 'sendmail: must be an absolute path', faults)
-  if (submit !== undefined && sendmail !== undefined)
-    faults.push('submit, sendmail: only one of them can carry the answers')
+  if (submit !== undefined && sendmail !== undefined) faults.push('submit, sendmail: set only one of them')
   if (submit === undefined) return { kind: 'sendmail', paths: own === undefined ? sendmailPaths : [own] }
   if (submit === 'mx') return { kind: 'mx' }
   if (isObject(submit)) return 'routes' in submit ? readRoutes(submit, faults) : readHost(submit, faults)
@@ -196,11 +195,11 @@ function readSubmission({ submit, sendmail }: Record<string, unknown>, faults: s
 function readHost(submit: Record<string, unknown>, faults: string[]): Submission {
   const { host: written, port: ownPort, tls = 'opportunistic', ...unknown } = submit
   const { host, port = ownPort ?? 25 } = typeof written === 'string' ? readServer(written) : { host: written }
-  for (const name of Object.keys(unknown)) faults.push(`submit.${name}: there is no such setting`)
+  for (const name of Object.keys(unknown)) faults.push(`submit.${name}: unknown setting`)
   const isHost = isDomain(host) || (typeof host === 'string' && isIP(host) !== 0)
   if (!isHost) faults.push('submit.host: must be a host name or an IP address')
   if (ownPort !== undefined && ownPort !== port)
-    faults.push(`submit.host: names port ${port}, and submit.port another`)
+    faults.push(`submit.host: port ${port} conflicts with submit.port`)
   if (!Number.isInteger(port) || Number(port) < 1 || Number(port) > 65_535)
     faults.push('submit.port: must be from 1 to 65535')
   if (!tlsModes.includes(tls as TlsMode)) faults.push(`submit.tls: must be one of ${tlsModes.join(', ')}`)

@@ -13,20 +13,21 @@ export function envelopeSenderFault(
   address: string,
   { addresses, from, returnDomains }: Settings,
 ): string | undefined {
-  if (addresses.length === 0) return 'needs "addresses" beside it, to be told apart from the test addresses'
+  if (addresses.length === 0)
+    return 'requires "addresses", so that it can be distinguished from the test addresses'
   const written = address.toLowerCase()
   // Mail for scout+bounces@acme.example is delivered to scout@acme.example.
   const mailboxes = [written, written.replace(/\+[^@]*/, '')]
   if (mailboxes.some((mailbox) => addresses.includes(mailbox)))
     return (
-      'must not be a test address: reports about answers go to it, and the responder would get them ' +
-      'as if they were tests. Name a mailbox that a person reads'
+      'must not be a test address: bounces of replies go to it and would reach the responder. Use a ' +
+      'mailbox that a person reads'
     )
   const own = [...addresses, ...(from === undefined ? [] : [from])].map(domainOf)
   const isOwn = own.some((domain) => areRelated(domain, domainOf(address)))
   return isOwn && !returnDomainPinned(address, returnDomains)
     ? undefined
-    : `must be in your own domain, like bounces@${own[0]}: reports about answers go to it`
+    : `must be in your own domain, like bounces@${own[0]}: bounces of replies go to it`
 }
 
 /** The same domain, or one of them below the other. */

@@ -8,20 +8,20 @@ import { responderVersion } from './version.ts'
 
 const receivedAtMs = runtime.wallMs()
 
-const usage = `mailscout-responder ${responderVersion}: returns genuine Mailscout test mails
+const usage = `mailscout-responder ${responderVersion}: replies to signed Mailscout test messages
 
-  mailscout-responder [pipe]                            a mail on standard input; exit status 0 or 75
-  mailscout-responder sink --listen HOST:PORT           a mail server of its own, for SMTP and LMTP
-  mailscout-responder agent [FILE] [--once]             reads mailboxes, as agent.json or FILE says;
-                                                        --once: one look, status 1 at a fault
+  mailscout-responder [pipe]                            reads a message from stdin; exit status 0 or 75
+  mailscout-responder sink --listen HOST:PORT           runs as an SMTP and LMTP server
+  mailscout-responder agent [FILE] [--once]             reads the mailboxes listed in agent.json or FILE;
+                                                        --once: checks once, exit status 1 on error
   mailscout-responder drop-folder FOLDER [--utc-offset +01:00]
-                                                        answers mails that others write into a folder
-  mailscout-responder imail [SERVER] [FROM] FILE        the program of an alias in IMail
-  mailscout-responder explain < MAIL                    why it would or would not be answered; sends nothing
-  mailscout-responder doctor [USER] [--send]            what is wrong on this mail host, and what to do;
-                                                        --send: also sends a mail to the test address
+                                                        replies to messages saved in a folder
+  mailscout-responder imail [SERVER] [FROM] FILE        runs as an IMail program alias
+  mailscout-responder explain < MAIL                    shows why a message gets a reply or not; sends nothing
+  mailscout-responder doctor [USER] [--send]            checks this mail host and suggests fixes;
+                                                        --send: also sends a message to the test address
 
-Configuration: /etc/mailscout/responder.json, or the file that MAILSCOUT_RESPONDER_CONFIG names.
+Configuration: /etc/mailscout/responder.json, or the file set in MAILSCOUT_RESPONDER_CONFIG.
 On Windows: %ProgramData%\\Mailscout\\responder.json
 `
 
@@ -40,7 +40,7 @@ async function pipe(): Promise<void> {
   const fail = (words: string) => end(75, `${complaint(words)}\n`)
   // An answer may or may not have left by then. The mail server tries again, and the probe ignores a second
   // answer.
-  runtime.setTimer(watchdogMs, () => fail(`not done within ${watchdogMs / 1000} s`))
+  runtime.setTimer(watchdogMs, () => fail(`timed out after ${watchdogMs / 1000} s`))
   process.on('uncaughtException', (error) => fail(errorMessage(error)))
   process.on('unhandledRejection', (error) => fail(errorMessage(error)))
   for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const)

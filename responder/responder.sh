@@ -9,7 +9,7 @@ umask 077
 case ${1-pipe} in
   pipe) ;;
   --version) echo 'mailscout-responder sh' && exit 0 ;;
-  *) echo "mailscout-responder: only the form for Node.js knows $1" >&2 && exit 75 ;;
+  *) echo "mailscout-responder: only the Node.js version supports $1" >&2 && exit 75 ;;
 esac
 
 status=75 work='' state='' tid=''
@@ -93,7 +93,7 @@ facts=$(tr -d '\000\r' | awk "$decode"'
     named = tolower(ENVIRON["ORIGINAL_RECIPIENT"] " " ENVIRON["RECIPIENT"]) named
     gsub(/[<>,;"()]/, " ", named)
     if (found) print tokens "\n" loop "\n" plain(sender, 500) "\n" subject "\n" plain(named, 1000) "\n."
-  }') || later 'the mail cannot be read: is awk there?'
+  }') || later 'the message cannot be read: is awk installed?'
 # Most mail in the mailbox of a person is not ours, and ends here.
 [ -n "$facts" ] || finish
 { read -r tokens; read -r loop; read -r sender; read -r subject; read -r named; } <<END
@@ -115,7 +115,7 @@ while read -r name value; do
     envelope_from) envelope_from=$value ;;
     sendmail) sendmail=$value ;;
     state_dir) state_dir=$value ;;
-    ?*) later "$config: the form for sh has no setting $name" ;;
+    ?*) later "$config: the sh version has no setting $name" ;;
   esac
 done <<END
 $(tr -d '\000\r\n' <"$config" | awk -F '"' '/}[ \t]*$/ {
@@ -126,7 +126,7 @@ $(tr -d '\000\r\n' <"$config" | awk -F '"' '/}[ \t]*$/ {
   }
 }')
 END
-[ -n "$root_keys" ] && [ -n "$return_domains" ] || later "$config is no JSON with root_keys, return_domains"
+[ -n "$root_keys" ] && [ -n "$return_domains" ] || later "$config needs JSON with root_keys, return_domains"
 for folder in "$state_dir" "${HOME:-/dev/null}/.mailscout-responder"; do
   if { [ -d "$folder" ] || mkdir -p "$folder"; } && [ -w "$folder" ]; then state=$folder && break; fi
 done
@@ -134,7 +134,7 @@ done
 [ -z "$loop" ] || ignore "$loop"
 if [ -n "$envelope_from" ]; then
   case "${addresses:- $envelope_from} " in
-    *" $envelope_from "*) later "$config: envelope_from needs addresses beside it, and is none of them" ;;
+    *" $envelope_from "*) later "$config: envelope_from requires addresses and must not be one of them" ;;
   esac
   # Servers on the way may have wrapped it, by BATV or SRS.
   case $sender in
@@ -195,7 +195,7 @@ find_genuine() {
   return 1
 }
 
-work=$(mktemp -d) || later 'no temporary folder can be made'
+work=$(mktemp -d) || later 'cannot create a temporary directory'
 find_genuine || ignore not_genuine
 set -- $claimed
 probe=$1 to=$2 tid=$4 mid=$5 recipient_hash=${6#?} clock=' clock=suspect;'
@@ -214,7 +214,7 @@ done
 [ -n "$recipient" ] || ignore other_recipient
 return_domain=$(printf %s "${to##*@}" | tr A-Z a-z)
 for domain in $return_domains; do
-  case $domain in *?.?*) ;; *) later "$config: $domain is no domain name with at least two labels" ;; esac
+  case $domain in *?.?*) ;; *) later "$config: $domain is not a domain with at least two labels" ;; esac
   case .$return_domain in *".$domain") pinned=yes ;; esac
 done
 [ -n "$pinned" ] || ignore return_domain_not_pinned
@@ -246,5 +246,5 @@ said=$(printf '%s\n' "Date: $date" "From: $from" "To: $to" \
   'X-Mailscout-Hop: 1' "X-Mailscout-Stamp: $stamp" "X-Mailscout-Token:$folded" '' \
   '-----BEGIN MAILSCOUT STAMP-----' $stamp '-----END MAILSCOUT STAMP-----' '' \
   '-----BEGIN MAILSCOUT TOKEN-----' $folded '-----END MAILSCOUT TOKEN-----' |
-  "$sendmail" -i -f "${envelope_from:-<>}" -- "$to" 2>&1 3>&-) || later "$sendmail refused the answer: $said"
+  "$sendmail" -i -f "${envelope_from:-<>}" -- "$to" 2>&1 3>&-) || later "$sendmail rejected the reply: $said"
 finish answered

@@ -44,7 +44,7 @@ export async function handToSendmail(
     .slice(0, outputCharsMax)
   throw new MailscoutError(
     'SUBMISSION_FAILED',
-    `${path} refused the answer (${signal ?? `status ${status}`}): ${words}`,
+    `${path} rejected the reply (${signal ?? `status ${status}`}): ${words}`,
   )
 }
 

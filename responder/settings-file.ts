@@ -32,7 +32,7 @@ export function readObject(text: string, path: string): Record<string, unknown> 
   if (isObject(value)) return value
   throw new MailscoutError(
     'CONFIG_INVALID',
-    `${path} must hold one JSON object of at most ${configBytesMax / 1024} KiB.`,
+    `${path} must contain one JSON object of at most ${configBytesMax / 1024} KiB.`,
   )
 }
 
@@ -40,7 +40,7 @@ export function refuseFaults(faults: readonly string[], path: string): void {
   if (faults.length > 0)
     throw new MailscoutError(
       'CONFIG_INVALID',
-      `${path} has ${faults.length} fault(s):\n  ${faults.join('\n  ')}`,
+      `${path} has ${faults.length} error(s):\n  ${faults.join('\n  ')}`,
     )
 }
 

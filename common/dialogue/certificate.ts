@@ -82,13 +82,13 @@ function problemOf(
     case 'CERT_HAS_EXPIRED':
       return valid_until <= nowMs
         ? `expired on ${calendarDay(valid_until)}`
-        : 'rests on one of an authority that has expired'
+        : 'has an expired CA certificate in its chain'
     case 'CERT_NOT_YET_VALID':
       return valid_from > nowMs
         ? `is not valid before ${calendarDay(valid_from)}`
-        : 'rests on one of an authority that is not valid yet'
+        : 'has a CA certificate in its chain that is not valid yet'
     case 'ERR_TLS_CERT_ALTNAME_INVALID':
-      return `is for ${nameOf(names.slice(0, 3).join(', ') || subject)}, and not for ${host}`
+      return `is for ${nameOf(names.slice(0, 3).join(', ') || subject)}, not for ${host}`
     case 'DEPTH_ZERO_SELF_SIGNED_CERT':
       return 'is self-signed'
     case 'SELF_SIGNED_CERT_IN_CHAIN':
@@ -96,7 +96,7 @@ function problemOf(
     case 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY':
       return authority
     case 'UNABLE_TO_VERIFY_LEAF_SIGNATURE':
-      return `${authority}, or the server does not send the certificates in between`
+      return `${authority}, or the server does not send its intermediate certificates`
     default:
       return `cannot be verified (${printable(code)})`
   }

@@ -133,10 +133,13 @@ export class Channel<Reply> {
   async upgrade(options: UpgradeOptions): Promise<void> {
     // Plain text behind the answer to STARTTLS was injected, to pass for an answer under TLS (CVE-2011-0411).
     if (this.#replies.length > 0 || this.#parser.inReply) {
-      throw new Fault('protocol', 'The server, or somebody in between, sent plain text before TLS began.')
+      throw new Fault(
+        'protocol',
+        'The server, or something in between, sent plain text before the TLS handshake.',
+      )
     }
     const raw = this.#socket
-    if (raw === undefined) throw new Fault('connection', 'There is no connection to put TLS on.')
+    if (raw === undefined) throw new Fault('connection', 'There is no connection to start TLS on.')
     for (const event of ['data', 'close', 'error']) raw.removeAllListeners(event)
     raw.on('error', () => {})
     this.#parser = this.#protocol.createParser()
@@ -196,7 +199,7 @@ export class Channel<Reply> {
   quit(): void {
     const socket = this.#socket
     if (socket === undefined || this.#fault !== undefined) return
-    this.#fault = new Fault('connection', 'The dialogue is over.')
+    this.#fault = new Fault('connection', 'The session has ended.')
     socket.removeAllListeners('data')
     socket.resume()
     socket.unref()
@@ -223,7 +226,7 @@ export class Channel<Reply> {
     }
     if (this.#parser.fault !== undefined) this.end(new Fault('protocol', this.#parser.fault.message))
     if (this.#replies.length > queuedRepliesMax)
-      this.end(new Fault('protocol', 'The server keeps sending replies that nobody asked for.'))
+      this.end(new Fault('protocol', 'The server keeps sending unsolicited responses.'))
   }
 
   #closed(): Fault {

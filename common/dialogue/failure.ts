@@ -55,7 +55,7 @@ export class Fault extends Error {
 /** `offered`: what the server announces about logins, in its own words. */
 export function noLoginMethod(offered: readonly string[]): Fault {
   const text = offered.join(' ').slice(0, 200)
-  const offers = text === '' ? 'offers no login here' : `offers only ${text}`
+  const offers = text === '' ? 'offers no login method' : `offers only ${text}`
   const message = `The server ${offers}. A password login needs PLAIN or LOGIN.`
   return new Fault('unsupported', message, text === '' ? {} : { reply: { text } })
 }

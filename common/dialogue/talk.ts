@@ -85,11 +85,11 @@ export class Talk<Reply> {
     const { runtime, signal, deadlineMs } = this.#options
     const cancelDeadline = runtime.setTimer(deadlineMs, () =>
       this.channel.end(
-        new Fault('deadline', `The server was not done within ${Math.round(deadlineMs / 100) / 10} s.`),
+        new Fault('deadline', `The server did not finish within ${Math.round(deadlineMs / 100) / 10} s.`),
       ),
     )
     const giveUp = () =>
-      this.channel.end(new Fault('deadline', 'The attempt was given up before its deadline.'))
+      this.channel.end(new Fault('deadline', 'The attempt was aborted before its timeout.'))
     signal?.addEventListener('abort', giveUp, { once: true })
     if (signal?.aborted) giveUp()
     try {
@@ -164,7 +164,7 @@ export class Talk<Reply> {
     return new DialogueFailure(
       'connection',
       this.#stage,
-      `The dialogue failed: ${errorMessage(error)}`,
+      `The session failed: ${errorMessage(error)}`,
       details,
     )
   }

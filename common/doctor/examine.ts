@@ -23,7 +23,7 @@ export function tellFindings(findings: readonly Finding[], write: (text: string)
 }
 
 export const examineDisk = (dataDir: string): Promise<Finding> =>
-  examine('disk', 'Run this with the user and the DATA_DIR of the service, and keep 1 GB free.', async () => {
+  examine('disk', "Run this as the service's user with its DATA_DIR, and keep 1 GB free.", async () => {
     accessSync(dataDir, constants.W_OK)
     const { bavail, bsize } = statfsSync(dataDir)
     const words = `${((bavail * bsize) / 1e9).toFixed(1)} GB free in ${dataDir}`
@@ -35,7 +35,7 @@ export function judgeClock(behindMs: number, by: string): Finding {
   if (Math.abs(behindMs) <= clockErrorMsMax) return passed(`clock: agrees with ${by}`)
   return fault(
     `clock: ${Math.round(Math.abs(behindMs) / 1000)} s ${behindMs > 0 ? 'behind' : 'ahead of'} ${by}`,
-    'Set it by NTP: timedatectl set-ntp true. A probe that is a minute ahead is cut off.',
+    'Enable NTP: timedatectl set-ntp true. A probe whose clock is a minute ahead is rejected.',
   )
 }
 
@@ -47,7 +47,7 @@ export async function reachCoordinator(link: string): Promise<number> {
   if (answer.status >= 500) throw new Error(`/readyz answers ${answer.status}`)
   const socket = new WebSocket(link)
   await new Promise((resolve, reject) => {
-    const refuse = () => reject(new Error('it answers by HTTP, but no WebSocket gets through'))
+    const refuse = () => reject(new Error('it responds to HTTP, but WebSocket connections fail'))
     socket.onopen = resolve
     socket.onerror = refuse
     signal.onabort = refuse

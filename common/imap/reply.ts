@@ -25,7 +25,7 @@ export class ImapParser implements ReplyParser<ImapReply> {
 
   get fault(): Error | undefined {
     return this.#bytes > replyBytesMax
-      ? new Error('The server keeps talking and does not answer.')
+      ? new Error('The server keeps sending data without completing its response.')
       : undefined
   }
 

@@ -33,7 +33,7 @@ export class ImapSession {
     const greeting = await talk.during('banner', async () => {
       const { last } = await talk.channel.reply()
       const words = last.replace(/^\* /, '')
-      if (!/^\* (OK|PREAUTH)\b/i.test(last)) throw this.#fault('The server greets with', words)
+      if (!/^\* (OK|PREAUTH)\b/i.test(last)) throw this.#fault('The server greeted with', words)
       return words
     })
     talk.greeted = true
@@ -90,10 +90,10 @@ export class ImapSession {
       if (last.startsWith('+')) channel.write(`${then.shift() ?? ''}\r\n`)
       // A server that leaves has not refused the login.
       else if (last.startsWith('* '))
-        throw this.#fault('The server ends the session:', last.slice(2), 'temporary')
+        throw this.#fault('The server ended the session:', last.slice(2), 'temporary')
       else if (last.startsWith(tag)) {
         const status = last.slice(tag.length)
-        if (!/^OK\b/i.test(status)) throw this.#fault('The server answers', status)
+        if (!/^OK\b/i.test(status)) throw this.#fault('The server responded', status)
         this.#noteCapabilities(status)
         return data
       }

@@ -18,8 +18,8 @@ const namePattern = /^[A-Za-z0-9-]{1,64}$/
 
 /** One header as it goes on the wire, folded, with its CRLF. Throws HEADER_UNSAFE. */
 export function header(name: string, value: string): string {
-  if (!namePattern.test(name)) throw unsafe(name, 'has no proper name')
-  if (hasControl(value)) throw unsafe(name, 'holds a line break or another control character')
+  if (!namePattern.test(name)) throw unsafe(name, 'has an invalid name')
+  if (hasControl(value)) throw unsafe(name, 'contains a line break or another control character')
   if (Buffer.byteLength(value) > lineCharsMax) throw unsafe(name, `is longer than ${lineCharsMax} octets`)
   const words = isAscii(value) ? value.split(' ').filter((word) => word !== '') : encodedWords(value)
   return fold(name, words)
@@ -91,7 +91,7 @@ function fold(name: string, words: readonly string[]): string {
     else lines.push(` ${word}`)
   }
   if (lines.some((line) => line.length > lineCharsMax))
-    throw unsafe(name, `holds a word of more than ${lineCharsMax} octets`)
+    throw unsafe(name, `contains a word of more than ${lineCharsMax} octets`)
   return `${lines.join('\r\n')}\r\n`
 }
 
@@ -114,13 +114,9 @@ const isAscii = (value: string): boolean => /^[\x20-\x7e]*$/.test(value)
 const hasControl = (value: string): boolean => /\p{Cc}/u.test(value)
 
 const unsafe = (name: string, why: string): MailscoutError =>
-  new MailscoutError(
-    'HEADER_UNSAFE',
-    `The header ${JSON.stringify(name.slice(0, 64))} ${why}: leave that out.`,
-    {
-      field: name.slice(0, 64),
-    },
-  )
+  new MailscoutError('HEADER_UNSAFE', `The header ${JSON.stringify(name.slice(0, 64))} ${why}: remove it.`, {
+    field: name.slice(0, 64),
+  })
 
 /** A whole top-level domain would let answers go to anybody in it. */
 export const isPinnableDomain = (value: unknown): boolean => isDomain(value) && value.includes('.')

@@ -47,10 +47,7 @@ export function verify(
   }
   const header = readHeader(headerPart)
   if (header.typ !== expected.typ) {
-    throw new MailscoutError(
-      'DOCUMENT_TYPE_WRONG',
-      `The signed text is of another type than ${expected.typ}.`,
-    )
+    throw new MailscoutError('DOCUMENT_TYPE_WRONG', `The signed text is not of type ${expected.typ}.`)
   }
   const publicKey = expected.publicKeyOf(header.kid)
   if (publicKey === undefined)
@@ -59,8 +56,7 @@ export function verify(
   const genuine =
     signature.length === 64 &&
     cryptoVerify(null, Buffer.from(`${headerPart}.${payloadPart}`), publicKey, signature)
-  if (!genuine)
-    throw new MailscoutError('SIGNATURE_INVALID', 'The signature does not belong to the signed text.')
+  if (!genuine) throw new MailscoutError('SIGNATURE_INVALID', 'The signature does not match the signed text.')
   return { kid: header.kid, payload: decodeJson(payloadPart) }
 }
 
@@ -109,7 +105,7 @@ function readHeader(part: string): { typ: string; kid: string } {
   const header = decodeJson(part)
   const unknown = Object.keys(header).filter((name) => !headerNames.has(name))
   // `jwk`, `jku`, `x5c`, `crit` and others let a sender choose how to be checked: none is accepted.
-  if (unknown.length > 0) throw malformed('its header may hold alg, typ and kid only')
+  if (unknown.length > 0) throw malformed('its header may contain only alg, typ and kid')
   const { alg, typ, kid } = header
   if (alg !== 'Ed25519' && alg !== 'EdDSA') throw malformed('its algorithm must be Ed25519')
   if (typeof typ !== 'string' || typeof kid !== 'string' || kid.length > 64)
@@ -130,7 +126,7 @@ function decodeBase64url(part: string): Buffer {
 function decodeJson(part: string): Record<string, unknown> {
   const value = parseJson(decodeBase64url(part).toString('utf8'))
   if (typeof value !== 'object' || value === null || Array.isArray(value))
-    throw malformed('its parts must hold JSON objects')
+    throw malformed('its parts must contain JSON objects')
   return value as Record<string, unknown>
 }
 
@@ -138,9 +134,9 @@ function parseJson(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
-    throw malformed('its parts must hold JSON')
+    throw malformed('its parts must contain JSON')
   }
 }
 
 const malformed = (why: string): MailscoutError =>
-  new MailscoutError('DOCUMENT_MALFORMED', `The signed text is refused: ${why}.`)
+  new MailscoutError('DOCUMENT_MALFORMED', `The signed text is invalid: ${why}.`)

@@ -38,7 +38,7 @@ export function buildReturnedMail(mail: ReturnedMail): string {
   if (!isRecipient(mail.from)) {
     throw new MailscoutError(
       'ADDRESS_INVALID',
-      'The address that answers must be a plain address: set "from".',
+      'The sender of the reply must be a plain address: set "from".',
       {
         field: 'from',
       },
@@ -82,13 +82,13 @@ function stampOf(mail: ReturnedMail): Stamp {
 
 function bodyLines(mail: ReturnedMail, stamp: Stamp): string[] {
   return [
-    'This is the answer of the Mailscout responder to a genuine test mail.',
+    "This is the Mailscout responder's reply to a verified test message.",
     '',
     ...block('STAMP', stampPairs(stamp)),
     '',
     ...tokenBlock(mail.verified.text),
     '',
-    'The way of the test mail so far, the last hop first:',
+    'Route of the test message, last hop first:',
     '',
     ...block('TRACE', traceLines(mail.receivedLines)),
   ]

@@ -55,19 +55,19 @@ function bodyLines(mail: TestMail): string[] {
 }
 
 const forResponder: readonly string[] = [
-  'This is a test mail. It checks that e-mail to this address arrives and that',
-  'e-mail from here gets out. A program on your mail system, the Mailscout',
-  'responder, recognises it by the signed text below and returns it by itself.',
+  'This is a test message. It checks that this address receives mail and that',
+  'your mail server can send it. A program on your mail server, the Mailscout',
+  'responder, verifies the signed text below and replies automatically.',
   '',
-  'Nobody needs to read, answer or keep it. If you see mails like this in your',
-  'own inbox, please tell your mail administrator: the responder is not at work',
+  'You do not need to read, answer or keep it. If you see such messages in your',
+  'own inbox, please tell your mail administrator: the responder is not running',
   'for this address.',
 ]
 
 const forMailbox: readonly string[] = [
-  'This is a test mail. It checks that e-mail to this address arrives. Mailscout',
-  'looks for it in this mailbox, recognises it by the signed text below and',
-  'deletes it.',
+  'This is a test message. It checks that this address receives mail.',
+  'Mailscout looks for it in this mailbox, identifies it by the signed text',
+  'below and deletes it.',
   '',
-  'Nobody needs to read, answer or keep it.',
+  'You do not need to read, answer or keep it.',
 ]

@@ -95,7 +95,7 @@ export function verifyToken(text: string, rootKeysX: readonly string[]): Verifie
   if (token.prb !== certificate.sub || token.ret !== certificate.ret) {
     throw new MailscoutError(
       'CERTIFICATE_INVALID',
-      'The token asks for more than the certificate of its probe grants.',
+      "The token claims more than its probe's certificate allows.",
     )
   }
   return { certificate, token, text }
@@ -162,7 +162,7 @@ function versioned(payload: unknown): Record<string, unknown> {
   if (claims.v !== 1)
     throw new MailscoutError(
       'VERSION_UNSUPPORTED',
-      'Only version 1 of certificate and token is known: update this part.',
+      'Only version 1 certificates and tokens are supported: upgrade this component.',
     )
   return claims
 }

@@ -133,7 +133,7 @@ function networks(texts: readonly string[]): Networks {
   for (const text of texts) {
     const network = parseNetwork(text)
     if (network === undefined)
-      throw new Error(`must hold networks like 10.1.0.0/16 or fd00:1::/32, not ${JSON.stringify(text)}`)
+      throw new Error(`must be networks like 10.1.0.0/16 or fd00:1::/32, not ${JSON.stringify(text)}`)
     lists[network.family].addSubnet(network.address, network.prefix, network.family)
   }
   return lists

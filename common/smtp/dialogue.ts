@@ -122,7 +122,9 @@ export class SmtpDialogue {
     // one. Only a server that shuts down may speak at any time (RFC 5321 §3.8).
     const { unasked } = channel
     if (unasked !== undefined && unasked.code !== 421) {
-      throw new Fault('protocol', 'The server answered before it was asked.', { reply: serverWords(unasked) })
+      throw new Fault('protocol', 'The server responded before a command was sent.', {
+        reply: serverWords(unasked),
+      })
     }
     channel.write(`${line}\r\n`)
     return await channel.reply()
@@ -142,7 +144,7 @@ export class SmtpDialogue {
   }
 
   #refusal(words: ServerWords): string {
-    return `The server answered ${JSON.stringify(formatWords(words))} at stage ${this.talk.stage}.`
+    return `The server responded ${JSON.stringify(formatWords(words))} at stage ${this.talk.stage}.`
   }
 
   /** EHLO, and HELO for a server that does not know it (RFC 5321 §3.2). */

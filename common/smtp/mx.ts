@@ -183,13 +183,9 @@ async function mailExchanges(
   const isNull = (exchange: string) => exchange === '' || exchange === '.'
   const named = records.filter(({ exchange }) => !isNull(exchange))
   if (records.length > 0 && named.length === 0) {
-    throw new MailscoutError(
-      'MAIL_NOT_ACCEPTED',
-      `${domain} says that it takes no mail (null MX, RFC 7505).`,
-      {
-        field: 'domain',
-      },
-    )
+    throw new MailscoutError('MAIL_NOT_ACCEPTED', `${domain} does not accept mail (null MX, RFC 7505).`, {
+      field: 'domain',
+    })
   }
   const tidied = named.map(({ exchange, priority }) => ({
     exchange: exchange.replace(/\.$/, '').toLowerCase(),
@@ -197,7 +193,7 @@ async function mailExchanges(
   }))
   const valid = tidied.filter(({ exchange }) => isHostName(exchange))
   if (named.length > 0 && valid.length === 0) {
-    throw new MailscoutError('MAIL_HOST_NOT_FOUND', `The MX records of ${domain} hold no host name.`, {
+    throw new MailscoutError('MAIL_HOST_NOT_FOUND', `The MX records of ${domain} contain no host name.`, {
       field: 'domain',
     })
   }

@@ -75,7 +75,7 @@ export class SmtpReplyParser {
     const line = this.#clean(printable(withoutReturn.toString('utf8')))
     // The text may be absent, separator and all: RFC 5321 §4.2 asks clients to accept a bare code.
     const match = /^([2-5]\d\d)(?:([ -])(.*))?$/.exec(line)
-    if (match === null) return this.#fail(`${JSON.stringify(line.slice(0, 100))} where a reply code was due`)
+    if (match === null) return this.#fail(`${JSON.stringify(line.slice(0, 100))} instead of a reply code`)
     const code = Number(match[1])
     if (this.#code !== undefined && this.#code !== code) {
       return this.#fail(`a reply that changes its code from ${this.#code} to ${code}`)

@@ -92,7 +92,7 @@ export async function tryHosts<T>(
   const reasons = attempts.map(({ outcome }) => outcome).join('; ')
   throw new MailscoutError(
     'TARGET_FORBIDDEN',
-    `No address of the mail server may be connected to: ${reasons}.`,
+    `None of the mail server's addresses is an allowed target: ${reasons}.`,
   )
 }
 

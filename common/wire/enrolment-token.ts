@@ -12,7 +12,7 @@ export function readEnrolmentToken(token: string): { rootKid: string } {
   if (match?.[1] === undefined) {
     throw new MailscoutError(
       'ENROLMENT_REFUSED',
-      'An enrolment token looks like mse1.….…; copy the whole of it from the answer that created the probe',
+      'An enrollment token looks like mse1.….…; copy all of it from the response that created the probe',
     )
   }
   return { rootKid: match[1] }

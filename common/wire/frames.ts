@@ -128,13 +128,13 @@ function reader<T extends FrameTable>(table: T): (text: string) => FrameOf<T> {
     if (value.v !== wireVersion)
       throw new MailscoutError(
         'VERSION_UNSUPPORTED',
-        `Frames of version ${wireVersion} are spoken here; update the older side`,
+        `Only protocol version ${wireVersion} is supported; upgrade the older side`,
       )
     const check = checks.get(String(value.type))
     if (check === undefined)
       throw new MailscoutError(
         'FRAME_UNEXPECTED',
-        `No frame is called ${JSON.stringify(value.type)?.slice(0, 60)}`,
+        `Unknown frame type ${JSON.stringify(value.type)?.slice(0, 60)}`,
       )
     return storable(check(value)) as FrameOf<T>
   }
@@ -145,5 +145,5 @@ function parseJson(text: string): { v?: unknown; type?: unknown } {
     const value: unknown = JSON.parse(text)
     if (typeof value === 'object' && value !== null) return value
   } catch {}
-  throw new MailscoutError('FRAME_MALFORMED', 'A frame is one JSON object')
+  throw new MailscoutError('FRAME_MALFORMED', 'A frame must be one JSON object')
 }

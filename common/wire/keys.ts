@@ -54,7 +54,7 @@ export function loadOrCreateKeyPair(path: string): KeyPair {
   } catch (cause) {
     throw new MailscoutError(
       'KEY_UNREADABLE',
-      `${path} holds no Ed25519 private key in PEM form; restore it from your backup`,
+      `${path} is not an Ed25519 private key in PEM format; restore it from your backup`,
       {
         cause,
       },
@@ -67,7 +67,7 @@ export function refuseOpenFile(path: string): void {
   if (process.platform === 'win32' || (statSync(path).mode & 0o077) === 0) return
   throw new MailscoutError(
     'KEY_UNREADABLE',
-    `${path} may be read by others: run chmod 600 ${path}, and replace the key if it may have leaked`,
+    `${path} is readable by other users: run chmod 600 ${path}, and replace the key if it may have leaked`,
   )
 }
 

@@ -113,11 +113,11 @@ async function verified(typ: string, jws: string, options: OpenOptions): Promise
       const seconds = Math.round(aheadMs / 1000)
       throw new MailscoutError(
         'DOCUMENT_NOT_YET_VALID',
-        `The document is dated ${seconds} s in the future: the clock of its sender, or ours, is wrong`,
+        `The document is dated ${seconds} s in the future: the sender's clock or ours is wrong`,
         { cause: error },
       )
     }
-    throw new MailscoutError(codeOf(error), `The document was refused: ${errorMessage(error)}`, {
+    throw new MailscoutError(codeOf(error), `The document was rejected: ${errorMessage(error)}`, {
       cause: error,
     })
   }

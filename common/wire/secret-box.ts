@@ -41,7 +41,7 @@ export function decrypt(key: Uint8Array, box: Uint8Array, names: readonly string
     const sealed = box.subarray(nonceBytes + tagBytes)
     return Buffer.concat([opening.update(sealed), opening.final()]).toString('utf8')
   } catch (cause) {
-    throw new MailscoutError('SECRET_UNREADABLE', 'An encrypted password does not open with this key', {
+    throw new MailscoutError('SECRET_UNREADABLE', 'An encrypted password cannot be decrypted with this key', {
       cause,
     })
   }
@@ -69,6 +69,6 @@ export function agreedKey(ours: BoxKeyPair, theirX: string): Uint8Array {
     const both = Buffer.from([ours.x, theirX].sort().join(' '))
     return new Uint8Array(hkdfSync('sha256', shared, both, 'mailscout secrets to a probe', 32))
   } catch (cause) {
-    throw new MailscoutError('DOCUMENT_MALFORMED', 'x is no public key of X25519', { cause })
+    throw new MailscoutError('DOCUMENT_MALFORMED', 'x is not an X25519 public key', { cause })
   }
 }

@@ -32,9 +32,9 @@ export async function backUp(options: BackupOptions, path: string): Promise<void
     if (!isMailscoutError(error, 'CONFLICT')) throw error
     await from(await runningConnection({ ...options, ...config }))
   })
-  write(`${path} holds the database and the keys. Whoever reads it can act as this installation.\n`)
+  write(`${path} contains the database and the keys. Keep it secret: it gives full access.\n`)
   if ((config.secretKeys ?? config.secretKeyFile) !== null)
-    write('The key for passwords is not in it, because a setting names it: keep that too.\n')
+    write('The password encryption key comes from a setting and is not included: back it up separately.\n')
 }
 
 export async function restore(options: BackupOptions, path: string): Promise<void> {
@@ -49,7 +49,7 @@ export async function restore(options: BackupOptions, path: string): Promise<voi
       })
     }),
   )
-  options.write(`Restored as it was at ${backup.made_at}. Start the coordinator with these settings.\n`)
+  options.write(`Restored the backup from ${backup.made_at}. Start the coordinator with the same settings.\n`)
 }
 
 /** From the embedded database, which stays as it is, to that of DATABASE_URL. Throws CONFLICT if it runs. */
@@ -86,7 +86,10 @@ async function atEmbedded(options: BackupOptions, work: Work): Promise<void> {
 function installedKeys(dataDir: string): Backup['keys'] {
   const keys = keysIn(join(dataDir, 'keys'))
   if ('coordinator.pem' in keys) return keys
-  throw new MailscoutError('NOT_FOUND', `${dataDir} has no keys: set DATA_DIR as the coordinator has it.`)
+  throw new MailscoutError(
+    'NOT_FOUND',
+    `${dataDir} has no keys: set DATA_DIR to the coordinator's data directory.`,
+  )
 }
 
 function keysIn(folder: string): Backup['keys'] {
@@ -104,7 +107,7 @@ function putKeys({ config, runtime, write }: BackupOptions, keys: Backup['keys']
   if (Object.keys(there).length > 0) {
     const aside = `${folder}.replaced-${runtime.wallMs()}`
     renameSync(folder, aside)
-    write(`Other keys were here. They are kept in ${aside}.\n`)
+    write(`The existing keys were moved to ${aside}.\n`)
   }
   for (const [name, text] of Object.entries(keys)) writePrivateFile(join(folder, basename(name)), text)
 }

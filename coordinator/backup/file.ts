@@ -36,7 +36,10 @@ export async function readBackup(path: string): Promise<Backup> {
   const objects = objectsIn(path)
   const head = (await objects.next()).value as (Backup & { format: string }) | undefined
   if (head?.format !== format)
-    throw new MailscoutError('DOCUMENT_MALFORMED', `${path} is no backup that this Mailscout can read.`)
+    throw new MailscoutError(
+      'DOCUMENT_MALFORMED',
+      `${path} is not a backup that this version of Mailscout can read.`,
+    )
   return { ...head, rows: objects as AsyncIterable<Rows> }
 }
 
@@ -56,6 +59,6 @@ async function* objectsIn(path: string): AsyncGenerator<unknown> {
   } catch (cause) {
     // JSON.parse would quote the text, which may be a key.
     const why = cause instanceof SyntaxError ? 'a line is not JSON' : errorMessage(cause)
-    throw new MailscoutError('DOCUMENT_MALFORMED', `${path} is no whole backup: ${why}`)
+    throw new MailscoutError('DOCUMENT_MALFORMED', `${path} is not a complete backup: ${why}`)
   }
 }

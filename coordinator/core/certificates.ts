@@ -74,6 +74,6 @@ export function expiryNotice({ host, port, valid_until }: SeenCertificate, nowMs
     valid_until <= nowMs
       ? `expired on ${calendarDay(valid_until)}`
       : `expires on ${calendarDay(valid_until)}, ${left}`
-  const remedy = 'renew it, and see that the server uses the new one'
+  const remedy = 'renew it and make sure that the server uses the new one'
   return `the certificate of ${host} on port ${port} ${end}: ${remedy}`
 }

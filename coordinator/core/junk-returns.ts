@@ -12,5 +12,5 @@ export function filingOf({ outcome, detail }: Pick<TestResult, 'outcome' | 'deta
 
 /** Whoever reads it runs the mail system, and may not know that anybody takes its mail for junk. */
 export const junkNotice = (returnAddress: string): string =>
-  `mail comes back to ${returnAddress}, but is filed as junk there. Others may treat mail from here alike: ` +
-  'check SPF, DKIM and DMARC of its sender, and whether its server is on a block list'
+  `replies reach ${returnAddress}, but land in the spam folder. Other recipients may also treat your ` +
+  'mail as spam: check SPF, DKIM and DMARC for the sender, and whether the server is on a blocklist'

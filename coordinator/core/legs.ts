@@ -235,7 +235,7 @@ function noticeOf({ offset_ms, error_ms }: RemoteClock, assumed: boolean): strin
   if (Math.abs(offset_ms) - error_ms <= noticeMs) return null
   const sizeMs = Math.round(Math.abs(offset_ms) / secondMs) * secondMs
   const size = sizeMs < 10 * minuteMs ? `${sizeMs / secondMs} s` : formatDuration(sizeMs)
-  const doubt = assumed ? ', as seen by probes that do not check their own clock' : ''
+  const doubt = assumed ? ', according to probes whose own clocks are not verified' : ''
   return `your server's clock is ${size} ${offset_ms > 0 ? 'ahead' : 'behind'}${doubt}`
 }
 

@@ -111,13 +111,13 @@ export function routeNotice(
 ): string {
   const rest = arrives ? '; mail still arrives by other routes' : ''
   const route = `${mx} over ${family === 'ipv6' ? 'IPv6' : 'IPv4'}`
-  const deed = deeds[outcome] ?? 'has not taken mail'
+  const deed = deeds[outcome] ?? 'has not accepted mail'
   return `${route} ${deed} since ${shortTime(since_ms)}, last tried from ${region}${serverSaid(words)}${rest}`
 }
 
 /** What a mail server does that takes the mail but does not answer as it should. */
 const deeds: Partial<Record<Outcome, string>> = {
-  timeout: 'has taken mail that did not come back',
-  bounced: 'has taken mail and bounced it',
-  echo: 'has taken mail that came back without a stamp',
+  timeout: 'has accepted mail without a reply',
+  bounced: 'has accepted and then bounced mail',
+  echo: 'has returned mail that bypassed the responder',
 }

@@ -5,10 +5,9 @@ import type { Finding } from '../../common/wire/results.ts'
 const age = (seconds: number): string => formatDuration(seconds * 1000)
 
 const sentences: Record<Finding['what'], (value: number, limit: number) => string> = {
-  messages: (value, limit) => `the mailbox holds ${value} messages, and a notice is due from ${limit} on`,
-  oldest_s: (value, limit) =>
-    `the oldest message is ${age(value)} old, and a notice is due from ${age(limit)} on`,
-  quota_percent: (value, limit) => `the mailbox is ${value} % full, and a notice is due from ${limit} % on`,
+  messages: (value, limit) => `the mailbox has ${value} messages (warning threshold: ${limit})`,
+  oldest_s: (value, limit) => `the oldest message is ${age(value)} old (warning threshold: ${age(limit)})`,
+  quota_percent: (value, limit) => `the mailbox is ${value} % full (warning threshold: ${limit} %)`,
 }
 
 export const limitNotice = ({ what, value, limit }: Finding): string => sentences[what](value, limit)

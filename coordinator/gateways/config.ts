@@ -18,7 +18,7 @@ export type GatewaySettings = { readonly kind: KindName; readonly name: string }
 export const defaultGateways: GatewaySettings[] = [{ kind: 'console', name: 'console' }]
 
 const gatewaysMax = 10
-const nameRule = 'must be 1 to 32 small letters, digits, - and _, and not begin with a sign'
+const nameRule = 'must be 1 to 32 lowercase letters, digits, - and _, starting with a letter or digit'
 const Name = Type.Optional(Type.String({ pattern: '^[a-z0-9][a-z0-9_-]{0,31}$', description: nameRule }))
 /** Pasted values often have blanks around them. */
 const pasted = ['name', 'account', 'secret', 'sender', 'url', 'folder']
@@ -41,9 +41,9 @@ export function parseGateways(text: string): GatewaySettings[] {
   settings.forEach(({ name }, index) => {
     const first = settings.findIndex((other) => other.name === name)
     if (name !== undefined && first < index)
-      faults.push(`[${index}].name must differ from that of [${first}] (without one, it is the kind)`)
+      faults.push(`[${index}].name must differ from the name of [${first}] (the default name is the kind)`)
   })
-  if (faults.length > 0) throw new Error(`has ${faults.length} fault(s): ${faults.join('; ')}`)
+  if (faults.length > 0) throw new Error(`has ${faults.length} error(s): ${faults.join('; ')}`)
   return settings
 }
 

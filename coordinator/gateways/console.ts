@@ -26,7 +26,7 @@ export const consoleKind: KindOf<Record<never, never>> = {
         const [oldest] = printed
         if (printed.size >= printedMax && oldest !== undefined) printed.delete(oldest)
         printed.add(reference)
-        throw new MailscoutError('GATEWAY_REFUSED', 'it only prints, and reaches no phone')
+        throw new MailscoutError('GATEWAY_REFUSED', 'it only prints messages and cannot reach a phone')
       },
     }
   },

@@ -38,9 +38,9 @@ export function exchange(
     let answered = false
 
     const cancelTimer = runtime.setTimer(gatewayMsMax, () =>
-      sending.destroy(new Error(`no answer within ${gatewayMsMax / 1000} s`)),
+      sending.destroy(new Error(`no response within ${gatewayMsMax / 1000} s`)),
     )
-    const abort = () => sending.destroy(new Error('given up, because we are stopping'))
+    const abort = () => sending.destroy(new Error('aborted because the coordinator is stopping'))
     if (signal?.aborted) abort()
     signal?.addEventListener('abort', abort, { once: true })
     const release = () => {

@@ -69,15 +69,15 @@ function read({ status, location, body, complete }: Answer, { success, provider_
     const outcome = outcomeOf(status)
     const note =
       status >= 300 && status < 400 && location !== ''
-        ? 'redirects are not followed: give the final address'
+        ? 'redirects are not followed: use the final URL'
         : undefined
     return { outcome: outcome === 'accepted' ? 'refused' : outcome, note }
   }
   // Many use this kind for a Kannel server, whose 202 does not always mean success.
   if (body.startsWith('3: Queued for later delivery')) return queuedByKannel
   if (success?.body !== undefined && !new RegExp(success.body).test(body)) {
-    if (!complete) return { outcome: 'unknown', note: 'the answer was cut off' }
-    return { outcome: 'refused', note: 'that does not match success.body' }
+    if (!complete) return { outcome: 'unknown', note: 'the response was truncated' }
+    return { outcome: 'refused', note: 'the response does not match success.body' }
   }
   const match = provider_id === undefined ? null : new RegExp(provider_id).exec(body)
   return { outcome: 'accepted', providerId: match?.[1] ?? match?.[0] }
@@ -92,7 +92,7 @@ function templateFaults({ url, headers = {}, body, method, success, provider_id 
   const inHeaders = Object.entries(headers).map(([name, text]): [string, string] => [`headers.${name}`, text])
   for (const [where, template] of [['url', url], ...inHeaders, ['body', bodyText]] as const) {
     for (const name of unknownPlaceholders(template))
-      faults.push(`.${where} has an unknown placeholder {${name}}; there are ${placeholders}`)
+      faults.push(`.${where} has an unknown placeholder {${name}}; available: ${placeholders}`)
   }
   if (!mentions(url + bodyText, 'to') && !mentions(url + bodyText, 'digits')) {
     faults.push('.url or .body must contain {to} or {digits}')
@@ -109,7 +109,7 @@ function templateFaults({ url, headers = {}, body, method, success, provider_id 
 function headerFaults(headers: Record<string, string>): string[] {
   return Object.entries(headers).flatMap(([name, text]) => [
     ...(mentions(text, 'text')
-      ? [`.headers.${name} must not contain {text}: headers hold no free text`]
+      ? [`.headers.${name} must not contain {text}: the message text cannot go in a header`]
       : []),
     ...(/[^\x20-\x7e]/.test(text) ? [`.headers.${name} must be printable ASCII`] : []),
   ])

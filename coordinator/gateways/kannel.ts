@@ -27,11 +27,11 @@ export const kannel = httpKind({
     if (body.startsWith('3:')) return queuedByKannel
     if (body.startsWith('0:')) return { outcome }
     if (!body.startsWith('Sent.')) return unreadable
-    return { outcome: 'queued', note: 'that proves nothing: set immediate-sendsms-reply = false' }
+    return { outcome: 'queued', note: 'this does not confirm sending: set immediate-sendsms-reply = false' }
   },
 })
 
 export const queuedByKannel: Verdict = {
   outcome: 'queued',
-  note: 'it has no link that is up, and may send it at any time or never',
+  note: 'no SMSC link is up, so it may be sent late or never',
 }

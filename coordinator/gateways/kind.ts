@@ -35,7 +35,7 @@ export const Secret = Type.String({ minLength: 1, maxLength: 1000 })
 /** A secret that is sent in a header as it is. */
 export const HeaderSecret = Type.String({
   pattern: '^[!-~]{1,1000}$',
-  description: 'must be ASCII without blanks',
+  description: 'must be ASCII without spaces',
 })
 export const Account = Type.String({ minLength: 1, maxLength: 200 })
 /** A number, or a name of up to 11 letters where the provider and the country allow one. */

@@ -36,16 +36,16 @@ async function send(folder: string, sms: Sms, runtime: Runtime): Promise<Accepta
   while (await isThere(file)) {
     if (runtime.monotonicMs() >= untilMs && (await isWithdrawn(file))) {
       const waited = `within ${gatewayMsMax / 1000} s`
-      throw unavailable(`smsd has not taken the message from ${folder} ${waited}: does it run?`)
+      throw unavailable(`smsd did not pick up the message from ${folder} ${waited}: is it running?`)
     }
     await sleep(runtime, lookMs)
   }
   // The file is missing for a moment while smsd adds its reason to it.
   await sleep(runtime, lookMs)
   const reason = await refusalOf(join(dirname(folder), 'failed', name))
-  if (reason !== undefined) throw new MailscoutError('GATEWAY_REFUSED', `smsd has refused it: ${reason}`)
+  if (reason !== undefined) throw new MailscoutError('GATEWAY_REFUSED', `smsd rejected it: ${reason}`)
   await assertModemWorks(join(dirname(folder), 'checked'), runtime)
-  return { providerId: name, said: 'smsd has taken the message' }
+  return { providerId: name, said: 'smsd has picked up the message' }
 }
 
 const unavailable = (words: string) => new MailscoutError('GATEWAY_UNAVAILABLE', words)
@@ -97,6 +97,6 @@ async function assertModemWorks(checked: string, runtime: Runtime): Promise<void
     const waitingMs = runtime.wallMs() - sinceMs
     if (waitingMs < stuckMs) continue
     const stuck = `has not sent ${name} for ${Math.floor(waitingMs / 60_000)} min`
-    throw new MailscoutError('GATEWAY_QUEUED', `smsd has the message, and ${stuck}: does its modem work?`)
+    throw new MailscoutError('GATEWAY_QUEUED', `smsd has the message, but ${stuck}: is its modem working?`)
   }
 }

@@ -38,7 +38,7 @@ export function parsed<S extends TSchema>(schema: S, { body }: Answer): Static<S
 /** A good status with an answer that we cannot read: the message may be on its way. */
 export const unreadable: Verdict = {
   outcome: 'unknown',
-  note: 'that is no answer as this provider documents it',
+  note: "the response does not match the provider's documented format",
 }
 
 /** How much of the answer is quoted in messages. */

@@ -35,7 +35,7 @@ export const vonage = httpKind({
     const failed = parts.find(({ status }) => status !== '0')
     const words = failed ? `status ${failed.status} ${failed['error-text'] ?? ''}` : 'status 0'
     const isMixed = failed !== undefined && parts.some(({ status }) => status === '0')
-    if (isMixed) return { outcome: 'unknown', words, note: 'a part of it was taken' }
+    if (isMixed) return { outcome: 'unknown', words, note: 'part of the message was accepted' }
     const providerId = parts[0]?.['message-id']
     return { outcome: outcomes[failed?.status ?? '0'] ?? 'refused', words, providerId }
   },

@@ -41,17 +41,18 @@ export async function enrol(context: HubContext, frame: Frame<'enrol'>): Promise
     nowMs: runtime.wallMs(),
     maxAgeMs: batchAgeMsMax,
   })
-  if (body.x !== frame.x) throw refusal('The enrolment names a different key from the one that signed it')
+  if (body.x !== frame.x)
+    throw refusal('The enrollment request names a different key from the one that signed it')
   if (readEnrolmentToken(body.token).rootKid !== keys.rootKid)
-    throw refusal('The enrolment token belongs to another installation')
+    throw refusal('The enrollment token belongs to another installation')
   return await database.system.begin(async (sql) => {
     const row = await findEnrolment(sql, sha256(body.token))
     if (row === null)
-      throw refusal('The enrolment token is not known: copy it again from the answer that created the probe')
+      throw refusal('The enrollment token is unknown: copy it again from the response that created the probe')
     if (row.public_key !== null && row.public_key !== frame.x)
       throw refusal(`The token has been used: probe ${row.name} has enrolled with another key`)
     if (row.expired && row.public_key === null)
-      throw refusal('The enrolment token has expired: ask for a new one')
+      throw refusal('The enrollment token has expired: create a new one')
     await saveEnrolment(sql, {
       id: row.id,
       x: frame.x,
@@ -92,7 +93,7 @@ export async function challenge(
   if (probe === null)
     throw new MailscoutError(
       'PROBE_UNKNOWN',
-      'No such probe has enrolled here, or it has been retired: enrol it again',
+      'This probe is not enrolled here, or has been retired: enroll it again',
     )
   const nonce = Buffer.from(runtime.randomBytes(24)).toString('base64url')
   const proof = await seal(
@@ -133,13 +134,13 @@ export async function checkProof(
     throw error
   })
   if (body.nonce !== nonce)
-    throw new MailscoutError('DOCUMENT_REPLAYED', 'The proof answers another challenge')
+    throw new MailscoutError('DOCUMENT_REPLAYED', 'The authentication response is for another challenge')
   const behindMs = nowMs - issuedAtMs
   if (behindMs <= batchAgeMsMax + clockToleranceMs) return
   await tellClock(context, probe, behindMs)
   const what =
-    `The proof is dated ${Math.round(behindMs / 1000)} s in the past: the clock of its sender, or ours, ` +
-    'is wrong'
+    `The authentication response is dated ${Math.round(behindMs / 1000)} s in the past: the sender's ` +
+    'clock or ours is wrong'
   throw new MailscoutError('DOCUMENT_EXPIRED', what)
 }
 
@@ -167,8 +168,7 @@ async function tellClock(
   const [way, by] = lackMs < 0 ? ['ahead of', { ahead_s: byS }] : ['behind', { behind_s: byS }]
   logger.error(
     { probe: probe.id, name: probe.name, ...by },
-    `the clock of the probe is ${way} ours by more than is allowed: it is cut off until its clock, or ` +
-      'ours, is set right (NTP)',
+    `the probe's clock is too far ${way} ours: it is rejected until the wrong clock is corrected (use NTP)`,
   )
   await noteClock(database.system, probe.id, lackMs)
   await announce(database.system, 'live', { kind: 'probe', customer_id: null, id: probe.id })
@@ -190,7 +190,7 @@ export async function currentCertificate(
   if (held !== null) return held.certificate
   throw new MailscoutError(
     'CERTIFICATE_INVALID',
-    'The root key is off-line and no certificate for this probe has been issued in advance',
+    'The root key is offline and no certificate was issued for this probe in advance',
   )
 }
 

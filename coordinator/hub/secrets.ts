@@ -29,7 +29,7 @@ export async function sendSecrets(
     .map((secret) => ({
       secret,
       detail: stored.some(({ id }) => id === secret)
-        ? 'The coordinator cannot decrypt the password of this login. Its log says why.'
+        ? 'The coordinator cannot decrypt the password of this login. See its log.'
         : 'The password of this login has been replaced or deleted.',
     }))
   const body: Secrets = { x: ours.x, boxes, refused }

@@ -61,7 +61,7 @@ export async function startHub(context: HubContext, httpServer: Server): Promise
       stopBeating()
       await stopWaking()
       for (const socket of open.all) {
-        socket.close(closeCodes.goingAway, 'the coordinator stops')
+        socket.close(closeCodes.goingAway, 'the coordinator is stopping')
         socket.once(
           'close',
           runtime.setTimer(goodbyeMsMax, () => socket.terminate()),

@@ -50,7 +50,10 @@ export async function receive(
     connection.opened(connection.session)
     return await sendJobs(context, connection.session)
   }
-  throw new MailscoutError('FRAME_UNEXPECTED', `A frame ${frame.type} comes after hello, challenge and prove`)
+  throw new MailscoutError(
+    'FRAME_UNEXPECTED',
+    `A frame ${frame.type} is only valid after hello, challenge and prove`,
+  )
 }
 
 async function welcome(
@@ -101,7 +104,7 @@ async function receiveReport(context: LinkContext, session: Session, frame: Prob
     case 'error':
       return context.logger.warn(
         { probe: session.probe.id, code: frame.code, detail: frame.detail },
-        'the probe refused something',
+        'the probe rejected a frame',
       )
     default:
       throw new MailscoutError('FRAME_UNEXPECTED', `A frame ${frame.type} is not valid in an open session`)

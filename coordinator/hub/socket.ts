@@ -88,7 +88,7 @@ export class ProbeSocket extends WebSocket implements Connection {
     this.#hear()
     const isFull = ++this.#waiting > framesQueuedMax
     if (isBinary || (isFull && this.session === null)) {
-      this.close(closeCodes.policy, isBinary ? 'frames are text' : 'too many frames')
+      this.close(closeCodes.policy, isBinary ? 'frames must be text' : 'too many frames')
       return
     }
     if (isFull) this.pause()
@@ -109,7 +109,7 @@ export class ProbeSocket extends WebSocket implements Connection {
     const code = known ? error.code : 'INTERNAL'
     this.#open.context.logger.warn(
       { probe: this.session?.probe.id, code, ...(known ? {} : { err: error }) },
-      `a frame was refused: ${errorMessage(error)}`,
+      `a frame was rejected: ${errorMessage(error)}`,
     )
     const detail = known ? error.message.slice(0, 1000) : 'The coordinator failed; send it again'
     this.sendFrame({ v: wireVersion, type: 'error', code, detail })

@@ -24,6 +24,6 @@ async function request(url: URL, runtime: Runtime): Promise<string | null> {
     if (status >= 300 && status < 400) return `status ${status}; redirects are not followed`
     return status >= 200 && status < 300 ? null : `status ${status}`
   } catch (error) {
-    return (error as { cause?: { code?: string } }).cause?.code ?? 'no answer in time'
+    return (error as { cause?: { code?: string } }).cause?.code ?? 'timed out'
   }
 }

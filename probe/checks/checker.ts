@@ -163,8 +163,8 @@ function verdictOf({ target }: TestPlan, checked: Checked, begunAt: Instant, at:
 const age = (seconds: number): string => formatDuration(seconds * 1000)
 
 const sentences: Record<Finding['what'], (value: number, limit: number) => string> = {
-  messages: (value, limit) => `The mailbox holds ${value} messages, and ${limit} are too many.`,
-  oldest_s: (value, limit) => `The oldest message is ${age(value)} old, and ${age(limit)} is too much.`,
-  quota_percent: (value, limit) => `The mailbox is ${value} % full, and ${limit} % are too much.`,
+  messages: (value, limit) => `The mailbox has ${value} messages (limit: ${limit}).`,
+  oldest_s: (value, limit) => `The oldest message is ${age(value)} old (limit: ${age(limit)}).`,
+  quota_percent: (value, limit) => `The mailbox is ${value} % full (limit: ${limit} %).`,
 }
 const sentenceOf = ({ what, value, limit }: Finding): string => sentences[what](value, limit)

@@ -37,8 +37,8 @@ export class Logins {
     if (backoff !== undefined && !forced && (waitMs > 0 || isTrying)) {
       const nextAt = isoTime(this.#clock.wallMs() + waitMs).slice(11, 16)
       const reason =
-        'The last login failed, so this one was skipped to protect the account. ' +
-        `The next is tried from ${nextAt} UTC, on "Test now", or when the password is saved again.`
+        'The last login failed, so this one was skipped to avoid locking the account. The next attempt ' +
+        `is after ${nextAt} UTC, on "Test now", or when the password is saved again.`
       return { login_skipped: 'backoff', reason }
     }
     if (delay === undefined || this.delayLeftMs(plan) === 0) return undefined

@@ -22,7 +22,7 @@ export class Pop3Parser implements ReplyParser<string> {
 
   get fault(): Error | undefined {
     if (this.#listChars <= listCharsMax) return this.#lines.fault
-    return new MailscoutError('SMTP_PROTOCOL', 'The server sends a list that has no end.')
+    return new MailscoutError('SMTP_PROTOCOL', 'The server sent a list that does not end.')
   }
 
   get inReply(): boolean {

@@ -108,7 +108,7 @@ export class Pop3Session {
     if (isOk(reply)) return reply
     const told = { text: words(reply) }
     const category = !/^-ERR\b/i.test(reply) ? 'protocol' : isForNow(reply) ? 'temporary' : 'permanent'
-    throw new Fault(category, `The server answers ${JSON.stringify(told.text)}.`, { reply: told })
+    throw new Fault(category, `The server responded ${JSON.stringify(told.text)}.`, { reply: told })
   }
 }
 

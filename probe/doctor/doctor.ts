@@ -34,9 +34,9 @@ export async function examineProbe(
   const { dataDir, returnAddress, dnsServers } = config
   const findings = await Promise.all([
     examineDisk(dataDir),
-    examine('probe', 'Start it, and read its log: each refusal there says what to do.', async () => {
+    examine('probe', 'Start it and check its log: connection errors there explain what to do.', async () => {
       await askLocalStatus(dataDir, AbortSignal.timeout(answerMsMax))
-      return 'runs, has its orders, and its inbox is open'
+      return 'is running, has its assignments and can receive mail'
     }),
     examineLinkAndClock(config, runtime),
     examineNames(domainOf(returnAddress), dnsServers),
@@ -47,7 +47,7 @@ export async function examineProbe(
 
 async function examineLinkAndClock(config: ProbeConfig, runtime: Runtime): Promise<Finding[]> {
   let behindMs = Number.NaN
-  const advice = 'Check MAILSCOUT_COORDINATORS, the firewall, and that the proxy passes WebSockets on.'
+  const advice = 'Check MAILSCOUT_COORDINATORS, the firewall, and that the proxy forwards WebSockets.'
   const links = await Promise.all(
     config.coordinators.map((link) =>
       examine(`coordinator ${link}`, advice, async () => {
@@ -60,7 +60,8 @@ async function examineLinkAndClock(config: ProbeConfig, runtime: Runtime): Promi
   await clock.check()
   const reading = clock.reading()
   if (reading !== null) return [...links, judgeClock(reading.offsetMs, 'the time servers')]
-  if (Number.isNaN(behindMs)) return [...links, remark('clock: nobody told the time', 'Set MAILSCOUT_NTP.')]
+  if (Number.isNaN(behindMs))
+    return [...links, remark('clock: no time source responded', 'Set MAILSCOUT_NTP.')]
   return [...links, judgeClock(behindMs, 'the coordinator')]
 }
 
@@ -79,21 +80,25 @@ async function examineMail(config: ProbeConfig, runtime: Runtime, others: string
       )
       return words
     })
-  const wayOut = 'If other machines reach it, ask your provider to open port 25 outward.'
-  const wayIn = "Its domain's MX must lead to that probe or its mailbox, and port 25 be open inward there."
+  const wayOut = 'If other machines can reach it, ask your provider to open outbound port 25.'
+  const wayIn =
+    "Its domain's MX record must point to that probe or its mailbox, and inbound port 25 must be open there."
   const references = referencesIn(dataDir)
   const findings = await Promise.all([
-    ...references.map((reference) => ask('way out to', reference, wayOut)),
+    ...references.map((reference) => ask('outbound SMTP to', reference, wayOut)),
     ...[sender, ...others].map((address) => ask('inbox', { address }, wayIn)),
   ])
   if (references.length + others.length === 0)
     findings.push(
-      remark('way out: not tried, as no reference is known', 'Set MAILSCOUT_REFERENCES at the coordinator.'),
+      remark(
+        'outbound SMTP: not tested, because no reference server is configured',
+        'Set MAILSCOUT_REFERENCES on the coordinator.',
+      ),
     )
   return [
     ...findings,
     remark(
-      'our inbox was tried from this machine only',
+      "this probe's inbox was only tested from this machine",
       `On another probe: mailscout doctor probe ${sender}`,
     ),
   ]

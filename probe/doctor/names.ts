@@ -16,16 +16,18 @@ export async function examineNames(domain: string, servers: readonly string[]): 
   if (named.length === 0)
     return [
       fault(
-        `DNS: ${resolver.getServers().join(', ')} gives no address for mail to ${domain}`,
-        'Give it an MX and an A record. If it has them, check MAILSCOUT_DNS or /etc/resolv.conf.',
+        `DNS: ${resolver.getServers().join(', ')} returns no mail server address for ${domain}`,
+        'Add an MX and an A record. If they exist, check MAILSCOUT_DNS or /etc/resolv.conf.',
       ),
     ]
-  const findings = [passed(`DNS: ${domain} leads to ${named.join(', ')}`)]
+  const findings = [passed(`DNS: ${domain} resolves to ${named.join(', ')}`)]
   const own = Object.values(networkInterfaces())
     .flatMap((addresses = []) => addresses.map(({ address }) => address))
     .filter((ip) => named.includes(ip) || checkTarget(ip, 25, createAddressPolicy()).allowed)
   if (own.length === 0)
-    findings.push(remark(`this machine has no public address: it is taken to send from that of ${domain}`))
+    findings.push(
+      remark(`this machine has no public IP address: assuming that it sends from the address of ${domain}`),
+    )
   for (const ip of own.length > 0 ? own : named)
     findings.push(await examineReverse(ip, domain, resolver), await examineSpf(ip, domain, dns))
   return findings
@@ -42,11 +44,11 @@ const recordsOf = (resolver: Resolver): SpfRecords => ({
 })
 
 const examineReverse = (ip: string, domain: string, resolver: Resolver) =>
-  examine('reverse DNS', `Let your provider set the PTR of ${ip} to ${domain}.`, async () => {
+  examine('reverse DNS', `Ask your provider to set the PTR record of ${ip} to ${domain}.`, async () => {
     const [name] = await resolver.reverse(ip).catch(() => [])
-    if (name === undefined) throw new Error(`${ip} has no name`)
+    if (name === undefined) throw new Error(`${ip} has no PTR record`)
     if ((await recordsOf(resolver).addresses(name)).includes(ip)) return `${ip} is ${name}`
-    throw new Error(`${ip} is called ${name}, which does not lead back to it`)
+    throw new Error(`${ip} has the PTR record ${name}, which does not resolve back to it`)
   })
 
 async function examineSpf(ip: string, domain: string, dns: SpfRecords): Promise<Finding> {
@@ -55,7 +57,7 @@ async function examineSpf(ip: string, domain: string, dns: SpfRecords): Promise<
     pass: passed(`SPF: ${ip} may send for ${domain}`),
     fail: fault(`SPF: ${ip} may not send for ${domain}`, advice),
     none: fault(`SPF: ${domain} has no record`, advice),
-    invalid: fault(`SPF: the record of ${domain} is doubled, malformed or too deep`, advice),
+    invalid: fault(`SPF: the record of ${domain} is duplicated, malformed or nested too deeply`, advice),
     unknown: remark(`SPF: the record of ${domain} has terms that are not checked here`),
   }[await checkSpf(domain, ip, dns)]
 }

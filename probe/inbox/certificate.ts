@@ -38,7 +38,7 @@ export function renewCertificate(
       } catch (error) {
         logger.warn(
           { error: errorMessage(error) },
-          'the certificate of the inbox cannot be read; the one of yesterday stays in use',
+          'the inbox certificate cannot be read; the previous one stays in use',
         )
       }
     })

@@ -57,7 +57,7 @@ export class ImapFolder {
     if (client.mailbox === false) throw new MailscoutError('INTERNAL', 'The mailbox is not open.')
     if (this.#cursor.opened(client.mailbox.uidValidity)) {
       counters.uidvalidity_changes += 1
-      logger.warn({ mailbox: this.name }, 'the mailbox was made anew (UIDVALIDITY changed); reading it again')
+      logger.warn({ mailbox: this.name }, 'the mailbox was recreated (UIDVALIDITY changed); reading it again')
     }
     const found = await this.#search(client)
     const instant = announced ?? instantNow(runtime)
@@ -127,10 +127,7 @@ export class ImapFolder {
       counters.failed += 1
       const givenUp = this.#cursor.failed(uid)
       if (givenUp) counters.given_up += 1
-      logger.error(
-        { uid, given_up: givenUp, error: errorMessage(error) },
-        'a returned mail could not be recorded',
-      )
+      logger.error({ uid, given_up: givenUp, error: errorMessage(error) }, 'a reply could not be recorded')
     }
   }
 
@@ -146,7 +143,7 @@ export class ImapFolder {
       ? await client.messageDelete(range, { uid: true })
       : await client.messageFlagsAdd(range, ['\\Deleted'], { uid: true })
     if (!done)
-      return this.#options.logger.warn({ count: uids.length }, 'the server refused to purge our own mails')
+      return this.#options.logger.warn({ count: uids.length }, 'the server refused to delete our messages')
     this.#cursor.purged(uids)
     this.#options.counters.purged += uids.length
   }

@@ -56,7 +56,7 @@ export class JunkFolder {
       if (!client.usable) throw error
       this.#options.logger.warn(
         { mailbox: folder.name, error: imapMessage(error) },
-        'the folder for junk cannot be read: mail that is filed there will count as lost',
+        'the spam folder cannot be read: replies that land there will count as lost',
       )
       this.#folder = undefined
     }

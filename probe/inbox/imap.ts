@@ -108,7 +108,10 @@ class ImapInbox implements Inbox {
       failures = this.#counters.connects > okBefore ? 1 : failures + 1
       if (this.#counters.connects === okBefore) this.#counters.connects_failed += 1
       const pauseMs = backoffMs(failures, fault, runtime)
-      logger.warn({ host, error: detail, pause_ms: Math.round(pauseMs) }, 'return mailbox lost; trying again')
+      logger.warn(
+        { host, error: detail, pause_ms: Math.round(pauseMs) },
+        'lost the connection to the return mailbox; trying again',
+      )
       await sleep(runtime, pauseMs, signal).catch(() => {})
     }
   }
@@ -140,7 +143,7 @@ class ImapInbox implements Inbox {
         throw error
       })
       if (!client.secureConnection)
-        logger.warn({ host }, 'the return mailbox is read without TLS: its login goes in plain text')
+        logger.warn({ host }, 'the return mailbox is read without TLS: its login is sent in plain text')
       await this.#within(roundMsMax, client, this.#junk.find(client))
       if ((await this.#listen(client, token)) === 'renewed') return 'renewed'
     } finally {

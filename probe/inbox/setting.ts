@@ -35,7 +35,7 @@ function ownInbox(url: URL, host: string): InboxConfig {
   const { certificate, key = certificate } = optionsOf(url, ['certificate', 'key'])
   const place = { kind: 'smtp' as const, host, port: url.port === '' ? 25 : Number(url.port) }
   if (certificate !== undefined && key !== undefined) return { ...place, tls: { certificate, key } }
-  if (key !== undefined) throw new Error('has a key= without its certificate=')
+  if (key !== undefined) throw new Error('has key= without certificate=')
   return place
 }
 
@@ -61,9 +61,7 @@ function mailboxElsewhere(url: URL, host: string): InboxConfig {
     return { ...place, password }
   }
   if (user === '' || password !== '')
-    throw new Error(
-      'must hold the user and no password where it has a client_id=: imaps://USER@HOST/MAILBOX?…',
-    )
+    throw new Error('must have a user and no password when client_id= is set: imaps://USER@HOST/MAILBOX?…')
   return { ...place, oauth: oauthClient(oauth, host) }
 }
 
@@ -80,12 +78,10 @@ function oauthClient(options: OAuthOptions, host: string): OAuthClient {
   const { client_id: id, client_secret: secret, refresh_token: refreshToken, tenant } = options
   if (id === undefined) throw new Error('has no client_id=, which OAuth needs')
   if (secret === undefined && refreshToken === undefined)
-    throw new Error('needs a client_secret= or a refresh_token= beside its client_id=')
+    throw new Error('needs client_secret= or refresh_token= in addition to client_id=')
   const isGoogle = google.host.test(host)
   if (isGoogle && refreshToken === undefined)
-    throw new Error(
-      'needs a refresh_token=: Google gives an application no mailbox by its client_secret= alone',
-    )
+    throw new Error('needs refresh_token=: Google does not grant mailbox access with client_secret= alone')
   const scope =
     options.scope ??
     (tenant === undefined ? undefined : microsoftScopes[refreshToken === undefined ? 'application' : 'user'])
@@ -126,6 +122,6 @@ function decoded(part: string): string {
   try {
     return decodeURIComponent(part)
   } catch {
-    throw new Error(`${forms}: a percent sign that encodes nothing`)
+    throw new Error(`${forms}: invalid percent-encoding`)
   }
 }

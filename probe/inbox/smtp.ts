@@ -62,13 +62,13 @@ export function createSmtpInbox(options: SmtpInboxOptions): SmtpInbox {
   return {
     async start() {
       server = new PromptServer(handlers(options, counters), runtime)
-      server.on('error', (error) => logger.debug({ error: errorMessage(error) }, 'a sender broke off'))
+      server.on('error', (error) => logger.debug({ error: errorMessage(error) }, 'a sender disconnected'))
       await listening(server, options)
       server.server.on('error', (error) => setState(false, `the listener failed: ${error.message}`))
       stopRenewing = renewCertificate(server, options.tls, options)
       const { address, port } = server.server.address() as AddressInfo
       setState(true, `listening on ${address} port ${port}`)
-      logger.info({ host: address, port }, 'own inbox listens')
+      logger.info({ host: address, port }, 'the SMTP inbox is listening')
     },
     async stop() {
       const stopping = server
@@ -177,7 +177,7 @@ function dataHandler(
       if (recipientOf(rcptTo[0]?.address ?? '', returnAddress) === 'postmaster') {
         counters.postmaster += 1
         const subject = printable(headerValue(readMessage(raw), 'Subject') ?? '').slice(0, 200)
-        logger.info({ from, subject }, 'a mail to postmaster was taken and dropped')
+        logger.info({ from, subject }, 'a message to postmaster was accepted and discarded')
         return done(null, 'taken')
       }
       counters.received += 1
@@ -200,7 +200,7 @@ function dataHandler(
           counters.failed += 1
           logger.error(
             { error: errorMessage(error) },
-            'a returned mail could not be recorded; the sender will try again',
+            'a reply could not be recorded; the sender will try again',
           )
           done(reply(451, 'could not be recorded, try again later'))
         },

@@ -96,7 +96,7 @@ export class OrderBook implements Orders {
       this.#follow(this.#accepted)
     } catch (error) {
       if (!isMailscoutError(error)) throw error
-      logger.error({ code: error.code }, `the standing orders on disk cannot be followed: ${error.message}`)
+      logger.error({ code: error.code }, `the assignments on disk cannot be used: ${error.message}`)
     }
   }
 
@@ -114,7 +114,7 @@ export class OrderBook implements Orders {
   /** Returns `applied` with the last missing page. Throws a coded error. */
   async acceptPage(hash: string, jws: string): Promise<ProbeFrame | undefined> {
     if (!this.#arriving?.missing.has(hash))
-      throw new MailscoutError('FRAME_UNEXPECTED', `Nobody asked for the page ${hash}`)
+      throw new MailscoutError('FRAME_UNEXPECTED', `The page ${hash} was not requested`)
     const assignments = await this.#readPage(hash, jws, this.#options.runtime.wallMs())
     this.#orderStore.savePage(hash, jws)
     this.#pages.set(hash, assignments)
@@ -159,7 +159,7 @@ export class OrderBook implements Orders {
         if (!isMailscoutError(error)) throw error
         this.#options.logger.error(
           { code: error.code, hash },
-          `a page on disk is left out and will be asked for: ${error.message}`,
+          `a page of assignments on disk is unusable and will be requested again: ${error.message}`,
         )
         this.#orderStore.forgetPage(hash)
       }
@@ -181,7 +181,7 @@ export class OrderBook implements Orders {
       this.#follow(next)
       logger.info(
         { version, assignments: this.#orders.assignments.length, valid_until: validUntil },
-        'standing orders taken up',
+        'assignments applied',
       )
     }
     return { v: wireVersion, type: 'applied', manifest_version: version }
@@ -213,7 +213,7 @@ export class OrderBook implements Orders {
     }
     logger.error(
       { code: 'DOCUMENT_EXPIRED', version: this.version() },
-      'the standing orders have expired: no tests until a coordinator can be reached and renews them',
+      'the assignments have expired: no tests run until a coordinator renews them',
     )
     this.#tell()
   }
@@ -228,7 +228,7 @@ function checkSuccession(manifest: Manifest, newest: Manifest | undefined, nowMs
   if (manifest.valid_until <= nowMs) {
     throw new MailscoutError(
       'DOCUMENT_EXPIRED',
-      'The manifest has ended already: check the clocks of probe and coordinator',
+      "The manifest has already expired: check the probe's and the coordinator's clocks",
     )
   }
   if (newest === undefined || manifest.version > newest.version) return
@@ -236,7 +236,7 @@ function checkSuccession(manifest: Manifest, newest: Manifest | undefined, nowMs
     return
   throw new MailscoutError(
     'DOCUMENT_OUTDATED',
-    `Manifest ${manifest.version} is older than manifest ${newest.version}, which this probe has; ` +
-      'if the coordinator was restored from a backup, its versions must go on above that',
+    `Manifest ${manifest.version} is older than this probe's manifest ${newest.version}; if the ` +
+      'coordinator was restored from a backup, its versions must continue above that',
   )
 }

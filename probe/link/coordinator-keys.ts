@@ -40,7 +40,7 @@ export async function verifyCoordinatorCertificate(
   })
   const { exp } = decodeJwt(certificate)
   if (exp === undefined)
-    throw new MailscoutError('DOCUMENT_MALFORMED', 'A coordinator certificate must have an end (exp)')
+    throw new MailscoutError('DOCUMENT_MALFORMED', 'A coordinator certificate must have an expiry time (exp)')
   return { kid: thumbprint(body.x), publicKey: publicKeyFromX(body.x), endsMs: exp * 1000 }
 }
 
@@ -86,13 +86,13 @@ export function createCoordinatorKeys(options: {
         try {
           // Orders that were signed before the key's end stay good until they expire themselves.
           if (endsMs + manifestValidMs < nowMs)
-            throw new MailscoutError('DOCUMENT_EXPIRED', 'No order signed by it can be valid')
+            throw new MailscoutError('DOCUMENT_EXPIRED', 'Nothing signed by it can still be valid')
           hold(await verifyCoordinatorCertificate(String(row.certificate), root, Math.min(nowMs, endsMs)))
         } catch (error) {
           if (!isMailscoutError(error)) throw error
           logger.warn(
             { kid, code: error.code },
-            `a remembered coordinator key is forgotten: ${errorMessage(error)}`,
+            `a stored coordinator key was discarded: ${errorMessage(error)}`,
           )
           forget.run(kid)
         }

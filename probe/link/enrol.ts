@@ -89,7 +89,7 @@ function ask(coordinator: string, request: string, { runtime, signal }: Enrolmen
         } catch (error) {
           reject(error)
         }
-        socket.close('the enrolment has been answered')
+        socket.close('the enrollment request was answered')
       },
       closed: (why) => {
         cancelTimer()
@@ -99,10 +99,10 @@ function ask(coordinator: string, request: string, { runtime, signal }: Enrolmen
     })
     const abort = (): void => {
       reject(signal.reason)
-      socket.close('the probe stops')
+      socket.close('the probe is stopping')
     }
     const cancelTimer = runtime.setTimer(answerMsMax, () =>
-      socket.close('the coordinator did not answer the enrolment in time'),
+      socket.close('the coordinator did not answer the enrollment request in time'),
     )
     signal.addEventListener('abort', abort, { once: true })
   })
@@ -118,17 +118,20 @@ function readAnswer(frame: CoordinatorFrame): Enrolled {
     }
   }
   if (frame.type !== 'error')
-    throw new MailscoutError('FRAME_UNEXPECTED', `The coordinator answered the enrolment with ${frame.type}`)
+    throw new MailscoutError(
+      'FRAME_UNEXPECTED',
+      `The coordinator answered the enrollment request with ${frame.type}`,
+    )
   const code = codeNamed(frame.code)
-  throw new MailscoutError(code, `The coordinator refused the enrolment: ${frame.detail}${advice(code)}`)
+  throw new MailscoutError(code, `The coordinator rejected the enrollment: ${frame.detail}${advice(code)}`)
 }
 
 function advice(code: ErrorCode): string {
-  if (isClockFault(code)) return `. ${clockAdvice}. Then start again, with the same token`
+  if (isClockFault(code)) return `. ${clockAdvice}. Then restart with the same token`
   if (errorCodes[code]) return ''
   return (
-    '. A token works once and for a short time: ask for a new one (POST /v1/probes/{id}/enrolment-token), ' +
-    'set MAILSCOUT_ENROLMENT_TOKEN to it and start again'
+    '. Tokens are single-use and expire: create a new one (POST /v1/probes/{id}/enrolment-token), set ' +
+    'MAILSCOUT_ENROLMENT_TOKEN to it and restart'
   )
 }
 
@@ -136,8 +139,8 @@ function checkRoot(enrolled: Enrolled, { token, returnAddress }: EnrolmentOption
   if (thumbprint(enrolled.rootX) !== readEnrolmentToken(token).rootKid) {
     throw new MailscoutError(
       'ISSUER_UNKNOWN',
-      'The coordinator has another root key than the enrolment token names: ' +
-        'check MAILSCOUT_COORDINATORS, and that the token was copied from this installation',
+      "The coordinator's root key does not match the enrollment token: check MAILSCOUT_COORDINATORS, " +
+        'and that the token was copied from this installation',
     )
   }
   if (enrolled.returnAddress !== returnAddress) {

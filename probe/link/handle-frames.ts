@@ -76,7 +76,7 @@ export function createFrameHandler(options: FrameHandlerOptions): (frame: Delive
       case 'error':
         return logger.warn(
           { code: frame.code },
-          `the coordinator refused a frame of this probe: ${frame.detail}`,
+          `the coordinator rejected a frame from this probe: ${frame.detail}`,
         )
     }
   }

@@ -87,8 +87,8 @@ function readIdentityFile(path: string): Enrolled {
   } catch (cause) {
     throw new MailscoutError(
       'IDENTITY_UNREADABLE',
-      `${path} is damaged (${errorMessage(cause)}): ` +
-        'restore it from your backup, or delete it and enrol the probe again',
+      `${path} is damaged (${errorMessage(cause)}): restore it from your backup, or delete it and ` +
+        'enroll the probe again',
       { cause },
     )
   }
@@ -125,7 +125,7 @@ function certifiedClaims(
 ): CertificateClaims {
   const claims = verifyCertificate(certificate, [enrolled.rootX])
   const faults = [
-    claims.x === keyPair.x ? undefined : 'another key than keys/probe.pem',
+    claims.x === keyPair.x ? undefined : 'a key other than keys/probe.pem',
     claims.sub === enrolled.probeId ? undefined : `another probe, ${claims.sub}`,
     claims.ret === enrolled.returnAddress ? undefined : `another return address, ${claims.ret}`,
   ].filter((fault) => fault !== undefined)

@@ -58,14 +58,17 @@ export function createJobs(options: {
       })
       const { exp } = decodeJwt(jws)
       if (exp === undefined || id === undefined || issuedAtMs === undefined)
-        throw new MailscoutError('DOCUMENT_MALFORMED', 'A job must have a date (iat), an end (exp) and a jti')
+        throw new MailscoutError('DOCUMENT_MALFORMED', 'A test request must have iat, exp and jti')
       // A job that is dated in the future is run: if our clock is behind, all jobs are, and our votes would
       // be missing.
       if (nowMs - issuedAtMs > jobStartMsMax + clockToleranceMs)
-        throw new MailscoutError('DOCUMENT_EXPIRED', 'The job was given too long ago')
+        throw new MailscoutError('DOCUMENT_EXPIRED', 'The test request is too old')
       const names = [`document ${id}`, `job ${job.id}`]
       if (!isNew(names, exp * 1000 + rememberMs)) {
-        throw new MailscoutError('DOCUMENT_REPLAYED', `Job ${job.id} was taken before, and runs once`)
+        throw new MailscoutError(
+          'DOCUMENT_REPLAYED',
+          `Test request ${job.id} was already accepted and runs only once`,
+        )
       }
       return { job, startBeforeMs: exp * 1000 }
     },

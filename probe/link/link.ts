@@ -95,7 +95,7 @@ export class Link {
   stop(): void {
     this.#stopped = true
     this.#cancelTimer()
-    this.#session?.socket.close('the probe stops')
+    this.#session?.socket.close('the probe is stopping')
   }
 
   #plan(): void {
@@ -163,7 +163,7 @@ export class Link {
     this.#cancelTimer()
     session.openedMs = runtime.monotonicMs()
     this.#trouble = undefined
-    logger.info({ coordinator: session.address }, 'session open: the coordinator has proved itself')
+    logger.info({ coordinator: session.address }, 'session open: the coordinator is authenticated')
     handlers.opened(next.deliver?.type === 'welcome' ? next.deliver.version : undefined, session.capabilities)
   }
 
@@ -171,7 +171,7 @@ export class Link {
   #refuse(session: Session, error: MailscoutError): void {
     const { logger } = this.#options
     const { code, message } = error
-    logger.warn({ coordinator: session.address, code }, `a frame of the coordinator is refused: ${message}`)
+    logger.warn({ coordinator: session.address, code }, `rejected a frame from the coordinator: ${message}`)
     if (this.#session !== session) return
     session.socket.send(writeFrame({ v: wireVersion, type: 'error', code, detail: message.slice(0, 1000) }))
     if (session.state.phase === 'open') return
@@ -194,9 +194,9 @@ export class Link {
     if (clockDiffers) this.#trouble = `${why}. ${clockAdvice}`
     const facts = { coordinator: session.address, code, failures: this.#attempts.failures }
     if (clockDiffers)
-      logger.error(facts, `no session with this coordinator: ${why}. ${clockAdvice}; dialling again`)
+      logger.error(facts, `no session with this coordinator: ${why}. ${clockAdvice}; reconnecting`)
     else if (isRefusal(code)) logger.error(facts, `no session with this coordinator: ${why}. ${advice(code)}`)
-    else logger.warn(facts, `no session with this coordinator: ${why}; dialling again`)
+    else logger.warn(facts, `no session with this coordinator: ${why}; reconnecting`)
   }
 }
 
@@ -211,15 +211,14 @@ const isFarewell = (code: string): boolean =>
 export const isClockFault = (code: ErrorCode): boolean =>
   code === 'DOCUMENT_NOT_YET_VALID' || code === 'DOCUMENT_EXPIRED'
 export const clockAdvice =
-  'The clocks of this machine and of the coordinator differ by more than a minute: ' +
-  'set this one by NTP, and if it is right, that one'
+  "This machine's clock and the coordinator's differ by more than a minute: synchronize both with NTP"
 
 function advice(code: ErrorCode): string {
   if (code === 'PROBE_UNKNOWN')
-    return 'If this probe was retired, stop it; otherwise enrol it again. Asking again in 10 minutes'
-  if (code === 'VERSION_UNSUPPORTED') return 'Update the older side. Asking again in 10 minutes'
+    return 'If this probe was retired, stop it; otherwise enroll it again. Retrying in 10 minutes'
+  if (code === 'VERSION_UNSUPPORTED') return 'Upgrade the older of the two. Retrying in 10 minutes'
   return (
-    'Check MAILSCOUT_COORDINATORS: this address may belong to another installation. ' +
-    'Asking again in 10 minutes'
+    'Check MAILSCOUT_COORDINATORS: this address may belong to another installation. Retrying in 10 ' +
+    'minutes'
   )
 }

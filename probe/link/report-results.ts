@@ -110,7 +110,7 @@ export class Reporter {
     for (const { id, code, detail } of ack.refused) {
       this.#options.logger.error(
         { record: id, code },
-        `the coordinator refused a record, which is not sent again: ${detail}`,
+        `the coordinator rejected a record, which will not be sent again: ${detail}`,
       )
     }
     this.#tellIdle()

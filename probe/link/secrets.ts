@@ -96,7 +96,7 @@ export class Secrets {
     if (body.refused.length > 0) this.#askAgainMs = runtime.monotonicMs() + refusalMs
     for (const { secret, detail } of body.refused) {
       if (this.#refusals.get(secret) !== detail)
-        logger.warn({ secret }, `the coordinator does not give a password: ${detail}`)
+        logger.warn({ secret }, `the coordinator did not provide a password: ${detail}`)
       this.#refusals.set(secret, detail)
       this.#settle(secret)
     }
@@ -167,7 +167,7 @@ export class Secrets {
 
   #silence(): string {
     return this.#asked === undefined
-      ? 'The password of this login is not here yet, and no coordinator can be asked for it.'
-      : 'The coordinator has not given the password of this login yet.'
+      ? "The probe does not have this login's password yet and is not connected to a coordinator."
+      : "The coordinator has not sent this login's password yet."
   }
 }

@@ -95,7 +95,7 @@ async function checkProof(
     nowMs,
   })
   if (body.nonce !== nonce)
-    throw new MailscoutError('DOCUMENT_REPLAYED', 'The coordinator proved another session, not this one')
+    throw new MailscoutError('DOCUMENT_REPLAYED', 'The coordinator authenticated a different session')
 }
 
 function isOrder(frame: CoordinatorFrame): frame is Exclude<Delivery, { type: 'welcome' }> {

@@ -53,7 +53,7 @@ export function dial(url: string, runtime: Runtime, handlers: SocketHandlers): S
     cancelWatch = runtime.setTimer(heartbeatMs, () => {
       const silentMs = runtime.monotonicMs() - heardMs
       if (silentMs < linkSilenceMsMax) return watch()
-      end(`nothing heard for ${Math.round(silentMs / 1000)} s`)
+      end(`nothing received for ${Math.round(silentMs / 1000)} s`)
       socket.terminate()
     })
   }

@@ -81,7 +81,7 @@ export function createSpool(options: {
       if (dropped % 1000 === 1) {
         logger.error(
           { dropped, ...measure() },
-          'the spool is full: the oldest records are lost until a coordinator can be reached',
+          'the queue of unsent results is full: the oldest are dropped until a coordinator is reachable',
         )
       }
     }

@@ -94,7 +94,7 @@ export function createMatcher(options: MatcherOptions): OnMail {
     }
     const past = journal.past(tid)
     if (past === undefined) {
-      logger.info({ test: tid, mail: event.kind }, 'a mail of a test that is no longer known')
+      logger.info({ test: tid, mail: event.kind }, 'received a message for an unknown test')
       onFate('unknown_test')
       return 'recorded'
     }
@@ -169,7 +169,7 @@ function reportDetail(report: Extract<InboundMail, { kind: 'bounce' | 'delayed' 
   const what = kind === 'bounce' ? 'could not be delivered' : 'is delayed'
   return {
     reason:
-      `A mail server reports that the mail ${what}${remoteMta === undefined ? '' : ` (${remoteMta})`}.`.slice(
+      `A server reports that the message ${what}${remoteMta === undefined ? '' : ` (${remoteMta})`}.`.slice(
         0,
         serverWordsMax,
       ),

@@ -178,12 +178,12 @@ function resume(before: RoundTrip, sameBoot: boolean, now: Instant): Step {
   const state: RoundTrip = { ...before, resumed: sameBoot ? 'same_boot' : 'new_boot' }
   const notRun = (reason: string) => end(state, { outcome: 'not_run', hard: false, detail: { reason } }, now)
   if (state.back !== null) return endReturned(state, state.back, now)
-  if (!sameBoot) return notRun('The machine of the probe was started again during this test.')
-  if (state.phase === 'sending') return notRun('The probe stopped while it was sending this mail.')
+  if (!sameBoot) return notRun("The probe's host was rebooted during this test.")
+  if (state.phase === 'sending') return notRun('The probe stopped while sending the test message.')
   if (state.phase === 'out' && state.course.inMailbox)
-    return notRun('The probe stopped while it looked for this mail in its mailbox.')
+    return notRun('The probe stopped while looking for the test message in the mailbox.')
   if (now.monotonicMs >= deadlineOf(state))
-    return notRun('The probe was not running at the deadline of this test.')
+    return notRun('The probe was not running when this test timed out.')
   return goOn(state, 'resumed', now)
 }
 
@@ -232,13 +232,12 @@ const lastWord = (state: RoundTrip, failure: Failure): Failure =>
 function endAtDeadline(state: RoundTrip, now: Instant): Step {
   if (state.back !== null) return endReturned(state, state.back, now)
   if (state.echo !== null) {
-    const reason = 'The mail came back without the stamp of a responder.'
+    const reason = "The test message came back without the responder's timestamp."
     return end(state, { outcome: 'echo', hard: false, detail: { ...state.echo.detail, reason } }, now)
   }
   if (state.phase === 'out' && state.resumed !== undefined) {
     // A server that tried to return it found a closed door, and will try again after this test has ended.
-    const reason =
-      'The probe was started again while the mail was on its way, and may have missed its return.'
+    const reason = 'The probe restarted during this test and may have missed the reply.'
     return end(
       state,
       { outcome: 'not_run', hard: false, detail: { reason, ...state.sent?.detail, ...state.notice } },
@@ -246,15 +245,15 @@ function endAtDeadline(state: RoundTrip, now: Instant): Step {
     )
   }
   if (state.phase === 'out' && !wasTakenTooLate(state)) {
-    const missed = state.course.inMailbox ? 'was not found in its mailbox' : 'did not come back'
-    const reason = `The mail was accepted and ${missed} in time.`
+    const missed = state.course.inMailbox ? 'not found in the mailbox' : 'no reply arrived'
+    const reason = `The test message was accepted, but ${missed} in time.`
     return end(
       state,
       { outcome: 'timeout', hard: false, detail: { reason, ...state.sent?.detail, ...state.notice } },
       now,
     )
   }
-  const stillSending = { reason: 'The first attempt to send the mail was still under way at the deadline.' }
+  const stillSending = { reason: 'The first delivery attempt was still in progress when the test timed out.' }
   const { outcome, detail } = state.failure ?? { outcome: 'unreachable', detail: stillSending }
   return end(state, { outcome, hard: false, detail: { ...detail, ...state.notice } }, now)
 }

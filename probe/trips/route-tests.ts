@@ -31,10 +31,13 @@ export async function testRoutes(
       if (!isRunning()) return
       const order = routeOrder(newId(), { ...job, plan }, route)
       const isFull = refusal === undefined && !trips.makeRoom(order, routeTestsMax)
-      const full = isFull ? `${routeTestsMax} routes are under test at this probe already.` : undefined
+      const full = isFull ? `This probe is already running ${routeTestsMax} per-MX checks.` : undefined
       trips.begin(order, { refusal: refusal ?? full })
     }
   } catch (error) {
-    logger.info({ monitor: plan.monitor_id }, `the routes of a target are not tested: ${errorMessage(error)}`)
+    logger.info(
+      { monitor: plan.monitor_id },
+      `the per-MX checks of a target were skipped: ${errorMessage(error)}`,
+    )
   }
 }

@@ -193,10 +193,8 @@ export class Scheduler {
   #findPlace(order: TestOrder): string | undefined {
     const { trips, testsMax } = this.#options
     if (trips.testsOf(order.plan.monitor_id) >= testsOfMonitorMax)
-      return `${testsOfMonitorMax} tests of this monitor are under way at this probe already.`
-    return trips.makeRoom(order, testsMax)
-      ? undefined
-      : `${testsMax} tests are under way at this probe already.`
+      return `This probe is already running ${testsOfMonitorMax} tests of this monitor.`
+    return trips.makeRoom(order, testsMax) ? undefined : `This probe is already running ${testsMax} tests.`
   }
 
   #prune(): void {

@@ -46,7 +46,7 @@ export function createSurvey({ runtime, resolver, hasWayTo = hasOwnWayTo }: Surv
         const ways = await Promise.all(addresses.map(hasWayTo))
         const refusal = ways.includes(true)
           ? undefined
-          : `This probe has no way out over ${familyName(route)}.`
+          : `This probe has no outbound ${familyName(route)} connectivity.`
         return { route, refusal }
       }),
     )

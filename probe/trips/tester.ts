@@ -156,7 +156,7 @@ export class Tester {
   startJob(job: Job, startBeforeMs = Number.POSITIVE_INFINITY): void {
     const { runtime } = this.#options
     const isLate = runtime.wallMs() >= startBeforeMs
-    const refusal = isLate ? 'The job arrived after the time by which it had to start.' : undefined
+    const refusal = isLate ? 'The test request arrived after its start deadline.' : undefined
     if (job.cause === 'routes') {
       // A survey that arrives too late is dropped without a report: the next one is due in an hour.
       if (!isLate) this.#testRoutes(job)
@@ -201,7 +201,7 @@ export class Tester {
     const level = isFailure(ending.outcome) ? 'info' : 'debug'
     const about = { test: id, monitor: plan.monitor_id, outcome: ending.outcome, ...ending.detail }
     if (order.kind === 'route') {
-      this.#options.logger[level]({ ...about, ...order.route }, 'test of a route ended')
+      this.#options.logger[level]({ ...about, ...order.route }, 'per-MX check ended')
     } else {
       const { cause, attempt } = order
       this.#options.logger[level]({ ...about, cause }, 'test ended')

@@ -84,7 +84,7 @@ export class Trips {
     if (places.size < placesMax) return true
     const displaced = places.displacedBy(holderOf(order))
     if (displaced === undefined) return false
-    const reason = 'The probe was full, and this test gave way to a customer with fewer tests under way.'
+    const reason = 'The probe was at capacity and dropped this test for a customer with fewer tests running.'
     this.dispatch(displaced, { kind: 'refuse', reason })
     return true
   }
@@ -158,7 +158,7 @@ export class Trips {
 
   /** As `dispatch`, but throws if the event cannot be written down: for callers that can report that. */
   take(id: string, event: TripEvent): void {
-    if (this.#stopped) throw new MailscoutError('NOT_READY', 'The probe is stopping: offer this again later')
+    if (this.#stopped) throw new MailscoutError('NOT_READY', 'The probe is stopping: try again later')
     const trip = this.#trips.get(id)
     if (trip === undefined) return
     const next = step(trip.state, event, this.#now())

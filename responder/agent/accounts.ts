@@ -44,13 +44,13 @@ export function loadAccounts(path: string): Account[] {
     // Both quote the text around a fault, which may be a password.
     const words = errorMessage(error)
       .replace(/ \(see the character after .*\)/s, '')
-      .replace(/Unexpected token.*/s, 'look for missing quotes, or a comma too many')
+      .replace(/Unexpected token.*/s, 'look for missing quotes or an extra comma')
     throw new MailscoutError('CONFIG_INVALID', words)
   }
   if (process.platform !== 'win32' && (statSync(path).mode & 0o077) !== 0)
     throw new MailscoutError(
       'CONFIG_INVALID',
-      `${path} holds secrets, and is open to others: chmod 600 ${path}`,
+      `${path} contains secrets and is accessible to other users: chmod 600 ${path}`,
     )
   return readAccounts(settings, path)
 }
@@ -63,7 +63,7 @@ export function readAccounts(settings: Record<string, unknown>, path = 'agent.js
     file.fault('mailboxes', `must be a list of 1 to ${mailboxesMax} mailboxes`)
   const accounts = entries.map((entry, at) => readAccount(new Fields(entry, `mailboxes[${at}].`, faults)))
   if (faults.length === 0 && new Set(accounts.map(({ address }) => address)).size < accounts.length)
-    file.fault('mailboxes', 'has an address twice, whose mail would be answered twice')
+    file.fault('mailboxes', 'lists an address twice, which would cause duplicate replies')
   refuseFaults(faults, path)
   return accounts
 }
@@ -108,7 +108,7 @@ const secrets = ['password', 'oauth', 'service_account']
 
 function readSecret(fields: Fields, user: string): ImapAccount['secret'] {
   if (secrets.filter((name) => fields.has(name)).length > 1)
-    fields.fault(secrets.join(', '), 'only one of them can log in')
+    fields.fault(secrets.join(', '), 'use only one login method')
   if (fields.has('oauth')) {
     const oauth = fields.object('oauth').only('token_url', 'client_id', 'client_secret', 'scope')
     const scope = oauth.has('scope') ? { scope: oauth.word('scope') } : {}
@@ -119,7 +119,7 @@ function readSecret(fields: Fields, user: string): ImapAccount['secret'] {
   const account = fields.object('service_account')
   const key = account.made(
     'private_key',
-    "must be as in Google's key file: paste all of that",
+    "must be the complete contents of Google's key file",
     createPrivateKey,
   )
   return {
@@ -141,7 +141,7 @@ function readServerOf(account: Fields, protocol: 'imap' | 'smtp'): Server {
   const named = tlsModes.find((mode) => mode === written)
   if (named !== written) fields.fault('tls', `must be one of ${tlsModes.join(', ')}`)
   if (named === 'none' && !isOwnMachine(host))
-    fields.fault('tls', 'may be none for localhost only: the login would travel in plain text')
+    fields.fault('tls', 'may be none for localhost only: the login would be sent in plain text')
   const ofTls = named === 'implicit' ? implicit : plain
   const port = fields.number('port', inHost ?? (named === undefined ? usual : ofTls), 65_535)
   return { host, port, tls: named ?? (port === implicit ? 'implicit' : 'starttls') }

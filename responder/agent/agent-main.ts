@@ -35,7 +35,7 @@ export async function runAgents({ file, once }: Options, surroundings: Surroundi
       try {
         if (!once) await agent.run(account.pollMs, service.stopping)
         else if ((await agent.look()) === 0) journal({ msg: 'the mailbox can be read' })
-        else faults.push(`${account.address}: a mail is left to do, as the lines above say`)
+        else faults.push(`${account.address}: a message could not be processed; see the lines above`)
       } catch (error) {
         faults.push(`${account.address}: ${errorMessage(error)}`)
       }

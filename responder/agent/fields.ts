@@ -17,7 +17,7 @@ export class Fields {
 
   only(...names: string[]): this {
     for (const name of Object.keys(this.#members))
-      if (!names.includes(name)) this.fault(name, `there is no such setting here, only ${names.join(', ')}`)
+      if (!names.includes(name)) this.fault(name, `unknown setting; expected one of ${names.join(', ')}`)
     return this
   }
 

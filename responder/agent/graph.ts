@@ -107,7 +107,7 @@ export class GraphMailbox implements Mailbox {
       const link = delta['@odata.nextLink'] ?? delta['@odata.deltaLink']
       // Our token would go with the next request.
       if (!link?.startsWith(`${this.#origin}/`))
-        throw new Error(`Graph's next link does not lead to ${this.#origin}.`)
+        throw new Error(`Graph's next link does not point to ${this.#origin}.`)
       folder.link = link
       if (delta['@odata.nextLink'] === undefined) return
     }
@@ -137,7 +137,7 @@ export class GraphMailbox implements Mailbox {
     const { status, headers } = response
     const said = (await response.json().catch(() => null)) as { error?: Record<string, unknown> } | null
     const why = [status, said?.error?.code, said?.error?.message].filter(Boolean).join(' ')
-    const words = `Graph answers ${printable(why).slice(0, 500)}`
+    const words = `Graph responded ${printable(why).slice(0, 500)}`
     const retryAfter = headers.get('retry-after')
     if (status !== 429 && retryAfter === null) throw new GraphRefusal(status, words)
     throw new Rest(words, Math.min(Number(retryAfter) * secondMs || restMsDefault, hourMs))
@@ -152,7 +152,7 @@ export class GraphMailbox implements Mailbox {
     try {
       return await fetch(url, { ...request, redirect: 'error', signal: AbortSignal.timeout(requestMsMax) })
     } catch (error) {
-      throw new Error(`No answer from ${this.#origin}: ${causeMessage(error)}`)
+      throw new Error(`No response from ${this.#origin}: ${causeMessage(error)}`)
     }
   }
 }

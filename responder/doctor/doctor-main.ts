@@ -33,27 +33,30 @@ export async function runDoctor(
   if (asked !== undefined && user === undefined)
     return { words: `there is no user ${JSON.stringify(asked)} in /etc/passwd\n`, status: 64 }
   const named: Pipe | undefined = user && {
-    file: 'As you asked',
+    file: 'For the user you named',
     command: program.map(escaped).join(' '),
     user,
   }
   const sections = examine({ files, uid: process.getuid?.(), runAs }, named)
   if (!sections.some(({ checked }) => checked !== undefined))
-    sections.push({ title: 'The responder, as you run it now', findings: [], checked: await here() })
+    sections.push({ title: 'The responder, run as the current user', findings: [], checked: await here() })
   else if (environment.MAILSCOUT_RESPONDER_CONFIG !== undefined)
     sections[0]?.findings.push(
-      remark('MAILSCOUT_RESPONDER_CONFIG is set for you. Mail servers do not pass it on to a pipe.'),
+      remark('MAILSCOUT_RESPONDER_CONFIG is set in your shell. Mail servers do not pass it to a pipe.'),
     )
   if (words.includes('--send')) sections.push(await tripSection(environment, runtime))
   const text = sections.map(sectionText).join('\n')
-  const last = 'No fault was found. Now press "Test now" on the dashboard.'
-  return ended(text, /^FAULT/m.test(text) ? 'Mend the first fault first: others may follow from it.' : last)
+  const last = 'No problems found. Now press "Test now" on the dashboard.'
+  return ended(
+    text,
+    /^FAULT/m.test(text) ? 'Fix the first problem first: it may be causing the others.' : last,
+  )
 }
 
 async function tripSection(environment: Environment, runtime: Runtime): Promise<Section> {
-  const title = 'A mail through it all'
+  const title = 'End-to-end test'
   const config = tried(() => readResponderConfig(environment))
-  if (config === undefined) return { title, findings: [remark('Not sent: the configuration has a fault.')] }
+  if (config === undefined) return { title, findings: [remark('Not sent: the configuration has an error.')] }
   // Whoever runs the pipe, it remembers in one of these.
   const homes = new Set([homedir(), ...readUsers(files).map(({ home }) => home)])
   const folders = new Set([...homes].flatMap((home) => stateDirs(config.stateDir, home)))

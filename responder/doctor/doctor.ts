@@ -37,9 +37,9 @@ export function examine({ files, uid, runAs }: DoctorParts, named?: Pipe): Secti
   if (pipes.length === 0)
     host.findings.push(
       fault(
-        'No .forward, alias or transport that could be read pipes mail into the responder.',
-        'Install it as the dashboard shows. If your mail server runs it by other means, name the user: ' +
-          'mailscout-responder doctor USER. As a service (sink) it needs no such line.',
+        'No readable .forward, alias or transport pipes mail to the responder.',
+        'Install it as shown on the dashboard. If your mail server runs it another way, specify the ' +
+          'user: mailscout-responder doctor USER. In sink mode no pipe is needed.',
       ),
     )
   return [host, ...pipes.map((pipe) => examinePipe(pipe, server, { files, uid, runAs }))]
@@ -53,7 +53,10 @@ function serverFinding(server: MailServer | undefined): Finding {
     )
   return server.running
     ? passed(`The mail server is ${server.name}.`)
-    : fault(`${server.name} is installed, but does not run.`, 'Start it, and read its log if it stops again.')
+    : fault(
+        `${server.name} is installed, but is not running.`,
+        'Start it, and check its log if it stops again.',
+      )
 }
 
 /** A command that we run is in another domain than one that the mail server runs. */
@@ -61,8 +64,8 @@ const seLinux = (files: HostFiles): Finding[] =>
   files.read('/sys/fs/selinux/enforce')?.trim() === '1'
     ? [
         remark(
-          'SELinux is enforcing. What it forbids the mail server shows only with --send.',
-          'If mails stay in the queue: ausearch -m avc -ts recent',
+          'SELinux is enforcing. Use --send to find out whether it blocks the mail server.',
+          'If messages stay in the queue: ausearch -m avc -ts recent',
         ),
       ]
     : []
@@ -72,18 +75,18 @@ function examinePipe(pipe: Pipe, server: MailServer | undefined, parts: DoctorPa
   const name = server?.name ?? 'the mail server'
   const section: Section = { title: `${file}: ${command}`, findings: [] }
   if (user === undefined) {
-    const advice = 'Name that user: mailscout-responder doctor USER'
-    section.findings.push(remark(`Only the configuration of ${name} says as whom this runs.`, advice))
+    const advice = 'Specify the user: mailscout-responder doctor USER'
+    section.findings.push(remark(`The user that runs this depends on the configuration of ${name}.`, advice))
     return section
   }
   section.findings.push(...ruleFindings(pipe, user, server, parts.files))
   if (user.uid === 0) {
-    const advice = 'Send the test address to a user of its own.'
+    const advice = 'Deliver the test address to a dedicated user.'
     section.findings.push(fault('This would run as root, which mail servers refuse.', advice))
     return section
   }
   if (parts.uid !== 0 && parts.uid !== user.uid) {
-    const found = `${name} runs this as ${user.name}. Only root can try it as somebody else.`
+    const found = `${name} runs this as ${user.name}. Only root can test it as another user.`
     section.findings.push(remark(found, 'sudo mailscout-responder doctor'))
     return section
   }
@@ -115,17 +118,18 @@ function ruleFindings(
   const stat = files.stat(file)
   if (stat !== undefined && file.startsWith(`${user.home}/`)) {
     if ((stat.mode & 0o022) !== 0)
-      findings.push(fault(`Others may write to ${file}, so mail servers ignore it.`, `chmod 644 ${file}`))
-    if (stat.uid !== user.uid && stat.uid !== 0)
       findings.push(
-        fault(`${file} belongs to somebody else than ${user.name}.`, `chown ${user.name} ${file}`),
+        fault(`${file} is writable by other users, so mail servers ignore it.`, `chmod 644 ${file}`),
       )
+    if (stat.uid !== user.uid && stat.uid !== 0)
+      findings.push(fault(`${file} is not owned by ${user.name}.`, `chown ${user.name} ${file}`))
   }
   findings.push(...statusFindings(file, command, files))
   if (server?.name === 'Exim' && command.includes('||') && !/^\S*sh\s+-c\s/.test(command))
     findings.push(
       fault(
-        'Exim starts no shell, so it hands "||" to the responder as a word, and every mail waits.',
+        'Exim does not use a shell, so it passes "||" to the responder as an argument and every message ' +
+          'is deferred.',
         `Write in ${file}: "|/bin/sh -c '${command}'"`,
       ),
     )
@@ -134,7 +138,7 @@ function ruleFindings(
     if (!shells.split('\n').some((line) => line === user.shell || line === '/SENDMAIL/ANY/SHELL/'))
       findings.push(
         fault(
-          `Sendmail runs no pipe for ${user.name}: the shell ${user.shell} is not in /etc/shells.`,
+          `Sendmail does not run pipes for ${user.name}: the shell ${user.shell} is not in /etc/shells.`,
           `chsh -s /bin/sh ${user.name}`,
         ),
       )
@@ -151,14 +155,14 @@ function statusFindings(file: string, command: string, files: HostFiles): Findin
       ? []
       : [
           fault(
-            'procmail ignores how the responder ends, and loses mail that it should try again.',
+            "procmail ignores the responder's exit status, so messages that should be retried are lost.",
             'Write ":0 w".',
           ),
         ]
   }
   const bounces = /\/(\.forward|aliases)$/.test(file) && !command.includes('exit 75')
   return bounces
-    ? [remark('If the program or Node is missing one day, this line bounces mail.', 'End it in: || exit 75')]
+    ? [remark('This line will bounce mail if the program or Node is ever missing.', 'Append: || exit 75')]
     : []
 }
 
@@ -187,13 +191,16 @@ function smrshOf(
 }
 
 function notStarted({ status, stdout, stderr }: Ended, { file }: Pipe, user: User, path: string): Finding {
-  const words = plainText(`${stderr} ${stdout}`, 300) || `status ${status}, and no word`
+  const words = plainText(`${stderr} ${stdout}`, 300) || `status ${status}, no output`
   if (/returns genuine Mailscout test mails/.test(words))
-    return fault('The program that is installed is older than this one.', 'Install the new one in its place.')
+    return fault('The installed program is older than this one.', 'Replace it with the new version.')
   const found = `The responder does not start as ${user.name} with the PATH ${path}: ${words}`
   if (/\bnode\b.*(not found|no such file)/i.test(words))
-    return fault(found, `Write the full path of Node before that of the responder in ${file}.`)
+    return fault(found, `In ${file}, put the full path of Node before the path of the responder.`)
   if (/permission denied|EACCES/i.test(words))
-    return fault(found, `Let ${user.name} read and run the program, Node, and the folders above them.`)
-  return fault(found, `Run the command of ${file} by hand as ${user.name}.`)
+    return fault(
+      found,
+      `Give ${user.name} read and execute permission on the program, Node and their parent directories.`,
+    )
+  return fault(found, `Run the command in ${file} manually as ${user.name}.`)
 }

@@ -30,11 +30,11 @@ export async function runExplain(
       version: responderVersion,
     })
     const verdict = answered
-      ? 'This mail would be answered. Whether the answer can leave: mailscout-responder doctor'
-      : 'This mail would not be answered.'
+      ? 'This message would get a reply. To check that replies can be sent: mailscout-responder doctor'
+      : 'This message would not get a reply.'
     return { words: `${findings.map(findingLines).join('')}${verdict}\n`, status: 0 }
   } catch (error) {
-    const advice = 'Mend this first: until then every test mail waits in the queue of your mail server.'
+    const advice = "Fix this first: until then every test message stays in your mail server's queue."
     return { words: findingLines(fault(errorMessage(error), advice)), status: 75 }
   }
 }

@@ -38,21 +38,21 @@ export function explain(question: Question): Explanation {
 function passedWords(step: DecisionStep): string {
   switch (step.check) {
     case 'loop':
-      return `It is no reply, report or loop (${senderWords(step.sender)}, over ${step.hops} servers).`
+      return `It is not an auto-reply, a bounce or a loop (${senderWords(step.sender)}, ${step.hops} hops).`
     case 'envelope_sender':
-      return `It does not come from ${step.own}, the envelope sender of answers.`
+      return `It does not come from ${step.own}, the envelope sender of replies.`
     case 'token':
       return 'It carries a Mailscout token.'
     case 'signature':
       return 'The token is signed by a probe that "root_keys" trusts.'
     case 'own_stamp':
-      return `It is test ${step.verified.token.tid}, and no answer to it.`
+      return `It is test ${step.verified.token.tid}, not a reply to it.`
     case 'recipient':
       return 'It was sent to a test address of this responder.'
     case 'return_domain':
-      return `Its return address ${step.returnAddress} lies in "return_domains".`
+      return `Its return address ${step.returnAddress} is in "return_domains".`
     case 'budget':
-      return 'The probe has answers left in this hour.'
+      return 'The probe is within its hourly reply limit.'
   }
 }
 
@@ -62,13 +62,14 @@ function refused(decision: Refusal, step: DecisionStep | undefined, { config }: 
       return ownAnswer(step)
     case 'null_sender':
       return fault(
-        'It comes from the null sender <>, as reports about undelivered mail do.',
-        'A test mail has a sender. If this is one, look for a forward, gateway or filter that took it away.',
+        'It comes from the null sender <>, like a bounce.',
+        'Test messages have a sender. If this is one, look for a forward, gateway or filter that removed it.',
       )
     case 'too_many_hops':
       return fault(
-        `It has passed ${step?.check === 'loop' ? step.hops : 'too many'} servers: it runs in a circle.`,
-        'Look in its "Received" lines for servers that come again, and end the forward between them.',
+        `It has passed through ${step?.check === 'loop' ? step.hops : 'too many'} servers: this is a ` +
+          'mail loop.',
+        'Look for repeated servers in its "Received" headers, and remove the forward between them.',
       )
     case 'not_genuine':
       return notGenuine(decision.detail)
@@ -76,7 +77,7 @@ function refused(decision: Refusal, step: DecisionStep | undefined, { config }: 
       return otherRecipient(step?.check === 'recipient' ? step.named : [], config.addresses.length > 0)
     case 'return_domain_not_pinned':
       return fault(
-        `Its answer would go to ${step?.check === 'return_domain' ? step.returnAddress : 'an address'}, ` +
+        `The reply would go to ${step?.check === 'return_domain' ? step.returnAddress : 'an address'}, ` +
           `which is not in "return_domains" (${config.returnDomains.join(', ')}).`,
         'Compare "return_domains" in responder.json with the dashboard. Add only what is shown there.',
       )
@@ -98,34 +99,34 @@ type PlainReason = Exclude<
 /** What was found, and what to do. */
 const plainRefusals: Record<PlainReason, readonly [string, string]> = {
   auto_replied: [
-    'Its header "Auto-Submitted" says that it is an automatic reply.',
-    'Nothing: if programs answered such mail, they would write to each other for ever.',
+    'Its "Auto-Submitted" header marks it as an automatic reply.',
+    'No action needed: replying to automatic replies would cause a mail loop.',
   ],
   report: [
-    'It is a report about the delivery of another mail.',
-    'Read it: it may say why that mail did not get through.',
+    'It is a delivery status notification for another message.',
+    'Read it: it may say why that message was not delivered.',
   ],
   no_token: [
-    'It carries no Mailscout token, so it is not a test mail.',
-    'If it is one, something on the way has cut the token out: look for a filter that rewrites mail. ' +
-      'Save the mail with all of its headers.',
+    'It carries no Mailscout token, so it is not a test message.',
+    'If it is one, the token was removed in transit: look for a filter that rewrites mail. Save the ' +
+      'message with all its headers.',
   ],
   over_budget: [
-    `The probe has used up its answers: ${answersPerHourMax} an hour for a test address, ` +
-      `${probeAnswersPerHourMax} in all.`,
-    'Wait for the next hour, and tell your provider: no honest probe needs as many.',
+    `The probe has reached its reply limit: ${answersPerHourMax} an hour per test address, ` +
+      `${probeAnswersPerHourMax} in total.`,
+    'Wait for the next hour and tell your monitoring provider: a normal probe does not send this many.',
   ],
 }
 
 function ownAnswer(step: DecisionStep | undefined): Finding {
   if (step?.check === 'envelope_sender')
     return fault(
-      `It comes from ${step.own}, the envelope sender of answers, which sends no tests.`,
-      'Find out why its mail reaches the test address, and end that forward.',
+      `It comes from ${step.own}, the envelope sender of replies, which never sends tests.`,
+      'Find out why its mail reaches the test address, and remove that forward.',
     )
   return fault(
-    'It is itself the answer of a responder.',
-    'If answers arrive at the test address, look for a forward or a wrong route that sends them there.',
+    'It is itself a reply from a responder.',
+    'If replies arrive at the test address, look for a forward or a wrong route that sends them there.',
   )
 }
 
@@ -134,14 +135,14 @@ function notGenuine(code: string | undefined): Finding {
     case 'ISSUER_UNKNOWN':
       return fault(
         'Its token is signed with a key that is not trusted here.',
-        'Compare "root_keys" in responder.json with the dashboard. If they are the same, the mail is forged.',
+        'Compare "root_keys" in responder.json with the dashboard. If they match, the message is forged.',
       )
     case 'VERSION_UNSUPPORTED':
-      return fault('Its token is of a newer version.', 'Update the responder.')
+      return fault('Its token uses a newer format.', 'Update the responder.')
     default:
       return fault(
         `Its token is damaged or forged (${code}).`,
-        'If it is a test mail, look for a filter on the way that rewrites mail.',
+        'If it is a test message, look for a filter that rewrites mail in transit.',
       )
   }
 }
@@ -157,7 +158,7 @@ function otherRecipient(named: readonly string[], configured: boolean): Finding 
         'If the monitor tests another address of yours, add that to "addresses" in responder.json.',
       )
     : fault(
-        `Neither the delivery nor the mail names the address that it was sent to (named: ${list}).`,
+        `Neither the envelope nor the headers show which address it was sent to (found: ${list}).`,
         'Set "addresses" in responder.json to the test address that the dashboard shows.',
       )
 }
@@ -168,16 +169,19 @@ function answerRemarks(
 ): Finding[] {
   const clock = new Date(receivedAtMs).toISOString()
   return [
-    ...(repeated ? [remark('It has been answered before. The answer would name that first time too.')] : []),
+    ...(repeated
+      ? [remark('It has already had a reply. A new reply would include the time it was first seen.')]
+      : []),
     ...(clockSuspect
       ? [
           remark(
-            `By the clock of this machine (${clock}) the mail is out of date, or not valid yet.`,
-            'Nothing, if you saved it some time ago; else set the clock. It is answered all the same.',
+            `According to this machine's clock (${clock}), the message has expired or is not valid yet.`,
+            'This is normal for a message saved some time ago; otherwise correct the clock. It still ' +
+              'gets a reply.',
           ),
         ]
       : []),
-    remark(`The answer would go to ${to}, from the envelope sender <${from}>.`),
+    remark(`The reply would go to ${to}, from the envelope sender <${from}>.`),
   ]
 }
 

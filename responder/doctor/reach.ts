@@ -28,10 +28,10 @@ export async function reachSubmission(config: Config, runtime: Runtime): Promise
   if (submission.kind !== 'sendmail')
     return await Promise.all(waysOf(config, runtime).map((way) => greet(way, config, runtime)))
   const path = findSendmail(submission.paths)
-  if (path !== undefined) return [passed(`Answers leave by ${path}.`)]
+  if (path !== undefined) return [passed(`Replies are sent through ${path}.`)]
   return [
     fault(
-      `Answers cannot leave: there is no program that this user may run at ${submission.paths.join(' or ')}.`,
+      `Replies cannot be sent: this user cannot run a program at ${submission.paths.join(' or ')}.`,
       'Set "sendmail" in responder.json to its path, or "submit" to a server.',
     ),
   ]
@@ -79,13 +79,15 @@ async function greet(
         return { words: formatWords(greeting) }
       })
     })
-    return passed(`Answers can leave by ${name}: it says "${words}" and takes mail from <${envelopeFrom}>.`)
+    return passed(
+      `Replies can be sent through ${name}: it responds "${words}" and accepts mail from <${envelopeFrom}>.`,
+    )
   } catch (error) {
     if (submission.kind === 'mx' && isMailscoutError(error, 'MAIL_HOST_NOT_FOUND'))
       return remark(
-        `DNS does not know ${name}. Return addresses may lie below that domain, so this says little.`,
+        `DNS has no record of ${name}. This may be harmless, as return addresses can be in its subdomains.`,
       )
-    const found = `Answers cannot leave by ${name}: ${errorMessage(error)}`
+    const found = `Replies cannot be sent through ${name}: ${errorMessage(error)}`
     return fault(found, adviceFor(error, envelopeFrom, submission.kind))
   }
 }
@@ -93,9 +95,9 @@ async function greet(
 function adviceFor(error: unknown, envelopeFrom: string, kind: Config['submission']['kind']): string {
   if (error instanceof DialogueFailure && error.stage === 'mail')
     return envelopeFrom === ''
-      ? 'It takes no mail from the null sender: set "envelope_from" in responder.json.'
-      : 'Set "envelope_from" in responder.json to an address that it takes mail from.'
+      ? 'It rejects the null sender: set "envelope_from" in responder.json.'
+      : 'Set "envelope_from" in responder.json to a sender that it accepts.'
   return kind === 'mx'
     ? 'If your network blocks port 25, set "submit" in responder.json to your own mail server.'
-    : 'Compare "submit" in responder.json with that server, and see whether a firewall lies between.'
+    : 'Check "submit" in responder.json against that server, and check for a firewall in between.'
 }

@@ -25,10 +25,10 @@ export async function selfCheck(environment: Environment, runtime: Runtime): Pro
   } catch (error) {
     return [node, fault(errorMessage(error), configAdvice(errorMessage(error), path))]
   }
-  const addresses = config.addresses.join(', ') || 'any address that the mail was signed for'
+  const addresses = config.addresses.join(', ') || 'any address that the message was signed for'
   return [
     node,
-    passed(`${path} is in order. Answered are tests of ${addresses}.`),
+    passed(`${path} is valid. The responder replies to tests of ${addresses}.`),
     ...stateFindings(stateDirs(config.stateDir)),
     ...(await reachSubmission(config, runtime)),
   ]
@@ -51,9 +51,10 @@ function userName(): string {
 
 function configAdvice(message: string, path: string): string {
   if (message.includes('EACCES'))
-    return `It holds no secret, so let everybody read it: chmod a+rx ${dirname(path)}; chmod a+r ${path}`
-  if (message.includes('ENOENT')) return 'Write it as the dashboard shows under "How to install it".'
-  return 'Correct it. Until then every test mail waits in the queue of your mail server.'
+    return `It contains no secrets, so make it world-readable: chmod a+rx ${dirname(path)}; chmod a+r ${path}`
+  if (message.includes('ENOENT'))
+    return "Create it as shown in the monitor's installation instructions on the dashboard."
+  return "Correct it. Until then every test message stays in your mail server's queue."
 }
 
 /** `directories` in the order in which the responder tries them. */
@@ -61,16 +62,19 @@ export function stateFindings(directories: readonly string[]): Finding[] {
   const faults = directories.map(stateFault)
   const used = directories[faults.indexOf(undefined)]
   const [first] = directories
-  if (used !== undefined && used === first) return [passed(`It remembers in ${used}.`), ...lastMail(used)]
-  const advice = `Make the folder: install -d -m 700 -o ${userName()} ${first}`
+  if (used !== undefined && used === first) return [passed(`State is stored in ${used}.`), ...lastMail(used)]
+  const advice = `Create the directory: install -d -m 700 -o ${userName()} ${first}`
   if (used !== undefined)
     return [
-      remark(`It remembers in ${used}, as it cannot in ${first}: ${faults[0]}`, advice),
+      remark(`State is stored in ${used}, because ${first} cannot be used: ${faults[0]}`, advice),
       ...lastMail(used),
     ]
   const reasons = directories.map((directory, index) => `${directory}: ${faults[index]}`).join('; ')
   return [
-    fault(`It cannot remember anything, so a mail that comes twice gets two stamps (${reasons}).`, advice),
+    fault(
+      `State cannot be stored, so a message delivered twice gets two different timestamps (${reasons}).`,
+      advice,
+    ),
   ]
 }
 
@@ -99,16 +103,18 @@ function lastMail(stateDir: string): Finding[] {
   try {
     const line = readFileSync(journalPath(stateDir), 'utf8').trimEnd().split('\n').at(-1) ?? ''
     const { time, msg, reason, error } = JSON.parse(line) as Record<string, unknown>
-    if (msg === 'answered') return [remark(`The last test mail was answered at ${time}.`)]
+    if (msg === 'answered') return [remark(`The last reply to a test message was sent at ${time}.`)]
     if (msg === 'not sent')
-      return [remark(`At ${time} an answer could not leave: ${error}`, 'See below whether it can now.')]
+      return [
+        remark(`At ${time} a reply could not be sent: ${error}`, 'See below for whether sending works now.'),
+      ]
     return [
       remark(
-        `The last mail with a token, at ${time}, was not answered: ${reason}.`,
-        'Save such a mail, and ask: mailscout-responder explain < MAIL',
+        `The last message with a token, at ${time}, got no reply: ${reason}.`,
+        'Save such a message and run: mailscout-responder explain < MAIL',
       ),
     ]
   } catch {
-    return [remark('No test mail has come through here yet.')]
+    return [remark('No test message has arrived here yet.')]
   }
 }

@@ -30,10 +30,10 @@ export async function makeTrip(parts: TripParts): Promise<Finding> {
   const { config, journals, submit, runtime, waitMsMax = 30_000 } = parts
   const [to] = config.addresses
   if (to === undefined)
-    return fault('There is no test address to write to.', 'Set "addresses" in responder.json.')
+    return fault('There is no test address to send to.', 'Set "addresses" in responder.json.')
   if (config.submission.kind === 'routes')
     return remark(
-      'Answers leave by "routes", which lead to the probes alone: a mail of our own cannot follow.',
+      'Replies are sent through "routes", which only lead to the probes, so this test cannot be run.',
     )
   const before = journals.map((path) => read(path).length)
   const startMs = runtime.monotonicMs()
@@ -41,8 +41,8 @@ export async function makeTrip(parts: TripParts): Promise<Finding> {
     await submit({ mail: trialMail(to, parts), from: config.envelopeFrom ?? '', to }, submitMsMax)
   } catch (error) {
     return fault(
-      `A mail to ${to} could not leave: ${errorMessage(error)}`,
-      'Answers leave in the same way: mend this, and test mails come back.',
+      `A message to ${to} could not be sent: ${errorMessage(error)}`,
+      'Replies are sent the same way, so they will fail until this is fixed.',
     )
   }
   for (;;) {
@@ -55,11 +55,14 @@ export async function makeTrip(parts: TripParts): Promise<Finding> {
     })
     const seconds = (tookMs / 1000).toFixed(1)
     if (isThere)
-      return passed(`A mail to ${to} left as answers do, and was in the responder ${seconds} s later.`)
+      return passed(
+        `A message to ${to} was sent the same way as replies and reached the responder ${seconds} s later.`,
+      )
     if (tookMs >= waitMsMax)
       return fault(
-        `A mail to ${to} left as answers do, and did not reach the responder here within ${seconds} s.`,
-        'Look for it in the queue (mailq) and in the log of your mail server. Only root can see it arrive.',
+        `A message to ${to} was sent the same way as replies and did not reach this responder within ` +
+          `${seconds} s.`,
+        "Look for it in the queue (mailq) and in your mail server's log. Only root can see it arrive.",
       )
     await sleep(runtime, lookEveryMs)
   }

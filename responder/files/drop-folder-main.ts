@@ -24,7 +24,7 @@ export function readDropFolderOptions(words: readonly string[]): DropFolderOptio
   // In "C:\My mails\" Windows takes the last quote for a part of the name.
   const name = unquoted(folder ?? '').replace(/"$/, '')
   if (name === '' || name.startsWith('-') || rest.length > 0)
-    return { fault: 'drop-folder needs one FOLDER; put it in quotes if its name has blanks' }
+    return { fault: 'drop-folder needs one FOLDER; put it in quotes if its name has spaces' }
   return { folder: name, utcOffset }
 }
 

@@ -23,7 +23,7 @@ export function readImailWords(words: readonly string[]): ImailWords {
   const before = fileAt < 0 ? words.slice(0, -1) : line.slice(0, fileAt).split(/\s+/)
   const [server, from, ...rest] = before.map(unquoted).filter((word) => word !== '')
   if (file === undefined || unquoted(file) === '' || rest.length > 0)
-    throw new MailscoutError('CONFIG_INVALID', 'The alias must say: imail [MAIL_SERVER] [FROM_ADDRESS]')
+    throw new MailscoutError('CONFIG_INVALID', 'Usage in the alias: imail [MAIL_SERVER] [FROM_ADDRESS]')
   return { file: unquoted(file), server, from }
 }
 

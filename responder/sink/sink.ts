@@ -159,7 +159,7 @@ class Connection {
       await respond({ raw, delivery: { sender, recipients }, receivedAtMs }, { ...this.#parts, submitMsMax })
       return '250 2.0.0 Ok'
     } catch {
-      return '451 4.3.0 The answer could not leave, try again later'
+      return '451 4.3.0 The reply could not be sent, try again later'
     }
   }
 

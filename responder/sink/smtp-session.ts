@@ -120,7 +120,7 @@ export class SmtpSession {
       case 'NOOP':
         return '250 2.0.0 Ok'
       case 'VRFY':
-        return '252 2.5.0 Send it and see'
+        return '252 2.5.0 Cannot verify the address'
       case 'QUIT':
         this.#closed = true
         return '221 2.0.0 Bye'
@@ -131,7 +131,7 @@ export class SmtpSession {
 
   #hello(verb: string, name: string): string {
     const { hostName } = this.#options
-    if (!/^\S{1,255}$/.test(name)) return '501 5.5.4 Name yourself'
+    if (!/^\S{1,255}$/.test(name)) return '501 5.5.4 Host name required'
     this.#heloName = name
     // A server of one protocol alone refuses the other's hello for good (RFC 2033 §4.1). The client would
     // bounce its mail because somebody has forgotten a flag.
@@ -148,9 +148,9 @@ export class SmtpSession {
   }
 
   #mailFrom(argument: string): string {
-    if (this.#heloName === undefined) return '503 5.5.1 Say hello first'
-    if (this.#transaction !== undefined) return '503 5.5.1 One sender a mail'
-    if (this.#mails >= mailsMax) return '452 4.5.3 Too many mails in one session'
+    if (this.#heloName === undefined) return '503 5.5.1 Send HELO, EHLO or LHLO first'
+    if (this.#transaction !== undefined) return '503 5.5.1 Sender already given'
+    if (this.#mails >= mailsMax) return '452 4.5.3 Too many messages in one session'
     const [, sender, words = ''] = /^FROM: ?<([^<>\s]{0,254})>((?: \S+)*)$/i.exec(argument) ?? []
     if (sender === undefined) return '501 5.1.7 MAIL FROM:<address>'
     const parameters = words.split(' ').filter((word) => word !== '')

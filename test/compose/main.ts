@@ -108,11 +108,11 @@ test('coordinators that are killed in turn tell of an outage once', async () => 
 
 test('a database that is killed is a line in the log', async () => {
   await sh(`docker kill ${containers.db}`)
-  await soon('the line', async () => (await logOf('coordinator-a')).includes('the database is away'))
+  await soon('the line', async () => (await logOf('coordinator-a')).includes('the database is unavailable'))
   await sh(`docker start ${containers.db}`)
   await mailFlows()
   const log = await logOf('coordinator-a')
-  assert.deepEqual(log.match(/the database is away|.*"stack".*/g), ['the database is away'])
+  assert.deepEqual(log.match(/the database is unavailable|.*"stack".*/g), ['the database is unavailable'])
 })
 
 test('mail flows again after proxy and probe were killed', async () => {

@@ -83,21 +83,21 @@ describe.skipIf(chromiumPath === undefined)('the link in an SMS', () => {
     const alice = await phone('dark')
     await alice.goto(links()[0] ?? '')
     await alice.getByRole('heading', { name: 'Mail of Example' }).waitFor()
-    for (const name of ['I have it', 'Call the next person']) {
+    for (const name of ['Acknowledge', 'Alert the next person']) {
       const box = await alice.getByRole('button', { name }).boundingBox()
       expect(box?.height).toBeGreaterThanOrEqual(48)
       expect((box?.y ?? 0) + (box?.height ?? 0)).toBeLessThanOrEqual(640)
     }
     expect(await width(alice)).toBeLessThanOrEqual(360)
-    await alice.getByRole('button', { name: 'Call the next person' }).click()
+    await alice.getByRole('button', { name: 'Alert the next person' }).click()
     await expect.poll(links, { timeout: 10_000 }).toHaveLength(2)
 
     const bob = await phone('light')
     await bob.goto(links()[1] ?? '')
-    await bob.getByRole('button', { name: 'I have it' }).click()
-    await bob.getByText('You took it at').waitFor()
+    await bob.getByRole('button', { name: 'Acknowledge' }).click()
+    await bob.getByText('You acknowledged this at').waitFor()
     await alice.reload()
-    await alice.getByText('Bob took it at').waitFor()
+    await alice.getByText('Bob acknowledged this at').waitFor()
     expect(await alice.getByRole('button').count()).toBe(0)
 
     await monitor.passTime(86_400)

@@ -54,7 +54,7 @@ const kannel: Provider = {
     return { status: 202, body: '0: Accepted for delivery', ring: { to: bare(fields.to), text } }
   },
   answers: [
-    ['no link to an SMS centre is up', 202, '3: Queued for later delivery', 'queued', 'no link that is up'],
+    ['no link to an SMS centre is up', 202, '3: Queued for later delivery', 'queued', 'no SMSC link is up'],
     ['it answers before it knows', 202, 'Sent.', 'queued', 'immediate-sendsms-reply = false'],
     ['no route to that number', 403, 'Not routable. Do not try again.', 'refused', 'Not routable'],
     ['its queue is full', 503, 'Temporal failure, try again later.', 'unavailable', 'Temporal failure'],
@@ -161,7 +161,7 @@ const vonage: Provider = {
       200,
       { messages: [{ status: '0' }, { status: '1' }] },
       'unknown',
-      'a part of it was taken',
+      'part of the message was accepted',
     ],
     ['the page of a proxy', 200, '<html>Please log in</html>', 'unknown', 'Please log in'],
   ],

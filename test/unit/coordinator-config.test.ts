@@ -81,7 +81,9 @@ describe('return domains', () => {
   })
 
   test('have a dot: nobody owns a whole top-level domain', () => {
-    expect(() => domains('example')).toThrow('MAILSCOUT_RETURN_DOMAINS names "example": domains with a dot')
+    expect(() => domains('example')).toThrow(
+      'MAILSCOUT_RETURN_DOMAINS contains "example": expected fully qualified domains',
+    )
   })
 })
 

@@ -21,7 +21,7 @@ test('packages in a linked folder stay, because others may use them too', () => 
     })
     expect({ status, stderr }).toEqual({
       status: 0,
-      stderr: expect.stringContaining('node_modules is a link'),
+      stderr: expect.stringContaining('node_modules is a symlink'),
     })
     expect(existsSync(join(shared, 'a-package'))).toBe(true)
   } finally {

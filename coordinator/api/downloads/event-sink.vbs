@@ -27,7 +27,7 @@ Sub ISMTPOnArrival_OnArrival(ByVal Msg, EventStatus)
   isTaken = False
   isTaken = Take(Msg)
   If Err.Number <> 0 Then
-    CreateObject("WScript.Shell").LogEvent 1, "Mailscout: a test mail was not taken. " & Err.Description
+    CreateObject("WScript.Shell").LogEvent 1, "Mailscout: a test message could not be saved. " & Err.Description
   End If
   If isTaken Then EventStatus = cdoSkipRemainingSinks
 End Sub

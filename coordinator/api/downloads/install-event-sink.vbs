@@ -55,10 +55,10 @@ Sub Register(source)
       binding.SourceProperties.Add "Rule", "rcpt to=" & address
       binding.SinkProperties.Add "ScriptName", SinkPath()
       binding.Save
-      WScript.Echo source.DisplayName & ": test mails to " & address & " go to " & words.Item(1)
+      WScript.Echo source.DisplayName & ": test messages to " & address & " go to " & words.Item(1)
     Next
   Else
-    WScript.Echo source.DisplayName & ": nothing of Mailscout is left"
+    WScript.Echo source.DisplayName & ": Mailscout was removed"
   End If
 End Sub
 

@@ -20,19 +20,19 @@ sh install.sh --address scout@acme.example --root-keys KEY --return-domains DOMA
               (--from URL | --program FILE) [--sha256 HASH] [--dry-run]
 sh install.sh --uninstall [--dry-run]
 
-  --address          the test address that this server shall answer for
-  --root-keys        the public root key of the installation; several with commas
-  --return-domains   where answers may go; several with commas
+  --address          the test address on this server
+  --root-keys        the installation's public root keys, comma-separated
+  --return-domains   the domains that replies may be sent to, comma-separated
   --from             where to download the program: https://mailscout.example/responder
-  --program          the program as a file, where this server cannot download it
-  --sha256           what the program must be, with a comma for its two forms; nothing else is installed
-  --system           postfix, exim, sendmail or opensmtpd, where the wrong one is found;
-                     sieve, procmail or maildrop, where that delivers the mail
-  --node             the path of Node.js, where it is not found; "none" for the form that needs OpenSSL 3
-  --keep-copies      leave a copy of each test mail in the mailbox
-  --wait SECONDS     wait for the first test mail, and say what became of it
-  --dry-run          say what would be done, and change nothing
-  --uninstall        take everything back
+  --program          a local copy of the program, if this server cannot download it
+  --sha256           the program's expected SHA-256; comma-separated for the Node.js and sh versions
+  --system           postfix, exim, sendmail or opensmtpd, if detection picks the wrong one;
+                     sieve, procmail or maildrop, if that delivers the mail
+  --node             the path of Node.js, if it is not found; "none" for the sh version (needs OpenSSL 3)
+  --keep-copies      keep a copy of each test message in the mailbox
+  --wait SECONDS     wait for the first test message and report the result
+  --dry-run          show what would be done without changing anything
+  --uninstall        undo the installation
 END
 }
 
@@ -53,7 +53,7 @@ while [ $# -gt 0 ]; do
     --uninstall) uninstall=yes ;;
     --help) usage && exit 0 ;;
     *)
-      [ $# -ge 2 ] || fail "there is no option $1, or its value is missing; --help shows them"
+      [ $# -ge 2 ] || fail "unknown option $1, or its value is missing; see --help"
       case $1 in
         --address) address=$2 ;;
         --root-keys) root_keys=$2 ;;
@@ -64,7 +64,7 @@ while [ $# -gt 0 ]; do
         --system) system=$2 ;;
         --node) node=$2 ;;
         --wait) wait_s=$2 ;;
-        *) fail "there is no option $1; --help shows them" ;;
+        *) fail "unknown option $1; see --help" ;;
       esac
       shift
       ;;
@@ -148,8 +148,8 @@ make_user() {
   # Sendmail runs programs only for users whose shell is in /etc/shells. Nobody can log in either way.
   shell=/usr/sbin/nologin
   if [ "$system" = sendmail ]; then shell=/bin/sh; fi
-  has useradd || fail "make a user $user with a home folder, then run this again"
-  do_it "make the user $user" \
+  has useradd || fail "create a user $user with a home directory, then run this again"
+  do_it "create the user $user" \
     useradd ${prefix:+--prefix "$prefix"} --create-home --shell "$shell" --comment "$comment" "$user"
 }
 
@@ -183,7 +183,7 @@ install_forward() {
     return
   fi
   if [ "$system" = sendmail ] && ! grep -qx "$(user_field "$user" 7)" "$prefix/etc/shells"; then
-    fail "sendmail runs no program for $user, whose shell is not in /etc/shells: usermod -s /bin/sh $user"
+    fail "sendmail runs no pipes for $user, whose shell is not in /etc/shells: usermod -s /bin/sh $user"
   fi
   old=$(in_home 'if [ -f .forward ]; then cat .forward; fi')
   rest=$(say "$old" | without_pipe)
@@ -216,10 +216,10 @@ remove_forward() {
     "$old") return ;;
     # What is left means the same as no file.
     '' | "\\$user") do_it "remove $home/.forward" in_home 'rm .forward' ;;
-    *) do_it "take the responder out of $home/.forward" write_home .forward 644 "$new" ;;
+    *) do_it "remove the responder from $home/.forward" write_home .forward 644 "$new" ;;
   esac
   if [ "$(user_field "$user" 5)" = "$comment" ]; then
-    say "The user $user stays, with its mail. To remove it: userdel --remove $user"
+    say "The user $user and its mail are kept. To remove it: userdel --remove $user"
   fi
 }
 
@@ -312,12 +312,12 @@ install_transport() {
 remove_transport() {
   set_table virtual_alias_maps
   set_table transport_maps
-  do_it 'take the service mailscout out of master.cf' postconf -MX mailscout/unix
+  do_it 'remove the service mailscout from master.cf' postconf -MX mailscout/unix
   reload postfix
   remove "$tables"
 }
 
-reload() { do_it "run $1 reload" "$1" reload || say 'note: the server does not run; start it'; }
+reload() { do_it "run $1 reload" "$1" reload || say 'note: the server is not running; start it'; }
 
 # ---- Sieve of Dovecot ------------------------------------------------------------------------------------
 
@@ -328,12 +328,12 @@ dovecot_setting() { doveconf -h "plugin/$1" 2>/dev/null || true; }
 check_dovecot() {
   case $(dovecot --version) in
     2.[23].*) ;;
-    *) fail 'this way needs Dovecot 2.2 or 2.3: take the mailbox agent, or the way of the mail server' ;;
+    *) fail 'Sieve needs Dovecot 2.2 or 2.3: use the mailbox agent, or install for the mail server instead' ;;
   esac
   has sievec && doveconf -n | grep -q 'mail_plugins.*[= ]sieve' ||
     fail 'Sieve is not in use: install dovecot-sieve, and add sieve to mail_plugins of lmtp or lda'
   user=$(doveadm user -f uid "$address" 2>/dev/null || doveadm user -f uid "$name") ||
-    fail "Dovecot does not know $address: make its mailbox first"
+    fail "Dovecot does not know $address: create its mailbox first"
 }
 
 sieve_program() {
@@ -443,7 +443,7 @@ find_system() {
       elif [ -f "$prefix/etc/mail/sendmail.cf" ]; then
         system=sendmail
       else
-        fail 'no mail server is found here: name it with --system'
+        fail 'no mail server found: specify it with --system'
       fi
       ;;
   esac
@@ -457,7 +457,7 @@ check_postfix() {
   allowed=$(postconf -h allow_mail_to_commands)
   case " $(say "$allowed" | tr ',' ' ') " in
     *' forward '*) ;;
-    *) fail 'Postfix runs no program from .forward: postconf -e allow_mail_to_commands=alias,forward' ;;
+    *) fail 'Postfix does not allow commands in .forward: postconf -e allow_mail_to_commands=alias,forward' ;;
   esac
   postfix_has mydestination "$domain" ||
     say "note: $domain is not in mydestination of Postfix. If its mail is not for users of this server," \
@@ -485,11 +485,11 @@ choose_form() {
     [ -n "$node" ] || node=$(command -v node || command -v nodejs || true)
     fault=$(node_fault)
     [ -n "$fault" ] || return 0
-    [ -z "$asked$given_program" ] || fail "$fault: install one for all users, or name another with --node"
-    say "$fault: taking the form for sh, which has no doctor"
+    [ -z "$asked$given_program" ] || fail "$fault: install one for all users, or specify another with --node"
+    say "$fault: using the sh version, which has no doctor command"
   fi
   openssl version 2>/dev/null | grep -q '^OpenSSL [3-9]' ||
-    fail 'Node.js 18 or OpenSSL 3 is needed, or later ones: apt-get install nodejs, or dnf install nodejs'
+    fail 'Node.js 18+ or OpenSSL 3+ is needed: apt-get install nodejs, or dnf install nodejs'
   program=$library/mailscout-responder.sh flags='' node=/bin/sh
 }
 
@@ -608,20 +608,20 @@ noted() { cat "$state/responder.log" "$home/.mailscout-responder/responder.log" 
 
 await_mail() {
   before=$(noted | wc -l)
-  say "waiting for a test mail, $wait_s s at most: press \"Test now\" on the dashboard"
+  say "waiting up to $wait_s s for a test message: press \"Test now\" on the dashboard"
   while [ "$wait_s" -gt 0 ]; do
     last=$(noted | tail -n "+$((before + 1))" | tail -n 1)
     case $last in
       *'"answered"'*)
-        say 'a test mail has come, and its answer is on the way: the monitor turns from pending to up'
+        say 'a test message arrived and the reply was sent: the monitor will change from pending to up'
         return
         ;;
-      ?*) fail "a test mail has come and was not answered: $last" ;;
+      ?*) fail "a test message arrived but got no reply: $last" ;;
     esac
     sleep 1
     wait_s=$((wait_s - 1))
   done
-  fail "no test mail has come. The log of the mail server tells what became of mail for $address"
+  fail "no test message arrived. Check the mail server's log for mail to $address"
 }
 
 # ---- what was asked for ----------------------------------------------------------------------------------
@@ -648,17 +648,17 @@ fi
 
 [ -n "$address" ] && [ -n "$root_keys" ] && [ -n "$return_domains" ] ||
   fail '--address, --root-keys and --return-domains are needed: the dashboard shows them for your monitor'
-[ -n "$from$given_program" ] || fail 'say where the program is: --from or --program'
+[ -n "$from$given_program" ] || fail 'specify the program with --from or --program'
 address=$(say "$address" | lower)
 domain=${address##*@}
-case $address in *[\"\\/\ ]*) fail "take a plainer test address than $address" ;; esac
+case $address in *[\"\\/\ ]*) fail "use a test address without special characters, not $address" ;; esac
 case $address in *?@?*) ;; *) fail "this is not a mail address: $address" ;; esac
 name=${address%@*}
 # Mail for scout+tests@acme.example is delivered to scout.
 name=${name%%+*}
 case $name in
   root | [!a-z0-9_]* | *[!a-z0-9._-]*)
-    fail "take another test address: $address cannot be that of a plain user"
+    fail "use another test address: $address cannot belong to a regular user"
     ;;
 esac
 case $wait_s in *[!0-9]*) fail "--wait takes seconds: $wait_s" ;; esac
@@ -667,7 +667,7 @@ case $wait_s in *[!0-9]*) fail "--wait takes seconds: $wait_s" ;; esac
 case $system in
   postfix | exim | sendmail | opensmtpd) way=forward ;;
   sieve | procmail | maildrop) way=$system ;;
-  *) fail "there is no system $system: --help shows them" ;;
+  *) fail "unknown system $system: see --help" ;;
 esac
 say "mail server: $system"
 user=$name
@@ -692,7 +692,7 @@ for folder in $smrsh_folders; do
 done
 [ "$way" = sieve ] || [ -n "$(user_field "$user" 1)" ] || make_user
 home=$(user_field "$user" 6)
-[ -d "$state" ] || do_it "make $state" make_state
+[ -d "$state" ] || do_it "create $state" make_state
 # What leads mail here comes last.
 case $way in
   forward) install_forward ;;

@@ -15,12 +15,12 @@ const accountsPath = '/etc/mailscout/agent.json'
 const user = 'mailscout-agent'
 const byPassword = { imap: { host: '', port: 993 }, smtp: { host: '', port: 587 }, password: '' }
 const fillInPassword =
-  'the servers for IMAP and SMTP, and the password. Add "user" if the login is not the address, and ' +
-  '"ca_file" if the certificates are from an authority of your own'
+  'the IMAP and SMTP servers and the password. Add "user" if the login name is not the address, and ' +
+  '"ca_file" if the certificates come from a private CA'
 
 export const mailboxGuide = (input: GuideInput): Guide =>
   agentGuide(input, {
-    prepare: [`Make a mailbox for ${input.address} that may read mail by IMAP and send it by SMTP.`],
+    prepare: [`Create a mailbox for ${input.address} with IMAP and SMTP access.`],
     account: byPassword,
     fillIn: fillInPassword,
   })
@@ -28,7 +28,7 @@ export const mailboxGuide = (input: GuideInput): Guide =>
 export const exchangeGuide = (input: GuideInput): Guide =>
   agentGuide(input, {
     prepare: [
-      `Make a mailbox for ${input.address} whose password does not expire.`,
+      `Create a mailbox for ${input.address} with a password that does not expire.`,
       'Start IMAP, in the Exchange Management Shell:\nGet-Service MSExchangeIMAP4* | ' +
         'Set-Service -StartupType Automatic -PassThru | Start-Service\n' +
         `Set-CASMailbox ${inQuotes(input.address)} -ImapEnabled $true`,
@@ -40,10 +40,10 @@ export const exchangeGuide = (input: GuideInput): Guide =>
 export const microsoft365Guide = (input: GuideInput): Guide =>
   agentGuide(input, {
     prepare: [
-      `Make a mailbox for ${input.address}. A shared mailbox will do.`,
-      'In the Microsoft Entra admin center, register an application and give it a client secret. Note when ' +
-        'that expires. Grant no API permissions there: they would open every mailbox.',
-      'Open this one mailbox to it, in Exchange Online PowerShell, with the two IDs that "Enterprise ' +
+      `Create a mailbox for ${input.address}. A shared mailbox is enough.`,
+      'In the Microsoft Entra admin center, register an application and create a client secret. Note ' +
+        'its expiry date. Do not grant API permissions there: they would apply to every mailbox.',
+      'Grant it access to this mailbox in Exchange Online PowerShell. Use the two IDs that "Enterprise ' +
         'applications" shows:\nNew-ServicePrincipal -AppId APPLICATION-ID -ObjectId OBJECT-ID\n' +
         'New-ManagementScope -Name Mailscout -RecipientRestrictionFilter ' +
         `${inQuotes(`PrimarySmtpAddress -eq "${input.address}"`)}\n` +
@@ -52,21 +52,21 @@ export const microsoft365Guide = (input: GuideInput): Guide =>
     ],
     account: { graph: { tenant: '', client_id: '', client_secret: '' } },
     fillIn:
-      'the directory (tenant) ID, the application (client) ID, and the value of the secret. New ' +
-      'permissions may take two hours to work',
+      'the directory (tenant) ID, the application (client) ID and the secret value. New permissions can ' +
+      'take up to two hours to apply',
   })
 
 export const googleGuide = (input: GuideInput): Guide =>
   agentGuide(input, {
     prepare: [
-      `Make a user ${input.address}, and allow IMAP for it in the Admin console.`,
-      'In the Google Cloud console, make a service account and download its key as JSON.',
-      'In the Admin console, under "Domain-wide delegation", allow its client ID the scope ' +
-        'https://mail.google.com/. That key opens every mailbox of your domain: if that is too much, make ' +
-        'an app password for the one user, and write it as "password" in the place of "service_account".',
+      `Create the user ${input.address} and enable IMAP for it in the Admin console.`,
+      'In the Google Cloud console, create a service account and download its JSON key.',
+      'In the Admin console, under "Domain-wide delegation", grant its client ID the scope ' +
+        'https://mail.google.com/. This key can access every mailbox in your domain. To avoid that, ' +
+        'create an app password for the user and set "password" instead of "service_account".',
     ],
     account: { imap: { host: 'imap.gmail.com' }, smtp: { host: 'smtp.gmail.com' }, service_account: {} },
-    fillIn: 'the whole key file, in the place of {}',
+    fillIn: 'replace {} with the contents of the key file',
   })
 
 /** `prepare`: the steps at the mail system. `fillIn`: what `account` leaves empty. */
@@ -88,10 +88,10 @@ function agentGuide(input: GuideInput, { prepare, account, fillIn }: System): Gu
     files: [config, accounts, unit],
     steps: [
       ...prepare,
-      'On any Linux host with Node.js 18 or later, run the commands under "install", as root. They write ' +
-        `the files shown, and download ${programSource(input)}.`,
+      'On any Linux host with Node.js 18 or later, run the commands under "install" as root. They write ' +
+        `the files shown and download ${programSource(input)}.`,
       `Fill in ${accountsPath}: ${fillIn}.`,
-      `See that the mailbox can be read:\nrunuser -u ${user} -- ${programPath} agent --once`,
+      `Check that the agent can read the mailbox:\nrunuser -u ${user} -- ${programPath} agent --once`,
       'Start the agent:\nsystemctl enable --now mailscout-responder',
       lastStep,
     ],

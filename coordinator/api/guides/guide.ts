@@ -25,7 +25,7 @@ export type Guide = {
 
 export const configPath = '/etc/mailscout/responder.json'
 export const programPath = '/usr/local/bin/mailscout-responder'
-export const lastStep = 'Press "Test now": the first returned mail ends the state "pending".'
+export const lastStep = 'Press "Test now". The monitor stays "pending" until the first reply arrives.'
 
 /** `more`: settings that a way of delivery needs beside those that all need. */
 export const configFile = ({ config }: GuideInput, more: object = {}): GuideFile => ({

@@ -24,13 +24,13 @@ export function sinkGuide(input: GuideInput): Guide {
     files,
     steps: [
       'Install Node.js 18 or later on the mail server; nothing else is needed.',
-      'Run the commands under "install" there, as root. They start the responder as a service, from ' +
-        `${programSource(input)}.`,
-      `Let your mail system deliver ${input.address} by SMTP or LMTP to 127.0.0.1 port ${port}. For ` +
-        'Postfix, this line belongs in a table of transport_maps: ' +
-        `${input.address} smtp:[127.0.0.1]:${port}`,
-      `Answers leave by the mail server on port 25 of the same host. If it is another one, change "submit" ` +
-        `in ${configPath}, and restart the service.`,
+      'Run the commands under "install" there as root. They start the responder as a service after ' +
+        `downloading ${programSource(input)}.`,
+      `Configure your mail server to deliver ${input.address} by SMTP or LMTP to 127.0.0.1 port ` +
+        `${port}. For Postfix, add this line to a table in transport_maps: ${input.address} ` +
+        `smtp:[127.0.0.1]:${port}`,
+      'Replies are sent through port 25 on the same host. To use another server, change "submit" in ' +
+        `${configPath} and restart the service.`,
       lastStep,
     ],
   }

@@ -12,20 +12,22 @@ import {
 
 const remarks = {
   postfix:
-    'Where the address is in a virtual domain of Postfix, the script adds a transport in the place of the ' +
-    '.forward. A mailbox at the address goes on getting its mail.',
+    'If the address is in a Postfix virtual domain, the script adds a transport instead of a .forward ' +
+    'file. An existing mailbox at that address keeps receiving its mail.',
   exim:
     'In Exim, the router for .forward must allow pipes, as it does on Debian: no "forbid_pipe", and ' +
     'pipe_transport = address_pipe.',
   sendmail:
-    'Sendmail runs programs only for users whose shell is in /etc/shells, and with smrsh only those in its ' +
-    'folder: the script sees to both.',
-  opensmtpd: 'OpenSMTPD reads .forward where the action for local mail is "mbox", "maildir" or the like.',
+    'Sendmail only runs programs for users whose shell is in /etc/shells and, with smrsh, only programs ' +
+    'in the smrsh directory. The script handles both.',
+  opensmtpd: 'OpenSMTPD reads .forward if the action for local mail is "mbox", "maildir" or similar.',
   sieve:
     'The mailbox must exist, and Dovecot 2.2 or 2.3 must deliver to it with Sieve. The script adds a ' +
-    'global Sieve script; those of users stay as they are.',
-  procmail: 'The mail server must deliver by procmail. Our rules go to the top of .procmailrc.',
-  maildrop: 'The mail server must deliver by maildrop. Our rules go to the top of .mailfilter.',
+    "global Sieve script and does not change users' scripts.",
+  procmail:
+    'The mail server must deliver through procmail. The script adds its rules at the top of .procmailrc.',
+  maildrop:
+    'The mail server must deliver through maildrop. The script adds its rules at the top of .mailfilter.',
 }
 export type PipeSystem = keyof typeof remarks
 
@@ -39,14 +41,14 @@ export function pipeGuide(system: PipeSystem, input: GuideInput): Guide {
     install: installCommands(system, input),
     files: [configFile(input), ...(filters.includes(system) ? [] : [forward])],
     steps: [
-      'The mail server needs curl, and Node.js 18 or later. Without Node.js, OpenSSL 3 will do.',
-      `Run the commands under "install" there, as root. The script ${scriptName} writes the files shown, ` +
-        'and makes a user for the test mail if it needs one. With --dry-run it only says what it would do; ' +
-        'with --keep-copies test mails stay in the mailbox; with --uninstall it takes everything back.',
-      `It downloads the program from ${programSource(input)}. Where the mail server cannot reach that, ` +
-        `copy both files there and name the program with --program ${programName} instead of --from.`,
+      'The mail server needs curl and either Node.js 18 or later, or OpenSSL 3.',
+      `Run the commands under "install" there as root. ${scriptName} writes the files shown and creates ` +
+        'a user for the test address if needed. Use --dry-run to preview the changes, --keep-copies to ' +
+        'keep test messages in the mailbox, and --uninstall to undo the installation.',
+      `It downloads the program from ${programSource(input)}. If the mail server cannot reach that URL, ` +
+        `copy both files to it and use --program ${programName} instead of --from.`,
       remarks[system],
-      'Answers leave through the local sendmail program, as mail of this server.',
+      'Replies are sent through the local sendmail program, like other outgoing mail.',
       lastStep,
     ],
   }

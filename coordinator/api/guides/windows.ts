@@ -11,10 +11,10 @@ const journalPath = 'C:\\ProgramData\\Mailscout\\state\\responder.log'
 const windowsConfig = (input: GuideInput): GuideFile => ({ ...configFile(input), path: configPath })
 
 const programSteps = (where: string, input: GuideInput): string[] => [
-  `${where}, make the folder ${folder}. Put node.exe into it, from the ZIP file of Node.js 18 or later for ` +
-    `Windows, and ${programSource(input)}.`,
-  `Write ${configPath} there as shown. It holds public keys and names only. Only mail to "addresses" is ` +
-    'answered: add further test addresses there.',
+  `${where}, create the folder ${folder}. Copy two files into it: node.exe from the Windows ZIP of ` +
+    `Node.js 18 or later, and ${programSource(input)}.`,
+  `Create ${configPath} as shown. It contains no secrets. The responder only replies to mail for ` +
+    '"addresses", so list any other test addresses there.',
 ]
 
 export function imailGuide(input: GuideInput): Guide {
@@ -24,11 +24,11 @@ export function imailGuide(input: GuideInput): Guide {
     files: [windowsConfig(input)],
     steps: [
       ...programSteps('On the mail server', input),
-      `In the IMail administrator, add an alias of the type "program" to the mail host ${domain}: its ` +
-        `name is ${user}, and its program ${responder} imail 127.0.0.1`,
-      'IMail adds the file that holds the mail. Answers leave through IMail itself: it must relay mail ' +
-        'from 127.0.0.1.',
-      `Should no mail come back, ${journalPath} says why.`,
+      `In the IMail administrator, add a "program" alias to the mail host ${domain}. Its name is ` +
+        `${user} and its program is ${responder} imail 127.0.0.1`,
+      'IMail appends the name of the message file. Replies are sent through IMail, so it must relay ' +
+        'mail from 127.0.0.1.',
+      `If no reply arrives, see ${journalPath} for the reason.`,
       lastStep,
     ],
   }
@@ -42,17 +42,18 @@ export function eventSinkGuide(input: GuideInput): Guide {
     install: null,
     files: [windowsConfig(input)],
     steps: [
-      `On the Exchange server, make the folder ${folder} and put two files into it: ` +
+      `On the Exchange server, create the folder ${folder} and download two files into it: ` +
         `${from}/${eventSinkName} and ${from}/${eventSinkScriptName}`,
       `Run there:\ncscript //nologo ${folder}\\${eventSinkScriptName} ${address} ${folder}\\mails`,
-      `Share ${folder}\\mails as "mailscout", and let the computer of the next step change files in it. ` +
-        'That computer needs Windows Server 2016 or later: Node.js runs on none that Exchange 2003 runs on.',
+      `Share ${folder}\\mails as "mailscout" and give a second computer write access. That computer ` +
+        'needs Windows Server 2016 or later, because Node.js does not run on the Windows versions that ' +
+        'Exchange 2003 supports.',
       ...programSteps('On that computer', input),
-      'Add to it how answers leave, with the name of your Exchange server, which must relay mail from ' +
-        'there: "submit": {"host": "EXCHANGE"}',
+      'In that file, set your Exchange server as the relay for replies (it must allow relaying from ' +
+        'this computer): "submit": {"host": "EXCHANGE"}',
       'Run there, as an administrator:\nschtasks /create /tn Mailscout /sc minute /ru SYSTEM /tr ' +
         `"${responder} drop-folder \\\\EXCHANGE\\mailscout"`,
-      `Should no mail come back, ${journalPath} says why.`,
+      `If no reply arrives, see ${journalPath} for the reason.`,
       lastStep,
     ],
   }

@@ -60,14 +60,14 @@ ${new Html(`<style>${style}</style>`)}
 `.text
 
 const haveForm = (note: string) => html`<form method="post">
-<button class="first" name="answer" value="have">I have it</button>
+<button class="first" name="answer" value="have">Acknowledge</button>
 <p class="note">${note}</p>
 </form>`
 
 const nextForm = ({ call, note }: NonNullable<Screen['next']>) => html`<form method="post">
 <input type="hidden" name="step" value="${call.step}">
 <input type="hidden" name="round" value="${call.round}">
-<button name="answer" value="next">Call the next person</button>
+<button name="answer" value="next">Alert the next person</button>
 <p class="note">${note}</p>
 </form>`
 

@@ -90,21 +90,21 @@ function callerOf({ headers, ip }: FastifyRequest): string {
 
 const unknownLink = renderNotice(
   'This link is not valid',
-  'It may have been cut, or it is old. Open it from the newest SMS, or say the code of the SMS on the phone.',
+  'It may be incomplete or expired. Use the link in the latest SMS, or call and quote the code in the SMS.',
 )
 const strangeAnswer = renderNotice(
-  'Nothing was done',
+  'Nothing was changed',
   'Open the link in the SMS again and press one of the buttons.',
 )
 
 function showError(error: unknown, request: FastifyRequest, reply: FastifyReply): FastifyReply {
   const { status, code } = problemOf(error, request.id)
-  if (status >= 500) request.log.error({ err: error, code }, 'a page for a phone failed')
+  if (status >= 500) request.log.error({ err: error, code }, 'the alert link page failed')
   if (error instanceof RateLimited) reply.header('retry-after', String(error.retryAfterS))
   const text =
     status === 429
       ? 'Wait a minute, then open the link again.'
-      : 'Nothing was changed. Open the link again in a moment; until somebody has it, the next person is ' +
-        'called as planned.'
+      : 'Nothing was changed. Open the link again in a moment. Escalation continues until someone ' +
+        'acknowledges the incident.'
   return reply.code(status).headers(phoneHeaders).send(renderNotice('That did not work', text))
 }

@@ -37,7 +37,7 @@ export function screenOf(story: Story): Screen {
     ...nothingToDo,
     tone: incident.kind === 'down' ? 'bad' : 'unsure',
     mark: markOf(story),
-    name: isOfMany ? 'Many monitors at once' : monitor_name,
+    name: isOfMany ? 'Multiple monitors' : monitor_name,
     settled,
     facts: troubleOf(story),
   }
@@ -46,10 +46,9 @@ export function screenOf(story: Story): Screen {
 }
 
 function effectOf({ link, incident }: Story): string {
-  if (link.kind === 'fleet') return 'Then the log says that you look into it.'
-  if (link.is_operator && incident.kind === 'unconfirmed')
-    return 'Then customers are told an hour from now, if it lasts.'
-  return 'Then nobody else is called.'
+  if (link.kind === 'fleet') return 'Records in the incident log that you are investigating.'
+  if (link.is_operator && incident.kind === 'unconfirmed') return 'Delays customer alerts by an hour.'
+  return 'Stops the escalation: nobody else is alerted.'
 }
 
 /** With the date only if it may not be today's. */
@@ -73,14 +72,15 @@ function troubleOf(story: Story): string[] {
   if (link.kind === 'blind')
     return [
       since,
-      'Too few probes are healthy to say whether mail works. Are they connected? Do the references answer?',
+      'Too few probes are healthy to tell whether mail works. Check that the probes are connected and ' +
+        'the reference servers reply.',
     ]
   const back =
     recovery === null
       ? []
       : [
-          `Well again since ${time(recovery.since_ms, story)}. This closes at ` +
-            `${time(recovery.closes_ms, story)} if it stays.`,
+          `Working again since ${time(recovery.since_ms, story)}. The incident resolves at ` +
+            `${time(recovery.closes_ms, story)} if it stays up.`,
         ]
   return [since, causeOf(story, causeMax), ...back]
 }
@@ -98,8 +98,8 @@ function fleetFacts(story: Story): string[] {
   const many = held === undefined ? 'Many' : `${held.failing} of ${held.watched}`
   const until = typeof held?.until === 'string' ? ` at ${time(Date.parse(held.until), story)}` : ''
   return [
-    `${many} mail domains fail at once. Is it us? Check the probes.`,
-    `Customers are called${until} where mail is still gone by then.`,
+    `${many} mail domains are failing at once. The fault may be ours: check the probes.`,
+    `Customers whose mail is still down will be alerted${until}.`,
   ]
 }
 
@@ -109,31 +109,35 @@ const byKey = /^(operator|customer|read) key /
 function holderOf(story: Story): string | null {
   const { link, incident, events } = story
   const noted = events.find(({ type }) => type === 'fleet_acknowledged')
-  if (link.kind === 'fleet') return noted === undefined ? null : `You took it at ${time(noted.at, story)}.`
+  if (link.kind === 'fleet')
+    return noted === undefined ? null : `You acknowledged this at ${time(noted.at, story)}.`
   if (link.is_operator && story.put_off_ms !== null && incident.kind === 'unconfirmed')
-    return `You took it at ${time(story.put_off_ms, story)}. Customers are told an hour later, if it lasts.`
+    return (
+      `You acknowledged this at ${time(story.put_off_ms, story)}. Customers are alerted an hour later ` +
+      'if it continues.'
+    )
   if (incident.acknowledged_at === null) return null
   const by = incident.acknowledged_by ?? ''
-  const took = `took it at ${time(incident.acknowledged_at, story)}. Nobody else is called.`
-  if (by === link.who) return `You ${took} An SMS tells you when it is over.`
-  if (byKey.test(by)) return `Somebody ${took} It was acknowledged on the dashboard.`
+  const took = `acknowledged this at ${time(incident.acknowledged_at, story)}. Nobody else will be alerted.`
+  if (by === link.who) return `You ${took} You will get an SMS when it is resolved.`
+  if (byKey.test(by)) return `Someone ${took} This was done on the dashboard.`
   return `${by === 'operator' ? 'The operator' : by} ${took}`
 }
 
 function calling(story: Story): Pick<Screen, 'next' | 'nobody'> {
   const { link, next, recovery, now_ms } = story
   if (link.is_operator) return { next: null, nobody: null }
-  if (next === null) return { next: null, nobody: 'Nobody else is left to call.' }
+  if (next === null) return { next: null, nobody: 'There is nobody else to alert.' }
   const who = next.names.join(', ')
-  if (recovery !== null) return { next: null, nobody: `${who} is called only if it fails again.` }
+  if (recovery !== null) return { next: null, nobody: `${who} will be alerted only if it fails again.` }
   if (next.held)
     return {
       next: null,
-      nobody: `In maintenance nobody is called. ${who} is next, at ${time(next.due_ms, story)}.`,
+      nobody: `No alerts are sent during maintenance. ${who} is next, at ${time(next.due_ms, story)}.`,
     }
-  if (next.due_ms <= now_ms) return { next: null, nobody: `${who} is being called now.` }
+  if (next.due_ms <= now_ms) return { next: null, nobody: `${who} is being alerted now.` }
   return {
-    next: { call: next, note: `${who}, at once. Otherwise at ${time(next.due_ms, story)}.` },
+    next: { call: next, note: `Alerts ${who} now instead of at ${time(next.due_ms, story)}.` },
     nobody: null,
   }
 }
@@ -149,12 +153,12 @@ function detailsOf(story: Story, isOfMany: boolean): Screen['details'] {
   const called = events.flatMap(({ type, at, detail }) =>
     type === 'paged' && Array.isArray(detail.to) ? [`${detail.to.join(', ')}, ${time(at, story)}`] : [],
   )
-  if (incident.resolved_at !== null) return [code, ['Called', called]]
+  if (incident.resolved_at !== null) return [code, ['Alerted', called]]
   const all: Screen['details'] = [
-    ['Called so far', called],
-    ['Fails from', [regionsWith('fail')]],
-    ['Still works from', [regionsWith('pass')]],
-    ['In full', incident.cause.text.length > causeMax ? [causeOf(story)] : []],
+    ['Alerted so far', called],
+    ['Failing from', [regionsWith('fail')]],
+    ['Working from', [regionsWith('pass')]],
+    ['Full cause', incident.cause.text.length > causeMax ? [causeOf(story)] : []],
   ]
   return [code, ...all.filter(([, lines]) => lines.join('') !== '')]
 }
@@ -165,11 +169,11 @@ function ending(story: Story, endedMs: number): Pick<Screen, 'tone' | 'mark' | '
   const isBack = how === 'resolved'
   const whenMs = isBack && kind === 'down' ? (first_pass_at ?? endedMs) : endedMs
   const said =
-    isBack && kind === 'unconfirmed' ? 'Enough probes report again, and it is well, since' : endings[how]
+    isBack && kind === 'unconfirmed' ? 'Enough probes are reporting again. Confirmed up since' : endings[how]
   const back = kind === 'unconfirmed' ? 'CONFIRMED OK' : 'UP'
   return {
     ...{ tone: isBack ? 'good' : 'idle', mark: isBack ? back : 'CLOSED' },
-    settled: 'It is over. There is nothing left to do.',
+    settled: 'This incident is over. No action is needed.',
     facts: [
       `${said} ${time(whenMs, story)}.`,
       `It began at ${time(since_at, story)} and lasted ${howLong(whenMs - since_at)}.`,
@@ -178,9 +182,9 @@ function ending(story: Story, endedMs: number): Pick<Screen, 'tone' | 'mark' | '
 }
 
 const endings: Record<string, string> = {
-  resolved: 'Well again since',
-  resolved_by_hand: 'Closed by hand at',
+  resolved: 'Working again since',
+  resolved_by_hand: 'Resolved manually at',
   monitor_deleted: 'No longer monitored since',
   monitor_paused: 'Monitoring was paused at',
-  target_changed: 'Another address is monitored since',
+  target_changed: 'The target was changed at',
 }

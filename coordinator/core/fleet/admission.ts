@@ -65,7 +65,7 @@ export function admit(
   if (holding !== undefined) return admitted(holding)
   return {
     code: 'RESULT_FOREIGN',
-    detail: 'This probe did not hold that generation of the monitor at that slot',
+    detail: 'This version of the monitor was not assigned to this probe at the scheduled time',
   }
 }
 
@@ -79,7 +79,7 @@ export function admitRouteTest(
   if (fault !== null) return fault
   const job = jobs.get(test.job_id)
   if (job?.monitor_id === test.monitor_id && job.cause === 'routes') return admitted(job)
-  return { code: 'RESULT_FOREIGN', detail: 'This probe was given no such survey of that monitor' }
+  return { code: 'RESULT_FOREIGN', detail: 'This per-MX check of the monitor was not assigned to this probe' }
 }
 
 function faultOfTimes(
@@ -89,11 +89,10 @@ function faultOfTimes(
   if (started_at < nowMs - resultAgeMsMax)
     return {
       code: 'RESULT_TOO_OLD',
-      detail: 'The test is more than seven days old; what it says no longer helps',
+      detail: 'The test is more than seven days old',
     } as const
   if (started_at <= nowMs + futureMsMax && finished_at >= started_at) return null
-  const detail =
-    'The times of the result contradict each other or lie in the future: check the clock of the probe'
+  const detail = "The timestamps of the result are inconsistent or in the future: check the probe's clock"
   return { code: 'RESULT_MALFORMED', detail } as const
 }
 
@@ -102,7 +101,7 @@ function admitJob(result: TestResult, jobs: ReadonlyMap<string, GivenJob>): Admi
   const job = result.job_id === null ? undefined : jobs.get(result.job_id)
   if (job !== undefined && job.monitor_id === result.monitor_id && job.cause !== 'routes')
     return admitted(job)
-  return { code: 'RESULT_FOREIGN', detail: 'This probe was given no such job for that monitor' }
+  return { code: 'RESULT_FOREIGN', detail: 'This test of the monitor was not requested from this probe' }
 }
 
 const admitted = ({ customer_id, target_domain, port, generation }: Holding | GivenJob): Admission => ({

@@ -64,7 +64,7 @@ export const serverSaid = (words: string | null): string =>
 
 /** Says what to do. The server itself names the address that it refuses. */
 export function blockedNotice({ region, sender, server, words }: SeenBlock): string {
-  const refusal = `${server ?? 'the mail server'} refuses our address in ${region} by policy`
-  const remedy = `allow mail from ${sender ?? 'our probe'}, and the address that the server names`
-  return `${refusal}${serverSaid(words)}. Such tests count only if all regions are refused: ${remedy}`
+  const refusal = `${server ?? 'the mail server'} rejects our probe in ${region} by policy`
+  const remedy = `allowlist ${sender ?? 'our probe'} and the IP address in the SMTP response`
+  return `${refusal}${serverSaid(words)}. These tests count only if all locations are rejected: ${remedy}`
 }

@@ -1,7 +1,7 @@
 /** Commands and settings to paste, filled in with what is known of this installation. */
 import { type Step, step } from './item.ts'
 
-const keyWords = 'MAILSCOUT_OPERATOR_KEY is the key that you sign in with here'
+const keyWords = 'MAILSCOUT_OPERATOR_KEY is the API key you sign in with'
 
 /** A call of the API: a POST, unless `method` says otherwise. */
 export function call(publicUrl: string, path: string, body: object, method?: 'PATCH'): string {
@@ -17,11 +17,7 @@ export function call(publicUrl: string, path: string, body: object, method?: 'PA
 export const withKey = (text: string, code: string): Step => step(`${text} (${keyWords}):`, 'Command', code)
 
 export const setting = (text: string, ...lines: string[]): Step =>
-  step(
-    `${text}. Put this into the environment of the coordinator and start it again:`,
-    'Setting',
-    lines.join('\n'),
-  )
+  step(`${text}. Add this to the coordinator's environment and restart it:`, 'Setting', lines.join('\n'))
 
 /** The probe link has the same address as everything else. */
 export const probeLink = (publicUrl: string): string => `${publicUrl.replace(/^http/, 'ws')}/probe`

@@ -13,8 +13,8 @@ export function pendingMonitors({ long_pending: { count, first } }: ReadinessFac
     consequence: 'A monitor sends no alerts until one of its tests has passed.',
     steps: [
       step(
-        'Open the monitor: its latest results say what fails. Correct the target or the password, ' +
-          'install the responder, or pause the monitor.',
+        'Open the monitor and check its latest results. Correct the target or the password, install the ' +
+          'responder, or pause the monitor.',
       ),
     ],
     concerns: { count, first: first.map(({ id, name }) => ({ kind: 'monitor', id, name })) },

@@ -41,20 +41,20 @@ export function independentProbes(facts: ReadinessFacts): ReadinessItem {
   const missing = wanted - groups
   return item('independent_probes', title, 'failing', probesFinding(facts, there, groups), {
     consequence:
-      `${wanted} independent locations must agree on an outage, so none can be confirmed. ` +
-      'When all connected probes see one twice, the alert says MAYBE DOWN.',
+      `An outage cannot be confirmed: that needs ${wanted} independent locations. If all connected ` +
+      'probes see it twice, the alert says MAYBE DOWN.',
     steps: [...returnOf(facts), ...newProbe(facts, missing)],
     concerns: concerning(facts.probes.filter(({ state }) => state !== 'connected')),
   })
 }
 
 function probesFinding({ probes }: ReadinessFacts, there: readonly ProbeFact[], groups: number): string {
-  if (probes.length === 0) return 'There is no probe yet.'
-  if (there.length === 0) return `No probe is connected. Known: ${names(probes)}.`
+  if (probes.length === 0) return 'No probes have been added yet.'
+  if (there.length === 0) return `No probe is connected. Registered probes: ${names(probes)}.`
   if (there.length === 1) return `Only one probe is connected: ${names(there)}.`
   const shared = there.flatMap((a, index) => there.slice(0, index).flatMap((b) => sharing(b, a)))
   const what = listed(shared.slice(0, shown))
-  return `${plural(there.length, 'probe')} are connected, and count as ${groups}: ${what}.`
+  return `${plural(there.length, 'probe')} are connected but count as ${groups}: ${what}.`
 }
 
 /** Which two probes share what. */
@@ -76,15 +76,14 @@ function returnOf({ probes, public_url }: ReadinessFacts): Step[] {
   if (lost.length > 0)
     steps.push(
       step(
-        `Check ${names(lost)}: is it running, and what does its log say? ` +
-          'Each refusal there says what to do.',
+        `Offline: ${names(lost)}. Check the process and its log, where connection errors explain what to do.`,
       ),
     )
   if (pending !== undefined)
     steps.push(
       withKey(
-        `${pending.name} was created but has never connected. Start it as below. ` +
-          'If its token is lost or older than a day, this makes a new one',
+        `${pending.name} was created but has never connected. Start it as shown below. If its ` +
+          'enrollment token is lost or more than a day old, create a new one',
         call(public_url, `probes/${pending.id}/enrolment-token`, {}),
       ),
     )
@@ -100,20 +99,20 @@ function newProbe({ probes, public_url }: ReadinessFacts, missing: number): Step
   return [
     withKey(
       missing === 1
-        ? 'Add a probe in a region and a network that has none yet. ' +
-            'This creates it; the answer has its enrolment_token'
-        : `Add ${missing} probes, each in its own region and network. ` +
-            'This creates the first; the answer has its enrolment_token',
+        ? 'Add a probe in a new region and network. This command creates it and returns its enrolment_token'
+        : `Add ${missing} probes, each in a different region and network. This command creates the ` +
+            'first and returns its enrolment_token',
       call(public_url, 'probes', { name: `${region}-1`, region }),
     ),
     step(
-      "Test mails come back to the probe's own domain, which must point to its host. " +
-        'Put this into the DNS, with the address of that host:',
+      "Replies are sent to the probe's own domain. Add these DNS records, using the IP address of the " +
+        "probe's host:",
       'DNS',
       probeRecords(host),
     ),
     step(
-      'Start it there, as a user who may open port 25. The provider must allow that port in both directions:',
+      'Start the probe on that host as a user who can bind port 25. The hosting provider must allow ' +
+        'port 25 inbound and outbound:',
       'Command',
       probeCommand(public_url, '…', host, 'npm run probe'),
     ),
@@ -127,35 +126,34 @@ const backingOf = ({ references, watched_domains }: ReadinessFacts) => ({
 })
 
 export function references(facts: ReadinessFacts): ReadinessItem {
-  const title = 'Reference mail systems'
-  const effect =
-    'A probe whose test fails cannot prove that the fault is not its own: the outage stays unconfirmed.'
+  const title = 'Reference servers'
+  const effect = 'Probes cannot run a self-check after a failed test, so outages stay unconfirmed.'
   if (facts.references.length === 0) {
     const many = facts.watched_domains >= provingDomainsMin
     // With a quorum of one, two failed tests count without a proof (core/judgement/waived-proof.ts).
     if (!many && facts.monitors.quorum_max === 1)
-      return item('references', title, 'warning', 'There is none.', {
+      return item('references', title, 'warning', 'None is configured.', {
         consequence: "A fault in a probe's own network may be reported as an outage.",
         steps: newReference(facts),
       })
     const finding = many
-      ? 'There is none: probes prove their health by the mail of your customers alone.'
-      : 'There is none, and too few mail systems are watched to prove the health of a probe by their mail.'
+      ? "None is configured, so probe self-checks rely on your customers' mail alone."
+      : 'None is configured, and too few domains are monitored to use their mail for probe self-checks.'
     return item('references', title, many ? 'warning' : 'failing', finding, {
-      consequence: many ? 'When much mail fails at once, no outage can be confirmed.' : effect,
+      consequence: many ? 'If many domains fail at once, no outage can be confirmed.' : effect,
       steps: newReference(facts),
     })
   }
   const there = connected(facts)
   if (there.length === 0)
-    return item('references', title, 'warning', 'No probe is connected that could ask them.', {
+    return item('references', title, 'warning', 'No probe is connected to test them.', {
       consequence: effect,
-      steps: [step('Connect a probe: it asks every reference at once.')],
+      steps: [step('Connect a probe. It tests every reference server immediately.')],
     })
   const silent = facts.references.flatMap((reference) => silenceOf(facts, there, reference) ?? [])
   if (silent.length === 0) return item('references', title, 'ok', `${lastReturns(facts, there)}.`)
   const again = step(
-    'It is asked again with the next test of any monitor, or within 2 minutes where there is none.',
+    'The self-check is repeated with the next test of any monitor, or within 2 minutes if there is none.',
   )
   if (there.every(({ trips }) => trips.length === 0))
     return item('references', title, 'warning', `${silent.slice(0, shown).join('. ')}.`, {
@@ -168,20 +166,20 @@ export function references(facts: ReadinessFacts): ReadinessItem {
     consequence:
       unproven.length > 0
         ? effect
-        : 'The others prove the health of the probes. If they fail too, nothing does.',
+        : 'Self-checks rely on the remaining servers. If those fail too, outages stay unconfirmed.',
     steps: [
       ...(unproven
         .concat(there)
         .some(({ trips }) => trips.some(({ outcome }) => notReached.includes(outcome)))
         ? [
             step(
-              'Is it running, does its MX record point to it, ' +
-                'and does its port 25 answer from where the probes are?',
+              'Check that the reference server is running, that its MX record points to it, and that ' +
+                'the probes can reach its port 25.',
             ),
           ]
         : []),
       ...responderFile(facts),
-      step('Its responder.log has a line for every test mail that was not answered, with the reason.'),
+      step('Check its responder.log, which gives the reason for every test message that got no reply.'),
       again,
     ],
     concerns: concerning(unproven),
@@ -189,14 +187,14 @@ export function references(facts: ReadinessFacts): ReadinessItem {
 }
 
 const fates: Readonly<Record<string, string>> = {
-  timeout: 'the mail was taken and did not come back',
-  bounced: 'the mail was taken and came back as undeliverable',
-  refused: 'the mail was refused',
-  deferred: 'the mail was put off again and again',
+  timeout: 'message accepted, no reply',
+  bounced: 'message accepted, then bounced',
+  refused: 'message rejected',
+  deferred: 'message repeatedly deferred',
   unreachable: 'no connection',
-  dns: 'its mail server is not in the DNS',
-  tls: 'no encrypted connection',
-  blocked: 'it refuses the address of the probe',
+  dns: 'no mail server found in DNS',
+  tls: 'TLS failed',
+  blocked: 'the probe is blocked',
 }
 
 const notReached: readonly string[] = ['unreachable', 'dns', 'tls']
@@ -211,38 +209,37 @@ function silenceOf(
   const unheard = there.filter(({ trips }) => !canProveItself(trips, null, own))
   if (unheard.length === 0) return null
   const newest = unheard.flatMap(({ trips }) => trips.find(({ reference }) => reference === address) ?? [])
-  if (newest.length === 0) return `${address} has not answered ${names(unheard)} yet`
+  if (newest.length === 0) return `${address} has not replied to ${names(unheard)} yet`
   const why = [...new Set(newest.map(({ outcome }) => fates[outcome] ?? outcome))]
   const lastMs = Math.max(...unheard.map(({ returned_ms }) => returned_ms[domain] ?? 0))
-  const last = lastMs === 0 ? 'and never has' : `and did so last ${ago(lastMs, facts.now_ms)}`
-  return `${address} does not answer ${names(unheard)} (${listed(why)}), ${last}`
+  const last = lastMs === 0 ? 'and never has' : `last reply ${ago(lastMs, facts.now_ms)}`
+  return `${address} does not reply to ${names(unheard)} (${listed(why)}), ${last}`
 }
 
 function lastReturns({ references, now_ms }: ReadinessFacts, there: readonly ProbeFact[]): string {
   const each = references.map(({ address, domain }) => {
     const oldestMs = Math.min(...there.map(({ returned_ms }) => returned_ms[domain] ?? now_ms))
-    return `${address} has returned mail to every probe, to the last of them ${ago(oldestMs, now_ms)}`
+    return `${address} has replied to every probe (least recent: ${ago(oldestMs, now_ms)})`
   })
   return each.join('. ')
 }
 
 function newReference(facts: ReadinessFacts): Step[] {
-  const first =
-    'Connect the probes first: the settings of a reference name the domains to which their mail returns.'
+  const first = "Connect the probes first: a reference server's configuration must list their return domains."
   if (facts.return_domains.length === 0 && facts.probes.every(({ return_domain }) => return_domain === null))
     return [step(first)]
   return [
     step(
-      'Take a host with its own domain, such as reference.example, that no customer and no probe uses. ' +
-        'Its MX record must point to it.',
+      'Set up a host with its own domain, such as reference.example, that no customer or probe uses. ' +
+        'Point the MX record at it.',
     ),
     ...responderFile(facts),
     step(
-      'Start the responder beside that file, as a user who may open port 25:',
+      'Start the responder in the same directory, as a user who can bind port 25:',
       'Command',
       'MAILSCOUT_RESPONDER_CONFIG=responder.json npm run responder -- sink --listen 0.0.0.0:25',
     ),
-    setting('Tell the probes of it', 'MAILSCOUT_REFERENCES=scout@reference.example'),
+    setting('Register the reference server', 'MAILSCOUT_REFERENCES=scout@reference.example'),
   ]
 }
 
@@ -252,14 +249,14 @@ function responderFile({ root_key, probes, references: [reference], ...named }: 
   const return_domains = domainsToPin(named.return_domains, used)
   if (return_domains.length === 0)
     return [
-      step('Connect the probes first: its configuration names the domains to which their mail returns.'),
+      step("Connect the probes first: the reference server's configuration must list their return domains."),
     ]
   const addresses = [reference?.address ?? 'scout@reference.example']
   const config = { root_keys: [root_key], return_domains, addresses, submit: 'mx' }
   return [
     step(
-      'Its responder.json must name the domain of every probe: one that is missing there gets no answer. ' +
-        'When you add a probe, add its domain:',
+      "Its responder.json must list every probe's return domain, or that probe gets no replies. Update " +
+        'it whenever you add a probe:',
       'responder.json',
       JSON.stringify(config, null, 2),
     ),
@@ -268,23 +265,28 @@ function responderFile({ root_key, probes, references: [reference], ...named }: 
 
 export function inboxes(facts: ReadinessFacts): ReadinessItem {
   const failing = connected(facts).filter(({ inbox_ok }) => !inbox_ok)
-  const title = 'Inboxes of the probes'
+  const title = 'Probe inboxes'
   if (connected(facts).length === 0) return item('inboxes', title, 'ok', 'No probe is connected.')
-  if (failing.length === 0)
-    return item('inboxes', title, 'ok', 'Every connected probe can take the mail that comes back.')
+  if (failing.length === 0) return item('inboxes', title, 'ok', 'Every connected probe can receive mail.')
   const why = failing
     .slice(0, shown)
     .map(({ name, inbox_detail }) => `${name}${inbox_detail === '' ? '' : ` (${inbox_detail})`}`)
-  return item('inboxes', title, 'failing', `The inbox fails of ${some(why, failing.length)}.`, {
-    consequence: 'Such a probe does not see the mail that comes back, so its results do not count.',
-    steps: [
-      step(
-        'Check MAILSCOUT_INBOX of that probe: a listener needs its port for itself, ' +
-          'a mailbox the right password and some room.',
-      ),
-    ],
-    concerns: concerning(failing),
-  })
+  return item(
+    'inboxes',
+    title,
+    'failing',
+    `These probes cannot receive mail: ${some(why, failing.length)}.`,
+    {
+      consequence: 'They do not see replies, so their results do not count.',
+      steps: [
+        step(
+          "Check the probe's MAILSCOUT_INBOX. An SMTP listener needs a free port; an IMAP mailbox needs " +
+            'the right password and free space.',
+        ),
+      ],
+      concerns: concerning(failing),
+    },
+  )
 }
 
 /**
@@ -301,7 +303,7 @@ export function clocks(facts: ReadinessFacts): ReadinessItem {
   const isCutOff = (probe: ProbeFact) =>
     -offsetOf(probe) > clockAheadMsMax || offsetOf(probe) > clockBehindMsMax
   const off = facts.probes.filter(isOff)
-  const title = 'Clocks of the probes'
+  const title = 'Probe clocks'
   if (off.length === 0) return item('clocks', title, 'ok', 'No probe is known to have a wrong clock.')
   const how = off.slice(0, shown).map((probe) => {
     const size = formatDuration(Math.abs(offsetOf(probe)))
@@ -311,10 +313,10 @@ export function clocks(facts: ReadinessFacts): ReadinessItem {
   return item('clocks', title, cutOff.length > 0 ? 'failing' : 'warning', `${some(how, off.length)}.`, {
     consequence:
       cutOff.length > 0
-        ? `The coordinator refuses what ${names(cutOff)} signs, until the clock there is set.`
-        : 'Its tests start at the wrong time, so that an outage may be seen later. ' +
-          'The times of mail on its way out and back are wrong too.',
-    steps: [step('On the host of the probe:', 'Command', 'timedatectl set-ntp true')],
+        ? `The coordinator rejects everything from ${names(cutOff)} until the clock is corrected.`
+        : 'Tests start at the wrong time, so an outage may be detected late. Delivery and return times ' +
+          'are also wrong.',
+    steps: [step("On the probe's host:", 'Command', 'timedatectl set-ntp true')],
     concerns: concerning(off),
   })
 }

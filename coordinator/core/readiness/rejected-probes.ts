@@ -6,18 +6,18 @@ import { item, type ReadinessItem, some, step } from './item.ts'
 const shown = 5
 
 export function rejectedProbes({ probes }: ReadinessFacts): ReadinessItem {
-  const title = 'Sender reputation of the probes'
+  const title = 'Probe sender reputation'
   const rejected = probes.filter(isRejectedWidely)
   if (rejected.length === 0)
-    return item('rejected_probes', title, 'ok', 'No probe is rejected by many mail systems.')
+    return item('rejected_probes', title, 'ok', 'No probe is rejected by many domains.')
   const first = rejected.slice(0, shown)
-  const findings = first.map(({ name, rejected_by }) => `${rejected_by} mail systems reject ${name}`)
+  const findings = first.map(({ name, rejected_by }) => `${rejected_by} domains reject ${name}`)
   return item('rejected_probes', title, 'failing', `${some(findings, rejected.length)}.`, {
-    consequence: 'Tests that are rejected there do not count, so an outage may go unconfirmed.',
+    consequence: 'Rejected tests do not count, so an outage may go unconfirmed.',
     steps: [
       step(
-        'The affected monitors show each SMTP response. Ask the blocklist that it names to remove the ' +
-          "probe's address, and check the probe's reverse DNS and SPF record with this, on its host:",
+        'The affected monitors show each SMTP response. If it names a blocklist, request delisting of ' +
+          "the probe's IP address. To check the probe's reverse DNS and SPF record, run this on its host:",
         'Command',
         'mailscout doctor',
       ),

@@ -27,8 +27,8 @@ export function returnDomains({ return_domains: named, probes, unanswered }: Rea
       title,
       'ok',
       named.length === 0
-        ? 'Responders are told the domains of the probes that have enrolled.'
-        : `Test mails return to ${listed(named)}, as MAILSCOUT_RETURN_DOMAINS says.`,
+        ? 'Responders are configured with the return domains of the enrolled probes.'
+        : `Replies go to ${listed(named)}, as set in MAILSCOUT_RETURN_DOMAINS.`,
     )
   const domains = [...new Set(outside.flatMap(({ return_domain }) => return_domain ?? []))]
   const where = listed(outside.map(({ name, return_domain }) => `${name} (${return_domain})`))
@@ -43,15 +43,15 @@ export function returnDomains({ return_domains: named, probes, unanswered }: Rea
     `MAILSCOUT_RETURN_DOMAINS does not cover the return address of ${where}.`,
     {
       consequence:
-        'Responders that know the named domains alone do not answer there. ' +
+        'Responders configured with only the listed domains do not reply to that address. ' +
         (unanswered.count === 0
           ? 'No monitor is tested from there yet.'
-          : `That concerns ${plural(unanswered.count, 'monitor')}: ${monitors}.`),
+          : `This affects ${plural(unanswered.count, 'monitor')}: ${monitors}.`),
       steps: [
-        step('Give the probe a return address in a domain that is named (MAILSCOUT_RETURN_ADDRESS).'),
+        step("Set the probe's MAILSCOUT_RETURN_ADDRESS to an address in a listed domain."),
         step(
-          `Or add ${listed(domains)} to MAILSCOUT_RETURN_DOMAINS, and to "return_domains" in the ` +
-            'responder.json of each of these monitors. Their installation steps already have it.',
+          `Or add ${listed(domains)} to MAILSCOUT_RETURN_DOMAINS and to "return_domains" in the ` +
+            'responder.json of each affected monitor. Their installation instructions already include it.',
         ),
       ],
       concerns: {

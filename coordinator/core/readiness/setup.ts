@@ -6,25 +6,25 @@ import type { ReadinessFacts } from './facts.ts'
 import { item, plural, type ReadinessItem, type Step, some, step } from './item.ts'
 
 export function settingNames({ unread }: ReadinessFacts): ReadinessItem {
-  const title = 'Names of settings'
+  const title = 'Setting names'
   if (unread.length === 0)
-    return item('settings', title, 'ok', 'Every variable that is meant for Mailscout is read.')
+    return item('settings', title, 'ok', 'All Mailscout environment variables are recognized.')
   const named = some(
-    unread.map(({ name, meant }) => (meant === null ? name : `${name} (probably ${meant} was meant)`)),
+    unread.map(({ name, meant }) => (meant === null ? name : `${name} (did you mean ${meant}?)`)),
     unread.length,
   )
   return item(
     'settings',
     title,
     'warning',
-    `${named} ${unread.length === 1 ? 'is' : 'are'} set, and nothing reads it.`,
+    `${named} ${unread.length === 1 ? 'is' : 'are'} set but not recognized.`,
     {
-      consequence: 'It has no effect: the default holds instead.',
+      consequence: 'Unrecognized settings are ignored, and the default applies.',
       steps: unread.map(({ name, meant }) =>
         step(
           meant === null
-            ? `Take ${name} out of the environment.`
-            : `Rename ${name} to ${meant}, and start the coordinator again.`,
+            ? `Remove ${name} from the environment.`
+            : `Rename ${name} to ${meant} and restart the coordinator.`,
         ),
       ),
     },
@@ -33,30 +33,36 @@ export function settingNames({ unread }: ReadinessFacts): ReadinessItem {
 
 export function publicAddress(facts: ReadinessFacts): ReadinessItem {
   const { public_url: url } = facts
-  const title = 'Address for people and probes'
+  const title = 'Public URL'
   if (!isLocal(url)) return item('public_url', title, 'ok', `PUBLIC_URL is ${url}.`)
   if (smsWay(facts, [], null) === 'terminal')
-    return item('public_url', title, 'ok', `${url}: everything is on this machine, as in a trial.`)
+    return item('public_url', title, 'ok', `${url}: everything runs on this machine (demo).`)
   const port = new URL(url).port || '80'
-  return item('public_url', title, 'warning', `PUBLIC_URL is ${url}, which only this machine can open.`, {
-    consequence: 'A link to the dashboard leads nowhere on a phone, and probes elsewhere cannot connect.',
-    steps: [
-      step(
-        `Let a proxy with TLS and WebSockets forward requests to port ${port}. With Caddy, this is all:`,
-        'Caddyfile',
-        `mailscout.example {\n  respond /metrics 404\n  reverse_proxy 127.0.0.1:${port}\n}`,
-      ),
-      setting('Tell Mailscout its address', 'PUBLIC_URL=https://mailscout.example'),
-    ],
-  })
+  return item(
+    'public_url',
+    title,
+    'warning',
+    `PUBLIC_URL is ${url}, which is only reachable from this machine.`,
+    {
+      consequence: 'Links in SMS do not work, and remote probes cannot connect.',
+      steps: [
+        step(
+          `Put a TLS reverse proxy with WebSocket support in front of port ${port}. For Caddy:`,
+          'Caddyfile',
+          `mailscout.example {\n  respond /metrics 404\n  reverse_proxy 127.0.0.1:${port}\n}`,
+        ),
+        setting('Set the public URL', 'PUBLIC_URL=https://mailscout.example'),
+      ],
+    },
+  )
 }
 
 export function monitors(facts: ReadinessFacts): ReadinessItem {
   const { count, unpaged } = facts.monitors
-  const title = 'Monitors, and who is paged for them'
+  const title = 'Monitors and alerting'
   if (count === 0)
-    return item('monitors', title, 'warning', 'Nothing is watched yet.', {
-      consequence: 'No outage of any mail system is noticed.',
+    return item('monitors', title, 'warning', 'There are no monitors yet.', {
+      consequence: 'No outage will be detected.',
       steps: onboarding(facts),
     })
   if (unpaged.count === 0)
@@ -66,7 +72,7 @@ export function monitors(facts: ReadinessFacts): ReadinessItem {
     unpaged.count,
   )
   return item('monitors', title, 'warning', `Without an escalation policy: ${names}.`, {
-    consequence: 'Their outages are shown on the dashboard only, and wake nobody.',
+    consequence: 'Their outages appear on the dashboard, but nobody is alerted.',
     steps: policyFor(facts),
     concerns: {
       count: unpaged.count,
@@ -76,14 +82,14 @@ export function monitors(facts: ReadinessFacts): ReadinessItem {
 }
 
 export function passwords({ password_fault: fault }: ReadinessFacts): ReadinessItem {
-  const title = 'Passwords of monitors'
-  if (fault === null) return item('passwords', title, 'ok', 'Every stored password can be read.')
+  const title = 'Monitor passwords'
+  if (fault === null) return item('passwords', title, 'ok', 'All stored passwords can be decrypted.')
   return item('passwords', title, 'failing', `${fault}.`, {
     consequence: 'Monitors that log in with them are not tested.',
     steps: [
       step(
-        'All coordinators of one database need the same key: see that it stands in keys/secrets.key of ' +
-          'DATA_DIR, or in MAILSCOUT_SECRET_KEY or MAILSCOUT_SECRET_KEY_FILE where one of them is set.',
+        'All coordinators that share a database need the same key. Check keys/secrets.key in DATA_DIR, ' +
+          'or MAILSCOUT_SECRET_KEY or MAILSCOUT_SECRET_KEY_FILE if one is set.',
       ),
     ],
   })
@@ -94,32 +100,27 @@ function onboarding({ public_url, newest }: ReadinessFacts): Step[] {
   const { customer_id, contact_id, policy_id } = newest
   const customer = customer_id ?? 'CUSTOMER_ID'
   const steps: [boolean, string, string, object][] = [
-    [
-      customer_id === null,
-      'Create the customer whose mail is watched',
-      'customers',
-      { name: 'Acme', service_level: 'standard' },
-    ],
+    [customer_id === null, 'Create a customer', 'customers', { name: 'Acme', service_level: 'standard' }],
     [
       contact_id === null,
-      'Create the contact who is paged for it, with the phone',
+      'Create a contact with the phone number to alert',
       'contacts',
       { customer_id: customer, name: 'On call', methods: [{ kind: 'sms', address: '+61412345678' }] },
     ],
     [
       policy_id === null,
-      'Say when that phone rings: at once, and twice more if nobody acknowledges',
+      'Create an escalation policy that alerts immediately, and twice more if nobody acknowledges',
       'escalation-policies',
       {
         customer_id: customer,
-        name: 'Wake',
+        name: 'On call',
         repeat: 2,
         steps: [{ after_s: 0, contact_ids: [contact_id ?? 'CONTACT_ID'] }],
       },
     ],
     [
       true,
-      'Create the monitor, with a test address on the watched mail system',
+      "Create a monitor with a test address on the customer's mail server",
       'monitors',
       {
         ...{
@@ -140,14 +141,14 @@ function onboarding({ public_url, newest }: ReadinessFacts): Step[] {
       index === 0
         ? withKey(text, code)
         : step(
-            `${text}. The previous answer has the id, which also appears here by itself:`,
+            `${text}. Use the ID from the previous response, or wait for it to be filled in here:`,
             'Command',
             code,
           ),
     ),
     step(
-      'Open the monitor on this dashboard: “How to install it” has what its mail system needs ' +
-        'to return the test mails.',
+      'Open the monitor on this dashboard and follow its instructions for installing the responder on ' +
+        'the mail server.',
     ),
   ]
 }
@@ -158,7 +159,7 @@ function policyFor({ public_url, monitors: { unpaged } }: ReadinessFacts): Step[
   const policy = first.policy_id ?? 'POLICY_ID'
   const body = { escalation_policy_id: policy }
   const give = withKey(
-    `Give ${first.name} an escalation policy of its customer`,
+    `Assign one of the customer's escalation policies to ${first.name}`,
     call(public_url, `monitors/${first.id}`, body, 'PATCH'),
   )
   if (first.policy_id !== null) return [give]

@@ -15,7 +15,7 @@ import {
   type Testable,
 } from './item.ts'
 
-const terminalWords = 'SMS are printed on the terminal, which somebody watches, as in a trial.'
+const terminalWords = 'SMS are printed on the terminal (demo).'
 const isTrial = (facts: ReadinessFacts): boolean => smsWay(facts, [], null) === 'terminal'
 
 /** Two to choose from: a gateway of one's own, and a request that most providers take. */
@@ -36,16 +36,13 @@ export function smsGateways(facts: ReadinessFacts): ReadinessItem {
       'sms_gateways',
       title,
       'failing',
-      'None is set: SMS are only printed in the output of the coordinator.',
+      "None is configured: SMS are only printed in the coordinator's output.",
       {
-        consequence: 'No phone rings, whatever happens.',
+        consequence: 'No alert can reach a phone.',
         steps: [
-          setting(
-            'Name the gateway that sends your SMS, for example a Kannel of your own',
-            gatewayExamples[0],
-          ),
+          setting('Configure an SMS gateway, for example your own Kannel', gatewayExamples[0]),
           step(
-            'Or a provider, with the address, headers and fields of its documentation:',
+            'Or use an SMS provider, with the URL, headers and fields from its documentation:',
             'Setting',
             gatewayExamples[1],
           ),
@@ -62,10 +59,10 @@ export function smsGateways(facts: ReadinessFacts): ReadinessItem {
   return item('sms_gateways', title, status, finding.join(' '), {
     consequence:
       status === 'failing'
-        ? 'No phone rings, whatever happens.'
+        ? 'No alert can reach a phone.'
         : status === 'ok'
           ? null
-          : 'Only the first outage will show whether a phone rings.',
+          : 'SMS delivery is not verified, so an alert may not arrive.',
     steps: isWell && status === 'ok' ? [] : gatewaySteps(facts),
     testable: facts.operator_phone === null ? [] : real.map((gateway) => testable(facts, gateway)),
   })
@@ -74,7 +71,7 @@ export function smsGateways(facts: ReadinessFacts): ReadinessItem {
 function stuckWords({ stuck, now_ms }: ReadinessFacts): string | null {
   if (stuck === null) return null
   const waited = formatDuration(now_ms - stuck.since_ms)
-  return `No gateway takes SMS at this moment: one has been waiting for ${waited} (${stuck.error}).`
+  return `No gateway is accepting SMS: a message has been waiting for ${waited} (${stuck.error}).`
 }
 
 function wordsOf(
@@ -87,31 +84,31 @@ function wordsOf(
     case 'untested':
       return { well: false, words: `${name} has never been tested.` }
     case 'refusing':
-      return { well: false, words: `${name} did not take the test SMS ${when}: ${state.said}` }
+      return { well: false, words: `${name} did not accept the test SMS ${when}: ${state.said}` }
     case 'lost':
-      return { well: false, words: `${name} took the test SMS ${when}, and it has not arrived.` }
+      return { well: false, words: `${name} accepted the test SMS ${when}, but it did not arrive.` }
     case 'unanswered':
-      return { well: false, words: `${name} took a test SMS ${when}: has it arrived?` }
+      return { well: false, words: `${name} accepted a test SMS ${when}: has it arrived?` }
     case 'proven':
-      return { well: true, words: `A test SMS by ${name} arrived ${when}.` }
+      return { well: true, words: `A test SMS through ${name} arrived ${when}.` }
   }
 }
 
 function gatewaySteps({ public_url, gateways, operator_phone, operator_tests }: ReadinessFacts): Step[] {
   if (operator_phone === null)
-    return [step("Set the operator's phone, below: the test SMS of a gateway goes there.")]
+    return [step("Set the operator's phone number (see below). Gateway tests are sent to it.")]
   const real = gateways.filter((gateway) => !isConsole(gateway)).map(({ name }) => name)
   const refusing = real.filter((name) => gatewayStanding(name, operator_tests).standing === 'refusing')
   const mend =
-    `Correct the settings of ${listed(refusing)} in MAILSCOUT_SMS_GATEWAYS, by what the gateway says, ` +
-    'and start the coordinator again.'
+    `Check the gateway's error, correct the settings of ${listed(refusing)} in MAILSCOUT_SMS_GATEWAYS, ` +
+    'and restart the coordinator.'
   return [
     ...(refusing.length > 0 ? [step(mend)] : []),
     withKey(
-      `Send a test SMS to ${operator_phone.address}, with the button or by the API`,
+      `Send a test SMS to ${operator_phone.address} with the button or the API`,
       call(public_url, 'sms-tests', { gateway: refusing[0] ?? real[0] }),
     ),
-    step('Then say whether it has arrived.'),
+    step('Then confirm whether it arrived.'),
   ]
 }
 
@@ -127,11 +124,14 @@ const awaitsAnswer = <T extends { state: string; arrived: boolean | null }>(
 
 export function operatorPhone(facts: ReadinessFacts): ReadinessItem {
   const { operator_phone: phone, operator_tests: tests, now_ms } = facts
-  const title = 'Phone of the operator'
+  const title = 'Operator phone'
   if (isTrial(facts) && phone !== null)
     return item('operator_phone', title, 'ok', `${phone.address}. ${terminalWords}`)
-  const set = setting('Name the phone of whoever runs Mailscout', 'MAILSCOUT_OPERATOR_PHONE=+61412345678')
-  const consequence = 'When too few probes can judge, or Mailscout itself is in trouble, nobody is told.'
+  const set = setting(
+    'Set the phone number of the person who runs Mailscout',
+    'MAILSCOUT_OPERATOR_PHONE=+61412345678',
+  )
+  const consequence = 'Nobody is alerted if too few probes are healthy or Mailscout itself fails.'
   if (phone === null)
     return item('operator_phone', title, 'failing', 'None is set.', { consequence, steps: [set] })
   if (phone.fault !== null)
@@ -151,13 +151,13 @@ export function operatorPhone(facts: ReadinessFacts): ReadinessItem {
   const [newest] = tests
   const waits = awaitsAnswer(newest)
   const finding = waits
-    ? `A test SMS went to ${phone.address}: has it arrived?`
+    ? `A test SMS was sent to ${phone.address}: has it arrived?`
     : answered === undefined
       ? `No test SMS to ${phone.address} has arrived yet.`
       : `A test SMS to ${phone.address} has not arrived.`
   return item('operator_phone', title, answered === undefined ? 'warning' : 'failing', finding, {
-    consequence: `If that number is wrong, you will find out too late. ${consequence}`,
-    steps: [step('Send a test SMS, once a gateway is set, and say whether it has arrived.')],
+    consequence: 'If the number is wrong, you will miss alerts about unhealthy probes and Mailscout itself.',
+    steps: [step('Once a gateway is configured, send a test SMS and confirm whether it arrived.')],
     testable: facts.gateways.every(isConsole)
       ? []
       : [{ name: phone.address, request: {}, unanswered_id: waits ? newest.id : null }],
@@ -173,10 +173,12 @@ export function silentPolicies(facts: ReadinessFacts): ReadinessItem {
   if (isUnused(facts)) return item('policies', title, 'ok', noPolicyYet)
   if (count === 0) return item('policies', title, 'ok', 'Every step of every policy in use reaches a phone.')
   const steps = first.map(({ name, customer, step: number }) => `step ${number} of “${name}” (${customer})`)
-  return item('policies', title, 'failing', `No phone is reached by ${some(steps, count)}.`, {
-    consequence: 'When that step is due, nobody is paged.',
+  return item('policies', title, 'failing', `No valid phone number in ${some(steps, count)}.`, {
+    consequence: 'That step alerts nobody.',
     steps: [
-      step('Give its contacts a phone that exists, with PATCH /v1/contacts/ID, or put others into the step.'),
+      step(
+        'Give its contacts a valid phone number (PATCH /v1/contacts/ID), or add other contacts to the step.',
+      ),
     ],
     concerns: { count, first: first.map(({ id, name }) => ({ kind: 'policy', id, name })) },
   })
@@ -184,24 +186,29 @@ export function silentPolicies(facts: ReadinessFacts): ReadinessItem {
 
 export function contacts(facts: ReadinessFacts): ReadinessItem {
   const { count, first } = facts.untested
-  const title = 'Phones of the contacts'
+  const title = 'Contact phones'
   if (isUnused(facts)) return item('contacts', title, 'ok', noPolicyYet)
   if (isTrial(facts)) return item('contacts', title, 'ok', terminalWords)
   if (count === 0)
-    return item('contacts', title, 'ok', 'A test SMS has arrived on every phone that an escalation rings.')
+    return item(
+      'contacts',
+      title,
+      'ok',
+      'A test SMS has arrived on every phone used in an escalation policy.',
+    )
   const wrong = first.filter(({ fault }) => fault !== null)
   const finding =
     wrong.length > 0
       ? `${listed(wrong.map(({ name, address, fault }) => `${address} of ${name} ${fault}`))}.`
       : `No test SMS has arrived yet at ${some(first.map(phoneWords), count)}.`
   return item('contacts', title, wrong.length > 0 ? 'failing' : 'warning', finding, {
-    consequence: 'If a number is wrong, its owner sleeps through the outage.',
+    consequence: 'A contact with a wrong number gets no alerts.',
     steps: [
       step(
         facts.gateways.every(isConsole)
-          ? 'Set an SMS gateway first, above. Then send each phone a test SMS from here.'
-          : 'Send a test SMS, and ask the owner of the phone whether it has arrived. ' +
-              'Customers can do so themselves, on the page of a monitor.',
+          ? 'Configure an SMS gateway first (see above). Then send each phone a test SMS from here.'
+          : 'Send a test SMS and ask the contact whether it arrived. Customers can also do this ' +
+              "themselves on a monitor's page.",
       ),
     ],
     concerns: { count, first: first.map(({ id, name }) => ({ kind: 'contact', id, name })) },
@@ -220,20 +227,20 @@ const testableContact = ({ id, name, customer, address, test }: UntestedPhone): 
 })
 
 export function smsPerDay({ overdrafts }: ReadinessFacts): ReadinessItem {
-  const title = 'SMS a day'
+  const title = 'Daily SMS limit'
   if (overdrafts.length === 0)
-    return item('sms_per_day', title, 'ok', 'No customer has had more than its service level allows.')
+    return item('sms_per_day', title, 'ok', 'No customer has exceeded the limit of their service level.')
   const first = overdrafts.slice(0, 5)
-  const words = first.map(({ name, sms, sms_per_day }) => `${name} (${sms} in 24 h, ${sms_per_day} agreed)`)
+  const words = first.map(({ name, sms, sms_per_day }) => `${name} (${sms} in 24 h, limit ${sms_per_day})`)
   return item(
     'sms_per_day',
     title,
     'warning',
-    `More SMS than agreed went to ${some(words, overdrafts.length)}.`,
+    `Over the daily SMS limit: ${some(words, overdrafts.length)}.`,
     {
-      consequence: 'None is held back. They may cost more than the contract covers.',
+      consequence: 'Alerts are still sent, and may cost more than the contract covers.',
       steps: [
-        step('Look at what wakes them so often, or give them a service level with a higher sms_per_day.'),
+        step('Check why they get so many alerts, or assign a service level with a higher sms_per_day.'),
       ],
       concerns: {
         count: overdrafts.length,

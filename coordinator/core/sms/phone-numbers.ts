@@ -67,10 +67,10 @@ function standingOf(stored: string): PhoneStanding {
     if (unfit !== undefined)
       return {
         standing: 'doubtful',
-        why: `is ${unfit}, where few gateways can send an SMS: give a mobile number`,
+        why: `is ${unfit}, which most gateways cannot send SMS to: use a mobile number`,
       }
     if (number?.isValid()) return { standing: 'good', why: null }
-    return { standing: 'doubtful', why: 'is in no range that is known to be in use: check its digits' }
+    return { standing: 'doubtful', why: 'is not in a known number range: check the digits' }
   } catch (error) {
     return { standing: 'impossible', why: error instanceof Error ? error.message : String(error) }
   }
@@ -117,7 +117,7 @@ function dialledForms(typed: string): string[] {
   if (/^\d+(,\d+)?E\+?\d+$/i.test(dialled))
     throw new Error('was shortened by a spreadsheet: format its column as text')
   const foreign = /\d/.test(dialled) ? /[^\d+]/u.exec(dialled)?.[0] : undefined
-  const why = foreign === undefined ? 'is no phone number' : `holds ${JSON.stringify(foreign)}`
+  const why = foreign === undefined ? 'is not a phone number' : `contains ${JSON.stringify(foreign)}`
   throw new Error(`${why}: write one number with + and the country code, like ${exampleOf('AU')}`)
 }
 
@@ -171,9 +171,8 @@ function refusal(dialled: string, country: Country | null): string {
   const advice = guess === undefined ? `it should look like ${example}` : `did you mean ${guess}?`
   if (!isAbroad && country === null) return `must begin with + and the country code: ${advice}`
   if (number === undefined)
-    return `${isAbroad ? 'begins with no country code' : 'is no phone number'}: ${advice}`
-  if (isAbroad && number.number !== written)
-    return `has digits that are dialled only within its country: ${advice}`
+    return `${isAbroad ? 'has no valid country code' : 'is not a phone number'}: ${advice}`
+  if (isAbroad && number.number !== written) return `includes a prefix for domestic calls only: ${advice}`
   const missing = missingDigits(number) || example.length - number.number.length
   return `has too ${missing < 0 ? 'many' : 'few'} digits: ${advice}`
 }

@@ -28,7 +28,10 @@ export async function startCustomerAction(context: DatabaseContext, customerId: 
       if (!(await continueCustomerAction(context, customerId))) return
   } catch (error) {
     // The request has succeeded all the same: the action is stored.
-    context.logger.warn({ err: error, customer: customerId }, 'a customer action is left to the worker')
+    context.logger.warn(
+      { err: error, customer: customerId },
+      'a customer action was deferred to the background worker',
+    )
   }
 }
 

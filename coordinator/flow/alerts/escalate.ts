@@ -124,7 +124,7 @@ async function startEscalation(
     await logIncidentEvent(tx, incident, nowMs, 'no_policy', {})
     tx.logger.error(
       { incident: incident.id },
-      'an incident has opened and the monitor has no escalation policy: nobody is paged',
+      'an incident opened, but the monitor has no escalation policy: nobody is alerted',
     )
     return
   }

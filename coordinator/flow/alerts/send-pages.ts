@@ -83,7 +83,7 @@ async function deliver(context: SendContext, page: ClaimedPage): Promise<void> {
   // An all-clear waits for newer trouble to be told, but never the other way round. So an all-clear that was
   // claimed just before may arrive just after it. That is rare, and better than a late DOWN.
   if (page.premature) {
-    const postponed = { delayMs: tellingMsMax, error: 'newer trouble is being told of', inDoubt: false }
+    const postponed = { delayMs: tellingMsMax, error: 'superseded by a newer alert', inDoubt: false }
     return await record(context, page, null, {}, (tx) =>
       tx.postponePage(page, context.coordinatorId, postponed),
     )
@@ -114,7 +114,7 @@ async function deliver(context: SendContext, page: ClaimedPage): Promise<void> {
   const inDoubt = first.outcome === 'unknown' || delivery.outcome === 'unknown'
   context.logger.error(
     { page: page.id, incident: page.incident_id, reason: error, attempts, final },
-    'no gateway has taken a page',
+    'no gateway accepted a notification',
   )
   await record(context, page, final ? 'page_failed' : null, { attempts }, (tx) =>
     final
@@ -167,9 +167,7 @@ async function attempt(
 
 /** What went wrong, as people read it in the API and the log. */
 function troubleOf({ queued_by }: ClaimedPage, attempts: readonly Attempt[]): string {
-  const before = queued_by.map(
-    (name) => `${name}: has it since an earlier attempt, and had no way to send it`,
-  )
+  const before = queued_by.map((name) => `${name}: queued there by an earlier attempt, but not sent`)
   const now = attempts.map(({ gateway, error, outcome }) => `${gateway}: ${error ?? outcome}`)
   return [...before, ...now].join('; ').slice(0, 1000)
 }

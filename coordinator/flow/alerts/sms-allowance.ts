@@ -25,6 +25,6 @@ export async function reviewSmsAllowances(context: DatabaseContext): Promise<voi
   for (const { customer_id: customer, name, sms, sms_per_day } of told)
     context.logger.warn(
       { customer, name, sms, sms_per_day },
-      'a customer has had more SMS in 24 hours than its service level grants',
+      'a customer has exceeded the daily SMS limit of their service level',
     )
 }

@@ -20,7 +20,7 @@ export async function pageOperator(
     await logIncidentEvent(tx, incident, nowMs, 'nobody_to_page', { recipient: 'operator', kind })
     tx.logger.error(
       { incident: incident.id, code: incident.code, kind },
-      'the operator should be paged, and MAILSCOUT_OPERATOR_PHONE is not set',
+      'cannot alert the operator: MAILSCOUT_OPERATOR_PHONE is not set',
     )
     return
   }

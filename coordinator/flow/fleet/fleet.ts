@@ -38,12 +38,12 @@ export async function reviewFleet({ database, logger }: DatabaseContext): Promis
   for (const { before, ...probe } of await saveProbeCounts(system, counts)) {
     const { id, name, rejected_by, monitors_held: monitors } = probe
     if (isRejectedWidely(probe) && !isRejectedWidely(before))
-      logger.error({ probe: id, name, rejected_by, monitors }, 'many mail systems reject a probe as a sender')
+      logger.error({ probe: id, name, rejected_by, monitors }, 'many domains reject mail from a probe')
     if (probe.contradicted === before.contradicted) continue
     const what = { probe: id, name, contradicted: probe.contradicted, monitors }
     if (failsWidely(probe))
-      logger.error(what, 'a probe fails for mail that returns elsewhere: it has no vote')
-    else logger.info(what, 'the number of mail systems that fail for this probe alone has changed')
+      logger.error(what, 'a probe fails tests that pass elsewhere: its results do not count')
+    else logger.info(what, 'the number of domains that fail only from this probe has changed')
   }
 }
 
@@ -75,7 +75,10 @@ async function tellOfFleet(
   untilMs: number,
   nowMs: number,
 ): Promise<void> {
-  tx.logger.error({ ...fleet, until: isoTime(untilMs) }, 'many mail systems fail at once: their pages wait')
+  tx.logger.error(
+    { ...fleet, until: isoTime(untilMs) },
+    'many domains are failing at once: their alerts are on hold',
+  )
   const text = fleetText(fleet, untilMs, incident.code, linkRoom(tx))
   await pageOperator(tx, incident, nowMs, { kind: 'fleet', text })
 }

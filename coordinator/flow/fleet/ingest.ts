@@ -117,7 +117,7 @@ export async function ingestBatch(
   const ofPresentTarget = admitted.filter(({ target_domain }) => target_domain !== null)
   await noteJunkReturns(context, probe, ofPresentTarget)
   refused.push(...(await ingestRouteTests(context, probe, batch)))
-  for (const refusal of refused) context.logger.warn({ probe: probe.id, ...refusal }, 'a record was refused')
+  for (const refusal of refused) context.logger.warn({ probe: probe.id, ...refusal }, 'a record was rejected')
   return refused
 }
 
@@ -160,7 +160,7 @@ async function writeNotes(sql: Sql, probe: ReportingProbe, batch: ResultBatch, r
       refused.push({
         id: note.test_id,
         code: 'RESULT_FOREIGN',
-        detail: 'This probe was never told to test that monitor',
+        detail: 'That monitor was never assigned to this probe',
       })
       return []
     })

@@ -66,7 +66,7 @@ export function tellReadiness(context: ReadinessContext & { runtime: Runtime; lo
         `not ready: ${title}: ${finding} ${consequence ?? ''}`,
       )
     }
-    if (news.length > 0) logger.warn('what to do about it: see the dashboard, or GET /v1/readiness')
+    if (news.length > 0) logger.warn('for how to fix this, see the dashboard or GET /v1/readiness')
   }
   const look = (isAtStart: boolean) =>
     void tell(isAtStart).catch((error: unknown) =>

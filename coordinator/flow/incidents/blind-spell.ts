@@ -19,7 +19,10 @@ export async function pageUnjudged(tx: Transaction, incident: IncidentRow, nowMs
   if (incident.id !== incident_id)
     await logIncidentEvent(tx, incident, nowMs, 'page_suppressed_by_blind_spell', { code, unjudged })
   if (telling === 'not') return
-  tx.logger.error({ unjudged, code }, 'many monitors cannot be judged: the operator is told of them as one')
+  tx.logger.error(
+    { unjudged, code },
+    'monitoring outage: many monitors have unknown status; the operator gets one alert',
+  )
   const first = { customer_id, id: incident_id, code }
   await pageOperator(tx, first, nowMs, {
     kind: 'blind',
@@ -36,7 +39,7 @@ export async function endBlindSpell(tx: Transaction, nowMs: number): Promise<voi
   const { spell, unjudged } = await tx.lockBlindSpell()
   if (spell === null || !isSpellOver(unjudged)) return
   await tx.saveBlindSpell(null)
-  tx.logger.info({ unjudged, code: spell.code }, 'enough monitors can be judged again')
+  tx.logger.info({ unjudged, code: spell.code }, 'the monitoring outage is over')
   const { customer_id, incident_id: id } = spell
   await pageWhoHeard(tx, { customer_id, id }, 'blind', nowMs, {
     kind: 'blind_resolved',

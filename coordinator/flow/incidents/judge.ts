@@ -131,10 +131,7 @@ async function carryOut(
         break
       case 'block_ended': {
         const { customer_id, monitor_id } = monitor
-        tx.logger.info(
-          { monitor: monitor_id, probe: effect.probe_id },
-          'the address of the probe is no longer refused',
-        )
+        tx.logger.info({ monitor: monitor_id, probe: effect.probe_id }, 'the probe is no longer rejected')
         await tx.announce('live', { kind: 'monitor', customer_id, id: monitor_id })
       }
     }
@@ -152,7 +149,7 @@ async function tellBlocked(
   const said = { server: detail?.mx, words: detail?.dsn_words ?? detail?.server_words }
   tx.logger.warn(
     { monitor: monitor_id, probe: probe_id, ...said },
-    'a mail server refuses the address of the probe by policy',
+    'a mail server rejects the probe by policy',
   )
   await tx.announce('live', { kind: 'monitor', customer_id, id: monitor_id })
 }

@@ -18,11 +18,11 @@ export async function noteJunkReturns(
   const ended = await endJunkReturns(system, probe.id, filed('in_place'))
   const begun = await insertJunkReturns(system, probe.id, filed('junk'))
   for (const { monitor_id } of ended)
-    logger.info({ monitor: monitor_id, probe: probe.id }, 'mail is not filed as junk any more')
+    logger.info({ monitor: monitor_id, probe: probe.id }, 'replies no longer land in the spam folder')
   for (const { monitor_id } of begun)
     logger.warn(
       { monitor: monitor_id, probe: probe.id },
-      'mail comes back, but is filed as junk; nobody is paged',
+      'replies land in the spam folder; nobody is alerted',
     )
   for (const { customer_id, monitor_id } of [...ended, ...begun])
     await announce(system, 'live', { kind: 'monitor', customer_id, id: monitor_id })

@@ -120,6 +120,6 @@ function tellChange(logger: Logger, { test, before, after }: Change): void {
   const { monitor_id, probe_id, mx, family, outcome, detail } = test
   const what = { monitor: monitor_id, probe: probe_id, mx, family, outcome }
   const words = detail.dsn_words ?? detail.server_words ?? detail.reason
-  if (after === 'failing') logger.warn({ ...what, words }, 'a route to a mail system fails; nobody is paged')
-  else if (before === 'failing' && after === 'ok') logger.info(what, 'a route to a mail system works again')
+  if (after === 'failing') logger.warn({ ...what, words }, 'a per-MX check is failing; nobody is alerted')
+  else if (before === 'failing' && after === 'ok') logger.info(what, 'a per-MX check is passing again')
 }

@@ -59,4 +59,7 @@ export async function rotateSecrets(database: Database, keys: SecretKeys): Promi
 }
 
 const unreadable = (count: number): MailscoutError =>
-  new MailscoutError('SECRET_UNREADABLE', `Stored passwords whose key is not here: ${count}. ${whereKeysAre}`)
+  new MailscoutError(
+    'SECRET_UNREADABLE',
+    `Stored passwords whose encryption key is missing: ${count}. ${whereKeysAre}`,
+  )

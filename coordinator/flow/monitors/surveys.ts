@@ -15,7 +15,7 @@ export async function surveyNext({ database, runtime, logger }: DatabaseContext)
     const planned = due.map((survey) => {
       const { customer_id, monitor_id, now_ms } = survey
       const { probe_id, reason } = planSurvey(survey, now_ms)
-      logger.debug({ monitor: monitor_id, probe: probe_id, reason }, 'survey of routes')
+      logger.debug({ monitor: monitor_id, probe: probe_id, reason }, 'per-MX checks')
       return { customer_id, monitor_id, probe_id, next_ms: nextSurveyMs(monitor_id, now_ms) }
     })
     const jobs = planned.flatMap(({ probe_id, ...survey }) =>

@@ -21,6 +21,6 @@ export async function moveTarget(
   await startAfresh(tx, monitor, isPaused(monitor.state) ? paused(state, now_ms) : state)
   tx.logger.info(
     { monitor: named.monitor_id, incident: incident_id },
-    'the target has changed: pending again',
+    'the target has changed: the monitor is pending again',
   )
 }

@@ -173,7 +173,7 @@ const uuid = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/
 async function asCustomer<T>(pool: SqlPool, customerId: string, work: (sql: Sql) => Promise<T>): Promise<T> {
   // `*` would open all rows. The policies compare text, so the letters must be small.
   if (!uuid.test(customerId))
-    throw new MailscoutError('REQUEST_INVALID', 'customer_id must be a UUID in small letters', {
+    throw new MailscoutError('REQUEST_INVALID', 'customer_id must be a lowercase UUID', {
       field: 'customer_id',
     })
   return await pool.begin(async (sql) => {
@@ -214,7 +214,7 @@ const refusal = (address: DatabaseAddress, cause: unknown) =>
     'CONFIG_INVALID',
     cause instanceof WrongSessionError
       ? cause.message
-      : `The database at ${describeAddress(address)} refuses us: ${errorMessage(cause)}`,
+      : `The database at ${describeAddress(address)} rejected the connection: ${errorMessage(cause)}`,
     { cause },
   )
 

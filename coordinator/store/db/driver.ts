@@ -75,7 +75,7 @@ export class Driver {
   }
 
   abandon(): void {
-    const error = new Error('the connection to the database was given up')
+    const error = new Error('the database connection was abandoned')
     this.deadlines.rejectAll(Object.assign(error, { code: 'CONNECTION_DESTROYED' }))
     void this.end({ timeout: 0 })
   }

@@ -106,8 +106,8 @@ export function refuseForeignHistory(recorded: Recorded[], migrations: Migration
   if (newest !== undefined && newest.version > migrations.length) {
     throw new MailscoutError(
       'DATABASE_TOO_NEW',
-      `The database is at migration ${newest.name}, and this program knows only ${migrations.length}: ` +
-        'start a newer Mailscout.',
+      `The database is at migration ${newest.name}, but this version knows only ${migrations.length}: ` +
+        'run a newer Mailscout.',
     )
   }
   for (const [index, row] of recorded.entries()) {
@@ -115,8 +115,8 @@ export function refuseForeignHistory(recorded: Recorded[], migrations: Migration
     if (row.version === migration?.version && row.checksum === migration.checksum) continue
     throw new MailscoutError(
       'MIGRATION_CHANGED',
-      `The database was made with another ${row.name} than this program has: ` +
-        'migrations are never edited; restore the file, or add a new one.',
+      `The database was migrated with a different ${row.name}. Migrations must not be edited: restore ` +
+        'the file, or add a new one.',
     )
   }
 }

@@ -35,8 +35,8 @@ export async function prepareRoles(sql: Sql): Promise<void> {
   const reason = refusal === undefined ? '' : ` (${errorMessage(refusal)})`
   throw new MailscoutError(
     'DATABASE_ROLES_MISSING',
-    `The user of DATABASE_URL may not prepare the database${reason}. ` +
-      'Let its administrator run, in that database:' +
+    `The DATABASE_URL user lacks the privileges to set up the database${reason}. Ask the administrator ` +
+      'to run this in that database:' +
       statements.map((statement) => `\n  ${statement};`).join(''),
   )
 }

@@ -77,7 +77,7 @@ export class Supervisor {
       this.#reconnect([checkPool, listener.pool, ...workPools], this.#checkFault)
     }
     const overdue = [listener.pool, ...workPools].filter((pool) => pool.advanceDeadlines(tickMs))
-    this.#reconnect(overdue, 'a statement was not answered in time')
+    this.#reconnect(overdue, 'a database statement timed out')
     void listener.refresh()
     void this.check()
   }

@@ -68,7 +68,7 @@ function untilGone(sql: postgres.TransactionSql, isGone: () => boolean, wait: Wa
   }
   const guarded = new Proxy(sql, {
     apply(target, self, parts) {
-      if (isGone()) throw new Error('the connection of this transaction is gone')
+      if (isGone()) throw new Error('this transaction lost its connection')
       return whenSent(Reflect.apply(target, self, parts), (_, outcome) => outcome.then(answered, answered))
     },
   })

@@ -112,7 +112,7 @@ async function ensureCluster(place: Place, binaries: Binaries, logger: Logger): 
   await rm(unfinished, { recursive: true, force: true })
   await mkdir(unfinished, { mode: 0o700 })
   if (place.runAs !== undefined) await chown(unfinished, place.runAs.uid, place.runAs.gid)
-  logger.info({ folder: place.data }, 'making the embedded database')
+  logger.info({ folder: place.data }, 'creating the embedded database')
   // The built-in locale sorts the same on every machine. That of the C library changes with its version,
   // which breaks indexes.
   const locale = ['--locale-provider=builtin', '--builtin-locale=C.UTF-8', '--locale=C', '-E', 'UTF8']
@@ -131,7 +131,7 @@ async function ensureCluster(place: Place, binaries: Binaries, logger: Logger): 
     await rm(unfinished, { recursive: true, force: true })
     throw new MailscoutError(
       'DATABASE_UNAVAILABLE',
-      `The embedded database could not be made in ${place.folder}: ${errorMessage(error)}`,
+      `The embedded database could not be created in ${place.folder}: ${errorMessage(error)}`,
       { cause: error },
     )
   }
@@ -143,8 +143,7 @@ async function refuseOtherMajor(place: Place, binaries: Binaries): Promise<void>
   if (major === binaries.major) return
   throw new MailscoutError(
     'CONFIG_INVALID',
-    `${place.data} was made by PostgreSQL ${major === '' ? '(unknown)' : major}, ` +
-      `and this program brings ${binaries.major}: ` +
-      'move the data over with pg_upgrade, or set another DATA_DIR.',
+    `${place.data} was created by PostgreSQL ${major === '' ? '(unknown)' : major}, but this version ` +
+      `includes ${binaries.major}: upgrade the data with pg_upgrade, or set another DATA_DIR.`,
   )
 }

@@ -57,7 +57,7 @@ export async function stopOrphan(place: Place, runtime: Runtime, logger: Logger)
   const command = await commandLine(pid)
   if (!(command.includes('postgres') && command.includes(place.data))) return forgetReusedId(path, text)
 
-  logger.warn({ pid }, 'an earlier coordinator was killed and left its database server: stopping it')
+  logger.warn({ pid }, 'stopping a database server left behind by a killed coordinator')
   for (const [signal, boundMs] of [
     ['SIGINT', fastStopMs],
     ['SIGQUIT', immediateStopMs],
@@ -67,7 +67,7 @@ export async function stopOrphan(place: Place, runtime: Runtime, logger: Logger)
   }
   throw new MailscoutError(
     'CONFLICT',
-    `The database server with process id ${pid} in ${place.folder} does not stop: end it by hand.`,
+    `The database server with process id ${pid} in ${place.folder} does not stop: kill it manually.`,
   )
 }
 

@@ -96,11 +96,11 @@ async function folderForRoot(
   if (user !== undefined) await chown(home, user.uid, user.gid)
   if (await canEnter(home, user)) return home
 
-  const reason = `the user with id ${user?.uid} may not enter ${home} (a folder above it is closed to others)`
+  const reason = `the user with id ${user?.uid} cannot access ${home} (no permission on a parent directory)`
   if (await stat(join(home, 'data')).catch(() => undefined)) {
     throw new MailscoutError(
       'CONFIG_INVALID',
-      `There is a database in ${home}, but ${reason}: open that folder, or move DATA_DIR.`,
+      `There is a database in ${home}, but ${reason}: fix the permissions, or move DATA_DIR.`,
     )
   }
   const folder = join(sharedFolder, `postgres-${Buffer.from(runtime.randomBytes(6)).toString('hex')}`)
@@ -110,13 +110,14 @@ async function folderForRoot(
   if (!(await canEnter(folder, user))) {
     throw new MailscoutError(
       'CONFIG_INVALID',
-      `Neither ${home} nor ${folder} will do: ${reason}. Set DATA_DIR to a folder that it may enter.`,
+      `Neither ${home} nor ${folder} can be used: ${reason}. Set DATA_DIR to a directory that this user ` +
+        'can access.',
     )
   }
   await writeFile(pointer, `${folder}\n`)
   logger.warn(
     { folder, pointer },
-    `the embedded database lies in ${folder}, because ${reason}; ${pointer} remembers it`,
+    `the embedded database is in ${folder}, because ${reason}; the path is recorded in ${pointer}`,
   )
   return folder
 }
@@ -125,8 +126,8 @@ async function existingElsewhere(folder: string, pointer: string): Promise<strin
   if (await stat(folder).catch(() => undefined)) return folder
   throw new MailscoutError(
     'CONFIG_INVALID',
-    `${pointer} says that the database lies in ${folder}, which is gone: ` +
-      'restore it, or remove the file to start empty.',
+    `${pointer} points to a database in ${folder}, which no longer exists: restore it, or remove the ` +
+      'file to start empty.',
   )
 }
 

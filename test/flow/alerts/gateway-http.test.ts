@@ -255,7 +255,7 @@ describe('the answer', () => {
       (response) => response.writeHead(200, { 'content-length': '100' }).write('O', () => response.destroy()),
       { success: { body: '^OK' } },
       'GATEWAY_OUTCOME_UNKNOWN',
-      'cut off',
+      'truncated',
     ],
   ]
   test.each(refusals)('%s is told by its code', async (_, reply, value, code, words) => {

@@ -73,7 +73,7 @@ describe('a gateway that has the page and no way to send it', () => {
     expect(next.sent).toEqual(Array(5).fill('(repeat) DOWN'))
     expect(await page()).toMatchObject({
       state: 'pending',
-      last_error: 'kannel: has it since an earlier attempt, and had no way to send it; next: next refuses',
+      last_error: 'kannel: queued there by an earlier attempt, but not sent; next: next refuses',
     })
     next.way = 'takes'
     await send(kannel, next)
@@ -152,7 +152,7 @@ describe('a console at the end of the list', () => {
     expect(printed).toHaveLength(1)
     expect(await page()).toMatchObject({
       state: 'pending',
-      last_error: expect.stringMatching(/^real: real refuses; console: .*no phone/),
+      last_error: expect.stringMatching(/^real: real refuses; console: .*cannot reach a phone/),
     })
     real.way = 'takes'
     await send(real, console)

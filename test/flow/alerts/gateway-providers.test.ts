@@ -76,7 +76,7 @@ describe.each(Object.entries(providers))('%s', (kind, provider) => {
     ['an answer lost on the way', 502, '<html>Bad Gateway</html>', 'unknown', 'Bad Gateway'],
     ['a time-out of a proxy', 504, '', 'unknown', '504'],
     ['too many requests', 429, '', 'unavailable', '429'],
-    ['a good status and nothing else', 200, '', 'unknown', 'as this provider documents it'],
+    ['a good status and nothing else', 200, '', 'unknown', "the provider's documented format"],
   ]
   test.each([...provider.answers, ...anywhere])(
     'tells of %s: %i %j is %s',

@@ -77,7 +77,7 @@ describe('a message for smsd', () => {
     const names = new Set<string>()
     for (const waitMs of [0, 9_000]) {
       const { providerId, said } = await send((name, waitedMs) => waitedMs >= waitMs && move(name, 'checked'))
-      expect(said).toBe('smsd has taken the message')
+      expect(said).toBe('smsd has picked up the message')
       names.add(String(providerId))
     }
     expect(filesIn('checked').sort()).toEqual([...names].sort())
@@ -87,7 +87,7 @@ describe('a message for smsd', () => {
   test('is had back where smsd does not run: no phone rings for it later', async () => {
     await expect(send(() => {})).rejects.toMatchObject({
       code: 'GATEWAY_UNAVAILABLE',
-      message: expect.stringMatching(/has not taken .* within 10 s: does it run\?/),
+      message: expect.stringMatching(/did not pick up .* within 10 s: is it running\?/),
     })
     expect(filesIn('outgoing')).toEqual([])
   })
@@ -111,12 +111,12 @@ describe('a message for smsd', () => {
   test('is only queued behind one that has waited for a modem for long: nobody knows when it goes out', async () => {
     const waiting = join(spool, 'checked', 'earlier')
     for (const [waitedS, outcome] of [
-      [200, { said: 'smsd has taken the message' }],
+      [200, { said: 'smsd has picked up the message' }],
       [
         400,
         {
           code: 'GATEWAY_QUEUED',
-          message: expect.stringContaining('has not sent earlier for 6 min: does its modem work?'),
+          message: expect.stringContaining('has not sent earlier for 6 min: is its modem working?'),
         },
       ],
     ] as const) {

@@ -149,8 +149,8 @@ describe('the page', () => {
     expect(await read(link)).toMatch(
       new RegExp(
         `^ DOWN Mail of Example Since ${time}, for 20 min\\. Mail accepted, not back in 10 min\\. ` +
-          `I have it Then nobody else is called\\. Call the next person Bob, at once\\. Otherwise at ${time}\\. ` +
-          `Code ${code} Called so far Alice, ${time} Fails from ap, eu, us $`,
+          `Acknowledge Stops the escalation: nobody else is alerted\\. Alert the next person Alerts Bob now instead of at ${time}\\. ` +
+          `Code ${code} Alerted so far Alice, ${time} Failing from ap, eu, us $`,
       ),
     )
     expect([await monitor.incidents(), await monitor.events()]).toEqual(before)
@@ -181,7 +181,7 @@ describe('the page', () => {
   })
 })
 
-describe('"I have it"', () => {
+describe('"Acknowledge"', () => {
   test('acknowledges in the name of the contact: nobody else is called, and whoever looks sees who has it', async () => {
     const { monitor, incident, link, shown } = await woken()
     const answer = await press(link, 'answer=have')
@@ -190,7 +190,7 @@ describe('"I have it"', () => {
       new URL(String(answer.headers.location), `${publicUrl}${link}`).pathname,
     ]).toEqual([303, link])
     expect(await read(link)).toMatch(
-      /You took it at \d\d:\d\d UTC\. Nobody else is called\. An SMS tells you when it is over\./,
+      /You acknowledged this at \d\d:\d\d UTC\. Nobody else will be alerted\. You will get an SMS when it is resolved\./,
     )
     expect(await shown()).toMatchObject({ acknowledged_by: 'Alice' })
     const { data } = (await api.operator('GET', `/v1/incidents/${incident.id}/events`)).body
@@ -210,14 +210,14 @@ describe('"I have it"', () => {
     const before = [await shown(), await monitor.events()]
     for (const path of [bobsLink, link]) expect((await press(path, 'answer=have')).statusCode).toBe(303)
     expect([await shown(), await monitor.events()]).toEqual(before)
-    expect(await read(link)).toContain('Bob took it at')
-    expect(await read(bobsLink)).toContain('You took it at')
+    expect(await read(link)).toContain('Bob acknowledged this at')
+    expect(await read(bobsLink)).toContain('You acknowledged this at')
   })
 
   test('after an acknowledgement by key says that somebody has it', async () => {
     const { incident, link } = await woken()
     await api.operator('POST', `/v1/incidents/${incident.id}/acknowledge`, {})
-    expect(await read(link)).toMatch(/Somebody took it at .* It was acknowledged on the dashboard\./)
+    expect(await read(link)).toMatch(/Someone acknowledged this at .* This was done on the dashboard\./)
   })
 
   test.each([
@@ -227,7 +227,7 @@ describe('"I have it"', () => {
   ])('%s is no answer', async (_, form, headers) => {
     const { link, shown } = await woken()
     const answer = await press(link, form, headers)
-    expect([answer.statusCode, answer.body]).toEqual([400, expect.stringContaining('Nothing was done')])
+    expect([answer.statusCode, answer.body]).toEqual([400, expect.stringContaining('Nothing was changed')])
     expect(await shown()).toMatchObject({ acknowledged_at: null })
   })
 })
@@ -239,19 +239,19 @@ test('what goes wrong is told to people, not to programs', async () => {
   expect(answer.body).toContain('That did not work')
 })
 
-describe('"Call the next person"', () => {
+describe('"Alert the next person"', () => {
   test('calls whom it names at once, and one however often it is pressed', async () => {
     const { monitor, link } = await woken()
     await monitor.sql`update escalation_policies set repeat = 1 where id = ${monitor.policyId}`
     const pressNext = await callNext(link)
     await Promise.all([pressNext(), pressNext()])
-    expect(await read(link)).toContain('Bob is being called now.')
+    expect(await read(link)).toContain('Bob is being alerted now.')
     expect(await escalateNext(monitor.context)).toBe(true)
     expect((await sendDue(monitor)).map(({ to }) => to)).toEqual([bobsPhone])
     await pressNext()
     expect(await escalateNext(monitor.context)).toBe(false)
     expect((await monitor.events()).filter((type) => type === 'next_called')).toHaveLength(1)
-    expect(await read(link)).toMatch(/Called so far Alice, \d\d:\d\d UTC Bob, \d\d:\d\d UTC/)
+    expect(await read(link)).toMatch(/Alerted so far Alice, \d\d:\d\d UTC Bob, \d\d:\d\d UTC/)
     const [event] = await api.admin`
       select detail from incident_events where type = 'next_called' and customer_id = ${monitor.customerId}`
     expect(event?.detail).toEqual({ by: 'Alice', to: ['Bob'] })
@@ -261,18 +261,18 @@ describe('"Call the next person"', () => {
     const { monitor, bobsId } = await woken()
     await monitor.sql`update escalation_policies set repeat = 1 where id = ${monitor.policyId}`
     const bobsLink = await callBob(monitor)
-    expect(await read(bobsLink)).toMatch(/Call the next person Alice, at once/)
+    expect(await read(bobsLink)).toMatch(/Alert the next person Alerts Alice now/)
     const onlyBob = [{ after_s: 0, contact_ids: [bobsId] }]
     await monitor.sql`update escalation_policies set steps = ${monitor.sql.json(onlyBob)}
       where id = ${monitor.policyId}`
-    expect(await read(bobsLink)).toContain('Nobody else is left to call.')
+    expect(await read(bobsLink)).toContain('There is nobody else to alert.')
   })
 
   test('is not offered while maintenance holds all calls, nor while mail is back', async () => {
     const { monitor, link } = await woken()
     const pressNext = await callNext(link)
     await monitor.sql`update incidents set held = true where monitor_id = ${monitor.id}`
-    expect(await read(link)).toMatch(/In maintenance nobody is called\. Bob is next, at \d\d:\d\d UTC/)
+    expect(await read(link)).toMatch(/No alerts are sent during maintenance\. Bob is next, at \d\d:\d\d UTC/)
     await pressNext()
     expect(await monitor.events()).not.toContain('next_called')
     await monitor.sql`update incidents set held = false where monitor_id = ${monitor.id}`
@@ -280,7 +280,7 @@ describe('"Call the next person"', () => {
       update monitor_states set state = jsonb_set(state, '{incident,well_since_ms}',
         to_jsonb(${Date.now()}::int8)) where monitor_id = ${monitor.id}`
     expect(await read(link)).toMatch(
-      /Well again since .* if it stays\. .* Bob is called only if it fails again\./,
+      /Working again since .* if it stays up\. .* Bob will be alerted only if it fails again\./,
     )
   })
 })
@@ -290,7 +290,7 @@ describe('after the incident', () => {
     const { monitor, link } = await woken()
     await monitor.recover()
     expect(await read(link)).toMatch(
-      /UP Mail of Example It is over\. There is nothing left to do\. Well again since .* and lasted /,
+      /UP Mail of Example This incident is over\. No action is needed\. Working again since .* and lasted /,
     )
     const before = await monitor.events()
     expect((await press(link, 'answer=have')).statusCode).toBe(303)
@@ -303,7 +303,7 @@ describe('after the incident', () => {
     await monitor.context.store.transaction((tx) =>
       endIncidentByHand({ ...monitor.context, ...tx }, incident, 'resolved_by_hand'),
     )
-    expect(await read(link)).toContain('Closed by hand at')
+    expect(await read(link)).toContain('Resolved manually at')
   })
 })
 
@@ -321,20 +321,20 @@ describe('the operator', () => {
   test('acknowledges as operator', async () => {
     const { link, shown } = await operatorIsTold('unconfirmed')
     expect(await read(link)).toMatch(
-      /UNCONFIRMED Mail of Example .* I have it Then customers are told an hour from now, if it lasts\. Code/,
+      /UNCONFIRMED Mail of Example .* Acknowledge Delays customer alerts by an hour\. Code/,
     )
     await press(link, 'answer=have')
     expect(await shown()).toMatchObject({ acknowledged_by: 'operator' })
-    expect(await read(link)).toContain('You took it at')
+    expect(await read(link)).toContain('You acknowledged this at')
   })
 
   test('looks into many failures, and the customer whose incident it began with is called all the same', async () => {
     const { monitor, link, shown } = await operatorIsTold('fleet')
     expect(await read(link)).toMatch(
-      /FLEET Many monitors at once Many mail domains fail at once\. Is it us\?/,
+      /FLEET Multiple monitors Many mail domains are failing at once\. The fault may be ours/,
     )
     for (const _ of ['once', 'twice']) await press(link, 'answer=have')
-    expect(await read(link)).toContain('You took it at')
+    expect(await read(link)).toContain('You acknowledged this at')
     expect(await shown()).toMatchObject({ acknowledged_at: null })
     expect((await monitor.events()).filter((type) => type === 'fleet_acknowledged')).toHaveLength(1)
     await monitor.passTime(300)

@@ -49,7 +49,7 @@ async function installation() {
     seen,
     readyz,
     runtime,
-    nextFailedStart: () => once(log, 'the database failed during the start; trying again'),
+    nextFailedStart: () => once(log, 'database error during startup; trying again'),
     sms: () => seen.printed.match(/MAILSCOUT (DOWN|UP) [^└]*/g) ?? [],
     async start() {
       const running = await startCoordinator({ config, runtime, logger, write, onFatal: () => {} })

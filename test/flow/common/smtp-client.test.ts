@@ -328,7 +328,7 @@ describe.skipIf(context === undefined || trust === undefined)(
       [
         'another name',
         { tlsContext: trust, host: 'other.example' },
-        / is for mx\.example, localhost, and not for other\.example\.$/,
+        / is for mx\.example, localhost, not for other\.example\.$/,
       ],
     ])('required, with %s, fails', async (_, changes, why) => {
       await using server = await scriptServer([...starttls, secured(), ...afterTls])
@@ -393,7 +393,7 @@ describe.skipIf(context === undefined || trust === undefined)(
       expect(failure).toMatchObject({
         stage: 'tls',
         category: 'protocol',
-        message: expect.stringMatching(/plain text before TLS/),
+        message: expect.stringMatching(/plain text before the TLS handshake/),
       })
       await using half = await scriptServer([...starttls, { expect: /^STARTTLS$/, raw: '220 go\r\n25' }])
       expect(await failing(sendMail(options(half.port)))).toMatchObject({

@@ -72,13 +72,13 @@ test.concurrent('a start names slips in settings, and what an outage would fail 
 }, async (context) => {
   const { expect } = context
   const { child } = await start(context, null, { MAILSCOUT_SMS_GATEWAY: '[]' })
-  const lines = await untilReady(child, 'what to do about it')
+  const lines = await untilReady(child, 'for how to fix this')
   const said = lines.flatMap((line) => (line.startsWith('{') ? [String(JSON.parse(line).msg)] : []))
   expect(said[0]).toBe(
-    'MAILSCOUT_SMS_GATEWAY is set, and nothing reads it: MAILSCOUT_SMS_GATEWAYS was probably meant',
+    'MAILSCOUT_SMS_GATEWAY is set but not recognized: did you mean MAILSCOUT_SMS_GATEWAYS?',
   )
   expect(said).toContain(
-    'not ready: SMS gateways: None is set: SMS are only printed in the output of the coordinator. No phone rings, whatever happens.',
+    "not ready: SMS gateways: None is configured: SMS are only printed in the coordinator's output. No alert can reach a phone.",
   )
   child.kill('SIGTERM')
   expect((await once(child, 'exit'))[0]).toBe(0)

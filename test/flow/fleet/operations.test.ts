@@ -37,7 +37,7 @@ test('a database that is away is one line a minute, and hides no other fault', a
   }
   logger.error({ err: { code: 'ENOENT' } }, 'a file is missing')
   expect(lines).toEqual([
-    ...Array(2).fill('the database is away; all work waits for it'),
+    ...Array(2).fill('the database is unavailable; all work is paused'),
     'a file is missing',
   ])
 })

@@ -47,7 +47,7 @@ test('a new installation becomes green step by step, as its list says', async ()
   ])
   const probes = [await addProbe(api.admin, 'eu'), await addProbe(api.admin, 'us')]
   expect((await open()).references).toBe(
-    'scout@reference.example has not answered probe-eu and probe-us yet.',
+    'scout@reference.example has not replied to probe-eu and probe-us yet.',
   )
   for (const { id } of probes) await answeredBy(id)
   await testSms({ gateway: 'kannel' })
@@ -71,7 +71,7 @@ test('a new installation becomes green step by step, as its list says', async ()
   expect((await read()).status).toBe('ok')
 
   await api.admin`delete from contact_methods where contact_id = ${contact.id}`
-  expect(await open()).toEqual({ policies: 'No phone is reached by step 1 of “Wake” (Acme).' })
+  expect(await open()).toEqual({ policies: 'No valid phone number in step 1 of “Wake” (Acme).' })
   expect((await acme.ask('GET', `/v1/monitors/${monitor.id}`)).body.detection_bound_lacks).toContain(
     'contact',
   )
@@ -80,7 +80,7 @@ test('a new installation becomes green step by step, as its list says', async ()
     values (${acme.id}, ${contact.methods[0].id}, ${contact.id}, 'sms', '+61412345678')`
   await api.admin`update probes set health = '{"inbox_ok": false, "inbox_detail": "port in use"}'
     where id = ${probes[0]?.id ?? ''}`
-  expect(await open()).toEqual({ inboxes: 'The inbox fails of probe-eu (port in use).' })
+  expect(await open()).toEqual({ inboxes: 'These probes cannot receive mail: probe-eu (port in use).' })
   await api.admin`update probes set health = null`
 })
 

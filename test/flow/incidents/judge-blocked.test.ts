@@ -110,8 +110,8 @@ describe('a vantage whose address is refused by policy', () => {
         region: 'eu',
         since: new Date(monitor.startMs - 300_000).toISOString(),
         text:
-          'mx.customer.example refuses our address in eu by policy: 554 5.7.1 Service unavailable; Client host [192.0.2.1] blocked using ' +
-          'zen.spamhaus.org. Such tests count only if all regions are refused: allow mail from rt@eu.probe.example, and the address that the server names',
+          'mx.customer.example rejects our probe in eu by policy: 554 5.7.1 Service unavailable; Client host [192.0.2.1] blocked using ' +
+          'zen.spamhaus.org. These tests count only if all locations are rejected: allowlist rt@eu.probe.example and the IP address in the SMTP response',
       },
     ])
     expect([(await monitor.state()).decision, await monitor.incidents(), await monitor.pages()]).toEqual([

@@ -113,7 +113,7 @@ test('the operator is told of a probe that many systems reject, until they accep
   await reviewFleet(monitor.context)
   expect(await readinessOf('rejected_probes')).toMatchObject({
     status: 'failing',
-    finding: expect.stringMatching(/^3 mail systems reject eu /),
+    finding: expect.stringMatching(/^3 domains reject eu /),
   })
   const sent: string[] = []
   const gateways = createGateways([{ kind: 'console', name: 'console' }], {

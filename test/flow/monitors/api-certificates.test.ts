@@ -63,7 +63,7 @@ test('a mailbox that fills is a notice by the newest test that could look into i
   await monitor.report('us', [{ outcome: 'ok', agoS: 90, detail: { ...server, findings: [full(83)] } }])
   await monitor.report('ap', [{ outcome: 'unreachable', agoS: 50, detail: server }])
   expect((await shown(monitor)).notices).toMatchObject([
-    { kind: 'near_limit', region: 'us', text: 'the mailbox is 83 % full, and a notice is due from 80 % on' },
+    { kind: 'near_limit', region: 'us', text: 'the mailbox is 83 % full (warning threshold: 80 %)' },
   ])
   await monitor.report('eu', [{ outcome: 'ok', agoS: 40, detail: server }])
   expect((await shown(monitor)).notices).toEqual([])

@@ -45,8 +45,8 @@ test('mail that is filed as junk is a pass and a notice that says what to do', a
       region: 'eu',
       ...sinceS(300),
       text:
-        'mail comes back to rt@eu.probe.example, but is filed as junk there. Others may treat mail from here ' +
-        'alike: check SPF, DKIM and DMARC of its sender, and whether its server is on a block list',
+        'replies reach rt@eu.probe.example, but land in the spam folder. Other recipients may also treat your ' +
+        'mail as spam: check SPF, DKIM and DMARC for the sender, and whether the server is on a blocklist',
     },
   ])
   expect(await monitor.state()).toMatchObject({ decision: 'up', quiet: true })
@@ -81,8 +81,8 @@ test('the log says when it begins and when it ends, once each', async () => {
       { ...monitor.result(told), customer_id: monitor.customerId },
     ])
   expect(lines.map(({ msg }) => msg)).toEqual([
-    'mail comes back, but is filed as junk; nobody is paged',
-    'mail is not filed as junk any more',
+    'replies land in the spam folder; nobody is alerted',
+    'replies no longer land in the spam folder',
   ])
 })
 

@@ -178,7 +178,7 @@ describe('what a survey finds', () => {
         region: expect.any(String),
         since: routes[1].failing_since,
         text: expect.stringMatching(
-          /^mx2\.customer\.example over IPv4 has not taken mail since .* UTC .*, last tried from \w+: 550 5\.7\.1 Relay access denied; mail still arrives by other routes$/,
+          /^mx2\.customer\.example over IPv4 has not accepted mail since .* UTC .*, last tried from \w+: 550 5\.7\.1 Relay access denied; mail still arrives by other routes$/,
         ),
       },
     ])
@@ -200,8 +200,8 @@ describe('what a survey finds', () => {
       await ingestRouteTests(context, monitor.probe(order?.region ?? ''), { routes, health: healthy })
     }
     expect(lines.map(({ msg }) => msg)).toEqual([
-      'a route to a mail system fails; nobody is paged',
-      'a route to a mail system works again',
+      'a per-MX check is failing; nobody is alerted',
+      'a per-MX check is passing again',
     ])
   })
 

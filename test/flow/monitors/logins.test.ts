@@ -244,7 +244,7 @@ test('a wrong key stops no coordinator: its log and the test say what is wrong; 
 
   const oldKey = readFileSync(join(folder, 'coordinator/keys/secrets.key'), 'utf8').trim()
   await runRotation(coordinatorOptions({ MAILSCOUT_SECRET_KEY: `${newKey},${oldKey}` }))
-  expect(printed).toContain('Passwords encrypted anew: 1.')
+  expect(printed).toContain('Passwords re-encrypted: 1.')
   await probe.stop()
   await startOurProbe()
   expect(await testNow()).toMatchObject({ outcome: 'auth' })

@@ -80,7 +80,7 @@ describe('an IMAP server', () => {
       failure: {
         outcome: 'over_limit',
         detail: {
-          reason: 'The mailbox is 98 % full, and 95 % are too much.',
+          reason: 'The mailbox is 98 % full (limit: 95 %).',
           findings: [
             { what: 'quota_percent', value: 98, limit: 95, level: 'fail' },
             { what: 'messages', value: 12, limit: 10, level: 'warn' },
@@ -101,7 +101,7 @@ describe('an IMAP server', () => {
     expect(await check('imap', target)).toMatchObject({
       failure: {
         detail: {
-          reason: expect.stringMatching(/^The oldest message is \d+ d.* old, and 1 d 1 h is too much\.$/),
+          reason: expect.stringMatching(/^The oldest message is \d+ d.* old \(limit: 1 d 1 h\)\.$/),
         },
       },
     })
@@ -123,7 +123,10 @@ describe('an IMAP server', () => {
     expect(again).toMatchObject({
       failure: {
         outcome: 'not_run',
-        detail: { login_skipped: 'backoff', reason: expect.stringMatching(/tried from ..:.. UTC/) },
+        detail: {
+          login_skipped: 'backoff',
+          reason: expect.stringMatching(/next attempt is after ..:.. UTC/),
+        },
       },
     })
     expect(server.received.filter((line) => line.includes('AUTHENTICATE'))).toHaveLength(1)
@@ -153,7 +156,7 @@ describe('an IMAP server', () => {
       [{ stall: true }],
       {
         outcome: 'unreachable',
-        detail: { stage: 'banner', reason: 'The server was not done within 0.3 s.' },
+        detail: { stage: 'banner', reason: 'The server did not finish within 0.3 s.' },
       },
     ],
     [
@@ -268,7 +271,7 @@ describe('a POP3 server', () => {
     ])
     const target = { ...access(server.port), auth, messages: { fail: 5000 } }
     expect(await check('pop3', target)).toMatchObject({
-      failure: { detail: { reason: 'The mailbox holds 7000 messages, and 5000 are too many.' } },
+      failure: { detail: { reason: 'The mailbox has 7000 messages (limit: 5000).' } },
     })
   })
 })

@@ -124,7 +124,7 @@ describe('the enrolment', () => {
       const { enrolled } = start()
       await coordinator.take('enrol')
       coordinator.send({ v: 1, type: 'error', code, detail: 'The document is of another time' })
-      await expect(enrolled).rejects.toThrow(/of another time.*by NTP.*the same token/)
+      await expect(enrolled).rejects.toThrow(/of another time.*with NTP.*the same token/)
     },
   )
 

@@ -299,7 +299,7 @@ describe("the probe's own inbox", () => {
     days.shift()?.()
     expect(await subject()).toBe('new.example')
     days.shift()?.()
-    await logged('certificate of the inbox cannot be read')
+    await logged('inbox certificate cannot be read')
     expect(await subject()).toBe('new.example')
   })
 

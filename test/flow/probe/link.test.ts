@@ -168,7 +168,7 @@ describe('a session', () => {
     const other = await FakeCoordinator.listen(home, runtime.wallMs)
     await other.close()
     const { logged } = await startProbe([other.url, coordinator.url])
-    await logged('dialling again')
+    await logged('reconnecting')
     await runtime.advanceAsync(secondMs)
     await coordinator.take('batch')
   })
@@ -181,7 +181,7 @@ describe('a session', () => {
       detail: 'No probe has this id',
     })
     const { logged } = await startProbe()
-    expect((await logged('PROBE_UNKNOWN')).msg).toMatch(/No probe has this id.*enrol it again/)
+    expect((await logged('PROBE_UNKNOWN')).msg).toMatch(/No probe has this id.*enroll it again/)
     await runtime.advanceAsync(9 * minuteMs)
     expect(coordinator.connections).toBe(1)
   })
@@ -192,9 +192,9 @@ describe('a session', () => {
     const { coordination, logged } = await startProbe()
     expect(await logged('no session')).toMatchObject({
       level: 50,
-      msg: expect.stringMatching(/90 s in the future.*by NTP/),
+      msg: expect.stringMatching(/90 s in the future.*with NTP/),
     })
-    expect(coordination.trouble()).toMatch(/90 s in the future.*by NTP/)
+    expect(coordination.trouble()).toMatch(/90 s in the future.*with NTP/)
     coordinator.greeting = (hello) => coordinator.challenge(hello)
     await runtime.advanceAsync(2 * secondMs)
     await coordinator.take('batch')
@@ -223,7 +223,7 @@ describe('a session', () => {
   it('ends when nothing has been heard for 45 s, and a new one begins', async () => {
     const { logged } = await startOpenProbe()
     runtime.advance(45 * secondMs)
-    await logged('nothing heard for 45 s')
+    await logged('nothing received for 45 s')
     await coordinator.take('hello')
     await runtime.advanceAsync(secondMs)
     await coordinator.take('hello')
@@ -233,7 +233,7 @@ describe('a session', () => {
   it('that another process with the same identity took over is not taken back at once', async () => {
     const { logged } = await startOpenProbe()
     coordinator.closeSession(4001, 'a newer session has taken over')
-    expect((await logged('dialling again')).code).toBe('SESSION_SUPERSEDED')
+    expect((await logged('reconnecting')).code).toBe('SESSION_SUPERSEDED')
     await runtime.advanceAsync(59 * secondMs)
     expect(coordinator.connections).toBe(1)
     await runtime.advanceAsync(secondMs)
@@ -298,7 +298,7 @@ describe('orders over the link', () => {
     coordinator.send({ v: 1, type: 'page', hash: named.hash, page: sent.jws })
     expect((await coordinator.take('error')).code).toBe('SIGNATURE_INVALID')
     expect(ids(coordination)).toEqual([uuidOf(101)])
-    expect(lines.filter(({ msg }) => msg.startsWith('a frame of the coordinator is refused'))).toHaveLength(4)
+    expect(lines.filter(({ msg }) => msg.startsWith('rejected a frame from the coordinator'))).toHaveLength(4)
   })
 
   it('that ask for a job again, late or of somebody else are refused with a code', async () => {
@@ -340,7 +340,7 @@ describe('results over the link', () => {
     put(1)
     expect(await readBatch(await coordinator.take('batch'))).toEqual([uuidOf(1)])
     coordinator.drop()
-    await logged('dialling again')
+    await logged('reconnecting')
     put(2)
     await runtime.advanceAsync(secondMs)
     const again = await coordinator.take('batch')
@@ -411,7 +411,7 @@ describe('the password of a login', () => {
     await sendOrders(1, [1], login)
     await coordinator.take('want_secrets')
     coordinator.drop()
-    await logged('dialling again')
+    await logged('reconnecting')
     await runtime.advanceAsync(secondMs)
     const waiting = coordination.passwordOf(secret, secondMs)
     await give('hunter2')
@@ -423,7 +423,7 @@ describe('the password of a login', () => {
     await sendOrders(1, [1], login)
     const refused = expect(coordination.passwordOf(secret, secondMs)).rejects.toMatchObject({
       code: 'NOT_READY',
-      message: expect.stringContaining('no coordinator can be asked'),
+      message: expect.stringContaining('not connected to a coordinator'),
     })
     runtime.advance(secondMs)
     await refused

@@ -124,7 +124,7 @@ describe('a server without a login method of ours is named as that, and asked ag
   )
   test.each<['imap' | 'pop3' | 'smtp', string, Step[], Step[]]>([
     ['smtp', 'offers only NTLM', ehlo('AUTH NTLM'), smtpWell],
-    ['smtp', 'offers no login here', ehlo('SIZE 1000'), smtpWell],
+    ['smtp', 'offers no login method', ehlo('SIZE 1000'), smtpWell],
     [
       'smtp',
       'Unrecognized authentication type',

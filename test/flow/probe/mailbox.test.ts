@@ -309,7 +309,7 @@ describe.skipIf(obstacle !== undefined)('a mail that must arrive in its mailbox'
       const lost = await result()
       expect(lost).toMatchObject({ outcome: 'timeout', returned_at: null, sent_at: expect.any(Number) })
       expect(lost.detail).toMatchObject({
-        reason: 'The mail was accepted and was not found in its mailbox in time.',
+        reason: 'The test message was accepted, but not found in the mailbox in time.',
       })
       expect(lost.detail.port).toBeUndefined()
     })
@@ -324,6 +324,6 @@ describe.skipIf(obstacle !== undefined)('a mail that must arrive in its mailbox'
     await restart()
     const broken = await result()
     expect(broken).toMatchObject({ outcome: 'not_run' })
-    expect(broken.detail.reason).toContain('while it looked for this mail')
+    expect(broken.detail.reason).toContain('while looking for the test message')
   })
 })

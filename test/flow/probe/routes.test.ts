@@ -103,7 +103,7 @@ describe('a survey of two mail servers', () => {
     expect(routes['mx2 ipv4']?.detail.server_words).toContain('no such user here')
     expect(routes['mx2 ipv6']).toMatchObject({
       outcome: 'not_run',
-      detail: { reason: 'This probe has no way out over IPv6.' },
+      detail: { reason: 'This probe has no outbound IPv6 connectivity.' },
     })
     expect([first.taken.length, second.taken.length]).toEqual([1, 0])
     const { body, malformed } = sortRecords(spooled())

@@ -53,7 +53,7 @@ describe("the probe's state page", () => {
 
   it('says which setting to change when the port is taken', async () => {
     await expect(startStatusServer(server.address, () => status)).rejects.toThrow(
-      /^PORT: 127\.0\.0\.1 port \d+ cannot be listened on/,
+      /^PORT: cannot listen on 127\.0\.0\.1 port \d+/,
     )
   })
 })

@@ -132,7 +132,7 @@ test('a mail that has waited for hours counts against the budget of this hour', 
 
 test('a link to another server is not followed', async () => {
   graph.faults.push([/delta/, { status: 200, body: { value: [], '@odata.nextLink': provider.checkUrl } }])
-  await expect(start().agent.look()).rejects.toThrow(`does not lead to ${graph.url}`)
+  await expect(start().agent.look()).rejects.toThrow(`does not point to ${graph.url}`)
 })
 
 test('the built program names a wrong secret, answers with the right one, and ends at SIGTERM', async () => {

@@ -60,8 +60,8 @@ describe('explain', () => {
     const { status, stdout, stderr } = await run(['explain'], makeTestMail())
     expect({ status, stderr }).toEqual({ status: 0, stderr: '' })
     expect(stdout).toMatch(/^(ok .*\n){7}/)
-    expect(stdout).toContain(`The answer would go to ${returnAddress}`)
-    expect(stdout).toContain('This mail would be answered.')
+    expect(stdout).toContain(`The reply would go to ${returnAddress}`)
+    expect(stdout).toContain('This message would get a reply.')
     expect(readdirSync(directory)).toEqual(before)
   })
 
@@ -69,7 +69,7 @@ describe('explain', () => {
     const { status, stdout } = await run(['explain'], 'Subject: hello\n\nhello\n')
     expect(status).toBe(0)
     expect(stdout).toMatch(
-      /FAULT {2}It carries no Mailscout token.*\n +→ .*\nThis mail would not be answered\.\n$/,
+      /FAULT {2}It carries no Mailscout token.*\n +→ .*\nThis message would not get a reply\.\n$/,
     )
   })
 
@@ -77,7 +77,7 @@ describe('explain', () => {
     writeConfig({ adresses: [], from: 'x' })
     const { status, stdout } = await run(['explain'], makeTestMail())
     expect(status).toBe(75)
-    expect(stdout).toMatch(/FAULT .*2 fault\(s\):\n +adresses: .*\n +from: .*\n +→ Mend this first/)
+    expect(stdout).toMatch(/FAULT .*2 error\(s\):\n +adresses: .*\n +from: .*\n +→ Fix this first/)
   })
 })
 
@@ -95,10 +95,10 @@ describe('doctor', () => {
     expect({ status, stderr }).toEqual({ status: 0, stderr: '' })
     expect(stdout.split('\n')).toEqual([
       expect.stringMatching(/^ok .*Node \d+/),
-      expect.stringMatching(/^ok .*responder\.json is in order.*scout@customer\.example/),
-      `ok     It remembers in ${at('state')}.`,
-      'note   No test mail has come through here yet.',
-      `ok     Answers leave by ${at('sendmail')}.`,
+      expect.stringMatching(/^ok .*responder\.json is valid.*scout@customer\.example/),
+      `ok     State is stored in ${at('state')}.`,
+      'note   No test message has arrived here yet.',
+      `ok     Replies are sent through ${at('sendmail')}.`,
       '',
     ])
     expect(readdirSync(directory)).toEqual(before)
@@ -107,28 +107,30 @@ describe('doctor', () => {
   test('tells how the last test mail went', async () => {
     sendmail()
     await run([], makeTestMail())
-    expect((await run(['doctor', '--here'])).stdout).toMatch(/note {3}The last test mail was answered at 20/)
+    expect((await run(['doctor', '--here'])).stdout).toMatch(
+      /note {3}The last reply to a test message was sent at 20/,
+    )
     writeFileSync(at('sendmail'), '#!/bin/sh\nexit 75\n')
     expect((await run([], makeTestMail())).status).toBe(75)
-    expect((await run(['doctor', '--here'])).stdout).toMatch(/an answer could not leave: .*status 75/)
+    expect((await run(['doctor', '--here'])).stdout).toMatch(/a reply could not be sent: .*status 75/)
     await run([], makeTestMail(makeToken({ rcpt: 'A'.repeat(43) })))
-    expect((await run(['doctor', '--here'])).stdout).toMatch(/was not answered: other_recipient/)
+    expect((await run(['doctor', '--here'])).stdout).toMatch(/got no reply: other_recipient/)
   })
 
   test.each<[string, () => unknown, RegExp]>([
-    ['no configuration', () => rmSync(at('responder.json')), /cannot be read: ENOENT.*\n +→ Write it/],
-    ['a faulty configuration', () => writeConfig({ from: 'x' }), /1 fault\(s\):\n +from: .*\n +→ Correct it/],
-    ['no sendmail', () => {}, /Answers cannot leave.*\n +→ Set "sendmail"/],
-    ['a sendmail that nobody may run', () => sendmail(0o644), /Answers cannot leave/],
+    ['no configuration', () => rmSync(at('responder.json')), /cannot be read: ENOENT.*\n +→ Create it/],
+    ['a faulty configuration', () => writeConfig({ from: 'x' }), /1 error\(s\):\n +from: .*\n +→ Correct it/],
+    ['no sendmail', () => {}, /Replies cannot be sent.*\n +→ Set "sendmail"/],
+    ['a sendmail that nobody may run', () => sendmail(0o644), /Replies cannot be sent/],
     [
       'no place for the state',
       () => ['state', 'home'].map((name) => writeFileSync(at(name), 'a file, not a folder')),
-      /It cannot remember anything.*\n +→ Make the folder: install -d/,
+      /State cannot be stored.*\n +→ Create the directory: install -d/,
     ],
     [
       'a relay that is down',
       async () => submitBy(await freePort()),
-      /cannot leave by 127\.0\.0\.1, port \d+: .*\n +→ Compare "submit"/,
+      /cannot be sent through 127\.0\.0\.1, port \d+: .*\n +→ Check "submit"/,
     ],
   ])('%s is a fault, with its remedy', async (_, spoil, words) => {
     await spoil()
@@ -140,7 +142,9 @@ describe('doctor', () => {
   test('a relay is asked whether it takes mail from the null sender, and given none', async () => {
     await using relay = await scriptServer(acceptingScript())
     submitBy(relay.port)
-    expect((await run(['doctor', '--here'])).stdout).toMatch(/ok .*Answers can leave by .*takes mail from <>/)
+    expect((await run(['doctor', '--here'])).stdout).toMatch(
+      /ok .*Replies can be sent through .*accepts mail from <>/,
+    )
     expect(relay.received.filter((line) => !/^(EHLO|MAIL FROM:<>|QUIT)/.test(line))).toEqual([])
     const mail = { expect: /^MAIL/, say: '501 5.1.7 Invalid MAIL FROM address' }
     await using strict = await scriptServer(acceptingScript({ mail }))
@@ -161,7 +165,7 @@ describe('doctor', () => {
     writeConfig({ sendmail: undefined, submit: 'mx', dns: [`127.0.0.1:${dns.address().port}`] })
     const { status, stdout } = await run(['doctor', '--here'])
     dns.close()
-    expect(stdout).toMatch(/note {3}DNS does not know the mail server of probe\.example/)
+    expect(stdout).toMatch(/note {3}DNS has no record of the mail server of probe\.example/)
     expect(status).toBe(0)
   })
 
@@ -171,7 +175,7 @@ describe('doctor', () => {
     chmodSync(directory, 0o755)
     const { stdout } = await run(['doctor', user])
     expect(stdout).toMatch(new RegExp(`^ok .* as ${user}; PATH is /(usr/)?bin:/(usr/)?bin\\.$`, 'm'))
-    expect(stdout).toContain('MAILSCOUT_RESPONDER_CONFIG is set for you')
+    expect(stdout).toContain('MAILSCOUT_RESPONDER_CONFIG is set in your shell')
     expect(stdout).not.toContain(at('responder.json'))
   })
 
@@ -180,21 +184,21 @@ describe('doctor', () => {
       writeFileSync(at('sendmail'), `#!/bin/sh\n${script}\n`)
       chmodSync(at('sendmail'), 0o755)
     }
-    const trip = async () => (await run(['doctor', '--send'])).stdout.split('A mail through it all\n')[1]
+    const trip = async () => (await run(['doctor', '--send'])).stdout.split('End-to-end test\n')[1]
 
     test('leaves as answers do, and is answered by nobody when it comes in', async () => {
       // The mail server of this story: whatever leaves comes in, with the sender in its environment.
       const pipe = `SENDER= '${process.execPath}' '${bundle}'`
       deliver(`printf '%s ' "$@" >> ${at('sent')}; ${pipe}`)
       expect(await trip()).toMatch(
-        /^ok .*scout@customer\.example left as answers do, and was in the responder/,
+        /^ok .*scout@customer\.example was sent the same way as replies and reached the responder/,
       )
       expect(readFileSync(at('sent'), 'utf8')).toBe(`-i -f <> -- ${target} `)
     })
 
     test('that cannot leave is a fault', async () => {
       deliver('echo queue full; exit 75')
-      expect(await trip()).toMatch(/^FAULT .*could not leave: .*queue full\n +→ /)
+      expect(await trip()).toMatch(/^FAULT .*could not be sent: .*queue full\n +→ /)
     })
   })
 

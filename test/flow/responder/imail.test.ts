@@ -81,8 +81,8 @@ test.each<[string, () => string]>([
 test.each<[string, string[], string]>([
   ['no such file', ['127.0.0.1', `${spool}/gone.tmp`], 'ENOENT'],
   ['a folder', ['127.0.0.1', spool], 'is not a file'],
-  ['no words at all', [], 'The alias must say: imail'],
-  ['too many words', ['127.0.0.1', 'a@b.example', 'more', file], 'The alias must say: imail'],
+  ['no words at all', [], 'Usage in the alias: imail'],
+  ['too many words', ['127.0.0.1', 'a@b.example', 'more', file], 'Usage in the alias: imail'],
   ['a mail server that is none', ['mx:25:25', file], 'must be HOST:PORT'],
 ])('%s is told in the journal, as IMail reads nothing', async (_, words, why) => {
   expect(await run(...words)).toMatchObject({ status: 75, stderr: expect.stringContaining(why) })

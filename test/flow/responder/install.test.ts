@@ -214,14 +214,14 @@ describe('it waits for the first test mail', () => {
 
   test('and says that it was answered', () => {
     meanwhile(makeTestMail())
-    expect(installed('--wait', '3')).toMatch(/a test mail has come, and its answer is on the way/)
+    expect(installed('--wait', '3')).toMatch(/a test message arrived and the reply was sent/)
   })
 
   test('and says why it was not', () => {
     meanwhile(makeTestMail(makeToken({ rcpt: 'A'.repeat(43) })))
     expect(install('--wait', '3')).toMatchObject({
       status: 1,
-      stderr: expect.stringMatching(/was not answered: .*"other_recipient"/),
+      stderr: expect.stringMatching(/got no reply: .*"other_recipient"/),
     })
   })
 
@@ -229,7 +229,7 @@ describe('it waits for the first test mail', () => {
     meanwhile(letter)
     expect(install('--wait', '2')).toMatchObject({
       status: 1,
-      stderr: expect.stringMatching(/no test mail has come\. The log of the mail server/),
+      stderr: expect.stringMatching(/no test message arrived\. Check the mail server's log/),
     })
   })
 })
@@ -342,7 +342,7 @@ describe('nothing is changed', () => {
     const before = everything()
     const words = installed('--dry-run')
     expect(everything()).toEqual(before)
-    expect(words).toContain('would make the user scout\n')
+    expect(words).toContain('would create the user scout\n')
     expect(words).toContain(`would write ${command}\n`)
     expect(words).toContain(pipeLine)
     installed()
@@ -354,15 +354,15 @@ describe('nothing is changed', () => {
   test.each<[string, string[], () => void, RegExp]>([
     ['the program is another', ['--sha256', 'ab'], () => undefined, /its SHA-256 is \w{64}, not ab/],
     ['the settings are no JSON', [], () => write(configFile, '{'), /is it JSON/],
-    ['the mail server is unknown', ['--system', 'qmail'], () => undefined, /no system qmail/],
+    ['the mail server is unknown', ['--system', 'qmail'], () => undefined, /unknown system qmail/],
     ['the address is none', ['--address', 'scout'], () => undefined, /not a mail address: scout/],
     [
       'the address could mislead a shell',
       ['--address', '$(id)@b.example'],
       () => undefined,
-      /cannot be that of a plain user/,
+      /cannot belong to a regular user/,
     ],
-    ['an option is misspelt', ['--adress', 'x'], () => undefined, /no option --adress/],
+    ['an option is misspelt', ['--adress', 'x'], () => undefined, /unknown option --adress/],
     [
       'Postfix runs no pipes',
       [],

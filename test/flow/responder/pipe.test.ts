@@ -268,7 +268,7 @@ describe('status 75 and a reason that mail servers understand', () => {
   })
 
   test('after 8 s at most, when its input never ends', async () => {
-    expect(await endless.ended).toEqual(temporary('not done within 8 s'))
+    expect(await endless.ended).toEqual(temporary('timed out after 8 s'))
     endless.child.stdin?.destroy()
   })
 })

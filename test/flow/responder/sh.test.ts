@@ -133,13 +133,13 @@ describe.skipIf(!hasOpenSsl3)('the form for sh', () => {
   })
 
   test.each([
-    ['refused the answer: queue full', () => tool('sendmail', 'echo queue full; exit 69')],
+    ['rejected the reply: queue full', () => tool('sendmail', 'echo queue full; exit 69')],
     ['OpenSSL 3 or later is needed', () => tool('openssl', 'echo unknown option -rawin; exit 1')],
-    ['no temporary folder', () => tool('mktemp', 'exit 1')],
+    ['cannot create a temporary directory', () => tool('mktemp', 'exit 1')],
     ['has no setting submit', () => configure({ submit: { host: '127.0.0.1' } })],
     ['has no setting adresses', () => configure({ adresses: ['a@b.example'] })],
     ['at least two labels', () => configure({ return_domains: ['example'] })],
-    ['is no JSON', () => writeFileSync(site.at('responder.json'), '{')],
+    ['needs JSON', () => writeFileSync(site.at('responder.json'), '{')],
   ])('lets a test mail wait, and no other: %s', (words, spoil) => {
     spoil()
     expect(pipe(testMail)).toEqual({

@@ -39,7 +39,10 @@ describe('the doctor', () => {
     const { code, stdout } = await doctor('--send')
     assert.match(stdout, /^ok .*The mail server is Postfix\.$/m)
     assert.match(stdout, new RegExp(`^ok .* as ${user}; PATH is /usr/bin:/bin\\.$`, 'm'))
-    assert.match(stdout, /^ok .*patient@customer\.test left as answers do, and was in the responder/m)
+    assert.match(
+      stdout,
+      /^ok .*patient@customer\.test was sent the same way as replies and reached the responder/m,
+    )
     assert.equal(code, 0, stdout)
     const journal = readFileSync(join(lab.customer.home(user), 'state', 'responder.log'), 'utf8')
     assert.match(journal, /"msg":"ignored","reason":"null_sender"/)
@@ -49,7 +52,7 @@ describe('the doctor', () => {
     setCommand(`/nowhere/node ${bundle}`)
     assert.match(
       (await doctor()).stdout,
-      /^FAULT .*does not start as patient.*\n +→ Write the full path of Node/m,
+      /^FAULT .*does not start as patient.*\n +→ In .*, put the full path of Node/m,
     )
     setCommand(`${lab.userNode} ${bundle}`)
     lab.customer.writeFor('patient', 'responder.json', readFileSync(configFile, 'utf8'), 0o000)

@@ -67,10 +67,7 @@ describe('Kannel', () => {
     })
     const delivery = await send(settings(), 'kept for later')
     assert.equal(delivery.outcome, 'queued')
-    assert.match(
-      delivery.attempts[0]?.error ?? '',
-      /202: 3: Queued for later delivery; it has no link that is up/,
-    )
+    assert.match(delivery.attempts[0]?.error ?? '', /202: 3: Queued for later delivery; no SMSC link is up/)
     await kannel.linkUp()
     await until(
       'the SMS that was kept',
@@ -157,7 +154,7 @@ describe('SMS Server Tools', () => {
     utimesSync(join(smsd.folder('checked'), name), longAgo, longAgo)
     const delivery = await send(settings())
     assert.equal(delivery.outcome, 'queued')
-    assert.match(delivery.attempts[0]?.error ?? '', /does its modem work\?/)
+    assert.match(delivery.attempts[0]?.error ?? '', /is its modem working\?/)
   })
 })
 

@@ -48,7 +48,7 @@ ok clock
 ok DNS
 ok reverse DNS
 ok SPF
-ok way out to scout@reference.example
+ok outbound SMTP to scout@reference.example
 ok inbox rt@eu.probe.example
 ok inbox rt@us.probe.example
 ok disk
@@ -61,7 +61,7 @@ monitor: up
 FAULT probe
 FAULT reverse DNS
 FAULT SPF
-FAULT way out to scout@reference.example
+FAULT outbound SMTP to scout@reference.example
 FAULT inbox rt@us.probe.example
 FAULT database
 `

@@ -14,7 +14,7 @@ async function story(system: 'sink' | 'mailbox'): Promise<string> {
   box.write({
     install: page.install,
     'smtp-line': page.after('transport_maps: '),
-    check: page.after('can be read:\n'),
+    check: page.after('can read the mailbox:\n'),
     start: page.after('Start the agent:\n'),
     genuine: genuineMail(address),
   })

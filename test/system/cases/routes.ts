@@ -36,7 +36,7 @@ describe('the routes to a domain with a backup mail server', { concurrency: true
     assert.deepEqual([notices[0]?.kind, decision], ['route_failing', 'up'])
     assert.match(
       notices[0]?.text ?? '',
-      /^mx\.ap\.probe\.test over IPv4 has not taken mail since .+: 554 5\.7\.1 .*Relay access denied; mail still arrives by other routes$/,
+      /^mx\.ap\.probe\.test over IPv4 has not accepted mail since .+: 554 5\.7\.1 .*Relay access denied; mail still arrives by other routes$/,
     )
 
     await watched.awaitResult(
@@ -64,7 +64,7 @@ describe('the routes to a domain with a backup mail server', { concurrency: true
     assert.deepEqual([notices[0]?.kind, decision], ['route_failing', 'up'])
     assert.match(
       notices[0]?.text ?? '',
-      /^mx1\.silent\.test over IPv4 has not taken mail since .+; mail still arrives by other routes$/,
+      /^mx1\.silent\.test over IPv4 has not accepted mail since .+; mail still arrives by other routes$/,
     )
     assert.deepEqual([await watched.incidents(), watched.sms()], [[], []])
   })

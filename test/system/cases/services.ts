@@ -40,7 +40,7 @@ const accountOutages: [Service, Account, string, RegExp][] = [
   ['pop3', 'locked', 'auth', /login failed: Authentication failed/],
   ['smtp', 'full', 'deferred', /SMTP deferred: 452 4\.2\.2 /],
   ['imap', 'full', 'over_limit', /mailbox is \d+ % full/],
-  ['pop3', 'full', 'over_limit', /mailbox holds 4 messages/],
+  ['pop3', 'full', 'over_limit', /mailbox has 4 messages/],
 ]
 const outages = [
   ...siteOutages.flatMap(([site, outcome, words]) =>

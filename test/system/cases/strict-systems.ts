@@ -50,7 +50,7 @@ describe('strict mail systems', { concurrency: true }, () => {
       return notices.length === 2 && notices
     })
     for (const region of ['eu', 'us'] as const) {
-      const words = `mail.customer.test refuses our address in ${region} by policy: 554 5.7.1 .*${lab.host(region).address}.* blocked using .* allow mail from ${returnAddress(region)}`
+      const words = `mail.customer.test rejects our probe in ${region} by policy: 554 5.7.1 .*${lab.host(region).address}.* blocked using .* allowlist ${returnAddress(region)}`
       assert.ok(
         notices.some(({ kind, text }) => kind === 'sender_blocked' && new RegExp(words).test(text)),
         JSON.stringify(notices),

@@ -62,9 +62,9 @@ describe('MAILSCOUT_SMS_GATEWAYS', () => {
     [
       'a name that cannot stand in a metric',
       [{ ...good, name: 'Über Gateway' }],
-      '[0].name must be 1 to 32 small letters',
+      '[0].name must be 1 to 32 lowercase letters',
     ],
-    ['the same name twice', [good, good], '[1].name must differ from that of [0]'],
+    ['the same name twice', [good, good], '[1].name must differ from the name of [0]'],
     ['another protocol', [{ ...good, url: 'ftp://host/{to}{text}' }], '[0].url must be an http://'],
     [
       'a placeholder in the host',
@@ -90,7 +90,7 @@ describe('MAILSCOUT_SMS_GATEWAYS', () => {
     [
       'a key that cannot stand in a header',
       [{ kind: 'clickatell', secret: 'a\nb' }],
-      '[0].secret must be ASCII without blanks',
+      '[0].secret must be ASCII without spaces',
     ],
     [
       'a base address with a query',
@@ -145,7 +145,7 @@ describe('MAILSCOUT_SMS_GATEWAYS', () => {
     const reader = new SettingsReader({ MAILSCOUT_SMS_GATEWAYS: '[{"kind":"pigeon"}]' })
     expect(reader.parsed('MAILSCOUT_SMS_GATEWAYS', defaultGateways, parseGateways)).toBe(defaultGateways)
     expect(() => reader.finish()).toThrow(
-      /MAILSCOUT_SMS_GATEWAYS has 1 fault\(s\): \[0\]\.kind must be one of .*, http, console, not "pigeon"/,
+      /MAILSCOUT_SMS_GATEWAYS has 1 error\(s\): \[0\]\.kind must be one of .*, http, console, not "pigeon"/,
     )
   })
 })

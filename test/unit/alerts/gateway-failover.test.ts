@@ -92,7 +92,7 @@ describe('the console gateway', () => {
       const delivery = await sendThrough(consoles, { ...sms, reference }, { runtime: new FakeRuntime() })
       expect(delivery).toMatchObject({
         outcome: 'failed',
-        attempts: [{ gateway: 'console', error: expect.stringContaining('no phone') }],
+        attempts: [{ gateway: 'console', error: expect.stringContaining('cannot reach a phone') }],
       })
     }
     expect(printed.map((text) => /reference (\S+)/.exec(text)?.[1])).toEqual(['page-1', 'page-2'])

@@ -84,7 +84,7 @@ describe('what no phone has is refused, and the message helps', () => {
       'the 0 of callers within the country',
       '+610412345678',
       null,
-      'dialled only within its country: did you mean +61412345678?',
+      'a prefix for domestic calls only: did you mean +61412345678?',
     ],
     ['the same after 00', '0061 0412 345 678', null, 'did you mean +61412345678?'],
     ['a digit too few', '+6141234567', null, 'has too few digits: it should look like +61412345678'],
@@ -109,7 +109,7 @@ describe('what no phone has is refused, and the message helps', () => {
       'a plus before a national number',
       '+0412 345 678',
       'AU',
-      'begins with no country code: did you mean +61412345678?',
+      'has no valid country code: did you mean +61412345678?',
     ],
     [
       'a national number that lacks a digit',
@@ -117,12 +117,12 @@ describe('what no phone has is refused, and the message helps', () => {
       'AU',
       'has too few digits: it should look like +61412345678',
     ],
-    ['a country code that nobody has', '+999 123 456', null, 'begins with no country code'],
-    ['a letter for a digit', '+6l412345678', null, 'holds "l"'],
-    ['two numbers', '+61412345678, +61412345679', null, 'holds ",": write one number'],
+    ['a country code that nobody has', '+999 123 456', null, 'has no valid country code'],
+    ['a letter for a digit', '+6l412345678', null, 'contains "l"'],
+    ['two numbers', '+61412345678, +61412345679', null, 'contains ",": write one number'],
     ['what a spreadsheet leaves', '6.1412E+10', null, 'was shortened by a spreadsheet'],
-    ['words', 'ask Ann', null, 'is no phone number'],
-    ['nothing', ' ', null, 'is no phone number'],
+    ['words', 'ask Ann', null, 'is not a phone number'],
+    ['nothing', ' ', null, 'is not a phone number'],
   ])('%s', (_, typed, country, message) => {
     expect(() => readPhone(typed, country)).toThrow(message)
   })
@@ -134,7 +134,7 @@ describe('a stored number is judged as it is', () => {
     ['+12025550123', 'good', null],
     ['+881631412345', 'good', null],
     ['+61293744000', 'doubtful', 'is a landline'],
-    ['+61912345678', 'doubtful', 'no range that is known to be in use'],
+    ['+61912345678', 'doubtful', 'not in a known number range'],
     ['+610412345678', 'impossible', 'did you mean +61412345678?'],
     ['+6141234567', 'impossible', 'has too few digits'],
   ])('%s is %s', (stored, standing, why) => {

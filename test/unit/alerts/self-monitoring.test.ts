@@ -206,7 +206,7 @@ describe('the heartbeat', () => {
     await once(server, 'request')
     runtime.advance(10_000)
     await beating
-    expect(log).toEqual([expect.stringContaining('no answer in time')])
+    expect(log).toEqual([expect.stringContaining('timed out')])
     expect(log.join()).not.toMatch(/s3cret|127\.0\.0\.1/)
   })
 

@@ -17,19 +17,19 @@ const refused = (code: string, day = '2027-01-01') => ({
 
 it.each([
   ['CERT_HAS_EXPIRED', '2027-03-01', 'expired on 21 Feb 2027'],
-  ['CERT_HAS_EXPIRED', '2027-01-01', 'rests on one of an authority that has expired'],
+  ['CERT_HAS_EXPIRED', '2027-01-01', 'has an expired CA certificate in its chain'],
   ['CERT_NOT_YET_VALID', '2026-11-01', 'is not valid before 23 Nov 2026'],
   [
     'ERR_TLS_CERT_ALTNAME_INVALID',
     '2027-01-01',
-    'is for mx.acme.example, *.acme.example, and not for mail.acme.example',
+    'is for mx.acme.example, *.acme.example, not for mail.acme.example',
   ],
   ['DEPTH_ZERO_SELF_SIGNED_CERT', '2027-01-01', 'is self-signed'],
   ['UNABLE_TO_GET_ISSUER_CERT_LOCALLY', '2027-01-01', 'was issued by an unknown authority, R11'],
   [
     'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
     '2027-01-01',
-    'was issued by an unknown authority, R11, or the server does not send the certificates in between',
+    'was issued by an unknown authority, R11, or the server does not send its intermediate certificates',
   ],
   ['CERT_REVOKED', '2027-01-01', 'cannot be verified (CERT_REVOKED)'],
 ])('%s on %s: the certificate %s', (code, day, problem) => {

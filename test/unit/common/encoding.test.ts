@@ -39,7 +39,7 @@ test.each<[string, Buffer, string | undefined, string]>([
     'is not UTF-8 (see the character after { "name": "Z): save it as UTF-8',
   ],
   ['half a character', Buffer.from('"é').subarray(0, 2), undefined, 'is not UTF-8'],
-  ['an encoding that nobody knows', Buffer.from(text), 'klingon', 'has a charset that is not known here'],
+  ['an encoding that nobody knows', Buffer.from(text), 'klingon', 'has an unknown charset'],
 ])('%s: the cause is named', (_, bytes, declared, message) => {
   expect(() => decodeJson(bytes, declared)).toThrow(message)
 })

@@ -38,13 +38,13 @@ describe('variables that nobody reads', () => {
   it('are told of without their value, which may be a secret', () => {
     const [setting] = unreadSettings({ MAILSCOUT_OPERATOR_KEYS: 'hunter2' })
     expect(setting && unreadWords(setting)).toBe(
-      'MAILSCOUT_OPERATOR_KEYS is set, and nothing reads it: MAILSCOUT_OPERATOR_KEY was probably meant',
+      'MAILSCOUT_OPERATOR_KEYS is set but not recognized: did you mean MAILSCOUT_OPERATOR_KEY?',
     )
   })
 
   it('are named where the responder finds no configuration', () => {
     const read = () => readResponderConfig({ MAILSCOUT_RESPONDER_CONF: '/tmp/responder.json' })
-    expect(read).toThrow(/\/etc\/mailscout\/responder\.json.*MAILSCOUT_RESPONDER_CONFIG was probably meant/)
+    expect(read).toThrow(/\/etc\/mailscout\/responder\.json.*did you mean MAILSCOUT_RESPONDER_CONFIG/)
   })
 })
 

@@ -151,6 +151,6 @@ describe('private networks that are allowed', () => {
     '10.0.0.0/',
     '',
   ])('%j is no network', (network) => {
-    expect(() => createAddressPolicy([network])).toThrow(/must hold networks like/)
+    expect(() => createAddressPolicy([network])).toThrow(/must be networks like/)
   })
 })

@@ -49,7 +49,7 @@ describe('reading replies', () => {
   })
 
   it.each([
-    ['another protocol', '+OK POP3 ready\r\n', /where a reply code was due/],
+    ['another protocol', '+OK POP3 ready\r\n', /instead of a reply code/],
     ['an HTTP server', 'HTTP/1.1 400 Bad Request\r\n', /HTTP/],
     ['an empty line', '\r\n', /reply code/],
     ['a code out of range', '199 x\r\n', /reply code/],

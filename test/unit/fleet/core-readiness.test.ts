@@ -69,7 +69,7 @@ describe('the readiness list', () => {
       { unread: [{ name: 'MAILSCOUT_SMS_GATEWAY', meant: 'MAILSCOUT_SMS_GATEWAYS' }] },
       'settings',
       'warning',
-      'MAILSCOUT_SMS_GATEWAY (probably MAILSCOUT_SMS_GATEWAYS was meant) is set, and nothing reads it.',
+      'MAILSCOUT_SMS_GATEWAY (did you mean MAILSCOUT_SMS_GATEWAYS?) is set but not recognized.',
     ],
     [
       'two probes in one region',
@@ -81,7 +81,7 @@ describe('the readiness list', () => {
       },
       'independent_probes',
       'failing',
-      '2 probes are connected, and count as 1: eu-1 and eu-2 share the region eu.',
+      '2 probes are connected but count as 1: eu-1 and eu-2 share the region eu.',
     ],
     [
       'two probes in one network, with one return domain',
@@ -93,7 +93,7 @@ describe('the readiness list', () => {
       },
       'independent_probes',
       'failing',
-      '2 probes are connected, and count as 1: eu-1 and us-1 share the network AS64500 and the return domain eu.probe.example.',
+      '2 probes are connected but count as 1: eu-1 and us-1 share the network AS64500 and the return domain eu.probe.example.',
     ],
     [
       'one of two lost',
@@ -107,42 +107,42 @@ describe('the readiness list', () => {
       { probes: [probeFact('eu', { trips: [tripTo('timeout'), tripTo('timeout')] }), probeFact('us')] },
       'references',
       'failing',
-      'scout@reference.example does not answer eu-1 (the mail was taken and did not come back), and did so last 1 min ago.',
+      'scout@reference.example does not reply to eu-1 (message accepted, no reply), last reply 1 min ago.',
     ],
     [
       'a reference that was never asked',
       { probes: [probeFact('eu', { trips: [] }), probeFact('us', { trips: [] })] },
       'references',
       'warning',
-      'scout@reference.example has not answered eu-1 and us-1 yet.',
+      'scout@reference.example has not replied to eu-1 and us-1 yet.',
     ],
     [
       'no reference, and many customers',
       { references: [], watched_domains: 10 },
       'references',
       'warning',
-      'There is none: probes prove their health by the mail of your customers alone.',
+      "None is configured, so probe self-checks rely on your customers' mail alone.",
     ],
     [
       'a gateway that refuses',
       { operator_tests: [kannelTest('refused', null, 'kannel answered 403: no credit')] },
       'sms_gateways',
       'failing',
-      'kannel did not take the test SMS 1 h ago: kannel answered 403: no credit',
+      'kannel did not accept the test SMS 1 h ago: kannel answered 403: no credit',
     ],
     [
       'a page that nobody takes',
       { stuck: { count: 1, since_ms: sampleNowMs - 300_000, error: 'kannel: no connection' } },
       'sms_gateways',
       'failing',
-      'No gateway takes SMS at this moment: one has been waiting for 5 min (kannel: no connection). A test SMS by kannel arrived 1 h ago.',
+      'No gateway is accepting SMS: a message has been waiting for 5 min (kannel: no connection). A test SMS through kannel arrived 1 h ago.',
     ],
     [
       'a test SMS of which nobody has said anything',
       { operator_tests: [kannelTest('accepted', null)] },
       'operator_phone',
       'warning',
-      'A test SMS went to +61412345678: has it arrived?',
+      'A test SMS was sent to +61412345678: has it arrived?',
     ],
     [
       'a test SMS that did not arrive',
@@ -170,7 +170,7 @@ describe('the readiness list', () => {
       { silent_steps: { count: 1, first: [{ id: 'p1', name: 'Wake', customer: 'Acme', step: 2 }] } },
       'policies',
       'failing',
-      'No phone is reached by step 2 of “Wake” (Acme).',
+      'No valid phone number in step 2 of “Wake” (Acme).',
     ],
     [
       'a contact that was never tested',
@@ -205,7 +205,7 @@ describe('the readiness list', () => {
       { probes: [probeFact('eu', { inbox_ok: false, inbox_detail: 'login refused' }), probeFact('us')] },
       'inboxes',
       'failing',
-      'The inbox fails of eu-1 (login refused).',
+      'These probes cannot receive mail: eu-1 (login refused).',
     ],
     [
       'a probe outside the return domains that were named',
@@ -226,10 +226,10 @@ describe('the readiness list', () => {
     ],
     [
       'passwords whose key is lost',
-      { password_fault: 'Stored passwords whose key is not here: 3. Add the key from your backup' },
+      { password_fault: 'Stored passwords whose encryption key is missing: 3. Add the key from your backup' },
       'passwords',
       'failing',
-      'Stored passwords whose key is not here: 3. Add the key from your backup.',
+      'Stored passwords whose encryption key is missing: 3. Add the key from your backup.',
     ],
     [
       'more SMS than agreed',
@@ -240,7 +240,7 @@ describe('the readiness list', () => {
       },
       'sms_per_day',
       'warning',
-      'More SMS than agreed went to Acme (51 in 24 h, 50 agreed).',
+      'Over the daily SMS limit: Acme (51 in 24 h, limit 50).',
     ],
   ])('tells of %s', (_what, changes, id, status, finding) => {
     expect(itemOf({ ...readyFacts, ...changes }, id)).toMatchObject({ status, finding })

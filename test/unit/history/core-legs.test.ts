@@ -231,7 +231,7 @@ describe('what is told of a remote clock', () => {
       '94 s ahead by unchecked clocks',
       94_000,
       true,
-      "your server's clock is 94 s ahead, as seen by probes that do not check their own clock",
+      "your server's clock is 94 s ahead, according to probes whose own clocks are not verified",
     ],
   ])('a clock that is %s', (_, aheadMs, assumed, notice) => {
     expect(readLegs([run('a', 10, 600, 600, aheadMs, { assumed })], nowMs).notice).toBe(notice)

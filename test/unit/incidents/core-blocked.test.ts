@@ -68,6 +68,6 @@ describe('a vantage', () => {
 
 test('a notice does without what is not known', () => {
   expect(blockedNotice({ region: 'eu', sender: null, server: null, words: null })).toBe(
-    'the mail server refuses our address in eu by policy. Such tests count only if all regions are refused: allow mail from our probe, and the address that the server names',
+    'the mail server rejects our probe in eu by policy. These tests count only if all locations are rejected: allowlist our probe and the IP address in the SMTP response',
   )
 })

@@ -37,8 +37,8 @@ const cases: [string, EvidenceKind, Place, Partial<TestEvidence>, string][] = [
     'a full mailbox',
     'over_limit',
     'refused',
-    { outcome: 'over_limit', detail: { reason: 'The mailbox is 99 % full, and 95 % are too much.' } },
-    'The mailbox is 99 % full, and 95 % are too much.',
+    { outcome: 'over_limit', detail: { reason: 'The mailbox is 99 % full (limit: 95 %).' } },
+    'The mailbox is 99 % full (limit: 95 %).',
   ],
   [
     'a service that refuses',

@@ -50,7 +50,7 @@ it.each([
   if (seen === undefined) throw new Error('nothing was seen')
   expect(urgencyOf(seen, nowMs)).toBe(urgency)
   expect(expiryNotice(seen, nowMs)).toBe(
-    `the certificate of mail.acme.example on port 993 ${end}: renew it, and see that the server uses the new one`,
+    `the certificate of mail.acme.example on port 993 ${end}: renew it and make sure that the server uses the new one`,
   )
 })
 

@@ -82,19 +82,19 @@ describe('the notice of a failing route', () => {
       'refused',
       '550 5.7.1 Relay access denied.',
       true,
-      'mx2.example.com over IPv6 has not taken mail since 12:03 UTC 24 Nov, last tried from eu: 550 5.7.1 Relay access denied; mail still arrives by other routes',
+      'mx2.example.com over IPv6 has not accepted mail since 12:03 UTC 24 Nov, last tried from eu: 550 5.7.1 Relay access denied; mail still arrives by other routes',
     ],
     [
       'unreachable',
       null,
       false,
-      'mx2.example.com over IPv6 has not taken mail since 12:03 UTC 24 Nov, last tried from eu',
+      'mx2.example.com over IPv6 has not accepted mail since 12:03 UTC 24 Nov, last tried from eu',
     ],
     [
       'timeout',
       '250 2.0.0 queued',
       true,
-      'mx2.example.com over IPv6 has taken mail that did not come back since 12:03 UTC 24 Nov, last tried from eu: 250 2.0.0 queued; mail still arrives by other routes',
+      'mx2.example.com over IPv6 has accepted mail without a reply since 12:03 UTC 24 Nov, last tried from eu: 250 2.0.0 queued; mail still arrives by other routes',
     ],
   ])('says what is seen: %s', (outcome, words, arrives, text) => {
     expect(routeNotice({ ...seen, outcome, words }, arrives)).toBe(text)

@@ -136,7 +136,7 @@ describe('the check of the clock', () => {
     const clock = createClock({ runtime, servers: [server.address], logger })
     expect(await hoursAsked(server, clock.check)).toEqual([0])
     expect(lines.map(({ msg }) => msg)).toEqual([
-      expect.stringMatching(new RegExp(`127\\.0\\.0\\.1 refuses.*${kiss}.*MAILSCOUT_NTP`)),
+      expect.stringMatching(new RegExp(`127\\.0\\.0\\.1 rejects.*${kiss}.*MAILSCOUT_NTP`)),
     ])
   })
 

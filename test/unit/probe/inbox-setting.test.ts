@@ -69,21 +69,21 @@ describe('a return mailbox', () => {
 
 describe('an inbox that cannot be meant', () => {
   it.each([
-    ['smtp://0.0.0.0?key=/hunter2', /key= without its certificate=/],
+    ['smtp://0.0.0.0?key=/hunter2', /key= without certificate=/],
     ['smtp://0.0.0.0?cert=/hunter2', /may have these options, each with a value: certificate=, key=$/],
     ['imaps://u:hunter2@mail.example?junk=', /each with a value: junk=, client_id=/],
     ['imaps://u@mail.example/INBOX', /user and password are missing/],
     [`${exchange}?client_secret=hunter2`, /no client_id=/],
-    [`${exchange}?client_id=app`, /needs a client_secret= or a refresh_token=/],
+    [`${exchange}?client_id=app`, /needs client_secret= or refresh_token=/],
     [`${exchange}?client_id=app&client_secret=hunter2`, /needs a tenant= for Exchange Online/],
-    [`${gmail}?client_id=app&client_secret=hunter2`, /needs a refresh_token=: Google/],
-    ['imaps://u:hunter2@mail.example?client_id=app&client_secret=s', /the user and no password/],
+    [`${gmail}?client_id=app&client_secret=hunter2`, /needs refresh_token=: Google/],
+    ['imaps://u:hunter2@mail.example?client_id=app&client_secret=s', /a user and no password/],
     [`${exchange}?client_id=app&client_secret=hunter2&token_url=http://id.example`, /an https:\/\/ address/],
     [
       `${exchange}?client_id=app&client_secret=s&token_url=https://u:hunter2@id.example`,
       /an https:\/\/ address, without user and password/,
     ],
-    [`${exchange}?client_secret=hunter2%`, /a percent sign that encodes nothing/],
+    [`${exchange}?client_secret=hunter2%`, /invalid percent-encoding/],
   ])('is refused by what it lacks, and its secrets are not repeated: %s', (text, why) => {
     const fault = (() => {
       try {

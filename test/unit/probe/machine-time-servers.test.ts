@@ -103,8 +103,8 @@ it('what has changed is seen, and told once', () => {
   names()
   remove('etc/chrony.conf')
   names()
-  const none = expect.stringMatching(/names no time server.*coordinator estimates.*MAILSCOUT_NTP/)
-  expect(told()).toEqual([none, expect.stringMatching(/of this machine: a\.example$/), none])
+  const none = expect.stringMatching(/has no time server.*coordinator estimates.*MAILSCOUT_NTP/)
+  expect(told()).toEqual([none, expect.stringMatching(/this machine's time servers: a\.example$/), none])
 })
 
 it('the clock is checked by them', async () => {

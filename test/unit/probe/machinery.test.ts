@@ -434,7 +434,7 @@ describe('the machinery of a probe', () => {
     await runtime.advanceAsync(minutes(3))
     const notRun = (n: number) => told().filter(({ monitor_id }) => monitor_id === uuidOf(n)).length
     expect([notRun(7), machinery().health().tests_running]).toEqual([0, 6])
-    expect(told().filter(({ detail }) => detail.reason.includes('gave way'))).toHaveLength(3)
+    expect(told().filter(({ detail }) => detail.reason.includes('dropped this test'))).toHaveLength(3)
     await runtime.advanceAsync(minutes(1))
     expect(notRun(7)).toBe(1)
   })

@@ -78,7 +78,7 @@ describe('a password', () => {
     const { runtime, secrets, nextRequest, answer } = await connected(one)
     const late = expect(secrets.passwordOf(one, secondMs)).rejects.toMatchObject({
       code: 'NOT_READY',
-      message: 'The coordinator has not given the password of this login yet.',
+      message: "The coordinator has not sent this login's password yet.",
     })
     runtime.advance(secondMs)
     await late
@@ -107,7 +107,7 @@ describe('a password', () => {
     await answer(await nextRequest(), { [other]: 'hunter3' })
     order()
     secrets.closed()
-    const gone = expect(secrets.passwordOf(one, secondMs)).rejects.toThrow('no coordinator can be asked')
+    const gone = expect(secrets.passwordOf(one, secondMs)).rejects.toThrow('not connected to a coordinator')
     runtime.advance(secondMs)
     await gone
     expect(await secrets.passwordOf(other, secondMs)).toBe('hunter3')

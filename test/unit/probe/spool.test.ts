@@ -73,7 +73,7 @@ describe('the spool', () => {
     spool.put(result(6))
     expect(names(spool.next(everything))).toEqual(['result 4', 'result 5', 'result 6'])
     expect(spool.dropped()).toBe(3)
-    expect(lines.filter(({ msg }) => msg.includes('the spool is full'))).toHaveLength(1)
+    expect(lines.filter(({ msg }) => msg.includes('the queue of unsent results is full'))).toHaveLength(1)
   })
 
   it('is bounded in bytes too', () => {

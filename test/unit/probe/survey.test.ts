@@ -86,7 +86,7 @@ test('a probe without an address family says so, and only of that', async () => 
   expect(await routesOf(zone, {}, (address) => !address.includes(':'))).toEqual([
     'mx1.customer.example ipv4',
     'mx2.customer.example ipv4',
-    'mx2.customer.example ipv6: This probe has no way out over IPv6.',
+    'mx2.customer.example ipv6: This probe has no outbound IPv6 connectivity.',
   ])
 })
 

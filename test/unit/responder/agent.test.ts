@@ -47,11 +47,11 @@ describe('agent.json', () => {
   test.each([
     [{ password: '' }, 'mailboxes[0].password: must be filled in'],
     [{ password: 'a\r\nb LOGOUT' }, 'password: must be one line'],
-    [{ pasword: 'x' }, 'pasword: there is no such setting'],
-    [{ imap: 'a.example' }, '1 fault(s):\n  mailboxes[0].imap: must be an object'],
+    [{ pasword: 'x' }, 'pasword: unknown setting'],
+    [{ imap: 'a.example' }, '1 error(s):\n  mailboxes[0].imap: must be an object'],
     [{ imap: { host: '127.0.0.1.example', tls: 'none' } }, 'imap.tls: may be none for localhost only'],
     [{ oauth: { token_url: 'http://localhost@a.example/' } }, 'token_url: must begin with https://'],
-    [{ service_account: {} }, "private_key: must be as in Google's key file"],
+    [{ service_account: {} }, "private_key: must be the complete contents of Google's key file"],
     [{ ca_file: import.meta.filename }, 'ca_file: must be a certificate file'],
     [{ poll_s: 0 }, 'poll_s: must be from 1 to 300'],
   ])('%j is refused', (changes, words) => expect(() => read(changes)).toThrow(words))
@@ -62,7 +62,7 @@ describe('agent.json', () => {
   })
 
   test.each([
-    ['{"password": hunter2}', /is not JSON: look for missing quotes, or a comma too many$/],
+    ['{"password": hunter2}', /is not JSON: look for missing quotes or an extra comma$/],
     [Buffer.from('{"password": "hunter2ü"}', 'latin1'), /is not UTF-8: save it as UTF-8$/],
   ])('is not quoted where it cannot be read', (bytes, words) => expect(() => load(bytes)).toThrow(words))
 })

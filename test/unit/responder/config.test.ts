@@ -68,17 +68,17 @@ describe('responder.json', () => {
   })
 
   test.each<[string, string, object]>([
-    ['scout@acme.example', 'must not be a test address: reports about answers go to it', {}],
+    ['scout@acme.example', 'must not be a test address: bounces of replies go to it', {}],
     ['Scout+bounces@acme.example', 'must not be a test address', {}],
     ['bounces@elsewhere.example', 'must be in your own domain, like bounces@acme.example', {}],
     ['bounces@notacme.example', 'must be in your own domain', {}],
     ['bounces@example', 'must be in your own domain', {}],
     ['rt@eu.probe.example', 'must be in your own domain', { addresses: ['scout@probe.example'] }],
-    ['bounces@acme.example', 'needs "addresses"', { addresses: undefined }],
+    ['bounces@acme.example', 'requires "addresses"', { addresses: undefined }],
     ['<>', 'must be a mail address', {}],
   ])('refuses the envelope sender %s: it %s', (envelope_from, words, changes) => {
     expect(() => parse({ addresses: ['scout@acme.example'], envelope_from, ...changes })).toThrow(
-      `has 1 fault(s):\n  envelope_from: ${words}`,
+      `has 1 error(s):\n  envelope_from: ${words}`,
     )
   })
 
@@ -150,7 +150,7 @@ describe('responder.json', () => {
 
   test('tells every fault at once', () => {
     expect(() => parse({ root_keys: [], from: 'x', dns: 'y' })).toThrow(
-      /3 fault\(s\):\n {2}root_keys.*\n {2}from.*\n {2}dns/,
+      /3 error\(s\):\n {2}root_keys.*\n {2}from.*\n {2}dns/,
     )
   })
 

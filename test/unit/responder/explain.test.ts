@@ -44,22 +44,22 @@ test('a genuine mail passes every check, and the way of its answer is told', () 
   const { answered, findings } = explain(ask(makeTestMail()))
   expect(answered).toBe(true)
   expect(findings.map(findingLines).join('')).toBe(
-    `ok     It is no reply, report or loop (from ${returnAddress}, over 0 servers).
-ok     It does not come from bounces@customer.example, the envelope sender of answers.
+    `ok     It is not an auto-reply, a bounce or a loop (from ${returnAddress}, 0 hops).
+ok     It does not come from bounces@customer.example, the envelope sender of replies.
 ok     It carries a Mailscout token.
 ok     The token is signed by a probe that "root_keys" trusts.
-ok     It is test ${tid}, and no answer to it.
+ok     It is test ${tid}, not a reply to it.
 ok     It was sent to a test address of this responder.
-ok     Its return address ${returnAddress} lies in "return_domains".
-ok     The probe has answers left in this hour.
-note   The answer would go to ${returnAddress}, from the envelope sender <bounces@customer.example>.
+ok     Its return address ${returnAddress} is in "return_domains".
+ok     The probe is within its hourly reply limit.
+note   The reply would go to ${returnAddress}, from the envelope sender <bounces@customer.example>.
 `,
   )
 })
 
 test.each<[string, Partial<Question>, RegExp]>([
-  ['delivered again', { memory: { ...fresh, firstStamp: () => nowMs - 1 } }, /answered before/],
-  ['saved last year', { receivedAtMs: nowMs + 365 * 86_400_000 }, /clock.*2027-11-23T15:33:48.*out of date/],
+  ['delivered again', { memory: { ...fresh, firstStamp: () => nowMs - 1 } }, /already had a reply/],
+  ['saved last year', { receivedAtMs: nowMs + 365 * 86_400_000 }, /clock.*2027-11-23T15:33:48.*has expired/],
 ])('a genuine mail %s is answered all the same, with a remark', (_, changes, words) => {
   const { answered, findings } = explain(ask(makeTestMail(), changes))
   expect(answered).toBe(true)
@@ -73,26 +73,40 @@ describe('the check that ends the decision says what it found and what to do', (
   const open = { ...config, addresses: [], envelopeFrom: undefined }
   test.each<[string, string, Partial<Question>, number, RegExp, RegExp]>([
     ['a letter', 'Subject: hello\r\n\r\nhello\r\n', {}, 2, /no Mailscout token/, /filter that rewrites/],
-    ['an answer', answerTo(ask(makeTestMail())), {}, 0, /itself the answer/, /forward or a wrong route/],
+    ['an answer', answerTo(ask(makeTestMail())), {}, 0, /itself a reply/, /forward or a wrong route/],
     [
       'an answer without its headers',
       withoutOwnHeaders(answerTo(ask(makeTestMail()))).replace(/^Auto-Submitted:.*\r\n/m, ''),
       {},
       4,
-      /itself the answer/,
+      /itself a reply/,
       /forward/,
     ],
-    ['an automatic reply', 'Auto-Submitted: auto-replied\r\n\r\n', {}, 0, /"Auto-Submitted"/, /^Nothing/],
-    ['a report', 'Content-Type: multipart/report\r\n\r\n', {}, 0, /a report/, /^Read it/],
+    [
+      'an automatic reply',
+      'Auto-Submitted: auto-replied\r\n\r\n',
+      {},
+      0,
+      /"Auto-Submitted"/,
+      /^No action needed/,
+    ],
+    [
+      'a report',
+      'Content-Type: multipart/report\r\n\r\n',
+      {},
+      0,
+      /a delivery status notification/,
+      /^Read it/,
+    ],
     ['the null sender', makeTestMail(), from('<>'), 0, /null sender/, /forward, gateway or filter/],
-    ['a circle', `${hops}${makeTestMail()}`, {}, 0, /passed 26 servers/, /"Received"/],
+    ['a circle', `${hops}${makeTestMail()}`, {}, 0, /passed through 26 servers/, /"Received"/],
     [
       'the envelope sender of answers',
       makeTestMail(),
       from('bounces@customer.example'),
       1,
       /comes from bounces@customer\.example/,
-      /end that forward/,
+      /remove that forward/,
     ],
     ['a strange key', mailWith({ rootKey: makeKeys() }), {}, 3, /not trusted here/, /"root_keys"/],
     ['a damaged token', mailWith({ certificateRet: 'rt@x.example' }), {}, 3, /CERTIFICATE_INVALID/, /filter/],
@@ -109,7 +123,7 @@ describe('the check that ends the decision says what it found and what to do', (
       makeTestMail(makeToken(), 'else@customer.example'),
       { config: open, delivery: { recipients: ['u1@inside.example'] } },
       4,
-      /named: u1@inside\.example, else@customer\.example/,
+      /found: u1@inside\.example, else@customer\.example/,
       /Set "addresses"/,
     ],
     [

@@ -20,9 +20,9 @@ const parts = (changes: Partial<TripParts> = {}): TripParts => ({
 })
 
 test.each<[string, Partial<TripParts['config']>, RegExp]>([
-  ['that does not come in', {}, /did not reach the responder/],
+  ['that does not come in', {}, /did not reach this responder/],
   ['without an address', { addresses: [] }, /no test address/],
-  ['by routes', { submission: { kind: 'routes', routes: new Map() } }, /lead to the probes alone/],
+  ['by routes', { submission: { kind: 'routes', routes: new Map() } }, /only lead to the probes/],
 ])('a mail %s is told of', async (_, changes, words) => {
   expect((await makeTrip(parts({ config: { ...config, ...changes } }))).found).toMatch(words)
 })

@@ -134,7 +134,7 @@ insist() {
 }
 
 sh -e install-scout >installing &
-until grep -q '^waiting for a test mail' installing; do kill -0 $! && sleep 0.1 || exit; done
+until grep -q '^waiting up to .* for a test message' installing; do kill -0 $! && sleep 0.1 || exit; done
 send scout genuine
 wait $!
 await 'all is well' 1
