@@ -31,7 +31,6 @@ async function ready(url: URL): Promise<void> {
 async function greeted({ hostname, port }: URL): Promise<void> {
   const socket = connect({ host: hostname, port: Number(port), signal })
   const [greeting] = await once(socket, 'data', { signal })
-  if (!String(greeting).startsWith('220'))
-    throw new Error(`unexpected greeting: ${String(greeting).slice(0, 100)}`)
+  if (!String(greeting).startsWith('220')) throw new Error(`bad greeting: ${String(greeting).slice(0, 100)}`)
   socket.end('QUIT\r\n')
 }

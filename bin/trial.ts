@@ -191,9 +191,7 @@ async function stop(code: number, because?: string): Promise<void> {
   await coordinator?.stop()
   if (claimed) rmSync(pidFile, { force: true })
   if (because !== undefined)
-    console.error(
-      `  Everything has stopped, because ${because}. The next start resumes with the same data.\n`,
-    )
+    console.error(`  Everything has stopped, because ${because}. The data is kept.\n`)
   process.exit(code)
 }
 

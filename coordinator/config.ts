@@ -106,18 +106,14 @@ function parseHeartbeatUrl(text: string): URL {
 
 function parseOperatorKey(text: string): string {
   if (text.length >= operatorKeyLengthMin) return text
-  throw new Error(
-    `must have at least ${operatorKeyLengthMin} characters; generate one with openssl rand -base64 32`,
-  )
+  throw new Error(`must have at least ${operatorKeyLengthMin} characters; try openssl rand -base64 32`)
 }
 
 /** One key, or several with commas or line ends between them. */
 export function parseSecretKeys(text: string): [string, ...string[]] {
   const [first = '', ...others] = text.split(/[\s,]+/).filter((key) => key !== '')
   if ([first, ...others].every((key) => key.length >= secretKeyLengthMin)) return [first, ...others]
-  throw new Error(
-    `must have keys of at least ${secretKeyLengthMin} characters; generate one with openssl rand -base64 32`,
-  )
+  throw new Error(`must have keys of at least ${secretKeyLengthMin} characters; try openssl rand -base64 32`)
 }
 
 /** Any number in the stored form is accepted: an impossible one must not prevent the start. */
@@ -129,9 +125,7 @@ function parseReturnDomains(text: string): string[] {
   const domains = listed(text).map((item) => readServer(item.replace(/^.*@/, '')).host)
   for (const domain of domains)
     if (!isPinnableDomain(domain))
-      throw new Error(
-        `contains ${JSON.stringify(domain)}: expected fully qualified domains, like probe.example`,
-      )
+      throw new Error(`contains ${JSON.stringify(domain)}: expected domains like probe.example`)
   return [...new Set(domains)]
 }
 

@@ -48,10 +48,7 @@ export const secretKeysFrom =
       decrypt: ({ customer_id, id, key_id, box }) => {
         const known = all.find((key) => key.id === key_id)
         if (known !== undefined) return decrypt(known.key, box, [customer_id, id])
-        throw new MailscoutError(
-          'SECRET_UNREADABLE',
-          `Its encryption key, ${key_id}, is missing. ${whereKeysAre}`,
-        )
+        throw new MailscoutError('SECRET_UNREADABLE', `Its key, ${key_id}, is missing. ${whereKeysAre}`)
       },
     }
   }

@@ -13,8 +13,7 @@ export function envelopeSenderFault(
   address: string,
   { addresses, from, returnDomains }: Settings,
 ): string | undefined {
-  if (addresses.length === 0)
-    return 'requires "addresses", so that it can be distinguished from the test addresses'
+  if (addresses.length === 0) return 'requires "addresses", to tell it from the test addresses'
   const written = address.toLowerCase()
   // Mail for scout+bounces@acme.example is delivered to scout@acme.example.
   const mailboxes = [written, written.replace(/\+[^@]*/, '')]

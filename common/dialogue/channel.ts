@@ -133,10 +133,7 @@ export class Channel<Reply> {
   async upgrade(options: UpgradeOptions): Promise<void> {
     // Plain text behind the answer to STARTTLS was injected, to pass for an answer under TLS (CVE-2011-0411).
     if (this.#replies.length > 0 || this.#parser.inReply) {
-      throw new Fault(
-        'protocol',
-        'The server, or something in between, sent plain text before the TLS handshake.',
-      )
+      throw new Fault('protocol', 'The server or a proxy sent plain text before the TLS handshake.')
     }
     const raw = this.#socket
     if (raw === undefined) throw new Fault('connection', 'There is no connection to start TLS on.')

@@ -122,7 +122,7 @@ export class SmtpDialogue {
     // one. Only a server that shuts down may speak at any time (RFC 5321 §3.8).
     const { unasked } = channel
     if (unasked !== undefined && unasked.code !== 421) {
-      throw new Fault('protocol', 'The server responded before a command was sent.', {
+      throw new Fault('protocol', 'The server responded before it was asked.', {
         reply: serverWords(unasked),
       })
     }

@@ -86,10 +86,7 @@ async function atEmbedded(options: BackupOptions, work: Work): Promise<void> {
 function installedKeys(dataDir: string): Backup['keys'] {
   const keys = keysIn(join(dataDir, 'keys'))
   if ('coordinator.pem' in keys) return keys
-  throw new MailscoutError(
-    'NOT_FOUND',
-    `${dataDir} has no keys: set DATA_DIR to the coordinator's data directory.`,
-  )
+  throw new MailscoutError('NOT_FOUND', `${dataDir} has no keys: use the coordinator's DATA_DIR.`)
 }
 
 function keysIn(folder: string): Backup['keys'] {

@@ -36,10 +36,7 @@ export async function readBackup(path: string): Promise<Backup> {
   const objects = objectsIn(path)
   const head = (await objects.next()).value as (Backup & { format: string }) | undefined
   if (head?.format !== format)
-    throw new MailscoutError(
-      'DOCUMENT_MALFORMED',
-      `${path} is not a backup that this version of Mailscout can read.`,
-    )
+    throw new MailscoutError('DOCUMENT_MALFORMED', `${path} is not a backup that this version can read.`)
   return { ...head, rows: objects as AsyncIterable<Rows> }
 }
 

@@ -41,8 +41,7 @@ export async function enrol(context: HubContext, frame: Frame<'enrol'>): Promise
     nowMs: runtime.wallMs(),
     maxAgeMs: batchAgeMsMax,
   })
-  if (body.x !== frame.x)
-    throw refusal('The enrollment request names a different key from the one that signed it')
+  if (body.x !== frame.x) throw refusal('The enrollment names a key other than the one that signed it')
   if (readEnrolmentToken(body.token).rootKid !== keys.rootKid)
     throw refusal('The enrollment token belongs to another installation')
   return await database.system.begin(async (sql) => {

@@ -50,10 +50,7 @@ export async function receive(
     connection.opened(connection.session)
     return await sendJobs(context, connection.session)
   }
-  throw new MailscoutError(
-    'FRAME_UNEXPECTED',
-    `A frame ${frame.type} is only valid after hello, challenge and prove`,
-  )
+  throw new MailscoutError('FRAME_UNEXPECTED', `A frame ${frame.type} must follow hello, challenge and prove`)
 }
 
 async function welcome(

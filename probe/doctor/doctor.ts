@@ -60,8 +60,7 @@ async function examineLinkAndClock(config: ProbeConfig, runtime: Runtime): Promi
   await clock.check()
   const reading = clock.reading()
   if (reading !== null) return [...links, judgeClock(reading.offsetMs, 'the time servers')]
-  if (Number.isNaN(behindMs))
-    return [...links, remark('clock: no time source responded', 'Set MAILSCOUT_NTP.')]
+  if (Number.isNaN(behindMs)) return [...links, remark('clock: no time source replied', 'Set MAILSCOUT_NTP.')]
   return [...links, judgeClock(behindMs, 'the coordinator')]
 }
 
@@ -81,8 +80,7 @@ async function examineMail(config: ProbeConfig, runtime: Runtime, others: string
       return words
     })
   const wayOut = 'If other machines can reach it, ask your provider to open outbound port 25.'
-  const wayIn =
-    "Its domain's MX record must point to that probe or its mailbox, and inbound port 25 must be open there."
+  const wayIn = 'Its MX record must point to that probe or its mailbox, with inbound port 25 open.'
   const references = referencesIn(dataDir)
   const findings = await Promise.all([
     ...references.map((reference) => ask('outbound SMTP to', reference, wayOut)),
@@ -91,8 +89,8 @@ async function examineMail(config: ProbeConfig, runtime: Runtime, others: string
   if (references.length + others.length === 0)
     findings.push(
       remark(
-        'outbound SMTP: not tested, because no reference server is configured',
-        'Set MAILSCOUT_REFERENCES on the coordinator.',
+        'outbound SMTP: not tested (no reference server)',
+        "Set the coordinator's MAILSCOUT_REFERENCES.",
       ),
     )
   return [

@@ -25,9 +25,7 @@ export async function examineNames(domain: string, servers: readonly string[]): 
     .flatMap((addresses = []) => addresses.map(({ address }) => address))
     .filter((ip) => named.includes(ip) || checkTarget(ip, 25, createAddressPolicy()).allowed)
   if (own.length === 0)
-    findings.push(
-      remark(`this machine has no public IP address: assuming that it sends from the address of ${domain}`),
-    )
+    findings.push(remark(`no public IP address here: assuming that mail leaves from that of ${domain}`))
   for (const ip of own.length > 0 ? own : named)
     findings.push(await examineReverse(ip, domain, resolver), await examineSpf(ip, domain, dns))
   return findings

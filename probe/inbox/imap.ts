@@ -110,7 +110,7 @@ class ImapInbox implements Inbox {
       const pauseMs = backoffMs(failures, fault, runtime)
       logger.warn(
         { host, error: detail, pause_ms: Math.round(pauseMs) },
-        'lost the connection to the return mailbox; trying again',
+        'return mailbox offline; trying again',
       )
       await sleep(runtime, pauseMs, signal).catch(() => {})
     }

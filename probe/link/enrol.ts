@@ -118,10 +118,7 @@ function readAnswer(frame: CoordinatorFrame): Enrolled {
     }
   }
   if (frame.type !== 'error')
-    throw new MailscoutError(
-      'FRAME_UNEXPECTED',
-      `The coordinator answered the enrollment request with ${frame.type}`,
-    )
+    throw new MailscoutError('FRAME_UNEXPECTED', `The coordinator answered enrollment with ${frame.type}`)
   const code = codeNamed(frame.code)
   throw new MailscoutError(code, `The coordinator rejected the enrollment: ${frame.detail}${advice(code)}`)
 }

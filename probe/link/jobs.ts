@@ -65,10 +65,7 @@ export function createJobs(options: {
         throw new MailscoutError('DOCUMENT_EXPIRED', 'The test request is too old')
       const names = [`document ${id}`, `job ${job.id}`]
       if (!isNew(names, exp * 1000 + rememberMs)) {
-        throw new MailscoutError(
-          'DOCUMENT_REPLAYED',
-          `Test request ${job.id} was already accepted and runs only once`,
-        )
+        throw new MailscoutError('DOCUMENT_REPLAYED', `Test request ${job.id} was already accepted`)
       }
       return { job, startBeforeMs: exp * 1000 }
     },

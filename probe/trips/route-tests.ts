@@ -35,9 +35,6 @@ export async function testRoutes(
       trips.begin(order, { refusal: refusal ?? full })
     }
   } catch (error) {
-    logger.info(
-      { monitor: plan.monitor_id },
-      `the per-MX checks of a target were skipped: ${errorMessage(error)}`,
-    )
+    logger.info({ monitor: plan.monitor_id }, `per-MX checks skipped: ${errorMessage(error)}`)
   }
 }

@@ -47,10 +47,7 @@ export async function runDoctor(
   if (words.includes('--send')) sections.push(await tripSection(environment, runtime))
   const text = sections.map(sectionText).join('\n')
   const last = 'No problems found. Now press "Test now" on the dashboard.'
-  return ended(
-    text,
-    /^FAULT/m.test(text) ? 'Fix the first problem first: it may be causing the others.' : last,
-  )
+  return ended(text, /^FAULT/m.test(text) ? 'Fix the first problem: it may cause the others.' : last)
 }
 
 async function tripSection(environment: Environment, runtime: Runtime): Promise<Section> {

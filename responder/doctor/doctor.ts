@@ -53,10 +53,7 @@ function serverFinding(server: MailServer | undefined): Finding {
     )
   return server.running
     ? passed(`The mail server is ${server.name}.`)
-    : fault(
-        `${server.name} is installed, but is not running.`,
-        'Start it, and check its log if it stops again.',
-      )
+    : fault(`${server.name} is installed, but is not running.`, 'Start it and check its log.')
 }
 
 /** A command that we run is in another domain than one that the mail server runs. */
@@ -128,8 +125,7 @@ function ruleFindings(
   if (server?.name === 'Exim' && command.includes('||') && !/^\S*sh\s+-c\s/.test(command))
     findings.push(
       fault(
-        'Exim does not use a shell, so it passes "||" to the responder as an argument and every message ' +
-          'is deferred.',
+        'Exim does not use a shell, so it passes "||" to the responder and every message is deferred.',
         `Write in ${file}: "|/bin/sh -c '${command}'"`,
       ),
     )
@@ -198,9 +194,6 @@ function notStarted({ status, stdout, stderr }: Ended, { file }: Pipe, user: Use
   if (/\bnode\b.*(not found|no such file)/i.test(words))
     return fault(found, `In ${file}, put the full path of Node before the path of the responder.`)
   if (/permission denied|EACCES/i.test(words))
-    return fault(
-      found,
-      `Give ${user.name} read and execute permission on the program, Node and their parent directories.`,
-    )
+    return fault(found, `Give ${user.name} read and execute access to the program, Node and their paths.`)
   return fault(found, `Run the command in ${file} manually as ${user.name}.`)
 }

@@ -67,8 +67,7 @@ function refused(decision: Refusal, step: DecisionStep | undefined, { config }: 
       )
     case 'too_many_hops':
       return fault(
-        `It has passed through ${step?.check === 'loop' ? step.hops : 'too many'} servers: this is a ` +
-          'mail loop.',
+        `It has passed through ${step?.check === 'loop' ? step.hops : 'too many'} servers: a mail loop.`,
         'Look for repeated servers in its "Received" headers, and remove the forward between them.',
       )
     case 'not_genuine':
@@ -169,15 +168,12 @@ function answerRemarks(
 ): Finding[] {
   const clock = new Date(receivedAtMs).toISOString()
   return [
-    ...(repeated
-      ? [remark('It has already had a reply. A new reply would include the time it was first seen.')]
-      : []),
+    ...(repeated ? [remark('It has already had a reply. A new one would include the original time.')] : []),
     ...(clockSuspect
       ? [
           remark(
             `According to this machine's clock (${clock}), the message has expired or is not valid yet.`,
-            'This is normal for a message saved some time ago; otherwise correct the clock. It still ' +
-              'gets a reply.',
+            'This is normal for an old message; otherwise correct the clock. It still gets a reply.',
           ),
         ]
       : []),

@@ -51,9 +51,8 @@ function userName(): string {
 
 function configAdvice(message: string, path: string): string {
   if (message.includes('EACCES'))
-    return `It contains no secrets, so make it world-readable: chmod a+rx ${dirname(path)}; chmod a+r ${path}`
-  if (message.includes('ENOENT'))
-    return "Create it as shown in the monitor's installation instructions on the dashboard."
+    return `It has no secrets, so make it readable: chmod a+rx ${dirname(path)}; chmod a+r ${path}`
+  if (message.includes('ENOENT')) return "Create it as shown on the monitor's dashboard page."
   return "Correct it. Until then every test message stays in your mail server's queue."
 }
 
@@ -70,12 +69,7 @@ export function stateFindings(directories: readonly string[]): Finding[] {
       ...lastMail(used),
     ]
   const reasons = directories.map((directory, index) => `${directory}: ${faults[index]}`).join('; ')
-  return [
-    fault(
-      `State cannot be stored, so a message delivered twice gets two different timestamps (${reasons}).`,
-      advice,
-    ),
-  ]
+  return [fault(`State cannot be stored, so duplicates get new timestamps (${reasons}).`, advice)]
 }
 
 /** Why nothing can be kept there; undefined if it can. */
@@ -105,9 +99,7 @@ function lastMail(stateDir: string): Finding[] {
     const { time, msg, reason, error } = JSON.parse(line) as Record<string, unknown>
     if (msg === 'answered') return [remark(`The last reply to a test message was sent at ${time}.`)]
     if (msg === 'not sent')
-      return [
-        remark(`At ${time} a reply could not be sent: ${error}`, 'See below for whether sending works now.'),
-      ]
+      return [remark(`At ${time} a reply could not be sent: ${error}`, 'See the send check below.')]
     return [
       remark(
         `The last message with a token, at ${time}, got no reply: ${reason}.`,

@@ -82,7 +82,7 @@ describe('return domains', () => {
 
   test('have a dot: nobody owns a whole top-level domain', () => {
     expect(() => domains('example')).toThrow(
-      'MAILSCOUT_RETURN_DOMAINS contains "example": expected fully qualified domains',
+      'MAILSCOUT_RETURN_DOMAINS contains "example": expected domains like probe.example',
     )
   })
 })

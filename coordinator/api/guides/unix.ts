@@ -24,10 +24,8 @@ const remarks = {
   sieve:
     'The mailbox must exist, and Dovecot 2.2 or 2.3 must deliver to it with Sieve. The script adds a ' +
     "global Sieve script and does not change users' scripts.",
-  procmail:
-    'The mail server must deliver through procmail. The script adds its rules at the top of .procmailrc.',
-  maildrop:
-    'The mail server must deliver through maildrop. The script adds its rules at the top of .mailfilter.',
+  procmail: 'The mail server must deliver through procmail. Rules are added at the top of .procmailrc.',
+  maildrop: 'The mail server must deliver through maildrop. Rules are added at the top of .mailfilter.',
 }
 export type PipeSystem = keyof typeof remarks
 

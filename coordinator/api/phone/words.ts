@@ -72,8 +72,7 @@ function troubleOf(story: Story): string[] {
   if (link.kind === 'blind')
     return [
       since,
-      'Too few probes are healthy to tell whether mail works. Check that the probes are connected and ' +
-        'the reference servers reply.',
+      'Too few probes are healthy to tell whether mail works. Check the probes and reference servers.',
     ]
   const back =
     recovery === null
@@ -113,8 +112,8 @@ function holderOf(story: Story): string | null {
     return noted === undefined ? null : `You acknowledged this at ${time(noted.at, story)}.`
   if (link.is_operator && story.put_off_ms !== null && incident.kind === 'unconfirmed')
     return (
-      `You acknowledged this at ${time(story.put_off_ms, story)}. Customers are alerted an hour later ` +
-      'if it continues.'
+      `Acknowledged at ${time(story.put_off_ms, story)}. Customers are alerted an hour later if it ` +
+      'lasts.'
     )
   if (incident.acknowledged_at === null) return null
   const by = incident.acknowledged_by ?? ''

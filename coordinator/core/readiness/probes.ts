@@ -111,8 +111,7 @@ function newProbe({ probes, public_url }: ReadinessFacts, missing: number): Step
       probeRecords(host),
     ),
     step(
-      'Start the probe on that host as a user who can bind port 25. The hosting provider must allow ' +
-        'port 25 inbound and outbound:',
+      'Start the probe there as a user who can bind port 25. That port must be open inbound and outbound:',
       'Command',
       probeCommand(public_url, '…', host, 'npm run probe'),
     ),
@@ -271,22 +270,16 @@ export function inboxes(facts: ReadinessFacts): ReadinessItem {
   const why = failing
     .slice(0, shown)
     .map(({ name, inbox_detail }) => `${name}${inbox_detail === '' ? '' : ` (${inbox_detail})`}`)
-  return item(
-    'inboxes',
-    title,
-    'failing',
-    `These probes cannot receive mail: ${some(why, failing.length)}.`,
-    {
-      consequence: 'They do not see replies, so their results do not count.',
-      steps: [
-        step(
-          "Check the probe's MAILSCOUT_INBOX. An SMTP listener needs a free port; an IMAP mailbox needs " +
-            'the right password and free space.',
-        ),
-      ],
-      concerns: concerning(failing),
-    },
-  )
+  return item('inboxes', title, 'failing', `Cannot receive mail: ${some(why, failing.length)}.`, {
+    consequence: 'They do not see replies, so their results do not count.',
+    steps: [
+      step(
+        "Check the probe's MAILSCOUT_INBOX. An SMTP listener needs a free port; an IMAP mailbox needs " +
+          'the right password and free space.',
+      ),
+    ],
+    concerns: concerning(failing),
+  })
 }
 
 /**

@@ -38,23 +38,17 @@ export function publicAddress(facts: ReadinessFacts): ReadinessItem {
   if (smsWay(facts, [], null) === 'terminal')
     return item('public_url', title, 'ok', `${url}: everything runs on this machine (demo).`)
   const port = new URL(url).port || '80'
-  return item(
-    'public_url',
-    title,
-    'warning',
-    `PUBLIC_URL is ${url}, which is only reachable from this machine.`,
-    {
-      consequence: 'Links in SMS do not work, and remote probes cannot connect.',
-      steps: [
-        step(
-          `Put a TLS reverse proxy with WebSocket support in front of port ${port}. For Caddy:`,
-          'Caddyfile',
-          `mailscout.example {\n  respond /metrics 404\n  reverse_proxy 127.0.0.1:${port}\n}`,
-        ),
-        setting('Set the public URL', 'PUBLIC_URL=https://mailscout.example'),
-      ],
-    },
-  )
+  return item('public_url', title, 'warning', `PUBLIC_URL is ${url}, which only works on this machine.`, {
+    consequence: 'Links in SMS do not work, and remote probes cannot connect.',
+    steps: [
+      step(
+        `Put a TLS reverse proxy with WebSocket support in front of port ${port}. For Caddy:`,
+        'Caddyfile',
+        `mailscout.example {\n  respond /metrics 404\n  reverse_proxy 127.0.0.1:${port}\n}`,
+      ),
+      setting('Set the public URL', 'PUBLIC_URL=https://mailscout.example'),
+    ],
+  })
 }
 
 export function monitors(facts: ReadinessFacts): ReadinessItem {

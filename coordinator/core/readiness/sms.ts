@@ -127,10 +127,7 @@ export function operatorPhone(facts: ReadinessFacts): ReadinessItem {
   const title = 'Operator phone'
   if (isTrial(facts) && phone !== null)
     return item('operator_phone', title, 'ok', `${phone.address}. ${terminalWords}`)
-  const set = setting(
-    'Set the phone number of the person who runs Mailscout',
-    'MAILSCOUT_OPERATOR_PHONE=+61412345678',
-  )
+  const set = setting("Set the operator's phone number", 'MAILSCOUT_OPERATOR_PHONE=+61412345678')
   const consequence = 'Nobody is alerted if too few probes are healthy or Mailscout itself fails.'
   if (phone === null)
     return item('operator_phone', title, 'failing', 'None is set.', { consequence, steps: [set] })
@@ -176,9 +173,7 @@ export function silentPolicies(facts: ReadinessFacts): ReadinessItem {
   return item('policies', title, 'failing', `No valid phone number in ${some(steps, count)}.`, {
     consequence: 'That step alerts nobody.',
     steps: [
-      step(
-        'Give its contacts a valid phone number (PATCH /v1/contacts/ID), or add other contacts to the step.',
-      ),
+      step("Correct the contacts' numbers (PATCH /v1/contacts/ID), or add other contacts to the step."),
     ],
     concerns: { count, first: first.map(({ id, name }) => ({ kind: 'policy', id, name })) },
   })
@@ -190,12 +185,7 @@ export function contacts(facts: ReadinessFacts): ReadinessItem {
   if (isUnused(facts)) return item('contacts', title, 'ok', noPolicyYet)
   if (isTrial(facts)) return item('contacts', title, 'ok', terminalWords)
   if (count === 0)
-    return item(
-      'contacts',
-      title,
-      'ok',
-      'A test SMS has arrived on every phone used in an escalation policy.',
-    )
+    return item('contacts', title, 'ok', 'A test SMS has arrived on every phone that gets alerts.')
   const wrong = first.filter(({ fault }) => fault !== null)
   const finding =
     wrong.length > 0

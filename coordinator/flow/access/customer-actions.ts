@@ -28,10 +28,7 @@ export async function startCustomerAction(context: DatabaseContext, customerId: 
       if (!(await continueCustomerAction(context, customerId))) return
   } catch (error) {
     // The request has succeeded all the same: the action is stored.
-    context.logger.warn(
-      { err: error, customer: customerId },
-      'a customer action was deferred to the background worker',
-    )
+    context.logger.warn({ err: error, customer: customerId }, 'a customer action was left to the worker')
   }
 }
 

@@ -75,10 +75,7 @@ async function tellOfFleet(
   untilMs: number,
   nowMs: number,
 ): Promise<void> {
-  tx.logger.error(
-    { ...fleet, until: isoTime(untilMs) },
-    'many domains are failing at once: their alerts are on hold',
-  )
+  tx.logger.error({ ...fleet, until: isoTime(untilMs) }, 'many domains failing at once: alerts held')
   const text = fleetText(fleet, untilMs, incident.code, linkRoom(tx))
   await pageOperator(tx, incident, nowMs, { kind: 'fleet', text })
 }

@@ -19,10 +19,7 @@ export async function pageUnjudged(tx: Transaction, incident: IncidentRow, nowMs
   if (incident.id !== incident_id)
     await logIncidentEvent(tx, incident, nowMs, 'page_suppressed_by_blind_spell', { code, unjudged })
   if (telling === 'not') return
-  tx.logger.error(
-    { unjudged, code },
-    'monitoring outage: many monitors have unknown status; the operator gets one alert',
-  )
+  tx.logger.error({ unjudged, code }, 'monitoring outage: many monitors have unknown status')
   const first = { customer_id, id: incident_id, code }
   await pageOperator(tx, first, nowMs, {
     kind: 'blind',

@@ -59,7 +59,4 @@ export async function rotateSecrets(database: Database, keys: SecretKeys): Promi
 }
 
 const unreadable = (count: number): MailscoutError =>
-  new MailscoutError(
-    'SECRET_UNREADABLE',
-    `Stored passwords whose encryption key is missing: ${count}. ${whereKeysAre}`,
-  )
+  new MailscoutError('SECRET_UNREADABLE', `Stored passwords with a missing key: ${count}. ${whereKeysAre}`)

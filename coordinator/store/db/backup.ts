@@ -25,8 +25,7 @@ const rowsPerBatch = 2000
 export async function openSnapshot(sql: Sql): Promise<Snapshot> {
   await sql`set transaction isolation level repeatable read, read only`
   const tables = await listTables(sql)
-  if (tables.size === 0)
-    throw new MailscoutError('NOT_FOUND', 'This database contains no Mailscout installation.')
+  if (tables.size === 0) throw new MailscoutError('NOT_FOUND', 'This database has no installation.')
   await becomeOwner(sql)
   async function* rows(): AsyncIterable<Rows> {
     for (const table of tables.keys()) {
@@ -116,8 +115,7 @@ async function dropUnused(sql: Sql): Promise<void> {
       'CONFLICT',
       'This database has customers or probes and was not changed: use an empty DATA_DIR or DATABASE_URL.',
     )
-  if (found?.running)
-    throw new MailscoutError('CONFLICT', 'A coordinator is using this database: stop it first.')
+  if (found?.running) throw new MailscoutError('CONFLICT', 'A coordinator uses this database: stop it first.')
   for (const table of [...tables.keys(), 'schema_migrations']) await sql`drop table ${sql(table)} cascade`
   const functions = await sql<{ drop: string }[]>`
     select format('drop function if exists %s cascade', oid::regprocedure) as drop

@@ -110,8 +110,7 @@ async function folderForRoot(
   if (!(await canEnter(folder, user))) {
     throw new MailscoutError(
       'CONFIG_INVALID',
-      `Neither ${home} nor ${folder} can be used: ${reason}. Set DATA_DIR to a directory that this user ` +
-        'can access.',
+      `Neither ${home} nor ${folder} can be used: ${reason}. Set DATA_DIR to a directory it can access.`,
     )
   }
   await writeFile(pointer, `${folder}\n`)

@@ -181,7 +181,7 @@ describe('the page', () => {
   })
 })
 
-describe('"Acknowledge"', () => {
+describe('"I have it"', () => {
   test('acknowledges in the name of the contact: nobody else is called, and whoever looks sees who has it', async () => {
     const { monitor, incident, link, shown } = await woken()
     const answer = await press(link, 'answer=have')
@@ -239,7 +239,7 @@ test('what goes wrong is told to people, not to programs', async () => {
   expect(answer.body).toContain('That did not work')
 })
 
-describe('"Alert the next person"', () => {
+describe('"Call the next person"', () => {
   test('calls whom it names at once, and one however often it is pressed', async () => {
     const { monitor, link } = await woken()
     await monitor.sql`update escalation_policies set repeat = 1 where id = ${monitor.policyId}`
@@ -325,7 +325,7 @@ describe('the operator', () => {
     )
     await press(link, 'answer=have')
     expect(await shown()).toMatchObject({ acknowledged_by: 'operator' })
-    expect(await read(link)).toContain('You acknowledged this at')
+    expect(await read(link)).toContain('Acknowledged at')
   })
 
   test('looks into many failures, and the customer whose incident it began with is called all the same', async () => {

@@ -178,7 +178,7 @@ describe('a server whose TLS is broken, where TLS is only wished for', () => {
     expect(outcomes(await sending)).toEqual(['tls', 'accepted'])
   })
 
-  it('is reported for that, not for the demand for TLS with which it refuses plain text', async () => {
+  it('is reported for that, and not for the demand for TLS with which it refuses plain text', async () => {
     await using server = await scriptServer(brokenTls, insisting, brokenTls, insisting)
     const options = { ...base(server.port), brokenTls: new BrokenTls(systemRuntime) }
     for (const _ of ['first mail', 'next mail'])

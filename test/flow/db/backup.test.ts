@@ -107,7 +107,7 @@ test('a database of the first release is backed up as it is, and opens whole', a
 test.each<[string, (bytes: Buffer) => Buffer, string]>([
   ['cut in half', (bytes) => bytes.subarray(0, bytes.length / 2), 'not a complete backup'],
   ['without its last byte', (bytes) => bytes.subarray(0, -1), 'not a complete backup'],
-  ['of something else', () => gzipSync('{}\n'), 'not a backup that this version of Mailscout can read'],
+  ['of something else', () => gzipSync('{}\n'), 'not a backup that this version can read'],
   [
     'of a newer version',
     (bytes) => gzipSync(String(gunzipSync(bytes)).replace('}]}\n', '},{"version":999}]}\n')),
@@ -122,7 +122,7 @@ test.each<[string, (bytes: Buffer) => Buffer, string]>([
 
 test('a backup that cannot be made says why, and leaves the last one alone', async () => {
   const before = readFileSync(file)
-  await expect(backUp(site('nowhere', source), file)).rejects.toThrow('set DATA_DIR')
+  await expect(backUp(site('nowhere', source), file)).rejects.toThrow("use the coordinator's DATA_DIR")
   await expect(backUp(site('source', await made(emptyDatabase)), file)).rejects.toThrow(
     'no Mailscout installation',
   )

@@ -116,7 +116,7 @@ test('the return domains may be named before any probe has enrolled', async () =
 test('the guides for Windows name each command with the customer’s address', async () => {
   const imail = await guideFor('imail')
   expect(imail.steps.join('\n')).toContain(
-    "its name is o'neil, and its program C:\\Mailscout\\node.exe C:\\Mailscout\\mailscout-responder.cjs imail",
+    "Its name is o'neil and its program is C:\\Mailscout\\node.exe C:\\Mailscout\\mailscout-responder.cjs imail",
   )
   expect(imail.files).toMatchObject([{ path: 'C:\\ProgramData\\Mailscout\\responder.json' }])
   const { install, steps } = await guideFor('exchange-event-sink')
@@ -133,6 +133,6 @@ test.each([
   const [, accounts] = (await guideFor(system)).files
   expect(accounts).toMatchObject({ path: '/etc/mailscout/agent.json', mode: '0600' })
   expect(() => readAccounts(JSON.parse(accounts.content))).toThrow(
-    new RegExp(`has ${lacking.length} fault.*${lacking.join('.*')}`, 's'),
+    new RegExp(`has ${lacking.length} error.*${lacking.join('.*')}`, 's'),
   )
 })

@@ -205,7 +205,7 @@ describe('the readiness list', () => {
       { probes: [probeFact('eu', { inbox_ok: false, inbox_detail: 'login refused' }), probeFact('us')] },
       'inboxes',
       'failing',
-      'These probes cannot receive mail: eu-1 (login refused).',
+      'Cannot receive mail: eu-1 (login refused).',
     ],
     [
       'a probe outside the return domains that were named',
@@ -226,10 +226,10 @@ describe('the readiness list', () => {
     ],
     [
       'passwords whose key is lost',
-      { password_fault: 'Stored passwords whose encryption key is missing: 3. Add the key from your backup' },
+      { password_fault: 'Stored passwords with a missing key: 3. Add the key from your backup' },
       'passwords',
       'failing',
-      'Stored passwords whose encryption key is missing: 3. Add the key from your backup.',
+      'Stored passwords with a missing key: 3. Add the key from your backup.',
     ],
     [
       'more SMS than agreed',

@@ -36,7 +36,7 @@ describe('the cursor of a return mailbox', () => {
     expect(cursor.lastUid).toBe(0)
   })
 
-  it('tries what failed again, not for ever', () => {
+  it('tries what failed again, and not for ever', () => {
     const cursor = new ImapCursor()
     cursor.opened(1n)
     for (let tries = 1; tries < triesMax; tries += 1) {
