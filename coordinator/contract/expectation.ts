@@ -36,7 +36,7 @@ export function unheardOf(name: string, known: readonly string[]): string {
   const bare = (text: string) => text.toLowerCase().replace(/[^a-z0-9]/g, '')
   const meant = known.find((other) => bare(other) === bare(name))
   if (meant !== undefined) return `is not a known field: did you mean ${meant}?`
-  return `is not a known field: ${known.length === 0 ? 'leave it out' : `use ${known.join(', ')}`}`
+  return `is not a known field: ${known.length === 0 ? 'leave it out' : `the fields are ${known.join(', ')}`}`
 }
 
 export function wrong(node: Node, value: unknown): string {

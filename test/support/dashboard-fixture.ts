@@ -84,7 +84,7 @@ export async function startDashboardFixture(
     else if (refusing)
       send(
         response,
-        problem(503, 'DATABASE_UNAVAILABLE', 'The database does not answer; ask again in a few seconds'),
+        problem(503, 'DATABASE_UNAVAILABLE', 'The database is unavailable: retry in a few seconds'),
       )
     else openStream(request, response)
   })

@@ -59,4 +59,4 @@ export async function rotateSecrets(database: Database, keys: SecretKeys): Promi
 }
 
 const unreadable = (count: number): MailscoutError =>
-  new MailscoutError('SECRET_UNREADABLE', `Stored passwords whose key is not here: ${count}. ${whereKeysAre}`)
+  new MailscoutError('SECRET_UNREADABLE', `Stored passwords with a missing key: ${count}. ${whereKeysAre}`)

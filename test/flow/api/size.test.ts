@@ -39,7 +39,7 @@ test.each([
     'has too many entries',
   ],
   ['a long text', { name: `${'a'.repeat(20_000)}\0` }, 'name', 'is too long'],
-  ['a long member name', { ['n'.repeat(20_000)]: 0 }, 'body', 'has a member whose name is too long'],
+  ['a long member name', { ['n'.repeat(20_000)]: 0 }, 'body', 'has a field whose name is too long'],
 ])('%s is rejected by its size alone', async (_, members, field, message) => {
   const { status, body } = await ask('POST', '/v1/maintenance-windows', { ...window, ...members })
   expect([status, body.errors]).toEqual([

@@ -144,7 +144,7 @@ describe('targets', () => {
       auth: { user: 'scout' },
     })
     expect((await asking({ ...mailbox, auth: { user: 'scout' } })).body.errors).toEqual([
-      { field: 'target.mailbox.auth.password', message: 'is missing: a login needs one' },
+      { field: 'target.mailbox.auth.password', message: 'is required for a login' },
     ])
     expect((await asking(mailbox)).body.errors).toEqual([
       { field: 'target.mailbox.auth', message: expect.stringContaining('is missing') },
@@ -165,8 +165,8 @@ describe('targets', () => {
 
   test.each([
     [{ tls: 'opportunistic' }, 'tls', 'must be one of implicit, starttls, none for a monitor of kind imap'],
-    [{ port: 995 }, 'port', 'is the port of POP3, and the monitor is of kind imap'],
-    [{ host: 'pop3s://mail.acme.example' }, 'port', 'is the port of POP3, and the monitor is of kind imap'],
+    [{ port: 995 }, 'port', 'is a port for POP3, but the monitor is of kind imap'],
+    [{ host: 'pop3s://mail.acme.example' }, 'port', 'is a port for POP3, but the monitor is of kind imap'],
   ])('an IMAP server with %j is refused, and nothing else is said', async (part, name, message) => {
     const target = { host: 'mail.acme.example', ...part }
     const { body } = await ask('POST', '/v1/monitors', { name: 'S', kind: 'imap', target })
@@ -241,7 +241,7 @@ describe('the body', () => {
       'The body is not UTF-8 (see the character after {"name":"Z): save it as UTF-8',
     ],
     ['with typographic quotes', '{“name”: 1}', 'It needs plain quotes (") instead of “'],
-    ['with a comma too many', '{"name": "A",}', 'The body is no JSON: '],
+    ['with a comma too many', '{"name": "A",}', 'The body is not valid JSON: '],
   ])('%s is refused with its cause', async (_, bytes, cause) => {
     const { status, body } = await ask('POST', '/v1/contacts', bytes, json)
     expect({ status, body }).toMatchObject({

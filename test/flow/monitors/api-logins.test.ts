@@ -72,7 +72,7 @@ describe('a password', () => {
       expect((await change(body.id, { ...withoutPassword, ...part })).body.errors).toEqual([
         {
           field: 'target.auth.password',
-          message: 'must be given again: with another host, port or user it goes elsewhere',
+          message: 'must be entered again, because the host, port or user has changed',
         },
       ])
     }
@@ -87,7 +87,7 @@ describe('a password', () => {
       (await change(body.id, { ...withoutPassword, ...part })).body.errors
     const fault = {
       field: 'target.auth.password',
-      message: 'must be given again: with this tls and verify_tls somebody else could read it',
+      message: 'must be entered again, because the new tls and verify_tls settings protect it less',
     }
     expect(await weaken(any)).toEqual([fault])
     expect(await weaken({ ...any, port: 993, tls: 'none' })).toEqual([fault])
@@ -165,7 +165,7 @@ describe('a login is refused', () => {
       'without a password',
       { ...mailbox, auth: { user: 'scout' } },
       'imap',
-      { field: 'target.auth.password', message: 'is missing: a login needs one' },
+      { field: 'target.auth.password', message: 'is required for a login' },
     ],
     [
       'with a password that would begin another command',
@@ -177,7 +177,7 @@ describe('a login is refused', () => {
       'where a mail is sent',
       { address: 'scout@acme.example', auth },
       'roundtrip',
-      { field: 'target.auth', message: expect.stringContaining('does not belong') },
+      { field: 'target.auth', message: expect.stringContaining('is not allowed') },
     ],
   ])('%s', async (_, target, kind, fault) => {
     const { status, body } = await create(target, { kind })

@@ -187,5 +187,5 @@ test('no key is made for a customer who is just being deleted', async () => {
     await deleteCustomer(sql, id)
     return { making }
   })
-  expect((await making).body.detail).toBe('customer_id is no customer')
+  expect((await making).body.detail).toBe('customer_id is not the id of a customer')
 })

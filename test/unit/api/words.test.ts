@@ -56,9 +56,9 @@ function faultsOf({ check }: Part, value: unknown): FieldFault[] {
   return error?.errors ?? []
 }
 
-const sentence = /^(must be|is|has|holds|names) [^{}]/
+const sentence = /^(must be|is|has|contains|includes) [^{}]/
 const helpful =
-  /\blike \S|one of \S+, |true or false|must be (sms|roundtrip)|did you mean|there can be \S|leave it out/
+  /\blike \S|one of \S+, |true or false|must be (sms|roundtrip)|did you mean|the fields are \S|leave it out/
 const jargon =
   /pattern|schema|anyOf|format|\^|[<>]=|undefined|\bNaN\b|additional|fewer than|equal to|\[object/i
 
@@ -110,7 +110,7 @@ test.each<[string, unknown, string, string]>([
     'name',
     'must be a name of 1 to 120 characters on one line, like Acme, in quotes',
   ],
-  ['a name of blanks', { name: ' \t ' }, 'name', 'is blank: give it a name, like Acme'],
+  ['a name of blanks', { name: ' \t ' }, 'name', 'is blank: enter a name, like Acme'],
   [
     'a name with a mark that turns the reading direction',
     { name: 'A\u202eB' },

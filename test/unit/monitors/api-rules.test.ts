@@ -74,7 +74,7 @@ describe('defaults', () => {
       completeMonitor({ ...request, period_s: 3600, open_period_s }, level)
     expect(beyondLevel(monitor(shortest_s), level)).toEqual([])
     expect(beyondLevel(monitor(shortest_s - 1), level)).toEqual([
-      { field: 'open_period_s', message: `must be at least ${shortest_s} by the service level standard` },
+      { field: 'open_period_s', message: `must be at least ${shortest_s} in the service level standard` },
     ])
   })
 
@@ -180,7 +180,7 @@ describe('a monitor of a mailbox', () => {
       { field: 'target.mailbox', message: expect.stringContaining('is missing: it must be an object like') },
     ])
     expect(contradictions(monitorOf({ ...imap, protocol: 'pop3', folder: 'INBOX' }))).toEqual([
-      { field: 'target.mailbox.folder', message: 'belongs to IMAP: POP3 knows no folders' },
+      { field: 'target.mailbox.folder', message: 'applies to IMAP only: POP3 has no folders' },
     ])
   })
 
