@@ -35,9 +35,7 @@ export const validatorCompiler: FastifySchemaCompiler<TSchema> = ({ schema, http
 
 function unstorableIn(value: unknown, path: readonly string[]): FieldFault[] {
   if (typeof value === 'string' && !isStorable(value))
-    return [
-      { field: path.join('.'), message: 'contains a NUL or an unpaired surrogate: remove it' },
-    ]
+    return [{ field: path.join('.'), message: 'contains a NUL or an unpaired surrogate: remove it' }]
   if (typeof value !== 'object' || value === null) return []
   return Object.entries(value).flatMap(([name, member]) => unstorableIn(member, [...path, name]))
 }

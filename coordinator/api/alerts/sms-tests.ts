@@ -81,8 +81,7 @@ export function registerSmsTests(app: ApiServer, context: ApiContext): void {
       schema: {
         ...schema,
         summary: 'Report whether a test SMS has arrived',
-        description:
-          'In `GET /v1/readiness`, a phone counts as tested once an SMS is reported as received.',
+        description: 'In `GET /v1/readiness`, a phone counts as tested once an SMS is reported as received.',
         params: ById,
         body: Answer,
         response: { 200: SmsTest },

@@ -58,7 +58,7 @@ function faultsOf({ check }: Part, value: unknown): FieldFault[] {
 
 const sentence = /^(must be|is|has|contains|includes) [^{}]/
 const helpful =
-  /\blike \S|one of \S+, |true or false|must be (sms|roundtrip)|did you mean|the fields are \S|leave it out/
+  /\blike \S|one of \S+, |true or false|must be (sms|roundtrip)|did you mean|the fields are \S|leave it out|remove it/
 const jargon =
   /pattern|schema|anyOf|format|\^|[<>]=|undefined|\bNaN\b|additional|fewer than|equal to|\[object/i
 
@@ -115,7 +115,7 @@ test.each<[string, unknown, string, string]>([
     'a name with a mark that turns the reading direction',
     { name: 'A\u202eB' },
     'name',
-    'holds the character U+202E',
+    'contains the invisible character U+202E',
   ],
   ['camel case', { escalationPolicyId: null }, 'escalationPolicyId', 'did you mean escalation_policy_id?'],
   [
@@ -128,7 +128,7 @@ test.each<[string, unknown, string, string]>([
     'two ports',
     { target: { address: 'a@x.example', host: 'mx:26', port: 25 } },
     'target.host',
-    'names port 26, and port is another',
+    'includes port 26, which differs',
   ],
   [
     'a web address',
