@@ -123,9 +123,7 @@ test.each<[string, (bytes: Buffer) => Buffer, string]>([
 test('a backup that cannot be made says why, and leaves the last one alone', async () => {
   const before = readFileSync(file)
   await expect(backUp(site('nowhere', source), file)).rejects.toThrow("use the coordinator's DATA_DIR")
-  await expect(backUp(site('source', await made(emptyDatabase)), file)).rejects.toThrow(
-    'no Mailscout installation',
-  )
+  await expect(backUp(site('source', await made(emptyDatabase)), file)).rejects.toThrow('no installation')
   await expect(backUp(site('source', source), at('no/folder'))).rejects.toThrow('was not written: ENOENT')
   expect(readFileSync(file).equals(before)).toBe(true)
 })
