@@ -27,7 +27,7 @@ export const Weekly = query({
   }),
   start_time: Type.String({
     pattern: '^([01][0-9]|2[0-3]):[0-5][0-9]$',
-    expects: 'a local time in 24-hour format',
+    expects: 'a local time on the 24-hour clock',
     description:
       'The start time, in local time. If daylight saving skips this time, the window starts as if the ' +
       'clocks had not changed yet. If the time occurs twice, the first one is used',
