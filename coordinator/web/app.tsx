@@ -72,7 +72,7 @@ function Dashboard({ children, ...opening }: Opening & { children: ComponentChil
   return (
     <SessionProvider value={session}>
       <button type="button" class="skip button" onClick={focus}>
-        Skip to the content
+        Skip to content
       </button>
       {children}
       <div class="content" ref={content} tabIndex={-1}>

@@ -1,5 +1,4 @@
 /** Which pages there are, and for whom. */
-import { useEffect, useRef } from 'preact/hooks'
 import type { Me } from './api/resources.ts'
 import { LoadingPage } from './parts/loading-page.tsx'
 import { Page } from './parts/page.tsx'
@@ -38,38 +37,55 @@ const ofCollection = <T extends { id: string; name: string | null }>(
   View: () => <CollectionPages of={of} />,
 })
 
-const sections = [
-  { path: '', title: 'Overview', isFor: everybody, View: Overview },
-  { path: 'incidents', title: 'Incidents', isFor: everybody, View: IncidentList },
-  ofCollection(maintenanceWindows, everybody),
-  ofCollection(contacts, everybody),
-  ofCollection(policies, everybody),
-  ofCollection(mailSystems, everybody),
-  ofCollection(customers, operators),
-  ofCollection(serviceLevels, operators),
-  ofCollection(probes, operators),
-  ofCollection(apiKeys, admins),
-  { path: 'audit-log', title: 'Log', isFor: admins, View: AuditLog },
-]
+const tabs = Object.entries({
+  Monitors: [
+    { path: '', title: 'Overview', isFor: everybody, View: Overview },
+    ofCollection(mailSystems, everybody),
+    ofCollection(maintenanceWindows, everybody),
+  ],
+  Incidents: [{ path: 'incidents', title: 'Incidents', isFor: everybody, View: IncidentList }],
+  Alerting: [ofCollection(contacts, everybody), ofCollection(policies, everybody)],
+  Customers: [ofCollection(customers, operators), ofCollection(serviceLevels, operators)],
+  Settings: [
+    ofCollection(probes, operators),
+    ofCollection(apiKeys, admins),
+    { path: 'audit-log', title: 'Audit log', isFor: admins, View: AuditLog },
+  ],
+})
+const sections = tabs.flatMap(([, pages]) => pages)
 
+/** A tab leads to the first of its pages that the key may open, and is left out if there is none. */
 export function Navigation() {
   const { me, route } = useSession()
-  // On a phone they do not all fit.
-  const bar = useRef<HTMLElement>(null)
-  useEffect(() => {
-    const left = bar.current?.querySelector<HTMLElement>('[aria-current]')?.offsetLeft ?? 0
-    bar.current?.scrollTo(left - innerWidth / 3, 0)
-  }, [route.collection])
+  const here = route.collection === 'monitors' ? '' : route.collection
+  const offered = tabs.map(([name, pages]) => ({ name, pages: pages.filter(({ isFor }) => isFor(me)) }))
+  const current = offered.find(({ pages }) => pages.some(({ path }) => path === here))
   return (
-    <nav ref={bar} class="sections" aria-label="Pages">
-      {sections
-        .filter(({ isFor }) => isFor(me))
-        .map(({ path, title }) => (
-          <a key={path} href={`#/${path}`} aria-current={route.collection === path ? 'page' : undefined}>
-            {title}
-          </a>
-        ))}
-    </nav>
+    <>
+      <nav class="sections" aria-label="Main">
+        {offered.map(
+          ({ name, pages: [first] }) =>
+            first && (
+              <a key={name} href={`#/${first.path}`} aria-current={name === current?.name || undefined}>
+                {name}
+              </a>
+            ),
+        )}
+      </nav>
+      {current && current.pages.length > 1 && (
+        <nav class="sections subsections" aria-label={current.name}>
+          {current.pages.map(({ path, title }) => (
+            <a
+              key={path}
+              href={`#/${path}`}
+              aria-current={path === here ? (route.id === '' ? 'page' : true) : undefined}
+            >
+              {title}
+            </a>
+          ))}
+        </nav>
+      )}
+    </>
   )
 }
 
@@ -81,7 +97,7 @@ export function CurrentPage() {
   if (collection === 'incidents' && id !== '') return <IncidentDetail id={id} />
   const section = sections.find(({ path }) => path === collection)
   if (section?.isFor(me)) return <section.View />
-  return <Page title={section ? 'Your key does not open this page' : 'There is no such page'} />
+  return <Page title={section ? 'Your API key does not have access to this page' : 'Page not found'} />
 }
 
 const monitorPages = new Map([

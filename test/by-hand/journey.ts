@@ -11,15 +11,15 @@ import type { Site } from './site.ts'
 export type World = { ann: Person; site: Site; another: () => Promise<Person>; mailSystem?: Child }
 
 async function addKey(ann: Person, name: string, role: string): Promise<string> {
-  await ann.press('Keys', 'Add key')
+  await ann.press('API keys', 'Add API key')
   await ann.fill({ Name: name })
   await ann.choose('Role', role)
   if (role.startsWith('Customer')) {
-    await ann.press('Add key')
+    await ann.press('Add API key')
     await ann.isRefused('Customer is missing')
     await ann.choose('Customer', 'Acme')
   }
-  await ann.press('Add key')
+  await ann.press('Add API key')
   return await ann.copy('key')
 }
 
@@ -29,10 +29,24 @@ async function signIn(person: Person, key: string): Promise<void> {
   await person.see(/^Live$/)
 }
 
+/** Returns them as `Tab: Page, Page; Tab`. */
+async function openEveryPage(person: Person): Promise<string> {
+  const links = (name: string) =>
+    person.page.getByRole('navigation', { name, exact: true }).getByRole('link').allInnerTexts()
+  const found: string[] = []
+  for (const tab of await links('Main')) {
+    await person.press(tab)
+    const pages = await links(tab)
+    await person.press(...pages)
+    found.push(pages.length === 0 ? tab : `${tab}: ${pages.join(', ')}`)
+  }
+  return found.join('; ')
+}
+
 export const journey: Record<string, (world: World) => Promise<void>> = {
   async 'the link signs in, and a key of her own gives her a name'({ ann, site }) {
     await ann.page.goto(`/#key=${site.key}`)
-    await ann.see('Nothing is watched yet')
+    await ann.see('No monitors yet')
     await ann.look('overview-empty')
     const key = await addKey(ann, 'Ann Lee', 'Operator')
     await ann.look('key-made')
@@ -53,8 +67,8 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
     for (const region of demoRegions) {
       await ann.fill({ Name: `${region}-1`, Region: region.toUpperCase() })
       await ann.press('Add probe')
-      await ann.fill({ 'Domain of the probe’s host': ` ${region}.Probe.example. ` })
-      await ann.see('Waiting for the probe…')
+      await ann.fill({ 'Probe domain': ` ${region}.Probe.example. ` })
+      await ann.see('Waiting for the probe to connect…')
       await site.startProbe(region, await ann.copy('command'))
       await ann.see(/^Connected$/)
       if (region === 'eu') await ann.look('probe-enrolment')
@@ -66,61 +80,61 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
     const { ann, site } = world
     const startedMs = performance.now()
     await ann.press('Overview', 'Add monitor')
-    await ann.choose('Mail system', 'Any other, by SMTP')
-    await ann.fill({ 'Customer’s name': 'Acme' })
+    await ann.choose('Mail server software', 'Other (SMTP)')
+    await ann.fill({ 'Customer name': 'Acme' })
     await ann.choose('Country', 'Australia')
     await ann.look('add-monitor-1')
     await ann.press('Next')
-    await ann.open('Server, port and more')
+    await ann.open('Advanced settings')
     await ann.fill({ Name: 'Acme mail', 'Test address': 'scout', Host: `127.0.0.1:${site.ports.customer}` })
     await ann.press('Next')
     await ann.isRefused('Test address must be one mail address')
     await ann.look('add-monitor-2')
     await ann.fill({ 'Test address': '<scout@Acme.example>' })
     await ann.press('Next')
-    await ann.fill({ 'Person’s name': 'Night shift', 'Phone number': '04' })
+    await ann.fill({ 'Contact name': 'Night shift', 'Phone number': '04' })
     await ann.press('Next')
     await ann.isRefused('Phone number has too few digits')
     await ann.fill({ 'Phone number': '0491 570 156' })
     await ann.look('add-monitor-3')
     await ann.press('Next')
-    await ann.see('From ap, eu, us: No connection to the mail server.')
+    await ann.see('From ap, eu, us: Could not connect to the mail server.')
     await ann.look('add-monitor-4')
     world.mailSystem = await site.startResponder(
       'customer',
       JSON.parse(await ann.copy('/etc/mailscout/responder.json')),
     )
     await ann.press('Test now')
-    await ann.see('The first mail has come through')
+    await ann.see('The first test passed')
     await ann.press('Overview')
-    await ann.see('The monitor is up')
+    await ann.see('Acme mail is up')
     assert.ok(performance.now() - startedMs < 180_000)
   },
 
   async 'a setting shows what the contract grants, and what it does to the detection time'({ ann }) {
-    await ann.press('Acme mail', 'Settings')
-    await ann.fill({ Period: '10' })
-    await ann.see('Period must be a time with its unit, from 1 s to 1 d, like 20 min.')
-    await ann.fill({ Period: '10 s' })
-    await ann.see('Period must be at least 5 min by the service level standard.')
+    await ann.press('Acme mail', 'Edit monitor')
+    await ann.fill({ Interval: '10' })
+    await ann.see('Interval must be a duration with a unit, from 1 s to 1 d, like 20 min.')
+    await ann.fill({ Interval: '10 s' })
+    await ann.see('Interval must be at least 5 min by the service level standard.')
     await ann.press('Service levels', 'Add service level')
-    await ann.fill({ Name: 'quick', 'Shortest period': '5s' })
+    await ann.fill({ Name: 'quick', 'Minimum interval': '5s' })
     await ann.press('Add service level')
-    await ann.see('every 5 s at most')
+    await ann.see('minimum interval 5 s')
     await ann.press('Customers', 'Acme')
-    await ann.choose('Service level', 'quick: 3 vantages, every 5 s at most')
+    await ann.choose('Service level', 'quick: 3 locations, minimum interval 5 s')
     await ann.press('Save')
     await ann.see('Saved.')
-    await ann.press('Overview', 'Acme mail', 'Settings')
+    await ann.press('Overview', 'Acme mail', 'Edit monitor')
     await ann.fill({
-      Period: '10 s',
+      Interval: '10 s',
       Timeout: '8 s',
-      'Slow mark': '6 s',
-      'Wait before the re-test': '1 s',
-      'Hold of a refusal': '3 s',
-      'Period in an incident': '5 s',
+      'Latency threshold': '6 s',
+      'Re-test delay': '1 s',
+      'Alert delay after a rejection': '3 s',
+      'Interval during an incident': '5 s',
     })
-    await ann.see(/Detection time: \d+ s at most, in place of 27 min 40 s/)
+    await ann.see(/Maximum time to alert: \d+ s \(currently 27 min 40 s\)/)
     await ann.look('monitor-settings')
     await ann.press('Save')
     await ann.see('Configuration')
@@ -129,11 +143,11 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
   async 'a changed phone gets a test SMS, and the policy a second step'({ ann, site }) {
     await ann.press('Contacts', 'Night shift')
     await ann.fill({ 'Phone number': '0491 570 157' })
-    await ann.press('Save', 'Send a test SMS to Night shift, +61491570157')
+    await ann.press('Save', 'Send test SMS to Night shift, +61491570157')
     await ann.see(/Accepted|printed/)
     assert.match(site.printed.join(), /\+61491570157/)
-    await ann.press('Escalation', 'Night shift', 'Add a step', 'Save')
-    await ann.see('Who is woken is missing.')
+    await ann.press('Escalation policies', 'Night shift', 'Add step', 'Save')
+    await ann.see('Contacts is missing.')
     await ann.field('Night shift').press('Space')
     await ann.press('Save')
     await ann.see('1 contact in 2 steps')
@@ -142,13 +156,13 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
   async 'an outage pages the new phone, and is acknowledged by name'({ ann, mailSystem }) {
     await ann.press('Overview')
     await mailSystem?.stop()
-    await ann.see(/The monitor is down since .*UTC\+1[01]/, 120_000)
-    await ann.page.getByRole('region', { name: 'Pages sent' }).getByText('+61491570157').waitFor()
+    await ann.see(/Acme mail has been down since .*UTC\+1[01]/, 120_000)
+    await ann.page.getByRole('region', { name: 'Notifications' }).getByText('+61491570157').waitFor()
     await ann.look('overview-outage')
     await ann.press('Acknowledge')
     await ann.page.getByTitle('Show times in UTC').press('Enter')
     await ann.see(/Acknowledged .*UTC by Ann Lee/)
-    await ann.page.getByTitle('Show times in your own zone').press('Enter')
+    await ann.page.getByTitle('Show times in local time').press('Enter')
   },
 
   async 'a pause closes the incident, and ends by hand or at its time'({ ann, site, mailSystem }) {
@@ -159,28 +173,28 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
     await ann.look('monitor-paused')
     await ann.press('Incidents')
     await ann.page.locator('a.code').press('Enter')
-    await ann.see('Closed, because the monitor was paused by Ann Lee')
+    await ann.see('Closed because the monitor was paused by Ann Lee')
     await ann.look('incident')
     await ann.press('Overview')
-    await ann.see('The monitor is paused')
+    await ann.see('Acme mail is paused')
     mailSystem?.restart()
     await site.admin`update monitors set resume_at = now() + interval '3 seconds'`
-    await ann.see('The monitor is up')
+    await ann.see('Acme mail is up')
     await ann.press('Customers', 'Acme', 'Pause', 'Pause now')
     await ann.see('1 monitor, 1 paused')
     await ann.press('Resume', 'Overview')
-    await ann.see('The monitor is up')
+    await ann.see('Acme mail is up')
   },
 
   async 'maintenance is announced, and made weekly'({ ann }) {
-    await ann.press('Acme mail', 'Announce')
+    await ann.press('Acme mail', 'Schedule maintenance')
     await ann.fill({ Name: 'New disks' })
-    await ann.press('Add maintenance')
+    await ann.press('Add maintenance window')
     await ann.see('now, until')
     await ann.press('Overview')
-    await ann.see('The monitor is in maintenance until')
+    await ann.see('Acme mail is in maintenance until')
     await ann.press('Maintenance', 'New disks')
-    await ann.choose('How often', 'Every week')
+    await ann.choose('Repeat', 'Every week')
     await ann.field('Sunday').press('Space')
     await ann.press('Save')
     await ann.see('Every Sunday at 02:00 for 1 h, Australia/Sydney')
@@ -192,7 +206,7 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
       extract(day from now() - start_at) between 100 and 130`
     await admin`insert into pauses select customer_id, id, now() - interval '132 days', now() - interval '99 days' from monitors`
     await ann.press('Overview')
-    await ann.page.getByRole('img', { name: /last 30 days: .*no probe reported.*down for/ }).waitFor()
+    await ann.page.getByRole('img', { name: /Last 30 days: .*unobserved.*down for/ }).waitFor()
     await ann.look('overview')
     await ann.press('Acme mail')
     await ann.look('monitor')
@@ -210,9 +224,9 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
     await ann.press('Mail systems', 'Add mail system')
     await ann.fill({ Name: 'Head office' })
     await ann.press('Add mail system')
-    await ann.see('no monitor')
+    await ann.see('no monitors')
     await ann.press('Overview', 'Add monitor')
-    await ann.choose('What to watch', 'The IMAP service')
+    await ann.choose('Monitor type', 'IMAP service check')
     await ann.press('Next')
     await ann.fill({
       Name: '<b>IMAP</b>',
@@ -221,66 +235,72 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
       Password: 'secret',
     })
     await ann.press('Next')
-    await ann.see('Who gets the SMS')
+    await ann.see('Send alerts to')
     await ann.press('Next')
-    await ann.see('From ap, eu, us: The encrypted connection could not be made.')
-    await ann.press('Settings')
-    await ann.choose('Part of mail system', 'Head office')
+    await ann.see('From ap, eu, us: The TLS handshake failed.')
+    await ann.press('Edit monitor')
+    await ann.choose('Mail system', 'Head office')
     await ann.fill({ Folder: 'Archive' })
     await ann.look('service-settings')
     await ann.press('Save')
     await ann.see('Waiting for the first test…')
     await ann.page.goto('/#/?search=imap')
     await ann.see('1 of 2')
-    await ann.press('<b>IMAP</b>', 'Settings', 'Delete', 'Delete now')
-    await ann.see('No monitor matches.')
+    await ann.press('<b>IMAP</b>', 'Edit monitor', 'Delete', 'Delete now')
+    await ann.see('No matching monitors.')
   },
 
   async 'every list, and every form of it'({ ann }) {
     for (const title of [
       'Maintenance',
       'Contacts',
-      'Escalation',
+      'Escalation policies',
       'Mail systems',
       'Customers',
       'Service levels',
       'Probes',
-      'Keys',
+      'API keys',
     ]) {
       const name = title.toLowerCase().replace(' ', '-')
       await ann.press(title)
       await ann.look(name)
       for (const [page, link] of Object.entries({ new: '.page-head a', one: '.rows a' })) {
         await ann.page.locator(link).first().press('Enter')
-        await ann.field(title === 'Customers' ? 'Customer’s name' : 'Name').waitFor()
+        await ann.field(title === 'Customers' ? 'Customer name' : 'Name').waitFor()
         await ann.look(`${name}-${page}`)
         await ann.press(title)
       }
     }
-    await ann.press('Log')
+    await ann.press('Audit log')
     await ann.see('Ann Lee paused monitor Acme mail')
     await ann.look('log')
     await ann.press('Incidents')
     await ann.look('incidents')
     await ann.choose('Acknowledged', 'No')
     await ann.page.reload()
-    await ann.see('No incident was found.')
+    await ann.see('No incidents found.')
   },
 
   async 'each role has its pages, and is signed out when its key is revoked'({ ann, another }) {
+    const common =
+      'Monitors: Overview, Mail systems, Maintenance; Incidents; Alerting: Contacts, Escalation policies'
     for (const [role, pages, adds] of [
-      ['Operator, read-only', 11, 0],
-      ['Customer admin', 8, 1],
-      ['Customer viewer', 6, 0],
+      [
+        'Operator, read-only',
+        `${common}; Customers: Customers, Service levels; Settings: Probes, API keys, Audit log`,
+        0,
+      ],
+      ['Customer admin', `${common}; Settings: API keys, Audit log`, 1],
+      ['Customer viewer', common, 0],
     ] as const) {
       const other = await another()
       await other.page.goto('/')
       await signIn(other, await addKey(ann, role, role))
       assert.equal(await other.page.getByRole('link', { name: 'Add monitor' }).count(), adds)
-      const titles = await other.page.getByRole('navigation').getByRole('link').allInnerTexts()
-      assert.equal(titles.length, pages)
-      await other.press('Acme mail', 'Settings', ...titles, 'Contacts', 'Night shift')
-      await other.see('nobody has said whether it arrived')
+      await other.press('Acme mail', 'Edit monitor')
+      assert.equal(await openEveryPage(other), pages)
+      await other.press('Contacts', 'Night shift')
+      await other.see('receipt not confirmed')
       assert.equal(await other.field('Name').isEnabled(), adds === 1)
       assert.deepEqual(other.faults, [])
       await ann.press('Done', role, 'Revoke', 'Revoke now')
@@ -292,11 +312,11 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
   async 'deleting says what stands against it, and what goes with it'({ ann }) {
     await ann.press('Contacts', 'Night shift', 'Delete', 'Delete now')
     await ann.isRefused('take it out there first')
-    await ann.press('Keep it', 'Customers', 'Acme', 'Delete')
-    await ann.see('its contacts: Night shift')
+    await ann.press('Cancel', 'Customers', 'Acme', 'Delete')
+    await ann.see('contacts: Night shift')
     await ann.look('customer-delete')
     await ann.press('Delete now')
-    await ann.see('There is no customer yet.')
+    await ann.see('No customers yet.')
     await ann.press('Incidents')
     await ann.page.locator('a.code').press('Enter')
     await ann.see('Incident opened')
@@ -304,6 +324,6 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
     await ann.see('Add probe')
     await ann.see(/^eu retired/)
     await ann.press('Overview')
-    await ann.see('Nothing is watched yet')
+    await ann.see('No monitors yet')
   },
 }

@@ -6,6 +6,14 @@ import type { Browser, Page } from 'playwright-core'
 
 const looks = { light: ['light', 1280], dark: ['dark', 1280], phone: ['light', 390] } as const
 
+/** The tab of each page that shares one. */
+const tabs = Object.entries({
+  Monitors: ['Overview', 'Mail systems', 'Maintenance'],
+  Alerting: ['Contacts', 'Escalation policies'],
+  Customers: ['Service levels'],
+  Settings: ['Probes', 'API keys', 'Audit log'],
+})
+
 export class Person {
   readonly page: Page
   /** Errors on the console, requests to others, and what `look` found. */
@@ -37,9 +45,11 @@ export class Person {
   choose = (name: string, label: string) => this.page.getByRole('combobox', { name }).selectOption({ label })
   open = (summary: string) => this.page.locator('summary', { hasText: summary }).press('Enter')
 
-  /** Buttons or links, one after the other. */
+  /** Buttons or links, one after the other. A page is reached by way of its tab. */
   async press(...names: string[]): Promise<void> {
     for (const name of names) {
+      const [tab] = tabs.find(([, pages]) => pages.includes(name)) ?? []
+      if (tab) await this.press(tab)
       const control = (role: 'button' | 'link') => this.page.getByRole(role, { name, exact: true })
       await control('button').or(control('link')).first().press('Enter')
       await this.#drawn()
@@ -60,7 +70,7 @@ export class Person {
   async look(name: string): Promise<void> {
     const { page, faults } = this
     await page.locator('.waiting').first().waitFor({ state: 'detached' })
-    await this.see('No phone will ring.')
+    await this.see('SMS alerts are not being sent.')
     for (const [look, [colorScheme, width]] of Object.entries(looks).reverse()) {
       await page.emulateMedia({ colorScheme })
       await page.setViewportSize({ width, height: 800 })

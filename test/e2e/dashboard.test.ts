@@ -88,7 +88,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
 
   it('shows an outage with its incident and the SMS, and acknowledges it', async () => {
     const { page, fixture } = await open('incident')
-    await headline(page, '1 monitor is down since 03:02 UTC (24 min)')
+    await headline(page, '1 monitor has been down since 03:02 UTC (24 min)')
     const incident = page.getByRole('article')
     await incident.getByText('Mail accepted, not back in 10 min.').waitFor()
     await page.getByText('DOWN Head office mail since 03:02 UTC').first().waitFor()
@@ -127,10 +127,10 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     const { page, fixture } = await open('well')
     fixture.dropStreams(true)
     await page.getByText('Not live.').waitFor()
-    await headline(page, 'Last known: all 3 monitors are up')
+    await headline(page, 'Last known status: All 3 monitors are up')
     for (const monitor of fixture.data.monitors) monitor.decision = 'partial'
     fixture.dropStreams(false)
-    await headline(page, 'All 3 monitors are reached from some regions only')
+    await headline(page, 'All 3 monitors are reachable from some locations only')
     await page.getByText('Live', { exact: true }).waitFor()
     expect(await page.getByText('Not live.').count()).toBe(0)
     expect(faults).toEqual([])
@@ -140,17 +140,17 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     const { page, fixture } = await open('incident', {
       hash: '#/monitors/01936a00-0002-7000-8000-000000000001',
     })
-    await page.getByText('210 tests from 3 vantages in the last 6 hours, 8 failed.').waitFor()
+    await page.getByText('210 tests from 3 locations in the last 6 hours, 8 failed.').waitFor()
     await page.getByRole('application').focus()
     await page.keyboard.press('End')
     await page.getByRole('status').getByText('03:15:00 UTC').waitFor()
-    await page.getByRole('status').getByText('not back').waitFor()
+    await page.getByRole('status').getByText('no reply').waitFor()
     await page.getByText('Linear').click()
     await page.getByText('1 h', { exact: true }).click()
-    await page.getByText('30 tests from 3 vantages in the last hour, 8 failed.').waitFor()
+    await page.getByText('30 tests from 3 locations in the last hour, 8 failed.').waitFor()
     await page.getByRole('button', { name: 'Test now' }).click()
-    await page.getByText('All vantages are testing').waitFor()
-    await page.getByText('How to install it').click()
+    await page.getByText('Testing from all locations').waitFor()
+    await page.getByText('Installation steps').click()
     await page.getByText('/home/scout/.forward').first().waitFor()
     expect(fixture.requests).toContain(
       'GET /v1/monitors/01936a00-0002-7000-8000-000000000001/responder?system=postfix',
@@ -167,26 +167,26 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     const { page, fixture } = await open('well', { hash: '#/monitors/01936a00-0002-7000-8000-000000000002' })
     await page.getByText("Your server's clock is 94 s ahead.").waitFor()
     await page.getByText('94 s ahead, ± 612 ms').waitFor()
-    expect(await page.getByText('back', { exact: true }).count()).toBe(0)
-    await page.getByText('Way out and way back of recent mails').click()
-    await page.getByText('back', { exact: true }).first().waitFor()
-    await page.getByText('cannot be told apart').first().waitFor()
+    expect(await page.getByText('return', { exact: true }).count()).toBe(0)
+    await page.getByText('Show recent messages').click()
+    await page.getByText('return', { exact: true }).first().waitFor()
+    await page.getByText('times cannot be separated').first().waitFor()
     expect(fixture.requests).toContain('GET /v1/monitors/01936a00-0002-7000-8000-000000000002/legs?limit=12')
     expect(faults).toEqual([])
   })
 
   it('shows on its way where the mail died', async () => {
     const { page } = await open('incident')
-    const way = page.getByRole('article').getByRole('list', { name: 'The way of the mail' })
+    const way = page.getByRole('article').getByRole('list', { name: 'Stages' })
     expect(await way.getByRole('listitem').allTextContents()).toEqual([
-      'name: passed',
+      'DNS: passed',
       'connection: passed',
       'server: passed',
-      'mailbox: perhaps here',
-      'responder: perhaps here',
-      'way back: not reached',
+      'mailbox: may have failed here',
+      'responder: may have failed here',
+      'reply: not reached',
     ])
-    await page.getByRole('article').getByText('accepted, then lost.').waitFor()
+    await page.getByRole('article').getByText('accepted, but no reply.').waitFor()
     expect(faults).toEqual([])
   })
 
@@ -197,7 +197,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     expect(await page.title()).toBe('Mailscout')
     await page.getByRole('article').getByText('Maintenance until 04:00 UTC').waitFor()
     await page.getByRole('link', { name: 'Head office mail' }).last().click()
-    await page.getByText('99.87–99.92 % available in the last 30 days, 2 outages').waitFor()
+    await page.getByText('99.87–99.92 % uptime in the last 30 days, 2 outages').waitFor()
     await page.getByText('now, until 04:00 UTC').waitFor()
     await page.getByText('Every Saturday and Sunday at 22:00 for 2 h, Australia/Sydney').waitFor()
     const [monitor] = fixture.data.monitors
@@ -209,19 +209,19 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
 
   it('speaks of a service as of a service', async () => {
     const { page } = await open('services', { hash: '#/monitors/01936a00-0002-7000-8000-000000000001' })
-    await page.getByRole('heading', { name: 'Time to answer' }).waitFor()
+    await page.getByRole('heading', { name: 'Response time' }).waitFor()
     await page.getByText('mail.example.com:993').first().waitFor()
     await page
       .getByText('The certificate of the server expired on 23 Nov 2026 (mail.example.com)')
       .first()
       .waitFor()
-    expect(await page.getByText(/mail (comes|came|is) back|not back/i).count()).toBe(0)
+    expect(await page.getByText(/mail (comes|came|is) back|not back|\brepl(y|ies)\b/i).count()).toBe(0)
     expect(faults).toEqual([])
   })
 
   it('leads from one monitor of a mail system to the others', async () => {
     const { page } = await open('services', { hash: '#/monitors/01936a00-0002-7000-8000-000000000001' })
-    const system = page.getByRole('navigation', { name: 'Monitors of Example mail' })
+    const system = page.getByRole('navigation', { name: 'Monitors in Example mail' })
     expect(await system.getByRole('link', { name: 'Mailboxes Down' }).getAttribute('aria-current')).toBe(
       'page',
     )
@@ -232,12 +232,13 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
 
   it('says that mail is back while the incident waits for its all-clear, and when that is due', async () => {
     const { page } = await open('recovering')
-    await headline(page, '1 monitor is well again since 03:16 UTC (10 min)')
+    await headline(page, '1 monitor has been recovering since 03:16 UTC (10 min)')
     expect(await page.title()).toBe('Mailscout')
     const incident = page.getByRole('article')
-    const waits = 'Mail has been back since 03:16 UTC; closes at 03:46 UTC if it stays.'
+    const waits =
+      'Mail has been working since 03:16 UTC. The incident resolves at 03:46 UTC if tests keep passing.'
     await incident.getByText(waits).first().waitFor()
-    expect(await incident.getByText('not back').count()).toBe(0)
+    expect(await incident.getByText('no reply').count()).toBe(0)
     await incident.getByRole('button', { name: 'Resolve' }).click()
     await page.getByRole('dialog').getByText(waits).waitFor()
     expect(faults).toEqual([])
@@ -247,11 +248,23 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     const { page, fixture } = await open('well')
     const [monitor] = fixture.data.monitors
     fixture.emit('monitor', Object.assign(monitor ?? {}, { escalation_policy_id: null }))
-    await page.getByText('Nobody is paged: no escalation policy').waitFor()
+    await page.getByText('No alerts: no escalation policy').waitFor()
     await page.getByRole('link', { name: 'Head office mail' }).click()
-    await page.getByRole('note').getByText('Nobody is paged: no escalation policy.').waitFor()
-    await page.getByText('With one, an outage is reported by SMS').waitFor()
+    await page.getByRole('note').getByText('No alerts: no escalation policy.').waitFor()
+    await page.getByText('With one, the maximum time to alert is').waitFor()
     expect(faults).toEqual([])
+  })
+
+  it.each([
+    ['#/', 'Monitors', 'Overview'],
+    ['#/monitors', 'Monitors', 'Overview'],
+    ['#/contacts/new', 'Alerting', 'Contacts'],
+    ['#/incidents/01936a00-0003-7000-8000-000000000001', 'Incidents'],
+    ['#/service-levels', 'Customers', 'Service levels'],
+    ['#/probes', 'Settings', 'Probes'],
+  ])('marks the tab and the page of %s', async (hash, ...marked) => {
+    const { page } = await open('incident', { hash, width: 390 })
+    await expect.poll(() => page.locator('.sections [aria-current]').allInnerTexts()).toEqual(marked)
   })
 
   it('tells the story of an incident', async () => {
@@ -263,7 +276,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
 
   it('speaks of all monitors, of which it loads a few, and finds the others', async () => {
     const { page, fixture } = await open('thousands')
-    await headline(page, '1 monitor is down since 18 Nov 03:26 UTC (5 d)')
+    await headline(page, '1 monitor has been down since 18 Nov 03:26 UTC (5 d)')
     await page.getByText('The other 1,999 are up').waitFor()
     expect(new Set(fixture.requests.filter((request) => !/results|history/.test(request))).size).toBe(8)
     const rows = page.getByRole('list').locator('li.monitor')
@@ -288,7 +301,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await page.getByText('Not live.').waitFor()
     expect(await page.title()).toBe('✕ 1 down, not live · Mailscout')
     await page.getByRole('searchbox').fill('mail1777')
-    await page.getByText('Only 50 of 2,000 monitors are loaded here, and only these were searched.').waitFor()
+    await page.getByText('Searched only the 50 of 2,000 monitors already loaded.').waitFor()
     fixture.dropStreams(false)
     await page.getByRole('link', { name: 'Mail system 1777' }).waitFor()
     expect(faults).toEqual([])
@@ -296,11 +309,9 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
 
   it('tells a new operator what to do', async () => {
     const { page } = await open('empty')
-    await headline(page, 'Nothing is watched yet')
+    await headline(page, 'No monitors yet')
     await page.getByRole('link', { name: 'Add probe' }).waitFor()
-    await page
-      .getByRole('heading', { name: 'Not ready: an outage may end in silence. 4 things to put right' })
-      .waitFor()
+    await page.getByRole('heading', { name: 'Not ready: 4 problems could prevent alerts' }).waitFor()
     // By keyboard, as all of the page.
     await page.locator('summary', { hasText: 'Independent probes' }).focus()
     await page.keyboard.press('Enter')
@@ -310,25 +321,25 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
 
   it('sends a test SMS, shows what the gateway says, and is ready once it has arrived', async () => {
     const { page, fixture } = await open('well')
-    await page.getByText('Ready: an outage reaches a phone').waitFor()
+    await page.getByText('Ready to send alerts').waitFor()
     fixture.data.readiness = { ...fixture.data.readiness, operator_tests: [] }
     await page.reload()
-    await page.getByRole('heading', { name: 'Ready, with 2 things to look at' }).waitFor()
+    await page.getByRole('heading', { name: 'Ready, with 2 warnings' }).waitFor()
     await page.locator('summary', { hasText: 'SMS gateways' }).click()
-    await page.getByRole('button', { name: 'Send a test SMS to kannel' }).click()
+    await page.getByRole('button', { name: 'Send test SMS to kannel' }).click()
     await page.getByText('Accepted for +61412345678. kannel answered 202: 0: Accepted for delivery').waitFor()
     await page
-      .getByRole('group', { name: 'Has it arrived?' })
+      .getByRole('group', { name: 'Did the SMS arrive?' })
       .first()
       .getByRole('button', { name: 'Yes' })
       .click()
-    await page.getByText('Ready: an outage reaches a phone').waitFor()
+    await page.getByText('Ready to send alerts').waitFor()
     expect(faults).toEqual([])
   })
 
   it('shows on the page of a monitor who is paged, and whether an SMS has ever arrived there', async () => {
     const { page } = await open('well', { hash: '#/monitors/01936a00-0002-7000-8000-000000000001' })
-    const panel = page.getByRole('region', { name: 'Who is paged' })
+    const panel = page.getByRole('region', { name: 'Who is alerted' })
     await panel.getByText('Night shift +61400000000').waitFor()
     await panel.getByText('never tested').waitFor()
     expect(faults).toEqual([])
@@ -339,7 +350,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     async (width) => {
       const { page, fixture } = await open('crowd', { width })
       const wide = () => page.evaluate<number>('document.documentElement.scrollWidth')
-      await headline(page, '1 monitor cannot be judged')
+      await headline(page, '1 monitor has been unconfirmed')
       expect(await wide()).toBeLessThanOrEqual(width)
       fixture.dropStreams(true)
       await page.getByText('Reconnecting').waitFor()

@@ -211,6 +211,7 @@ const availability = (nowMs: number): Availability => ({
   unconfirmed_s: 0,
   unconfirmed_failing_s: 0,
   unobserved_s: 0,
+  paused_s: 0,
 })
 
 type MonitorSpec = { index: number; name: string; address: string; decision: Decision; customer?: number }
@@ -246,6 +247,8 @@ function monitor({ index, name, address, decision, customer = 1 }: MonitorSpec):
     verdicts: [],
     notices: [],
     routes: [],
+    certificates: [],
+    detection_bound_lacks: [],
     detection_bound_s: 1660,
     detection_bound_now_s: decision === 'pending' ? null : 1660,
   }

@@ -41,7 +41,8 @@ const services: Pick<Monitor, 'kind' | 'name' | 'target' | 'notices' | 'certific
         region: 'eu',
         since: '2026-11-04T12:00:00.000Z',
         text:
-          'the certificate of mx1.example.com on port 25 expires on 25 Nov 2026, in 2 days: renew it, and see ' +
+          'the certificate of mx1.example.com on port 25 expires on 25 Nov 2026, in 2 days: ' +
+          'renew it, and see ' +
           'that the server uses the new one',
       },
     ],

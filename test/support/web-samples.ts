@@ -48,6 +48,8 @@ export const sampleMonitor = (given: Partial<Monitor> = {}): Monitor => ({
   ],
   notices: [],
   routes: [],
+  certificates: [],
+  detection_bound_lacks: [],
   detection_bound_s: 1660,
   detection_bound_now_s: 1660,
   ...given,

@@ -39,7 +39,7 @@ export type Api = {
 const pageItemsMax = 500
 const answerMsMax = 20_000
 const ofJson = { 'content-type': 'application/json' }
-const unanswered = 'The coordinator did not answer. Check the network, and try again'
+const unanswered = 'The coordinator did not respond. Check your connection and try again'
 const refusal = (detail: string) => new ApiError(readProblem(401, { detail }))
 
 export function createApi(options: ApiOptions): Api {
@@ -84,14 +84,15 @@ export function createApi(options: ApiOptions): Api {
     entrance: () => json('/session', {}),
     async signIn(key, keep) {
       // Fetch would throw as if the network were down.
-      if (/[^ -\xff]/.test(key)) throw refusal('This is not an API key')
+      if (/[^ -\xff]/.test(key)) throw refusal('This is not a valid API key')
       await json('/session', {
         method: 'POST',
         headers: { ...ofJson, authorization: `Bearer ${key}` },
         body: JSON.stringify({ keep }),
       })
       const entrance = await json<Entrance>('/session', {})
-      if (entrance.me === null) throw refusal('This browser refuses the cookie of the session: allow it')
+      if (entrance.me === null)
+        throw refusal('Your browser blocked the session cookie. Allow cookies for this site')
       return entrance
     },
     signOut: () => json('/session', { method: 'DELETE' }),

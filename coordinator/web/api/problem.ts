@@ -43,13 +43,13 @@ export function readProblem(status: number, body: unknown): Problem {
 }
 
 const byStatus: Record<number, string> = {
-  0: 'The coordinator cannot be reached. Check the network; this page keeps trying.',
-  401: 'The coordinator does not accept this API key. Sign in again with a valid one.',
-  403: 'This API key is not allowed to do that. Use a key with a wider scope.',
-  404: 'There is nothing here under this address. It may have been deleted.',
-  409: 'Somebody else changed this at the same time. Look at the present state and try again.',
+  0: 'Cannot reach the coordinator. Check your connection; this page retries automatically.',
+  401: 'This API key was rejected. Sign in again with a valid key.',
+  403: 'This API key does not have permission to do that. Use a key with a different role.',
+  404: 'Not found. It may have been deleted.',
+  409: 'Someone else changed this at the same time. Reload and try again.',
   429: 'Too many requests. Wait a moment and try again.',
-  503: 'The coordinator is starting or its database is away. This page keeps trying.',
+  503: 'The coordinator is starting or its database is down. This page retries automatically.',
 }
 
 export function problemSentence(problem: Problem): string {
@@ -61,7 +61,7 @@ export function problemSentence(problem: Problem): string {
     problem.detail ??
     byStatus[problem.status] ??
     problem.title ??
-    `The coordinator answered with status ${problem.status}.`
+    `The coordinator responded with HTTP status ${problem.status}.`
   return [asSentence(said), ...fields.map(asSentence)].join(' ')
 }
 

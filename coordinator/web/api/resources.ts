@@ -134,13 +134,12 @@ export type Monitor = {
   notices: MonitorNotice[]
   /** Empty if there is only one. */
   routes: MonitorRoute[]
-  /** An older coordinator knows none. */
-  certificates?: MonitorCertificate[]
+  certificates: MonitorCertificate[]
   detection_bound_s: number
   /** null: nothing can be promised at this moment. */
   detection_bound_now_s: number | null
-  /** What a promise lacks. An older coordinator does not say. */
-  detection_bound_lacks?: Lack[]
+  /** What a promise lacks. */
+  detection_bound_lacks: Lack[]
 }
 
 /** How many monitors have each standing: the worst first, without standings that no monitor has. */
@@ -305,7 +304,7 @@ export type Availability = {
   observed_s: number
   pending_s: number
   maintenance_s: number
-  paused_s?: number
+  paused_s: number
   unobserved_s: number
   unconfirmed_s: number
   /** The part of `unconfirmed_s` in which every test failed. */
@@ -317,7 +316,7 @@ export type ResponderGuide = {
   config: unknown
   /** An older coordinator has none. */
   install?: string | null
-  files: { path: string; mode: string; content: string }[]
+  files: { path: string; mode: Monitor['mode']; content: string }[]
   steps: string[]
 }
 
@@ -361,7 +360,7 @@ export type ServiceLevel = {
   name: string
   vantages: number
   period_min_s: number
-  mode: string
+  mode: Monitor['mode']
   sms_per_day: number
   monitors_max: number | null
 }

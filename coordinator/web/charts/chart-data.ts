@@ -1,6 +1,7 @@
 /** Results as the columns of a chart. Pure: no DOM, no uPlot. */
 import type { History, Incident, Monitor, Outcome, Probe, Result } from '../api/resources.ts'
 import { resultTimeMs } from '../state/reduce.ts'
+import { several } from '../words/numbers.ts'
 import { timeOf } from '../words/time.ts'
 import { outcomeMark } from '../words/verdicts.ts'
 import type { YScale } from './ticks.ts'
@@ -145,10 +146,10 @@ export function incidentSpans(incidents: readonly Incident[], fromMs: number, no
 
 /** What a chart shows, in a sentence for people who cannot see it. */
 export function chartSummary(data: ChartData, series: readonly Series[], windowName: string): string {
-  if (data.points.length === 0) return `No test in ${windowName}.`
+  if (data.points.length === 0) return `No tests in ${windowName}.`
   const failed = data.points.filter((point) => point.kind === 'failed').length
-  const vantages = series.length === 1 ? '1 vantage' : `${series.length} vantages`
-  const counts = `${data.points.length} tests from ${vantages} in ${windowName}`
+  const counts =
+    `${several(data.points.length, 'test')} from ` + `${several(series.length, 'location')} in ${windowName}`
   return failed === 0 ? `${counts}, none failed.` : `${counts}, ${failed} failed.`
 }
 

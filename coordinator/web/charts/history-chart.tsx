@@ -38,7 +38,7 @@ export function HistoryChart({ history, scale }: { history: History; scale: YSca
   return (
     <>
       <ul class="legend history">
-        {Object.entries({ ...lines, failed: 'tests failed' }).map(([name, word]) => (
+        {Object.entries({ ...lines, failed: 'failed tests' }).map(([name, word]) => (
           <li key={name}>
             <svg class="series-mark" viewBox="0 0 28 12" aria-hidden="true">
               <path class={name} d={name === 'failed' ? 'M22 2v8' : 'M0 6h28'} />
@@ -52,7 +52,7 @@ export function HistoryChart({ history, scale }: { history: History; scale: YSca
         class="history"
         role="slider"
         tabIndex={0}
-        aria-label="Step of the chart"
+        aria-label="Position in the chart"
         aria-valuemax={count - 1}
         aria-valuenow={index}
         aria-valuetext={words}
@@ -73,7 +73,7 @@ export function HistoryChart({ history, scale }: { history: History; scale: YSca
 function stepWords({ steps, gaps, step_s, to }: History, startMs: number): string {
   const step = steps.find(({ from }) => timeOf(from) === startMs)
   const reasons = gapsBetween(gaps, startMs, startMs + step_s * 1000).map(({ words }) => words)
-  const said = [step ? figuresWords(step) : 'no test', ...reasons].join('; ')
+  const said = [step ? figuresWords(step) : 'no tests', ...reasons].join('; ')
   return `${seconds(step_s)} from ${moment(startMs, timeOf(to))}: ${said}.`
 }
 

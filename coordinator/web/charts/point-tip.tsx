@@ -1,9 +1,9 @@
 /** What one test was, beside its mark on the chart. */
 import { Mark } from '../parts/mark.tsx'
 import type { Kind } from '../words/kinds.ts'
-import { explanation } from '../words/results.ts'
+import { causeWord, explanation, stageWord } from '../words/results.ts'
 import { measured, zonedTime } from '../words/time.ts'
-import { humanise, outcomeMark } from '../words/verdicts.ts'
+import { outcomeMark } from '../words/verdicts.ts'
 import type { Point } from './chart-data.ts'
 
 type Props = {
@@ -17,6 +17,7 @@ export function PointTip({ point, label, kind, at }: Props) {
   const { result } = point
   const outcome = outcomeMark(result.outcome, kind)
   const toLeft = at.x > at.width / 2
+  const cause = causeWord(result)
   const said = explanation(result)
   return (
     <div
@@ -32,13 +33,13 @@ export function PointTip({ point, label, kind, at }: Props) {
       <p class="tip-time num">
         {zonedTime(result.sent_at ?? result.started_at, true)}
         {result.attempt > 1 && ` · attempt ${result.attempt}`}
-        {result.cause !== null && result.cause !== 'slot' && ` · ${humanise(result.cause).toLowerCase()}`}
+        {cause !== undefined && ` · ${cause}`}
       </p>
       {result.stages !== null && result.stages.length > 0 && (
         <dl class="tip-stages">
           {result.stages.map((stage) => (
             <div key={stage.name}>
-              <dt>{humanise(stage.name).toLowerCase()}</dt>
+              <dt>{stageWord(stage.name)}</dt>
               <dd class="num">{measured(stage.ms)}</dd>
             </div>
           ))}

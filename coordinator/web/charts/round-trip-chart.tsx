@@ -103,7 +103,7 @@ export function RoundTripChart(props: ChartProps) {
         onBlur={() => setSelected(null)}
       />
       {props.data.points.length === 0 && (
-        <p class="chart-empty">No test in this time yet. New ones appear here as they end.</p>
+        <p class="chart-empty">No tests in this time range yet. New results appear automatically.</p>
       )}
       {selected !== null && tip !== null && (
         <PointTip point={selected} label={label} kind={props.kind} at={tip} />
@@ -112,7 +112,7 @@ export function RoundTripChart(props: ChartProps) {
   )
 }
 
-const keysHelp = 'Use the left and right arrow keys to walk through the tests.'
+const keysHelp = 'Use the left and right arrow keys to move between tests.'
 
 const size = (element: HTMLElement) => ({
   width: Math.max(240, element.clientWidth),

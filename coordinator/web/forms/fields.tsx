@@ -5,7 +5,7 @@ import { type Node, withoutNull } from '../../contract/expectation.ts'
 import { type Option, Options } from '../parts/select.tsx'
 import { clockTimeUtc, timeOf, zoneName } from '../words/time.ts'
 import { useForm } from './form.tsx'
-import { faultSentence, hintOf, isDuration, labelOf } from './labels.ts'
+import { choiceLabel, faultSentence, hintOf, isDuration, labelOf } from './labels.ts'
 import { count, dateAndTime, duration, type Notation, plain } from './typed.ts'
 import { nodeAt, valueAt } from './values.ts'
 
@@ -36,10 +36,10 @@ function useField({ name, label = labelOf(name), hint, options }: Props) {
 const optionsOf = (node: Node): readonly Option[] | undefined =>
   node.type === 'boolean'
     ? [
-        { id: 'true', name: 'yes' },
-        { id: 'false', name: 'no' },
+        { id: 'true', name: 'Yes' },
+        { id: 'false', name: 'No' },
       ]
-    : node.enum?.map((one) => ({ id: String(one), name: String(one) }))
+    : node.enum?.map((one) => ({ id: String(one), name: choiceLabel(String(one)) }))
 
 /** `none`: what to call the choice of nothing, where there is one. */
 export function Field({ none, ...props }: Props & { none?: string }) {
@@ -74,7 +74,7 @@ function InUtc({ timeMs }: { timeMs: number }) {
   return (
     <p class="field-hint">
       In {zone}
-      {zone !== 'UTC' && `; that is ${clockTimeUtc(timeMs)}`}
+      {zone !== 'UTC' && ` (${clockTimeUtc(timeMs)})`}
     </p>
   )
 }
@@ -171,7 +171,7 @@ export function Entries({ name, one, blank, children }: ListProps) {
       {entries.length !== node.maxItems && (
         <p class="field-wide">
           <button type="button" class="button" onClick={() => set([...entries, blank])}>
-            Add a {one}
+            Add {one}
           </button>
         </p>
       )}

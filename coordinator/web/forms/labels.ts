@@ -1,37 +1,45 @@
 /** What the fields of the API are called in forms, and its messages in the same words. */
+import { modeNames, tlsWords } from '../words/kinds.ts'
 import { humanise } from '../words/verdicts.ts'
 import { duration } from './typed.ts'
 import type { Fault } from './values.ts'
 
 const labels: Record<string, string> = {
-  period_s: 'Period',
+  period_s: 'Interval',
   timeout_s: 'Timeout',
-  slow_s: 'Slow mark',
-  retest_wait_s: 'Wait before the re-test',
-  hard_confirm_s: 'Hold of a refusal',
-  open_period_s: 'Period in an incident',
-  period_min_s: 'Shortest period',
-  sms_per_day: 'SMS a day',
-  monitors_max: 'Monitor quota',
-  after_s: 'Wait',
-  duration_s: 'Length',
+  slow_s: 'Latency threshold',
+  retest_wait_s: 'Re-test delay',
+  hard_confirm_s: 'Alert delay after a rejection',
+  open_period_s: 'Interval during an incident',
+  vantages: 'Locations',
+  period_min_s: 'Minimum interval',
+  sms_per_day: 'SMS per day',
+  monitors_max: 'Monitor limit',
+  after_s: 'Delay',
+  repeat: 'Repeats',
+  duration_s: 'Duration',
   starts_at: 'Start',
   ends_at: 'End',
-  accept_echo: 'Accept a plain forward',
+  accept_echo: 'Accept plain forwards',
   escalation_policy_id: 'Escalation policy',
-  mail_system_id: 'Part of mail system',
+  mail_system_id: 'Mail system',
   contact_ids: 'Contacts',
   monitor_ids: 'Monitors',
   oldest_s: 'Age of the oldest message',
-  quota_percent: 'Quota in percent',
-  verify_tls: 'Verify the certificate',
+  quota_percent: 'Quota used (%)',
+  verify_tls: 'Verify certificate',
   target: 'Test address or host',
   tls: 'TLS',
   asn: 'Network (ASN)',
   auth: 'Login',
-  warn: 'Notice from',
-  fail: 'Fails from',
+  warn: 'Warn at',
+  fail: 'Fail at',
 }
+
+const choices: Record<string, string> = { ...modeNames, ...tlsWords }
+
+/** The other values of enums are abbreviations, like `imap` and `sms`. */
+export const choiceLabel = (value: string): string => choices[value] ?? value.toUpperCase()
 
 export const isDuration = (field: string): boolean => /_s(\.|$)/.test(field)
 
@@ -56,7 +64,7 @@ export const hintOf = (description = ''): string =>
 export function faultSentence({ field, message }: Fault, label = labelOf(field)): string {
   const said = isDuration(field)
     ? message
-        .replace('a whole number', 'a time with its unit,')
+        .replace('a whole number', 'a duration with a unit,')
         .replace(/(?<=from |to |like |least |\()\d+/g, (s) => duration.write(Number(s)))
     : message
   return `${label} ${withLabels(said.replace(`${field} is `, 'is '))}.`

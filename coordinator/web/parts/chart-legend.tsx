@@ -34,7 +34,7 @@ function Shape({ place }: { place: number }) {
 
 export function Legend({ series }: { series: readonly Series[] }) {
   return (
-    <ul class="legend" aria-label="Vantages in the chart">
+    <ul class="legend" aria-label="Chart legend">
       {series.map(({ probeId, label, place }) => (
         <li key={probeId}>
           <SeriesMark place={place} />
@@ -51,7 +51,7 @@ export function Legend({ series }: { series: readonly Series[] }) {
         <svg class="series-mark series-mark-small" viewBox="0 0 12 12" aria-hidden="true">
           <path d="M2 6h8" class="line" />
         </svg>
-        does not count
+        not counted
       </li>
     </ul>
   )

@@ -37,7 +37,7 @@ export function Dialog({
 type ConfirmProps = Words & { act: () => Promise<unknown>; no?: string; children: ComponentChildren }
 
 /** `children` say what follows from it. */
-export function Confirm({ act, no = 'Keep it', children, ...words }: ConfirmProps) {
+export function Confirm({ act, no = 'Cancel', children, ...words }: ConfirmProps) {
   return (
     <Dialog {...words}>
       {(close) => (

@@ -21,7 +21,7 @@ type Props = {
 export function Header({ theme, onTheme, onZone, onSignOut }: Props) {
   const { me, zone } = useSession()
   const [leaving, signOut] = useAction(onSignOut)
-  const other = zone === 'utc' ? 'your own zone' : 'UTC'
+  const other = zone === 'utc' ? 'local time' : 'UTC'
   const now = useNow()
   return (
     <header class="top">
@@ -44,11 +44,11 @@ export function Header({ theme, onTheme, onZone, onSignOut }: Props) {
         type="button"
         class="button button-quiet"
         onClick={() => onTheme(nextTheme[theme])}
-        title="Colours: as the device, dark or light"
+        title="Theme: auto, dark or light"
       >
         <ThemeShape />
         <span class="top-word">{themeWord[theme]}</span>
-        <span class="hidden"> colours; change</span>
+        <span class="hidden"> theme; change</span>
       </button>
       <span class="top-word top-name" title={roleOf(me)}>
         {me.name}
@@ -95,10 +95,10 @@ export function StaleNotice() {
     <div class="stale" role="alert">
       <StateShape shape="alert" />
       <p>
-        <strong>Not live.</strong> You see the state of <span class="num">{zonedTime(liveAtMs, true)}</span> (
+        <strong>Not live.</strong> Showing data from <span class="num">{zonedTime(liveAtMs, true)}</span> (
         {age} old). {link.state === 'lost' && <span>{link.sentence}</span>}{' '}
         <span aria-hidden="true" class="num">
-          {waitS > 0 ? `Next try in ${waitS} s.` : 'Trying now.'}
+          {waitS > 0 ? `Retrying in ${waitS} s.` : 'Retrying now.'}
         </span>
       </p>
     </div>
@@ -110,8 +110,8 @@ export function NoPhoneNotice() {
     <aside class="stale" aria-label="SMS">
       <StateShape shape="alert" />
       <p>
-        <strong>No phone will ring.</strong> SMS are only printed by the coordinator until its operator sets a
-        gateway.
+        <strong>SMS alerts are not being sent.</strong> The coordinator only prints them until the operator
+        configures an SMS gateway.
       </p>
     </aside>
   )

@@ -34,14 +34,14 @@ export function IncidentActions({ incident }: { incident: Incident }) {
       )}
       <Confirm
         button="Resolve"
-        title={`Resolve ${incident.code} by hand?`}
+        title={`Resolve ${incident.code} manually?`}
         no="Leave it open"
         act={post('resolve')}
       >
         {' '}
         <p>
           {resolvesItself(incident, recoveryOf(state, incident), now, kindOf(state, incident))} If you resolve
-          it by hand, it closes now; if tests then fail, the next tests open a new incident and page again.
+          it now and tests keep failing, a new incident opens and alerts are sent again.
         </p>
       </Confirm>{' '}
       <ActionFault of={[acknowledging]} />

@@ -1,6 +1,6 @@
 /** The stations on the way of a mail: which it passed, and where it died. */
 import type { Place } from '../api/resources.ts'
-import { type Kind, say } from '../words/kinds.ts'
+import type { Kind } from '../words/kinds.ts'
 import { placeMeaning, placeWord, stations } from '../words/places.ts'
 import { StateShape } from './mark.tsx'
 
@@ -9,10 +9,7 @@ export function Way({ place, kind }: { place: Place; kind: Kind }) {
   return (
     <div class="way">
       {way.length > 0 && (
-        <ol
-          class="way-stations"
-          aria-label={say({ mail: 'The way of the mail', service: 'The way to the service' }, kind)}
-        >
+        <ol class="way-stations" aria-label="Stages">
           {way.map(({ name, mark }) => (
             <li key={name} class={`way-station tone-${mark.tone}`}>
               <StateShape shape={mark.shape} />
@@ -23,7 +20,7 @@ export function Way({ place, kind }: { place: Place; kind: Kind }) {
         </ol>
       )}
       <p class="small">
-        <span class="quiet">Where: </span>
+        <span class="quiet">Failure stage: </span>
         <strong>{placeWord(place)}.</strong> <span class="quiet">{placeMeaning(place, kind)}</span>
       </p>
     </div>

@@ -49,7 +49,7 @@ function Sms({ page }: { page: Page }) {
 function fate(page: Page): string {
   const parts: string[] = []
   if (page.gateway !== null)
-    parts.push(page.state === 'accepted' ? `by ${page.gateway}` : `at ${page.gateway}`)
+    parts.push(page.state === 'accepted' ? `by ${page.gateway}` : `via ${page.gateway}`)
   if (page.accepted_at !== null)
     parts.push(`${measured(Math.max(0, timeOf(page.accepted_at) - timeOf(page.due_at)))} after it was due`)
   if (page.attempts > 1) parts.push(`attempt ${page.attempts}`)

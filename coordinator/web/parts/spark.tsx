@@ -13,7 +13,7 @@ export function Spark({ results, acceptEcho }: { results: readonly Result[]; acc
       preserveAspectRatio="xMinYMid"
       viewBox={`0 0 ${size.width} ${size.height}`}
       role="img"
-      aria-label={count === 0 ? 'No tests yet' : `The last ${count} tests, ${failed}`}
+      aria-label={count === 0 ? 'No tests yet' : `Last ${count} tests, ${failed}`}
     >
       <path d={`M0 ${size.height - 0.5}H${size.width}`} class="spark-base" />
       {line !== '' && <path d={line} class="spark-line" />}

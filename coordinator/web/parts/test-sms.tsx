@@ -22,7 +22,7 @@ export function TestSms({ what, onChange }: Props) {
   return (
     <div class="test-sms">
       <button type="button" class="button button-small" disabled={sending.state === 'busy'} onClick={send}>
-        {sending.state === 'busy' ? 'Sending…' : 'Send a test SMS'}
+        {sending.state === 'busy' ? 'Sending…' : 'Send test SMS'}
         <span class="hidden"> to {what.name}</span>
       </button>
       <p class={words === null ? 'small' : `small tone-${words.tone} strong`} role="status">
@@ -51,9 +51,9 @@ function Arrival({ id, onAnswer }: { id: string; onAnswer: (test: SmsTest) => vo
   const [no, sayNo] = useAction(() => answer(false))
   return (
     <fieldset class="arrival">
-      <legend>Has it arrived?</legend>
+      <legend>Did the SMS arrive?</legend>
       <button type="button" class="button button-small" onClick={sayYes}>
-        Yes, it is on the phone
+        Yes, it arrived
       </button>
       <button type="button" class="button button-small" onClick={sayNo}>
         No, not after a few minutes

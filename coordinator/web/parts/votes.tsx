@@ -9,7 +9,7 @@ import { Age } from './time.tsx'
 
 /** The current verdicts on a monitor: region, word, round trip, age. */
 export function VerdictChips({ verdicts, kind }: { verdicts: readonly Verdict[]; kind: Kind }) {
-  if (verdicts.length === 0) return <p class="quiet">No vantage is assigned yet.</p>
+  if (verdicts.length === 0) return <p class="quiet">No locations assigned yet.</p>
   const shared = (region: string) => verdicts.filter((verdict) => verdict.region === region).length > 1
   return (
     <ul class="verdicts">
@@ -17,10 +17,7 @@ export function VerdictChips({ verdicts, kind }: { verdicts: readonly Verdict[];
         .sort((a, b) => (`${a.region} ${a.probe_name}` < `${b.region} ${b.probe_name}` ? -1 : 1))
         .map((verdict) => {
           const mark = verdictMark(verdict.verdict, kind)
-          const reason =
-            verdict.reason === null || verdict.reason === undefined
-              ? mark.meaning
-              : verdictReason(verdict.reason, kind)
+          const reason = verdict.reason === null ? mark.meaning : verdictReason(verdict.reason, kind)
           return (
             <li
               key={verdict.probe_id}
@@ -48,7 +45,7 @@ export function VerdictChips({ verdicts, kind }: { verdicts: readonly Verdict[];
 /** The votes that opened an incident. */
 export function VoteChips({ vantages, kind }: { vantages: readonly IncidentVantage[]; kind: Kind }) {
   return (
-    <ul class="votes" aria-label="Votes of the vantages">
+    <ul class="votes" aria-label="Results by location">
       {vantages.map((vantage) => {
         const mark = verdictMark(vantage.verdict)
         const outcome = vantage.outcome === null ? null : outcomeMark(vantage.outcome, kind)

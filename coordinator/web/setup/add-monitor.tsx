@@ -15,11 +15,11 @@ import { Step } from './steps.tsx'
 import { TargetFields } from './target-fields.tsx'
 
 const kinds: Record<Kind, string> = {
-  roundtrip: 'That mail goes there and back',
-  mailbox: 'That mail arrives in a mailbox',
-  smtp: 'The SMTP service',
-  imap: 'The IMAP service',
-  pop3: 'The POP3 service',
+  roundtrip: 'Round trip (send and get a reply)',
+  mailbox: 'Mailbox check (send and find it)',
+  smtp: 'SMTP service check',
+  imap: 'IMAP service check',
+  pop3: 'POP3 service check',
 }
 
 export function AddMonitor() {
@@ -35,11 +35,11 @@ export function AddMonitor() {
 function System({ kind }: { kind: Kind }) {
   const { setParams } = useSession()
   return (
-    <Step at="Mail system">
+    <Step at="Type">
       <div class="panel stack">
         <div class="fields">
           <Select
-            label="What to watch"
+            label="Monitor type"
             options={optionsFrom(kinds)}
             value={kind}
             onChange={(kind) => setParams({ kind })}
@@ -68,7 +68,7 @@ function Whose({ customers }: { customers: readonly Customer[] }) {
           <Select
             label="Customer"
             none={chosen ? undefined : 'Choose…'}
-            options={[{ id: 'new', name: 'A new customer' }, ...customers]}
+            options={[{ id: 'new', name: 'New customer' }, ...customers]}
             value={chosen}
             onChange={(customer) => setParams({ customer })}
           />
@@ -97,7 +97,7 @@ function Whose({ customers }: { customers: readonly Customer[] }) {
 function Address({ kind, customerId }: { kind: Kind; customerId: string }) {
   const { params } = useSession().route
   return (
-    <Step at="Test address">
+    <Step at="Target">
       <div class="panel">
         <Form<Monitor>
           request="POST /monitors"

@@ -12,9 +12,9 @@ import type { Collection } from './collection.tsx'
 
 export const apiKeys: Collection<ApiKey> = {
   path: 'api-keys',
-  title: 'Keys',
-  one: 'key',
-  about: 'One for each person and each program. It signs in here and opens the API, under its name.',
+  title: 'API keys',
+  one: 'API key',
+  about: 'Keys give access to the dashboard and the API. Create one per person or program.',
   owned: 'maybe',
   blank: ({ customer }) => ({ scope: 'read', customer_id: customer }),
   Fields: ({ isNew }) => (
@@ -25,7 +25,7 @@ export const apiKeys: Collection<ApiKey> = {
   ),
   Summary: ({ item }) => (
     <>
-      {useSession().me.key_id === item.id && 'Yours · '}
+      {useSession().me.key_id === item.id && 'Your key · '}
       {roleOf(item)} · last used <Age time={item.last_used_at} />
       {item.revoked_at && (
         <>
@@ -37,20 +37,24 @@ export const apiKeys: Collection<ApiKey> = {
   ),
   Created: ({ item }) => (
     <Panel
-      title={item.key ? 'Copy the key now: it is shown only once' : 'The key was made, but did not get here'}
+      title={
+        item.key
+          ? 'Copy the key now: it is shown only once'
+          : 'The key was created, but the response was lost'
+      }
     >
-      {item.key ? <CopyBlock label="key" text={item.key} /> : <p>Revoke it, and add another.</p>}
+      {item.key ? <CopyBlock label="key" text={item.key} /> : <p>Revoke it and add another.</p>}
     </Panel>
   ),
   deletion: { verb: 'Revoke', isDone: ({ revoked_at }) => revoked_at !== null },
   Loss: ({ item }) => (
     <>
       <p>
-        Programs that use it are refused, and browsers are signed out, within 5 seconds. What it has done
-        stays in the log.
+        Within 5 seconds, API requests with this key are rejected and its sessions are signed out. Its audit
+        log entries are kept.
       </p>
       {useSession().me.key_id === item.id && (
-        <p class="tone-bad strong">You are signed in with this key. Make sure that you have another.</p>
+        <p class="tone-bad strong">You are signed in with this key. Make sure you have another one.</p>
       )}
     </>
   ),
@@ -75,7 +79,12 @@ function Role() {
         onChange={choose}
       />
       {isOperator && values.customer_id !== null && (
-        <Field name="customer_id" label="Customer" options={customers} hint="The key sees no other" />
+        <Field
+          name="customer_id"
+          label="Customer"
+          options={customers}
+          hint="The key can only access this customer"
+        />
       )}
     </>
   )

@@ -46,7 +46,7 @@ export function CollectionPages<T extends Item>({ of }: Of<T>) {
   return id === '' ? <List of={of} /> : id === 'new' ? <New of={of} /> : <One of={of} id={id} />
 }
 
-const nameOf = ({ name, id }: Item): string => name ?? `Without a name (…${id.slice(-6)})`
+const nameOf = ({ name, id }: Item): string => name ?? `Unnamed (…${id.slice(-6)})`
 
 /** The chosen customer goes along. */
 function useHref({ path }: { path: string }) {
@@ -99,7 +99,7 @@ function List<T extends Item>({ of }: Of<T>) {
         key={path}
         path={path}
         atOnce={of.atOnce}
-        empty={search ? 'Nothing matches.' : `There is no ${of.one} yet.`}
+        empty={search ? 'No matches.' : `No ${of.one.replace(/cy$/, 'cie')}s yet.`}
       >
         {rows}
       </PagedList>
@@ -159,7 +159,7 @@ function ForCustomer({ children }: { children: (customerId: string) => Component
         const id = route.params.customer ?? (customers.length === 1 ? customers[0]?.id : undefined)
         if (customers.length === 0)
           return (
-            <Empty title="There is no customer yet.">
+            <Empty title="No customers yet.">
               <a href="#/customers/new">Add a customer</a>
             </Empty>
           )
@@ -235,7 +235,7 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
           onDone={onSaved}
           beside={
             <a class="button" href={href()}>
-              Back to the list
+              Back to list
             </a>
           }
         >

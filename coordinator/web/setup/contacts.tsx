@@ -12,7 +12,7 @@ export const contacts: Collection<Contact> = {
   path: 'contacts',
   title: 'Contacts',
   one: 'contact',
-  about: 'People and their phones. An escalation policy says when each of them is woken.',
+  about: 'People who receive alerts. Escalation policies decide who is alerted and when.',
   owned: 'always',
   blank: () => blankContact,
   Fields: () => (
@@ -31,7 +31,7 @@ export const contacts: Collection<Contact> = {
       item.id,
     )
     return (
-      <Panel title="Does it ring?">
+      <Panel title="Test SMS delivery">
         <Loaded of={tests} what="the test SMS">
           {({ items }) => <Phones contact={item} tests={items} onChange={tests[1]} />}
         </Loaded>
@@ -40,8 +40,8 @@ export const contacts: Collection<Contact> = {
   },
   Loss: () => (
     <p>
-      Its phone numbers go with it; the SMS that it got stay with their incidents. It must first be taken out
-      of every escalation policy.
+      This deletes the contact and their phone numbers. Notifications already sent are kept with their
+      incidents. Remove the contact from all escalation policies first.
     </p>
   ),
 }

@@ -18,7 +18,7 @@ export const customers: Collection<Customer> = {
   path: 'customers',
   title: 'Customers',
   one: 'customer',
-  about: 'Whose mail is watched. Each has its own monitors, contacts and keys, and sees no other.',
+  about: 'Each customer has their own monitors, contacts and API keys, and cannot see other customers.',
   owned: 'never',
   searchable: true,
   blank: () => blankCustomer,
@@ -44,14 +44,14 @@ export const customers: Collection<Customer> = {
   ),
   Loss: ({ item }) => (
     <>
-      <p>This goes with it, and cannot be brought back:</p>
+      <p>This permanently deletes the customer and their:</p>
       <ul class="bullets">
         <li>{several(item.monitors, 'monitor')}; open incidents are closed</li>
         <Named path="/contacts" what="contacts" of={item} />
-        <Named path="/escalation-policies" what="policies" of={item} />
-        <li>its mail systems, maintenance windows and keys</li>
+        <Named path="/escalation-policies" what="escalation policies" of={item} />
+        <li>mail systems, maintenance windows and API keys</li>
       </ul>
-      <p>Its incidents and the log stay.</p>
+      <p>Incidents and the audit log are kept.</p>
     </>
   ),
 }
@@ -63,7 +63,7 @@ function Named({ path, what, of }: { path: string; what: string; of: Customer })
   return (
     <li>
       <Loaded of={useAll(path, of.id)} what={what}>
-        {(items) => `its ${what}: ${items.map(({ name }) => name).join(', ') || 'none'}`}
+        {(items) => `${what}: ${items.map(({ name }) => name).join(', ') || 'none'}`}
       </Loaded>
     </li>
   )
@@ -79,13 +79,13 @@ export function CustomerFields() {
   }, [schema])
   return (
     <>
-      <Field name="name" label="Customer’s name" hint="Your own, if you watch your own mail" />
+      <Field name="name" label="Customer name" hint="Use your own name if you monitor your own mail" />
       <Field name="country" options={countries} none="None" />
       <Loaded of={useAll<ServiceLevel>('/service-levels')} what="the service levels">
         {(levels) => (
           <Field
             name="service_level"
-            hint="What the contract grants"
+            hint="Sets the limits for this customer’s monitors"
             options={levels.map((level) => ({ id: level.name, name: `${level.name}: ${levelWords(level)}` }))}
           />
         )}

@@ -10,24 +10,20 @@ import { EscalationPanel } from '../views/escalation.tsx'
 import { TestNow } from '../views/monitor-actions.tsx'
 import { Guide } from '../views/responder-guide.tsx'
 import { whyStillWaiting } from '../words/first-mail.ts'
-import { say } from '../words/kinds.ts'
 import { boundSentence } from '../words/promise.ts'
 import { Progress, Step } from './steps.tsx'
 
 export function FirstMail({ monitor }: { monitor: Monitor }) {
   const { id, kind, decision, verdicts } = monitor
   const done = decision !== 'pending'
-  const title = done
-    ? { mail: 'The first mail has come through', service: 'The first test has passed' }
-    : { mail: 'Waiting for the first mail…', service: 'Waiting for the first test…' }
   return (
     <Step at="First test">
-      <Progress done={done} title={say(title, kind)}>
+      <Progress done={done} title={done ? 'The first test passed' : 'Waiting for the first test…'}>
         {done ? <p>{boundSentence(monitor)}</p> : <Reasons monitor={monitor} />}
         <div class="actions">
           {!done && <Remedies monitor={monitor} />}
           <a class={done ? 'button button-primary' : 'button'} href={monitorHref(id)}>
-            Open the monitor
+            View monitor
           </a>
         </div>
       </Progress>
@@ -53,7 +49,7 @@ function Remedies({ monitor }: { monitor: Monitor }) {
         </a>
       )}
       <a class="button" href={withQuery(`${monitorHref(monitor.id)}/settings`, route.params)}>
-        Settings
+        Edit monitor
       </a>
     </>
   )

@@ -7,12 +7,12 @@ export const mailSystems: Collection<MailSystem> = {
   title: 'Mail systems',
   one: 'mail system',
   about:
-    'Monitors that belong together: an outage of several makes one SMS. A monitor joins in its settings.',
+    'Named groups of monitors that share one alert when they fail together. Edit a monitor to add it to one.',
   owned: 'always',
   // Each comes with all its monitors.
   atOnce: 12,
   blank: () => ({}),
   Fields: () => <Field name="name" />,
-  Summary: ({ item }) => item.monitors.map(({ name }) => name).join(', ') || 'no monitor',
-  Loss: () => <p>Its monitors stay, and each pages by itself from then on.</p>,
+  Summary: ({ item }) => item.monitors.map(({ name }) => name).join(', ') || 'no monitors',
+  Loss: () => <p>Its monitors are kept and will alert separately.</p>,
 }

@@ -13,19 +13,19 @@ import type { Collection, FieldsProps } from './collection.tsx'
 export const maintenanceWindows: Collection<MaintenanceWindow> = {
   path: 'maintenance-windows',
   title: 'Maintenance',
-  one: 'maintenance',
-  about: 'Announced times in which tests go on and nobody is paged.',
+  one: 'maintenance window',
+  about: 'During a maintenance window, tests keep running but no alerts are sent.',
   owned: 'always',
   blank: ({ monitor }, nowMs) => ({ ...comingHour(nowMs), monitor_ids: monitor && [monitor] }),
   Fields,
   Summary({ item }) {
     const monitors = item.monitor_ids ? several(item.monitor_ids.length, 'monitor') : 'all monitors'
-    return `${scheduleWords(item)} · ${nextWords(item, useNow()) ?? 'over'} · ${monitors}`
+    return `${scheduleWords(item)} · ${nextWords(item, useNow()) ?? 'ended'} · ${monitors}`
   },
   Loss: () => (
     <p>
-      If it is under way it ends now, and whatever is down then pages at once. Past maintenance remains
-      maintenance.
+      If the window is active, it ends now and alerting resumes for monitors that are down. Past maintenance
+      stays excluded from uptime.
     </p>
   ),
 }
@@ -55,16 +55,16 @@ function Fields({ customerId }: FieldsProps) {
     <>
       <Field name="name" />
       <Select
-        label="How often"
+        label="Repeat"
         options={optionsFrom({ once: 'Once', weekly: 'Every week' })}
         value={values.weekly ? 'weekly' : 'once'}
         onChange={choose}
       />
       {values.weekly ? (
         <>
-          <Choices name="weekly.days" label="Day" options={optionsFrom(dayNames)} />
-          <Field name="weekly.start_time" hint="By the 24-hour clock" />
-          <Field name="weekly.time_zone" hint="It follows summer time there" />
+          <Choices name="weekly.days" label="Days" options={optionsFrom(dayNames)} />
+          <Field name="weekly.start_time" hint="24-hour format" />
+          <Field name="weekly.time_zone" hint="Daylight saving time is taken into account" />
           <Field name="weekly.duration_s" />
         </>
       ) : (
@@ -76,7 +76,7 @@ function Fields({ customerId }: FieldsProps) {
             name="monitor_ids"
             options={monitors}
             partly={monitors.length === monitorsMax}
-            hint="With none ticked it holds for all of the customer, also future ones"
+            hint="Leave empty to cover all of this customer’s monitors, including new ones"
           />
         )}
       </Loaded>

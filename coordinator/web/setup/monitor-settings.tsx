@@ -30,17 +30,18 @@ export function MonitorSettings({ monitor }: { monitor: Monitor }) {
   const deletion = (
     <Confirm button="Delete" title={`Delete ${name}?`} act={remove}>
       <p>
-        Its tests end, and its settings, password and charts go with it.
-        {monitor.incident_id !== null && ' Its open incident is closed, and whoever was paged is told.'} Past
-        incidents stay.
-        {kind === 'roundtrip' && ' The responder stays on the mail system until you remove it.'}
+        This stops all tests and deletes the monitor’s settings, password and charts.
+        {monitor.incident_id !== null &&
+          ' Its open incident is closed, and everyone who was alerted is notified.'}{' '}
+        Past incidents are kept.
+        {kind === 'roundtrip' && ' The responder stays on the mail server until you remove it.'}
       </p>
     </Confirm>
   )
   return (
     <Page
-      title={`Settings of ${name}`}
-      about="With another address, host or port it is pending again, and an open incident is closed."
+      title={`Edit ${name}`}
+      about="Changing the address, host or port resets the monitor to Pending and closes any open incident."
       tools={deletion}
     >
       <div class="panel">
@@ -52,7 +53,7 @@ export function MonitorSettings({ monitor }: { monitor: Monitor }) {
           onDone={onSaved}
           beside={
             <a class="button" href={monitorHref(id)}>
-              Back to the monitor
+              Back to monitor
             </a>
           }
         >
@@ -74,9 +75,14 @@ function Fields({ monitor: { kind, customer_id, detection_bound_s } }: { monitor
     <>
       <Field name="name" />
       <TargetFields kind={kind} />
-      <Group title="Who is woken">
-        <Loaded of={useAll<EscalationPolicy>('/escalation-policies', customer_id)} what="the policies">
-          {(policies) => <Field name="escalation_policy_id" options={policies} none="Nobody" hint="" />}
+      <Group title="Alerting">
+        <Loaded
+          of={useAll<EscalationPolicy>('/escalation-policies', customer_id)}
+          what="the escalation policies"
+        >
+          {(policies) => (
+            <Field name="escalation_policy_id" options={policies} none="None (no alerts)" hint="" />
+          )}
         </Loaded>
         <Loaded of={useAll<MailSystem>('/mail-systems', customer_id)} what="the mail systems">
           {(systems) => (
@@ -84,12 +90,12 @@ function Fields({ monitor: { kind, customer_id, detection_bound_s } }: { monitor
               name="mail_system_id"
               options={systems}
               none="None"
-              hint="An outage of several of its monitors makes one SMS"
+              hint="Monitors in one mail system share an alert when they fail together"
             />
           )}
         </Loaded>
       </Group>
-      <Group title="Tests and judgement">
+      <Group title="Tests and evaluation">
         {rules.map((name) => (
           <Field key={name} name={name} />
         ))}

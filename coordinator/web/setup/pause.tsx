@@ -28,12 +28,12 @@ export function PauseButtons({ of, id, name, pause, onChange }: Props) {
           Resume
         </button>
       )}
-      <Dialog button={pause ? 'Change the pause' : 'Pause'} title={`Pause ${name}?`}>
+      <Dialog button={pause ? 'Edit pause' : 'Pause'} title={`Pause ${name}?`}>
         {(close) => (
           <>
             <p>
-              Nothing is tested and nobody is paged. An open incident is closed, and the time counts neither
-              as up nor as down. To go on testing in silence, announce maintenance.
+              Pausing stops tests and alerts, and closes any open incident. Paused time is excluded from
+              uptime. To keep testing without alerts, schedule maintenance instead.
             </p>
             <Form
               request={`POST /${of}/:id/pause`}

@@ -8,9 +8,9 @@ import type { Collection, FieldsProps } from './collection.tsx'
 
 export const policies: Collection<EscalationPolicy> = {
   path: 'escalation-policies',
-  title: 'Escalation',
-  one: 'policy',
-  about: 'Who is woken first, and who next while nobody acknowledges. Each monitor names its policy.',
+  title: 'Escalation policies',
+  one: 'escalation policy',
+  about: 'Who is alerted first, and who is next if no one acknowledges. Each monitor uses one policy.',
   owned: 'always',
   blank: () => ({ steps: [{ after_s: 0 }], repeat: 0 }),
   Fields,
@@ -19,9 +19,7 @@ export const policies: Collection<EscalationPolicy> = {
     const rounds = several(repeat + 1, 'round')
     return `${several(people, 'contact')} in ${several(steps.length, 'step')}, ${rounds}`
   },
-  Loss: () => (
-    <p>Its steps go with it, and its contacts stay. Monitors that use it must first get another one.</p>
-  ),
+  Loss: () => <p>Its contacts are kept. Assign another policy to any monitors that use it first.</p>,
 }
 
 function Fields({ customerId }: FieldsProps) {
@@ -32,7 +30,7 @@ function Fields({ customerId }: FieldsProps) {
       <Loaded of={useAll<Contact>('/contacts', customerId)} what="the contacts">
         {(contacts) =>
           contacts.length === 0 ? (
-            <Empty title="There is nobody to wake yet.">
+            <Empty title="No contacts yet.">
               <a href={withQuery('#/contacts/new', { customer: customerId })}>Add a contact</a>
             </Empty>
           ) : (
@@ -40,7 +38,7 @@ function Fields({ customerId }: FieldsProps) {
               {(step) => (
                 <>
                   <Field name={`${step}.after_s`} />
-                  <Choices name={`${step}.contact_ids`} label="Who is woken" options={contacts} />
+                  <Choices name={`${step}.contact_ids`} options={contacts} />
                 </>
               )}
             </Entries>

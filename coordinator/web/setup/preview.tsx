@@ -1,7 +1,7 @@
 /** What the settings in a monitor's form would promise, and what the contract grants. */
 import type { MonitorPreview } from '../api/resources.ts'
 import { useForm } from '../forms/form.tsx'
-import { faultSentence } from '../forms/labels.ts'
+import { choiceLabel, faultSentence } from '../forms/labels.ts'
 import { faultsOf, settable } from '../forms/values.ts'
 import { type Params, withQuery } from '../links.ts'
 import { Loaded } from '../parts/panel.tsx'
@@ -20,7 +20,10 @@ export function Preview({ customerId, beforeS }: { customerId: string; beforeS?:
   const within = (boundS: number) => seconds(Math.ceil(boundS))
   return (
     <div class="promise field-wide" role="status">
-      <Loaded of={useLoad(() => api.get<MonitorPreview>(path), path || null)} what="the detection time">
+      <Loaded
+        of={useLoad(() => api.get<MonitorPreview>(path), path || null)}
+        what="the maximum time to alert"
+      >
         {({ detection_bound_s: boundS, errors, service_level, vantages_max, period_min_s, modes }) => (
           <>
             {boundS === null || faults.length > 0 ? (
@@ -29,14 +32,15 @@ export function Preview({ customerId, beforeS }: { customerId: string; beforeS?:
               </p>
             ) : (
               <p>
-                Detection time: {within(boundS)} at most
-                {beforeS !== undefined && beforeS !== boundS && `, in place of ${within(beforeS)}`}.
+                Maximum time to alert: {within(boundS)}
+                {beforeS !== undefined && beforeS !== boundS && ` (currently ${within(beforeS)})`}.
               </p>
             )}
             <p class="fact-note">
-              From the first second of an outage to the SMS, with all vantages well. The service level{' '}
-              {service_level} grants {several(vantages_max, 'vantage')}, a period no shorter than{' '}
-              {seconds(period_min_s)}, and the mode {modes.join(' or ')}.
+              Measured from the start of an outage to the SMS, with all locations healthy. Service level “
+              {service_level}” allows {several(vantages_max, 'location')}, an interval of{' '}
+              {seconds(period_min_s)} or longer, and mode{' '}
+              {modes.map((mode) => `“${choiceLabel(mode)}”`).join(' or ')}.
             </p>
           </>
         )}

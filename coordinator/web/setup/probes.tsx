@@ -16,7 +16,7 @@ export const probes: Collection<Probe> = {
   path: 'probes',
   title: 'Probes',
   one: 'probe',
-  about: 'The programs that test. Confirming an outage takes two, in different regions and networks.',
+  about: 'Probes run the tests. To confirm an outage you need two, in different regions and networks.',
   owned: 'never',
   blank: () => ({}),
   Fields: () => ['name', 'region', 'provider', 'asn'].map((name) => <Field key={name} name={name} />),
@@ -30,8 +30,8 @@ export const probes: Collection<Probe> = {
   deletion: { verb: 'Retire', isDone: ({ state }) => state === 'retired' },
   Loss: () => (
     <p>
-      It can never connect again. Its results stay, and other probes take over its monitors. Add its successor
-      first: a monitor that is left with too few probes cannot be judged.
+      A retired probe can never reconnect. Its results are kept, and other probes take over its monitors. Add
+      a replacement first: with too few probes, outages cannot be confirmed.
     </p>
   ),
 }
@@ -49,12 +49,12 @@ function Extra({ item }: { item: Probe }) {
     setEnrolling(await api.post<Probe>(`/probes/${item.id}/enrolment-token`, { reset }))
   return (
     <Panel
-      title="State"
+      title="Status"
       tools={
-        <Confirm button="Enrol anew" title={`Enrol ${item.name} anew?`} act={enrol}>
+        <Confirm button="Re-enroll" title={`Re-enroll ${item.name}?`} act={enrol}>
           <p>
-            You get a new command, and the one before no longer works.{' '}
-            {reset && 'The probe is cut off until it is started with it.'}
+            This creates a new enrollment token and invalidates the previous one.{' '}
+            {reset && 'The probe is disconnected until you start it with the new token.'}
           </p>
         </Confirm>
       }
@@ -80,12 +80,14 @@ function Enrolment({ item }: { item: Probe }) {
   const address = isLocal(publicUrl) ? location.origin : publicUrl
   const isConnected = useLive(item).state === 'connected'
   if (!item.enrolment_token)
-    return <p>The probe was added, but its token did not get here. Open it, and enrol it anew.</p>
+    return (
+      <p>The probe was added, but its enrollment token was not received. Open the probe and re-enroll it.</p>
+    )
   return (
     <>
       <div class="panel stack">
         <label class="field">
-          Domain of the probe’s host
+          Probe domain
           <input
             type="text"
             autoCapitalize="off"
@@ -95,28 +97,30 @@ function Enrolment({ item }: { item: Probe }) {
           />
         </label>
         {domain === undefined ? (
-          <p class="quiet">Test mails come back to this domain. Type it in full, and the command appears.</p>
+          <p class="quiet">
+            Replies to test messages are sent to this domain. Enter it to see the start command.
+          </p>
         ) : (
           <>
             <p>
-              Run this there within 24 hours, as a user who may open port 25. In a checkout, write{' '}
-              <code>npm run probe</code> for its last line.
+              Run this on the probe’s host within 24 hours, as a user who can listen on port 25. In a source
+              checkout, use <code>npm run probe</code> as the last line.
             </p>
             <CopyBlock
               label="command"
               text={probeCommand(address, item.enrolment_token, domain, 'mailscout probe')}
             />
-            <p>Put this into the DNS, with the address of that host:</p>
+            <p>Add these DNS records, using that host’s IP address:</p>
             <CopyBlock label="DNS" text={probeRecords(domain)} />
           </>
         )}
       </div>
-      <Progress done={isConnected} title={isConnected ? 'Connected' : 'Waiting for the probe…'}>
+      <Progress done={isConnected} title={isConnected ? 'Connected' : 'Waiting for the probe to connect…'}>
         {isConnected ? (
           <a href="#/monitors/new">Add a monitor</a>
         ) : (
           <p>
-            If it does not come, <code>mailscout doctor</code> with the same settings says why.
+            If it does not connect, run <code>mailscout doctor</code> with the same settings to find out why.
           </p>
         )}
       </Progress>

@@ -1,18 +1,19 @@
 import type { ServiceLevel } from '../api/resources.ts'
 import { Choices, Field } from '../forms/fields.tsx'
+import { modeNames } from '../words/kinds.ts'
 import { several } from '../words/numbers.ts'
 import { seconds } from '../words/time.ts'
 import type { Collection } from './collection.tsx'
 
 export const levelWords = ({ vantages, period_min_s, monitors_max }: ServiceLevel): string =>
-  `${several(vantages, 'vantage')}, every ${seconds(period_min_s)} at most` +
+  `${several(vantages, 'location')}, minimum interval ${seconds(period_min_s)}` +
   (monitors_max === null ? '' : `, up to ${several(monitors_max, 'monitor')}`)
 
 export const serviceLevels: Collection<ServiceLevel> = {
   path: 'service-levels',
   title: 'Service levels',
   one: 'service level',
-  about: 'What a contract grants. A change holds for monitors that are added or changed from then on.',
+  about: 'Limits for a customer’s monitors. Changes apply to monitors that are added or edited afterwards.',
   owned: 'never',
   blank: () => ({
     vantages: 3,
@@ -30,6 +31,7 @@ export const serviceLevels: Collection<ServiceLevel> = {
       <Choices name="channels" />
     </>
   ),
-  Summary: ({ item }) => `${levelWords(item)}, ${item.mode}, ${item.sms_per_day} SMS a day`,
-  Loss: () => <p>Nothing goes with it. Customers who have it must first get another one.</p>,
+  Summary: ({ item }) =>
+    `${levelWords(item)}, mode “${modeNames[item.mode]}”, ${item.sms_per_day} SMS per day`,
+  Loss: () => <p>Move any customers on this service level to another one first.</p>,
 }

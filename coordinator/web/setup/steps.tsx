@@ -3,7 +3,7 @@ import type { ComponentChildren } from 'preact'
 import { StateShape } from '../parts/mark.tsx'
 import { Page } from '../parts/page.tsx'
 
-const steps = ['Mail system', 'Test address', 'Who is woken', 'First test'] as const
+const steps = ['Type', 'Target', 'Alerting', 'First test'] as const
 
 export function Step({ at, children }: { at: (typeof steps)[number]; children: ComponentChildren }) {
   return (

@@ -2,14 +2,14 @@
 import { useState } from 'preact/hooks'
 import { Field, Group } from '../forms/fields.tsx'
 import { useForm } from '../forms/form.tsx'
-import { labelOf } from '../forms/labels.ts'
+import { choiceLabel, labelOf } from '../forms/labels.ts'
 import { nodeAt, valueAt } from '../forms/values.ts'
 import { isService, type Kind } from '../words/kinds.ts'
 
 const addressHints: Partial<Record<Kind, string>> = {
-  roundtrip: 'An address of its own on the mail system, which the responder answers',
-  mailbox: 'The address whose mail arrives in the mailbox below',
-  smtp: 'The server is asked whether it takes mail for it',
+  roundtrip: 'A dedicated address on your mail server, delivered to the responder',
+  mailbox: 'An address that delivers to the mailbox below',
+  smtp: 'Checked with RCPT TO; no message is sent',
 }
 
 export function TargetFields({ kind }: { kind: Kind }) {
@@ -23,7 +23,12 @@ export function TargetFields({ kind }: { kind: Kind }) {
       return <Field key={name} name="target.address" label="Test address" hint={addressHints[kind] ?? ''} />
     if (name === 'tls')
       return (
-        <Field key={name} name="target.tls" none="As usual" options={tls.map((id) => ({ id, name: id }))} />
+        <Field
+          key={name}
+          name="target.tls"
+          none="Default"
+          options={tls.map((id) => ({ id, name: choiceLabel(id) }))}
+        />
       )
     return <Member key={name} name={`target.${name}`} />
   }
@@ -35,7 +40,7 @@ export function TargetFields({ kind }: { kind: Kind }) {
         open={open}
         onToggle={(event) => setOpen(event.currentTarget.open)}
       >
-        <summary>Server, port and more</summary>
+        <summary>Advanced settings</summary>
         <div class="fields">{rest.map(member)}</div>
       </details>
     </>
@@ -45,7 +50,7 @@ export function TargetFields({ kind }: { kind: Kind }) {
 function Member({ name }: { name: string }) {
   const { properties } = nodeAt(useForm().schema, name)
   if (properties === undefined)
-    return name.endsWith('tls') ? <Field name={name} none="As usual" /> : <Field name={name} />
+    return name.endsWith('tls') ? <Field name={name} none="Default" /> : <Field name={name} />
   return (
     <Group title={labelOf(name)}>
       {Object.keys(properties).map((inner) => (

@@ -17,9 +17,9 @@ export function WhoIsWoken({ monitor }: { monitor: Monitor }) {
   const policies = useAll<EscalationPolicy>('/escalation-policies', monitor.customer_id)
   const contacts = useAll<Contact>('/contacts', monitor.customer_id)
   return (
-    <Step at="Who is woken">
+    <Step at="Alerting">
       <div class="panel stack">
-        <Loaded of={policies} what="the policies">
+        <Loaded of={policies} what="the escalation policies">
           {(policies) => (
             <Loaded of={contacts} what="the contacts">
               {(contacts) => <Choice monitor={monitor} policies={policies} contacts={contacts} />}
@@ -40,8 +40,8 @@ function Choice({ monitor: { id, customer_id, escalation_policy_id }, policies, 
   const options = [
     ...policies.map((policy) => ({ id: policy.id, name: `Policy: ${policy.name}` })),
     ...contacts.filter((contact) => !hasOwnPolicy(contact)),
-    { id: 'new', name: 'Somebody new' },
-    { id: '', name: 'Nobody: only show an outage here' },
+    { id: 'new', name: 'New contact' },
+    { id: '', name: 'No one (dashboard only)' },
   ]
   const [chosen, choose] = useState(escalation_policy_id ?? options[0]?.id)
   const once = useMemo(browser.randomId, [])
@@ -61,11 +61,11 @@ function Choice({ monitor: { id, customer_id, escalation_policy_id }, policies, 
   return (
     <>
       <div class="fields">
-        <Select label="Who gets the SMS" options={options} value={chosen} onChange={choose} />
+        <Select label="Send alerts to" options={options} value={chosen} onChange={choose} />
       </div>
       {chosen === 'new' ? (
         <Form request="POST /contacts" initial={{ customer_id, ...blankContact }} submit="Next" onDone={wake}>
-          <Field name="name" label="Person’s name" />
+          <Field name="name" label="Contact name" />
           <Field name="methods.0.address" label="Phone number" />
         </Form>
       ) : (

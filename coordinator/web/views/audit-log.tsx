@@ -10,11 +10,11 @@ import { useSession } from '../state/session.tsx'
 export function AuditLog() {
   const path = withQuery('/audit-log', { customer_id: useSession().route.params.customer })
   return (
-    <Page title="Log" about="Who changed what: here, by the API or from a phone.">
+    <Page title="Audit log" about="Changes made in the dashboard, through the API or from a phone.">
       <div class="filters">
         <CustomerFilter customers={useCustomers()} />
       </div>
-      <PagedList<AuditLine> key={path} path={path} empty="Nothing has been changed yet.">
+      <PagedList<AuditLine> key={path} path={path} empty="No changes yet.">
         {(lines) => (
           <ul class="rows">
             {lines.map((line) => (
@@ -32,8 +32,8 @@ const spoken = (name: string) =>
 
 const irregular: Record<string, string> = {
   send: 'sent',
-  enrolment_token: 'made a new token for',
-  call_next: 'had the next person called for',
+  enrolment_token: 'created an enrollment token for',
+  call_next: 'escalated',
 }
 
 function Line({ at, actor, action, object, object_name, detail }: AuditLine) {

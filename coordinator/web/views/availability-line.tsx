@@ -5,9 +5,9 @@ import { useSession } from '../state/session.tsx'
 import { availabilityWords } from '../words/availability.ts'
 
 const meaning =
-  'A range, because an outage begins and ends at unknown moments between two tests. ' +
-  'Time before the first test passed, maintenance, pauses, and time that could not be judged do not ' +
-  'count. “Not confirmed” means that every test failed, but too few healthy probes could agree on an outage.'
+  'Uptime is a range, because an outage starts and ends somewhere between two tests. It excludes ' +
+  'maintenance, pauses, unobserved or unconfirmed time, and time before the first successful test. ' +
+  'In an unconfirmed outage every test failed, but there were too few healthy probes to confirm it.'
 
 export function AvailabilityLine({ monitor }: { monitor: Monitor }) {
   const { api, state } = useSession()

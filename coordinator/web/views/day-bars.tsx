@@ -31,7 +31,7 @@ export function DayBars({
         viewBox={`0 0 ${daysShown * 6 - 1.5} 20`}
         preserveAspectRatio="none"
         role="img"
-        aria-label={`The last ${daysShown} days: ${troubled.join('; ') || 'no outage'}`}
+        aria-label={`Last ${daysShown} days: ${troubled.join('; ') || 'no outages'}`}
       >
         {days.map(({ tone, words }, index) => (
           <rect

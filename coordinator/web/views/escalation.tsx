@@ -30,8 +30,8 @@ export function EscalationPanel({ monitor }: { monitor: Monitor }) {
   // The page already says elsewhere that nobody is paged.
   if (policyId === null) return null
   return (
-    <Panel title="Who is paged" tools={<a href={`#/escalation-policies/${policyId}`}>Policy</a>}>
-      <Loaded of={[loading, reload]} what="the escalation">
+    <Panel title="Who is alerted" tools={<a href={`#/escalation-policies/${policyId}`}>View policy</a>}>
+      <Loaded of={[loading, reload]} what="the escalation policy">
         {(escalation) => <Steps escalation={escalation} onChange={reload} />}
       </Loaded>{' '}
     </Panel>

@@ -5,15 +5,15 @@ import { useSession } from '../state/session.tsx'
 export function FirstMonitor() {
   const { state, mayAct } = useSession()
   return (
-    <Empty title="Nothing is watched yet.">
+    <Empty title="No monitors yet.">
       {mayAct && (
         <p>
           {state.probes?.size === 0 && (
             <>
-              First <a href="#/probes/new">add a probe</a>: it sends the test mails.{' '}
+              First <a href="#/probes/new">add a probe</a> to run the tests.{' '}
             </>
           )}
-          “Add monitor” leads from the test address to the first mail that comes back. Programs use the{' '}
+          “Add monitor” guides you through setup and the first test. You can also use the{' '}
           <a href="./docs">API</a>.
         </p>
       )}

@@ -49,7 +49,7 @@ function Percentiles({ history }: { history: History }) {
     <table class="figures num" aria-label="Percentiles">
       <thead>
         <tr>
-          {['Region', 'Tests', 'Failed', 'Median', '95\u00a0%', '99\u00a0%'].map((word) => (
+          {['Location', 'Tests', 'Failed', 'Median', '95\u00a0%', '99\u00a0%'].map((word) => (
             <th key={word} scope="col">
               {word}
             </th>
@@ -96,9 +96,9 @@ function Gaps({ gaps }: { gaps: readonly Gap[] }) {
     </ul>
   )
   return (
-    <section aria-label="Gaps">
+    <section aria-label="Outages and gaps">
       {gaps.length === 0 ? (
-        <p class="quiet">No outage and no gap in this time.</p>
+        <p class="quiet">No outages or gaps in this time range.</p>
       ) : (
         list(gaps.slice(0, gapsFirst))
       )}

@@ -79,9 +79,7 @@ function Trouble({ incident, kind }: { incident: Incident; kind: Monitor['kind']
 export function Acknowledgement({ incident }: { incident: Incident }) {
   if (incident.acknowledged_at === null) {
     return (
-      <p class="quiet">
-        {incident.resolved_at === null ? 'Nobody has acknowledged it yet.' : 'It was not acknowledged.'}
-      </p>
+      <p class="quiet">{incident.resolved_at === null ? 'Not acknowledged yet.' : 'Not acknowledged.'}</p>
     )
   }
   return (

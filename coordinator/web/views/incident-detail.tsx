@@ -76,12 +76,12 @@ function LoadedIncident({ incident }: { incident: Incident }) {
       </header>
       <div class="columns">
         <div class="column">
-          <Panel title="What happened">
+          <Panel title="Timeline">
             <Timeline incident={incident} />
           </Panel>
         </div>
         <div class="column column-side">
-          <Panel title="Cause and votes">
+          <Panel title="Cause">
             {incident.cause !== null && <p class="incident-cause">{asSentence(incident.cause.text)}</p>}
             {incident.cause !== null && incident.cause.place !== null && (
               <Way place={incident.cause.place} kind={kind} />
@@ -92,10 +92,10 @@ function LoadedIncident({ incident }: { incident: Incident }) {
             )}
             <Acknowledgement incident={incident} />
           </Panel>
-          <Panel title="Pages sent">
+          <Panel title="Notifications">
             {pages.length === 0 && pagesLoading.state !== 'loading' && (
-              <Empty title="Nobody was paged for this.">
-                <p>If somebody should have been, “What happened” says why not, or the page is not due yet.</p>
+              <Empty title="No notifications for this incident.">
+                <p>Either no alert is due yet, or the timeline shows why none was sent.</p>
               </Empty>
             )}
             <SmsList pages={pages} />
@@ -129,7 +129,7 @@ function Timeline({ incident }: { incident: Incident }) {
   if (loading.state === 'loading') return <Waiting what="the events" />
   if (loading.state === 'failed') return <Failure sentence={loading.sentence} onRetry={reload} />
   const events = [...loading.value].sort((a, b) => timeOf(a.at) - timeOf(b.at))
-  if (events.length === 0) return <Empty title="Nothing is recorded yet." />
+  if (events.length === 0) return <Empty title="No events yet." />
   const days = new Set(events.map((event) => dayOf(event.at, now)))
   return (
     <ol class="timeline">

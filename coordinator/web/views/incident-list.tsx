@@ -11,8 +11,8 @@ import { fromShown } from '../words/time.ts'
 import { IncidentRow } from './incident-row.tsx'
 
 const choices = [
-  { name: 'open', label: 'State', options: optionsFrom({ true: 'Open', false: 'Resolved' }) },
-  { name: 'kind', label: 'Kind', options: optionsFrom({ down: 'Down', unconfirmed: 'Unconfirmed' }) },
+  { name: 'open', label: 'Status', options: optionsFrom({ true: 'Open', false: 'Resolved' }) },
+  { name: 'kind', label: 'Type', options: optionsFrom({ down: 'Down', unconfirmed: 'Unconfirmed' }) },
   { name: 'acknowledged', label: 'Acknowledged', options: optionsFrom({ true: 'Yes', false: 'No' }) },
 ]
 
@@ -41,7 +41,7 @@ export function IncidentList() {
   return (
     <Page title="Incidents">
       <div class="filters">
-        <TextFilter name="search" label="Monitor or code" type="search" />
+        <TextFilter name="search" label="Monitor or incident code" type="search" />
         <CustomerFilter customers={customers} />
         {choices.map(({ name, ...choice }) => (
           <Select
@@ -58,11 +58,11 @@ export function IncidentList() {
       <PagedList<Incident>
         key={`${path} ${to || open === 'false' ? '' : newest}`}
         path={path}
-        empty="No incident was found."
+        empty="No incidents found."
       >
         {(incidents) => (
           <>
-            <h2 class="hidden">Found</h2>
+            <h2 class="hidden">Results</h2>
             <ul class="incident-rows">
               {incidents.map((one) => (
                 <IncidentRow

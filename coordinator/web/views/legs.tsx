@@ -22,11 +22,11 @@ export function LegsPanel({ monitor }: { monitor: Monitor }) {
     `${monitor.id} ${Math.floor(now / renewMs)}`,
   )
   return (
-    <Panel title="Legs">
+    <Panel title="Delivery and return times">
       {loading.state === 'failed' && <Failure sentence={loading.sentence} onRetry={reload} />}
       {loading.state === 'ready' && <Clock reading={loading.value} />}
       <details class="disclose" onToggle={(event) => setOpen(event.currentTarget.open)}>
-        <summary>Way out and way back of recent mails</summary>
+        <summary>Show recent messages</summary>
         {open && loading.state === 'ready' && <Legs reading={loading.value} />}
       </details>
     </Panel>
@@ -45,18 +45,16 @@ function Clock({ reading }: { reading: LegsReading }) {
       )}
       {clock !== null && (
         <p class="num">
-          <span class="quiet">The server’s clock: </span>
+          <span class="quiet">Server clock: </span>
           {clock}
         </p>
       )}
       {reading.error_assumed && (
-        <p class="small quiet">
-          This is an assumption: no probe checks its own clock, so nothing is guaranteed.
-        </p>
+        <p class="small quiet">The margin of error is assumed, because no probe checks its own clock.</p>
       )}
       {reading.step_ms !== null && reading.since !== null && (
         <p class="small quiet">
-          It was set {reading.step_ms > 0 ? 'forward' : 'back'} by at least{' '}
+          The clock was set {reading.step_ms > 0 ? 'forward' : 'back'} by at least{' '}
           {measured(Math.abs(reading.step_ms))} shortly before <Moment time={reading.since} />.
         </p>
       )}
@@ -83,16 +81,16 @@ function LegRow({ test }: { test: LegsOfTest }) {
     <li class="leg-row">
       <p class="leg-head">
         <Moment time={test.sent_at} seconds /> {test.region}
-        {(out === null || back === null) && <span class="small quiet"> cannot be told apart</span>}
+        {(out === null || back === null) && <span class="small quiet"> times cannot be separated</span>}
       </p>
       {out !== null && back !== null && (
         <>
           <LegBar outMin={out.min} outMax={out.max} whole={out.max + back.min} />
           <p class="small num">
             <span class="leg-key leg-key-out" aria-hidden="true" />
-            <span class="quiet">out</span> {intervalWords(out)} <span class="quiet">·</span>{' '}
+            <span class="quiet">delivery</span> {intervalWords(out)} <span class="quiet">·</span>{' '}
             <span class="leg-key leg-key-back" aria-hidden="true" />
-            <span class="quiet">back</span> {intervalWords(back)}
+            <span class="quiet">return</span> {intervalWords(back)}
           </p>
         </>
       )}

@@ -5,12 +5,11 @@ import { Panel } from '../parts/panel.tsx'
 import { useNow } from '../state/hooks.ts'
 import { routeMark, routeName, routeNote } from '../words/mail-routes.ts'
 
-/** An older coordinator sends no `routes`. */
-export function RoutesPanel({ monitor: { routes = [] } }: { monitor: Pick<Monitor, 'routes'> }) {
+export function RoutesPanel({ monitor: { routes } }: { monitor: Pick<Monitor, 'routes'> }) {
   const now = useNow()
   if (routes.length === 0) return null
   return (
-    <Panel title="Routes">
+    <Panel title="Per-MX checks">
       <ul class="mail-routes">
         {routes.map((route) => (
           <li key={routeName(route)}>
@@ -21,7 +20,9 @@ export function RoutesPanel({ monitor: { routes = [] } }: { monitor: Pick<Monito
           </li>
         ))}
       </ul>
-      <p class="small quiet">Each is tested by itself every hour. These tests never vote, and wake nobody.</p>
+      <p class="small quiet">
+        Each MX host is checked hourly. These checks do not affect the status or send alerts.
+      </p>
     </Panel>
   )
 }

@@ -23,7 +23,7 @@ export function MailSystem({ of }: { of: Monitor }) {
   )
   if (!id || !name) return null
   return (
-    <nav class="system" aria-label={`Monitors of ${name}`}>
+    <nav class="system" aria-label={`Monitors in ${name}`}>
       <span class="quiet">{name}</span>
       {monitorsOfSystem(state, id).map((monitor) => (
         <SystemLink key={monitor.id} monitor={monitor} system={name} isHere={monitor.id === of.id} />

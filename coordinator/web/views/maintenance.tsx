@@ -44,13 +44,13 @@ export function MaintenancePanel({ monitor }: { monitor: Monitor }) {
       tools={
         mayAct && (
           <a href={`#/maintenance-windows/new?customer=${monitor.customer_id}&monitor=${monitor.id}`}>
-            Announce
+            Schedule maintenance
           </a>
         )
       }
     >
       {windows.length === 0 && (
-        <p class="quiet">None is announced. During maintenance, tests run and nobody is paged.</p>
+        <p class="quiet">None scheduled. During maintenance, tests keep running but no alerts are sent.</p>
       )}
       {windows.length > 0 && (
         <dl class="facts">

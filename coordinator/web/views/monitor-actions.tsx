@@ -14,11 +14,11 @@ export function MonitorActions({ monitor }: { monitor: Monitor }) {
       {pause === null && <TestNow monitor={monitor} />}
       <PauseButtons of="monitors" id={id} name={name} pause={pause} onChange={useFetchMonitor(id)} />
       <a class="button" href={`${monitorHref(id)}/settings`}>
-        Settings
+        Edit monitor
       </a>
       {monitor.decision === 'pending' && (
         <a class="button" href={`${monitorHref(id)}/${monitor.escalation_policy_id ? 'install' : 'woken'}`}>
-          Go on setting up
+          Continue setup
         </a>
       )}
     </div>
@@ -40,7 +40,7 @@ export function TestNow({ monitor }: { monitor: Monitor }) {
         Test now
       </button>
       <p class="small quiet action-note" role="status">
-        {doing.state === 'done' && 'All vantages are testing.'}
+        {doing.state === 'done' && 'Testing from all locations.'}
       </p>
       <ActionFault of={[doing]} />
     </>

@@ -154,14 +154,14 @@ function ChartTools({ lengthS, onLength, scale, onScale }: ToolsProps) {
   return (
     <div class="chart-tools">
       <Segments
-        legend="Length of time"
+        legend="Time range"
         name="window"
         options={windows.map((option) => ({ value: option.lengthS, label: option.label }))}
         value={lengthS}
         onChange={onLength}
       />
       <Segments
-        legend="Scale of the times"
+        legend="Vertical scale"
         name="scale"
         options={[
           { value: 'log', label: 'Log' },

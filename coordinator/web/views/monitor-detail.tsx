@@ -57,7 +57,7 @@ export function MonitorDetail({ monitor }: { monitor: Monitor }) {
         </div>
         <div class="column column-side">
           {!monitor.pause && (
-            <Panel title="Vantages" note={monitor.verdicts.length > 1 ? monitor.verdicts.length : undefined}>
+            <Panel title="Locations" note={monitor.verdicts.length > 1 ? monitor.verdicts.length : undefined}>
               <VerdictChips verdicts={monitor.verdicts} kind={monitor.kind} />
             </Panel>
           )}
@@ -79,7 +79,7 @@ function PauseNotice({ monitor: { pause } }: { monitor: Monitor }) {
     <p class="notice tone-idle" role="note">
       <StateShape shape="pause" />
       Paused by {pause.by} since {moment(pause.since, now)}, until{' '}
-      {pause.until === null ? 'somebody resumes it' : moment(pause.until, now)}.
+      {pause.until === null ? 'resumed manually' : moment(pause.until, now)}.
     </p>
   )
 }
@@ -97,9 +97,9 @@ function UnpagedNotice({ monitor }: { monitor: Monitor }) {
 /** The text of these notices already says since when. */
 const saysSince = ['route_failing', 'certificate_expires', 'near_limit']
 
-/** What should be looked into, but wakes nobody. An older coordinator sends no `notices`. */
+/** What should be looked into, but wakes nobody. */
 function Notices({ monitor }: { monitor: Monitor }) {
-  return (monitor.notices ?? []).map((notice) => (
+  return monitor.notices.map((notice) => (
     <p
       key={`${notice.kind} ${notice.text}`}
       class={`notice tone-${notice.urgency === 'highest' ? 'bad' : 'warn'}`}
@@ -193,8 +193,8 @@ function MonitorIncidents({ monitor, incidents }: { monitor: Monitor; incidents:
   return (
     <Panel title="Incidents" note={incidents.length > 1 ? incidents.length : undefined}>
       {incidents.length === 0 && loading.state === 'ready' && (
-        <Empty title="No incident so far.">
-          <p>What was down, when and for how long will be listed here.</p>
+        <Empty title="No incidents yet.">
+          <p>Outages will be listed here with their cause and duration.</p>
         </Empty>
       )}
       {incidents.length === 0 && loading.state === 'loading' && <Waiting what="incidents" />}

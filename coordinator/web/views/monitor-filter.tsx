@@ -48,7 +48,7 @@ export function MonitorFilter() {
   return (
     <div class="filter">
       <Segments
-        legend="Show monitors that are"
+        legend="Filter by status"
         name="standing"
         options={[...counted].map(([value, count]) => ({ value, label: `${word(value)} ${amount(count)}` }))}
         value={chosen}

@@ -79,19 +79,17 @@ function Searched({ list: { monitors, from, why } }: { list: List }) {
   if (from === 'all') {
     if (monitors.length > 0) return null
     return (
-      <Empty title="No monitor matches.">
-        <p>
-          The search looks for every word in names, test addresses, hosts, customers, ids and incident codes.
-        </p>
+      <Empty title="No matching monitors.">
+        <p>Every word must match a name, test address, host, customer, ID or incident code.</p>
       </Empty>
     )
   }
-  const rest = why ?? 'The others will be searched as soon as this page is live again.'
+  const rest = why ?? 'The rest will be searched when the connection is restored.'
   return (
     <p class="searched" role="status">
       {from === 'asking'
         ? `Searching all ${amount(state.counts.monitors)} monitors…`
-        : `Only ${here} monitors are loaded here, and only these were searched. ${rest}`}
+        : `Searched only the ${here} monitors already loaded. ${rest}`}
     </p>
   )
 }
@@ -107,8 +105,8 @@ function More({ more, left, shown }: MoreProps) {
     <div class="more">
       {left !== null && troubled > 0 && (
         <p class="tone-warn strong">
-          {amount(troubled)} more {troubled === 1 ? 'is' : 'are'} in trouble but not shown yet: choose a state
-          above, or show more.
+          {amount(troubled)} more {troubled === 1 ? 'needs' : 'need'} attention. Filter by status above, or
+          show more.
         </p>
       )}
       <button type="button" class="button button-wide" disabled={doing.state === 'busy'} onClick={load}>

@@ -33,13 +33,10 @@ export function Overview() {
         </div>
         <div class="column column-side">
           {state.probes !== null && <ProbeList />}
-          <Panel title="Pages sent" note={pages.length > pagesShown ? `latest ${pagesShown}` : undefined}>
+          <Panel title="Notifications" note={pages.length > pagesShown ? `latest ${pagesShown}` : undefined}>
             {pages.length === 0 ? (
-              <Empty title="Nobody has been paged.">
-                <p>
-                  When probes in different regions agree that something is down, the SMS appears here as it
-                  was sent.
-                </p>
+              <Empty title="No notifications yet.">
+                <p>Alerts and recovery notifications appear here as they are sent.</p>
               </Empty>
             ) : (
               <SmsList pages={pages.slice(0, pagesShown)} />
@@ -75,7 +72,7 @@ function OpenIncidents() {
         </div>
       </Panel>
       {rows.length > 0 && (
-        <Panel title="Also open" note={`${amount(rows.length)}${orMore}`}>
+        <Panel title="More open incidents" note={`${amount(rows.length)}${orMore}`}>
           <ul class="incident-rows">
             {rows.slice(0, rowsShown).map((incident) => (
               <IncidentRow key={incident.id} incident={incident} named />
@@ -92,7 +89,7 @@ function OpenIncidents() {
             </button>
           )}
           {left <= 0 && state.moreOpen && (
-            <p class="quiet">Older incidents are open too: find them by their monitors below.</p>
+            <p class="quiet">Older open incidents are listed under Incidents.</p>
           )}
         </Panel>
       )}
@@ -112,9 +109,7 @@ function Status() {
   ].filter((fact) => fact !== null)
   // What was well when the connection was lost may not be well now.
   const lastKnown = state.link.state !== 'live' && sentence.tone === 'good'
-  const text = lastKnown
-    ? `Last known: ${sentence.text.charAt(0).toLowerCase()}${sentence.text.slice(1)}`
-    : sentence.text
+  const text = lastKnown ? `Last known status: ${sentence.text}` : sentence.text
   return (
     <section class={`status tone-${lastKnown ? 'idle' : sentence.tone}`} aria-label="Status">
       <StateShape shape={sentence.standing === null ? 'ring' : standingMark(sentence.standing).shape} />

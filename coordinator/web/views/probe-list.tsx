@@ -25,8 +25,8 @@ export function ProbeList() {
       }
     >
       {probes.length === 0 ? (
-        <Empty title="No probe yet.">
-          <p>Confirming an outage takes at least two probes in different regions.</p>
+        <Empty title="No probes yet.">
+          <p>You need probes in at least two locations to confirm an outage.</p>
         </Empty>
       ) : (
         <ul class="probes">
@@ -55,13 +55,16 @@ function ProbeRow({ probe }: { probe: Probe }) {
 
 export function ProbeFacts({ probe }: { probe: Probe }) {
   const health = probe.fails_widely
-    ? { tone: 'bad', text: 'fails for many mail systems that are well elsewhere: its failures do not count' }
+    ? {
+        tone: 'bad',
+        text: 'fails for many domains that are up from other locations, so its failures do not count',
+      }
     : healthWords(probe)
   const clock = clockWords(probe)
   return (
     <dl class="probe-facts">
       <div>
-        <dt>Seen</dt>
+        <dt>Last seen</dt>
         <dd>
           <Age time={probe.last_seen_at} />
         </dd>

@@ -37,7 +37,9 @@ function Loaded() {
         <summary>
           <span class="mark tone-good">
             <StateShape shape={mark.shape} />
-            {phonesRing ? readinessHeadline(known.current) : 'Ready for a trial: SMS appear in the terminal'}
+            {phonesRing
+              ? readinessHeadline(known.current)
+              : 'Ready for a demo: SMS are printed in the terminal'}
           </span>
         </summary>
         <WellItems items={well} />
@@ -56,7 +58,7 @@ function Loaded() {
         ))}
       </ul>
       <details class="disclose">
-        <summary>What is well ({well.length})</summary>
+        <summary>Passed checks ({well.length})</summary>
         <WellItems items={well} />
       </details>
     </section>
@@ -78,11 +80,11 @@ function WellItems({ items }: { items: readonly ReadinessItem[] }) {
 
 /** Where it is put right by hand. */
 const pages: Record<string, { href: string; words: string }> = {
-  independent_probes: { href: '#/probes/new', words: 'Add a probe here, or by the commands below' },
-  monitors: { href: '#/monitors/new', words: 'Add a monitor here, or by the commands below' },
-  policies: { href: '#/escalation-policies', words: 'To the escalation policies' },
-  contacts: { href: '#/contacts', words: 'To the contacts' },
-  sms_per_day: { href: '#/service-levels', words: 'To the service levels' },
+  independent_probes: { href: '#/probes/new', words: 'Add a probe here, or use the commands below' },
+  monitors: { href: '#/monitors/new', words: 'Add a monitor here, or use the commands below' },
+  policies: { href: '#/escalation-policies', words: 'Go to escalation policies' },
+  contacts: { href: '#/contacts', words: 'Go to contacts' },
+  sms_per_day: { href: '#/service-levels', words: 'Go to service levels' },
 }
 
 function OpenItem({ item, onChange }: { item: ReadinessItem; onChange: () => void }) {

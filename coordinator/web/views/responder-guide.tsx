@@ -17,13 +17,13 @@ const families = {
     sieve: 'Dovecot Sieve',
     procmail: 'procmail',
     maildrop: 'maildrop',
-    sink: 'Any other, by SMTP',
+    sink: 'Other (SMTP)',
   },
-  'By reading a mailbox': {
+  'With the mailbox agent': {
     microsoft365: 'Microsoft 365',
     google: 'Google Workspace',
     exchange: 'Exchange 2007 and later',
-    mailbox: 'Any other, by IMAP',
+    mailbox: 'Other (IMAP)',
   },
   'On a Windows mail server': { imail: 'IMail', 'exchange-event-sink': 'Exchange 2000 and 2003' },
 }
@@ -33,10 +33,11 @@ export function ResponderGuidePanel({ monitorId }: { monitorId: string }) {
   return (
     <Panel title="Responder">
       <p class="quiet">
-        A small program at the target address that stamps each genuine test mail and returns it.
+        A small program that receives test messages at the test address, verifies them and replies with a
+        timestamp.
       </p>
       <details class="disclose" onToggle={(event) => setOpen(event.currentTarget.open)}>
-        <summary>How to install it</summary>
+        <summary>Installation steps</summary>
         {open && <Guide monitorId={monitorId} />}
       </details>
     </Panel>
@@ -50,7 +51,7 @@ export function SystemSelect() {
   const system = useSystem()
   return (
     <label class="field">
-      Mail system
+      Mail server software
       <select value={system} onChange={(event) => setParams({ system: event.currentTarget.value })}>
         {Object.entries(families).map(([family, systems]) => (
           <optgroup key={family} label={family}>
@@ -78,8 +79,8 @@ export function Guide({ monitorId }: { monitorId: string }) {
       <SystemSelect />
       {isLocal(publicUrl) && (
         <p class="notice tone-warn">
-          These steps download from {publicUrl}, which no other machine can open. For a mail server elsewhere
-          the operator sets PUBLIC_URL first.
+          These steps download from {publicUrl}, which other machines cannot reach. To install on another
+          host, the operator must set PUBLIC_URL first.
         </p>
       )}
       <Loaded of={loading} what="the steps">
@@ -97,7 +98,7 @@ function Steps({ guide }: { guide: ResponderGuide }) {
           <Step key={step} step={step} />
         ))}
       </ol>
-      {guide.install && <CopyBlock text={guide.install} label="install" />}
+      {guide.install && <CopyBlock text={guide.install} label="install command" />}
       {guide.files.map((file) => (
         <CopyBlock key={file.path} text={file.content} label={file.path} />
       ))}

@@ -7,9 +7,9 @@ import { Moment } from '../parts/time.tsx'
 import { useSession } from '../state/session.tsx'
 import { type Kind, labels, say } from '../words/kinds.ts'
 import { placeBeside, placeMeaning } from '../words/places.ts'
-import { explanation } from '../words/results.ts'
+import { causeWord, explanation, stageWord } from '../words/results.ts'
 import { measured } from '../words/time.ts'
-import { humanise, outcomeMark } from '../words/verdicts.ts'
+import { outcomeMark } from '../words/verdicts.ts'
 
 const rowsStep = 10
 
@@ -27,24 +27,22 @@ export function ResultsTable({ monitor }: { monitor: Monitor }) {
         checked={failedOnly}
         onChange={(event) => setFailedOnly(event.currentTarget.checked)}
       />
-      Only what went wrong
+      Failures only
     </label>
   )
   return (
     <Panel title="Recent tests" tools={tools}>
       {results.length === 0 ? (
-        <Empty title={failedOnly ? 'Nothing went wrong here.' : 'No test yet.'}>
-          {!failedOnly && (
-            <p>The first one starts at the next slot of a vantage. “Test now” starts one at once.</p>
-          )}
+        <Empty title={failedOnly ? 'No failed tests.' : 'No tests yet.'}>
+          {!failedOnly && <p>Wait for the first scheduled test, or start one with “Test now”.</p>}
         </Empty>
       ) : (
         <table class="results">
           <thead>
             <tr>
               <th scope="col">{say(labels.started, monitor.kind)}</th>
-              <th scope="col">From</th>
-              <th scope="col">Outcome</th>
+              <th scope="col">Location</th>
+              <th scope="col">Result</th>
               <th scope="col" class="right">
                 {say(labels.duration, monitor.kind)}
               </th>
@@ -67,18 +65,10 @@ export function ResultsTable({ monitor }: { monitor: Monitor }) {
   )
 }
 
-const causes: Record<string, string> = {
-  retest: 're-test',
-  open: 'while down',
-  job: 'on request',
-  confirm: 'confirmation',
-  test_now: 'test now',
-}
-
 function ResultRow({ result, kind }: { result: Result; kind: Kind }) {
   const said = explanation(result)
   const place = placeBeside(result)
-  const cause = result.cause === null ? undefined : causes[result.cause]
+  const cause = causeWord(result)
   return (
     <tr>
       <td class="result-time">
@@ -114,8 +104,7 @@ function Stages({ stages }: { stages: readonly Stage[] }) {
     <ul class="stages">
       {stages.map((stage) => (
         <li key={stage.name}>
-          <span class="quiet">{humanise(stage.name).toLowerCase()}</span>{' '}
-          <span class="num">{measured(stage.ms)}</span>
+          <span class="quiet">{stageWord(stage.name)}</span> <span class="num">{measured(stage.ms)}</span>
         </li>
       ))}
     </ul>

@@ -34,7 +34,7 @@ export function SignIn({
           Mailscout
         </p>
         <h1>Sign in</h1>
-        <p class="quiet">Is mail coming back? Sign in with an API key to see.</p>
+        <p class="quiet">Enter your API key to open the dashboard.</p>
         <label class="field">
           <span>API key</span>
           <input
@@ -49,7 +49,7 @@ export function SignIn({
         </label>
         <label class="check">
           <input type="checkbox" checked={keep} onChange={() => setKeep(!keep)} />
-          Stay signed in for 30 days, not 12 hours
+          Stay signed in for 30 days instead of 12 hours
         </label>
         {fault !== null && (
           <p class="field-fault" role="alert">
@@ -60,8 +60,8 @@ export function SignIn({
           {busy ? 'Checking…' : 'Sign in'}
         </button>
         <p class="quiet small" id="key-help">
-          The operator’s key was printed when the coordinator first started. Everybody else gets one from the
-          operator.
+          The operator’s API key was printed when the coordinator first started. Other users get theirs from
+          the operator.
         </p>
       </form>
     </main>

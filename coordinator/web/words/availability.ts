@@ -19,47 +19,47 @@ export function availabilityWords(found: Availability): AvailabilityWords {
   const { availability_min, availability_max, outages, pending_s, observed_s, unconfirmed_failing_s } = found
   const isFailure = unconfirmed_failing_s > 0
   const doubt = isFailure
-    ? `Not confirmed: every test failed for ${howLong(unconfirmed_failing_s * 1000)}`
+    ? `Unconfirmed outage: every test failed for ${howLong(unconfirmed_failing_s * 1000)}`
     : null
   if (availability_min === null || availability_max === null)
     return {
       doubt,
-      text: isFailure ? 'Nothing else has been observed' : 'Nothing has been observed yet',
+      text: isFailure ? 'No other uptime data' : 'No uptime data yet',
       leftOut: null,
     }
   const days = Math.round((timeOf(found.to) - timeOf(found.from)) / (24 * hourMs))
   const asked = days === 1 ? 'in the last day' : `in the last ${days} days`
   const observed = `in the ${formatDuration(observed_s * 1000)}`
   const unjudgedS = found.unconfirmed_s + found.unobserved_s
-  const judged = unjudgedS * 1000 > hourMs ? `${observed} that could be judged` : asked
+  const judged = unjudgedS * 1000 > hourMs ? `${observed} that could be evaluated` : asked
   const period = pending_s * 1000 > hourMs ? `${observed} observed so far` : judged
-  const counted = outages === 0 ? 'no outage' : outages === 1 ? '1 outage' : `${outages} outages`
-  const text = `${percent(availability_min, availability_max)} available ${period}, ${counted}`
+  const counted = outages === 0 ? 'no outages' : outages === 1 ? '1 outage' : `${outages} outages`
+  const text = `${percent(availability_min, availability_max)} uptime ${period}, ${counted}`
   if (!isFailure) return { doubt, text, leftOut: leftOutWords(found) }
   return {
     doubt,
-    text: outages === 0 ? `No other outage ${period}` : `Besides, ${text}`,
+    text: outages === 0 ? `No other outages ${period}` : `Otherwise ${text}`,
     leftOut: leftOutWords(found),
   }
 }
 
 function leftOutWords({
   maintenance_s,
-  paused_s = 0,
+  paused_s,
   unobserved_s,
   unconfirmed_s,
   unconfirmed_failing_s,
 }: Availability): string | null {
   const parts: [number, string][] = [
     [maintenance_s, 'of maintenance'],
-    [paused_s, 'of pause'],
-    [unobserved_s, 'in which no probe reported'],
-    [unconfirmed_s - unconfirmed_failing_s, 'that could not be judged'],
+    [paused_s, 'paused'],
+    [unobserved_s, 'with no probe reporting'],
+    [unconfirmed_s - unconfirmed_failing_s, 'unconfirmed'],
   ]
   const told = parts
     .filter(([s]) => s * 1000 >= minuteMs)
     .map(([s, what]) => `${formatDuration(s * 1000)} ${what}`)
-  return told.length === 0 ? null : `without ${told.join(' and ')}`
+  return told.length === 0 ? null : `excluding ${told.join(' and ')}`
 }
 
 /** Always rounded down, so that no outage vanishes in `100 %`. */
@@ -77,7 +77,7 @@ export function outageWords(outage: Outage, nowMs: number): string {
     earliest === null
       ? `by ${moment(latest, nowMs, true)}`
       : `between ${moment(earliest, nowMs, true)} and ${moment(latest, nowMs, true)}`
-  const began = `Began ${between(outage.earliest_start_at, outage.latest_start_at)}`
+  const began = `Started ${between(outage.earliest_start_at, outage.latest_start_at)}`
   return outage.latest_end_at === null
     ? began
     : `${began}, ended ${between(outage.earliest_end_at, outage.latest_end_at)}`

@@ -1,21 +1,21 @@
 /** A monitor's configuration in words that its owner would use. */
 import { calendarDay, dayMs } from '../../../common/durations.ts'
 import type { Monitor, MonitorCertificate } from '../api/resources.ts'
-import { isService, say, targetName, tlsNote } from './kinds.ts'
-import { amount } from './numbers.ts'
+import { isService, modeNames, say, targetName, tlsNote } from './kinds.ts'
+import { amount, several } from './numbers.ts'
 import { seconds, timeOf } from './time.ts'
 
 export type Fact = { term: string; value: string; note: string | null }
 
 const modes: Record<Monitor['mode'], string> = {
-  seed: 'the probe that saw the failure tests twice before it counts, the others once',
-  fast: 'one failing test from each region is enough',
-  hedged: 'the other regions start testing as soon as a test is merely slow',
+  seed: 'the first location to fail re-tests, then the others test once',
+  fast: 'one failed test per location is enough',
+  hedged: 'the other locations start testing as soon as a test is slow',
 }
 
 export function monitorFacts(monitor: Monitor, nowMs: number): Fact[] {
   const { kind, target } = monitor
-  const vantages = monitor.vantages === 1 ? '1 vantage' : `each of ${monitor.vantages} vantages`
+  const vantages = monitor.vantages === 1 ? '1 location' : `each of ${monitor.vantages} locations`
   const spacingS = monitor.vantages > 1 ? Math.round(monitor.period_s / monitor.vantages) : null
   return [
     {
@@ -26,40 +26,40 @@ export function monitorFacts(monitor: Monitor, nowMs: number): Fact[] {
     ...serviceFacts(monitor),
     ...mailboxFacts(monitor),
     {
-      term: 'Tests',
+      term: 'Interval',
       value: `every ${seconds(monitor.period_s)} from ${vantages}`,
-      note: spacingS === null ? null : `spread evenly: one every ${seconds(spacingS)}`,
+      note: spacingS === null ? null : `staggered: one test every ${seconds(spacingS)}`,
     },
     {
-      term: 'Slow',
-      value: `${say({ mail: 'back', service: 'an answer' }, kind)} after ${seconds(monitor.slow_s)}`,
-      note: 'shown, and nobody is paged',
+      term: 'Latency threshold',
+      value: seconds(monitor.slow_s),
+      note: 'slower tests are marked as slow; no alert is sent',
     },
     {
-      term: say({ mail: 'Lost', service: 'Failed' }, kind),
-      value: `${say({ mail: 'not back', service: 'no answer' }, kind)} after ${seconds(monitor.timeout_s)}`,
-      note: `tested again ${seconds(monitor.retest_wait_s)} later`,
+      term: 'Timeout',
+      value: seconds(monitor.timeout_s),
+      note: `re-test after ${seconds(monitor.retest_wait_s)}`,
     },
     {
-      term: 'Hard failure',
+      term: 'Rejections',
       value: `must persist for ${seconds(monitor.hard_confirm_s)}`,
-      note: `a refusal${say({ mail: ' or bounce', service: '' }, kind)} does not wait for the timeout`,
+      note: `a rejection${say({ mail: ' or bounce', service: '' }, kind)} does not wait for the timeout`,
     },
-    { term: 'Down', value: downRule(monitor), note: `mode ${monitor.mode}: ${modes[monitor.mode] ?? ''}` },
+    { term: 'Down', value: downRule(monitor), note: `${modeNames[monitor.mode]}: ${modes[monitor.mode]}` },
     {
-      term: 'While down',
+      term: 'During an incident',
       value: `tested every ${seconds(monitor.open_period_s)}`,
-      note: 'to see the recovery soon',
+      note: 'to detect recovery sooner',
     },
     ...(kind === 'roundtrip' ? [unstampedFact(monitor)] : []),
-    ...(monitor.certificates ?? []).map((certificate) => certificateFact(certificate, nowMs)),
+    ...monitor.certificates.map((certificate) => certificateFact(certificate, nowMs)),
   ]
 }
 
 const unstampedFact = ({ accept_echo }: Monitor): Fact => ({
-  term: 'Unstamped mail',
-  value: accept_echo ? 'counts as returned' : 'does not count',
-  note: accept_echo ? 'a plain forward is enough' : 'the responder must stamp it',
+  term: 'Plain forwards',
+  value: accept_echo ? 'count as a reply' : 'do not count as a reply',
+  note: accept_echo ? 'no responder is needed' : 'the reply must come from the responder',
 })
 
 function certificateFact(
@@ -91,7 +91,7 @@ const loginFacts = ({ auth, folder }: Pick<Monitor['target'], 'auth' | 'folder'>
 const limitWords = {
   messages: { term: 'Messages', value: (limit: number) => amount(limit) },
   oldest_s: { term: 'Oldest message', value: (limit: number) => seconds(limit) },
-  quota_percent: { term: 'Mailbox full', value: (limit: number) => `${limit} %` },
+  quota_percent: { term: 'Quota used', value: (limit: number) => `${limit} %` },
 }
 
 /** What a service is asked beyond its greeting. */
@@ -102,25 +102,27 @@ function serviceFacts({ kind, target }: Monitor): Fact[] {
     const { warn, fail } = target[what] ?? {}
     const { term, value } = limitWords[what]
     const parts = [
-      ...(warn === undefined ? [] : [`a notice from ${value(warn)} on`]),
-      ...(fail === undefined ? [] : [`fails from ${value(fail)} on`]),
+      ...(warn === undefined ? [] : [`warning at ${value(warn)}`]),
+      ...(fail === undefined ? [] : [`failure at ${value(fail)}`]),
     ]
     return parts.length === 0 ? [] : [{ term, value: parts.join(', '), note: null }]
   })
   return [
-    ...(address ? [{ term: 'Recipient', value: address, note: 'asked for, and no mail is sent' }] : []),
+    ...(address
+      ? [{ term: 'Recipient', value: address, note: 'checked with RCPT TO; no message is sent' }]
+      : []),
     ...loginFacts(target),
     ...limits,
   ]
 }
 
 function downRule(monitor: Monitor): string {
-  if (monitor.vantages <= 1) return 'when the second test fails too'
-  return monitor.quorum === 1 ? 'when 1 region says so' : `when ${monitor.quorum} regions agree`
+  if (monitor.vantages <= 1) return 'when the re-test also fails'
+  return `when tests fail from ${several(monitor.quorum, 'location')}`
 }
 
 function targetRoute(monitor: Monitor): string {
   const { host, port } = monitor.target
-  if (host === undefined || host === null) return 'by the MX records of its domain'
-  return `at ${host}${port === undefined || port === null ? '' : `, port ${port}`}`
+  if (host === undefined || host === null) return 'via the domain’s MX records'
+  return `via ${host}${port === undefined || port === null ? '' : `, port ${port}`}`
 }

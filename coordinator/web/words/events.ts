@@ -17,55 +17,44 @@ const titles: Record<IncidentEventType, (detail: Detail) => Said> = {
   opened: (detail) => {
     if (detail.kind === 'unconfirmed') return 'Opened as unconfirmed'
     if (detail.flapping !== true) return 'Incident opened'
-    const [mail, service] = ['Incident opened: mail comes and goes', 'Incident opened: it comes and goes']
-    return { mail, service }
+    return 'Incident opened: the monitor is flapping'
   },
-  confirmed: () => 'Confirmed: the quorum agrees',
-  witnessed: () => ({
-    mail: 'A quorum sees mail fail; our own health is not proven',
-    service: 'A quorum sees the service fail; our own health is not proven',
-  }),
-  passes_again: () => ({
-    mail: 'A quorum no longer sees mail fail',
-    service: 'A quorum no longer sees the service fail',
-  }),
+  confirmed: () => 'Outage confirmed by a quorum of locations',
+  witnessed: () => 'A quorum of locations is failing, but their self-checks have not passed',
+  passes_again: () => 'Tests no longer fail from a quorum of locations',
   returned_late: (detail) =>
-    `A mail came back late${word(detail.region) === null ? '' : ` to ${word(detail.region)}`}`,
-  paged: (detail) => `Paging ${names(detail.to) ?? 'somebody'}`,
-  joined: (detail) => `Nobody is paged: the SMS of incident ${word(detail.code) ?? ''} cover this too`,
-  page_suppressed_by_maintenance: () => 'Nobody is paged in maintenance',
-  page_suppressed_by_flapping: () => 'Nobody is paged: two notices went out within the past hour',
-  page_suppressed_by_blind_spell: () => 'The operator is not paged: many monitors cannot be judged at once',
-  page_held_by_fleet_guard: (detail) => `Paging waits: ${detail.failing} mail domains fail at once`,
-  nobody_to_page: () => 'Nobody to page in this step',
-  no_policy: () => 'Nobody is paged',
-  policy_exhausted: () => 'The escalation policy has no further step',
+    `A reply arrived late${word(detail.region) === null ? '' : ` at ${word(detail.region)}`}`,
+  paged: (detail) => `Alerting ${names(detail.to) ?? 'contacts'}`,
+  joined: (detail) => `No separate alert: grouped with incident ${word(detail.code) ?? ''}`,
+  page_suppressed_by_maintenance: () => 'Alert suppressed during maintenance',
+  page_suppressed_by_flapping: () => 'Alert suppressed: two notifications were sent in the past hour',
+  page_suppressed_by_blind_spell: () =>
+    'No separate alert to the operator: this is part of a monitoring outage',
+  page_held_by_fleet_guard: (detail) =>
+    `Mass-outage hold: alert delayed because ${detail.failing} mail domains are failing at once`,
+  nobody_to_page: () => 'No one to alert in this step',
+  no_policy: () => 'No alert sent',
+  policy_exhausted: () => 'Reached the end of the escalation policy',
   policy_changed: (detail) => {
     const to = names(detail.to)
-    return to === null ? 'The escalation has changed' : `The escalation has changed: paging ${to}`
+    return to === null ? 'Escalation policy changed' : `Escalation policy changed: alerting ${to}`
   },
   page_accepted: (detail) => `SMS accepted by ${word(detail.gateway) ?? 'the gateway'}`,
-  page_failed: () => 'No gateway took the SMS',
+  page_failed: () => 'No gateway accepted the SMS',
   page_cancelled: () => 'SMS cancelled',
-  all_clear_waits: () => ({
-    mail: 'Mail is back: the all-clear waits',
-    service: 'The service works again: the all-clear waits',
-  }),
-  fails_again: () => ({ mail: 'Mail fails again', service: 'The service fails again' }),
+  all_clear_waits: () => 'Tests are passing again; the recovery notification is delayed',
+  fails_again: () => 'Tests are failing again',
   acknowledged: (detail) => `Acknowledged${byWhom(detail.by)}`,
-  next_called: (detail) => `Next person called at once${byWhom(detail.by)}`,
-  fleet_acknowledged: () => 'The operator is looking into the many failures',
+  next_called: (detail) => `Escalated to the next step${byWhom(detail.by)}`,
+  fleet_acknowledged: () => 'The operator acknowledged the mass outage',
   resolved: (detail) =>
     detail.over_before_heard === true
-      ? 'Over before we heard of it'
-      : { mail: 'Resolved: mail comes back', service: 'Resolved: the service works again' },
-  resolved_by_hand: (detail) => `Resolved by hand${byWhom(detail.by)}`,
-  monitor_deleted: (detail) => `Closed, because the monitor was deleted${byWhom(detail.by)}`,
-  monitor_paused: (detail) => `Closed, because the monitor was paused${byWhom(detail.by)}`,
-  target_changed: () => ({
-    mail: 'Closed, because another address is monitored now',
-    service: 'Closed, because another service is monitored now',
-  }),
+      ? 'Resolved: the outage ended before its results reached the coordinator'
+      : { mail: 'Resolved: mail is working again', service: 'Resolved: the service is working again' },
+  resolved_by_hand: (detail) => `Resolved manually${byWhom(detail.by)}`,
+  monitor_deleted: (detail) => `Closed because the monitor was deleted${byWhom(detail.by)}`,
+  monitor_paused: (detail) => `Closed because the monitor was paused${byWhom(detail.by)}`,
+  target_changed: () => 'Closed because the monitor’s target was changed',
 }
 
 const texts: Partial<Record<IncidentEventType, (detail: Detail) => string | null>> = {
@@ -77,25 +66,25 @@ const texts: Partial<Record<IncidentEventType, (detail: Detail) => string | null
       ? `Round ${detail.round + 1} of the escalation policy`
       : null,
   joined: () =>
-    'Both are outages of one mail system. If that incident ends first, this one gets an SMS of its own.',
+    'Both monitors are in the same mail system. If that incident ends first, this one alerts separately.',
   page_suppressed_by_maintenance: (detail) => untilText(detail),
   page_suppressed_by_blind_spell: (detail) => {
     const code = word(detail.code)
-    return code === null ? null : `One page covers them all, with the code ${code}.`
+    return code === null ? null : `One alert, with code ${code}, covers all affected monitors.`
   },
   page_held_by_fleet_guard: (detail) => {
     const until = word(detail.until)
     return until === null
       ? null
-      : `The fault may be ours. If it is still open at ${zonedTime(until)}, customers are paged.`
+      : `The probes may be at fault. Customers are alerted at ${zonedTime(until)} if this is still open.`
   },
   nobody_to_page: (detail) =>
     detail.recipient === 'operator'
       ? 'Set MAILSCOUT_OPERATOR_PHONE on the coordinator.'
-      : 'The contacts of this step have no phone number. Add one under Contacts.',
-  no_policy: () => 'The monitor has no escalation policy. Set its escalation_policy_id.',
+      : 'The contacts in this step have no phone number. Add one under Alerting > Contacts.',
+  no_policy: () => 'The monitor has no escalation policy. Edit the monitor to choose one.',
   all_clear_waits: () =>
-    'It is sent once all has worked for half an hour or more. Nobody else is paged unless it fails again.',
+    'It is sent after at least 30 minutes without failures. Escalation stops unless tests fail again.',
   page_accepted: (detail) => toWhom(detail),
   page_failed: (detail) => toWhom(detail),
   page_cancelled: (detail) => toWhom(detail),
@@ -138,12 +127,14 @@ function causeText(detail: Detail): string | null {
 
 /** When the mail came back and where it was held, as far as the two clocks can tell. */
 function returnText({ rtt_ms, stamp_at, place, return_ms, outbound_ms }: Detail): string {
-  const after = typeof rtt_ms === 'number' ? `After ${howLong(rtt_ms)}` : 'After its deadline'
+  const after = typeof rtt_ms === 'number' ? `After ${howLong(rtt_ms)}` : 'After the timeout'
   const stamp = word(stamp_at)
-  const stamped = stamp === null ? '' : `, stamped at ${zonedTime(stamp, true)} by the clock of your server`
+  const stamped = stamp === null ? '' : `; your server’s timestamp is ${zonedTime(stamp, true)}`
   const legs = isInterval(outbound_ms) && isInterval(return_ms)
-  const ways = legs ? ` Out: ${intervalWords(outbound_ms)}; back: ${intervalWords(return_ms)}.` : ''
-  return `${after}${stamped}.${place === 'return_leg' ? ' It was held on its way back.' : ''}${ways}`
+  const ways = legs
+    ? ` Delivery time: ${intervalWords(outbound_ms)}; return time: ${intervalWords(return_ms)}.`
+    : ''
+  return `${after}${stamped}.${place === 'return_leg' ? ' The reply was delayed.' : ''}${ways}`
 }
 
 const isInterval = (value: unknown): value is Interval =>
@@ -153,7 +144,7 @@ const untilText = (detail: Detail): string | null => {
   const until = word(detail.until)
   if (until === null) return null
   const when = `${dayOf(until, timeOf(until))} ${zonedTime(until)}`
-  return `If it is still open when maintenance ends, ${when}, the escalation starts then.`
+  return `Maintenance ends ${when}. Alerting starts after that if the incident is still open.`
 }
 
 const toWhom = (detail: Detail): string | null => (word(detail.to) === null ? null : `To ${word(detail.to)}`)

@@ -14,7 +14,7 @@ export function whyStillWaiting(
 ): string[] {
   const { kind, verdicts, timeout_s, pause } = monitor
   if (pause) return ['The monitor is paused.']
-  if (verdicts.length === 0) return ['No probe has this monitor yet. It needs one that is connected.']
+  if (verdicts.length === 0) return ['No probe is assigned yet. At least one must be connected.']
   // A vantage without a verdict has only tested an earlier target.
   const ended = results.filter((result) =>
     verdicts.some(({ probe_id, at }) => probe_id === result.probe_id && at !== null),
@@ -23,7 +23,7 @@ export function whyStillWaiting(
     ...ended.map((result) => [result.region, failure(result, kind)] as const),
     ...underWay.map((test) => [test.region, soFar(test, kind)] as const),
   ])
-  if (said.size === 0) return [`The first tests are on their way. They may take ${seconds(timeout_s)}.`]
+  if (said.size === 0) return [`The first tests are running. They can take up to ${seconds(timeout_s)}.`]
   const alike = Map.groupBy([...said.keys()].sort(), (region) => said.get(region))
   return [...alike].map(([words, regions]) => `From ${regions.join(', ')}: ${words}`)
 }
@@ -36,13 +36,13 @@ function failure(test: Pick<Result, 'outcome' | 'detail'>, kind: Kind): string {
 function soFar({ so_far, detail }: TestUnderWay, kind: Kind): string {
   switch (so_far) {
     case 'sending':
-      return 'The server has not answered in full yet. Is its port open to the probe?'
+      return 'Waiting for the server to respond. Check that the probe can reach its port.'
     case 'sent':
       return kind === 'mailbox'
-        ? 'The server has the mail, but it is not in the mailbox yet.'
-        : 'The server has the mail, but nothing has come back. Install the responder, then test again.'
+        ? 'The server accepted the message, but it is not in the mailbox yet.'
+        : 'The server accepted the message, but has not replied. Install the responder, then test again.'
     case 'deferred':
-      return `The server asks to try later, and the probe will: ${explanation({ outcome: so_far, detail })}`
+      return `Deferred by the server; the probe will retry: ${explanation({ outcome: so_far, detail })}`
     default:
       return failure({ outcome: so_far, detail }, kind)
   }

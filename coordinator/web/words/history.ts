@@ -6,23 +6,23 @@ import { dayOf, dayStart, howLong, measured, timeOf } from './time.ts'
 import type { Mark, Tone } from './verdicts.ts'
 
 export const gapMarks: Record<Gap['reason'], Mark> = {
-  down: { tone: 'bad', shape: 'cross', word: 'down', meaning: 'An outage.' },
+  down: { tone: 'bad', shape: 'cross', word: 'down', meaning: 'A confirmed outage.' },
   unconfirmed: {
     tone: 'unsure',
     shape: 'question',
     word: 'unconfirmed',
-    meaning: 'Too few healthy probes could tell.',
+    meaning: 'Too few healthy probes to determine the status.',
   },
   no_tests: {
     tone: 'warn',
     shape: 'dots',
-    word: 'no probe reported',
-    meaning: 'No test is known of this time.',
+    word: 'unobserved',
+    meaning: 'No probe reported results for this time.',
   },
-  maintenance: { tone: 'idle', shape: 'pause', word: 'maintenance', meaning: 'Nobody was paged.' },
-  paused: { tone: 'idle', shape: 'pause', word: 'paused', meaning: 'Nothing was tested.' },
+  maintenance: { tone: 'idle', shape: 'pause', word: 'maintenance', meaning: 'Alerts were suppressed.' },
+  paused: { tone: 'idle', shape: 'pause', word: 'paused', meaning: 'No tests ran.' },
   pending: { tone: 'idle', shape: 'ring', word: 'pending', meaning: 'No test had passed yet.' },
-  not_created: { tone: 'idle', shape: 'dash', word: 'not yet added', meaning: 'The monitor did not exist.' },
+  not_created: { tone: 'idle', shape: 'dash', word: 'no data', meaning: 'The monitor did not exist yet.' },
 }
 
 export const figuresWords = ({ tests, failed, p50_ms, p95_ms, p99_ms }: Figures): string =>

@@ -1,14 +1,14 @@
 /** Incidents in sentences: their span, what they wait for, and news of them for the screen reader. */
 import { asSentence } from '../api/problem.ts'
 import type { Incident, Monitor } from '../api/resources.ts'
-import { type Kind, type Said, say } from './kinds.ts'
+import { type Kind, say } from './kinds.ts'
 import { howLong, moment, timeOf } from './time.ts'
 import { decisionMark } from './verdicts.ts'
 
 /** `Down since 03:12 UTC (14 min)` or, once it is over, `Down from 03:12 UTC to 03:40 UTC (28 min)`. */
 export function incidentSpan(incident: Incident, nowMs: number): string {
   const sinceMs = timeOf(incident.since_at)
-  const kind = incident.flapping ? 'Down on and off' : decisionMark(incident.kind).word
+  const kind = incident.flapping ? 'Flapping' : decisionMark(incident.kind).word
   if (incident.resolved_at === null)
     return `${kind} since ${moment(sinceMs, nowMs)} (${howLong(nowMs - sinceMs)})`
   // It may have ended long before we heard that it had.
@@ -23,7 +23,7 @@ export function incidentSpan(incident: Incident, nowMs: number): string {
 export function failingSentence({ kind, every_test_failed, resolved_at }: Incident): string | null {
   if (kind !== 'unconfirmed' || !every_test_failed) return null
   return resolved_at === null
-    ? 'Every test fails, but there are too few healthy probes to confirm an outage.'
+    ? 'Every test is failing, but there are too few healthy probes to confirm an outage.'
     : 'Every test failed, but there were too few healthy probes to confirm an outage.'
 }
 
@@ -33,8 +33,9 @@ export function recoverySentence(
   nowMs: number,
   kind: Kind = 'roundtrip',
 ): string {
-  const isBack = say({ mail: 'Mail has been back', service: 'The service has been well' }, kind)
-  return `${isBack} since ${moment(since, nowMs)}; closes at ${moment(closes_at, nowMs)} if it stays.`
+  const closes = `The incident resolves at ${moment(closes_at, nowMs)} if tests keep passing.`
+  const isBack = say({ mail: 'Mail has been working', service: 'The service has been up' }, kind)
+  return `${isBack} since ${moment(since, nowMs)}. ${closes}`
 }
 
 /** What happens if nobody resolves the incident by hand. */
@@ -45,13 +46,8 @@ export function resolvesItself(
   kind: Kind = 'roundtrip',
 ): string {
   if (recovery !== null) return recoverySentence(recovery, nowMs, kind)
-  const when: Said = flapping
-    ? {
-        mail: 'once mail is back and has stayed for half an hour or more',
-        service: 'once the service has been well for half an hour or more',
-      }
-    : { mail: 'as soon as mail comes back', service: 'as soon as the service is well' }
-  return `Mailscout resolves this incident by itself ${say(when, kind)}.`
+  const when = flapping ? 'after at least 30 minutes without failures' : 'as soon as tests pass again'
+  return `This incident resolves automatically ${when}.`
 }
 
 /**

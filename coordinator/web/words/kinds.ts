@@ -19,10 +19,16 @@ export function say(said: Said, kind: Kind): string {
 
 /** What the tests of a monitor are about, in headings and labels. */
 export const labels = {
-  duration: { mail: 'Round trip', service: 'Answer' },
-  durations: { mail: 'Round-trip time', service: 'Time to answer' },
+  duration: { mail: 'Round trip', service: 'Response' },
+  durations: { mail: 'Round-trip time', service: 'Response time' },
   started: { mail: 'Sent', service: 'Started' },
 } satisfies Record<string, Said>
+
+export const modeNames: Record<Monitor['mode'], string> = {
+  seed: 'Retry first',
+  fast: 'Fast',
+  hedged: 'Confirm early',
+}
 
 /** Whom the tests ask: an address, `mail.acme.example:993`, or `MX of acme.example`. */
 export function targetName({ kind, target }: Pick<Monitor, 'kind' | 'target'>): string {
@@ -33,14 +39,14 @@ export function targetName({ kind, target }: Pick<Monitor, 'kind' | 'target'>): 
 }
 
 /** How a service is spoken to; the same words as in the API, for those who set it up. */
-const tlsWords: Record<string, string> = {
-  implicit: 'TLS from the start',
-  starttls: 'TLS by STARTTLS',
-  required: 'TLS by STARTTLS, with a certificate that clients trust',
-  opportunistic: 'TLS if it is offered, with any certificate',
-  none: 'without TLS',
+export const tlsWords: Record<string, string> = {
+  implicit: 'Implicit TLS',
+  starttls: 'STARTTLS',
+  required: 'STARTTLS with a trusted certificate',
+  opportunistic: 'STARTTLS if offered, any certificate',
+  none: 'No TLS',
 }
 export function tlsNote({ tls, verify_tls }: Monitor['target']): string {
-  const words = tlsWords[tls ?? ''] ?? 'TLS as by default'
-  return verify_tls === false && tls !== 'none' ? `${words}, and any certificate will do` : words
+  const words = tlsWords[tls ?? ''] ?? 'Default TLS setting'
+  return verify_tls === false && tls !== 'none' ? `${words}, certificate not verified` : words
 }

@@ -7,7 +7,7 @@ import { howLong, measured } from './time.ts'
 export function clockWords({ offset_ms, error_ms }: LegsReading): string | null {
   if (offset_ms === null || error_ms === null) return null
   const bound = `± ${measured(error_ms)}`
-  if (Math.abs(offset_ms) <= error_ms) return `right, as far as can be told (${bound})`
+  if (Math.abs(offset_ms) <= error_ms) return `accurate (${bound})`
   return `${size(Math.abs(offset_ms))} ${offset_ms > 0 ? 'ahead' : 'behind'}, ${bound}`
 }
 
@@ -20,14 +20,11 @@ function size(ms: number): string {
 /** Why there are no legs to see, or what the bars mean. */
 export function legsExplanation({ state, runs }: LegsReading): string {
   if (state === 'suppressed')
-    return "The probes' own clocks are off by more than a second: legs measured by them would mean nothing."
-  if (runs === 0) return 'No mail came back with a stamp in the last 24 hours.'
+    return 'Delivery and return times are unavailable: the probes’ clocks are off by more than a second.'
+  if (runs === 0) return 'No timestamped replies in the last 24 hours.'
   if (state === 'unknown')
-    return (
-      'Nobody has compared the two clocks: how long an ordinary mail took out and back cannot be told yet, ' +
-      'only where one was held.'
-    )
-  return 'Nobody has compared the two clocks: where the bar is pale, out and back cannot be told apart.'
+    return 'The server’s clock offset is not known yet, so only delayed messages show separate times.'
+  return 'The server’s clock offset is an estimate. The pale part of a bar could be delivery or return time.'
 }
 
 /** `1.1 to 1.4 s`, or one number if both ends read the same. */

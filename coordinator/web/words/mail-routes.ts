@@ -7,20 +7,21 @@ const marks: Record<MonitorRoute['standing'], Mark> = {
   ok: {
     tone: 'good',
     shape: 'check',
-    word: 'works',
-    meaning: 'Mail sent by this route alone has come back.',
+    word: 'up',
+    meaning: 'A test message sent directly to this MX host got a reply.',
   },
   failing: {
     tone: 'warn',
     shape: 'alert',
-    word: 'fails',
-    meaning: 'The last two tests of this route failed. Nobody is paged for it: mail takes another route.',
+    word: 'failing',
+    meaning:
+      'The last two checks of this MX host failed. No alert is sent while mail gets through another way.',
   },
   unknown: {
     tone: 'idle',
     shape: 'dots',
-    word: 'not known',
-    meaning: 'No recent test of this route was conclusive.',
+    word: 'unknown',
+    meaning: 'No recent check of this MX host was conclusive.',
   },
 }
 
@@ -32,9 +33,9 @@ export const routeName = ({ mx, family }: Pick<MonitorRoute, 'mx' | 'family'>): 
 /** What is known of the route, and since when. */
 export function routeNote(route: MonitorRoute, nowMs: number): string {
   const { standing, failing_since, tested_at, passed_at, outcome, words } = route
-  if (standing === 'ok') return `mail passed ${ago(passed_at, nowMs)}`
+  if (standing === 'ok') return `last passed ${ago(passed_at, nowMs)}`
   if (standing !== 'failing') return `last tested ${ago(tested_at, nowMs)}`
-  const how = outcome === null ? 'no mail gets through' : outcomeMark(outcome).word
+  const how = outcome === null ? 'not delivering' : outcomeMark(outcome).word
   const since = `since ${moment(failing_since, nowMs)}: ${how}`
   return words === null ? since : `${since} (${words})`
 }

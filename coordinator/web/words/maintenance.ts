@@ -9,7 +9,7 @@ export const inMaintenance = (monitor: Pick<Monitor, 'maintenance'>, nowMs: numb
 
 /** `until 04:00 UTC`, or `without end`. */
 export const untilWords = (endsAt: string | null, nowMs: number): string =>
-  endsAt === null ? 'without end' : `until ${moment(endsAt, nowMs)}`
+  endsAt === null ? 'with no end time' : `until ${moment(endsAt, nowMs)}`
 
 /** `Maintenance until 04:00 UTC` or `Maintenance without end`; null outside maintenance. */
 export function maintenanceMark(monitor: Pick<Monitor, 'maintenance'>, nowMs: number): Mark | null {
@@ -21,8 +21,8 @@ export function maintenanceMark(monitor: Pick<Monitor, 'maintenance'>, nowMs: nu
     word: `Maintenance ${untilWords(ends_at, nowMs)}`,
     meaning:
       ends_at === null
-        ? 'Tests run, and nobody is paged.'
-        : 'Tests run, and nobody is paged. Whatever is still down when it ends is reported then.',
+        ? 'Tests keep running, but no alerts are sent.'
+        : 'Tests keep running, but no alerts are sent. An outage that outlasts the window alerts afterwards.',
   }
 }
 

@@ -5,48 +5,48 @@ import { humanise, type Mark } from './verdicts.ts'
 
 const places: Record<Place, { word: string; meaning: Said }> = {
   name_resolution: {
-    word: 'name resolution',
-    meaning: 'The mail server of the domain could not be looked up.',
+    word: 'DNS lookup',
+    meaning: 'The domain’s mail server could not be found in DNS.',
   },
   connection: {
     word: 'connection',
     meaning: {
-      mail: 'No address answers, or the dialogue breaks off before the mail is taken.',
-      service: 'No address answers, or the dialogue breaks off.',
+      mail: 'The server is unreachable, or the connection drops before the message is accepted.',
+      service: 'The server is unreachable, or the connection drops.',
     },
   },
-  tls: { word: 'TLS', meaning: 'The encrypted connection could not be made.' },
+  tls: { word: 'TLS', meaning: 'The TLS handshake failed.' },
   refused: {
-    word: 'refused',
+    word: 'rejected',
     meaning: {
-      mail: 'A mail server refuses the mail for good.',
-      service: 'The server refuses what it is asked, or the mailbox holds too much.',
+      mail: 'A mail server rejects the message permanently.',
+      service: 'The server rejects the request, or the mailbox is over a limit.',
     },
   },
   deferred: {
     word: 'deferred',
     meaning: {
-      mail: 'A mail server keeps putting the mail off.',
-      service: 'The server asks to try again later.',
+      mail: 'A mail server keeps deferring the message.',
+      service: 'The server reports a temporary failure.',
     },
   },
   accepted_then_lost: {
-    word: 'accepted, then lost',
-    meaning:
-      'The server took the mail, and then it was lost, or the responder is silent: nobody outside can tell.',
+    word: 'accepted, but no reply',
+    meaning: 'Either the message was lost after the server accepted it, or the responder is not replying.',
   },
   responder_silent: {
-    word: 'responder silent',
-    meaning: 'The mail was delivered, but the responder does not answer.',
+    word: 'responder not replying',
+    meaning: 'The message was delivered, but the responder did not reply.',
   },
-  returned_late: { word: 'returned late', meaning: 'The mail came back, but after the deadline.' },
+  returned_late: { word: 'late reply', meaning: 'The reply arrived after the timeout.' },
   return_leg: {
-    word: 'return leg',
-    meaning: 'The mail came back after the deadline: it was held on its way back.',
+    word: 'reply delayed',
+    meaning: 'The reply was delayed in transit and arrived after the timeout.',
   },
   our_side: {
-    word: 'our side',
-    meaning: 'The probes could not run this test or prove their own health, or their address is blocked.',
+    word: 'probe problem',
+    meaning:
+      'The probes could not run the test, did not pass their self-check, or are blocked by the server.',
   },
 }
 
@@ -66,7 +66,7 @@ const plainOutcomes: readonly Result['outcome'][] = [
 
 /** The place beside an outcome in a table; null where it would only repeat it. */
 export function placeBeside({ outcome, place }: Pick<Result, 'outcome' | 'place'>): string | null {
-  if (place === null || place === undefined) return null
+  if (place === null) return null
   const mayDiffer = place === 'returned_late' || place === 'return_leg'
   return plainOutcomes.includes(outcome) && !mayDiffer ? null : placeWord(place)
 }
@@ -74,8 +74,8 @@ export function placeBeside({ outcome, place }: Pick<Result, 'outcome' | 'place'
 export type Station = { name: string; mark: Pick<Mark, 'tone' | 'shape' | 'word'> }
 
 const passed = { tone: 'good', shape: 'check', word: 'passed' } as const
-const died = { tone: 'bad', shape: 'cross', word: 'here' } as const
-const unsure = { tone: 'unsure', shape: 'question', word: 'perhaps here' } as const
+const died = { tone: 'bad', shape: 'cross', word: 'failed here' } as const
+const unsure = { tone: 'unsure', shape: 'question', word: 'may have failed here' } as const
 const beyond = { tone: 'idle', shape: 'ring', word: 'not reached' } as const
 
 /** Between which stations the mail died: the first in question, and the last. */
@@ -97,7 +97,7 @@ const stationsOf = (kind: Kind): number => (isService(kind) ? 3 : kind === 'mail
 export function stations(place: Place, kind: Kind = 'roundtrip'): Station[] {
   const span = spans[place]
   if (span === undefined) return []
-  const all = ['name', place === 'tls' ? 'TLS' : 'connection', 'server', 'mailbox', 'responder', 'way back']
+  const all = ['DNS', place === 'tls' ? 'TLS' : 'connection', 'server', 'mailbox', 'responder', 'reply']
   const names = all.slice(0, stationsOf(kind))
   const [first, last] = [span[0], Math.min(span[1], names.length - 1)]
   return names.map((name, index) => {

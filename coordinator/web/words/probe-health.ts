@@ -1,6 +1,7 @@
 /** A probe's own report of its health (`Health` in common/wire/results.ts) and its clock, in a few words. */
 import { minuteMs, secondMs } from '../../../common/durations.ts'
 import type { Probe } from '../api/resources.ts'
+import { several } from './numbers.ts'
 import { clockOffset } from './time.ts'
 import type { Tone } from './verdicts.ts'
 
@@ -14,19 +15,19 @@ export function healthWords({ state, health }: Pick<Probe, 'state' | 'health'>):
   if (health === null) return { tone: 'idle', text: 'not reported' }
   const said = reported(health)
   // Its last report may help to find out why it is lost, but it is no longer current.
-  return state === 'lost' ? { tone: 'idle', text: `${said.text}, when it was last heard` } : said
+  return state === 'lost' ? { tone: 'idle', text: `${said.text} (before it went offline)` } : said
 }
 
 function reported(health: Readonly<Record<string, unknown>>): { tone: Tone; text: string } {
   if (health.inbox_ok === false) {
     const detail =
       typeof health.inbox_detail === 'string' && health.inbox_detail !== '' ? `: ${health.inbox_detail}` : ''
-    return { tone: 'bad', text: `inbox fails${detail}` }
+    return { tone: 'bad', text: `cannot receive mail${detail}` }
   }
   const spooled = typeof health.spool_depth === 'number' ? health.spool_depth : 0
-  if (spooled > spoolDepthUsual) return { tone: 'warn', text: `${spooled} results wait` }
+  if (spooled > spoolDepthUsual) return { tone: 'warn', text: `${spooled} unsent results queued` }
   const running = typeof health.tests_running === 'number' ? health.tests_running : 0
-  return { tone: 'good', text: running === 0 ? 'good' : `good, ${running} running` }
+  return { tone: 'good', text: running === 0 ? 'healthy' : `healthy, ${several(running, 'test')} running` }
 }
 
 /** A clock that is further off makes legs useless, but no round trip. */
@@ -45,6 +46,7 @@ export function clockWords(probe: Pick<Probe, 'state' | 'clock_offset_ms'>): { t
   const text = clockOffset(clock_offset_ms)
   if (clock_offset_ms === null) return { tone: 'idle', text }
   const isRefused = -clock_offset_ms > clockAheadMsMax || clock_offset_ms > clockBehindMsMax
-  if (state === 'lost' && isRefused) return { tone: 'bad', text: `${text}: cut off until it is set` }
+  if (state === 'lost' && isRefused)
+    return { tone: 'bad', text: `${text}: cannot connect until the clock is corrected` }
   return { tone: Math.abs(clock_offset_ms) > clockOffsetMsMax ? 'warn' : 'good', text }
 }

@@ -1,6 +1,5 @@
 /** Whether anybody is paged for a monitor, and within what time an outage is reported. */
 import type { Lack, Monitor } from '../api/resources.ts'
-import { say } from './kinds.ts'
 import { seconds } from './time.ts'
 import type { Mark } from './verdicts.ts'
 
@@ -12,55 +11,43 @@ export function unpagedMark(
   if (monitor.escalation_policy_id === null)
     return {
       ...warn,
-      word: 'Nobody is paged: no escalation policy',
-      meaning: 'An outage is shown here only. Choose a policy in its settings to have somebody paged.',
+      word: 'No alerts: no escalation policy',
+      meaning: 'Outages only appear in the dashboard. Edit the monitor to choose an escalation policy.',
     }
-  if (!monitor.detection_bound_lacks?.includes('contact')) return null
+  if (!monitor.detection_bound_lacks.includes('contact')) return null
   return {
     ...warn,
-    word: 'Nobody is paged: its escalation reaches no phone',
-    meaning: 'An outage is shown here only. Give the contacts of its escalation policy a phone.',
+    word: 'No alerts: no phone number in the escalation policy',
+    meaning: 'Outages only appear in the dashboard. Add a phone number to a contact in the policy.',
   }
 }
 
 /** Within what time an outage is reported: as things stand now, and as contracted where that differs. */
 export function boundSentence(monitor: Monitor): string {
   const { detection_bound_s: contractS, detection_bound_now_s: nowS, maintenance, decision } = monitor
-  if (monitor.pause) return 'Nobody is paged: the monitor is paused.'
-  if (maintenance?.ends_at === null) return 'Nobody is paged: the maintenance is without end.'
-  const silence = silenceSentence(monitor.detection_bound_lacks ?? [])
+  if (monitor.pause) return 'No alerts: the monitor is paused.'
+  if (maintenance?.ends_at === null) return 'No alerts: the maintenance window has no end time.'
+  const silence = silenceSentence(monitor.detection_bound_lacks)
   if (silence !== null) return silence
-  const from =
-    maintenance === null ? 'counted from its first second' : 'counted from the end of the maintenance'
-  const within = (boundS: number) => `within ${seconds(Math.ceil(boundS))}`
-  if (monitor.escalation_policy_id === null)
-    return (
-      'Nobody is paged: no escalation policy. ' +
-      `With one, an outage is reported by SMS ${within(contractS)}.`
-    )
-  const first = say({ mail: 'mail has come back', service: 'test has passed' }, monitor.kind)
-  const notYet = decision === 'pending' ? `Nobody is paged before the first ${first}. ` : ''
+  const from = maintenance === null ? 'from the start of an outage' : 'from the end of maintenance'
+  const time = (boundS: number) => seconds(Math.ceil(boundS))
+  const usual = `the maximum time to alert is ${time(contractS)}`
+  if (monitor.escalation_policy_id === null) return `No alerts: no escalation policy. With one, ${usual}.`
+  const notYet = decision === 'pending' ? 'No alerts until the first test passes. ' : ''
   const obstacle = obstacleTo(monitor)
   if (obstacle !== null)
-    return (
-      `${notYet}No time can be promised at this moment: ${obstacle} ` +
-      `${whenWell(monitor)}, an outage is reported by SMS ${within(contractS)}.`
-    )
-  if (decision === 'pending')
-    return `${notYet}From then on an outage is reported by SMS ${within(contractS)}, ${from}.`
-  if (nowS === null || nowS === contractS)
-    return `An outage is reported by SMS ${within(contractS)}, ${from}.`
+    return `${notYet}There is no maximum time to alert right now: ${obstacle} ${whenWell(monitor)}, ${usual}.`
+  if (decision === 'pending') return `${notYet}After that, ${usual} ${from}.`
+  if (nowS === null || nowS === contractS) return `Maximum time to alert: ${time(contractS)} ${from}.`
   return (
-    `An outage that begins now is reported by SMS ${within(nowS)}, ${from}, ` +
-    `because ${missingVantages(monitor)}. When all are well, it is ${within(contractS)}.`
+    `Maximum time to alert: currently ${time(nowS)} ${from}, ` +
+    `because ${missingVantages(monitor)}. With all locations healthy, it is ${time(contractS)}.`
   )
 }
 
 /** Why no time can be promised at this moment; null if one can. */
 function obstacleTo(monitor: Monitor): string | null {
-  const { detection_bound_now_s: nowS, decision } = monitor
-  // An older coordinator does not say what is lacking.
-  const lacks = monitor.detection_bound_lacks ?? (nowS === null && decision !== 'pending' ? ['vantages'] : [])
+  const lacks = monitor.detection_bound_lacks
   if (lacks.includes('proof')) return unproven
   return lacks.includes('vantages') ? tooFewVantages(monitor) : null
 }
@@ -68,38 +55,38 @@ function obstacleTo(monitor: Monitor): string | null {
 /** Why no SMS would reach anybody, whatever the vantages find. */
 const silences: Partial<Record<Lack, string>> = {
   policy: 'this monitor has no escalation policy',
-  contact: 'no step of its escalation policy reaches a phone',
-  gateway: 'no SMS gateway is set up',
-  gateway_answer: 'SMS do not get through at this moment',
+  contact: 'no contact in its escalation policy has a phone number',
+  gateway: 'no SMS gateway is configured',
+  gateway_answer: 'SMS sending is currently failing',
 }
 
 /** Null if somebody is told, or if only the policy is missing: `boundSentence` says more about that. */
 function silenceSentence(lacks: readonly Lack[]): string | null {
   const reasons = lacks.flatMap((lack) => silences[lack] ?? [])
   if (reasons.length === 0 || (reasons.length === 1 && lacks.includes('policy'))) return null
-  return `An outage is shown here only, and no SMS tells of it: ${reasons.join(', and ')}.`
+  return `No alerts: ${reasons.join(', and ')}.`
 }
 
 const unproven =
-  'too few probes can prove their own health, because no reference mail system answers them. ' +
-  'A failing test might be their own fault, so the operator is paged instead.'
+  'too few probes pass their self-check, because no reference server replies to them. ' +
+  'A failed test could be a probe problem, so the operator is alerted instead.'
 
 const whenWell = ({ vantages }: Monitor): string =>
-  vantages === 1 ? 'When the vantage is well' : `When all ${vantages} vantages are well`
+  vantages === 1 ? 'Once the location is healthy' : `Once all ${vantages} locations are healthy`
 
 export const boundExceptions =
-  'If many mail systems fail at the same time, the SMS may be held for up to 3 min more, ' +
-  'in case the fault is ours.'
+  'If many domains fail at once, alerts may be held for up to 3 min longer, ' +
+  'in case the probes are at fault.'
 
 /** `verdicts` still has a lost vantage, but none that never had a probe or whose probe was retired. */
 function missingVantages({ vantages, verdicts }: Monitor): string {
-  if (verdicts.length >= vantages) return 'not all vantages are well'
-  return `only ${verdicts.length} of ${vantages} vantages have a probe`
+  if (verdicts.length >= vantages) return 'some locations are unhealthy'
+  return `only ${verdicts.length} of ${vantages} locations have a probe`
 }
 
 function tooFewVantages({ vantages, quorum, verdicts }: Monitor): string {
-  const told = 'The operator is paged if a test fails or the silence lasts.'
+  const told = 'The operator is alerted if a test fails or results stay missing.'
   if (vantages === 1)
-    return `the vantage ${verdicts.length === 0 ? 'has no probe' : 'is not working'}. ${told}`
-  return `fewer than ${quorum} vantages in different places are working, and ${quorum} must agree. ${told}`
+    return `the location ${verdicts.length === 0 ? 'has no probe' : 'is not working'}. ${told}`
+  return `fewer than the required ${quorum} independent locations are working. ${told}`
 }

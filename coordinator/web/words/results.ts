@@ -3,20 +3,29 @@ import type { Result } from '../api/resources.ts'
 import { howLong, timeOf } from './time.ts'
 import { outcomeMark } from './verdicts.ts'
 
+const causes: Record<string, string> = { retest: 're-test', open: 'during incident', job: 'on request' }
+
+/** Why the test ran, unless it was simply scheduled. */
+export const causeWord = ({ cause }: Pick<Result, 'cause'>): string | undefined => causes[cause ?? '']
+
+export const stageWord = (name: string): string => (name === 'route' ? 'dns' : name.replaceAll('_', ' '))
+
 type Explained = Pick<Result, 'outcome' | 'detail'> & Partial<Result>
 
 /** A mail that came back after its deadline: it is noted, and changes no verdict. */
 export function lateWords(result: Explained): string | null {
   if (result.late_returned_at === null || result.late_returned_at === undefined) return null
   const tookMs = timeOf(result.late_returned_at) - timeOf(result.sent_at)
-  return Number.isNaN(tookMs) ? 'Came back late.' : `Came back late, after ${howLong(tookMs)}.`
+  return Number.isNaN(tookMs)
+    ? 'The reply arrived late.'
+    : `The reply arrived late, after ${howLong(tookMs)}.`
 }
 
 /** What the mail server said, or whatever else explains an outcome; null if there is nothing to explain. */
 export function explanation(result: Explained): string | null {
   const { detail, outcome } = result
   if (detail?.mailbox_wait_ms !== undefined)
-    return `About ${howLong(detail.mailbox_wait_ms)} of it in the mailbox, until the agent looked.`
+    return `Includes about ${howLong(detail.mailbox_wait_ms)} waiting for the mailbox agent to poll.`
   if (outcomeMark(outcome).tone === 'good') return null
   // The server has only greeted: what it holds is too much.
   if (outcome === 'over_limit' && detail?.reason) return detail.reason

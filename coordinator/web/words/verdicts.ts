@@ -42,32 +42,25 @@ const unknownMark = (word: string): Mark => mark('idle', 'question', humanise(wo
 
 const decisions: Record<Decision, MarkByKind> = {
   up: byKind('good', 'check', 'Up', {
-    mail: 'Mail comes back in time.',
-    service: 'The service answers in time.',
+    mail: 'Replies arrive on time.',
+    service: 'The service responds on time.',
   }),
-  slow: byKind('warn', 'clock', 'Slow', {
-    mail: 'Mail comes back, but later than the slow mark. Nobody is paged for it.',
-    service: 'The service answers, but later than the slow mark. Nobody is paged for it.',
-  }),
+  slow: byKind('warn', 'clock', 'Slow', 'Tests pass, but exceed the latency threshold. No alert is sent.'),
   suspected: byKind(
     'warn',
     'alert',
     'Suspected',
-    'A test failed. The other regions are testing now, before anybody is woken.',
+    'A test failed. Other locations are testing before an alert is sent.',
   ),
-  partial: byKind('warn', 'half', 'Partial', 'Some regions reach this system and some do not.'),
-  down: byKind('bad', 'cross', 'Down', {
-    mail: 'Probes in different regions agree that mail does not come back.',
-    service: 'Probes in different regions agree that the service fails.',
-  }),
-  unconfirmed: byKind('unsure', 'question', 'Unconfirmed', {
-    mail: 'Too few healthy probes can say whether mail works. The operator is paged.',
-    service: 'Too few healthy probes can say whether the service works. The operator is paged.',
-  }),
-  pending: byKind('idle', 'ring', 'Pending', {
-    mail: 'Waiting for the first verified return. Nobody is paged before that.',
-    service: 'Waiting for the first test that passes. Nobody is paged before that.',
-  }),
+  partial: byKind('warn', 'half', 'Partial', 'Tests pass from some locations and fail from others.'),
+  down: byKind('bad', 'cross', 'Down', 'Tests are failing from a quorum of locations.'),
+  unconfirmed: byKind(
+    'unsure',
+    'question',
+    'Unconfirmed',
+    'Too few healthy probes to determine the status. The operator is alerted.',
+  ),
+  pending: byKind('idle', 'ring', 'Pending', 'Waiting for the first successful test. No alerts until then.'),
 }
 
 /** How a monitor is shown: once mail is back it is `recovering`, though its decision is still `down`. */
@@ -80,89 +73,83 @@ export const standingOf = ({
 }: Pick<Monitor, 'decision' | 'recovery' | 'pause'>): Standing =>
   pause ? 'paused' : recovery === null ? decision : 'recovering'
 
-const paused = mark('idle', 'pause', 'Paused', 'Nothing is tested, and nobody is paged.')
+const paused = mark('idle', 'pause', 'Paused', 'No tests run and no alerts are sent.')
 
-const recovering = byKind('warn', 'clock', 'Recovering', {
-  mail: 'Mail is back. The incident closes once it has stayed for a while.',
-  service: 'The service works again. The incident closes once that has lasted for a while.',
-})
+const recovering = byKind(
+  'warn',
+  'clock',
+  'Recovering',
+  'Tests are passing again. The incident resolves if they keep passing.',
+)
 
 const verdicts: Record<VerdictWord, MarkByKind> = {
   pass: byKind('good', 'check', 'pass', {
-    mail: 'The mail came back in time, verified.',
-    service: 'The service answered in time.',
+    mail: 'A valid reply arrived on time.',
+    service: 'The service responded on time.',
   }),
   slow: byKind('warn', 'clock', 'slow', {
-    mail: 'The mail came back late.',
-    service: 'The service answered late.',
+    mail: 'The reply was slow.',
+    service: 'The service responded slowly.',
   }),
-  fail: byKind('bad', 'cross', 'fail', {
-    mail: 'The mail did not come back, and the probe proved its own health.',
-    service: 'The service failed, and the probe proved its own health.',
-  }),
+  fail: byKind('bad', 'cross', 'fail', 'The test failed, and the probe passed its self-check.'),
   abstain: byKind(
     'idle',
     'dash',
-    'abstains',
-    'This probe has no vote now: its own health is in doubt, or the target refuses its address.',
+    'not counted',
+    'This result does not count: the probe may be unhealthy, or the server blocks its address.',
   ),
-  no_data: byKind('idle', 'dots', 'no data', 'No recent test from here.'),
+  no_data: byKind('idle', 'dots', 'no data', 'No recent test from this location.'),
 }
 
 const outcomes: Record<Outcome, MarkByKind> = {
-  ok: byKind(
-    'good',
-    'check',
-    { mail: 'back in time', service: 'well' },
-    {
-      mail: 'The mail came back in time, verified.',
-      service: 'The service answered in time.',
-    },
-  ),
-  slow: byKind(
-    'warn',
-    'clock',
-    { mail: 'back, slow', service: 'slow' },
-    { mail: 'The mail came back after the slow mark.', service: 'The service answered after the slow mark.' },
-  ),
+  ok: byKind('good', 'check', 'passed', {
+    mail: 'A valid reply arrived on time.',
+    service: 'The service responded on time.',
+  }),
+  slow: byKind('warn', 'clock', 'slow', 'The test passed, but exceeded the latency threshold.'),
   timeout: byKind(
     'bad',
     'cross',
-    { mail: 'not back', service: 'no answer' },
+    { mail: 'no reply', service: 'no response' },
     {
-      mail: 'The mail was accepted and did not come back within the timeout.',
-      service: 'The service did not answer within the timeout.',
+      mail: 'The message was accepted, but no reply arrived within the timeout.',
+      service: 'The service did not respond within the timeout.',
     },
   ),
-  echo: byKind('bad', 'cross', 'unstamped', 'The mail came back without the stamp of a responder.'),
-  bounced: byKind('bad', 'cross', 'bounced', 'The mail was accepted and then returned as undeliverable.'),
-  refused: byKind('bad', 'cross', 'refused', {
-    mail: 'The mail server refused the mail for good.',
-    service: 'The server refused what it was asked.',
+  echo: byKind(
+    'bad',
+    'cross',
+    'plain forward',
+    'The message was forwarded back without a responder’s timestamp.',
+  ),
+  bounced: byKind('bad', 'cross', 'bounced', 'The message was accepted, then bounced.'),
+  refused: byKind('bad', 'cross', 'rejected', {
+    mail: 'The mail server rejected the message permanently.',
+    service: 'The server rejected the request.',
   }),
   deferred: byKind('bad', 'cross', 'deferred', {
-    mail: 'The mail server kept asking to try later until the timeout.',
-    service: 'The server asked to try again later.',
+    mail: 'The mail server kept deferring the message until the timeout.',
+    service: 'The server reported a temporary failure.',
   }),
-  unreachable: byKind('bad', 'cross', 'unreachable', 'No connection to the mail server.'),
-  tls: byKind('bad', 'cross', 'TLS failed', 'The encrypted connection could not be made.'),
-  dns: byKind('bad', 'cross', 'DNS failed', 'The name of the mail server could not be resolved.'),
-  auth: byKind('bad', 'cross', 'login failed', 'The mail server did not accept the login.'),
-  over_limit: byKind('bad', 'cross', 'over a limit', 'The mailbox holds more than the monitor allows.'),
+  unreachable: byKind('bad', 'cross', 'unreachable', 'Could not connect to the mail server.'),
+  tls: byKind('bad', 'cross', 'TLS failed', 'The TLS handshake failed.'),
+  dns: byKind('bad', 'cross', 'DNS failed', 'The mail server’s hostname could not be resolved.'),
+  auth: byKind('bad', 'cross', 'login failed', 'The mail server rejected the login.'),
+  over_limit: byKind('bad', 'cross', 'over limit', 'The mailbox exceeds a limit set on this monitor.'),
   blocked: byKind(
     'idle',
     'dash',
     'blocked',
-    'The mail server refuses the address of this probe by policy. This does not count.',
+    'The mail server blocks this probe’s address. The result does not count.',
   ),
-  not_run: byKind('idle', 'dash', 'not run', 'The probe could not run this test. This does not count.'),
+  not_run: byKind('idle', 'dash', 'not run', 'The probe could not run this test. The result does not count.'),
 }
 
 const pageStates: Record<Page['state'], Mark> = {
-  pending: mark('idle', 'ring', 'waiting', 'Due, and not yet handed to a gateway.'),
-  sending: mark('idle', 'clock', 'sending', 'Being handed to a gateway.'),
-  accepted: mark('good', 'check', 'accepted', 'A gateway has taken it.'),
-  failed: mark('bad', 'cross', 'failed', 'No gateway took it.'),
+  pending: mark('idle', 'ring', 'queued', 'Not yet submitted to a gateway.'),
+  sending: mark('idle', 'clock', 'sending', 'Being submitted to a gateway.'),
+  accepted: mark('good', 'check', 'accepted', 'Accepted by a gateway.'),
+  failed: mark('bad', 'cross', 'failed', 'No gateway accepted it.'),
   cancelled: mark('idle', 'dash', 'cancelled', 'No longer needed.'),
 }
 
@@ -170,19 +157,24 @@ const pageStates: Record<Page['state'], Mark> = {
 const pageKinds: Record<PageKind, string> = {
   down: 'Down',
   resolved: 'Resolved',
-  past: 'Was down',
-  fleet: 'Fleet',
-  blind: 'Blind',
-  blind_resolved: 'Blind over',
-  sms_exceeded: 'Daily SMS allowance exceeded',
+  past: 'Past outage',
+  fleet: 'Mass outage',
+  blind: 'Monitoring outage',
+  blind_resolved: 'Monitoring restored',
+  sms_exceeded: 'Daily SMS limit exceeded',
   unconfirmed: 'Unconfirmed',
-  unconfirmed_resolved: 'Unconfirmed over',
+  unconfirmed_resolved: 'Unconfirmed incident resolved',
 }
 
 const probeStates: Record<Probe['state'], Mark> = {
   connected: mark('good', 'check', 'connected', 'Connected and testing.'),
-  lost: mark('bad', 'cross', 'lost', 'Not connected. It keeps testing on its own and reports later.'),
-  pending: mark('idle', 'ring', 'not enrolled', 'Waiting for its first start with the enrolment token.'),
+  lost: mark(
+    'bad',
+    'cross',
+    'offline',
+    'Not connected. If it is running, it keeps testing and reports later.',
+  ),
+  pending: mark('idle', 'ring', 'not enrolled', 'Waiting for the probe to start with its enrollment token.'),
   retired: mark('idle', 'dash', 'retired', 'Taken out of service.'),
 }
 

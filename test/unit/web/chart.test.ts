@@ -55,7 +55,7 @@ describe('chart data', () => {
     ])
     expect(data.points.map(({ kind }) => kind)).toEqual(['time', 'failed', 'void'])
     expect(chartSummary(data, series, 'the last hour')).toBe(
-      '3 tests from 2 vantages in the last hour, 1 failed.',
+      '3 tests from 2 locations in the last hour, 1 failed.',
     )
   })
   it('breaks it from the last time to the next, also where others were tested in between', () => {

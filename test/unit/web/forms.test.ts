@@ -23,7 +23,7 @@ test.each(['90 min', ' 1H30m ', '1,5 hours', '1.5\u00a0h', '５４００ｓ', '5
 
 test.each(['20', '5 ms', '1 month', '-5 s', '1,200 s', '1:30'])('%j is refused, not guessed', (text) =>
   expect(faultsOf(schema, { period_s: duration.read(text) }).map((fault) => faultSentence(fault))).toEqual([
-    'Period must be a time with its unit, from 1 s to 1 d, like 20 min.',
+    'Interval must be a duration with a unit, from 1 s to 1 d, like 20 min.',
   ]),
 )
 
@@ -44,7 +44,7 @@ test('a change holds what was touched, and only what may be null can be emptied'
 test('the wait for the first mail has its reason', () => {
   const underWay = ['us', 'eu'].map((region) => ({ region, so_far: 'sent' as const, detail: {} }))
   expect(whyStillWaiting(sampleMonitor(), [], underWay).join()).toMatch(
-    /^From eu, us: The server has the mail/,
+    /^From eu, us: The server accepted the message/,
   )
   expect(whyStillWaiting(sampleMonitor({ verdicts: [] }), [], []).join()).toMatch(/^No probe/)
 })

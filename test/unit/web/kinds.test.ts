@@ -46,23 +46,25 @@ describe.each(['smtp', 'imap', 'pop3'] as const)('of %s', (kind) => {
       resolvesItself(sampleIncident({ flapping: true }), null, nightMs, kind),
       boundSentence(sampleMonitor({ kind, decision: 'pending' })),
     ]
-    const mails = [...said, ...others].filter((text) => /\bmail\b(?! server)|\bback\b|return/i.test(text))
+    const mails = [...said, ...others].filter((text) =>
+      /\bmail\b(?! server)|\bback\b|return|repl(y|ies)/i.test(text),
+    )
     expect(mails).toEqual([])
   })
 })
 
 it('says the same things of mails as of mails', () => {
-  expect(standingMark('up', 'roundtrip').meaning).toBe('Mail comes back in time.')
-  expect(decisionReason('recovered', 'roundtrip')).toBe('Mail comes back again')
+  expect(standingMark('up', 'roundtrip').meaning).toBe('Replies arrive on time.')
+  expect(decisionReason('recovered', 'roundtrip')).toBe('Mail is working again')
 })
 
 it('ends the way to a service at its server', () => {
-  expect(stations('refused', 'imap').map(({ name }) => name)).toEqual(['name', 'connection', 'server'])
+  expect(stations('refused', 'imap').map(({ name }) => name)).toEqual(['DNS', 'connection', 'server'])
   expect(stations('refused')).toHaveLength(6)
   const delivery = stations('accepted_then_lost', 'mailbox')
   expect(delivery.map(({ name, mark }) => `${name} ${mark.word}`).slice(2)).toEqual([
     'server passed',
-    'mailbox here',
+    'mailbox failed here',
   ])
 })
 
@@ -95,15 +97,15 @@ it('describes how a service is asked, what it may hold, and its certificate', ()
   const said = facts.map(({ term, value, note }) => [term, value, note].join(' | '))
   expect(said).toEqual(
     expect.arrayContaining([
-      'Target | mail.acme.example:993 | TLS from the start, and any certificate will do',
+      'Target | mail.acme.example:993 | Implicit TLS, certificate not verified',
       'Login | scout | ',
-      'Messages | a notice from 1,000 on, fails from 5,000 on | ',
-      'Oldest message | fails from 1 h on | ',
+      'Messages | warning at 1,000, failure at 5,000 | ',
+      'Oldest message | failure at 1 h | ',
       'Certificate | 1 day left, valid until 12 Jan 2027 | mail.acme.example:993, issued by R11',
       'Certificate | is self-signed | mail.acme.example:993, issued by R11',
     ]),
   )
-  expect(said.join('\n')).not.toMatch(/stamp|bounce|not back/)
+  expect(said.join('\n')).not.toMatch(/forward|bounce|reply/)
 })
 
 it('says in which mailbox a mail must arrive, and nothing of a responder', () => {
@@ -111,7 +113,7 @@ it('says in which mailbox a mail must arrive, and nothing of a responder', () =>
   const target = { address: 'scout@acme.example', mailbox: { ...mailbox, auth: { user: 'scout' } } }
   const facts = monitorFacts(sampleMonitor({ kind: 'mailbox', target }), 0)
   const said = facts.map(({ term, value, note }) => [term, value, note].join(' | '))
-  expect(said).toContain('Mailbox | imap.acme.example:993 | IMAP, TLS from the start')
+  expect(said).toContain('Mailbox | imap.acme.example:993 | IMAP, Implicit TLS')
   expect(said).toContain('Login | scout | ')
   expect(said.join()).not.toMatch(/responder/)
 })

@@ -25,7 +25,7 @@ describe('legs', () => {
     [{ offset_ms: 94_012 }, '94 s ahead, ± 600 ms'],
     [{ offset_ms: -1250 }, '1.3 s behind, ± 600 ms'],
     [{ offset_ms: -3_600_000, error_ms: 1100 }, '1 h behind, ± 1.1 s'],
-    [{ offset_ms: -400 }, 'right, as far as can be told (± 600 ms)'],
+    [{ offset_ms: -400 }, 'accurate (± 600 ms)'],
     [{ offset_ms: null, error_ms: null }, null],
   ])('the clock of %o: %s', (given, words) => {
     expect(clockWords(reading(given))).toBe(words)
@@ -43,21 +43,21 @@ describe('legs', () => {
   })
 
   it('says why there is nothing to see', () => {
-    expect(legsExplanation(reading({ state: 'suppressed' }))).toMatch(/own clocks are off/)
-    expect(legsExplanation(reading({ state: 'unknown', runs: 0 }))).toMatch(/No mail came back with a stamp/)
-    expect(legsExplanation(reading({ state: 'unknown' }))).toMatch(/cannot be told yet/)
+    expect(legsExplanation(reading({ state: 'suppressed' }))).toMatch(/clocks are off/)
+    expect(legsExplanation(reading({ state: 'unknown', runs: 0 }))).toMatch(/No timestamped replies/)
+    expect(legsExplanation(reading({ state: 'unknown' }))).toMatch(/not known yet/)
   })
 })
 
 describe('where a mail died', () => {
   const way = (place: Place) => stations(place).map(({ name, mark }) => `${name} ${mark.word}`)
   it('is one station, or two between which nobody can tell', () => {
-    expect(way('tls').slice(0, 3)).toEqual(['name passed', 'TLS here', 'server not reached'])
+    expect(way('tls').slice(0, 3)).toEqual(['DNS passed', 'TLS failed here', 'server not reached'])
     expect(way('accepted_then_lost').slice(2)).toEqual([
       'server passed',
-      'mailbox perhaps here',
-      'responder perhaps here',
-      'way back not reached',
+      'mailbox may have failed here',
+      'responder may have failed here',
+      'reply not reached',
     ])
     expect(way('returned_late')).toEqual([])
     expect(way('our_side')).toEqual([])
@@ -69,10 +69,10 @@ describe('where a mail died', () => {
   })
 
   it('stands beside an outcome that does not say it already', () => {
-    expect(placeBeside(lost())).toBe('accepted, then lost')
+    expect(placeBeside(lost())).toBe('accepted, but no reply')
     expect(placeBeside(lost({ outcome: 'refused', place: 'refused' }))).toBeNull()
-    expect(placeBeside(lost({ outcome: 'bounced', place: 'refused' }))).toBe('refused')
-    expect(placeBeside(lost({ outcome: 'deferred', place: 'returned_late' }))).toBe('returned late')
+    expect(placeBeside(lost({ outcome: 'bounced', place: 'refused' }))).toBe('rejected')
+    expect(placeBeside(lost({ outcome: 'deferred', place: 'returned_late' }))).toBe('late reply')
     expect(placeBeside(sampleResult())).toBeNull()
   })
 })

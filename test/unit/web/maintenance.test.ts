@@ -55,9 +55,9 @@ describe('a monitor in maintenance', () => {
         ['down', true],
         ['up', false],
       ],
-      '1 monitor is down since 03:12 UTC (14 min) | 1 up, 1 in maintenance | bad',
+      '1 monitor has been down since 03:12 UTC (14 min) | 1 up, 1 in maintenance | bad',
     ],
-    ['is all there is', [['down', true]], 'The monitor is in maintenance until 04:00 UTC | idle'],
+    ['is all there is', [['down', true]], 'Head office mail is in maintenance until 04:00 UTC | idle'],
     [
       'as all others',
       [
@@ -81,9 +81,9 @@ describe('a monitor in maintenance', () => {
 
   it('has no invented end where none can be seen', () => {
     const maintained = sampleMonitor({ maintenance: { id: 'w1', ends_at: null } })
-    expect(maintenanceMark(maintained, nightMs)?.word).toBe('Maintenance without end')
-    expect(sentenceOf([maintained]).text).toBe('The monitor is in maintenance without end')
-    expect(boundSentence(maintained)).toBe('Nobody is paged: the maintenance is without end.')
+    expect(maintenanceMark(maintained, nightMs)?.word).toBe('Maintenance with no end time')
+    expect(sentenceOf([maintained]).text).toBe('Head office mail is in maintenance with no end time')
+    expect(boundSentence(maintained)).toBe('No alerts: the maintenance window has no end time.')
   })
 
   it('is left out of the title of the tab, and stands below what must be looked at', () => {
@@ -98,9 +98,9 @@ describe('a monitor in maintenance', () => {
       type: 'page_suppressed_by_maintenance',
       detail: { window_id: 'w1', until: '2026-11-23T04:00:00Z' },
     })
-    expect(title).toBe('Nobody is paged in maintenance')
+    expect(title).toBe('Alert suppressed during maintenance')
     expect(plain(text)).toBe(
-      'If it is still open when maintenance ends, 23 Nov 04:00 UTC, the escalation starts then.',
+      'Maintenance ends 23 Nov 04:00 UTC. Alerting starts after that if the incident is still open.',
     )
   })
 })
@@ -161,6 +161,7 @@ describe('availability', () => {
     observed_s: days30,
     pending_s: 0,
     maintenance_s: 0,
+    paused_s: 0,
     unconfirmed_s: 0,
     unconfirmed_failing_s: 0,
     unobserved_s: 0,
@@ -168,37 +169,38 @@ describe('availability', () => {
   })
 
   it.each<[Partial<Availability>, string]>([
-    [{}, '100 % available in the last 30 days, no outage'],
+    [{}, '100 % uptime in the last 30 days, no outages'],
     [
       { availability_min: 0.9993, availability_max: 0.9995, outages: 2 },
-      '99.93–99.95 % available in the last 30 days, 2 outages',
+      '99.93–99.95 % uptime in the last 30 days, 2 outages',
     ],
     [
       { availability_min: 0.99939, availability_max: 0.999301, outages: 1 },
-      '99.93 % available in the last 30 days, 1 outage',
+      '99.93 % uptime in the last 30 days, 1 outage',
     ],
     [
       { availability_min: 0.999999, availability_max: 0.9999999, outages: 1 },
-      '99.99 % available in the last 30 days, 1 outage',
+      '99.99 % uptime in the last 30 days, 1 outage',
     ],
-    [{ availability_min: 0.9999, outages: 1 }, '99.99–100 % available in the last 30 days, 1 outage'],
+    [{ availability_min: 0.9999, outages: 1 }, '99.99–100 % uptime in the last 30 days, 1 outage'],
     [
       { pending_s: 27 * 86_400, observed_s: 3 * 86_400 },
-      '100 % available in the 3 d observed so far, no outage',
+      '100 % uptime in the 3 d observed so far, no outages',
     ],
-    [{ maintenance_s: 7200 }, '100 % available in the last 30 days, no outage; without 2 h of maintenance'],
+    [{ maintenance_s: 7200 }, '100 % uptime in the last 30 days, no outages; excluding 2 h of maintenance'],
     [
       { maintenance_s: 7200, unconfirmed_s: 600 },
-      '100 % available in the last 30 days, no outage; without 2 h of maintenance and 10 min that could not be judged',
+      '100 % uptime in the last 30 days, no outages; ' +
+        'excluding 2 h of maintenance and 10 min unconfirmed',
     ],
-    [{ availability_min: null, availability_max: null, observed_s: 0 }, 'Nothing has been observed yet'],
+    [{ availability_min: null, availability_max: null, observed_s: 0 }, 'No uptime data yet'],
     [
       { unconfirmed_s: 20 * 86_400, observed_s: 10 * 86_400 },
-      '100 % available in the 10 d that could be judged, no outage; without 20 d that could not be judged',
+      '100 % uptime in the 10 d that could be evaluated, no outages; excluding 20 d unconfirmed',
     ],
     [
       { unconfirmed_s: 3000, unconfirmed_failing_s: 3000 },
-      'Not confirmed: every test failed for 50 min; No other outage in the last 30 days',
+      'Unconfirmed outage: every test failed for 50 min; No other outages in the last 30 days',
     ],
     [
       {
@@ -208,7 +210,8 @@ describe('availability', () => {
         unconfirmed_s: 3000,
         unconfirmed_failing_s: 2400,
       },
-      'Not confirmed: every test failed for 40 min; Besides, 99.93–99.95 % available in the last 30 days, 2 outages; without 10 min that could not be judged',
+      'Unconfirmed outage: every test failed for 40 min; Otherwise 99.93–99.95 % uptime in the last ' +
+        '30 days, 2 outages; excluding 10 min unconfirmed',
     ],
     [
       {
@@ -218,7 +221,7 @@ describe('availability', () => {
         unconfirmed_s: 3000,
         unconfirmed_failing_s: 3000,
       },
-      'Not confirmed: every test failed for 50 min; Nothing else has been observed',
+      'Unconfirmed outage: every test failed for 50 min; No other uptime data',
     ],
   ])('%# says: %s', (given, words) => {
     const { doubt, text, leftOut } = availabilityWords(found(given))
@@ -233,9 +236,9 @@ describe('availability', () => {
       latest_end_at: at(10),
     }
     expect(plain(outageWords(outage, nightMs))).toBe(
-      'Began between 03:24:14 UTC and 03:25:14 UTC, ended between 03:25:54 UTC and 03:26:04 UTC',
+      'Started between 03:24:14 UTC and 03:25:14 UTC, ended between 03:25:54 UTC and 03:26:04 UTC',
     )
     const open = { ...outage, earliest_start_at: null, earliest_end_at: null, latest_end_at: null }
-    expect(plain(outageWords(open, nightMs))).toBe('Began by 03:25:14 UTC')
+    expect(plain(outageWords(open, nightMs))).toBe('Started by 03:25:14 UTC')
   })
 })

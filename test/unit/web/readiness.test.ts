@@ -23,14 +23,12 @@ const sms = (changes: Partial<SmsTest> = {}): SmsTest => ({
 
 it('the headline says at once whether an outage reaches a phone', () => {
   const headline = (facts: typeof readyFacts) => readinessHeadline(judgeReadiness(facts))
-  expect(headline(readyFacts)).toBe('Ready: an outage reaches a phone')
-  expect(headline({ ...readyFacts, public_url: 'http://localhost:8080' })).toBe(
-    'Ready, with 1 thing to look at',
-  )
+  expect(headline(readyFacts)).toBe('Ready to send alerts')
+  expect(headline({ ...readyFacts, public_url: 'http://localhost:8080' })).toBe('Ready, with 1 warning')
   expect(headline({ ...readyFacts, probes: [probeFact('eu')] })).toBe(
-    'Not ready: an outage may end in silence. 1 thing to put right',
+    'Not ready: 1 problem could prevent alerts',
   )
-  expect(headline(bareFacts)).toBe('Not ready: an outage may end in silence. 4 things to put right')
+  expect(headline(bareFacts)).toBe('Not ready: 4 problems could prevent alerts')
 })
 
 it.each<[string, Partial<SmsTest>, string]>([
@@ -47,7 +45,7 @@ it.each<[string, Partial<SmsTest>, string]>([
   [
     'of unknown fate',
     { state: 'unknown', attempts: [] },
-    'Whether it went out to +61412345678 is not known, and it is not sent again.',
+    'The SMS to +61412345678 may or may not have been sent, and will not be retried.',
   ],
 ])('a test SMS that was %s is told in words', (_what, changes, text) => {
   expect(testWords(sms(changes)).text).toBe(text)
@@ -64,16 +62,18 @@ it('only what may have left is asked about, until somebody has said', () => {
 it('a phone is as good as the newest test of which somebody has said', () => {
   const word = (tests: SmsTest[]) => phoneMark(tests, sampleNowMs).word
   expect(word([])).toBe('never tested')
-  expect(word([sms()])).toBe('tested, and nobody has said whether it arrived')
-  expect(word([sms(), sms({ arrived: true })])).toBe('a test SMS arrived 1 h ago')
-  expect(word([sms({ arrived: false }), sms({ arrived: true })])).toBe('a test SMS 1 h ago did not arrive')
+  expect(word([sms()])).toBe('test SMS sent, receipt not confirmed')
+  expect(word([sms(), sms({ arrived: true })])).toBe('test SMS received 1 h ago')
+  expect(word([sms({ arrived: false }), sms({ arrived: true })])).toBe(
+    'test SMS sent 1 h ago was not received',
+  )
 })
 
 it('the steps of an escalation say when they are due', () => {
   expect([stepWords(0, 0), stepWords(0, 60_000), stepWords(1, 0), stepWords(1, 300_000)]).toEqual([
-    'At once',
+    'Immediately',
     'After 1 min',
     'At the same time',
-    '5 min later, if nobody acknowledges',
+    '5 min later, if not acknowledged',
   ])
 })

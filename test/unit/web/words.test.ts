@@ -1,7 +1,7 @@
 /** What the dashboard says. */
 import { describe, expect, it } from 'vitest'
 import { asSentence, problemSentence, readProblem } from '../../../coordinator/web/api/problem.ts'
-import type { Decision, MonitorRoute, Probe } from '../../../coordinator/web/api/resources.ts'
+import type { Decision, Monitor, MonitorRoute, Probe } from '../../../coordinator/web/api/resources.ts'
 import { keyFromHash, monitorHref, parseRoute } from '../../../coordinator/web/links.ts'
 import { monitorFacts } from '../../../coordinator/web/words/configuration.ts'
 import { eventWords } from '../../../coordinator/web/words/events.ts'
@@ -107,7 +107,7 @@ describe('the sentence on top', () => {
   it('does not say down of what comes and goes, unless another is down', () => {
     const onAndOff = sampleIncident({ monitor_id: 'm0', flapping: true })
     expect(say(['down', 'up'], [onAndOff])).toBe(
-      '1 monitor is down on and off since 03:12 UTC (14 min) | The other is up | bad',
+      '1 monitor has been flapping since 03:12 UTC (14 min) | The other is up | bad',
     )
     expect(say(['down', 'down'], [onAndOff, sampleIncident({ monitor_id: 'm1' })])).toContain(
       'Both monitors are down, the first since',
@@ -120,38 +120,42 @@ describe('the sentence on top', () => {
     const incident = sampleIncident({ flapping: true })
     const { text, rest, tone } = statusSentence(countsOf(monitors, [incident], nightMs), nightMs)
     expect([plain(text), rest, tone]).toEqual([
-      '1 monitor is well again since 03:21 UTC (5 min)',
+      '1 monitor has been recovering since 03:21 UTC (5 min)',
       'The other is up',
       'warn',
     ])
     expect(tabTitle(countsOf(monitors, [], nightMs), true)).toBe('Mailscout')
     expect(plain(resolvesItself(incident, recovery, nightMs))).toBe(
-      'Mail has been back since 03:21 UTC; closes at 03:51 UTC if it stays.',
+      'Mail has been working since 03:21 UTC. The incident resolves at 03:51 UTC if tests keep passing.',
     )
-    expect(resolvesItself(incident, null, nightMs)).toContain(
-      'once mail is back and has stayed for half an hour',
-    )
+    expect(resolvesItself(incident, null, nightMs)).toContain('after at least 30 minutes without failures')
   })
 
   it.each<[Decision[], string]>([
-    [[], 'Nothing is watched yet | idle'],
-    [['up'], 'The monitor is up | good'],
+    [[], 'No monitors yet | idle'],
+    [['up'], '1 monitor is up | good'],
     [['up', 'up', 'up'], 'All 3 monitors are up | good'],
-    [['down'], 'The monitor is down since 03:12 UTC (14 min) | bad'],
-    [['down', 'up', 'up'], '1 monitor is down since 03:12 UTC (14 min) | The other 2 are up | bad'],
-    [['down', 'slow', 'up'], '1 monitor is down since 03:12 UTC (14 min) | 1 slow, 1 up | bad'],
-    [['suspected', 'up'], '1 monitor is suspected; other regions are testing now | The other is up | warn'],
-    [['partial', 'up'], '1 monitor is reached from some regions only | The other is up | warn'],
-    [['unconfirmed', 'up'], '1 monitor cannot be judged since 03:12 UTC (14 min) | The other is up | unsure'],
+    [['down'], '1 monitor has been down since 03:12 UTC (14 min) | bad'],
+    [['down', 'up', 'up'], '1 monitor has been down since 03:12 UTC (14 min) | The other 2 are up | bad'],
+    [['down', 'slow', 'up'], '1 monitor has been down since 03:12 UTC (14 min) | 1 slow, 1 up | bad'],
+    [
+      ['suspected', 'up'],
+      '1 monitor is suspected to be down; other locations are testing now | The other is up | warn',
+    ],
+    [['partial', 'up'], '1 monitor is reachable from some locations only | The other is up | warn'],
+    [
+      ['unconfirmed', 'up'],
+      '1 monitor has been unconfirmed since 03:12 UTC (14 min) | The other is up | unsure',
+    ],
     [
       ['unconfirmed', 'unconfirmed'],
-      'Neither monitor can be judged, the first since 03:12 UTC (14 min) | unsure',
+      'Both monitors are unconfirmed, the first since 03:12 UTC (14 min) | unsure',
     ],
     [
       ['unconfirmed', 'unconfirmed', 'unconfirmed'],
-      'None of the 3 monitors can be judged, the first since 03:12 UTC (14 min) | unsure',
+      'All 3 monitors are unconfirmed, the first since 03:12 UTC (14 min) | unsure',
     ],
-    [['pending', 'pending'], 'Both monitors wait for their first test to pass | idle'],
+    [['pending', 'pending'], 'Both monitors are waiting for the first successful test | idle'],
   ])('for %j says: %s', (decisions, words) => expect(say(decisions)).toBe(words))
 
   it('gives the first of several outages', () => {
@@ -169,7 +173,7 @@ describe('the sentence on top', () => {
     const down = { standing: 'down' as const, monitors: 1, since: at(5 * 86_400), flapping: 0 }
     const words = ({ text, rest }: ReturnType<typeof statusSentence>) => plain(`${text} | ${rest}`)
     expect(words(statusSentence({ monitors: 10_000, standings: [down, up] }, nightMs))).toBe(
-      '1 monitor is down since 18 Nov 03:26 UTC (5 d) | The other 9,999 are up',
+      '1 monitor has been down since 18 Nov 03:26 UTC (5 d) | The other 9,999 are up',
     )
     expect(statusSentence({ monitors: 9999, standings: [up] }, nightMs).text).toBe(
       'All 9,999 monitors are up',
@@ -181,18 +185,18 @@ describe('the sentence on top', () => {
       sampleIncident({ id, kind: 'unconfirmed', every_test_failed })
     expect(whyUnconfirmed([unconfirmed('1', false)])).toBe('too few healthy probes')
     expect(whyUnconfirmed([unconfirmed('1', true)])).toBe(
-      'every test fails, and too few healthy probes can confirm it',
+      'every test is failing, but there are too few healthy probes to confirm an outage',
     )
-    expect(failingSentence(unconfirmed('1', true))).toContain('Every test fails')
+    expect(failingSentence(unconfirmed('1', true))).toContain('Every test is failing')
     expect(failingSentence(unconfirmed('1', false))).toBeNull()
     expect(failingSentence(sampleIncident())).toBeNull()
   })
 
   it('tells when nobody watches', () => {
-    expect(probeSentence([])?.text).toBe('no probe yet')
+    expect(probeSentence([])?.text).toBe('no probes yet')
     expect(probeSentence([sampleProbe({ state: 'lost' })])).toEqual({
       tone: 'bad',
-      text: 'no probe is connected',
+      text: 'no probes connected',
     })
     expect(
       probeSentence([sampleProbe(), sampleProbe({ state: 'lost' }), sampleProbe({ state: 'retired' })])?.text,
@@ -204,7 +208,7 @@ describe('the sentence on top', () => {
     const title = (decision: Decision, isLive = true) =>
       tabTitle(countsOf([sampleMonitor({ decision })], [], nightMs), isLive)
     expect(title('down')).toBe('✕ 1 down · Mailscout')
-    expect(title('unconfirmed')).toBe('? 1 in doubt · Mailscout')
+    expect(title('unconfirmed')).toBe('? 1 uncertain · Mailscout')
     expect(title('up')).toBe('Mailscout')
     expect(title('up', false)).toBe('Not live · Mailscout')
     expect(title('down', false)).toBe('✕ 1 down, not live · Mailscout')
@@ -225,7 +229,7 @@ describe('incidents in words', () => {
   })
   it('says of an unstable monitor that it comes and goes', () => {
     expect(plain(incidentSpan(sampleIncident({ flapping: true }), nightMs))).toBe(
-      'Down on and off since 03:12 UTC (14 min)',
+      'Flapping since 03:12 UTC (14 min)',
     )
   })
   it('announces an opening, an acknowledgement and the end, and nothing that is long over', () => {
@@ -261,12 +265,14 @@ describe('incidents in words', () => {
       ...ways,
     }
     expect(eventWords({ type: 'returned_late', detail: late })).toEqual({
-      title: 'A mail came back late to eu',
-      text: 'After 15 min, stamped at 03:02:02\u00a0UTC by the clock of your server. It was held on its way back. Out: 1.9 to 2.1 s; back: 14 min 57 s to 14 min 58 s.',
+      title: 'A reply arrived late at eu',
+      text:
+        'After 15 min; your server’s timestamp is 03:02:02\u00a0UTC. ' +
+        'The reply was delayed. Delivery time: 1.9 to 2.1 s; return time: 14 min 57 s to 14 min 58 s.',
       votes: [],
     })
     expect(eventWords({ type: 'paged', detail: { to: ['Robin', 'operator'], round: 0 } }).title).toBe(
-      'Paging Robin, the operator',
+      'Alerting Robin, the operator',
     )
   })
   it('shows an event that it does not know with its facts', () => {
@@ -282,8 +288,8 @@ describe('incidents in words', () => {
 describe('pages', () => {
   it.each([
     ['down', 'Down'],
-    ['past', 'Was down'],
-    ['blind_resolved', 'Blind over'],
+    ['past', 'Past outage'],
+    ['blind_resolved', 'Monitoring restored'],
     ['carrier_pigeon', 'Carrier pigeon'],
   ])('of the kind %s are called %s', (kind, word) => expect(pageWord({ kind })).toBe(word))
 })
@@ -303,71 +309,64 @@ describe('a monitor and its parts', () => {
     const facts = new Map(
       monitorFacts(sampleMonitor(), 0).map(({ term, value, note }) => [term, [value, note]]),
     )
-    expect(facts.get('Tests')).toEqual([
-      'every 20 min from each of 3 vantages',
-      'spread evenly: one every 6 min 40 s',
+    expect(facts.get('Interval')).toEqual([
+      'every 20 min from each of 3 locations',
+      'staggered: one test every 6 min 40 s',
     ])
-    expect(facts.get('Down')?.[0]).toBe('when 2 regions agree')
+    expect(facts.get('Down')?.[0]).toBe('when tests fail from 2 locations')
     expect(
       monitorFacts(sampleMonitor({ vantages: 1, quorum: 1 }), 0).find(({ term }) => term === 'Down')?.value,
-    ).toBe('when the second test fails too')
+    ).toBe('when the re-test also fails')
   })
   it('says within what time an outage is told of, and that it takes longer while not all vantages are well', () => {
     expect(boundSentence(sampleMonitor())).toBe(
-      'An outage is reported by SMS within 27 min 40 s, counted from its first second.',
+      'Maximum time to alert: 27 min 40 s from the start of an outage.',
     )
     expect(boundSentence(sampleMonitor({ detection_bound_now_s: 2060 }))).toBe(
-      'An outage that begins now is reported by SMS within 34 min 20 s, counted from its first second, ' +
-        'because only 2 of 3 vantages have a probe. When all are well, it is within 27 min 40 s.',
+      'Maximum time to alert: currently 34 min 20 s from the start of an outage, ' +
+        'because only 2 of 3 locations have a probe. With all locations healthy, it is 27 min 40 s.',
     )
     expect(boundSentence(sampleMonitor({ vantages: 2, detection_bound_now_s: 2060 }))).toContain(
-      'because not all vantages are well. When all are well, it is within',
+      'because some locations are unhealthy. With all locations healthy, it is',
     )
   })
   it('promises no time while too few vantages are well to agree, before the first return, and in maintenance', () => {
-    expect(boundSentence(sampleMonitor({ detection_bound_now_s: null }))).toBe(
-      'No time can be promised at this moment: fewer than 2 vantages in different places are working, ' +
-        'and 2 must agree. The operator is paged if a test fails or the silence lasts. When all 3 ' +
-        'vantages are well, an outage is reported by SMS within 27 min 40 s.',
+    const tooFew: Partial<Monitor> = { detection_bound_now_s: null, detection_bound_lacks: ['vantages'] }
+    expect(boundSentence(sampleMonitor(tooFew))).toBe(
+      'There is no maximum time to alert right now: fewer than the required 2 independent locations are ' +
+        'working. The operator is alerted if a test fails or results stay missing. Once all 3 locations ' +
+        'are healthy, the maximum time to alert is 27 min 40 s.',
     )
-    expect(boundSentence(sampleMonitor({ vantages: 1, quorum: 1, detection_bound_now_s: null }))).toBe(
-      'No time can be promised at this moment: the vantage is not working. The operator is paged if a ' +
-        'test fails or the silence lasts. When the vantage is well, an outage is reported by SMS within ' +
-        '27 min 40 s.',
+    expect(boundSentence(sampleMonitor({ vantages: 1, quorum: 1, ...tooFew }))).toBe(
+      'There is no maximum time to alert right now: the location is not working. The operator is alerted ' +
+        'if a test fails or results stay missing. Once the location is healthy, the maximum time to alert ' +
+        'is 27 min 40 s.',
     )
-    expect(
-      boundSentence(sampleMonitor({ vantages: 1, quorum: 1, verdicts: [], detection_bound_now_s: null })),
-    ).toContain('the vantage has no probe.')
+    expect(boundSentence(sampleMonitor({ vantages: 1, quorum: 1, verdicts: [], ...tooFew }))).toContain(
+      'the location has no probe.',
+    )
     expect(boundSentence(sampleMonitor({ decision: 'pending', detection_bound_now_s: null }))).toBe(
-      'Nobody is paged before the first mail has come back. From then on an outage is reported by SMS ' +
-        'within 27 min 40 s, counted from its first second.',
+      'No alerts until the first test passes. After that, the maximum time to alert is 27 min 40 s ' +
+        'from the start of an outage.',
     )
     expect(boundSentence(sampleMonitor({ maintenance: { id: 'w1', ends_at: at(-600) } }))).toBe(
-      'An outage is reported by SMS within 27 min 40 s, counted from the end of the maintenance.',
+      'Maximum time to alert: 27 min 40 s from the end of maintenance.',
     )
   })
   it('promises no SMS that nobody would get', () => {
     expect(boundSentence(sampleMonitor({ escalation_policy_id: null }))).toBe(
-      'Nobody is paged: no escalation policy. With one, an outage is reported by SMS within 27 min 40 s.',
+      'No alerts: no escalation policy. With one, the maximum time to alert is 27 min 40 s.',
     )
   })
 
   it.each([
-    [['gateway'], 'An outage is shown here only, and no SMS tells of it: no SMS gateway is set up.'],
+    [['gateway'], 'No alerts: no SMS gateway is configured.'],
     [
       ['policy', 'gateway'],
-      'An outage is shown here only, and no SMS tells of it: this monitor has no escalation policy, and ' +
-        'no SMS gateway is set up.',
+      'No alerts: this monitor has no escalation policy, and no SMS gateway is configured.',
     ],
-    [
-      ['contact', 'return'],
-      'An outage is shown here only, and no SMS tells of it: no step of its escalation policy reaches a ' +
-        'phone.',
-    ],
-    [
-      ['gateway_answer'],
-      'An outage is shown here only, and no SMS tells of it: SMS do not get through at this moment.',
-    ],
+    [['contact', 'return'], 'No alerts: no contact in its escalation policy has a phone number.'],
+    [['gateway_answer'], 'No alerts: SMS sending is currently failing.'],
   ] as const)('promises no time where nobody would be told: %s', (lacks, sentence) => {
     const monitor = sampleMonitor({ detection_bound_now_s: null, detection_bound_lacks: [...lacks] })
     expect(boundSentence(monitor)).toBe(sentence)
@@ -376,17 +375,17 @@ describe('a monitor and its parts', () => {
   it('warns of a monitor for which nobody can be paged', () => {
     expect(unpagedMark(sampleMonitor())).toBeNull()
     expect(unpagedMark(sampleMonitor({ escalation_policy_id: null }))?.word).toBe(
-      'Nobody is paged: no escalation policy',
+      'No alerts: no escalation policy',
     )
     const unreachable = sampleMonitor({ detection_bound_lacks: ['contact'] })
-    expect(unpagedMark(unreachable)?.word).toBe('Nobody is paged: its escalation reaches no phone')
+    expect(unpagedMark(unreachable)?.word).toBe('No alerts: no phone number in the escalation policy')
   })
 
   it('promises no time where the probes could not prove their health', () => {
     const monitor = sampleMonitor({ detection_bound_now_s: null, detection_bound_lacks: ['proof'] })
     expect(boundSentence(monitor)).toContain(
-      'No time can be promised at this moment: too few probes can prove their own health, because no ' +
-        'reference mail system answers them.',
+      'There is no maximum time to alert right now: too few probes pass their self-check, because no ' +
+        'reference server replies to them.',
     )
   })
   it('explains a result by the words of the server, and a late return', () => {
@@ -394,7 +393,7 @@ describe('a monitor and its parts', () => {
       '550 no such user (mx1.example.com)',
     )
     expect(explanation(lost({ sent_at: at(900), late_returned_at: at(60) }))).toBe(
-      'Came back late, after 14 min.',
+      'The reply arrived late, after 14 min.',
     )
     expect(explanation(lost())).toBeNull()
   })
@@ -417,15 +416,15 @@ describe('a monitor and its parts', () => {
       healthWords({ state, health })
     expect(words({ inbox_ok: true, spool_depth: 0, tests_running: 2 })).toEqual({
       tone: 'good',
-      text: 'good, 2 running',
+      text: 'healthy, 2 tests running',
     })
     expect(words({ inbox_ok: true, spool_depth: 0 }, 'lost')).toEqual({
       tone: 'idle',
-      text: 'good, when it was last heard',
+      text: 'healthy (before it went offline)',
     })
     expect(words({ inbox_ok: false, inbox_detail: 'login refused' })).toEqual({
       tone: 'bad',
-      text: 'inbox fails: login refused',
+      text: 'cannot receive mail: login refused',
     })
     expect(words({ inbox_ok: true, spool_depth: 212 }).tone).toBe('warn')
     expect(words(null).text).toBe('not reported')
@@ -434,8 +433,16 @@ describe('a monitor and its parts', () => {
     [{}, 'good', '2 ms behind'],
     [{ clock_offset_ms: null }, 'idle', '–'],
     [{ clock_offset_ms: 4000 }, 'warn', '4.0 s behind'],
-    [{ state: 'lost', clock_offset_ms: -125_000 }, 'bad', '2 min 5 s ahead: cut off until it is set'],
-    [{ state: 'lost', clock_offset_ms: 665_000 }, 'bad', '11 min 5 s behind: cut off until it is set'],
+    [
+      { state: 'lost', clock_offset_ms: -125_000 },
+      'bad',
+      '2 min 5 s ahead: cannot connect until the clock is corrected',
+    ],
+    [
+      { state: 'lost', clock_offset_ms: 665_000 },
+      'bad',
+      '11 min 5 s behind: cannot connect until the clock is corrected',
+    ],
     [{ state: 'lost', clock_offset_ms: 600_000 }, 'warn', '10 min behind'],
     [{ state: 'lost', clock_offset_ms: -3000 }, 'warn', '3.0 s ahead'],
     [{ state: 'connected', clock_offset_ms: -61_000 }, 'warn', '1 min 1 s ahead'],
@@ -473,12 +480,15 @@ describe('problems', () => {
       { status: 400, body: { detail: 'Bad request', errors: [{ field: 'name', message: 'is too long' }] } },
       'Bad request. Name: is too long.',
     ],
-    [{ status: 403, body: null }, 'This API key is not allowed to do that. Use a key with a wider scope.'],
+    [
+      { status: 403, body: null },
+      'This API key does not have permission to do that. Use a key with a different role.',
+    ],
     [
       { status: 0, body: null },
-      'The coordinator cannot be reached. Check the network; this page keeps trying.',
+      'Cannot reach the coordinator. Check your connection; this page retries automatically.',
     ],
-    [{ status: 502, body: '<html>' }, 'The coordinator answered with status 502.'],
+    [{ status: 502, body: '<html>' }, 'The coordinator responded with HTTP status 502.'],
   ])('of %j become: %s', ({ status, body }, sentence) =>
     expect(problemSentence(readProblem(status, body))).toBe(sentence),
   )
@@ -519,14 +529,14 @@ describe('the routes to a target in words', () => {
   it.each<
     [Pick<MonitorRoute, 'standing' | 'outcome' | 'words'> & Partial<MonitorRoute>, word: string, note: string]
   >([
-    [{ standing: 'ok', outcome: 'ok', words: null }, 'works', 'mail passed 1 h ago'],
+    [{ standing: 'ok', outcome: 'ok', words: null }, 'up', 'last passed 1 h ago'],
     [
       { standing: 'failing', ...refused },
-      'fails',
-      'since 01:26 UTC: refused (550 5.7.1 Relay access denied)',
+      'failing',
+      'since 01:26 UTC: rejected (550 5.7.1 Relay access denied)',
     ],
-    [{ standing: 'failing', ...refused, words: null }, 'fails', 'since 01:26 UTC: refused'],
-    [{ standing: 'unknown', outcome: null, words: null }, 'not known', 'last tested 1 min ago'],
+    [{ standing: 'failing', ...refused, words: null }, 'failing', 'since 01:26 UTC: rejected'],
+    [{ standing: 'unknown', outcome: null, words: null }, 'unknown', 'last tested 1 min ago'],
   ])('%o: %s, %s', (changes, word, note) => {
     const shown = { ...route, ...changes }
     expect([routeMark(shown.standing).word, routeName(shown), plain(routeNote(shown, nightMs))]).toEqual([
