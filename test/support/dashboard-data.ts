@@ -87,6 +87,7 @@ export function sceneData(scene: DashboardScene, nowMs: number): DashboardData {
     policies: [
       {
         id: fixtureId(8, 1),
+        customer_id: fixtureId(9, 1),
         name: 'Wake',
         steps: [{ after_s: 0, contact_ids: [fixtureId(8, 2)] }],
         repeat: 0,
@@ -97,7 +98,7 @@ export function sceneData(scene: DashboardScene, nowMs: number): DashboardData {
         id: fixtureId(8, 2),
         customer_id: '',
         name: 'Night shift',
-        methods: [{ id: fixtureId(8, 3), kind: 'sms', address: '+61400000000' }],
+        methods: [{ id: fixtureId(8, 3), kind: 'sms', address: '+61400000000', notice: null }],
       },
     ],
     smsTests: [],
@@ -180,9 +181,12 @@ function windows(nowMs: number): MaintenanceWindow[] {
     duration_s: 7200,
     time_zone: 'Australia/Sydney',
   }
+  const made = { customer_id: fixtureId(9, 1), created_at: move.starts_at }
   return [
     {
       id: fixtureId(7, 1),
+      ...made,
+      active: true,
       name: 'Mail server move',
       monitor_ids: [fixtureId(2, 1)],
       ...move,
@@ -191,6 +195,8 @@ function windows(nowMs: number): MaintenanceWindow[] {
     },
     {
       id: fixtureId(7, 2),
+      ...made,
+      active: false,
       name: 'Patches',
       monitor_ids: null,
       ...{ starts_at: null, ends_at: null, weekly },
@@ -212,6 +218,8 @@ const availability = (nowMs: number): Availability => ({
   unconfirmed_failing_s: 0,
   unobserved_s: 0,
   paused_s: 0,
+  down_min_s: 1913,
+  down_max_s: 3334,
 })
 
 type MonitorSpec = { index: number; name: string; address: string; decision: Decision; customer?: number }
@@ -247,6 +255,10 @@ function monitor({ index, name, address, decision, customer = 1 }: MonitorSpec):
     verdicts: [],
     notices: [],
     routes: [],
+    generation: 1,
+    pause: null,
+    mail_system_id: null,
+    mail_system_name: null,
     certificates: [],
     detection_bound_lacks: [],
     detection_bound_s: 1660,
@@ -430,6 +442,7 @@ function probes(count: number, nowMs: number): Probe[] {
     },
     clock_offset_ms: [2.4, -11, 0.2, 37, -1840, 5, null, 12][place] ?? null,
     fails_widely: false,
+    created_at: iso(nowMs - 30 * 24 * 60 * minuteMs),
     last_seen_at: iso(nowMs - (place === 6 ? 41 * minuteMs : (4 + place * 3) * secondMs)),
     version: '0.1.0',
   }))
@@ -450,6 +463,8 @@ function addOpenIncident(data: DashboardData, sinceMs: number, nowMs: number): v
     customer_id: fixtureId(9, 1),
     monitor_id: fixtureId(2, 1),
     monitor_name: 'Head office mail',
+    monitor_kind: 'roundtrip',
+    joined_incident_id: null,
     code: 'K7QX',
     kind: 'down',
     since_at: iso(sinceMs),
@@ -474,7 +489,7 @@ function addOpenIncident(data: DashboardData, sinceMs: number, nowMs: number): v
     reason: 'failed',
     test_id: null,
   }))
-  const log: [number, string, unknown][] = [
+  const log: [number, string, Record<string, unknown>][] = [
     [openedMs, 'opened', { kind: 'down', code: 'K7QX', cause: incident.cause, votes }],
     [openedMs + 4, 'paged', { step: 0, round: 0, to: ['Robin Meyer'] }],
     [
@@ -518,6 +533,8 @@ const page = ({ index, step, dueMs, text, address, accepted, kind = 'down' }: Pa
   kind,
   step,
   round: 0,
+  contact_method_id: null,
+  provider_id: null,
   address,
   text,
   state: accepted ? 'accepted' : 'sending',
@@ -536,6 +553,8 @@ function addPastIncident(data: DashboardData, nowMs: number): void {
     customer_id: fixtureId(9, 1),
     monitor_id: fixtureId(2, 1),
     monitor_name: 'Head office mail',
+    monitor_kind: 'roundtrip',
+    joined_incident_id: null,
     code: 'M3RT',
     kind: 'down',
     since_at: iso(sinceMs),

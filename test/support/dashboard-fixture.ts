@@ -245,7 +245,12 @@ function testSms({ smsTests, readiness }: DashboardData, id: string): Answer {
   const [known] = smsTests
   const test = known ?? {
     ...{ id: fixtureId(5, 1), address: '+61412345678', state: 'accepted' as const, attempts },
-    ...{ created_at: new Date(sceneStartMs).toISOString(), arrived: null },
+    ...{
+      created_at: new Date(sceneStartMs).toISOString(),
+      arrived: null,
+      answered_at: null,
+      customer_id: null,
+    },
   }
   if (id !== '') test.arrived = true
   if (known === undefined) smsTests.push(test)

@@ -86,6 +86,7 @@ export function asServices(data: DashboardData): DashboardData {
   const incidents = data.incidents.map((incident) => ({
     ...incident,
     monitor_name: first?.name ?? '',
+    monitor_kind: 'imap' as const,
     cause: { outcome: 'tls' as const, place: 'tls' as const, text: `certificate ${problem} (${host})` },
     vantages: incident.vantages.map((vantage) => ({ ...vantage, outcome: 'tls' as const })),
   }))

@@ -35,7 +35,7 @@ export function PointTip({ point, label, kind, at }: Props) {
         {result.attempt > 1 && ` · attempt ${result.attempt}`}
         {cause !== undefined && ` · ${cause}`}
       </p>
-      {result.stages !== null && result.stages.length > 0 && (
+      {result.stages.length > 0 && (
         <dl class="tip-stages">
           {result.stages.map((stage) => (
             <div key={stage.name}>

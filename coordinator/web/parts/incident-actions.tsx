@@ -2,7 +2,7 @@
 
 import type { Incident } from '../api/resources.ts'
 import { useAction, useNow } from '../state/hooks.ts'
-import { kindOf, recoveryOf } from '../state/select.ts'
+import { recoveryOf } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 import { resolvesItself } from '../words/incidents.ts'
 import { Confirm } from './dialog.tsx'
@@ -12,11 +12,8 @@ export function IncidentActions({ incident }: { incident: Incident }) {
   const { api, dispatch, mayAct, state } = useSession()
   const now = useNow()
   const post = (verb: 'acknowledge' | 'resolve') => async () => {
-    const answer = await api.post<Incident | undefined>(
-      `/incidents/${encodeURIComponent(incident.id)}/${verb}`,
-    )
-    // Without an incident in the answer, the change arrives on the stream.
-    if (answer?.id === incident.id) dispatch({ type: 'incidents_loaded', incidents: [answer] })
+    const answer = await api.post<Incident>(`/incidents/${encodeURIComponent(incident.id)}/${verb}`)
+    dispatch({ type: 'incidents_loaded', incidents: [answer] })
   }
   const [acknowledging, acknowledge] = useAction(post('acknowledge'))
   if (!mayAct || incident.resolved_at !== null) return null
@@ -40,7 +37,7 @@ export function IncidentActions({ incident }: { incident: Incident }) {
       >
         {' '}
         <p>
-          {resolvesItself(incident, recoveryOf(state, incident), now, kindOf(state, incident))} If you resolve
+          {resolvesItself(incident, recoveryOf(state, incident), now, incident.monitor_kind)} If you resolve
           it now and tests keep failing, a new incident opens and alerts are sent again.
         </p>
       </Confirm>{' '}

@@ -22,11 +22,7 @@ function Sms({ page }: { page: Page }) {
       <p class="sms-head">
         <Moment time={page.accepted_at ?? page.due_at} seconds />
         <span>
-          {page.incident_id === null ? (
-            pageWord(page)
-          ) : (
-            <a href={incidentHref(page.incident_id)}>{pageWord(page)}</a>
-          )}
+          <a href={incidentHref(page.incident_id)}>{pageWord(page)}</a>
           {' to '}
           <span class="num nowrap">{page.address}</span>
         </span>

@@ -24,7 +24,7 @@ export function Preview({ customerId, beforeS }: { customerId: string; beforeS?:
         of={useLoad(() => api.get<MonitorPreview>(path), path || null)}
         what="the maximum time to alert"
       >
-        {({ detection_bound_s: boundS, errors, service_level, vantages_max, period_min_s, modes }) => (
+        {({ detection_bound_s: boundS, errors = [], service_level, vantages_max, period_min_s, modes }) => (
           <>
             {boundS === null || faults.length > 0 ? (
               <p class="field-fault">

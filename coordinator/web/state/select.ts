@@ -124,12 +124,6 @@ export function openIncidents({ incidents, monitors }: State, nowMs: number): In
     .sort((a, b) => place(a) - place(b) || compareText(b.opened_at, a.opened_at))
 }
 
-/** Of the monitor of an incident, which may have been deleted. */
-export const kindOf = (
-  { monitors }: Pick<State, 'monitors'>,
-  { monitor_id, monitor_kind }: Incident,
-): Monitor['kind'] => monitor_kind ?? monitors.get(monitor_id)?.kind ?? 'roundtrip'
-
 /** Set if mail is back and only the incident's all-clear is still to come. */
 export const recoveryOf = (state: State, { monitor_id, resolved_at }: Incident): Monitor['recovery'] =>
   resolved_at === null ? (state.monitors.get(monitor_id)?.recovery ?? null) : null

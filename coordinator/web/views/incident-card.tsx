@@ -9,7 +9,7 @@ import { Moment } from '../parts/time.tsx'
 import { VoteChips } from '../parts/votes.tsx'
 import { useNow } from '../state/hooks.ts'
 import { useMonitor } from '../state/monitors.ts'
-import { kindOf, recoveryOf } from '../state/select.ts'
+import { recoveryOf } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 import { failingSentence, incidentSpan, recoverySentence } from '../words/incidents.ts'
 import { maintenanceMark } from '../words/maintenance.ts'
@@ -28,7 +28,7 @@ export function useIncidentMarks(incident: Incident): {
   const recovery = recoveryOf(state, incident)
   const maintenance =
     monitor === undefined || incident.resolved_at !== null ? null : maintenanceMark(monitor, now)
-  const kind = kindOf(state, incident)
+  const kind = incident.monitor_kind
   const mark = standingMark(recovery === null ? incident.kind : 'recovering', kind)
   return { mark, maintenance, recovery, kind }
 }

@@ -10,7 +10,7 @@ import { Empty, Failure, Panel, Waiting } from '../parts/panel.tsx'
 import { SmsList } from '../parts/sms.tsx'
 import { VoteChips } from '../parts/votes.tsx'
 import { useLoad, useNow } from '../state/hooks.ts'
-import { kindOf, pagesOf } from '../state/select.ts'
+import { pagesOf } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 import { outageWords } from '../words/availability.ts'
 import { eventWords } from '../words/events.ts'
@@ -137,7 +137,7 @@ function Timeline({ incident }: { incident: Incident }) {
         <TimelineEvent
           key={event.id}
           event={event}
-          kind={kindOf(state, incident)}
+          kind={incident.monitor_kind}
           day={days.size > 1 ? dayOf(event.at, now) : null}
         />
       ))}

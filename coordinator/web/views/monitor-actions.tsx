@@ -8,7 +8,7 @@ import { useFetchMonitor } from '../state/monitors.ts'
 import { useSession } from '../state/session.tsx'
 
 export function MonitorActions({ monitor }: { monitor: Monitor }) {
-  const { id, name, pause = null } = monitor
+  const { id, name, pause } = monitor
   return (
     <div class="actions head-tools">
       {pause === null && <TestNow monitor={monitor} />}

@@ -91,7 +91,7 @@ function ResultRow({ result, kind }: { result: Result; kind: Kind }) {
       </td>
       <td class="result-rtt right num">{measured(result.rtt_ms)}</td>
       <td class="result-stages">
-        <Stages stages={result.stages ?? []} />
+        <Stages stages={result.stages} />
         {said !== null && <p class="words">{said}</p>}
       </td>
     </tr>

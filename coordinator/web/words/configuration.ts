@@ -123,6 +123,6 @@ function downRule(monitor: Monitor): string {
 
 function targetRoute(monitor: Monitor): string {
   const { host, port } = monitor.target
-  if (host === undefined || host === null) return 'via the domain’s MX records'
-  return `via ${host}${port === undefined || port === null ? '' : `, port ${port}`}`
+  if (host === undefined) return 'via the domain’s MX records'
+  return `via ${host}${port === undefined ? '' : `, port ${port}`}`
 }

@@ -94,14 +94,13 @@ export function eventWords(
   { type, detail }: Pick<IncidentEvent, 'type' | 'detail'>,
   kind: Kind = 'roundtrip',
 ): EventWords {
-  const known = isObject(detail) ? detail : {}
   const title = Object.hasOwn(titles, type) ? titles[type as IncidentEventType] : undefined
   if (title === undefined)
     return { title: humanise(type), text: plainFacts(detail).join(' · ') || null, votes: [] }
   return {
-    title: say(title(known), kind),
-    text: texts[type as IncidentEventType]?.(known) ?? null,
-    votes: votesOf(known.votes),
+    title: say(title(detail), kind),
+    text: texts[type as IncidentEventType]?.(detail) ?? null,
+    votes: votesOf(detail.votes),
   }
 }
 

@@ -18,15 +18,10 @@ export function healthWords({ state, health }: Pick<Probe, 'state' | 'health'>):
   return state === 'lost' ? { tone: 'idle', text: `${said.text} (before it went offline)` } : said
 }
 
-function reported(health: Readonly<Record<string, unknown>>): { tone: Tone; text: string } {
-  if (health.inbox_ok === false) {
-    const detail =
-      typeof health.inbox_detail === 'string' && health.inbox_detail !== '' ? `: ${health.inbox_detail}` : ''
-    return { tone: 'bad', text: `cannot receive mail${detail}` }
-  }
-  const spooled = typeof health.spool_depth === 'number' ? health.spool_depth : 0
-  if (spooled > spoolDepthUsual) return { tone: 'warn', text: `${spooled} unsent results queued` }
-  const running = typeof health.tests_running === 'number' ? health.tests_running : 0
+function reported(health: NonNullable<Probe['health']>): { tone: Tone; text: string } {
+  const { inbox_ok, inbox_detail, spool_depth, tests_running: running } = health
+  if (!inbox_ok) return { tone: 'bad', text: `cannot receive mail${inbox_detail && `: ${inbox_detail}`}` }
+  if (spool_depth > spoolDepthUsual) return { tone: 'warn', text: `${spool_depth} unsent results queued` }
   return { tone: 'good', text: running === 0 ? 'healthy' : `healthy, ${several(running, 'test')} running` }
 }
 

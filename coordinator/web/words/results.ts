@@ -6,7 +6,7 @@ import { outcomeMark } from './verdicts.ts'
 const causes: Record<string, string> = { retest: 're-test', open: 'during incident', job: 'on request' }
 
 /** Why the test ran, unless it was simply scheduled. */
-export const causeWord = ({ cause }: Pick<Result, 'cause'>): string | undefined => causes[cause ?? '']
+export const causeWord = ({ cause }: Pick<Result, 'cause'>): string | undefined => causes[cause]
 
 export const stageWord = (name: string): string => (name === 'route' ? 'dns' : name.replaceAll('_', ' '))
 
@@ -24,13 +24,13 @@ export function lateWords(result: Explained): string | null {
 /** What the mail server said, or whatever else explains an outcome; null if there is nothing to explain. */
 export function explanation(result: Explained): string | null {
   const { detail, outcome } = result
-  if (detail?.mailbox_wait_ms !== undefined)
+  if (detail.mailbox_wait_ms !== undefined)
     return `Includes about ${howLong(detail.mailbox_wait_ms)} waiting for the mailbox agent to poll.`
   if (outcomeMark(outcome).tone === 'good') return null
   // The server has only greeted: what it holds is too much.
-  if (outcome === 'over_limit' && detail?.reason) return detail.reason
-  const said = detail?.server_words ?? detail?.dsn_words ?? detail?.reason ?? null
-  const where = detail?.mx ?? detail?.address ?? null
+  if (outcome === 'over_limit' && detail.reason) return detail.reason
+  const said = detail.server_words ?? detail.dsn_words ?? detail.reason ?? null
+  const where = detail.mx ?? detail.address ?? null
   const words = said === null || where === null ? said : `${said.replace(/\.$/, '')} (${where})`
   const parts = [words, loginWords(result), lateWords(result)].filter((part) => part !== null)
   return parts.length === 0 ? null : parts.join('. ')
@@ -38,7 +38,7 @@ export function explanation(result: Explained): string | null {
 
 /** When a refused login is tried again, after what the server said of it. */
 function loginWords({ outcome, detail }: Explained): string | null {
-  const { server_words, reason } = detail ?? {}
+  const { server_words, reason } = detail
   if (outcome !== 'auth' || !server_words || !reason || reason.includes(server_words)) return null
   return reason
 }

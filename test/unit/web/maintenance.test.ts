@@ -108,6 +108,9 @@ describe('a monitor in maintenance', () => {
 describe('a window', () => {
   const window = (given: Partial<MaintenanceWindow>): MaintenanceWindow => ({
     id: 'w1',
+    customer_id: 'c1',
+    created_at: at(86_400),
+    active: false,
     name: 'Patches',
     monitor_ids: null,
     starts_at: null,
@@ -162,6 +165,8 @@ describe('availability', () => {
     pending_s: 0,
     maintenance_s: 0,
     paused_s: 0,
+    down_min_s: 0,
+    down_max_s: 0,
     unconfirmed_s: 0,
     unconfirmed_failing_s: 0,
     unobserved_s: 0,

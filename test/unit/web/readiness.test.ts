@@ -18,6 +18,8 @@ const sms = (changes: Partial<SmsTest> = {}): SmsTest => ({
   attempts: [{ gateway: 'kannel', outcome: 'accepted', said: null }],
   created_at: new Date(sampleNowMs - 3_600_000).toISOString(),
   arrived: null,
+  answered_at: null,
+  customer_id: null,
   ...changes,
 })
 

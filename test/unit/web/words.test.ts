@@ -281,7 +281,7 @@ describe('incidents in words', () => {
       text: 'wait 30 s · probes a, b',
       votes: [],
     })
-    expect(eventWords({ type: 'constructor', detail: null }).title).toBe('Constructor')
+    expect(eventWords({ type: 'constructor', detail: {} }).title).toBe('Constructor')
   })
 })
 
@@ -412,8 +412,17 @@ describe('a monitor and its parts', () => {
     expect(explanation(lost({ outcome: 'over_limit', detail: greeted }))).toBe(full)
   })
   it('sums up the health of a probe', () => {
-    const words = (health: Readonly<Record<string, unknown>> | null, state: Probe['state'] = 'connected') =>
-      healthWords({ state, health })
+    const idle = {
+      version: '0.1.0',
+      inbox_ok: true,
+      inbox_detail: '',
+      spool_depth: 0,
+      tests_running: 0,
+      clock_offset_ms: null,
+      clock_error_ms: null,
+    }
+    const words = (health: Partial<Probe['health']>, state: Probe['state'] = 'connected') =>
+      healthWords({ state, health: health && { ...idle, ...health } })
     expect(words({ inbox_ok: true, spool_depth: 0, tests_running: 2 })).toEqual({
       tone: 'good',
       text: 'healthy, 2 tests running',
