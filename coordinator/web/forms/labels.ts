@@ -49,17 +49,19 @@ export function labelOf(field: string): string {
   return label.charAt(0).toUpperCase() + label.slice(1)
 }
 
+/** A name of the API is in backticks, where its label may follow in brackets, or bare in a message. */
+const apiName = /`(\w+)`(?: \([A-Z][^)]*\))?|\b(?:[a-z]+_[a-z_]+|vantages|seed|fast|hedged)\b/g
+
 const withLabels = (text: string): string =>
   text
-    .replaceAll('`', '')
-    .replace(/\b[a-z]+_[a-z_]+\b/g, (name) => (labels[name] ? `“${labels[name]}”` : name))
+    .replace(apiName, (found, name: string = found) => {
+      const label = labels[name] ?? choices[name]
+      return label === undefined ? name : `“${label}”`
+    })
+    .replace(/\bnull\b( or left out)?/, 'empty')
 
-export const hintOf = (description = ''): string =>
-  withLabels(description)
-    .replace(', in seconds', '')
-    .replace(/^true: a/, 'A')
-    .replace(/null( or left out)?:/, 'empty:')
-    .replace('Left out', 'Left empty')
+/** The API counts in seconds, and a form takes any unit. */
+export const hintOf = (description = ''): string => withLabels(description).replace(', in seconds', '')
 
 export function faultSentence({ field, message }: Fault, label = labelOf(field)): string {
   const said = isDuration(field)

@@ -27,6 +27,7 @@ export function TargetFields({ kind }: { kind: Kind }) {
           key={name}
           name="target.tls"
           none="Default"
+          hint=""
           options={tls.map((id) => ({ id, name: choiceLabel(id) }))}
         />
       )

@@ -98,7 +98,7 @@ function Steps({ guide }: { guide: ResponderGuide }) {
           <Step key={step} step={step} />
         ))}
       </ol>
-      {guide.install && <CopyBlock text={guide.install} label="install command" />}
+      {guide.install && <CopyBlock text={guide.install} label="install" />}
       {guide.files.map((file) => (
         <CopyBlock key={file.path} text={file.content} label={file.path} />
       ))}

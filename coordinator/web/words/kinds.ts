@@ -45,6 +45,7 @@ export const tlsWords: Record<string, string> = {
   required: 'STARTTLS with a trusted certificate',
   opportunistic: 'STARTTLS if offered, any certificate',
   none: 'No TLS',
+  never: 'No TLS',
 }
 export function tlsNote({ tls, verify_tls }: Monitor['target']): string {
   const words = tlsWords[tls ?? ''] ?? 'Default TLS setting'

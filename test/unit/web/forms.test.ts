@@ -5,7 +5,7 @@ import { nodeOf } from '../../../coordinator/contract/expectation.ts'
 import { monitorSettings } from '../../../coordinator/contract/monitor-settings.ts'
 import { partial } from '../../../coordinator/contract/schemas.ts'
 import { timeLabels, timeTicks } from '../../../coordinator/web/charts/ticks.ts'
-import { faultSentence } from '../../../coordinator/web/forms/labels.ts'
+import { faultSentence, hintOf } from '../../../coordinator/web/forms/labels.ts'
 import { count, dateAndTime, duration } from '../../../coordinator/web/forms/typed.ts'
 import { changes, faultsOf, settable, withValue } from '../../../coordinator/web/forms/values.ts'
 import { byCustomer, monitorsInOrder } from '../../../coordinator/web/state/select.ts'
@@ -26,6 +26,19 @@ test.each(['20', '5 ms', '1 month', '-5 s', '1,200 s', '1:30'])('%j is refused, 
     'Interval must be a duration with a unit, from 1 s to 1 d, like 20 min.',
   ]),
 )
+
+test.each([
+  [
+    '`seed` (Retry first): slow. `hedged` (Confirm early): quick',
+    '“Retry first”: slow. “Confirm early”: quick',
+  ],
+  [
+    'Instead of `starts_at`, in the format of the `country`',
+    'Instead of “Start”, in the format of the country',
+  ],
+  ['The limit; null or left out: unlimited', 'The limit; empty: unlimited'],
+  ['How long it lasts, in seconds', 'How long it lasts'],
+])('the description %j has labels in a form', (description, hint) => expect(hintOf(description)).toBe(hint))
 
 test('a length is written as it is read', () =>
   fc.assert(fc.property(fc.nat(1e7), (s) => duration.read(duration.write(s)) === s)))
