@@ -10,7 +10,7 @@ const looks = { light: ['light', 1280], dark: ['dark', 1280], phone: ['light', 3
 const tabs = Object.entries({
   Monitors: ['Overview', 'Mail systems', 'Maintenance'],
   Alerting: ['Contacts', 'Escalation policies'],
-  Customers: ['Service levels'],
+  Customers: ['Customers', 'Service levels'],
   Settings: ['Probes', 'API keys', 'Audit log'],
 })
 
@@ -48,11 +48,9 @@ export class Person {
   /** Buttons or links, one after the other. A page is reached by way of its tab. */
   async press(...names: string[]): Promise<void> {
     for (const name of names) {
-      const [tab] = tabs.find(([, pages]) => pages.includes(name)) ?? []
-      if (tab) await this.press(tab)
-      const control = (role: 'button' | 'link') => this.page.getByRole(role, { name, exact: true })
-      await control('button').or(control('link')).first().press('Enter')
-      await this.#drawn()
+      const [tab, pages] = tabs.find(([, pages]) => pages.includes(name)) ?? []
+      if (tab) await this.#activate(tab)
+      if (name !== pages?.[0]) await this.#activate(name)
     }
   }
 
@@ -87,6 +85,12 @@ export class Person {
       if (this.#shots)
         await page.screenshot({ path: join(this.#shots, `${name}-${look}.png`), fullPage: true })
     }
+  }
+
+  async #activate(name: string): Promise<void> {
+    const control = (role: 'button' | 'link') => this.page.getByRole(role, { name, exact: true })
+    await control('button').or(control('link')).first().press('Enter')
+    await this.#drawn()
   }
 
   #drawn = () =>

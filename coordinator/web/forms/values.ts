@@ -49,7 +49,7 @@ export const changes = (before: Values, after: Values): Values =>
 export function faultsOf(node: Node, value: unknown, path: string[] = []): Fault[] {
   const { type, items, properties = {}, required = [], minimum = 0, maximum = 0 } = withoutNull(node)
   const fault = (message: string) => [{ field: path.join('.'), message }]
-  if (value === null) return node.anyOf === undefined ? fault('is missing') : []
+  if (value === null) return node.anyOf === undefined ? fault('must not be empty') : []
   if (type === 'integer')
     return Number.isInteger(value) && Number(value) >= minimum && Number(value) <= maximum
       ? []

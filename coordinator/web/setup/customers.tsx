@@ -23,7 +23,7 @@ export const customers: Collection<Customer> = {
   searchable: true,
   blank: () => blankCustomer,
   Fields: CustomerFields,
-  Summary: ({ item }) => `${item.service_level}, ${monitorWords(item)}`,
+  Summary: ({ item }) => `Service level “${item.service_level}”, ${monitorWords(item)}`,
   Extra: ({ item, reload }) => (
     <Panel title="Monitors">
       <div class="actions">
@@ -44,7 +44,7 @@ export const customers: Collection<Customer> = {
   ),
   Loss: ({ item }) => (
     <>
-      <p>This permanently deletes the customer and their:</p>
+      <p>This permanently deletes the customer, along with:</p>
       <ul class="bullets">
         <li>{several(item.monitors, 'monitor')}; open incidents are closed</li>
         <Named path="/contacts" what="contacts" of={item} />

@@ -6,7 +6,7 @@ import { seconds } from '../words/time.ts'
 import type { Collection } from './collection.tsx'
 
 export const levelWords = ({ vantages, period_min_s, monitors_max }: ServiceLevel): string =>
-  `${several(vantages, 'location')}, minimum interval ${seconds(period_min_s)}` +
+  `${several(vantages, 'location')}, interval ≥ ${seconds(period_min_s)}` +
   (monitors_max === null ? '' : `, up to ${several(monitors_max, 'monitor')}`)
 
 export const serviceLevels: Collection<ServiceLevel> = {

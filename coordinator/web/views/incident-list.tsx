@@ -41,7 +41,7 @@ export function IncidentList() {
   return (
     <Page title="Incidents">
       <div class="filters">
-        <TextFilter name="search" label="Monitor or incident code" type="search" />
+        <TextFilter name="search" label="Monitor or code" type="search" />
         <CustomerFilter customers={customers} />
         {choices.map(({ name, ...choice }) => (
           <Select

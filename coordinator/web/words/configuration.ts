@@ -8,7 +8,7 @@ import { seconds, timeOf } from './time.ts'
 export type Fact = { term: string; value: string; note: string | null }
 
 const modes: Record<Monitor['mode'], string> = {
-  seed: 'the first location to fail re-tests, then the others test once',
+  seed: 'the location that saw the failure must also fail a re-test',
   fast: 'one failed test per location is enough',
   hedged: 'the other locations start testing as soon as a test is slow',
 }
@@ -41,7 +41,7 @@ export function monitorFacts(monitor: Monitor, nowMs: number): Fact[] {
       note: `re-test after ${seconds(monitor.retest_wait_s)}`,
     },
     {
-      term: 'Rejections',
+      term: 'Permanent errors',
       value: `must persist for ${seconds(monitor.hard_confirm_s)}`,
       note: `a rejection${say({ mail: ' or bounce', service: '' }, kind)} does not wait for the timeout`,
     },

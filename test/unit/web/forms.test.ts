@@ -50,7 +50,7 @@ test('a change holds what was touched, and only what may be null can be emptied'
   const before = settable(schema, sampleMonitor({ escalation_policy_id: 'p' })) as Record<string, unknown>
   const changed = changes(before, { ...before, name: undefined, escalation_policy_id: undefined, quorum: 3 })
   expect(changed).toEqual({ name: null, escalation_policy_id: null, quorum: 3 })
-  expect(faultsOf(schema, changed)).toEqual([{ field: 'name', message: 'is missing' }])
+  expect(faultsOf(schema, changed)).toEqual([{ field: 'name', message: 'must not be empty' }])
   expect(withValue({ host: 'a', auth: { user: 'b' } }, 'auth.user', undefined)).toEqual({ host: 'a' })
 })
 
