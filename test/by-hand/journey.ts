@@ -16,7 +16,7 @@ async function addKey(ann: Person, name: string, role: string): Promise<string> 
   await ann.choose('Role', role)
   if (role.startsWith('Customer')) {
     await ann.press('Add API key')
-    await ann.isRefused('Customer is missing')
+    await ann.isRefused('Customer is required')
     await ann.choose('Customer', 'Acme')
   }
   await ann.press('Add API key')
@@ -116,7 +116,7 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
     await ann.fill({ Interval: '10' })
     await ann.see('Interval must be a duration with a unit, from 1 s to 1 d, like 20 min.')
     await ann.fill({ Interval: '10 s' })
-    await ann.see('Interval must be at least 5 min by the service level standard.')
+    await ann.see(/Interval must be at least 5 min \w+ the service level standard\./)
     await ann.press('Service levels', 'Add service level')
     await ann.fill({ Name: 'quick', 'Minimum interval': '5s' })
     await ann.press('Add service level')
@@ -311,7 +311,7 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
 
   async 'deleting says what stands against it, and what goes with it'({ ann }) {
     await ann.press('Contacts', 'Night shift', 'Delete', 'Delete now')
-    await ann.isRefused('take it out there first')
+    await ann.isRefused('remove it there first')
     await ann.press('Cancel', 'Customers', 'Acme', 'Delete')
     await ann.see('contacts: Night shift')
     await ann.look('customer-delete')

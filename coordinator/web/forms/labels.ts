@@ -49,12 +49,12 @@ export function labelOf(field: string): string {
   return label.charAt(0).toUpperCase() + label.slice(1)
 }
 
-/** A name of the API is in backticks, where its label may follow in brackets, or bare in a message. */
-const apiName = /`(\w+)`(?: \([A-Z][^)]*\))?|\b(?:[a-z]+_[a-z_]+|vantages|seed|fast|hedged)\b/g
+/** A name of the API, in backticks or bare. Its label may follow in brackets. */
+const apiName = /(?:`(\w+)`|\b([a-z]+_[a-z_]+|vantages|seed|fast|hedged)\b)(?: \([A-Z][^)]*\))?/g
 
 const withLabels = (text: string): string =>
   text
-    .replace(apiName, (found, name: string = found) => {
+    .replace(apiName, (_, quoted?: string, name: string = quoted ?? '') => {
       const label = labels[name] ?? choices[name]
       return label === undefined ? name : `“${label}”`
     })

@@ -37,6 +37,7 @@ test.each([
     'Instead of “Start”, in the format of the country',
   ],
   ['The limit; null or left out: unlimited', 'The limit; empty: unlimited'],
+  ['Must be seed (Retry first), at most vantages (3)', 'Must be “Retry first”, at most “Locations” (3)'],
   ['How long it lasts, in seconds', 'How long it lasts'],
 ])('the description %j has labels in a form', (description, hint) => expect(hintOf(description)).toBe(hint))
 
