@@ -163,9 +163,7 @@ async function lookUntil(
     return reader.rest(restMs + delay.everyMs > untilLastMs ? untilLastMs : restMs)
   }
   // A first look that comes before the delivery costs a whole LOGIN-DELAY.
-  const headStartMs = Math.min(restMsMin, delay.everyMs / 4, budgetMs / 4)
-  if (delay.leftMs > headStartMs) await rest(delay.leftMs)
-  else if (headStartMs > 0) await reader.rest(headStartMs)
+  if (delay.everyMs > 0) await rest(Math.max(delay.leftMs, Math.min(restMsMin, delay.everyMs / 4)))
   let fault: unknown
   for (let looks = 0; ; looks += 1) {
     const nowMs = runtime.monotonicMs()

@@ -47,9 +47,9 @@ const mailboxServers = (name: 'courier' | 'cyrus', domain: Domain) =>
       name: `${name}-mail-${protocol}`,
       kind: 'mailbox',
       target: { address: `${protocol}@${domain}`, mailbox: { protocol, ...access(domain, port, protocol) } },
-      // A mail and two logins, each with many questions to a distant server.
-      timeout_s: 18,
-      slow_s: 12,
+      // A message and two logins to a distant server, which Courier's LOGIN-DELAY keeps 10 s apart.
+      timeout_s: 32,
+      slow_s: 24,
     },
   ])
 
