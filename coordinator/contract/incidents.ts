@@ -122,3 +122,34 @@ export const IncidentEvent = Type.Object({
   ),
   detail: field(Detail, 'Details, depending on `type`', { step: 0, round: 0, to: ['Ann Lee'] }),
 })
+
+/** Everything that an incident's log can say. That somebody is not paged is logged too. */
+export type IncidentEventType =
+  | 'opened'
+  | 'confirmed'
+  | 'returned_late'
+  | 'witnessed'
+  | 'passes_again'
+  | 'paged'
+  | 'joined'
+  | 'page_suppressed_by_maintenance'
+  | 'page_suppressed_by_flapping'
+  | 'page_suppressed_by_blind_spell'
+  | 'page_held_by_fleet_guard'
+  | 'nobody_to_page'
+  | 'no_policy'
+  | 'policy_exhausted'
+  | 'policy_changed'
+  | 'page_accepted'
+  | 'page_failed'
+  | 'page_cancelled'
+  | 'all_clear_waits'
+  | 'fails_again'
+  | 'acknowledged'
+  | 'next_called'
+  | 'fleet_acknowledged'
+  | 'resolved'
+  | 'resolved_by_hand'
+  | 'monitor_deleted'
+  | 'monitor_paused'
+  | 'target_changed'

@@ -46,3 +46,14 @@ export const Page = Type.Object({
   attempts: field(Int, 'The number of attempts to send it', 1),
   last_error: field(orNull(Text), 'The error of the last failed attempt; null if none failed', null),
 })
+
+export type PageKind =
+  | 'down'
+  | 'resolved'
+  | 'past'
+  | 'unconfirmed'
+  | 'unconfirmed_resolved'
+  | 'fleet'
+  | 'blind'
+  | 'blind_resolved'
+  | 'sms_exceeded'

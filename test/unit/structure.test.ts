@@ -95,6 +95,14 @@ test('a folder of the coordinator imports only itself and the layers below it', 
   expect(upwards.map(show)).toEqual([])
 })
 
+test('the dashboard imports only the core and the contract', () => {
+  const foreign = imports.filter(
+    ({ file, target }) =>
+      file.startsWith('coordinator/web/') && /^coordinator\/(?!(web|core|contract)\/)/.test(target),
+  )
+  expect(foreign.map(show)).toEqual([])
+})
+
 test('the responder, and all that it imports, needs no npm package', () => {
   const reached = new Set(sources.filter((file) => file.startsWith('responder/')))
   for (const file of reached)

@@ -1,10 +1,11 @@
 /** Escalating an incident step by step. The pages of a step are written in the transaction that takes it. */
+import type { IncidentEventType } from '../../contract/incidents.ts'
 import { firstStep, lastTaken, passedSteps, stepAfter } from '../../core/escalation.ts'
 import type { Effect } from '../../core/judgement/evidence.ts'
 import { isSeries } from '../../core/judgement/flapping.ts'
 import { maintenanceAt, maintenanceOver } from '../../core/maintenance.ts'
 import { pastText } from '../../core/sms/text.ts'
-import type { IncidentEventType, IncidentRow } from '../../store/incidents/incident-log.ts'
+import type { IncidentRow } from '../../store/incidents/incident-log.ts'
 import { type FlowContext, inTransaction, type Transaction } from '../context.ts'
 import { guardedUntil } from '../fleet/fleet.ts'
 import { pageUnjudged } from '../incidents/blind-spell.ts'

@@ -1,9 +1,11 @@
 /** The link in an SMS about open trouble, by which its reader can answer without a key. */
+
 import { createHash } from 'node:crypto'
 import type { Runtime } from '../../../common/runtime.ts'
+import type { PageKind } from '../../contract/pages.ts'
 import { addLink } from '../../core/sms/text.ts'
 import type { Delivery } from '../../gateways/failover.ts'
-import type { ClaimedPage, PageKind } from '../../store/alerts/outbox.ts'
+import type { ClaimedPage } from '../../store/alerts/outbox.ts'
 import type { FlowContext, Transaction } from '../context.ts'
 
 export const phonePath = '/a'

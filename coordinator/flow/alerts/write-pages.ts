@@ -1,11 +1,14 @@
 /** Writing pages and log entries of an incident, in the transaction of the change that causes them. */
+
 import { uuidv7 } from '../../../common/runtime.ts'
+import type { IncidentEventType } from '../../contract/incidents.ts'
+import type { PageKind } from '../../contract/pages.ts'
 import type { VoteView } from '../../core/judgement/evidence.ts'
 import { allClearMs } from '../../core/judgement/flapping.ts'
 import { closedText, type PageFacts, resolvedText, unconfirmedResolvedText } from '../../core/sms/text.ts'
 import type { Recipient } from '../../store/alerts/incident-steps.ts'
-import type { InformedRecipient, PageKind } from '../../store/alerts/outbox.ts'
-import type { IncidentEventType, IncidentRow } from '../../store/incidents/incident-log.ts'
+import type { InformedRecipient } from '../../store/alerts/outbox.ts'
+import type { IncidentRow } from '../../store/incidents/incident-log.ts'
 import type { Transaction } from '../context.ts'
 import { readSystem } from '../incidents/mail-system.ts'
 

@@ -1,18 +1,8 @@
 /** Pages to send: written with the state change that causes them, claimed by whoever sends them. */
+import type { PageKind } from '../../contract/pages.ts'
 import { type Due, earliestDue } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
-
-export type PageKind =
-  | 'down'
-  | 'resolved'
-  | 'past'
-  | 'unconfirmed'
-  | 'unconfirmed_resolved'
-  | 'fleet'
-  | 'blind'
-  | 'blind_resolved'
-  | 'sms_exceeded'
 
 export type NewPage = {
   id: string

@@ -1,7 +1,7 @@
 /** Links in pages, and whom they belong to. */
+import type { IncidentEventType } from '../../contract/incidents.ts'
+import type { PageKind } from '../../contract/pages.ts'
 import type { Sql } from '../db/connection.ts'
-import type { IncidentEventType } from '../incidents/incident-log.ts'
-import type { PageKind } from './outbox.ts'
 
 export type PhoneLink = {
   customer_id: string

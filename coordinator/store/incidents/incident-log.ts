@@ -1,40 +1,11 @@
 /** Opening, changing and ending incidents, and their log. Reading them for the API is in incidents.ts. */
+
 import { storable } from '../../../common/storable.ts'
 import type { Kind } from '../../../common/wire/assignment.ts'
+import type { IncidentEventType } from '../../contract/incidents.ts'
 import type { VoteView } from '../../core/judgement/evidence.ts'
 import type { Cause } from '../../core/sms/cause.ts'
 import type { Sql } from '../db/connection.ts'
-
-/** Everything that an incident's log can say. That somebody is not paged is logged too. */
-export type IncidentEventType =
-  | 'opened'
-  | 'confirmed'
-  | 'returned_late'
-  | 'witnessed'
-  | 'passes_again'
-  | 'paged'
-  | 'joined'
-  | 'page_suppressed_by_maintenance'
-  | 'page_suppressed_by_flapping'
-  | 'page_suppressed_by_blind_spell'
-  | 'page_held_by_fleet_guard'
-  | 'nobody_to_page'
-  | 'no_policy'
-  | 'policy_exhausted'
-  | 'policy_changed'
-  | 'page_accepted'
-  | 'page_failed'
-  | 'page_cancelled'
-  | 'all_clear_waits'
-  | 'fails_again'
-  | 'acknowledged'
-  | 'next_called'
-  | 'fleet_acknowledged'
-  | 'resolved'
-  | 'resolved_by_hand'
-  | 'monitor_deleted'
-  | 'monitor_paused'
-  | 'target_changed'
 
 export type IncidentRow = {
   customer_id: string

@@ -1,6 +1,6 @@
 /** The events of an incident as sentences. An event that this page does not know is shown as plain facts. */
+import type { IncidentEventType } from '../../contract/incidents.ts'
 import type { VoteView } from '../../core/judgement/evidence.ts'
-import type { IncidentEventType } from '../../store/incidents/incident-log.ts'
 import { asSentence } from '../api/problem.ts'
 import type { IncidentEvent, IncidentVantage, Interval } from '../api/resources.ts'
 import { type Kind, type Said, say } from './kinds.ts'

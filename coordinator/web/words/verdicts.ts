@@ -1,5 +1,5 @@
 /** The words, shapes and tones of everything that has a state. A state never shows by colour alone. */
-import type { PageKind } from '../../store/alerts/outbox.ts'
+import type { PageKind } from '../../contract/pages.ts'
 import type { Decision, Monitor, Outcome, Page, Probe, VerdictWord } from '../api/resources.ts'
 import { type Kind, type Said, say } from './kinds.ts'
 

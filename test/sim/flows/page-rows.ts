@@ -1,6 +1,7 @@
 /** Pages in memory: a model of coordinator/store/alerts/outbox.ts. */
+import type { PageKind } from '../../../coordinator/contract/pages.ts'
 import { noticeWindowMs } from '../../../coordinator/core/judgement/flapping.ts'
-import type { ClaimedPage, PageKind } from '../../../coordinator/store/alerts/outbox.ts'
+import type { ClaimedPage } from '../../../coordinator/store/alerts/outbox.ts'
 import type { Operations } from '../../../coordinator/store/flow-store.ts'
 import { theFleet } from './fleet-row.ts'
 import type { Ongoing } from './rows.ts'
