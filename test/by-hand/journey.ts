@@ -116,7 +116,7 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
     await ann.fill({ Interval: '10' })
     await ann.see('Interval must be a duration with a unit, from 1 s to 1 d, like 20 min.')
     await ann.fill({ Interval: '10 s' })
-    await ann.see(/Interval must be at least 5 min \w+ the service level standard\./)
+    await ann.see('Interval must be at least 5 min in the service level standard.')
     await ann.press('Service levels', 'Add service level')
     await ann.fill({ Name: 'quick', 'Minimum interval': '5s' })
     await ann.press('Add service level')

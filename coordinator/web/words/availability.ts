@@ -53,7 +53,7 @@ function leftOutWords({
   const parts: [number, string][] = [
     [maintenance_s, 'of maintenance'],
     [paused_s, 'paused'],
-    [unobserved_s, 'with no probe reporting'],
+    [unobserved_s, 'unobserved'],
     [unconfirmed_s - unconfirmed_failing_s, 'unconfirmed'],
   ]
   const told = parts
