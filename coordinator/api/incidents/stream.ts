@@ -67,7 +67,7 @@ function openStream(context: ApiContext, response: ServerResponse, headers: Inco
     response.destroy()
   }
   const write = (text: string) => {
-    if (response.destroyed) return
+    if (response.destroyed || response.writableEnded) return
     response.write(text)
     if (response.writableLength > unreadBytesMax) end()
   }
@@ -75,7 +75,8 @@ function openStream(context: ApiContext, response: ServerResponse, headers: Inco
     // Only a revoked key ends the stream; a database that does not answer does not.
     const accepted = await authenticator.identify(headers).then(Boolean, () => true)
     if (response.destroyed) return
-    if (!accepted) return end()
+    // After a sign-out, a browser would log a cut connection as an error. A reader that is behind is cut off.
+    if (!accepted) return response.writableLength === 0 ? void response.end() : end()
     if (count % checksPerPing === 0) write(': ping\n\n')
     cancelCheck = runtime.setTimer(checkMs, () => void check(count + 1))
   }

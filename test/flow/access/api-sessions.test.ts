@@ -75,7 +75,7 @@ test('a key revoked at another coordinator ends its sessions here, and their str
   await api.admin`update api_keys set revoked_at = now() where id = ${id}`
   aheadMs += 3000
   expect((await ask('GET', '/v1/me')).status).toBe(401)
-  await expect(stream.text()).rejects.toThrow('terminated')
+  expect(await stream.text()).toMatch(/^: mailscout\n/)
 })
 
 test('who did what is the name that the key had then', async () => {
