@@ -105,7 +105,7 @@ const Mailbox = Type.Unsafe<WithPassword<MailboxTarget['mailbox']>>({
         ),
       ),
       verify_tls: Type.Optional(
-        field(Type.Boolean(), 'Require a valid, trusted certificate. Default: true', true),
+        field(Type.Boolean(), 'Require a valid, trusted certificate. On by default', true),
       ),
       auth: Login,
       folder: folder('IMAP only: the folder that the test message is delivered to. Default: INBOX'),
@@ -136,7 +136,7 @@ export const Target = Type.Unsafe<ApiTarget>({
       ),
       host: Type.Optional(
         host(
-          'The host name or IP address of the server. Default, if an address is given: the MX of its domain',
+          "The host name or IP address of the server. To test delivery, the default is the address's MX",
           'mx.acme.example',
         ),
       ),
@@ -156,7 +156,7 @@ export const Target = Type.Unsafe<ApiTarget>({
       verify_tls: Type.Optional(
         field(
           Type.Boolean(),
-          'Service checks only: require a valid, trusted certificate. Default: true, except on port 25 ' +
+          'Service checks only: require a valid, trusted certificate. On by default, except on port 25 ' +
             'unless `tls` is `required`',
           true,
         ),
