@@ -9,7 +9,7 @@ const Country = Type.Unsafe<CountryCode>({
   examples: ['AU'],
 })
 const countryMeaning =
-  "Allows phone numbers in this country's national format; null: numbers need + and a country code"
+  "Allows phone numbers in this country's national format. If null, numbers need + and a country code"
 const settings = {
   name: field(Name, 'The name of the customer', 'Acme'),
   service_level: LevelName,

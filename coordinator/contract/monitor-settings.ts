@@ -58,13 +58,13 @@ export const monitorSettings = {
   ),
   escalation_policy_id: field(
     Type.Union([PolicyId, Type.Null()]),
-    'The escalation policy that decides who is alerted; null: nobody is alerted',
+    'The escalation policy that decides who is alerted; null to alert nobody',
     '01a10b2a-50ee-76b1-af03-675a1600a35a',
   ),
   mail_system_id: field(
     Type.Union([SystemId, Type.Null()]),
     'The mail system (group of monitors) it belongs to. Monitors of one mail system that fail together ' +
-      'share one alert; null: none',
+      'share one alert; null for none',
     null,
   ),
 }

@@ -168,7 +168,7 @@ export const NewPause = query({
   until: Type.Optional(
     field(
       Type.Union([Time, Type.Null()]),
-      'When to resume testing; null or left out: paused until resumed manually',
+      'When to resume testing; null or left out to pause until resumed manually',
       '2026-11-29T03:00:00.000Z',
     ),
   ),

@@ -38,8 +38,8 @@ export const Probe = Type.Object({
     'The region of the probe. Probes that share a region or a network count as one independent location',
     'us-east-1',
   ),
-  asn: field(orNull(Int), 'The AS number of its network; null: unknown', 64500),
-  provider: field(orNull(Text), 'The hosting provider; null: unknown', 'Example Cloud'),
+  asn: field(orNull(Int), 'The AS number of its network; null if unknown', 64500),
+  provider: field(orNull(Text), 'The hosting provider; null if unknown', 'Example Cloud'),
   return_address: field(
     orNull(Text),
     'The address that replies to its test messages go to; null until it has enrolled',
@@ -75,10 +75,10 @@ const settings = {
   name: field(Name, 'The name of the probe', 'Virginia'),
   region: Region,
   asn: Type.Optional(
-    field(Type.Union([Asn, Type.Null()]), 'The AS number of its network; null: unknown', 64500),
+    field(Type.Union([Asn, Type.Null()]), 'The AS number of its network; null if unknown', 64500),
   ),
   provider: Type.Optional(
-    field(Type.Union([Name, Type.Null()]), 'The hosting provider; null: unknown', 'Example Cloud'),
+    field(Type.Union([Name, Type.Null()]), 'The hosting provider; null if unknown', 'Example Cloud'),
   ),
 }
 export const NewProbe = query(settings)

@@ -31,7 +31,7 @@ const settings = {
   }),
   monitors_max: Type.Union([Type.Integer({ minimum: 0, maximum: 10_000_000, examples: [25] }), Type.Null()], {
     description:
-      'The maximum number of monitors per customer, including paused ones; null or left out: unlimited',
+      'The maximum number of monitors per customer, including paused ones; null or left out for no limit',
   }),
 }
 export const NewServiceLevel = query({ ...settings, monitors_max: Type.Optional(settings.monitors_max) })
