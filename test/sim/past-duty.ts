@@ -15,7 +15,7 @@ import type { Trouble, WorldSetting } from './setting.ts'
  * Why nothing is asked of an outage here. `seen`: the bound holds for it · `heard_meanwhile`: not all of it
  * came afterwards · `too_little`: no quorum lost what confirms it · `replaced`: by vantages that have lost
  * their places since · `own_side`: by probes that were ill themselves · `other_failures`: mail was lost
- * besides, which shifts the question · `too_many_tests`: a judgement reads 60 of a vantage at most ·
+ * besides, which shifts the question · `too_many_tests`: the simulator loads 60 of a vantage at most ·
  * `disturbed`: more trouble came before it could be judged · `cut_short`: the history ends before that.
  */
 export const unasked = [

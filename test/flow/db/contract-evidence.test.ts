@@ -1,6 +1,6 @@
 /**
  * What a judgement reads of a monitor's vantages. PostgreSQL and the simulator's model must agree: see
- * store-contract.test.ts. Times are minutes before the story began.
+ * contract.test.ts. Times are minutes before the story began.
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import type {

@@ -1,4 +1,4 @@
-/** What both stores know about the tests behind an incident: see store-contract.test.ts. */
+/** What both stores know about the tests behind an incident: see contract.test.ts. */
 import { describe, expect, test } from 'vitest'
 import { cause, onBothStores } from '../../support/both-stores.ts'
 import { newId } from '../../support/watched-monitor.ts'

@@ -1,6 +1,6 @@
 /**
  * The store of the flows in memory: the operations of coordinator/store/flow-store.ts, and no more.
- * test/flow/store-contract*.test.ts run one suite against it and against PostgreSQL.
+ * test/flow/db/contract*.test.ts run one suite against it and against PostgreSQL.
  */
 import type { Outcome } from '../../../common/wire/results.ts'
 import type { EscalationPolicy } from '../../../coordinator/core/escalation.ts'
