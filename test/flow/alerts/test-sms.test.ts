@@ -99,7 +99,7 @@ test('a phone gets three in 24 hours, whoever asks; what no gateway took is not 
   expect(racing.map(({ status }) => status).sort()).toEqual([201, 429])
   const refused = racing.find(({ status }) => status === 429)
   expect(refused?.body.detail).toContain(
-    `${phoneOf(contact)} has had 3 test SMS within 24 hours: the next may go at `,
+    `${phoneOf(contact)} was sent 3 test SMS within 24 hours: try again at `,
   )
   expect(sent).toHaveLength(3)
   await api.admin`update sms_tests set created_at = created_at - interval '25 hours'
