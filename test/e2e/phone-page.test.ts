@@ -79,6 +79,8 @@ describe.skipIf(chromiumPath === undefined)('the link in an SMS', () => {
     await monitor.goDown()
     await start(port)
     await expect.poll(links, { timeout: 30_000 }).toHaveLength(1)
+    // An alert that is due goes out before the port is open.
+    await expect.poll(() => shown.join('\n'), { timeout: 30_000 }).toContain('coordinator ready')
 
     const alice = await phone('dark')
     await alice.goto(links()[0] ?? '')
