@@ -65,7 +65,7 @@ describe('the event sink', () => {
   Rule: rcpt to=${address}
   ScriptName: C:\\sink\\event-sink.vbs
   saved as Mailscout ${address}, run by CDO.SS_SMTPOnArrivalSink
-smtpsvc 1: test mails to ${address} go to C:\\mails
+smtpsvc 1: test messages to ${address} go to C:\\mails
 `,
     )
     assert.deepEqual(written(), [])
