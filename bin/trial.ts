@@ -153,7 +153,7 @@ function controlCustomer(customer: Child): void {
     if (order === 'mend' && customer.stoppedOnPurpose()) {
       console.log(
         "\n  The customer's mail server is running again. The incident should resolve within seconds.\n " +
-          ' After a second outage within an hour, it resolves once mail has worked for 30 minutes.',
+          ' After a second outage within an hour, that takes 30 to 60 minutes.',
       )
       customer.restart()
     }
