@@ -49,6 +49,11 @@ describe('240 fixed seeds', { timeout: 120_000 }, () => {
   )
 })
 
+test('failed logins that take minutes to end do not multiply the retries', () => {
+  const { violations } = simulate({ seed: 9284437120192n, years: 0.25, weather: { outages: true } })
+  expect(violations).toEqual([])
+}, 60_000)
+
 describe('one seed', () => {
   const linesOf = (seed: bigint): string => {
     const lines: string[] = []

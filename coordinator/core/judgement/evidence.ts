@@ -114,7 +114,7 @@ export type MonitorState = {
    */
   blocked: Record<string, { since_ms: number; test_id: string; passed_elsewhere?: true }>
   /** By probe, the failed login that it was asked to repeat after another location's success (logins.ts). */
-  login_retries?: Record<string, string>
+  login_retries?: Record<string, LoginRetry>
   /** Failures were reported late (past-outage.ts), and more may follow. */
   late: LateNews | null
 }
@@ -229,3 +229,6 @@ export type Judgement = {
   wake_ms: number | null
   votes: VoteView[]
 }
+
+/** The failed test for which a location was last asked to log in again, and when. */
+export type LoginRetry = { test_id: string; asked_ms: number }

@@ -86,7 +86,7 @@ export function judge(
     state: { ...judgement.state, blocked },
     effects: [...judgement.effects, ...effects],
   }
-  return withLoginRetries(all, real)
+  return withLoginRetries(all, real, nowMs)
 }
 
 /** Each turn judges the state that the one before it left. */

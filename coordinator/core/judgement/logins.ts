@@ -7,7 +7,8 @@
  *   while some location does log in, and a failure otherwise.
  */
 import { isFailure } from '../../../common/wire/results.ts'
-import type { Effect, Evidence, Judgement, Moment, MonitorRules } from './evidence.ts'
+import { unnoticedMs } from '../fleet/probe-clock.ts'
+import type { Effect, Evidence, Judgement, LoginRetry, Moment, MonitorRules } from './evidence.ts'
 import { isPass, staleAfterMs, type TestFact } from './verdict.ts'
 
 /** For a server that does not say how long its delay is; the example of RFC 2449 §6.5. */
@@ -51,7 +52,7 @@ function withDelayJudged(test: TestFact, loggedInMs: number, rules: MonitorRules
  * Lets the locations whose last login failed try again where that is of use: at once when another location
  * has logged in since, and when a confirmation is asked of them before an incident is open.
  */
-export function withLoginRetries(judgement: Judgement, { vantages }: Evidence): Judgement {
+export function withLoginRetries(judgement: Judgement, { vantages }: Evidence, nowMs: number): Judgement {
   const { login_retries: before = {}, ...state } = judgement.state
   const failed = vantages.flatMap(({ probe_id, planned, lost, tests: [test] }) =>
     planned && test?.outcome === 'auth' ? [{ probe_id, lost, test }] : [],
@@ -59,7 +60,7 @@ export function withLoginRetries(judgement: Judgement, { vantages }: Evidence): 
   const loggedInSince = ({ started_ms }: TestFact) =>
     vantages.some(({ tests: [newest] }) => newest && isLogin(newest) && newest.started_ms > started_ms)
   const cleared = failed.filter(({ lost, test }) => !lost && loggedInSince(test))
-  const due = cleared.filter(({ probe_id, test }) => before[probe_id] !== test.id)
+  const due = cleared.filter(({ probe_id, test }) => isAfterRetry(test, before[probe_id]))
   const isAsked = (probeId: string) =>
     judgement.effects.some((effect) => effect.kind === 'ask' && effect.probe_id === probeId)
   const asks = due.flatMap(({ probe_id }): Effect[] =>
@@ -72,8 +73,18 @@ export function withLoginRetries(judgement: Judgement, { vantages }: Evidence): 
       ? { ...effect, retry_login: true }
       : effect
   })
-  const login_retries = Object.fromEntries(cleared.map(({ probe_id, test }) => [probe_id, test.id]))
-  return { ...judgement, effects, state: cleared.length === 0 ? state : { ...state, login_retries } }
+  const retries = failed.flatMap((location) => {
+    const retry = due.includes(location)
+      ? { test_id: location.test.id, asked_ms: nowMs }
+      : before[location.probe_id]
+    return retry === undefined ? [] : [[location.probe_id, retry] as const]
+  })
+  const login_retries = Object.fromEntries(retries)
+  return { ...judgement, effects, state: retries.length === 0 ? state : { ...state, login_retries } }
 }
+
+/** Tests that were already running when the last retry was requested must not cause one more each. */
+const isAfterRetry = (test: TestFact, retry: LoginRetry | undefined): boolean =>
+  retry === undefined || (test.id !== retry.test_id && test.started_ms >= retry.asked_ms - unnoticedMs)
 
 const isLogin = ({ outcome, login_skipped }: TestFact): boolean => isPass(outcome) && !login_skipped
