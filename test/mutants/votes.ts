@@ -264,8 +264,8 @@ export const verdictMutants: Mutant[] = [
   {
     name: 'one-refusal-speaks-for-all',
     file: 'coordinator/core/judgement/rejections.ts',
-    find: '(isAwaited || votes.filter(sawFailure).length < 2)',
-    replace: '(isAwaited || votes.filter(sawFailure).length < 1)',
+    find: 'votes.filter(sawFailure).length < 2',
+    replace: 'votes.filter(sawFailure).length < 1',
     why: 'A single probe that is rejected cannot tell that the server rejects everybody.',
     caughtBy: { file: transcripts, test: 'blocked > only one probe exists' },
   },

@@ -68,3 +68,12 @@ test('one seed is one run: the log is the same to the byte', async () => {
   expect(first.length).toBeGreaterThan(10_000)
   expect(await linesOf(42n)).toBe(first)
 })
+
+test('a rejection and a lost message make no quorum while the third location passes', async () => {
+  const { violations } = await simulateFlows({
+    seed: 156932492945422n,
+    years: 0.25,
+    weather: { outages: true },
+  })
+  expect(violations.filter(isFault)).toEqual([])
+}, 60_000)

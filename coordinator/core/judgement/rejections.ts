@@ -42,10 +42,11 @@ const restsOnRejections = (votes: readonly CastVote[], quorum: number): boolean 
   votes.some(isRejection) && !quorumFails(tallyVotes(votes.filter((vote) => !isRejection(vote))), quorum)
 
 /**
- * The quorum needs rejections, and they do not yet show that the server rejects everybody: a location has
- * still to answer, or only one probe has seen it.
+ * The quorum needs rejections, and they do not yet show that the server rejects everybody: a location's
+ * latest test passed, one has still to answer, or only one probe has seen it.
  */
 export function rejectionsFallShort(votes: readonly CastVote[], quorum: number): boolean {
   const isAwaited = votes.some((cast) => cast.vote === 'missing' && !cast.vantage.lost)
-  return restsOnRejections(votes, quorum) && (isAwaited || votes.filter(sawFailure).length < 2)
+  if (!restsOnRejections(votes, quorum)) return false
+  return votes.some(({ vote }) => vote === 'pass') || isAwaited || votes.filter(sawFailure).length < 2
 }
