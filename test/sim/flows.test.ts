@@ -69,11 +69,15 @@ test('one seed is one run: the log is the same to the byte', async () => {
   expect(await linesOf(42n)).toBe(first)
 })
 
-test('a rejection and a lost message make no quorum while the third location passes', async () => {
-  const { violations } = await simulateFlows({
-    seed: 156932492945422n,
-    years: 0.25,
-    weather: { outages: true },
-  })
-  expect(violations.filter(isFault)).toEqual([])
-}, 60_000)
+test.each([
+  ['a rejection and a lost message make no quorum while the third location passes', 156932492945422n],
+  ['a NOT WATCHED that may have arrived is followed by CONFIRMED OK', 156932492945488n],
+  ['a replacement probe with a slow clock is not taken for silent', 66867829649989n],
+])(
+  '%s',
+  async (_, seed) => {
+    const { violations } = await simulateFlows({ seed, years: 0.25, weather: { outages: true } })
+    expect(violations.filter(isFault)).toEqual([])
+  },
+  60_000,
+)

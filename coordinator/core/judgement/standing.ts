@@ -2,6 +2,7 @@
  * The judgement while nothing is suspected: what the standing verdicts say, and whether enough witnesses say
  * anything. Silence about the customer's mail is not good news.
  */
+import { batchAgeMsMax, clockToleranceMs } from '../../../common/limits.ts'
 import type {
   Effect,
   Evidence,
@@ -85,7 +86,7 @@ function byWitness(planned: readonly VantageEvidence[]): VantageEvidence[][] {
 function standingWitnesses(graceFromMs: number | null, { rules, evidence, nowMs }: Moment): Witness[] {
   const heardMs = (vantage: VantageEvidence): number => {
     const spokeMs = lastWordMs(vantage, rules, nowMs)
-    return graceFromMs === null ? spokeMs : Math.max(spokeMs, vantage.assigned_ms, graceFromMs)
+    return graceFromMs === null ? spokeMs : Math.max(spokeMs, startsByMs(vantage, evidence), graceFromMs)
   }
   return byWitness(plannedOf(evidence)).map((vantages) => ({
     verdicts: new Set(
@@ -93,6 +94,19 @@ function standingWitnesses(graceFromMs: number | null, { rules, evidence, nowMs 
     ),
     freshUntilMs: Math.max(...vantages.map(heardMs)) + staleAfterMs(rules),
   }))
+}
+
+/** A probe's clock can be this far behind without its results being rejected. */
+const clockLagMsMax = batchAgeMsMax + clockToleranceMs
+
+/**
+ * From when a location's first test is awaited. A replacement follows its own clock, and until its first
+ * result nobody knows how slow that is.
+ */
+function startsByMs({ assigned_ms, lost, tests }: VantageEvidence, evidence: Evidence): number {
+  const isReplacement = plannedOf(evidence).some((other) => other.assigned_ms < assigned_ms)
+  const hasTested = (tests[0]?.finished_ms ?? 0) >= assigned_ms
+  return isReplacement && !lost && !hasTested ? assigned_ms + clockLagMsMax : assigned_ms
 }
 
 /**

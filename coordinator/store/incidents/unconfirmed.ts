@@ -98,7 +98,7 @@ export function listUnjudged(
     order by customer_id, id limit 10000`
 }
 
-/** The customer's phones that were told that his mail is not watched, and not yet that it is again. */
+/** The customer's phones that were or may have been told NOT WATCHED, and have had no CONFIRMED OK. */
 export function listNotWatched(
   sql: Sql,
   customerId: string,
@@ -108,7 +108,7 @@ export function listNotWatched(
     from pages p
     join incidents i on i.customer_id = p.customer_id and i.id = p.incident_id
     where p.customer_id = ${customerId} and p.kind = 'unconfirmed' and p.recipient <> 'operator'
-      and p.state not in ('cancelled', 'failed')
+      and (p.state not in ('cancelled', 'failed') or p.doubts > 0)
       and not exists (
         select from pages c
         where c.customer_id = p.customer_id and c.incident_id = p.incident_id and c.address = p.address

@@ -74,8 +74,10 @@ export function unconfirmedOperations(store: MemoryStore, tx: Ongoing): Unconfir
         .map(({ customer_id, id }) => ({ customer_id, id })),
     listNotWatched: async (customerId) => {
       const ofCustomer = tx.all(pages).filter((page) => page.customer_id === customerId)
-      const isNotice = ({ kind, recipient, state }: StoredPage): boolean =>
-        kind === 'unconfirmed' && recipient !== 'operator' && state !== 'cancelled' && state !== 'failed'
+      const isNotice = ({ kind, recipient, state, doubts }: StoredPage): boolean =>
+        kind === 'unconfirmed' &&
+        recipient !== 'operator' &&
+        ((state !== 'cancelled' && state !== 'failed') || doubts > 0)
       const isOver = (notice: StoredPage): boolean =>
         ofCustomer.some(
           ({ incident_id, address, kind }) =>
