@@ -5,8 +5,8 @@ import { isMailAddress, isPinnableDomain } from '../common/mail/headers.ts'
 import { type UnreadSetting, unreadSettings } from '../common/setting-names.ts'
 import { mailboxFault, readMailbox, readServer } from '../common/typed.ts'
 import type { Reference } from '../common/wire/assignment.ts'
+import { defaultGateways, type GatewaySettings, parseGateways } from './channels/sms/gateways/config.ts'
 import { readPhone } from './core/sms/phone-numbers.ts'
-import { defaultGateways, type GatewaySettings, parseGateways } from './gateways/config.ts'
 
 export type CoordinatorConfig = {
   port: number

@@ -2,7 +2,7 @@
 
 import { Type } from 'typebox'
 import { outcomes } from '../../common/wire/results.ts'
-import { places } from '../core/sms/diagnosis.ts'
+import { places } from '../core/alerts/diagnosis.ts'
 import {
   at,
   Detail,

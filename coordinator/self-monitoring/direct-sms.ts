@@ -1,9 +1,9 @@
 /** One SMS to the operator that goes straight to the gateways, because the outbox is in the database. */
 import type { Logger } from '../../common/log.ts'
 import { type Runtime, uuidv7 } from '../../common/runtime.ts'
+import { sendThrough } from '../channels/sms/gateways/failover.ts'
+import type { Gateway } from '../channels/sms/gateways/gateway.ts'
 import { markRepeat } from '../core/sms/text.ts'
-import { sendThrough } from '../gateways/failover.ts'
-import type { Gateway } from '../gateways/gateway.ts'
 
 type Context = { runtime: Runtime; logger: Logger; gateways: readonly Gateway[] }
 

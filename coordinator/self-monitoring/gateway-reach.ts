@@ -2,7 +2,7 @@
 import { minuteMs } from '../../common/durations.ts'
 import { isMailscoutError } from '../../common/errors.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import type { Gateway } from '../gateways/gateway.ts'
+import type { Gateway } from '../channels/sms/gateways/gateway.ts'
 
 /** An alert that no gateway took is retried every minute, so a lasting failure is seen again within this. */
 const failureValidMs = 2 * minuteMs

@@ -2,7 +2,7 @@
 import { minuteMs } from '../../common/durations.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import { exchange } from '../gateways/exchange.ts'
+import { exchange } from '../channels/http/exchange.ts'
 
 /** Call the returned function whenever alerts could be sent. It makes one request a minute. */
 export function heartbeatTo(url: URL, runtime: Runtime, logger: Logger): () => Promise<void> {

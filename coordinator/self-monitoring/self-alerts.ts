@@ -2,9 +2,9 @@
 import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
+import type { Gateway } from '../channels/sms/gateways/gateway.ts'
 import { afterSending, decideSelfAlert, type Problem, type SelfOutage } from '../core/self-monitoring.ts'
 import { selfAlertText, selfRecoveryText } from '../core/sms/self-alert-text.ts'
-import type { Gateway } from '../gateways/gateway.ts'
 import { DirectSms } from './direct-sms.ts'
 import { readOutage, type SavedOutage, writeOutage } from './outage-file.ts'
 

@@ -1,6 +1,7 @@
 /** Looks at this coordinator every second, from before its start, and reports to the world outside. */
+
+import type { Gateway } from '../channels/sms/gateways/gateway.ts'
 import type { Problem } from '../core/self-monitoring.ts'
-import type { Gateway } from '../gateways/gateway.ts'
 import { repeat, type Stop } from '../repeat.ts'
 import { watchGatewayReach } from './gateway-reach.ts'
 import { heartbeatTo } from './heartbeat-url.ts'

@@ -5,6 +5,7 @@
 
 import { domainOf } from '../../common/mail/headers.ts'
 import type { Outcome, TestResult } from '../../common/wire/results.ts'
+import type { TestEvidence } from '../../coordinator/core/alerts/diagnosis.ts'
 import { admit } from '../../coordinator/core/fleet/admission.ts'
 import { estimateLackMs } from '../../coordinator/core/fleet/probe-clock.ts'
 import {
@@ -20,7 +21,6 @@ import { domainOfTarget } from '../../coordinator/core/judgement/contradiction.t
 import type { Evidence, MonitorState, VantageEvidence } from '../../coordinator/core/judgement/evidence.ts'
 import { isLateNews } from '../../coordinator/core/judgement/past-outage.ts'
 import { isPass, mayFail, type TestFact } from '../../coordinator/core/judgement/verdict.ts'
-import type { TestEvidence } from '../../coordinator/core/sms/diagnosis.ts'
 import type { LateReturnRow } from '../../coordinator/store/incidents/late-returns.ts'
 import type { SimBatch, SimJob, Surroundings } from './coordination.ts'
 import type { SpoolRecord } from './journal.ts'

@@ -7,6 +7,7 @@
  */
 import { MailscoutError } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
+import type { Gateway, Sms } from '../../coordinator/channels/sms/gateways/gateway.ts'
 import type {
   Effect,
   MonitorState,
@@ -26,7 +27,6 @@ import {
   resolveOpenIncident,
 } from '../../coordinator/flow/incidents/incident.ts'
 import { noteWitnesses } from '../../coordinator/flow/incidents/unconfirmed.ts'
-import type { Gateway, Sms } from '../../coordinator/gateways/gateway.ts'
 import type { Recipient } from '../../coordinator/store/alerts/incident-steps.ts'
 import type { ClaimedMonitor } from '../../coordinator/store/incidents/judging.ts'
 import { wellState } from '../sim/coordinator.ts'

@@ -1,8 +1,9 @@
 /**
  * A second person on call, and the links that the phones were sent. For tests of the page behind the link.
  */
+
+import type { Gateway, Sms } from '../../coordinator/channels/sms/gateways/gateway.ts'
 import { Outgoing, type SendContext, sendNextPage } from '../../coordinator/flow/alerts/send-pages.ts'
-import type { Gateway, Sms } from '../../coordinator/gateways/gateway.ts'
 import { newId, type WatchedMonitor } from './watched-monitor.ts'
 
 export const publicUrl = 'https://scout.example'

@@ -4,8 +4,8 @@
  */
 
 import type { Outcome, ResultDetail } from '../../common/wire/results.ts'
+import type { TestEvidence } from '../../coordinator/core/alerts/diagnosis.ts'
 import type { MaintenanceWindow } from '../../coordinator/core/maintenance.ts'
-import type { TestEvidence } from '../../coordinator/core/sms/diagnosis.ts'
 import { nextStepDue } from '../../coordinator/store/alerts/incident-steps.ts'
 import { nextPageDue } from '../../coordinator/store/alerts/outbox.ts'
 import type { Due } from '../../coordinator/store/db/clock.ts'

@@ -77,7 +77,8 @@ test('common imports no part, no part imports another, and none imports tests or
 /** From the bottom up. The hub stands beside the API: neither may use the other. */
 const layers = [
   ['core'],
-  ['contract', 'gateways'],
+  ['channels'],
+  ['contract'],
   ['store'],
   ['self-monitoring'],
   ['flow'],

@@ -1,9 +1,9 @@
 /**
  * The text of a page, written to be read at three in the morning: what, since when (UTC), what is wrong,
  * which vantages agree, and the code to say on the phone. Names, causes and lists may be shortened, but never
- * the facts. A cause always keeps enough room for the mail server's reply to begin in it (core/sms/cause.ts
- * puts what happened and the reply first). Causes and lists stand at the end, where the mark of a repeat
- * takes its room from.
+ * the facts. A cause always keeps enough room for the mail server's reply to begin in it
+ * (core/alerts/cause.ts puts what happened and the reply first). Causes and lists stand at the end, where the
+ * mark of a repeat takes its room from.
  */
 import { formatDuration, isoTime } from '../../../common/durations.ts'
 import type { SystemFacts } from '../mail-system.ts'

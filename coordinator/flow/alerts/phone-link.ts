@@ -2,9 +2,9 @@
 
 import { createHash } from 'node:crypto'
 import type { Runtime } from '../../../common/runtime.ts'
+import type { Delivery } from '../../channels/sms/gateways/failover.ts'
 import type { PageKind } from '../../contract/pages.ts'
 import { addLink } from '../../core/sms/text.ts'
-import type { Delivery } from '../../gateways/failover.ts'
 import type { ClaimedPage } from '../../store/alerts/outbox.ts'
 import type { FlowContext, Transaction } from '../context.ts'
 

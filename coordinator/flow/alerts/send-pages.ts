@@ -3,9 +3,16 @@
  * After a crash in between, another coordinator finds the abandoned claim and sends the page again, marked
  * "(repeat)": two pages are better than none.
  */
+
+import {
+  type Attempt,
+  type Delivery,
+  inTurn,
+  sendThrough,
+  unknownLast,
+} from '../../channels/sms/gateways/failover.ts'
+import type { Gateway } from '../../channels/sms/gateways/gateway.ts'
 import { markRepeat } from '../../core/sms/text.ts'
-import { type Attempt, type Delivery, inTurn, sendThrough, unknownLast } from '../../gateways/failover.ts'
-import type { Gateway } from '../../gateways/gateway.ts'
 import type { ClaimedPage } from '../../store/alerts/outbox.ts'
 import { type FlowContext, inTransaction, type Transaction } from '../context.ts'
 import { giveLink, linked, withoutLinks } from './phone-link.ts'

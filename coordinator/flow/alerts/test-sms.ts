@@ -2,9 +2,10 @@
  * Sending a stored test SMS, once. After a crash in between it stays `sending` and is shown as `unknown`.
  * It is not sent again, because a test that arrives twice proves nothing more.
  */
+
+import { type Delivery, sendThrough } from '../../channels/sms/gateways/failover.ts'
+import type { Gateway } from '../../channels/sms/gateways/gateway.ts'
 import { testSmsText } from '../../core/sms/test-sms.ts'
-import { type Delivery, sendThrough } from '../../gateways/failover.ts'
-import type { Gateway } from '../../gateways/gateway.ts'
 import { endSmsTest, type SmsTestRow, type SmsTestState } from '../../store/alerts/sms-tests.ts'
 import type { DatabaseContext } from '../context.ts'
 

@@ -1,7 +1,8 @@
 /** The text of a page about an open incident: DOWN, or MAYBE DOWN if nobody can confirm it. */
+
+import { withoutDoubt } from '../../core/alerts/cause.ts'
 import { earliestAllClearMs } from '../../core/judgement/flapping.ts'
 import { sawFailure } from '../../core/judgement/votes.ts'
-import { withoutDoubt } from '../../core/sms/cause.ts'
 import { downText, maybeDownText } from '../../core/sms/text.ts'
 import type { IncidentRow } from '../../store/incidents/incident-log.ts'
 import type { Transaction } from '../context.ts'

@@ -3,9 +3,9 @@
  * other locations pass, so there is no incident that a page in the outbox could belong to.
  */
 import { dayMs, minuteMs } from '../../../common/durations.ts'
+import type { Gateway } from '../../channels/sms/gateways/gateway.ts'
 import { isRejectedWidely } from '../../core/judgement/verdict.ts'
 import { compose, nameOf } from '../../core/sms/fit-text.ts'
-import type { Gateway } from '../../gateways/gateway.ts'
 import { DirectSms } from '../../self-monitoring/direct-sms.ts'
 import {
   claimRejectionAlert,

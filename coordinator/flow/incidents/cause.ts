@@ -1,8 +1,9 @@
 /** What is wrong with the mail, from all that is known about the tests behind an incident. */
+
+import { type Cause, describeCause, leadingFailures } from '../../core/alerts/cause.ts'
+import type { TestEvidence } from '../../core/alerts/diagnosis.ts'
 import type { VoteView } from '../../core/judgement/evidence.ts'
 import { legRunOf, readLegs, windowMs } from '../../core/legs.ts'
-import { type Cause, describeCause, leadingFailures } from '../../core/sms/cause.ts'
-import type { TestEvidence } from '../../core/sms/diagnosis.ts'
 import type { ClaimedMonitor } from '../../store/incidents/judging.ts'
 import type { Transaction } from '../context.ts'
 

@@ -3,8 +3,8 @@
  * shows where the mail was held. So it is added to the incident's log and to its cause.
  */
 import { isoTime } from '../../../common/durations.ts'
-import { describeCause, leadingFailures } from '../../core/sms/cause.ts'
-import { diagnose, type TestEvidence } from '../../core/sms/diagnosis.ts'
+import { describeCause, leadingFailures } from '../../core/alerts/cause.ts'
+import { diagnose, type TestEvidence } from '../../core/alerts/diagnosis.ts'
 import type { ClaimedMonitor } from '../../store/incidents/judging.ts'
 import type { LateReturnRow } from '../../store/incidents/late-returns.ts'
 import { logIncidentEvent } from '../alerts/write-pages.ts'

@@ -5,9 +5,9 @@
 import type { Runtime } from '../../../common/runtime.ts'
 import type { UnreadSetting } from '../../../common/setting-names.ts'
 import type { Reference } from '../../../common/wire/assignment.ts'
+import type { Gateway } from '../../channels/sms/gateways/gateway.ts'
 import type { Backing } from '../../core/promise/promise.ts'
 import { smsWay } from '../../core/sms/way.ts'
-import type { Gateway } from '../../gateways/gateway.ts'
 import { countedDomains, listOperatorTests, readStuckPages } from '../../store/alerts/sms-way.ts'
 import type { Database } from '../../store/db/database.ts'
 

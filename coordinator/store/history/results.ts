@@ -1,7 +1,7 @@
 /** Results as people read them, with their late return if there was one. */
 import type { Outcome, ResultDetail, Stage } from '../../../common/wire/results.ts'
+import type { TestEvidence } from '../../core/alerts/diagnosis.ts'
 import { expiredCertificate } from '../../core/fleet/probe-health.ts'
-import type { TestEvidence } from '../../core/sms/diagnosis.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
 

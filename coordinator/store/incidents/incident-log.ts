@@ -3,8 +3,8 @@
 import { storable } from '../../../common/storable.ts'
 import type { Kind } from '../../../common/wire/assignment.ts'
 import type { IncidentEventType } from '../../contract/incidents.ts'
+import type { Cause } from '../../core/alerts/cause.ts'
 import type { VoteView } from '../../core/judgement/evidence.ts'
-import type { Cause } from '../../core/sms/cause.ts'
 import type { Sql } from '../db/connection.ts'
 
 export type IncidentRow = {

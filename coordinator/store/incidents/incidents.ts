@@ -1,8 +1,8 @@
 /** Incidents as people read and acknowledge them. Opening and ending them is in incident-log.ts. */
 
+import type { Cause } from '../../core/alerts/cause.ts'
 import type { VoteView } from '../../core/judgement/evidence.ts'
 import { searchWords } from '../../core/search-words.ts'
-import type { Cause } from '../../core/sms/cause.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 

@@ -2,8 +2,9 @@
  * Unconfirmed incidents: who has seen mail fail, who looks after them, and who was told that nobody
  * watches.
  */
+
+import type { Cause } from '../../core/alerts/cause.ts'
 import type { VoteView } from '../../core/judgement/evidence.ts'
-import type { Cause } from '../../core/sms/cause.ts'
 import type { Sql } from '../db/connection.ts'
 import { targetDomain } from '../monitors/monitors.ts'
 import { isPaged } from './incident-log.ts'

@@ -4,9 +4,9 @@
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { MailscoutError } from '../../../common/errors.ts'
+import { createGateways, parseGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
+import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import { Outgoing, type SendContext, sendNextPage } from '../../../coordinator/flow/alerts/send-pages.ts'
-import { createGateways, parseGateways } from '../../../coordinator/gateways/config.ts'
-import type { Gateway } from '../../../coordinator/gateways/gateway.ts'
 import { beat } from '../../../coordinator/store/fleet/probe-link.ts'
 import { acknowledgeIncident } from '../../../coordinator/store/incidents/incidents.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'

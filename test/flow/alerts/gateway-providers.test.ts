@@ -1,8 +1,8 @@
 /** Each provider is asked as it wants to be, and its answer means to us what its documentation says. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
-import { createGateways, parseGateways } from '../../../coordinator/gateways/config.ts'
-import { sendThrough } from '../../../coordinator/gateways/failover.ts'
+import { createGateways, parseGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
+import { sendThrough } from '../../../coordinator/channels/sms/gateways/failover.ts'
 import { type ProviderServer, providers, serveProvider } from '../../support/sms-providers.ts'
 
 let server: ProviderServer

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
-import { createGateways, parseGateways } from '../../../coordinator/gateways/config.ts'
-import type { Acceptance } from '../../../coordinator/gateways/gateway.ts'
+import type { Acceptance } from '../../../coordinator/channels/http/verdict.ts'
+import { createGateways, parseGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 
 let spool: string

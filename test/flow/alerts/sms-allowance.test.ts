@@ -3,9 +3,9 @@
  * back.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import { Outgoing, sendNextPage } from '../../../coordinator/flow/alerts/send-pages.ts'
 import { reviewSmsAllowances } from '../../../coordinator/flow/alerts/sms-allowance.ts'
-import type { Gateway } from '../../../coordinator/gateways/gateway.ts'
 import { listOverdrafts } from '../../../coordinator/store/alerts/sms-allowance.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'

@@ -4,8 +4,8 @@
  */
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { MailscoutError } from '../../../common/errors.ts'
+import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import { testSmsText } from '../../../coordinator/core/sms/test-sms.ts'
-import type { Gateway } from '../../../coordinator/gateways/gateway.ts'
 import { type Json, startTestApi, type TestApi, testSetup } from '../../support/api.ts'
 
 const operatorPhone = '+61400000999'

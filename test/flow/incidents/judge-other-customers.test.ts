@@ -1,10 +1,10 @@
 /** What other customers' monitors may say about a probe, and what they may not. */
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
+import { createGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
 import type { MonitorSettings } from '../../../coordinator/contract/monitor-settings.ts'
 import { reviewFleet } from '../../../coordinator/flow/fleet/fleet.ts'
 import { alertOfRejectedProbes } from '../../../coordinator/flow/fleet/rejected-probes.ts'
-import { createGateways } from '../../../coordinator/gateways/config.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import { type Told, WatchedMonitor } from '../../support/watched-monitor.ts'
 

@@ -3,7 +3,7 @@
  */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Outcome, ResultDetail, TestResult } from '../../../common/wire/results.ts'
-import { places } from '../../../coordinator/core/sms/diagnosis.ts'
+import { places } from '../../../coordinator/core/alerts/diagnosis.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import { type Told, WatchedMonitor } from '../../support/watched-monitor.ts'
 

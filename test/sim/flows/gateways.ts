@@ -1,6 +1,6 @@
 /** Two gateways to phones, and a record of what they accepted: all that a customer ever sees. */
 import { MailscoutError } from '../../../common/errors.ts'
-import type { Gateway, Sms } from '../../../coordinator/gateways/gateway.ts'
+import type { Gateway, Sms } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import type { Events } from '../events.ts'
 import type { Span } from '../oracle.ts'
 import type { Random } from '../random.ts'
@@ -12,7 +12,7 @@ export type Attempt = { atMs: number; to: string; text: string; reference: strin
 export type Taken = { atMs: number; gateway: string; to: string; text: string; reference: string }
 
 const names = ['first', 'second']
-/** How long coordinator/gateways/http.ts waits for an answer. */
+/** How long coordinator/channels/sms/gateways/http.ts waits for an answer. */
 const answerMsMax = 10_000
 
 export class SimGateways {

@@ -5,11 +5,11 @@
  */
 import type { Logger } from '../../../common/log.ts'
 import { type Runtime, uuidv7 } from '../../../common/runtime.ts'
+import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import { escalateNext } from '../../../coordinator/flow/alerts/escalate.ts'
 import { Outgoing, type SendContext, sendNextPage } from '../../../coordinator/flow/alerts/send-pages.ts'
 import { judgeNext } from '../../../coordinator/flow/incidents/judge.ts'
 import { startWorker, type Worker } from '../../../coordinator/flow/worker.ts'
-import type { Gateway } from '../../../coordinator/gateways/gateway.ts'
 import type { Operations, Store } from '../../../coordinator/store/flow-store.ts'
 import type { Events } from '../events.ts'
 import type { Random } from '../random.ts'

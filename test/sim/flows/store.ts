@@ -3,11 +3,11 @@
  * test/flow/db/contract*.test.ts run one suite against it and against PostgreSQL.
  */
 import type { Outcome } from '../../../common/wire/results.ts'
+import type { TestEvidence } from '../../../coordinator/core/alerts/diagnosis.ts'
 import type { EscalationPolicy } from '../../../coordinator/core/escalation.ts'
 import type { Evidence, MonitorRules, MonitorState } from '../../../coordinator/core/judgement/evidence.ts'
 import { noticeWindowMs } from '../../../coordinator/core/judgement/flapping.ts'
 import type { MaintenanceWindow, Schedule } from '../../../coordinator/core/maintenance.ts'
-import type { TestEvidence } from '../../../coordinator/core/sms/diagnosis.ts'
 import type { Recipient } from '../../../coordinator/store/alerts/incident-steps.ts'
 import type { NewPage } from '../../../coordinator/store/alerts/outbox.ts'
 import type { Operations, Store } from '../../../coordinator/store/flow-store.ts'

@@ -1,6 +1,10 @@
 import { describe, expect, test } from 'vitest'
 import { SettingsReader } from '../../../common/config.ts'
-import { createGateways, defaultGateways, parseGateways } from '../../../coordinator/gateways/config.ts'
+import {
+  createGateways,
+  defaultGateways,
+  parseGateways,
+} from '../../../coordinator/channels/sms/gateways/config.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 
 const good = {

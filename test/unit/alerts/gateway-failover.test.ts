@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { MailscoutError } from '../../../common/errors.ts'
-import { createGateways, parseGateways } from '../../../coordinator/gateways/config.ts'
-import { sendThrough, unknownLast } from '../../../coordinator/gateways/failover.ts'
-import type { Gateway } from '../../../coordinator/gateways/gateway.ts'
+import { createGateways, parseGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
+import { sendThrough, unknownLast } from '../../../coordinator/channels/sms/gateways/failover.ts'
+import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 
 const sms = { to: '+61400000000', text: 'MAIL DOWN', reference: 'page-1' }

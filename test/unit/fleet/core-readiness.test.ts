@@ -269,7 +269,7 @@ describe('the readiness list', () => {
 })
 
 it('the examples of gateways are settings that the coordinator takes', async () => {
-  const { parseGateways } = await import('../../../coordinator/gateways/config.ts')
+  const { parseGateways } = await import('../../../coordinator/channels/sms/gateways/config.ts')
   const examples = itemOf(bareFacts, 'sms_gateways').steps.flatMap(
     ({ code }) => /='(.*)'$/.exec(code ?? '')?.[1] ?? [],
   )

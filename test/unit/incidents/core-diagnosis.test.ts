@@ -3,8 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { outcomes, type ResultDetail } from '../../../common/wire/results.ts'
-import type { VoteView } from '../../../coordinator/core/judgement/evidence.ts'
-import { describeCause } from '../../../coordinator/core/sms/cause.ts'
+import { describeCause } from '../../../coordinator/core/alerts/cause.ts'
 import {
   diagnose,
   type EvidenceKind,
@@ -12,7 +11,8 @@ import {
   places,
   rules,
   type TestEvidence,
-} from '../../../coordinator/core/sms/diagnosis.ts'
+} from '../../../coordinator/core/alerts/diagnosis.ts'
+import type { VoteView } from '../../../coordinator/core/judgement/evidence.ts'
 import { septets } from '../../../coordinator/core/sms/gsm7.ts'
 import { downText, type PageFacts, pastText, unconfirmedText } from '../../../coordinator/core/sms/text.ts'
 

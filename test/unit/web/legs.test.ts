@@ -1,6 +1,6 @@
 /** What the dashboard says of legs, and of the place where a mail died. */
 import { describe, expect, it } from 'vitest'
-import { places } from '../../../coordinator/core/sms/diagnosis.ts'
+import { places } from '../../../coordinator/core/alerts/diagnosis.ts'
 import type { LegsReading, Place } from '../../../coordinator/web/api/resources.ts'
 import { clockWords, intervalWords, legsExplanation } from '../../../coordinator/web/words/legs.ts'
 import { placeBeside, placeMeaning, stations } from '../../../coordinator/web/words/places.ts'

@@ -3,8 +3,8 @@
  * number, text. Prints the outcome as a line of JSON.
  */
 import { systemRuntime, uuidv7 } from '../../../../common/runtime.ts'
-import { createGateways, parseGateways } from '../../../../coordinator/gateways/config.ts'
-import { sendThrough } from '../../../../coordinator/gateways/failover.ts'
+import { createGateways, parseGateways } from '../../../../coordinator/channels/sms/gateways/config.ts'
+import { sendThrough } from '../../../../coordinator/channels/sms/gateways/failover.ts'
 
 const [settings, to, text] = process.argv.slice(2) as [string, string, string]
 const gateways = createGateways(parseGateways(settings), { runtime: systemRuntime, write: () => {} })

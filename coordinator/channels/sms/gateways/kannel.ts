@@ -2,10 +2,11 @@
  * Kannel, the operator's own server (sendsms of smsbox). Its status 202 has two meanings. `0:` the message
  * goes out. `3:` it is stored, because every link to an SMS centre is down, and nobody knows for how long.
  */
+
+import { outcomeOf, unreadable, type Verdict } from '../../http/verdict.ts'
 import { httpKind } from './http-kind.ts'
 import { Account, BaseUrl, Secret, Sender } from './kind.ts'
-import { needsUnicode } from './request.ts'
-import { outcomeOf, unreadable, type Verdict } from './verdict.ts'
+import { needsUnicode } from './numbers.ts'
 
 const path = '/cgi-bin/sendsms'
 

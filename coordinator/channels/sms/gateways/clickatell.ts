@@ -1,9 +1,10 @@
 /** Clickatell, One API. An answer with status 202 may still refuse the message, or the whole request. */
 import { Type } from 'typebox'
+import { jsonRequest } from '../../http/request.ts'
+import { outcomeOf, parsed, unreadable, type Verdict } from '../../http/verdict.ts'
 import { httpKind } from './http-kind.ts'
 import { BaseUrl, HeaderSecret, Sender } from './kind.ts'
-import { bareNumber, jsonRequest } from './request.ts'
-import { outcomeOf, parsed, unreadable, type Verdict } from './verdict.ts'
+import { bareNumber } from './numbers.ts'
 
 const Code = Type.Union([Type.Number(), Type.String()])
 const Fault = Type.Object({ code: Code, description: Type.Optional(Type.String()) })

@@ -1,8 +1,9 @@
 /** Tries the gateways in their order until one accepts. */
-import { errorMessage, isMailscoutError } from '../../common/errors.ts'
-import type { Runtime } from '../../common/runtime.ts'
-import { storable, storableText } from '../../common/storable.ts'
-import type { Acceptance, Gateway, Sms } from './gateway.ts'
+import { errorMessage, isMailscoutError } from '../../../../common/errors.ts'
+import type { Runtime } from '../../../../common/runtime.ts'
+import { storable, storableText } from '../../../../common/storable.ts'
+import type { Acceptance } from '../../http/verdict.ts'
+import type { Gateway, Sms } from './gateway.ts'
 
 export type Attempt = {
   readonly gateway: string

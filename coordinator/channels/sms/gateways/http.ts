@@ -1,11 +1,12 @@
 /** Any provider that takes a message by one HTTP request, which the operator describes by templates. */
 import { Type } from 'typebox'
-import type { Answer } from './exchange.ts'
+import type { Answer } from '../../http/exchange.ts'
+import type { HttpRequest } from '../../http/request.ts'
+import { outcomeOf, type Verdict } from '../../http/verdict.ts'
 import type { Sms } from './gateway.ts'
 import { httpKind } from './http-kind.ts'
 import { queuedByKannel } from './kannel.ts'
 import type { SettingsOf } from './kind.ts'
-import type { HttpRequest } from './request.ts'
 import {
   escapeForContentType,
   escapeForHeader,
@@ -17,7 +18,6 @@ import {
   unknownPlaceholders,
   verbatim,
 } from './template.ts'
-import { outcomeOf, type Verdict } from './verdict.ts'
 
 const Pattern = Type.String({ minLength: 1, maxLength: 1000 })
 const HeaderName = Type.String({ pattern: "^[A-Za-z0-9!#$%&'*+.^_`|~-]{1,64}$" })

@@ -6,8 +6,8 @@
  */
 import { type ClientRequest, request as httpRequest, type IncomingMessage } from 'node:http'
 import { request as httpsRequest } from 'node:https'
-import { errorMessage, MailscoutError } from '../../common/errors.ts'
-import type { Runtime } from '../../common/runtime.ts'
+import { errorMessage, MailscoutError } from '../../../common/errors.ts'
+import type { Runtime } from '../../../common/runtime.ts'
 import type { HttpRequest } from './request.ts'
 
 /** Two gateways that hang take 20 s, which is all that the promised time leaves for failover. */

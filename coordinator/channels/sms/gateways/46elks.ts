@@ -1,9 +1,10 @@
 /** 46elks. It chooses the alphabet and splits long texts itself. Its refusals are plain text. */
 import { Type } from 'typebox'
+import { basicLogin, formRequest } from '../../http/request.ts'
+import { outcomeOf, parsed, unreadable } from '../../http/verdict.ts'
 import { httpKind } from './http-kind.ts'
 import { Account, BaseUrl, Secret, Sender, senderDefault } from './kind.ts'
-import { basicLogin, formRequest, plusNumber } from './request.ts'
-import { outcomeOf, parsed, unreadable } from './verdict.ts'
+import { plusNumber } from './numbers.ts'
 
 const Message = Type.Object({ id: Type.String({ minLength: 1 }), status: Type.Optional(Type.String()) })
 

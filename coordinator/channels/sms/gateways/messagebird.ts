@@ -1,9 +1,10 @@
 /** MessageBird, SMS API at rest.messagebird.com. The body may hold errors whatever the status. */
 import { Type } from 'typebox'
+import { jsonRequest } from '../../http/request.ts'
+import { outcomeOf, parsed, unreadable } from '../../http/verdict.ts'
 import { httpKind } from './http-kind.ts'
 import { BaseUrl, HeaderSecret, Sender, senderDefault } from './kind.ts'
-import { bareNumber, jsonRequest, needsUnicode } from './request.ts'
-import { outcomeOf, parsed, unreadable } from './verdict.ts'
+import { bareNumber, needsUnicode } from './numbers.ts'
 
 const Errors = Type.Object({
   errors: Type.Array(Type.Object({ code: Type.Number(), description: Type.String() }), { minItems: 1 }),

@@ -1,3 +1,4 @@
+import type { Acceptance } from '../../http/verdict.ts'
 /** What every kind of gateway offers, and how its failures are told apart. */
 
 export type Sms = {
@@ -6,13 +7,6 @@ export type Sms = {
   text: string
   /** Our id of the message, the same for every attempt: some providers recognise repeats by it. */
   reference: string
-}
-
-export type Acceptance = {
-  /** The provider's id of the message, if it gave one. */
-  providerId?: string
-  /** What the gateway answered, in a few printable words. */
-  said?: string
 }
 
 /**

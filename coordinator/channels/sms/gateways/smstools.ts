@@ -6,12 +6,13 @@
 import { chmod, readdir, readFile, rename, stat, unlink, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { Type } from 'typebox'
-import { errorMessage, MailscoutError } from '../../common/errors.ts'
-import { type Runtime, sleep } from '../../common/runtime.ts'
-import { gatewayMsMax } from './exchange.ts'
-import type { Acceptance, Sms } from './gateway.ts'
+import { errorMessage, MailscoutError } from '../../../../common/errors.ts'
+import { type Runtime, sleep } from '../../../../common/runtime.ts'
+import { gatewayMsMax } from '../../http/exchange.ts'
+import type { Acceptance } from '../../http/verdict.ts'
+import type { Sms } from './gateway.ts'
 import type { KindOf } from './kind.ts'
-import { bareNumber, needsUnicode } from './request.ts'
+import { bareNumber, needsUnicode } from './numbers.ts'
 
 const lookMs = 250
 /** A modem needs ten seconds for a message. If one waits this long, the modem is gone. */

@@ -1,9 +1,10 @@
 /** Vonage (Nexmo), SMS API. It always answers 200: each part of the message has a status of its own. */
 import { Type } from 'typebox'
+import { formRequest } from '../../http/request.ts'
+import { outcomeOf, parsed, unreadable, type Verdict } from '../../http/verdict.ts'
 import { httpKind } from './http-kind.ts'
 import { Account, BaseUrl, Secret, Sender, senderDefault } from './kind.ts'
-import { bareNumber, formRequest, needsUnicode } from './request.ts'
-import { outcomeOf, parsed, unreadable, type Verdict } from './verdict.ts'
+import { bareNumber, needsUnicode } from './numbers.ts'
 
 const Part = Type.Object({
   status: Type.String(),

@@ -1,6 +1,3 @@
-/** What requests to providers are made of: forms, JSON, logins, and the forms of numbers that they want. */
-import { septets } from '../core/sms/gsm7.ts'
-
 export type HttpRequest = { url: URL; method: string; headers: Record<string, string>; body?: string }
 
 type Headers = Record<string, string>
@@ -26,17 +23,3 @@ export const jsonRequest = (address: string, value: unknown, headers: Headers = 
 export const basicLogin = (account: string, secret: string): Headers => ({
   authorization: `Basic ${Buffer.from(`${account}:${secret}`).toString('base64')}`,
 })
-
-/** A number as people write it: `+61 400 000 000`, `0061-400-000-000`. Short codes do not match. */
-const longNumber = /^(?:\+|00)?[\d\s()./-]{7,}$/
-
-/** `61400000000`. Names stay as they are. */
-export const bareNumber = (number: string): string =>
-  longNumber.test(number) ? number.replace(/\D/g, '').replace(/^00/, '') : number
-
-/** `+61400000000`. Names stay as they are. */
-export const plusNumber = (number: string): string =>
-  longNumber.test(number) ? `+${bareNumber(number)}` : number
-
-/** Whether a character is missing in the alphabet of ordinary SMS: Cyrillic, most of Greek, Chinese. */
-export const needsUnicode = (text: string): boolean => septets(text) === null

@@ -1,10 +1,9 @@
 /** What a provider's answer means, and how we report it. */
 import type { Static, TSchema } from 'typebox'
 import { Value } from 'typebox/value'
-import { type ErrorCode, MailscoutError } from '../../common/errors.ts'
+import { type ErrorCode, MailscoutError } from '../../../common/errors.ts'
 import type { Answer } from './exchange.ts'
-import type { Acceptance } from './gateway.ts'
-import { printable } from './template.ts'
+import { printable } from './printable.ts'
 
 export type Verdict = {
   outcome: 'accepted' | 'refused' | 'unavailable' | 'queued' | 'unknown'
@@ -64,4 +63,11 @@ export function conclude(
   }
   const parts = [`${name} answered ${status}`, said && `: ${said}`, note && `; ${note}`]
   throw new MailscoutError(codes[outcome], parts.filter(Boolean).join(''))
+}
+
+export type Acceptance = {
+  /** The provider's id of the message, if it gave one. */
+  providerId?: string
+  /** What the gateway answered, in a few printable words. */
+  said?: string
 }

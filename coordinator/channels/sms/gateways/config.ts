@@ -4,7 +4,7 @@
  */
 import { type TProperties, Type } from 'typebox'
 import { Value } from 'typebox/value'
-import { errorMessage } from '../../common/errors.ts'
+import { errorMessage } from '../../../../common/errors.ts'
 import type { Gateway } from './gateway.ts'
 import type { Kind, Surroundings } from './kind.ts'
 import { kinds } from './kinds.ts'

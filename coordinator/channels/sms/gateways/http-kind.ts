@@ -1,11 +1,11 @@
 /** For kinds that send a message by one HTTP request: each builds the request and reads the answer. */
 import type { TProperties } from 'typebox'
-import { type Answer, exchange } from './exchange.ts'
+import { type Answer, exchange } from '../../http/exchange.ts'
+import type { HttpRequest } from '../../http/request.ts'
+import { withoutSecrets } from '../../http/secrets.ts'
+import { conclude, type Verdict } from '../../http/verdict.ts'
 import type { Sms } from './gateway.ts'
 import type { KindOf, SettingsOf } from './kind.ts'
-import type { HttpRequest } from './request.ts'
-import { withoutSecrets } from './secrets.ts'
-import { conclude, type Verdict } from './verdict.ts'
 
 type Parts<P extends TProperties> = Pick<KindOf<P>, 'fields' | 'faultsOf'> & {
   request: (settings: SettingsOf<P>, sms: Sms) => HttpRequest

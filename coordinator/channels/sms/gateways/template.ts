@@ -1,9 +1,5 @@
-/**
- * The operator's templates: `{to}`, `{digits}`, `{text}` and `{reference}` in URL, headers and body. Values
- * are escaped for their place, so that no customer's text can add a parameter, a header or a field.
- */
 import type { Sms } from './gateway.ts'
-import { bareNumber } from './request.ts'
+import { bareNumber } from './numbers.ts'
 
 /** `digits`: the number without its plus sign, as many providers want it. */
 const values = {
@@ -70,9 +66,3 @@ export function fillJson(value: unknown, sms: Sms): unknown {
   if (typeof value !== 'object' || value === null) return value
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, fillJson(item, sms)]))
 }
-
-/**
- * For a terminal or a log: without control characters and marks that reverse the reading direction. Names
- * come from customers and answers from gateways, and neither may send escape sequences to a terminal.
- */
-export const printable = (text: string): string => text.replace(/[\p{Cc}\p{Cf}\u2028\u2029]/gu, ' ')

@@ -3,10 +3,11 @@
  * one, or one that is sent again after it failed, would count as sent and go nowhere.
  */
 import { Type } from 'typebox'
+import { basicLogin, jsonRequest } from '../../http/request.ts'
+import { outcomeOf, parsed, unreadable } from '../../http/verdict.ts'
 import { httpKind } from './http-kind.ts'
 import { Account, BaseUrl, Secret, Sender } from './kind.ts'
-import { basicLogin, jsonRequest, needsUnicode, plusNumber } from './request.ts'
-import { outcomeOf, parsed, unreadable } from './verdict.ts'
+import { needsUnicode, plusNumber } from './numbers.ts'
 
 const MaybeText = Type.Optional(Type.Union([Type.String(), Type.Null()]))
 const Status = Type.Object({ type: Type.String(), subtype: MaybeText })

@@ -2,9 +2,9 @@
  * Prints messages on the terminal instead of sending them. In a trial, where no other gateway is set, they
  * count as accepted. Beside a gateway that reaches phones they do not, so the page is tried again.
  */
-import { MailscoutError } from '../../common/errors.ts'
+import { MailscoutError } from '../../../../common/errors.ts'
+import { printable } from '../../http/printable.ts'
 import type { KindOf } from './kind.ts'
-import { printable } from './template.ts'
 
 /** Fits a terminal of 80 columns. */
 const lineWidth = 64

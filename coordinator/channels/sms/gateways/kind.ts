@@ -1,6 +1,6 @@
 /** What a kind of gateway consists of. Each has a file of its own, and a line in `kinds.ts`. */
 import { type Static, type TObject, type TProperties, Type } from 'typebox'
-import type { Runtime } from '../../common/runtime.ts'
+import type { Runtime } from '../../../../common/runtime.ts'
 import type { Gateway } from './gateway.ts'
 
 /** What a gateway works with. */
