@@ -68,6 +68,7 @@ async function start(): Promise<void> {
     MAILSCOUT_REFERENCES: `scout@${demoDomains.reference}=127.0.0.1:${state.ports.reference}`,
     MAILSCOUT_OPERATOR_PHONE: '+61400000001',
     MAILSCOUT_TRIAL: 'on',
+    MAILSCOUT_ALLOW_TARGETS: `127.0.0.0/8,::1,${process.env.MAILSCOUT_ALLOW_TARGETS ?? ''}`,
   }).ready('coordinator ready')
   const api = createApi(`http://127.0.0.1:${port}`, state.operatorKey)
   const customer = await startMailSystems(api, state)

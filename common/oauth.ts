@@ -35,6 +35,13 @@ export type AccessTokens = {
   forget(): void
 }
 
+/** Must not follow a redirect, which would take the secrets elsewhere. */
+export type PostForm = (
+  url: string,
+  form: Record<string, string>,
+  signal: AbortSignal,
+) => Promise<{ status: number; body: string }>
+
 const answerMsMax = 20 * secondMs
 const renewBeforeEndMs = 5 * minuteMs
 /** For a provider that does not say how long a token lasts. */
@@ -44,8 +51,9 @@ export function accessTokensOf(options: {
   client: OAuthClient
   refreshToken?: RefreshToken | undefined
   runtime: Pick<Runtime, 'monotonicMs' | 'wallMs'>
+  post?: PostForm
 }): AccessTokens {
-  const { client, refreshToken, runtime } = options
+  const { client, refreshToken, runtime, post = postByFetch } = options
   let latest: AccessToken | undefined
 
   return {
@@ -54,7 +62,7 @@ export function accessTokensOf(options: {
       if (latest !== undefined && nowMs < latest.renewAtMs) return latest
       latest = undefined
       const form = formOf(client, refreshToken?.read(), runtime.wallMs())
-      const answer = await request(client.tokenUrl, form).catch((error: unknown) => {
+      const answer = await request(client.tokenUrl, form, post).catch((error: unknown) => {
         if (error instanceof Error && 'code' in error && error.code === 'invalid_grant')
           refreshToken?.forget()
         throw error
@@ -100,11 +108,13 @@ function formOf(
   }
 }
 
-async function request(tokenUrl: string, form: Record<string, string>): Promise<Answer> {
+async function request(tokenUrl: string, form: Record<string, string>, post: PostForm): Promise<Answer> {
   const { host } = new URL(tokenUrl)
-  const { status, body } = await post(tokenUrl, new URLSearchParams(form)).catch((error: unknown) => {
+  const signal = AbortSignal.timeout(answerMsMax)
+  const { status, body: text } = await post(tokenUrl, form, signal).catch((error: unknown) => {
     throw new Error(`no access token from ${host}: ${causeMessage(error)}`, { cause: error })
   })
+  const body = fieldsOf(text)
   if (status !== 200 || typeof body.access_token !== 'string') throw refusal(host, status, body)
   // Some providers send the number as a text.
   const lifetimeMs = Number(body.expires_in) * secondMs
@@ -115,20 +125,22 @@ async function request(tokenUrl: string, form: Record<string, string>): Promise<
   }
 }
 
-async function post(
-  url: string,
-  body: URLSearchParams,
-): Promise<{ status: number; body: Partial<Record<string, unknown>> }> {
-  // A redirection would take the secrets elsewhere.
-  const options = {
+const postByFetch: PostForm = async (url, form, signal) => {
+  const response = await fetch(url, {
     method: 'POST',
-    body,
+    body: new URLSearchParams(form),
     redirect: 'error',
-    signal: AbortSignal.timeout(answerMsMax),
-  } as const
-  const response = await fetch(url, options)
-  const answer: unknown = await response.json().catch(() => undefined)
-  return { status: response.status, body: typeof answer === 'object' && answer !== null ? answer : {} }
+    signal,
+  })
+  return { status: response.status, body: await response.text().catch(() => '') }
+}
+
+function fieldsOf(json: string): Partial<Record<string, unknown>> {
+  try {
+    return { ...JSON.parse(json) }
+  } catch {
+    return {}
+  }
 }
 
 /** RFC 6749 §5.2. Microsoft explains itself on the first line, and adds lines for its own support. */

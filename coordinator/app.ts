@@ -62,9 +62,10 @@ export async function startCoordinator(options: CoordinatorOptions): Promise<Run
     {
       runtime,
       logger,
-      gateways: createGateways(config.gateways, { runtime, write }),
+      gateways: createGateways(config.gateways, { runtime, write, network: config.network }),
       operatorPhone: config.operatorPhone,
       heartbeatUrl: config.heartbeatUrl,
+      network: config.network,
       host: hostname(),
       // Several coordinators may share the folder.
       outageFile: join(config.dataDir, `outage-${hostname()}-${config.port}.json`),

@@ -1,10 +1,13 @@
 /** The coordinator's settings: read once, with all faults reported together. */
 import { resolve } from 'node:path'
 import { type Environment, logLevels, parseHost, parseHostPort, SettingsReader } from '../common/config.ts'
+import { readProxies } from '../common/http/proxies.ts'
 import { isMailAddress, isPinnableDomain } from '../common/mail/headers.ts'
 import { type UnreadSetting, unreadSettings } from '../common/setting-names.ts'
+import { createAddressPolicy } from '../common/smtp/address-policy.ts'
 import { mailboxFault, readMailbox, readServer } from '../common/typed.ts'
 import type { Reference } from '../common/wire/assignment.ts'
+import { directNetwork, type Network } from './channels/http/network.ts'
 import { defaultGateways, type GatewaySettings, parseGateways } from './channels/sms/gateways/config.ts'
 import { readPhone } from './core/sms/phone-numbers.ts'
 
@@ -27,6 +30,7 @@ export type CoordinatorConfig = {
   references: Reference[]
   returnDomains: string[]
   gateways: GatewaySettings[]
+  network: Network
   operatorPhone: string | null
   operatorWaitMs: number
   /** Requested every minute while alerts could be sent. A secret: whoever has it can fake the heartbeat. */
@@ -67,6 +71,10 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
     references: settings.parsed('MAILSCOUT_REFERENCES', [], parseReferences),
     returnDomains: settings.parsed('MAILSCOUT_RETURN_DOMAINS', [], parseReturnDomains),
     gateways: settings.parsed('MAILSCOUT_SMS_GATEWAYS', defaultGateways, parseGateways),
+    network: {
+      proxies: readProxies(environment),
+      targets: settings.parsed('MAILSCOUT_ALLOW_TARGETS', directNetwork.targets, parseAllowedTargets),
+    },
     operatorPhone: settings.parsed('MAILSCOUT_OPERATOR_PHONE', null, parsePhone),
     operatorWaitMs: settings.integer('MAILSCOUT_OPERATOR_WAIT_S', 600, { min: 0, max: 3600 }) * 1000,
     heartbeatUrl: settings.parsed('MAILSCOUT_HEARTBEAT_URL', null, parseHeartbeatUrl),
@@ -120,6 +128,8 @@ export function parseSecretKeys(text: string): [string, ...string[]] {
 const parsePhone = (text: string): string => (/^\+[1-9]\d{6,14}$/.test(text) ? text : readPhone(text))
 
 const listed = (text: string): string[] => text.split(/[,;]/).filter((item) => item.trim() !== '')
+
+const parseAllowedTargets = (text: string) => createAddressPolicy(text.match(/[^\s,]+/g) ?? [])
 
 function parseReturnDomains(text: string): string[] {
   const domains = listed(text).map((item) => readServer(item.replace(/^.*@/, '')).host)

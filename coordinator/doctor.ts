@@ -1,9 +1,11 @@
 /** `mailscout doctor coordinator`: its machine, its database, the ways to it, and its readiness list. */
+
 import { accessSync, constants } from 'node:fs'
 import { isIPv6 } from 'node:net'
 import { join } from 'node:path'
 import { answerMsMax, examine, examineDisk, judgeClock, reachCoordinator } from '../common/doctor/examine.ts'
 import { type Finding, remark } from '../common/doctor/finding.ts'
+import { noProxies } from '../common/http/proxies.ts'
 import { silentLogger as logger } from '../common/log.ts'
 import type { Runtime } from '../common/runtime.ts'
 import type { CoordinatorConfig } from './config.ts'
@@ -15,9 +17,9 @@ import { runningConnection } from './store/embedded/embedded.ts'
 export async function examineCoordinator(config: CoordinatorConfig, runtime: Runtime): Promise<Finding[]> {
   const { dataDir, host, port, publicUrl } = config
   const local = `http://${isIPv6(host) ? `[${host}]` : host.replace(/^0\.0\.0\.0$/, '127.0.0.1')}:${port}`
-  const reach = (what: string, url: string, advice: string) =>
+  const reach = (what: string, url: string, advice: string, proxies = noProxies) =>
     examine(`${what} ${url}`, advice, () =>
-      reachCoordinator(`${url.replace(/^http/, 'ws')}/probe`).then(() => 'answers'),
+      reachCoordinator(`${url.replace(/^http/, 'ws')}/probe`, proxies).then(() => 'answers'),
     )
   const findings = await Promise.all([
     examineDisk(dataDir),
@@ -31,6 +33,7 @@ export async function examineCoordinator(config: CoordinatorConfig, runtime: Run
       'public address',
       publicUrl,
       'Check PUBLIC_URL, its DNS record and certificate, and that the proxy forwards WebSockets.',
+      config.network.proxies,
     ),
     readiness(local, config.operatorKey),
   ])

@@ -44,6 +44,7 @@ try {
   const config = readCoordinatorConfig(process.env)
   const logger = createLogger('coordinator', config.logLevel, outageInOneLine(systemRuntime))
   for (const setting of config.unread) logger.warn(unreadWords(setting))
+  for (const warning of config.network.proxies.warnings) logger.warn(warning)
   // Readable by others, because the embedded server runs as another user; the keys are in a folder of their
   // own.
   mkdirSync(config.dataDir, { recursive: true, mode: 0o755 })

@@ -52,8 +52,16 @@ export async function startProbe(options: ProbeOptions): Promise<RunningProbe> {
   const { config, runtime, logger } = options
   const store = openStore(join(config.dataDir, 'probe.sqlite'))
   const identity = await identify(options)
-  const { coordinators } = config
-  const coordination = await createCoordination({ runtime, coordinators, identity, store, version, logger })
+  const { coordinators, proxies } = config
+  const coordination = await createCoordination({
+    runtime,
+    coordinators,
+    proxies,
+    identity,
+    store,
+    version,
+    logger,
+  })
   const { spool, orders, passwordOf, tellProgress } = coordination
   const tester = createTester({
     runtime,
@@ -124,6 +132,7 @@ async function identify({ config, runtime, logger, signal }: ProbeOptions): Prom
   const enrolled = await enrol({
     runtime,
     coordinators,
+    proxies: config.proxies,
     token,
     keyPair,
     returnAddress,
@@ -137,7 +146,7 @@ async function identify({ config, runtime, logger, signal }: ProbeOptions): Prom
 }
 
 function createInbox({ config, runtime, logger }: ProbeOptions, store: Store, onMail: OnMail): Inbox {
-  const { inbox, returnAddress } = config
+  const { inbox, returnAddress, proxies } = config
   const parts = { onMail, runtime, logger }
   if (inbox.kind === 'smtp') {
     const { host, port, tls } = inbox
@@ -149,7 +158,7 @@ function createInbox({ config, runtime, logger }: ProbeOptions, store: Store, on
   return createImapInbox({
     ...account,
     ...parts,
-    accessTokens: createAccessTokens({ client: oauth, store, runtime }),
+    accessTokens: createAccessTokens({ client: oauth, store, runtime, proxies }),
   })
 }
 

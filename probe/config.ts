@@ -1,7 +1,9 @@
 /** The probe's settings: one value from the environment, with all faults reported at once. */
+
 import { isIP } from 'node:net'
 import { type Environment, logLevels, parseHost, parseHostPort, SettingsReader } from '../common/config.ts'
 import { errorMessage } from '../common/errors.ts'
+import { type Proxies, readProxies } from '../common/http/proxies.ts'
 import { isMailAddress } from '../common/mail/headers.ts'
 import { type Network, parseNetwork } from '../common/smtp/address-policy.ts'
 import { mailboxFault, readMailbox } from '../common/typed.ts'
@@ -22,6 +24,8 @@ export type ProbeConfig = {
   ntpServers: readonly { host: string; port: number }[] | undefined
   /** Private networks that may be targets all the same, on any port. */
   allowTargets: readonly Network[]
+  /** For the link and for OAuth. Mail never goes through a proxy. */
+  proxies: Proxies
   dataDir: string
   logLevel: (typeof logLevels)[number]
   /** Where /healthz and /metrics are served; undefined means nowhere. */
@@ -52,6 +56,7 @@ export function readProbeConfig(environment: Environment): ProbeConfig {
     dnsServers: settings.parsed('MAILSCOUT_DNS', [], (text) => list(text).map(parseDnsServer)),
     ntpServers: settings.parsed<ProbeConfig['ntpServers']>('MAILSCOUT_NTP', undefined, parseNtp),
     allowTargets: settings.parsed('MAILSCOUT_ALLOW_TARGETS', [], (text) => list(text).map(parseAllowed)),
+    proxies: readProxies(environment),
     dataDir: settings.verbatim('DATA_DIR') ?? './data',
     logLevel: settings.oneOf('LOG_LEVEL', logLevels, 'info'),
     status:

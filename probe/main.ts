@@ -42,6 +42,7 @@ try {
   const config = readProbeConfig(process.env)
   logger = createLogger('probe', config.logLevel)
   for (const setting of unreadSettings(process.env)) logger.warn(unreadWords(setting))
+  for (const warning of config.proxies.warnings) logger.warn(warning)
   running = await startProbe({ config, runtime: systemRuntime, logger, signal: stopping.signal })
 } catch (error) {
   fail(error)

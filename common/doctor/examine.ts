@@ -1,6 +1,11 @@
 /** What the doctors of probe and coordinator both look at. They change nothing. */
+import { once } from 'node:events'
 import { accessSync, constants, statfsSync } from 'node:fs'
+import { WebSocket } from 'ws'
 import { causeMessage, isMailscoutError } from '../errors.ts'
+import { webSocketProxy } from '../http/connect.ts'
+import type { Proxies } from '../http/proxies.ts'
+import { sendRequest } from '../http/send.ts'
 import { type Finding, fault, findingLines, passed } from './finding.ts'
 
 export const answerMsMax = 10_000
@@ -40,17 +45,16 @@ export function judgeClock(behindMs: number, by: string): Finding {
 }
 
 /** Asks the coordinator at this address of the probe link. Returns its time, good to half a second. */
-export async function reachCoordinator(link: string): Promise<number> {
+export async function reachCoordinator(link: string, proxies: Proxies): Promise<number> {
   const signal = AbortSignal.timeout(answerMsMax)
-  const answer = await fetch(new URL('readyz', link.replace(/^ws/, 'http')), { signal, redirect: 'manual' })
+  const url = new URL('readyz', link.replace(/^ws/, 'http'))
+  const answer = await sendRequest({ url, method: 'GET', headers: {} }, { proxies, signal })
   // A proxy may pass nothing but the link.
   if (answer.status >= 500) throw new Error(`/readyz answers ${answer.status}`)
-  const socket = new WebSocket(link)
-  await new Promise((resolve, reject) => {
-    const refuse = () => reject(new Error('it responds to HTTP, but WebSocket connections fail'))
-    socket.onopen = resolve
-    socket.onerror = refuse
-    signal.onabort = refuse
-  }).finally(() => socket.close())
-  return Date.parse(answer.headers.get('date') ?? '') + 500
+  const socket = new WebSocket(link, webSocketProxy(new URL(link), proxies, answerMsMax))
+  socket.on('error', () => {})
+  await once(socket, 'open', { signal })
+    .catch(() => Promise.reject(new Error('it responds to HTTP, but WebSocket connections fail')))
+    .finally(() => socket.close())
+  return Date.parse(answer.headers.date ?? '') + 500
 }

@@ -16,7 +16,7 @@ type Networks = { ipv4: BlockList; ipv6: BlockList }
 export type TargetVerdict = { allowed: true } | { allowed: false; reason: string }
 
 /** Mail ports: SMTP, submission, IMAP and POP3, each plain and over TLS. */
-const mailPorts = new Set([25, 465, 587, 993, 995, 143, 110])
+export const mailPorts: ReadonlySet<number> = new Set([25, 465, 587, 993, 995, 143, 110])
 
 /** Services that hand out credentials of the machine beside them. Closed, whatever else is allowed. */
 const metadata = networks([
@@ -72,24 +72,38 @@ export function createAddressPolicy(allowed: readonly string[] = []): AddressPol
   return { allowed: networks(allowed) }
 }
 
-/** Whether we may connect to this address and port; the reason is a sentence for a person. */
-export function checkTarget(address: string, port: number, policy: AddressPolicy): TargetVerdict {
+/** `allowed`: by the policy. `forbidden`: no policy opens it. `name` completes "ADDRESS is …". */
+export type AddressClass =
+  | { kind: 'public' }
+  | { kind: 'allowed' }
+  | { kind: 'private' | 'forbidden'; name: string }
+
+/** What an address is, whatever the protocol. The rules for mail and for HTTP both build on it. */
+export function classifyAddress(address: string, policy: AddressPolicy): AddressClass {
   const version = isIP(address)
-  if (version === 0) return refused(`${JSON.stringify(address)} is not an IP address`)
-  if (!Number.isInteger(port) || port < 1 || port > 65_535) return refused(`${port} is not a port`)
+  if (version === 0) return { kind: 'forbidden', name: 'not an IP address' }
   // A zone (fe80::1%eth0) names an interface of this machine: no global address has one.
-  if (address.includes('%')) return refused(`${address} is link-local`)
+  if (address.includes('%')) return { kind: 'forbidden', name: 'link-local' }
 
   // ::ffff:10.0.0.1 is 10.0.0.1 itself. A NAT64 or 6to4 address leads to the IPv4 address inside it.
   const plain = version === 6 && contains(mapped, address) ? embeddedIpv4(address) : address
   const forms = isIP(plain) === 6 && leadsToIpv4(plain) ? [plain, embeddedIpv4(plain)] : [plain]
-  if (forms.some((form) => contains(metadata, form))) return refused(`${address} is a metadata service`)
-  if (contains(policy.allowed, plain)) return { allowed: true }
-  for (const form of forms) {
-    const name = closedAs(form)
-    if (name !== undefined) return refused(`${address} is ${name}, not a public mail server`)
-  }
-  if (!mailPorts.has(port)) return refused(`port ${port} is not a mail port`)
+  if (forms.some((form) => contains(metadata, form))) return { kind: 'forbidden', name: 'a metadata service' }
+  if (contains(policy.allowed, plain)) return { kind: 'allowed' }
+  const name = forms.map(closedAs).find((found) => found !== undefined)
+  return name === undefined ? { kind: 'public' } : { kind: 'private', name }
+}
+
+/**
+ * Whether we may connect to a mail server at this address and port; the reason is a sentence for a person.
+ */
+export function checkTarget(address: string, port: number, policy: AddressPolicy): TargetVerdict {
+  if (isIP(address) === 0) return refused(`${JSON.stringify(address)} is not an IP address`)
+  if (!Number.isInteger(port) || port < 1 || port > 65_535) return refused(`${port} is not a port`)
+  const found = classifyAddress(address, policy)
+  if (found.kind === 'forbidden') return refused(`${address} is ${found.name}`)
+  if (found.kind === 'private') return refused(`${address} is ${found.name}, not a public mail server`)
+  if (found.kind === 'public' && !mailPorts.has(port)) return refused(`port ${port} is not a mail port`)
   return { allowed: true }
 }
 

@@ -1,26 +1,25 @@
 /** Requests MAILSCOUT_HEARTBEAT_URL, so that an outside service notices when the requests stop. */
 import { minuteMs } from '../../common/durations.ts'
 import type { Logger } from '../../common/log.ts'
-import type { Runtime } from '../../common/runtime.ts'
-import { exchange } from '../channels/http/exchange.ts'
+import { type ExchangeOptions, exchange } from '../channels/http/exchange.ts'
 
 /** Call the returned function whenever alerts could be sent. It makes one request a minute. */
-export function heartbeatTo(url: URL, runtime: Runtime, logger: Logger): () => Promise<void> {
+export function heartbeatTo(url: URL, options: ExchangeOptions, logger: Logger): () => Promise<void> {
   let dueMs = Number.NEGATIVE_INFINITY
   return async () => {
-    const nowMs = runtime.monotonicMs()
+    const nowMs = options.runtime.monotonicMs()
     if (nowMs < dueMs) return
     // From the due time, so that the interval does not drift beyond what the service expects.
     dueMs = (nowMs - dueMs < minuteMs / 2 ? dueMs : nowMs) + minuteMs
-    const reason = await request(url, runtime)
+    const reason = await request(url, options)
     if (reason !== null) logger.warn({ reason }, 'the request to MAILSCOUT_HEARTBEAT_URL failed')
   }
 }
 
 /** Why it failed, or null. The URL is a secret, and error messages and answers may quote parts of it. */
-async function request(url: URL, runtime: Runtime): Promise<string | null> {
+async function request(url: URL, options: ExchangeOptions): Promise<string | null> {
   try {
-    const { status } = await exchange('heartbeat', { url, method: 'GET', headers: {} }, runtime)
+    const { status } = await exchange('heartbeat', { url, method: 'GET', headers: {} }, options)
     if (status >= 300 && status < 400) return `status ${status}; redirects are not followed`
     return status >= 200 && status < 300 ? null : `status ${status}`
   } catch (error) {

@@ -1,5 +1,6 @@
 /** Looks at this coordinator every second, from before its start, and reports to the world outside. */
 
+import type { Network } from '../channels/http/network.ts'
 import type { Gateway } from '../channels/sms/gateways/gateway.ts'
 import type { Problem } from '../core/self-monitoring.ts'
 import { repeat, type Stop } from '../repeat.ts'
@@ -19,13 +20,13 @@ const lookMs = 1_000
 
 /** `findProblem`: what keeps this coordinator from sending alerts now. */
 export function startWatchdog(
-  options: SelfAlertOptions & { heartbeatUrl: URL | null },
+  options: SelfAlertOptions & { heartbeatUrl: URL | null; network: Network },
   findProblem: () => Problem | null,
 ): Watchdog {
-  const { runtime, logger, heartbeatUrl } = options
+  const { runtime, logger, heartbeatUrl, network } = options
   const { gateways, isAnyReachable } = watchGatewayReach(options.gateways, runtime)
   const alerts = new SelfAlerts({ ...options, gateways })
-  const heartbeat = heartbeatUrl && heartbeatTo(heartbeatUrl, runtime, logger)
+  const heartbeat = heartbeatUrl && heartbeatTo(heartbeatUrl, { runtime, network }, logger)
   const stopLooking = repeat(runtime, lookMs, async () => {
     const problem = findProblem()
     if (problem === null && isAnyReachable()) void heartbeat?.()

@@ -51,7 +51,7 @@ async function examineLinkAndClock(config: ProbeConfig, runtime: Runtime): Promi
   const links = await Promise.all(
     config.coordinators.map((link) =>
       examine(`coordinator ${link}`, advice, async () => {
-        behindMs = (await reachCoordinator(link)) - runtime.wallMs()
+        behindMs = (await reachCoordinator(link, config.proxies)) - runtime.wallMs()
         return 'answers'
       }),
     ),

@@ -1,7 +1,16 @@
 /** The login of a return mailbox: its access tokens, and whether it was refused. */
+
 import { createHash } from 'node:crypto'
 import { isForNow } from '../../common/dialogue/for-now.ts'
-import { type AccessTokens, accessTokensOf, type OAuthClient, type RefreshToken } from '../../common/oauth.ts'
+import { noProxies, type Proxies } from '../../common/http/proxies.ts'
+import { sendRequest } from '../../common/http/send.ts'
+import {
+  type AccessTokens,
+  accessTokensOf,
+  type OAuthClient,
+  type PostForm,
+  type RefreshToken,
+} from '../../common/oauth.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { Store } from '../store.ts'
 
@@ -9,11 +18,20 @@ export function createAccessTokens(options: {
   client: OAuthClient
   store: Store
   runtime: Runtime
+  proxies?: Proxies
 }): AccessTokens {
-  const { client, store, runtime } = options
+  const { client, store, runtime, proxies = noProxies } = options
   const refreshToken = client.refreshToken === undefined ? undefined : keptToken(store, client.refreshToken)
-  return accessTokensOf({ client, refreshToken, runtime })
+  return accessTokensOf({ client, refreshToken, runtime, post: postThrough(proxies) })
 }
+
+const postThrough =
+  (proxies: Proxies): PostForm =>
+  (url, form, signal) => {
+    const headers = { 'content-type': 'application/x-www-form-urlencoded' }
+    const body = new URLSearchParams(form).toString()
+    return sendRequest({ url: new URL(url), method: 'POST', headers, body }, { proxies, signal })
+  }
 
 export const isRefusal = (error: unknown): boolean =>
   error instanceof Error &&

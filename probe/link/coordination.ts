@@ -4,6 +4,7 @@
  *   link ─► frames ─► orders, jobs, secrets          spool ─► reporter ─► link
  */
 
+import type { Proxies } from '../../common/http/proxies.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { Job } from '../../common/wire/assignment.ts'
@@ -53,6 +54,7 @@ export type Coordination = {
 export type CoordinationOptions = {
   runtime: Runtime
   coordinators: readonly string[]
+  proxies: Proxies
   identity: Identity
   store: Store
   version: string
@@ -61,7 +63,7 @@ export type CoordinationOptions = {
 
 /** The orders on disk are in force when this resolves. */
 export async function createCoordination(options: CoordinationOptions): Promise<Coordination> {
-  const { runtime, coordinators, identity, store, version, logger } = options
+  const { runtime, coordinators, proxies, identity, store, version, logger } = options
   const spool = createSpool({ store, logger })
   const keys = createCoordinatorKeys({ store, root: identity.root, logger })
   await keys.load(runtime.wallMs())
@@ -115,7 +117,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     secrets.opened(coordinatorVersion)
   }
   const handlers = { opened, closed, frame }
-  const link = new Link({ runtime, coordinators, identity, keys, version, logger, handlers })
+  const link = new Link({ runtime, coordinators, proxies, identity, keys, version, logger, handlers })
 
   return {
     spool,

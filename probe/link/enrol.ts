@@ -2,7 +2,9 @@
  * The first start: with a single-use token the probe tells the coordinator its new key. It receives its id,
  * its certificate and the root key, which it trusts because the token names that key's thumbprint.
  */
+
 import { type ErrorCode, errorCodes, isMailscoutError, MailscoutError } from '../../common/errors.ts'
+import type { Proxies } from '../../common/http/proxies.ts'
 import type { Logger } from '../../common/log.ts'
 import { thumbprint } from '../../common/mail/jws.ts'
 import { type Runtime, randomFraction, sleep, uuidv7 } from '../../common/runtime.ts'
@@ -26,6 +28,7 @@ const answerMsMax = 15_000
 export type EnrolmentOptions = {
   runtime: Runtime
   coordinators: readonly string[]
+  proxies: Proxies
   token: string
   keyPair: KeyPair
   returnAddress: string
@@ -79,9 +82,10 @@ async function writeRequest({
   return writeFrame({ v: wireVersion, type: 'enrol', enrolment, x: keyPair.x, version })
 }
 
-function ask(coordinator: string, request: string, { runtime, signal }: EnrolmentOptions): Promise<Enrolled> {
+function ask(coordinator: string, request: string, options: EnrolmentOptions): Promise<Enrolled> {
+  const { runtime, signal } = options
   return new Promise((resolve, reject) => {
-    const socket = dial(coordinator, runtime, {
+    const socket = dial(coordinator, options, {
       opened: () => socket.send(request),
       frame: async (text) => {
         try {

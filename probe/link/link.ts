@@ -4,7 +4,9 @@
  *
  *   plan ─► dial ─► session (session.ts) ─► open: frames to and fro ─► end ─► plan …
  */
+
 import { type ErrorCode, isMailscoutError, type MailscoutError } from '../../common/errors.ts'
+import type { Proxies } from '../../common/http/proxies.ts'
 import type { Logger } from '../../common/log.ts'
 import { type Runtime, randomFraction } from '../../common/runtime.ts'
 import type { Capabilities } from '../../common/wire/capabilities.ts'
@@ -36,6 +38,7 @@ export type LinkHandlers = {
 export type LinkOptions = {
   runtime: Runtime
   coordinators: readonly string[]
+  proxies: Proxies
   identity: Identity
   keys: CoordinatorKeys
   version: string
@@ -108,7 +111,7 @@ export class Link {
   #connect(): void {
     const { runtime, coordinators, identity, version } = this.#options
     const address = coordinators[this.#attempts.next] ?? ''
-    const socket = dial(address, runtime, {
+    const socket = dial(address, this.#options, {
       opened: () => this.#apply(session, greet(identity, freshNonce(runtime), version, runtime.bootId)),
       frame: (text) => this.#receive(session, text),
       closed: (why, superseded) => this.#ended(session, superseded ? 'SESSION_SUPERSEDED' : session.end, why),

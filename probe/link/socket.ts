@@ -1,7 +1,10 @@
 /**
  * One WebSocket to a coordinator: text frames in order, one at a time, bounded in size, number and silence.
  */
+
 import { WebSocket } from 'ws'
+import { webSocketProxy } from '../../common/http/connect.ts'
+import type { Proxies } from '../../common/http/proxies.ts'
 import { frameBytesMax, heartbeatMs, linkSilenceMsMax } from '../../common/limits.ts'
 import type { Runtime } from '../../common/runtime.ts'
 
@@ -28,13 +31,18 @@ export type Socket = {
   close(why: string): void
 }
 
-export function dial(url: string, runtime: Runtime, handlers: SocketHandlers): Socket {
+export function dial(
+  url: string,
+  { runtime, proxies }: { runtime: Runtime; proxies: Proxies },
+  handlers: SocketHandlers,
+): Socket {
   const socket = new WebSocket(url, {
     maxPayload: frameBytesMax,
     handshakeTimeout: handshakeMsMax,
     // Compression costs 30 times the CPU here and saves nothing on signed text.
     perMessageDeflate: false,
     followRedirects: false,
+    ...webSocketProxy(new URL(url), proxies, handshakeMsMax),
   })
   const frames = frameQueue(socket, handlers)
   let heardMs = runtime.monotonicMs()

@@ -1,110 +1,84 @@
 /**
- * One HTTP request to a provider, and its answer.
- *
- * It uses `node:http` because `fetch` does not tell whether a request may have reached the other side. If it
+ * One HTTP request to a provider, and its answer. A failure says whether the request may have arrived: if it
  * cannot have, the next gateway is tried. Otherwise the message may be on its way.
  */
-import { type ClientRequest, request as httpRequest, type IncomingMessage } from 'node:http'
-import { request as httpsRequest } from 'node:https'
-import { errorMessage, MailscoutError } from '../../../common/errors.ts'
+import { errorMessage, isMailscoutError, MailscoutError } from '../../../common/errors.ts'
+import { ProxyError } from '../../../common/http/connect.ts'
+import { hostOf, portOf } from '../../../common/http/proxies.ts'
+import { isLocalhost, resolveHost } from '../../../common/http/resolve.ts'
+import { sendRequest } from '../../../common/http/send.ts'
 import type { Runtime } from '../../../common/runtime.ts'
+import { addressFault, type Network } from './network.ts'
 import type { HttpRequest } from './request.ts'
+import { retryAfterMs } from './retry-after.ts'
 
 /** Two gateways that hang take 20 s, which is all that the promised time leaves for failover. */
 export const gatewayMsMax = 10_000
 /** Answers are a line or a small JSON object. Longer ones are cut off. */
-const answerBytesMax = 64 * 1024
+const bodyBytesMax = 64 * 1024
 
-export type Answer = { status: number; location: string; body: string; complete: boolean }
+export type Answer = {
+  status: number
+  location: string
+  body: string
+  complete: boolean
+  retryAfterMs: number | null
+}
 
-export function exchange(
+export type ExchangeOptions = {
+  runtime: Runtime
+  network: Network
+  signal?: AbortSignal | undefined
+  /** A customer chose the URL, so it may lead only to addresses that `addressFault` accepts. */
+  isCustomers?: boolean | undefined
+}
+
+export async function exchange(
   name: string,
   request: HttpRequest,
-  runtime: Runtime,
-  signal?: AbortSignal,
+  { runtime, network, signal: stopping, isCustomers = false }: ExchangeOptions,
 ): Promise<Answer> {
-  const { url, method, body } = request
-  const length = body === undefined ? {} : { 'content-length': String(Buffer.byteLength(body)) }
-  const headers = { 'user-agent': 'mailscout', ...request.headers, ...length }
-  return new Promise((resolve, reject) => {
-    // `agent: false` makes a new connection. A kept one that the gateway has just closed would leave the
-    // outcome unknown.
-    const sending = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, {
-      method,
-      headers,
-      agent: false,
-    })
-    const sent = watchConnection(sending, url)
-    let answered = false
-
-    const cancelTimer = runtime.setTimer(gatewayMsMax, () =>
-      sending.destroy(new Error(`no response within ${gatewayMsMax / 1000} s`)),
-    )
-    const abort = () => sending.destroy(new Error('aborted because the coordinator is stopping'))
-    if (signal?.aborted) abort()
-    signal?.addEventListener('abort', abort, { once: true })
-    const release = () => {
-      cancelTimer()
-      signal?.removeEventListener('abort', abort)
-    }
-
-    sending.on('response', (response) => {
-      answered = true
-      void readAnswer(response).then((answer) => {
-        release()
-        sending.destroy()
-        resolve(answer)
-      })
-    })
-    sending.on('error', (error) => {
-      // With a status line there is an answer: readAnswer returns as much of it as has come.
-      if (answered) return
-      release()
-      // The URL may hold a password, so only its origin is named.
-      const words = errorMessage(error) || (error as NodeJS.ErrnoException).code
-      const message = `${name} (${url.origin}): ${words}`
-      reject(
-        new MailscoutError(sent() ? 'GATEWAY_OUTCOME_UNKNOWN' : 'GATEWAY_UNAVAILABLE', message, {
-          cause: error,
-        }),
-      )
-    })
-    sending.end(body)
-  })
+  const ending = new AbortController()
+  const { signal } = ending
+  const cancelTimer = runtime.setTimer(gatewayMsMax, () =>
+    ending.abort(new Error(`no response within ${gatewayMsMax / 1000} s`)),
+  )
+  const stop = () => ending.abort(new Error('aborted because the coordinator is stopping'))
+  if (stopping?.aborted) stop()
+  stopping?.addEventListener('abort', stop, { once: true })
+  let isSent = false
+  const onSending = () => {
+    isSent = true
+  }
+  try {
+    const addresses = isCustomers ? await permittedAddresses(request.url, network, signal) : undefined
+    const options = { proxies: network.proxies, addresses, signal, bodyBytesMax, onSending }
+    const { headers, ...response } = await sendRequest(request, options)
+    const waitMs = retryAfterMs(headers['retry-after'], runtime.wallMs())
+    return { ...response, location: headers.location ?? '', retryAfterMs: waitMs }
+  } catch (error) {
+    // The URL may hold a password, so only its origin is named.
+    const words = errorMessage(error) || (error as NodeJS.ErrnoException).code
+    const message = `${name} (${request.url.origin}): ${words}`
+    throw new MailscoutError(codeOf(error, isSent), message, { cause: error })
+  } finally {
+    cancelTimer()
+    stopping?.removeEventListener('abort', stop)
+  }
 }
 
-/** No byte of the request leaves before the connection is made, including the handshake of TLS. */
-function watchConnection(request: ClientRequest, url: URL): () => boolean {
-  let connected = false
-  request.on('socket', (socket) => {
-    socket.once(url.protocol === 'https:' ? 'secureConnect' : 'connect', () => {
-      connected = true
-    })
-  })
-  return () => connected
+function codeOf(error: unknown, isSent: boolean) {
+  if (isMailscoutError(error, 'GATEWAY_REFUSED')) return 'GATEWAY_REFUSED'
+  return isSent && !(error instanceof ProxyError) ? 'GATEWAY_OUTCOME_UNKNOWN' : 'GATEWAY_UNAVAILABLE'
 }
 
-/** Never rejects, because a status with half a body is still an answer. */
-function readAnswer(response: IncomingMessage): Promise<Answer> {
-  return new Promise((resolve) => {
-    const chunks: Buffer[] = []
-    let bytes = 0
-    const finish = () => {
-      const body = Buffer.concat(chunks).subarray(0, answerBytesMax).toString('utf8')
-      resolve({
-        status: response.statusCode ?? 0,
-        location: response.headers.location ?? '',
-        body,
-        complete: response.complete,
-      })
-    }
-    response.on('data', (chunk: Buffer) => {
-      chunks.push(chunk)
-      bytes += chunk.length
-      if (bytes >= answerBytesMax) finish()
-    })
-    response.on('end', finish)
-    response.on('close', finish)
-    response.on('error', finish)
-  })
+async function permittedAddresses(url: URL, network: Network, signal: AbortSignal): Promise<string[]> {
+  const host = hostOf(url)
+  const addresses = await resolveHost(host, { signal, nameServers: network.nameServers })
+  const faults = addresses.map((address) => addressFault(address, portOf(url), network))
+  const permitted = addresses.filter((_, index) => faults[index] === null)
+  const fault = faults.find((one) => one !== null)
+  // `localhost` has an address in each family, and whoever allows one of them means the name to work.
+  if (fault === undefined || (isLocalhost(host) && permitted.length > 0)) return permitted
+  throw new MailscoutError('GATEWAY_REFUSED', fault)
 }

@@ -1,4 +1,6 @@
-export type HttpRequest = { url: URL; method: string; headers: Record<string, string>; body?: string }
+import type { HttpRequest } from '../../../common/http/send.ts'
+
+export type { HttpRequest }
 
 type Headers = Record<string, string>
 type Fields = Record<string, string>

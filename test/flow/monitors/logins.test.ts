@@ -2,10 +2,12 @@
  * A coordinator, its probes and a mailbox that repeats whatever it is told: the password reaches the mailbox,
  * and no other place.
  */
+
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { noProxies } from '../../../common/http/proxies.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { createKeyPair } from '../../../common/wire/keys.ts'
 import { type RunningCoordinator, startCoordinator } from '../../../coordinator/app.ts'
@@ -198,7 +200,7 @@ test('a probe gets no password that its orders do not name', async () => {
   const { enrolment_token: token } = await api('probes', { name: 'us-1', region: 'us' })
   const coordinators = [`ws://127.0.0.1:${port}/probe`]
   const dataDir = join(folder, 'curious')
-  const common = { runtime: systemRuntime, coordinators, version: '0.2.0', logger }
+  const common = { runtime: systemRuntime, coordinators, proxies: noProxies, version: '0.2.0', logger }
   const identity = await enrol({
     ...common,
     token,

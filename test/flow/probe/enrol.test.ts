@@ -1,7 +1,9 @@
 /** The first start of a probe, against a coordinator that the test plays. */
+
 import { existsSync, statSync } from 'node:fs'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { minuteMs, secondMs } from '../../../common/durations.ts'
+import { noProxies } from '../../../common/http/proxies.ts'
 import { publicKeyFromX } from '../../../common/mail/jws.ts'
 import type { ProbeFrame } from '../../../common/wire/frames.ts'
 import { open } from '../../../common/wire/seal.ts'
@@ -37,6 +39,7 @@ function start(coordinators = [coordinator.url]) {
   const base = {
     runtime,
     coordinators,
+    proxies: noProxies,
     keyPair,
     returnAddress,
     dataDir: directory.path,

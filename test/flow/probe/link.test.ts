@@ -1,6 +1,8 @@
 /** The probe's half of the link against a coordinator that the test plays, over a real WebSocket. */
+
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { minuteMs, secondMs } from '../../../common/durations.ts'
+import { noProxies } from '../../../common/http/proxies.ts'
 import type { Job, TestPlan } from '../../../common/wire/assignment.ts'
 import type { CoordinatorFrame, ProbeFrame } from '../../../common/wire/frames.ts'
 import { open } from '../../../common/wire/seal.ts'
@@ -59,6 +61,7 @@ async function startProbe(coordinators = [coordinator.url]) {
   const coordination = await createCoordination({
     runtime,
     coordinators,
+    proxies: noProxies,
     identity,
     store,
     version: 'test',

@@ -9,6 +9,7 @@ import { pino } from 'pino'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { type ErrorCode, MailscoutError } from '../../../common/errors.ts'
 import { silentLogger } from '../../../common/log.ts'
+import { directNetwork } from '../../../coordinator/channels/http/network.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import { type Problem, stalledWorker } from '../../../coordinator/core/self-monitoring.ts'
 import { watchGatewayReach } from '../../../coordinator/self-monitoring/gateway-reach.ts'
@@ -42,6 +43,7 @@ function machine(gateways: Gateway[]) {
     logger: silentLogger,
     operatorPhone: '+61400000001',
     heartbeatUrl: null,
+    network: directNetwork,
     host: 'mon1',
     outageFile: join(folder, 'outage.json'),
   }
@@ -178,7 +180,13 @@ describe('the heartbeat', () => {
     const url = new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}/ping/s3cret`)
     const [runtime, log] = [new FakeRuntime(), [] as string[]]
     const logger = pino({ base: null, timestamp: false }, { write: (line) => void log.push(line) })
-    return { server, requests, runtime, log, beat: heartbeatTo(url, runtime, logger) }
+    return {
+      server,
+      requests,
+      runtime,
+      log,
+      beat: heartbeatTo(url, { runtime, network: directNetwork }, logger),
+    }
   }
 
   test('is one request a minute', async () => {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { errorMessage } from '../../../common/errors.ts'
+import { noProxies } from '../../../common/http/proxies.ts'
 import { readProbeConfig } from '../../../probe/config.ts'
 import { Installation } from '../../support/installation.ts'
 
@@ -23,6 +24,7 @@ describe("the probe's configuration", () => {
     expect(read()).toEqual({
       coordinators: ['wss://a.example/probe', 'ws://127.0.0.1:8080/probe'],
       enrolmentToken: undefined,
+      proxies: noProxies,
       returnAddress: 'rt@eu.probe.example',
       inbox: { kind: 'smtp', host: '0.0.0.0', port: 2525 },
       dnsServers: [],

@@ -100,8 +100,8 @@ function describeFault({ instancePath, keyword, message, params }: SchemaFault, 
 
 export function createGateways(
   settings: readonly GatewaySettings[],
-  { runtime, write }: Omit<Surroundings, 'isTrial'>,
+  surroundings: Omit<Surroundings, 'isTrial'>,
 ): Gateway[] {
-  const around = { runtime, write, isTrial: settings.every(({ kind }) => kind === 'console') }
+  const around = { ...surroundings, isTrial: settings.every(({ kind }) => kind === 'console') }
   return settings.map((gateway) => kindNamed(gateway.kind).create(gateway as never, around))
 }

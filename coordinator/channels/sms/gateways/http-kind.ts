@@ -1,6 +1,7 @@
 /** For kinds that send a message by one HTTP request: each builds the request and reads the answer. */
 import type { TProperties } from 'typebox'
 import { type Answer, exchange } from '../../http/exchange.ts'
+import { directNetwork } from '../../http/network.ts'
 import type { HttpRequest } from '../../http/request.ts'
 import { withoutSecrets } from '../../http/secrets.ts'
 import { conclude, type Verdict } from '../../http/verdict.ts'
@@ -15,14 +16,14 @@ type Parts<P extends TProperties> = Pick<KindOf<P>, 'fields' | 'faultsOf'> & {
 export const httpKind = <P extends TProperties>({ request, read, ...parts }: Parts<P>): KindOf<P> => ({
   faultsOf: urlFaults,
   ...parts,
-  create(settings, { runtime }) {
+  create(settings, { runtime, network = directNetwork }) {
     const { name, kind } = settings
     const hide = withoutSecrets(settings)
     return {
       name,
       kind,
       async send({ signal, ...sms }) {
-        const answer = await exchange(name, request(settings, sms), runtime, signal)
+        const answer = await exchange(name, request(settings, sms), { runtime, network, signal })
         return conclude(name, answer, read(answer, settings), hide)
       },
     }

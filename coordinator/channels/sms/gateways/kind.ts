@@ -1,11 +1,14 @@
 /** What a kind of gateway consists of. Each has a file of its own, and a line in `kinds.ts`. */
 import { type Static, type TObject, type TProperties, Type } from 'typebox'
 import type { Runtime } from '../../../../common/runtime.ts'
+import type { Network } from '../../http/network.ts'
 import type { Gateway } from './gateway.ts'
 
 /** What a gateway works with. */
 export type Surroundings = {
   runtime: Runtime
+  /** By default `directNetwork`. */
+  network?: Network
   /** Where the kind `console` prints. */
   write: (text: string) => void
   /** No gateway of the list reaches phones. */

@@ -1,0 +1,87 @@
+/** HTTPS_PROXY, HTTP_PROXY and NO_PROXY: which proxy, if any, a request goes through. */
+import { BlockList, isIP } from 'node:net'
+import type { Environment } from '../config.ts'
+import { parseNetwork } from '../smtp/address-policy.ts'
+import { unquoted } from '../typed.ts'
+
+/** `origin` has no credentials, so messages may name it. */
+export type ProxyServer = { readonly origin: string; readonly headers: Readonly<Record<string, string>> }
+
+type Exception = { matches: (host: string) => boolean; port?: number }
+
+export type Proxies = {
+  readonly http?: ProxyServer | undefined
+  readonly https?: ProxyServer | undefined
+  readonly exceptions: readonly Exception[]
+  /** For the log. Other programs share these variables, so a value we cannot use must not stop the start. */
+  readonly warnings: readonly string[]
+}
+
+export const noProxies: Proxies = { exceptions: [], warnings: [] }
+
+/** A proxy would take these for itself. */
+const loopback = ['localhost', '127.0.0.0/8', '0.0.0.0', '::1', '::', '::ffff:127.0.0.0/104'].map(
+  parseException,
+)
+
+export function readProxies(environment: Environment): Proxies {
+  const warnings: string[] = []
+  // As in curl, the lowercase name wins.
+  const read = (name: string) =>
+    unquoted(environment[name.toLowerCase()]?.trim() || environment[name]?.trim() || '')
+  const server = (name: string) => {
+    if (read(name) === '') return undefined
+    const proxy = parseProxy(read(name))
+    if (proxy === undefined) warnings.push(`${name} is ignored: it is not an http:// or https:// URL`)
+    return proxy
+  }
+  const exceptions = (read('NO_PROXY').match(/[^\s,]+/g) ?? []).map(parseException)
+  return { http: server('HTTP_PROXY'), https: server('HTTPS_PROXY'), exceptions, warnings }
+}
+
+/** `addresses`: those of the URL's host, if they are known. Undefined means a direct connection. */
+export function proxyFor(
+  url: URL,
+  proxies: Proxies,
+  addresses: readonly string[] = [],
+): ProxyServer | undefined {
+  const proxy = usesTls(url) ? proxies.https : proxies.http
+  if (proxy === undefined) return undefined
+  const hosts = [hostOf(url), ...addresses]
+  const applies = ({ matches, port = portOf(url) }: Exception) => port === portOf(url) && hosts.some(matches)
+  return [...loopback, ...proxies.exceptions].some(applies) ? undefined : proxy
+}
+
+export const usesTls = (url: URL): boolean => url.protocol === 'https:' || url.protocol === 'wss:'
+export const portOf = (url: URL): number => Number(url.port || (usesTls(url) ? 443 : 80))
+/** Without the brackets of an IPv6 address and the final dot of a name. */
+export const hostOf = (url: URL): string => url.hostname.replace(/^\[|[\].]$/g, '')
+
+function parseProxy(text: string): ProxyServer | undefined {
+  const url = URL.parse(text.includes('://') ? text : `http://${text}`)
+  if (url === null || !/^https?:$/.test(url.protocol)) return undefined
+  if (url.username === '' && url.password === '') return { origin: url.origin, headers: {} }
+  // Byte by byte, because a bare % in a password would make decodeURIComponent throw.
+  const login = `${url.username}:${url.password}`.replace(/%([\da-f]{2})/gi, (_, hex: string) =>
+    String.fromCharCode(Number.parseInt(hex, 16)),
+  )
+  return { origin: url.origin, headers: { 'proxy-authorization': `Basic ${btoa(login)}` } }
+}
+
+/** `*`, a domain with its subdomains, an address or a network; each may have a port. */
+function parseException(text: string): Exception {
+  const [, host = text, port] = /^\[(.+)\](?::(\d+))?$/.exec(text) ?? /^([^:]+):(\d+)$/.exec(text) ?? []
+  return { matches: matcherOf(host.toLowerCase()), ...(port === undefined ? {} : { port: Number(port) }) }
+}
+
+function matcherOf(pattern: string): Exception['matches'] {
+  if (pattern === '*') return () => true
+  const network = parseNetwork(pattern)
+  if (network === undefined) {
+    const domain = pattern.replace(/^\*?\.|\.$/g, '')
+    return (host) => isIP(host) === 0 && (host === domain || host.endsWith(`.${domain}`))
+  }
+  const list = new BlockList()
+  list.addSubnet(network.address, network.prefix, network.family)
+  return (host) => `ipv${isIP(host)}` === network.family && list.check(host, network.family)
+}

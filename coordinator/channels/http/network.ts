@@ -1,0 +1,41 @@
+/** How the coordinator reaches other servers by HTTP, and which addresses a customer's URL may lead to. */
+import { isIP } from 'node:net'
+import { hostOf, noProxies, type Proxies, portOf } from '../../../common/http/proxies.ts'
+import { isLocalhost } from '../../../common/http/resolve.ts'
+import {
+  type AddressPolicy,
+  classifyAddress,
+  createAddressPolicy,
+  mailPorts,
+} from '../../../common/smtp/address-policy.ts'
+
+export type Network = {
+  readonly proxies: Proxies
+  /** The coordinator's MAILSCOUT_ALLOW_TARGETS. */
+  readonly targets: AddressPolicy
+  /** They resolve the host names of customers. By default those of the system. */
+  readonly nameServers?: readonly string[]
+}
+
+export const directNetwork: Network = { proxies: noProxies, targets: createAddressPolicy() }
+
+/** Why a customer's URL may not lead to this address, or null if it may. */
+export function addressFault(address: string, port: number, { targets }: Network): string | null {
+  const found = classifyAddress(address, targets)
+  if (found.kind === 'allowed') return null
+  if (found.kind === 'forbidden')
+    return `${address} is ${found.name}, which MAILSCOUT_ALLOW_TARGETS cannot allow`
+  const remedy = "the operator can allow it with the coordinator's MAILSCOUT_ALLOW_TARGETS"
+  if (found.kind === 'private') return `${address} is not a public address (${found.name}); ${remedy}`
+  // Self-hosted services use any port, but HTTP sent to a mail server would get the coordinator blocklisted.
+  return mailPorts.has(port) ? `port ${port} is a mail port; ${remedy}` : null
+}
+
+/** The fault that shows without DNS, for the moment when a URL is saved. Sending checks again. */
+export function literalHostFault(url: URL | string, network: Network): string | null {
+  const parsed = new URL(url)
+  const host = hostOf(parsed)
+  const faultOf = (address: string) => addressFault(address, portOf(parsed), network)
+  if (isLocalhost(host)) return faultOf('::1') && faultOf('127.0.0.1')
+  return isIP(host) === 0 ? null : faultOf(host)
+}
