@@ -19,9 +19,8 @@ export class ProxyError extends Error {
   readonly status: number | undefined
 
   constructor(proxy: ProxyServer, problem: string, status?: number) {
-    super(
-      `the proxy ${proxy.origin} ${problem}${status === 407 || status === 401 ? ': check its user and password' : ''}`,
-    )
+    const advice = status === 407 || status === 401 ? ': check its user and password' : ''
+    super(`the proxy ${proxy.origin} ${problem}${advice}`)
     this.code = `proxy ${status === undefined ? 'not reachable' : `status ${status}`}`
     this.status = status
   }
