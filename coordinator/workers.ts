@@ -6,6 +6,7 @@ import { escalateNext } from './flow/alerts/escalate.ts'
 import { type SendContext, sendNextPage } from './flow/alerts/send-pages.ts'
 import { reviewSmsAllowances } from './flow/alerts/sms-allowance.ts'
 import type { DatabaseContext } from './flow/context.ts'
+import { reviewFindingsNext } from './flow/findings/review.ts'
 import { assignNext, reviewAssignments } from './flow/fleet/assign.ts'
 import { reviewFleet } from './flow/fleet/fleet.ts'
 import { alertOfRejectedProbes } from './flow/fleet/rejected-probes.ts'
@@ -80,7 +81,11 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
       runOne: () => runOne(context),
       nextDue: () => nextDue(database.system),
     })
-  const turns = { assign: new Turns(shares.assignments, runtime), resume: new Turns(shares.resumes, runtime) }
+  const turns = {
+    assign: new Turns(shares.assignments, runtime),
+    resume: new Turns(shares.resumes, runtime),
+    findings: new Turns(shares.findings, runtime),
+  }
   const workers = {
     assign: start('assign', 1, () => assignNext(context, turns.assign), nextAssignmentDue),
     judge: start('judge', 2, judgeNext, nextJudgementDue),
@@ -99,6 +104,12 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
       'pauses',
       1,
       () => resumeNext(context, turns.resume),
+      async () => null,
+    ),
+    findings: start(
+      'findings',
+      1,
+      () => reviewFindingsNext(context, turns.findings),
       async () => null,
     ),
     customers: start('customer actions', 1, continueCustomerAction, async () => null),

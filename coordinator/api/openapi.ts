@@ -13,7 +13,8 @@ const description = `Send your API key as \`Authorization: Bearer msk_…\`. On 
 - Errors are \`application/problem+json\` with a stable \`code\`.
 - A \`POST\` with an \`Idempotency-Key\` can safely be retried for 24 hours. A retry changes nothing and
   returns the original response, with the header \`idempotency-replayed\` and any secrets set to null.
-- In field names and paths, \`vantages\` are locations, \`pages\` are notifications, \`notices\` are warnings.
+- In field names and paths, \`vantages\` are locations, \`pages\` are notifications, and \`findings\` and
+  \`notices\` are warnings.
 
 The examples all describe the same outage: Acme's mail is down for half an hour on 23 November.`
 
@@ -22,6 +23,7 @@ const tags = {
   monitors: 'What is monitored: round trips, mailbox checks, and SMTP, IMAP and POP3 service checks',
   'mail-systems': 'Named groups of monitors, such as the services of one mail server',
   incidents: 'Outages, each with a start, an end, a short code and an event log',
+  findings: 'Warnings: problems that need attention but are not outages',
   pages: 'Alerts and other notifications sent by SMS',
   'maintenance-windows': 'Planned periods in which tests run but nobody is alerted',
   contacts: 'The people to alert, and their phone numbers',

@@ -36,6 +36,7 @@ import { takeJsonOnly } from './body.ts'
 import { withConnectionShares } from './connection-share.ts'
 import type { ApiContext, ApiServer } from './context.ts'
 import { serveDashboard } from './dashboard.ts'
+import { registerFindings } from './findings/findings.ts'
 import { registerOperations } from './fleet/operations.ts'
 import { registerProbes } from './fleet/probes.ts'
 import { registerReadiness } from './fleet/readiness.ts'
@@ -158,6 +159,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerLegs(app, context)
   registerResponder(app, context)
   registerIncidents(app, context)
+  registerFindings(app, context)
   registerPages(app, context)
   registerMaintenanceWindows(app, context)
   registerProbes(app, context)

@@ -108,7 +108,9 @@ export const Monitor = Type.Object({
   }),
   verdicts: Type.Array(Verdict, { description: 'The latest result from each location' }),
   notices: Type.Array(Notice, {
-    description: 'Warnings: problems that need attention but are not outages and trigger no alert',
+    description:
+      'The open warnings that the latest tests show, with one entry for each affected location or ' +
+      'server. `GET /v1/findings` has their ids and history',
     examples: [[]],
   }),
   routes: Type.Array(Route, {

@@ -4,6 +4,7 @@
  */
 import { calendarDay, dayMs } from '../../common/durations.ts'
 import type { Certificate, Outcome, ResultDetail } from '../../common/wire/results.ts'
+import type { CheckedRoute } from './mail-routes.ts'
 
 /** A test that may have met one. */
 export type Meeting = {
@@ -32,6 +33,22 @@ const noticeShare = 1 / 4
 const highMs = 3 * dayMs
 const highestMs = dayMs
 
+/** Where a target names no port, it is a mail domain. */
+const smtpPort = 25
+
+/** By the latest test of each location and of each route. `port`: that of the monitor's target. */
+export function certificatesSeen(
+  { tests, routes }: { tests: readonly Omit<Meeting, 'port'>[]; routes: readonly CheckedRoute[] },
+  port: number | null,
+): SeenCertificate[] {
+  const overRoutes = routes.flatMap(({ probe_id, region, outcome, detail, tested_ms }) =>
+    probe_id === null || region === null || outcome === null || detail === null
+      ? []
+      : [{ probe_id, region, outcome, detail, started_ms: tested_ms }],
+  )
+  return certificatesOf([...tests, ...overRoutes].map((test) => ({ ...test, port: port ?? smtpPort })))
+}
+
 /** What each server showed last; alike ones once, although several machines may answer to one name. */
 export function certificatesOf(meetings: readonly Meeting[]): SeenCertificate[] {
   const newestFirst = meetings.toSorted((a, b) => b.started_ms - a.started_ms)
@@ -58,7 +75,7 @@ export const noticeFromMs = ({ valid_from, valid_until }: Certificate): number =
  * Where the test fails by it, that is an outage and no notice. Whoever takes a self-signed one does not ask
  * when it ends: many mail servers have shown an expired one for years.
  */
-export const needsNotice = (certificate: SeenCertificate, nowMs: number): boolean =>
+export const needsNotice = (certificate: Certificate & { refused: boolean }, nowMs: number): boolean =>
   !certificate.refused && certificate.subject !== certificate.issuer && noticeFromMs(certificate) <= nowMs
 
 export function urgencyOf({ valid_until }: Certificate, nowMs: number): Urgency {
@@ -66,6 +83,13 @@ export function urgencyOf({ valid_until }: Certificate, nowMs: number): Urgency 
   if (leftMs > highMs) return 'normal'
   return leftMs > highestMs ? 'high' : 'highest'
 }
+
+/** When its warning begins, and when the urgency rises. */
+export const expiryStepsMs = (certificate: Certificate): number[] => [
+  noticeFromMs(certificate),
+  certificate.valid_until - highMs,
+  certificate.valid_until - highestMs,
+]
 
 export function expiryNotice({ host, port, valid_until }: SeenCertificate, nowMs: number): string {
   const days = Math.floor((valid_until - nowMs) / dayMs)

@@ -4,7 +4,7 @@
  * route by itself; what they find wakes nobody and never votes.
  */
 import { dayMs, hourMs } from '../../common/durations.ts'
-import type { MailRoute, Outcome } from '../../common/wire/results.ts'
+import type { MailRoute, Outcome, ResultDetail } from '../../common/wire/results.ts'
 import { isFailure } from '../../common/wire/results.ts'
 import { serverSaid } from './judgement/blocked.ts'
 import { isPass, passMemoryMs } from './judgement/verdict.ts'
@@ -32,6 +32,16 @@ export type RouteRecord = {
   failing_since_ms: number | null
 }
 
+/** A route with its latest conclusive check. The last five members are null if it has none. */
+export type CheckedRoute = MailRoute &
+  Omit<RouteRecord, 'test_id'> & {
+    probe_id: string | null
+    region: string | null
+    outcome: Outcome | null
+    words: string | null
+    detail: ResultDetail | null
+  }
+
 export type RouteStanding = 'ok' | 'failing' | 'unknown'
 
 /** One survey is a single moment: a mail server that is being restarted has not failed. */
@@ -40,7 +50,7 @@ const surveysToFail = 2
  * The next surveys may come from probes that learn nothing about the route. After this long its state is
  * unknown.
  */
-const staleMs = 6 * hourMs
+export const routeStaleMs = 6 * hourMs
 /** A route that no survey has found for this long no longer leads to the target. */
 export const routeGoneMs = dayMs
 
@@ -90,7 +100,7 @@ export function standingOf(
   { spoke_ms, passed_ms, failing_since_ms }: Omit<RouteRecord, 'tested_ms' | 'test_id'>,
   nowMs: number,
 ): RouteStanding {
-  if (spoke_ms === null || nowMs - spoke_ms > staleMs) return 'unknown'
+  if (spoke_ms === null || nowMs - spoke_ms > routeStaleMs) return 'unknown'
   if (failing_since_ms !== null) return 'failing'
   // A single failure does not outweigh an earlier pass.
   return passed_ms === null ? 'unknown' : 'ok'

@@ -11,6 +11,7 @@ import { initialMonitorState } from '../../coordinator/core/judgement/judgement.
 import { newIncident } from '../../coordinator/core/judgement/suspicion.ts'
 import { insertPage } from '../../coordinator/store/alerts/outbox.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'
+import { saveFinding } from '../../coordinator/store/findings/findings.ts'
 import { insertAssignments } from '../../coordinator/store/fleet/assignments.ts'
 import { insertResults } from '../../coordinator/store/fleet/ingest.ts'
 import { openSession, saveEnrolment } from '../../coordinator/store/fleet/probe-link.ts'
@@ -158,4 +159,19 @@ export async function addIncident(
       incident_id = ${incident.id}
     where monitor_id = ${monitor_id}`
   return { id: incident.id, pageId, operatorPageId }
+}
+
+/** An open warning about a mailbox. Returns its id. */
+export async function addFinding(
+  sql: Sql,
+  { customer_id, id: monitor_id }: RecordedMonitor,
+): Promise<string> {
+  const id = newId()
+  await saveFinding(sql, {
+    ...{ customer_id, id, monitor_id, kind: 'near_limit', key: 'messages', urgency: 'normal' },
+    facts: { what: 'messages', value: 9, limit: 5, level: 'warn', probe_id: newId(), region: 'eu' },
+    ...{ since_ms: Date.now(), opened_ms: Date.now(), unobserved_since_ms: null, flapping: false },
+    ...{ closed_ms: null, close_reason: null, muted_ms: null, muted_by: null, notified: false },
+  })
+  return id
 }

@@ -3,6 +3,7 @@
  * report for the probes. Slot 100 of every vantage started `sinceS` seconds ago, so that twenty minutes of
  * events can be reported at once.
  */
+
 import { silentLogger } from '../../common/log.ts'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
 import type { ResultBatch } from '../../common/wire/documents.ts'
@@ -12,9 +13,11 @@ import type { Refusal } from '../../coordinator/core/fleet/admission.ts'
 import type { MonitorState } from '../../coordinator/core/judgement/evidence.ts'
 import { initialMonitorState } from '../../coordinator/core/judgement/judgement.ts'
 import type { DatabaseContext } from '../../coordinator/flow/context.ts'
+import { reviewFindingsNext } from '../../coordinator/flow/findings/review.ts'
 import { ingestBatch, withClockKnown } from '../../coordinator/flow/fleet/ingest.ts'
 import { judgeNext } from '../../coordinator/flow/incidents/judge.ts'
 import type { SqlPool } from '../../coordinator/store/db/connection.ts'
+import { requestReview } from '../../coordinator/store/findings/reviews.ts'
 import { insertAssignments } from '../../coordinator/store/fleet/assignments.ts'
 import { beat } from '../../coordinator/store/fleet/probe-link.ts'
 import { flowStore } from '../../coordinator/store/flow-store.ts'
@@ -230,6 +233,12 @@ export class WatchedMonitor {
     let count = 0
     while (count < 50 && (await judgeNext(this.context))) count += 1
     return count
+  }
+
+  /** Reviews the findings of all monitors that are due. `forced`: of this one too, as the hourly review does. */
+  async reviewFindings(forced?: 'forced'): Promise<void> {
+    if (forced) await requestReview(this.sql, { customer_id: this.customerId, monitor_id: this.id })
+    while (await reviewFindingsNext(this.context)) {}
   }
 
   /** The last job of the region's probe, as the cause of a result. */

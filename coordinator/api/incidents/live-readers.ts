@@ -1,10 +1,13 @@
 /** What the event stream sends for a notice: the resource as its own route shows it. */
+
 import type { ReadBacking } from '../../flow/monitors/backing.ts'
 import { findPages } from '../../store/alerts/pages.ts'
+import { findFindings } from '../../store/findings/findings.ts'
 import { findProbes } from '../../store/fleet/probes.ts'
 import { findResults } from '../../store/history/results.ts'
 import { findIncidents } from '../../store/incidents/incidents.ts'
 import { findMonitors } from '../../store/monitors/monitors.ts'
+import { showFinding } from '../findings/finding-view.ts'
 import { showMonitor } from '../monitors/monitor-view.ts'
 import { showPage, showProbe, showResult } from '../views.ts'
 import { showIncident } from './incident-view.ts'
@@ -24,6 +27,7 @@ export const liveReaders = (backing: ReadBacking): Record<LiveKind, LiveReader> 
   incident: async (sql, whose, notices) =>
     (await findIncidents(sql, whose, idsOf(notices))).map(showIncident),
   page: async (sql, whose, notices) => (await findPages(sql, whose, idsOf(notices))).map(showPage),
+  finding: async (sql, whose, notices) => (await findFindings(sql, whose, idsOf(notices))).map(showFinding),
   probe: async (sql, whose, notices) =>
     whose === null ? (await findProbes(sql, idsOf(notices))).map(showProbe) : [],
 })

@@ -42,7 +42,7 @@ const pendingMax = 2_000
 /** For all customers together, and as many again for operators. */
 const streamsMax = 500
 
-const kinds: readonly LiveKind[] = ['result', 'monitor', 'incident', 'page', 'probe']
+const kinds: readonly LiveKind[] = ['result', 'monitor', 'incident', 'page', 'probe', 'finding']
 
 type Audience = {
   whose: Whose

@@ -3,6 +3,7 @@
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import type { Monitor, Verdict } from '../../contract/monitors.ts'
+import { isMailArriving } from '../../core/findings/kind.ts'
 import { domainOfTarget } from '../../core/judgement/contradiction.ts'
 import { standingVerdict } from '../../core/judgement/verdict.ts'
 import {
@@ -14,15 +15,15 @@ import {
 } from '../../core/promise/promise.ts'
 import { showTarget } from '../../manage/login.ts'
 import type { MonitorRow, StandingTest } from '../../store/monitors/monitors.ts'
+import { showNotices } from '../findings/finding-view.ts'
 import { isoOrNull } from '../views.ts'
-import { expiryNotices, limitNotices, metCertificates, showCertificate } from './monitor-certificates.ts'
-import { blockNotice, failingRoutes, filedAsJunk, showRoute } from './monitor-routes.ts'
+import { showCertificates } from './monitor-certificates.ts'
+import { showRoute } from './monitor-routes.ts'
 
 export function showMonitor(
   {
     standing,
-    blocks,
-    junk,
+    findings,
     routes,
     now_ms,
     created_at,
@@ -52,7 +53,7 @@ export function showMonitor(
     pending: decision === 'pending',
     paused: pause !== null,
   }
-  const certificates = metCertificates({ target: row.target, standing, routes })
+  const situation = { now_ms, mail_arrives: isMailArriving(decision) }
   const promised = promise(watched, vantages.map(promisedVantage), reachOf(steps), backing)
   return {
     ...row,
@@ -70,15 +71,9 @@ export function showMonitor(
     created_at: isoTime(created_at),
     decision_since: isoTime(decision_since),
     verdicts: vantages.map(showVerdict),
-    notices: [
-      ...blocks.map(blockNotice),
-      ...junk.map(filedAsJunk),
-      ...failingRoutes(routes, now_ms, decision === 'up' || decision === 'slow'),
-      ...expiryNotices(certificates, now_ms),
-      ...limitNotices(standing),
-    ],
+    notices: findings.flatMap((finding) => showNotices(finding, situation)),
     routes: routes.map((route) => showRoute(route, now_ms)),
-    certificates: certificates.map(showCertificate),
+    certificates: showCertificates({ target: row.target, standing, routes }),
     detection_bound_s: promised.contract_s,
     detection_bound_now_s: promised.now_s,
     detection_bound_lacks: promised.lacks,

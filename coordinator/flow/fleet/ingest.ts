@@ -3,10 +3,12 @@
  *
  *   signed batch ─► admit ─► insert (each once) ─► proofs of health ─► mark ─► commit ─► ack
  */
+
 import type { Logger } from '../../../common/log.ts'
 import { domainOf } from '../../../common/mail/headers.ts'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
 import type { ControlTrip, TestResult } from '../../../common/wire/results.ts'
+import { suggestsFinding } from '../../core/findings/kinds.ts'
 import { admit, type Refusal, type ReportingProbe, type ServicePort } from '../../core/fleet/admission.ts'
 import { estimateLackMs } from '../../core/fleet/probe-clock.ts'
 import { mailSystemOf } from '../../core/judgement/contradiction.ts'
@@ -16,6 +18,7 @@ import { announce, announceResults } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Database } from '../../store/db/database.ts'
+import { requestReviews } from '../../store/findings/reviews.ts'
 import { recordFailures } from '../../store/fleet/fleet.ts'
 import {
   type AdmittedResult,
@@ -116,6 +119,11 @@ export async function ingestBatch(
   await announceResults(system, admitted)
   const ofPresentTarget = admitted.filter(({ target_domain }) => target_domain !== null)
   await noteJunkReturns(context, probe, ofPresentTarget)
+  // After the junk returns, which the review reads.
+  const suspected = ofPresentTarget.filter((result) =>
+    suggestsFinding(result, result.finished_at + (result.clock_offset_ms ?? 0)),
+  )
+  await requestReviews(system, { tested: ofPresentTarget, suspected })
   refused.push(...(await ingestRouteTests(context, probe, batch)))
   for (const refusal of refused) context.logger.warn({ probe: probe.id, ...refusal }, 'a record was rejected')
   return refused

@@ -1,8 +1,7 @@
-/** Returned mail that was filed as junk: the log and the monitor's notice say so, and nobody is paged. */
+/** Returned mail that was filed as junk: stored as evidence for a finding, and logged. */
 import type { Logger } from '../../../common/log.ts'
 import type { ReportingProbe } from '../../core/fleet/admission.ts'
 import { type Filing, filingOf } from '../../core/junk-returns.ts'
-import { announce } from '../../store/db/announce.ts'
 import type { Database } from '../../store/db/database.ts'
 import type { AdmittedResult } from '../../store/fleet/ingest.ts'
 import { endJunkReturns, insertJunkReturns } from '../../store/monitors/junk-returns.ts'
@@ -20,10 +19,5 @@ export async function noteJunkReturns(
   for (const { monitor_id } of ended)
     logger.info({ monitor: monitor_id, probe: probe.id }, 'replies no longer land in the spam folder')
   for (const { monitor_id } of begun)
-    logger.warn(
-      { monitor: monitor_id, probe: probe.id },
-      'replies land in the spam folder; nobody is alerted',
-    )
-  for (const { customer_id, monitor_id } of [...ended, ...begun])
-    await announce(system, 'live', { kind: 'monitor', customer_id, id: monitor_id })
+    logger.warn({ monitor: monitor_id, probe: probe.id }, 'replies land in the spam folder')
 }

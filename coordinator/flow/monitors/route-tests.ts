@@ -4,9 +4,11 @@
  *
  *   admit ─► insert (each once) ─► how the route stands by all its tests ─► commit ─► log, dashboards
  */
+
 import type { Logger } from '../../../common/log.ts'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
 import type { RouteTest } from '../../../common/wire/results.ts'
+import { suggestsFinding } from '../../core/findings/kinds.ts'
 import type { Refusal, ReportingProbe } from '../../core/fleet/admission.ts'
 import { admitRouteTest } from '../../core/fleet/admission.ts'
 import { type RouteFact, type RouteStanding, recordOf, standingOf } from '../../core/mail-routes.ts'
@@ -14,6 +16,7 @@ import { announce } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Database } from '../../store/db/database.ts'
+import { requestReviews } from '../../store/findings/reviews.ts'
 import { findGivenJobs } from '../../store/fleet/ingest.ts'
 import {
   insertRouteTests,
@@ -41,6 +44,11 @@ export async function ingestRouteTests(
     const changed: Change[] = []
     for (const test of oneOfEachRoute(tests.filter(({ id }) => isNew.has(id))))
       changed.push(await review(sql, test))
+    const suspected = [
+      ...changed.filter(({ after }) => after === 'failing').map(({ test }) => test),
+      ...tests.filter((test) => suggestsFinding(test, test.started_at)),
+    ]
+    await requestReviews(sql, { tested: tests, suspected })
     return changed
   })
   for (const change of changes) tellChange(logger, change)
@@ -120,6 +128,6 @@ function tellChange(logger: Logger, { test, before, after }: Change): void {
   const { monitor_id, probe_id, mx, family, outcome, detail } = test
   const what = { monitor: monitor_id, probe: probe_id, mx, family, outcome }
   const words = detail.dsn_words ?? detail.server_words ?? detail.reason
-  if (after === 'failing') logger.warn({ ...what, words }, 'a per-MX check is failing; nobody is alerted')
+  if (after === 'failing') logger.warn({ ...what, words }, 'a per-MX check is failing')
   else if (before === 'failing' && after === 'ok') logger.info(what, 'a per-MX check is passing again')
 }

@@ -4,7 +4,7 @@
  */
 import type { Sql } from './connection.ts'
 
-export type LiveKind = 'result' | 'monitor' | 'incident' | 'page' | 'probe'
+export type LiveKind = 'result' | 'monitor' | 'incident' | 'page' | 'probe' | 'finding'
 
 /** Where assignments have changed (hub/order-pages.ts). */
 export type Spots = readonly number[] | 'all'

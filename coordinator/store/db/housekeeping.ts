@@ -24,6 +24,7 @@ const leftovers = (sql: Sql): Record<string, Part> => ({
   phone_links: sql`exists (
     select from pages p join incidents i on i.customer_id = p.customer_id and i.id = p.incident_id
     where p.customer_id = t.customer_id and p.id = t.page_id and i.resolved_at < now() - interval '7 days')`,
+  findings: sql`closed_at < now() - interval '90 days'`,
   sessions: sql`expires_at < now()`,
   coordinators: sql`seen_at < now() - interval '1 hour'`,
   probe_certificates: sql`not_after < now() - interval '1 day'`,

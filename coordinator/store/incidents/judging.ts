@@ -1,4 +1,5 @@
 /** Claiming a monitor for a judgement and saving the outcome. Its state stays locked until the commit. */
+import { isDeepStrictEqual } from 'node:util'
 import type { JobCause } from '../../../common/wire/assignment.ts'
 import { type MonitorSettings, settingsOf } from '../../contract/monitor-settings.ts'
 import type { MonitorRules, MonitorState } from '../../core/judgement/evidence.ts'
@@ -6,6 +7,7 @@ import { lateNewsMs } from '../../core/judgement/past-outage.ts'
 import { type Due, earliestDue } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
+import { requestReview } from '../findings/reviews.ts'
 import { servicePort, settingColumns, targetDomain } from '../monitors/monitors.ts'
 import { endPending } from '../monitors/targets.ts'
 
@@ -95,6 +97,7 @@ export async function saveJudgement(
     where customer_id = ${monitor.customer_id} and monitor_id = ${monitor.monitor_id}`
   if (saved.state.watched && !monitor.state.watched)
     await endPending(sql, monitor.customer_id, monitor.monitor_id)
+  if (!isDeepStrictEqual(saved.state.blocked, monitor.state.blocked)) await requestReview(sql, monitor)
 }
 
 /** A judgement that keeps failing must not hold up the others: this monitor is due again after `delayMs`. */

@@ -1,9 +1,9 @@
-/** Vantages that a target refuses by policy, with the words of its server: for monitors and the metrics. */
-import type { SeenBlock } from '../../core/judgement/blocked.ts'
+/** Vantages that a target refuses by policy, with the words of its server: for findings and the metrics. */
+import type { BlockedLocation } from '../../core/findings/kind.ts'
 import type { MonitorState } from '../../core/judgement/evidence.ts'
 import type { Sql } from '../db/connection.ts'
 
-export type BlockRow = SeenBlock & { test_id: string; probe_id: string; since_ms: number }
+type BlockRow = BlockedLocation & { test_id: string }
 
 type Blocked = { customer_id: string; id: string; blocked: MonitorState['blocked'] }
 

@@ -1,4 +1,5 @@
 /** Vantages whose returned mail is filed as junk, by monitor. */
+import type { JunkLocation } from '../../core/findings/kind.ts'
 import type { Sql } from '../db/connection.ts'
 import { isPassed } from '../history/results.ts'
 
@@ -65,13 +66,11 @@ const isAssigned = (sql: Sql) => sql`exists (
   where a.customer_id = j.customer_id and a.monitor_id = j.monitor_id and a.probe_id = j.probe_id
     and a.withdrawn_at is null and a.last_slot is null)`
 
-export type JunkRow = { probe_id: string; region: string; return_address: string; since_ms: number }
-
 export async function junkOfMonitors(
   sql: Sql,
   monitors: readonly { customer_id: string; id: string }[],
-): Promise<Map<string, JunkRow[]>> {
-  const rows = await sql<(JunkRow & { monitor_id: string })[]>`
+): Promise<Map<string, JunkLocation[]>> {
+  const rows = await sql<(JunkLocation & { monitor_id: string })[]>`
     select j.monitor_id, j.probe_id, p.region, p.return_address, j.since as since_ms
     from unnest(${monitors.map((row) => row.customer_id)}::uuid[], ${monitors.map((row) => row.id)}::uuid[])
       as w (customer_id, id)

@@ -1,7 +1,7 @@
 /** Tests of routes, and how each route stands. No judgement reads them. */
 import type { MailRoute, Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import { passMemoryMs } from '../../core/judgement/verdict.ts'
-import { type RouteFact, type RouteRecord, routeGoneMs } from '../../core/mail-routes.ts'
+import { type CheckedRoute, type RouteFact, type RouteRecord, routeGoneMs } from '../../core/mail-routes.ts'
 import type { Sql } from '../db/connection.ts'
 import { isPassed } from '../history/results.ts'
 
@@ -79,22 +79,12 @@ export async function saveRoute(
       test_id = excluded.test_id`
 }
 
-/** A route with the outcome of the newest test that tells anything about it. */
-export type RouteRow = MailRoute &
-  Omit<RouteRecord, 'test_id'> & {
-    probe_id: string | null
-    region: string | null
-    outcome: Outcome | null
-    words: string | null
-    detail: ResultDetail | null
-  }
-
 /** By monitor, the routes that a recent survey has found. */
 export async function routesOfMonitors(
   sql: Sql,
   monitors: readonly { customer_id: string; id: string }[],
-): Promise<Map<string, RouteRow[]>> {
-  const rows = await sql<(RouteRow & { monitor_id: string })[]>`
+): Promise<Map<string, CheckedRoute[]>> {
+  const rows = await sql<(CheckedRoute & { monitor_id: string })[]>`
     select r.monitor_id, r.mx, r.family, r.tested_at as tested_ms, r.spoke_at as spoke_ms,
       r.passed_at as passed_ms, r.failing_since as failing_since_ms, t.probe_id, t.region, t.outcome,
       t.detail, coalesce(t.detail->>'dsn_words', t.detail->>'server_words', t.detail->>'reason') as words

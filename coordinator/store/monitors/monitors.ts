@@ -2,26 +2,27 @@
 
 import type { ResultDetail } from '../../../common/wire/results.ts'
 import { type MonitorSettings, planSettings, settingNames } from '../../contract/monitor-settings.ts'
+import type { Finding } from '../../core/findings/finding.ts'
 import type { OwnTest } from '../../core/fleet/probe-health.ts'
 import { healthOf } from '../../core/fleet/service-health.ts'
 import { type CountsByCustomer, countFor } from '../../core/fleet/system-counts.ts'
 import { domainOfTarget, mailSystemOf } from '../../core/judgement/contradiction.ts'
 import type { OpenIncident } from '../../core/judgement/evidence.ts'
 import type { FailureDomain } from '../../core/judgement/failure-domain.ts'
-import { initialMonitorState, type Mode, type MonitorState } from '../../core/judgement/judgement.ts'
+import { initialMonitorState, type Mode } from '../../core/judgement/judgement.ts'
 import type { TestFact } from '../../core/judgement/verdict.ts'
+import type { CheckedRoute } from '../../core/mail-routes.ts'
 import { type Maintenance, maintenanceAt } from '../../core/maintenance.ts'
 import type { TripToReference } from '../../core/promise/promise.ts'
 import { databaseNowMs } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import { closeFindings, observedFindings } from '../findings/findings.ts'
 import { isLost } from '../fleet/probes.ts'
 import { type HealthRecord, readProbeRecords } from '../fleet/proofs.ts'
 import { failedStage, isBackedOff } from '../history/results.ts'
 import { type Recovery, readRecovery } from '../incidents/customer-told.ts'
-import { type BlockRow, blocksOfMonitors } from './blocks.ts'
-import { type JunkRow, junkOfMonitors } from './junk-returns.ts'
-import { type RouteRow, routesOfMonitors } from './mail-routes.ts'
+import { routesOfMonitors } from './mail-routes.ts'
 import { readMaintained, windowsOfMonitors } from './maintenance.ts'
 import { findWorstFirst, type MonitorFilter, matches, type WorstPlace } from './monitor-search.ts'
 import type { MonitorKey, Pause } from './pauses.ts'
@@ -68,12 +69,10 @@ export type MonitorRow = MonitorSettings & {
   resume_at: number | null
   recovery: Recovery | null
   standing: StandingTest[]
-  /** The vantages whose address the target refuses by policy. */
-  blocks: BlockRow[]
-  /** The vantages whose mail comes back, but is filed as junk. */
-  junk: JunkRow[]
+  /** The open ones that the latest tests show. */
+  findings: Finding[]
   /** The ways to the target, where there are several. */
-  routes: RouteRow[]
+  routes: CheckedRoute[]
   /** Of its escalation policy; null: it has none. */
   steps: StoredStep[] | null
   /** The database's clock when the row was read. */
@@ -167,9 +166,8 @@ export const ofTarget = (sql: Sql, row: Part, targetGeneration: Part): Part =>
 
 export type BareMonitor = Omit<
   MonitorRow,
-  'standing' | 'maintenance' | 'recovery' | 'blocks' | 'junk' | 'routes' | 'steps'
+  'standing' | 'maintenance' | 'recovery' | 'findings' | 'routes' | 'steps'
 > & {
-  blocked: MonitorState['blocked']
   open_incident: OpenIncident | null
 }
 
@@ -178,7 +176,7 @@ const bareMonitors = (sql: Sql) => sql`
       select name from mail_systems y
       where y.customer_id = m.customer_id and y.id = m.mail_system_id) as mail_system_name,
     ${settingColumns(sql)}, generation, m.created_at, s.decision, s.decision_reason, s.decision_since,
-    s.incident_id, s.state->'blocked' as blocked, s.state->'incident' as open_incident,
+    s.incident_id, s.state->'incident' as open_incident,
     m.pause, m.resume_at, clock_timestamp() as now_ms
   from monitors m join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id`
 
@@ -224,8 +222,10 @@ async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise
   const byMonitor = Map.groupBy(rows, (row) => row.monitor_id)
   const recordOf = await readProbeRecords(sql, rows.filter(isTold))
   const windows = await windowsOfMonitors(sql, monitors)
-  const blocks = await blocksOfMonitors(sql, monitors)
-  const junk = await junkOfMonitors(sql, monitors)
+  const findings = await observedFindings(
+    sql,
+    monitors.map(({ id }) => id),
+  )
   const routes = await routesOfMonitors(sql, monitors)
   const steps = await stepsOfPolicies(sql, monitors)
   const trips = await newestTrips(
@@ -237,12 +237,11 @@ async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise
       readRecovery(sql, { ...monitor, monitor_id: monitor.id }, monitor.open_incident),
     ),
   )
-  return monitors.map(({ blocked: _, open_incident: __, ...monitor }, index) => ({
+  return monitors.map(({ open_incident: _, ...monitor }, index) => ({
     ...monitor,
     recovery: recoveries[index] ?? null,
     maintenance: maintenanceAt(windows.get(monitor.id) ?? [], monitor.now_ms),
-    blocks: blocks.get(monitor.id) ?? [],
-    junk: junk.get(monitor.id) ?? [],
+    findings: findings.get(monitor.id) ?? [],
     routes: routes.get(monitor.id) ?? [],
     steps: monitor.escalation_policy_id === null ? null : (steps.get(monitor.escalation_policy_id) ?? []),
     standing: (byMonitor.get(monitor.id) ?? []).map((row) => ({
@@ -359,6 +358,7 @@ export async function replaceMonitor(
 /** Without a state row nothing judges the monitor any more, whatever results still arrive. */
 export async function deleteMonitor(sql: Sql, customerId: string, id: string): Promise<void> {
   await deleteSurvey(sql, { customer_id: customerId, monitor_id: id })
+  await closeFindings(sql, { customer_id: customerId, monitor_id: id }, 'monitor_deleted')
   await sql`delete from monitor_states where customer_id = ${customerId} and monitor_id = ${id}`
   await sql`
     update monitors set deleted_at = now(), assign_at = now(), generation = generation + 1,

@@ -2,8 +2,10 @@
  * What is kept and what is deleted when a monitor's target changes. `ofTarget` in monitors.ts tells results
  * apart.
  */
+
 import type { Span } from '../../core/spans.ts'
 import type { Sql } from '../db/connection.ts'
+import { closeFindings } from '../findings/findings.ts'
 import { forgetJunk } from './junk-returns.ts'
 import { forgetRoutes } from './mail-routes.ts'
 
@@ -19,6 +21,7 @@ export async function leaveTarget(sql: Sql, { customer_id, monitor_id }: Named):
   await sql`delete from overdues where ${ofMonitor}`
   await forgetRoutes(sql, { customer_id, monitor_id })
   await forgetJunk(sql, { customer_id, monitor_id })
+  await closeFindings(sql, { customer_id, monitor_id }, 'target_changed')
   await sql`
     insert into pending_spans (customer_id, monitor_id, start_at)
     select customer_id, monitor_id, now() from monitor_states

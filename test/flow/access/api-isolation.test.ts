@@ -1,7 +1,7 @@
 /** Two customers and every route: no answer to one ever holds anything of the other. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type Ask, startTestApi, type TestApi } from '../../support/api.ts'
-import { addAssignment, addIncident, addProbe, addResult } from '../../support/records.ts'
+import { addAssignment, addFinding, addIncident, addProbe, addResult } from '../../support/records.ts'
 
 let api: TestApi
 type Party = { id: string; key: string; ask: Ask; ids: Record<string, string>; marks: string[] }
@@ -37,7 +37,9 @@ async function populate(name: string, code: string, probe: { id: string; region:
   })
   const incident = await addIncident(api.admin, monitor, probe.id, code)
   const smsTest = (await ask('POST', '/v1/sms-tests', { contact_id: contact.id })).body
+  const finding = await addFinding(api.admin, monitor)
   const ids = {
+    findings: finding,
     customers: id,
     contacts: contact.id,
     'escalation-policies': policy.id,
@@ -110,6 +112,7 @@ test('lists cannot be turned to the other customer', async () => {
     'escalation-policies',
     'monitors',
     'incidents',
+    'findings',
     'pages',
     'maintenance-windows',
     'api-keys',
@@ -122,6 +125,7 @@ test('lists cannot be turned to the other customer', async () => {
       body: { code: 'FORBIDDEN' },
     })
   const narrowed = [
+    `findings?monitor_id=${other.ids.monitors}`,
     `incidents?monitor_id=${other.ids.monitors}`,
     `maintenance-windows?monitor_id=${other.ids.monitors}`,
     `pages?incident_id=${other.ids.incidents}`,

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { announce } from '../../../coordinator/store/db/announce.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
-import { addAssignment, addIncident, addProbe, addResult } from '../../support/records.ts'
+import { addAssignment, addFinding, addIncident, addProbe, addResult } from '../../support/records.ts'
 
 let api: TestApi
 let base: string
@@ -93,6 +93,9 @@ test('changes are told as the resource is given elsewhere, each to those who may
     (await acme.ask('GET', `/v1/incidents/${incident.id}`)).body,
   )
   expect((await acmes.until('page', incident.pageId)).data).toMatchObject({ state: 'pending' })
+  const findingId = await addFinding(api.admin, monitor)
+  const { body: muted } = await acme.ask('POST', `/v1/findings/${findingId}/mute`)
+  expect((await acmes.until('finding', findingId)).data).toEqual(muted)
   await operators.until('page', incident.operatorPageId)
   expect((await operators.until('probe', probe.id)).data).toMatchObject({ state: 'connected' })
 

@@ -32,7 +32,10 @@ async function tell(region: string, ...told: Told[]): Promise<void> {
   await monitor.judge()
 }
 
-const notices = async () => (await api.operator('GET', `/v1/monitors/${monitor.id}`)).body.notices
+async function notices() {
+  await monitor.reviewFindings()
+  return (await api.operator('GET', `/v1/monitors/${monitor.id}`)).body.notices
+}
 
 describe('vantages that say nothing', () => {
   /** Coordinator and assignments are a day old, and all regions last passed that long ago. */

@@ -16,7 +16,10 @@ const service = {
   target: { host: 'mail.acme.example', port: 993, tls: 'implicit' as const },
 }
 const watch = () => WatchedMonitor.create(api, { settings: service })
-const shown = async ({ id }: WatchedMonitor) => (await api.operator('GET', `/v1/monitors/${id}`)).body
+async function shown(monitor: WatchedMonitor) {
+  await monitor.reviewFindings()
+  return (await api.operator('GET', `/v1/monitors/${monitor.id}`)).body
+}
 
 const server = { mx: 'mail.acme.example', address: '192.0.2.7' }
 const withCertificate = (leftDays: number, problem?: string): ResultDetail => ({

@@ -28,7 +28,10 @@ const returned = (agoS: number, detail: Told['detail'] = { via: 'imap' }): Told 
   detail,
 })
 const asJunk = (agoS: number) => returned(agoS, { via: 'imap', filed_as_junk: true })
-const notices = async () => (await api.operator('GET', `/v1/monitors/${monitor.id}`)).body.notices
+async function notices() {
+  await monitor.reviewFindings()
+  return (await api.operator('GET', `/v1/monitors/${monitor.id}`)).body.notices
+}
 const sinceS = (agoS: number) => ({ since: new Date(monitor.startMs - agoS * 1000).toISOString() })
 const counted = async () =>
   (await readBacklog(api.database.system)).junk.find(({ probe }) => probe.endsWith(monitor.id.slice(-6)))
@@ -81,7 +84,7 @@ test('the log says when it begins and when it ends, once each', async () => {
       { ...monitor.result(told), customer_id: monitor.customerId },
     ])
   expect(lines.map(({ msg }) => msg)).toEqual([
-    'replies land in the spam folder; nobody is alerted',
+    'replies land in the spam folder',
     'replies no longer land in the spam folder',
   ])
 })
@@ -93,6 +96,7 @@ test('a target that is left, and a probe that tests the monitor no more, take th
   await monitor.report('eu', [asJunk(200)])
   expect(await notices()).toHaveLength(1)
   await monitor.sql`update assignments set withdrawn_at = now() where monitor_id = ${monitor.id}`
+  await monitor.reviewFindings('forced')
   expect([await notices(), await counted()]).toEqual([[], undefined])
   expect(await tidyUp(monitor.sql)).toMatchObject({ junk_returns: 1 })
 })

@@ -81,7 +81,10 @@ async function tell(...told: Told[]): Promise<Refusal[]> {
   return await monitor.report(order.region, [], { routes, controls: [] })
 }
 
-const shown = async () => (await api.operator('GET', `/v1/monitors/${monitor.id}`)).body
+async function shown() {
+  await monitor.reviewFindings()
+  return (await api.operator('GET', `/v1/monitors/${monitor.id}`)).body
+}
 const words = '550 5.7.1 Relay access denied'
 const refused = (agoS: number): Told => ({
   outcome: 'refused',
@@ -200,7 +203,7 @@ describe('what a survey finds', () => {
       await ingestRouteTests(context, monitor.probe(order?.region ?? ''), { routes, health: healthy })
     }
     expect(lines.map(({ msg }) => msg)).toEqual([
-      'a per-MX check is failing; nobody is alerted',
+      'a per-MX check is failing',
       'a per-MX check is passing again',
     ])
   })

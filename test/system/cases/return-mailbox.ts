@@ -24,7 +24,10 @@ describe('the return mailbox of a probe', () => {
     const watched = await mailscout.watch('junked', { settings })
     t.after(() => mailscout.unwatch(watched))
     await watched.awaitUp()
-    const { notices, decision } = await watched.monitor()
+    const { notices, decision } = await watched.until('the warning', 60_000, async () => {
+      const monitor = await watched.monitor()
+      return monitor.notices.length > 0 && monitor
+    })
     assert.deepEqual([notices.map(({ kind }) => kind), decision], [['filed_as_junk'], 'up'])
     const returned = (await watched.results()).find(({ region }) => region === 'ap')
     assert.equal(returned?.detail.filed_as_junk, true)

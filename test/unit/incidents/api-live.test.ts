@@ -39,7 +39,14 @@ beforeEach(async () => {
     reads.push({ whose, ids: notices.map((notice) => notice.id) })
     return notices.map(({ id }) => ({ id }))
   }
-  const readers = { result: reader, monitor: reader, incident: reader, page: reader, probe: reader }
+  const readers = {
+    result: reader,
+    monitor: reader,
+    incident: reader,
+    page: reader,
+    probe: reader,
+    finding: reader,
+  }
   hub = await startLive({ database, runtime, logger: silentLogger }, readers)
 })
 

@@ -1,0 +1,36 @@
+/** A finding is a stored condition that needs attention but is no outage. Users know it as a warning. */
+import type { Condition, LocalNotice, Situation } from './kind.ts'
+import { type FindingKind, kindOf } from './kinds.ts'
+
+export const closeReasons = [
+  'cleared',
+  'unobserved',
+  'monitor_paused',
+  'monitor_deleted',
+  'target_changed',
+] as const
+export type CloseReason = (typeof closeReasons)[number]
+
+export type Finding = Condition<object> & {
+  id: string
+  kind: FindingKind
+  opened_ms: number
+  /** Since then the tests have shown neither the condition nor its end. */
+  unobserved_since_ms: number | null
+  /** It came back soon after it had cleared. */
+  flapping: boolean
+  closed_ms: number | null
+  close_reason: CloseReason | null
+  muted_ms: number | null
+  muted_by: string | null
+  /** The opening was sent, and the clearing was not yet. */
+  notified: boolean
+}
+
+/** A closed finding reads as it did when it closed. */
+export const textOf = ({ kind, facts, closed_ms }: Finding, situation: Situation): string =>
+  kindOf(kind).describe(facts, closed_ms === null ? situation : { now_ms: closed_ms, mail_arrives: false })
+
+/** One for each location or server that shows the condition. */
+export const noticesOf = ({ kind, facts }: Finding, situation: Situation): LocalNotice[] =>
+  kindOf(kind).notices?.(facts, situation) ?? []

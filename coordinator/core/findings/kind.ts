@@ -1,0 +1,67 @@
+/** What a kind of finding provides, and the evidence that it works on. */
+import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
+import type { SeenCertificate, Urgency } from '../certificates.ts'
+import type { SeenBlock } from '../judgement/blocked.ts'
+import type { CheckedRoute } from '../mail-routes.ts'
+
+export type Location = { probe_id: string; region: string }
+export type TestOutcome = { outcome: Outcome; detail: ResultDetail }
+export type BlockedLocation = Location & SeenBlock & { since_ms: number }
+export type JunkLocation = Location & { return_address: string; since_ms: number }
+
+/** What the text of a finding depends on, apart from its facts. */
+export type Situation = {
+  now_ms: number
+  /** The monitor is up, though perhaps slow. */
+  mail_arrives: boolean
+}
+
+/** What is known about one monitor's present target. */
+export type FindingEvidence = Situation & {
+  /** The latest test of each location. */
+  tests: readonly (Location & TestOutcome & { finished_ms: number })[]
+  certificates: readonly SeenCertificate[]
+  routes: readonly CheckedRoute[]
+  blocks: readonly BlockedLocation[]
+  junk: readonly JunkLocation[]
+}
+
+/** One problem as a person sees it, however many locations report it. `key` is unique within its kind. */
+export type Condition<Facts> = { key: string; urgency: Urgency; since_ms: number; facts: Facts }
+
+/** An entry of a monitor's `notices`. Without `since_ms`, that of the finding applies. */
+export type LocalNotice = Location & { text: string; since_ms?: number }
+
+export type Kind<Facts> = {
+  /** The conditions that the evidence shows. */
+  observe(evidence: FindingEvidence): Condition<Facts>[]
+  /** For a condition that is not observed any more: true if it is over, false if the evidence cannot tell. */
+  isOver(facts: Facts, evidence: FindingEvidence): boolean
+  /** What was observed, and what to do. */
+  describe(facts: Facts, situation: Situation): string
+  /** Left out by a kind that no probe observes. */
+  notices?(facts: Facts, situation: Situation): LocalNotice[]
+  /** True if this new result calls for a review. It runs for every result, so it must be cheap. */
+  isSuggestedBy?(test: TestOutcome, nowMs: number): boolean
+  /** The times at which `observe` can give another answer for the same evidence. */
+  changesAt?(evidence: FindingEvidence): number[]
+  /** The same key on two monitors of a customer is the same problem, and is sent for one of them only. */
+  spansMonitors?: true
+}
+
+export const isMailArriving = (decision: string | null): boolean => decision === 'up' || decision === 'slow'
+
+/** One condition for all affected locations, or none if there is no such location. */
+export function acrossLocations<T extends { since_ms: number }>(
+  locations: readonly T[],
+): Condition<{ locations: T[] }>[] {
+  if (locations.length === 0) return []
+  const since_ms = Math.min(...locations.map((location) => location.since_ms))
+  return [{ key: '', urgency: 'normal', since_ms, facts: { locations: [...locations] } }]
+}
+
+/** The text for the first of several places, followed by the names of the others. */
+export function withOthers(texts: readonly string[], names: readonly string[]): string {
+  const others = [...new Set(names)].slice(1)
+  return `${texts[0] ?? ''}${others.length === 0 ? '' : `. Also affected: ${others.join(', ')}`}`
+}

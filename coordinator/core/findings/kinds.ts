@@ -1,0 +1,25 @@
+/** All kinds of finding. A new kind is a file in `kinds` and a line here. */
+import type { Kind, TestOutcome } from './kind.ts'
+import { certificateExpires } from './kinds/certificate-expires.ts'
+import { filedAsJunk } from './kinds/filed-as-junk.ts'
+import { nearLimit } from './kinds/near-limit.ts'
+import { routeFailing } from './kinds/route-failing.ts'
+import { senderBlocked } from './kinds/sender-blocked.ts'
+
+/** In the order of a monitor's `notices`. */
+const kinds = {
+  sender_blocked: senderBlocked,
+  filed_as_junk: filedAsJunk,
+  route_failing: routeFailing,
+  certificate_expires: certificateExpires,
+  near_limit: nearLimit,
+}
+
+export type FindingKind = keyof typeof kinds
+export const findingKinds = Object.keys(kinds) as FindingKind[]
+
+/** The facts of a finding are only ever handed back to the kind that made them. */
+export const kindOf = (name: FindingKind): Kind<object> => kinds[name]
+
+export const suggestsFinding = (test: TestOutcome, nowMs: number): boolean =>
+  findingKinds.some((name) => kindOf(name).isSuggestedBy?.(test, nowMs))

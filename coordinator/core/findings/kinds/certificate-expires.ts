@@ -1,0 +1,55 @@
+/** A certificate expires soon. It is one finding, however many servers present it. */
+import { dayMs } from '../../../../common/durations.ts'
+import type { Certificate } from '../../../../common/wire/results.ts'
+import {
+  expiryNotice,
+  expiryStepsMs,
+  needsNotice,
+  noticeFromMs,
+  type SeenCertificate,
+  urgencyOf,
+} from '../../certificates.ts'
+import { type Kind, withOthers } from '../kind.ts'
+
+/** Longer than any test interval, so that some result schedules the review for the exact time. */
+const lookAheadMs = 2 * dayMs
+
+/** Probes report no fingerprint. */
+const keyOf = ({ subject, issuer, valid_until }: Certificate): string => `${subject} ${issuer} ${valid_until}`
+const serverOf = ({ host, port }: SeenCertificate): string => `${host} on port ${port}`
+
+export const certificateExpires: Kind<{ servers: SeenCertificate[] }> = {
+  observe({ certificates, now_ms }) {
+    const expiring = certificates
+      .filter((certificate) => needsNotice(certificate, now_ms))
+      .toSorted((a, b) => a.host.localeCompare(b.host))
+    return [...Map.groupBy(expiring, keyOf)].flatMap(([key, servers]) =>
+      servers.slice(0, 1).map((first) => ({
+        key,
+        urgency: urgencyOf(first, now_ms),
+        since_ms: Math.floor(noticeFromMs(first)),
+        facts: { servers },
+      })),
+    )
+  },
+
+  // Not if the server is unreachable, or if the certificate has expired and now fails the tests.
+  isOver: ({ servers }, { certificates }) =>
+    servers.every((server) => {
+      const presented = certificates.filter((certificate) => serverOf(certificate) === serverOf(server))
+      return presented.length > 0 && presented.every((certificate) => keyOf(certificate) !== keyOf(server))
+    }),
+
+  describe: ({ servers }, { now_ms }) =>
+    withOthers(
+      servers.map((server) => expiryNotice(server, now_ms)),
+      servers.map(serverOf),
+    ),
+  notices: ({ servers }, { now_ms }) =>
+    servers.map((server) => ({ ...server, text: expiryNotice(server, now_ms) })),
+  isSuggestedBy: ({ outcome, detail: { certificate } }, nowMs) =>
+    certificate !== undefined &&
+    needsNotice({ ...certificate, refused: outcome === 'tls' }, nowMs + lookAheadMs),
+  changesAt: ({ certificates }) => certificates.flatMap(expiryStepsMs),
+  spansMonitors: true,
+}

@@ -1,0 +1,14 @@
+/** Replies land in the spam folder of one or more probes. */
+import { filingOf, junkNotice } from '../../junk-returns.ts'
+import { acrossLocations, type JunkLocation, type Kind } from '../kind.ts'
+
+export const filedAsJunk: Kind<{ locations: JunkLocation[] }> = {
+  observe: ({ junk }) => acrossLocations(junk),
+  // A location stays in the evidence until a reply reaches its inbox.
+  isOver: () => true,
+  describe: ({ locations }) =>
+    junkNotice([...new Set(locations.map(({ return_address }) => return_address))].join(', ')),
+  notices: ({ locations }) =>
+    locations.map((location) => ({ ...location, text: junkNotice(location.return_address) })),
+  isSuggestedBy: (test) => filingOf(test) === 'junk',
+}

@@ -1,0 +1,36 @@
+/** A mailbox has reached a `warn` threshold. */
+import type { Finding as Reading } from '../../../../common/wire/results.ts'
+import { isPass } from '../../judgement/verdict.ts'
+import { limitNotice } from '../../mailbox-limits.ts'
+import type { FindingEvidence, Kind, Location } from '../kind.ts'
+
+/** All locations look into the same mailbox, so the latest test that could do so speaks for them. */
+const latestLook = ({ tests }: FindingEvidence) =>
+  tests
+    .filter(({ outcome }) => isPass(outcome) || outcome === 'over_limit')
+    .toSorted((a, b) => b.finished_ms - a.finished_ms)[0]
+
+export const nearLimit: Kind<Location & Reading> = {
+  observe(evidence) {
+    const test = latestLook(evidence)
+    if (test === undefined) return []
+    const { probe_id, region, finished_ms: since_ms, detail } = test
+    const warned = (detail.findings ?? []).filter(({ level }) => level === 'warn')
+    return warned.map((reading) => ({
+      key: reading.what,
+      urgency: 'normal',
+      since_ms,
+      facts: { ...reading, probe_id, region },
+    }))
+  },
+
+  // Not if the value has gone on to the `fail` threshold.
+  isOver({ what }, evidence) {
+    const test = latestLook(evidence)
+    return test !== undefined && !test.detail.findings?.some((reading) => reading.what === what)
+  },
+
+  describe: limitNotice,
+  notices: (facts) => [{ ...facts, text: limitNotice(facts) }],
+  isSuggestedBy: ({ detail }) => detail.findings?.some(({ level }) => level === 'warn') === true,
+}

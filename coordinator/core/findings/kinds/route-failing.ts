@@ -1,0 +1,27 @@
+/** One MX host or address family fails its per-MX check. */
+import { routeNotice, routeStaleMs, type SeenRoute, standingOf } from '../../mail-routes.ts'
+import type { Kind } from '../kind.ts'
+
+export const routeFailing: Kind<SeenRoute & { probe_id: string }> = {
+  observe: ({ routes, now_ms }) =>
+    routes.flatMap((route) => {
+      const { mx, family, failing_since_ms: since_ms, probe_id, region, outcome, words } = route
+      if (standingOf(route, now_ms) !== 'failing' || since_ms === null) return []
+      if (probe_id === null || region === null || outcome === null) return []
+      const facts = { mx, family, since_ms, probe_id, region, outcome, words }
+      return [{ key: `${mx} ${family}`, urgency: 'normal', since_ms, facts }]
+    }),
+
+  isOver({ mx, family }, { routes, now_ms, mail_arrives }) {
+    const route = routes.find((each) => each.mx === mx && each.family === family)
+    // A route that is no longer listed has left the DNS, unless an outage has suspended the checks.
+    return route === undefined ? mail_arrives : standingOf(route, now_ms) === 'ok'
+  },
+
+  describe: (route, { mail_arrives }) => routeNotice(route, mail_arrives),
+  notices: (route, { mail_arrives }) => [{ ...route, text: routeNotice(route, mail_arrives) }],
+  changesAt: ({ routes }) =>
+    routes.flatMap(({ failing_since_ms, spoke_ms }) =>
+      failing_since_ms === null || spoke_ms === null ? [] : [spoke_ms + routeStaleMs + 1],
+    ),
+}

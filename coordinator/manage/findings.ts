@@ -1,0 +1,34 @@
+import { MailscoutError } from '../../common/errors.ts'
+import { announceFindings, type FindingRow, findFinding, saveFinding } from '../store/findings/findings.ts'
+import { requestReview } from '../store/findings/reviews.ts'
+import { lockMonitorForChange } from '../store/monitors/monitors.ts'
+import { type Actor, audit, type ById, readLocked, type Tx } from './actor.ts'
+import { found } from './faults.ts'
+
+/** Repeating a request changes nothing. */
+export async function muteOrUnmuteFinding(
+  tx: Tx,
+  actor: Actor,
+  { id, verb }: ById & { verb: 'mute' | 'unmute' },
+): Promise<FindingRow> {
+  const { sql } = tx
+  const before = await readLocked(
+    async () => found(await findFinding(sql, actor.customer_id, id), 'warning'),
+    ({ customer_id, monitor_id }) => lockMonitorForChange(sql, customer_id, monitor_id),
+  )
+  const mutes = verb === 'mute'
+  if (mutes === (before.muted_ms !== null)) return before
+  // A flapping warning may be closed at this moment and open again with the next test.
+  if (before.closed_ms !== null && !before.flapping)
+    throw new MailscoutError('CONFLICT', `This warning is closed: only an open one can be ${verb}d`)
+  const after = { ...before, muted_ms: mutes ? before.now_ms : null, muted_by: mutes ? actor.name : null }
+  await saveFinding(sql, after)
+  if (!mutes) await requestReview(sql, after)
+  await announceFindings(sql, [after])
+  await audit(tx, actor, `finding.${verb}`, after, {
+    name: before.monitor_name,
+    monitor_id: before.monitor_id,
+    kind: before.kind,
+  })
+  return after
+}

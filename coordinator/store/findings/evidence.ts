@@ -1,0 +1,79 @@
+/** Loads what a review needs, for many monitors in a fixed number of statements. */
+import { certificatesSeen } from '../../core/certificates.ts'
+import { type FindingEvidence, isMailArriving } from '../../core/findings/kind.ts'
+import type { MonitorState } from '../../core/judgement/evidence.ts'
+import { type Maintenance, maintenanceAt } from '../../core/maintenance.ts'
+import type { Sql } from '../db/connection.ts'
+import { isBackedOff } from '../history/results.ts'
+import { blocksOfMonitors } from '../monitors/blocks.ts'
+import { junkOfMonitors } from '../monitors/junk-returns.ts'
+import { routesOfMonitors } from '../monitors/mail-routes.ts'
+import { windowsOfMonitors } from '../monitors/maintenance.ts'
+import { ofTarget } from '../monitors/monitors.ts'
+import type { OfMonitor } from './reviews.ts'
+
+export type ReviewedMonitor = OfMonitor & {
+  name: string
+  now_ms: number
+  maintenance: Maintenance | null
+  /** Null if the monitor is paused or deleted. */
+  evidence: FindingEvidence | null
+}
+
+type Row = OfMonitor & {
+  id: string
+  name: string
+  port: number | null
+  is_tested: boolean
+  decision: string | null
+  blocked: MonitorState['blocked']
+  now_ms: number
+}
+
+export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Promise<ReviewedMonitor[]> {
+  const monitors = await sql<Row[]>`
+    select m.customer_id, m.id, m.id as monitor_id, m.name, (m.target->>'port')::int as port,
+      m.deleted_at is null and m.pause is null as is_tested, s.decision,
+      coalesce(s.state->'blocked', '{}') as blocked, clock_timestamp() as now_ms
+    from monitors m left join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
+    where m.id = any(${monitorIds}::uuid[])
+    order by m.id`
+  const [tests, routes, blocks, junk, windows] = await Promise.all([
+    latestTests(sql, monitorIds),
+    routesOfMonitors(sql, monitors),
+    blocksOfMonitors(sql, monitors),
+    junkOfMonitors(sql, monitors),
+    windowsOfMonitors(sql, monitors),
+  ])
+  return monitors.map(({ customer_id, monitor_id, name, port, is_tested, decision, now_ms }) => {
+    const latest = { tests: tests.get(monitor_id) ?? [], routes: routes.get(monitor_id) ?? [] }
+    const evidence = {
+      ...latest,
+      certificates: certificatesSeen(latest, port),
+      blocks: blocks.get(monitor_id) ?? [],
+      junk: junk.get(monitor_id) ?? [],
+      mail_arrives: isMailArriving(decision),
+      now_ms,
+    }
+    const maintenance = maintenanceAt(windows.get(monitor_id) ?? [], now_ms)
+    return { customer_id, monitor_id, name, now_ms, maintenance, evidence: is_tested ? evidence : null }
+  })
+}
+
+async function latestTests(sql: Sql, monitorIds: string[]) {
+  const rows = await sql<(FindingEvidence['tests'][number] & { monitor_id: string; started_ms: number })[]>`
+    select a.monitor_id, a.probe_id, p.region, r.outcome, r.detail, r.started_at as started_ms,
+      r.finished_at as finished_ms
+    from monitors m
+    join assignments a on a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null
+      and a.last_slot is null
+    join probes p on p.id = a.probe_id
+    cross join lateral (
+      select * from results t
+      where t.customer_id = m.customer_id and t.monitor_id = m.id and t.probe_id = p.id
+        and not ${isBackedOff(sql, 't')} and ${ofTarget(sql, sql`t`, sql`m.target_generation`)}
+      order by t.started_at desc limit 1) r
+    where m.id = any(${monitorIds}::uuid[])
+    order by p.region, p.id`
+  return Map.groupBy(rows, ({ monitor_id }) => monitor_id)
+}

@@ -1,0 +1,73 @@
+/** The queue of monitors whose findings must be reviewed. A monitor with nothing to report has no row. */
+import type { Sql } from '../db/connection.ts'
+import { claimInTurn, type Turns } from '../db/turns.ts'
+
+export type OfMonitor = { customer_id: string; monitor_id: string }
+
+const idsOf = (monitors: readonly OfMonitor[]): string[] => monitors.map(({ monitor_id }) => monitor_id)
+
+export async function requestReview(sql: Sql, { customer_id, monitor_id }: OfMonitor): Promise<void> {
+  await sql`insert into finding_reviews (customer_id, monitor_id) values (${customer_id}, ${monitor_id})`
+}
+
+/**
+ * Requests a review of the `suspected` monitors, and of those `tested` ones that have an open finding. For
+ * healthy monitors it only reads one small index.
+ */
+export async function requestReviews(
+  sql: Sql,
+  { tested, suspected }: { tested: readonly OfMonitor[]; suspected: readonly OfMonitor[] },
+): Promise<void> {
+  if (tested.length === 0) return
+  await sql`
+    insert into finding_reviews (customer_id, monitor_id)
+    select customer_id, monitor_id from findings
+    where monitor_id = any(${`{${idsOf(tested).join(',')}}`}::uuid[]) and closed_at is null
+    union
+    select * from unnest(${suspected.map(({ customer_id }) => customer_id)}::uuid[],
+      ${idsOf(suspected)}::uuid[])`
+}
+
+/**
+ * Takes the next due monitors out of the queue. Their rows in `monitors` stay locked until the commit, which
+ * keeps out other coordinators and changes by users, but neither results nor evaluations.
+ */
+export async function claimDueReviews(sql: Sql, limit: number, turns?: Turns): Promise<OfMonitor[]> {
+  type Row = OfMonitor & { due_at: number }
+  const due = await claimInTurn<Row>(
+    sql,
+    turns,
+    { table: 'r', column: 'due_at', dueMsOf: (row) => row.due_at },
+    (inTurn) => sql<Row[]>`
+      select r.customer_id, r.monitor_id, r.due_at
+      from finding_reviews r join monitors m on m.customer_id = r.customer_id and m.id = r.monitor_id
+      where r.due_at <= now() and ${inTurn}
+      order by r.due_at limit ${limit} for no key update of m skip locked`,
+  )
+  // Before the evidence is read, so that a request for anything newer stays in the queue.
+  if (due.length > 0) await sql`delete from finding_reviews where monitor_id = any(${idsOf(due)}::uuid[])`
+  return due
+}
+
+export async function scheduleReviews(sql: Sql, reviews: (OfMonitor & { due_ms: number })[]): Promise<void> {
+  if (reviews.length === 0) return
+  await sql`
+    insert into finding_reviews (customer_id, monitor_id, due_at)
+    select customer_id, monitor_id, to_timestamp(due_ms / 1000)
+    from jsonb_to_recordset(${sql.json(reviews)}) as r (customer_id uuid, monitor_id uuid, due_ms float8)`
+}
+
+/** Each by a random delay, so that a monitor whose review fails does not keep failing its whole batch. */
+export async function postponeReviews(
+  sql: Sql,
+  monitors: readonly OfMonitor[],
+  msMax: number,
+): Promise<void> {
+  await sql`
+    with failed as (
+      delete from finding_reviews where monitor_id = any(${idsOf(monitors)}::uuid[])
+      returning customer_id, monitor_id)
+    insert into finding_reviews (customer_id, monitor_id, due_at)
+    select customer_id, monitor_id, now() + random() * ${msMax} * interval '1 millisecond'
+    from failed group by customer_id, monitor_id`
+}

@@ -1,0 +1,120 @@
+import { expect, test } from 'vitest'
+import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
+import type { Finding as Reading } from '../../../common/wire/results.ts'
+import type { SeenCertificate } from '../../../coordinator/core/certificates.ts'
+import { type Finding, noticesOf, textOf } from '../../../coordinator/core/findings/finding.ts'
+import type { FindingEvidence } from '../../../coordinator/core/findings/kind.ts'
+import { reconcile, reviewTimes } from '../../../coordinator/core/findings/reconcile.ts'
+import type { CheckedRoute } from '../../../coordinator/core/mail-routes.ts'
+
+type Seen = Partial<FindingEvidence>
+const startMs = Date.parse('2026-11-23T12:00:00Z')
+const eu = { probe_id: 'p', region: 'eu' }
+const nothing = { tests: [], certificates: [], routes: [], blocks: [], junk: [], mail_arrives: true }
+const at = (afterMs: number, seen: Seen): FindingEvidence => ({
+  ...nothing,
+  now_ms: startMs + afterMs,
+  ...seen,
+})
+
+function after(steps: [number, Seen][], known: Finding[] = []): Finding[] {
+  return steps.reduce(
+    (findings, [afterMs, seen]) => reconcile(findings, at(afterMs, seen), () => `id ${findings.length}`),
+    known,
+  )
+}
+
+const certificate = (changes: Partial<SeenCertificate> = {}): SeenCertificate => ({
+  ...{ ...eu, host: 'mx1.example', port: 25, subject: '*.example', issuer: 'R11', refused: false },
+  ...{ valid_from: startMs - 80 * dayMs, valid_until: startMs + 10 * dayMs, ...changes },
+})
+const expiring = { certificates: [certificate()] }
+const renewed = certificate({ valid_until: startMs + 90 * dayMs })
+
+const mailbox = (level?: Reading['level']): Seen => {
+  const findings = level ? [{ what: 'messages' as const, value: 9, limit: 5, level }] : []
+  const outcome = level === 'fail' ? 'over_limit' : 'ok'
+  return { tests: [{ ...eu, outcome, finished_ms: startMs, detail: { findings } }] }
+}
+
+const route = (changes: Partial<CheckedRoute> = {}): CheckedRoute => ({
+  ...{ ...eu, mx: 'mx2.example', family: 'ipv4', outcome: 'refused', words: null, detail: {} },
+  ...{ tested_ms: startMs, spoke_ms: startMs, passed_ms: null, failing_since_ms: startMs, ...changes },
+})
+const failing = { routes: [route()] }
+
+test.each<[string, Seen, Seen, 'cleared' | null]>([
+  ['a renewed certificate', expiring, { certificates: [renewed] }, 'cleared'],
+  [
+    'a certificate that now fails the tests',
+    expiring,
+    { certificates: [certificate({ refused: true })] },
+    null,
+  ],
+  ['the certificate of another server', expiring, { certificates: [{ ...renewed, host: 'mx2' }] }, null],
+  ['an emptied mailbox', mailbox('warn'), mailbox(), 'cleared'],
+  ['a mailbox beyond its limit', mailbox('warn'), mailbox('fail'), null],
+  ['no look into the mailbox', mailbox('warn'), {}, null],
+  ['a route that passes', failing, { routes: [route({ failing_since_ms: null, passed_ms: 1 })] }, 'cleared'],
+  ['a route that has left the DNS', failing, {}, 'cleared'],
+  ['a route not checked during an outage', failing, { mail_arrives: false }, null],
+  ['a route without a recent check', failing, { routes: [route({ spoke_ms: startMs - dayMs })] }, null],
+])('only evidence of its end clears a finding: %s', (_, first, second, close_reason) => {
+  expect(
+    after([
+      [0, first],
+      [minuteMs, second],
+    ]),
+  ).toMatchObject([{ close_reason }])
+})
+
+test('a finding that no test can check is closed after a week', () => {
+  const unobserved = after([
+    [0, expiring],
+    [hourMs, {}],
+    [7 * dayMs, {}],
+  ])
+  expect(unobserved).toMatchObject([{ closed_ms: null, unobserved_since_ms: startMs + hourMs }])
+  expect(after([[7 * dayMs, expiring]], unobserved)).toMatchObject([{ unobserved_since_ms: null }])
+  expect(after([[7 * dayMs + hourMs, {}]], unobserved)).toMatchObject([{ close_reason: 'unobserved' }])
+})
+
+test('one certificate on two servers is one finding, with a notice for each', () => {
+  const evidence = at(0, { certificates: [certificate({ host: 'mx2.example' }), certificate()] })
+  const findings = after([[0, evidence]])
+  expect(findings.map((finding) => textOf(finding, evidence))).toEqual([
+    expect.stringMatching(/of mx1.example .* in 10 days.* Also affected: mx2.example on port 25$/),
+  ])
+  expect(findings.flatMap((finding) => noticesOf(finding, evidence))).toHaveLength(2)
+})
+
+test('a certificate opens its finding and raises the urgency on time, without new results', () => {
+  const seen = { certificates: [certificate({ valid_until: startMs + 22 * dayMs })] }
+  const changes: [number, string | undefined][] = []
+  let findings: Finding[] = []
+  for (let afterMs = 0; afterMs < 22 * dayMs; ) {
+    findings = after([[afterMs, seen]], findings)
+    const urgency = findings[0]?.urgency
+    if (urgency !== changes.at(-1)?.[1]) changes.push([afterMs / dayMs, urgency])
+    afterMs = Math.min(...reviewTimes(findings, at(afterMs, seen))) - startMs
+  }
+  expect(changes).toEqual([
+    [1, 'normal'],
+    [19, 'high'],
+    [21, 'highest'],
+  ])
+})
+
+test('a condition that comes and goes makes two findings, and stays muted until it stays away', () => {
+  const muted = after([[0, mailbox('warn')]]).map((one) => ({ ...one, muted_ms: startMs, muted_by: 'Ann' }))
+  const turns = Array.from({ length: 47 }, (_, index): [number, Seen] => [
+    (index + 1) * hourMs,
+    mailbox(index % 2 === 0 ? undefined : 'warn'),
+  ])
+  const flapped = after(turns, muted)
+  expect(flapped).toMatchObject([{ flapping: false }, { flapping: true, muted_by: 'Ann' }])
+  expect(after([[53 * hourMs, mailbox('warn')]], flapped)[2]).toMatchObject({
+    flapping: false,
+    muted_by: null,
+  })
+})
