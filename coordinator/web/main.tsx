@@ -10,6 +10,7 @@ import './styles/chart.css'
 import './styles/history.css'
 import './styles/forms.css'
 import './styles/legs.css'
+import './styles/warnings.css'
 import './styles/readiness.css'
 
 const root = document.getElementById('app')

@@ -1,4 +1,5 @@
 /** Which pages there are, and for whom. */
+
 import type { Me } from './api/resources.ts'
 import { LoadingPage } from './parts/loading-page.tsx'
 import { Page } from './parts/page.tsx'
@@ -22,6 +23,7 @@ import { IncidentDetail } from './views/incident-detail.tsx'
 import { IncidentList } from './views/incident-list.tsx'
 import { MonitorDetail } from './views/monitor-detail.tsx'
 import { Overview } from './views/overview.tsx'
+import { WarningList } from './views/warning-list.tsx'
 
 const everybody = () => true
 const operators = (me: Me) => me.customer_id === null
@@ -43,7 +45,10 @@ const tabs = Object.entries({
     ofCollection(mailSystems, everybody),
     ofCollection(maintenanceWindows, everybody),
   ],
-  Incidents: [{ path: 'incidents', title: 'Incidents', isFor: everybody, View: IncidentList }],
+  Incidents: [
+    { path: 'incidents', title: 'Incidents', isFor: everybody, View: IncidentList },
+    { path: 'warnings', title: 'Warnings', isFor: everybody, View: WarningList },
+  ],
   Alerting: [ofCollection(contacts, everybody), ofCollection(policies, everybody)],
   Customers: [ofCollection(customers, operators), ofCollection(serviceLevels, operators)],
   Settings: [

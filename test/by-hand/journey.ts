@@ -283,7 +283,7 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
 
   async 'each role has its pages, and is signed out when its key is revoked'({ ann, another }) {
     const common =
-      'Monitors: Overview, Mail systems, Maintenance; Incidents; Alerting: Contacts, Escalation policies'
+      'Monitors: Overview, Mail systems, Maintenance; Incidents: Incidents, Warnings; Alerting: Contacts, Escalation policies'
     for (const [role, pages, adds] of [
       [
         'Operator, read-only',

@@ -260,12 +260,32 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     ['#/', 'Monitors', 'Overview'],
     ['#/monitors', 'Monitors', 'Overview'],
     ['#/contacts/new', 'Alerting', 'Contacts'],
-    ['#/incidents/01936a00-0003-7000-8000-000000000001', 'Incidents'],
+    ['#/incidents/01936a00-0003-7000-8000-000000000001', 'Incidents', 'Incidents'],
     ['#/service-levels', 'Customers', 'Service levels'],
     ['#/probes', 'Settings', 'Probes'],
   ])('marks the tab and the page of %s', async (hash, ...marked) => {
     const { page } = await open('incident', { hash, width: 390 })
     await expect.poll(() => page.locator('.sections [aria-current]').allInnerTexts()).toEqual(marked)
+  })
+
+  it('shows a warning as it opens and clears, and mutes it', async () => {
+    const { page, fixture } = await open('well', { hash: '#/warnings' })
+    await page.getByText('No warnings found.').waitFor()
+    const warning = {
+      ...{ id: 'w1', monitor_id: '01936a00-0002-7000-8000-000000000001', monitor_name: 'Acme mail' },
+      ...{ kind: 'near_limit', text: 'the mailbox is 83 % full', state: 'open', muted: false },
+      ...{ since: '2026-11-23T09:00:00Z', unobserved_since: null, close_reason: null, muted_by: null },
+    }
+    fixture.emit('finding', warning)
+    const muted = { ...warning, muted: true, muted_by: 'Ann' }
+    await page.route('**/v1/findings/w1/mute', (route) => route.fulfill({ json: muted }), { times: 1 })
+    await page.getByRole('button', { name: 'Mute' }).click()
+    await page.getByText('muted by Ann').waitFor()
+    await page.getByRole('link', { name: 'Acme mail' }).click()
+    await page.getByRole('list', { name: 'Warnings' }).getByRole('button', { name: 'Unmute' }).waitFor()
+    fixture.emit('finding', { ...muted, state: 'closed', close_reason: 'cleared' })
+    await page.getByText('The mailbox is 83 % full').waitFor({ state: 'detached' })
+    expect(faults).toEqual([])
   })
 
   it('tells the story of an incident', async () => {

@@ -2,6 +2,7 @@
  * The resources of the HTTP API, derived from its schemas. Only types are imported, so that no schema enters
  * the bundle.
  */
+
 import type { Static } from 'typebox'
 import type { MonitorTarget } from '../../../common/wire/assignment.ts'
 import type { Progress, ResultDetail } from '../../../common/wire/results.ts'
@@ -11,6 +12,7 @@ import type * as contacts from '../../contract/contacts.ts'
 import type * as customers from '../../contract/customers.ts'
 import type * as policies from '../../contract/escalation-policies.ts'
 import type { Node } from '../../contract/expectation.ts'
+import type * as findings from '../../contract/findings.ts'
 import type * as history from '../../contract/history.ts'
 import type * as incidents from '../../contract/incidents.ts'
 import type * as legs from '../../contract/legs.ts'
@@ -73,6 +75,8 @@ export type Incident = With<Static<typeof incidents.Incident>, { monitor_kind: M
 export type IncidentVantage = Static<typeof incidents.IncidentVantage>
 export type IncidentEvent = Static<typeof incidents.IncidentEvent>
 export type Outage = Static<typeof incidents.Outage>
+
+export type Finding = Static<typeof findings.Finding>
 
 export type Page = Static<typeof pages.Page>
 export type Contact = Static<typeof contacts.Contact>

@@ -68,6 +68,7 @@ function applyPicture(state: State, picture: Picture): State {
     listed: { ids: new Set(monitors.map(({ id }) => id)), next },
     incidents: withAll(withoutEnded(state.incidents, picture.open), picture.open.incidents),
     moreOpen: !picture.open.complete,
+    findings: new Map(),
     pages: newestPages(withAll(state.pages, picture.pages)),
     probes: picture.probes === null ? null : byId(picture.probes),
     duringLoad: null,
@@ -102,6 +103,8 @@ function applyEvent(state: State, event: StreamEvent): State {
       return applyMonitor(state, event.resource)
     case 'incident':
       return { ...state, incidents: withOne(state.incidents, event.resource) }
+    case 'finding':
+      return { ...state, findings: withOne(state.findings, event.resource) }
     case 'page':
       return { ...state, pages: newestPages(withOne(state.pages, event.resource)) }
     case 'probe':

@@ -1,10 +1,11 @@
 /** What the dashboard knows, and what can happen to it. */
-import type { Counts, Incident, Monitor, Page, Probe, Result } from '../api/resources.ts'
+import type { Counts, Finding, Incident, Monitor, Page, Probe, Result } from '../api/resources.ts'
 
 export type StreamEvent =
   | { kind: 'result'; resource: Result }
   | { kind: 'monitor'; resource: Monitor }
   | { kind: 'incident'; resource: Incident }
+  | { kind: 'finding'; resource: Finding }
   | { kind: 'page'; resource: Page }
   | { kind: 'probe'; resource: Probe }
 
@@ -43,6 +44,8 @@ export type State = {
   incidents: ReadonlyMap<string, Incident>
   /** More incidents are open than are loaded. */
   moreOpen: boolean
+  /** Warnings that have changed since the last complete load. Views load the others themselves. */
+  findings: ReadonlyMap<string, Finding>
   pages: ReadonlyMap<string, Page>
   probes: ReadonlyMap<string, Probe> | null
   /** Results by monitor, oldest first; only for monitors that a view asked for. */
@@ -81,6 +84,7 @@ export const initialState: State = {
   listed: { ids: new Set(), next: null },
   incidents: new Map(),
   moreOpen: false,
+  findings: new Map(),
   pages: new Map(),
   probes: null,
   results: new Map(),

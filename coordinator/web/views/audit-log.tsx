@@ -1,6 +1,6 @@
 /** Who did what. */
 import type { AuditLine } from '../api/resources.ts'
-import { withQuery } from '../links.ts'
+import { monitorHref, withQuery } from '../links.ts'
 import { CustomerFilter } from '../parts/filters.tsx'
 import { Page, PagedList } from '../parts/page.tsx'
 import { Moment } from '../parts/time.tsx'
@@ -39,8 +39,11 @@ const irregular: Record<string, string> = {
 function Line({ at, actor, action, object, object_name, detail }: AuditLine) {
   const [kind = '', id = ''] = object.split(' ')
   const verb = action.split('.')[1] ?? action
-  const what = `${spoken(kind)} ${object_name ?? `…${id.slice(-6)}`}`
-  const href = `#/${kind.replaceAll('_', '-').replace(/cy$/, 'cie')}s/${id}`
+  const isWarning = kind === 'finding'
+  const what = `${isWarning ? 'a warning of' : spoken(kind)} ${object_name ?? `…${id.slice(-6)}`}`
+  const href = isWarning
+    ? monitorHref(String(detail.monitor_id))
+    : `#/${kind.replaceAll('_', '-').replace(/cy$/, 'cie')}s/${id}`
   return (
     <li>
       <div>

@@ -1,12 +1,10 @@
 /** Everything about one monitor. */
 
 import { minuteMs } from '../../../common/durations.ts'
-import { asSentence } from '../api/problem.ts'
 import type { Incident, Monitor } from '../api/resources.ts'
 import { BackLink } from '../parts/loading-page.tsx'
 import { Badge, StateShape } from '../parts/mark.tsx'
 import { Empty, Failure, Panel, Waiting } from '../parts/panel.tsx'
-import { Moment } from '../parts/time.tsx'
 import { VerdictChips } from '../parts/votes.tsx'
 import { useLoad, useNow } from '../state/hooks.ts'
 import { useFetchMonitor } from '../state/monitors.ts'
@@ -30,6 +28,7 @@ import { MonitorActions } from './monitor-actions.tsx'
 import { MonitorChart } from './monitor-chart.tsx'
 import { ResponderGuidePanel } from './responder-guide.tsx'
 import { ResultsTable } from './results-table.tsx'
+import { MonitorWarnings } from './warning-list.tsx'
 
 export function MonitorDetail({ monitor }: { monitor: Monitor }) {
   const { state } = useSession()
@@ -46,7 +45,7 @@ export function MonitorDetail({ monitor }: { monitor: Monitor }) {
       {open !== undefined && <IncidentCard incident={open} />}
       <PauseNotice monitor={monitor} />
       <UnpagedNotice monitor={monitor} />
-      <Notices monitor={monitor} />
+      <MonitorWarnings monitor={monitor} />
       {isPending && guide}
       <MonitorChart monitor={monitor} incidents={incidents} />
       <div class="columns">
@@ -92,28 +91,6 @@ function UnpagedNotice({ monitor }: { monitor: Monitor }) {
       {mark.word}. {mark.meaning}
     </p>
   )
-}
-
-/** The text of these notices already says since when. */
-const saysSince = ['route_failing', 'certificate_expires', 'near_limit']
-
-/** What should be looked into, but wakes nobody. */
-function Notices({ monitor }: { monitor: Monitor }) {
-  return monitor.notices.map((notice) => (
-    <p
-      key={`${notice.kind} ${notice.text}`}
-      class={`notice tone-${notice.urgency === 'highest' ? 'bad' : 'warn'}`}
-      role="note"
-    >
-      <StateShape shape="alert" />
-      {asSentence(notice.text)}{' '}
-      {saysSince.includes(notice.kind) || (
-        <span class="nowrap">
-          since <Moment time={notice.since} />
-        </span>
-      )}
-    </p>
-  ))
 }
 
 function MonitorHead({ monitor }: { monitor: Monitor }) {

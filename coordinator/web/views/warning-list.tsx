@@ -1,0 +1,74 @@
+/** The warnings of all monitors, and those of one. */
+import { useState } from 'preact/hooks'
+import type { Monitor } from '../api/resources.ts'
+import { CustomerFilter } from '../parts/filters.tsx'
+import { Page } from '../parts/page.tsx'
+import { Empty, Failure, Loaded } from '../parts/panel.tsx'
+import { optionsFrom, Select } from '../parts/select.tsx'
+import { useFindings } from '../state/findings.ts'
+import { useCustomers } from '../state/lists.ts'
+import { useSession } from '../state/session.tsx'
+import { warningKinds } from '../words/warnings.ts'
+import { WarningRow } from './warning-row.tsx'
+
+const atOnce = 50
+const choices = [
+  { name: 'state', label: 'Status', none: 'Open', options: optionsFrom({ closed: 'Closed', any: 'Any' }) },
+  { name: 'kind', label: 'Type', none: 'Any', options: optionsFrom(warningKinds) },
+  { name: 'muted', label: 'Muted', none: 'Any', options: optionsFrom({ true: 'Yes', false: 'No' }) },
+]
+
+export function WarningList() {
+  const { route, setParams } = useSession()
+  const { customer, state = 'open', kind, muted } = route.params
+  const [count, setCount] = useState(atOnce)
+  const filter = { customer_id: customer, state: state === 'any' ? undefined : state, kind, muted }
+  return (
+    <Page title="Warnings" about="Problems that need attention but are not outages. A muted one is not sent.">
+      <div class="filters">
+        <CustomerFilter customers={useCustomers()} />
+        {choices.map(({ name, ...choice }) => (
+          <Select
+            key={name}
+            {...choice}
+            value={route.params[name]}
+            onChange={(value) => setParams({ [name]: value })}
+          />
+        ))}
+      </div>
+      <div class="panel">
+        <Loaded of={useFindings(filter, count)} what="the warnings">
+          {({ items, complete }) => (
+            <>
+              <h2 class="hidden">Results</h2>
+              {items.length === 0 && complete && <Empty title="No warnings found." />}
+              <ul class="warning-rows">
+                {items.map((finding) => (
+                  <WarningRow key={finding.id} finding={finding} named />
+                ))}
+              </ul>
+              {!complete && (
+                <button type="button" class="button button-wide" onClick={() => setCount(count + atOnce)}>
+                  Show more
+                </button>
+              )}
+            </>
+          )}
+        </Loaded>
+      </div>
+    </Page>
+  )
+}
+
+export function MonitorWarnings({ monitor }: { monitor: Monitor }) {
+  const [loading, reload] = useFindings({ monitor_id: monitor.id, state: 'open' }, atOnce)
+  if (loading.state === 'failed') return <Failure sentence={loading.sentence} onRetry={reload} />
+  if (loading.state === 'loading' || loading.value.items.length === 0) return null
+  return (
+    <ul class="monitor-warnings" aria-label="Warnings">
+      {loading.value.items.map((finding) => (
+        <WarningRow key={finding.id} finding={finding} />
+      ))}
+    </ul>
+  )
+}
