@@ -1,9 +1,10 @@
 /**
  * The composition root: starts the parts of one coordinator in order, and stops them in reverse.
  *
- *   watchdog ─► keys ─► database ─► heartbeat ─► operator's key, service levels ─► workers ─► API
- *   ─► probe link
+ *   watchdog ─► keys ─► database ─► settings ─► heartbeat ─► operator's key, service levels ─► workers
+ *   ─► API ─► probe link
  */
+
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { errorMessage, isMailscoutError, MailscoutError } from '../common/errors.ts'
@@ -12,12 +13,9 @@ import { type Runtime, sleep, uuidv7 } from '../common/runtime.ts'
 import { ensureOperatorKey } from './api/access/auth.ts'
 import { ensureServiceLevels } from './api/access/presets.ts'
 import { buildServer } from './api/server.ts'
-import { createGateways } from './channels/sms/gateways/config.ts'
-import type { Gateway } from './channels/sms/gateways/gateway.ts'
+import { createGateways, defaultGateways } from './channels/sms/gateways/config.ts'
 import type { CoordinatorConfig } from './config.ts'
 import { type Problem, stalledWorker } from './core/self-monitoring.ts'
-import { urlForPhones } from './flow/alerts/phone-link.ts'
-import { Outgoing } from './flow/alerts/send-pages.ts'
 import type { DatabaseContext } from './flow/context.ts'
 import { readReadiness, tellReadiness } from './flow/fleet/readiness.ts'
 import { tellUnreadableSecrets } from './flow/monitors/secrets.ts'
@@ -26,7 +24,10 @@ import { type CoordinatorKeys, loadCoordinatorKeys } from './keys.ts'
 import { createMetrics } from './metrics.ts'
 import type { Stop } from './repeat.ts'
 import { type ReadSecretKeys, secretKeysFrom } from './secret-keys.ts'
+import { GatewayReach } from './self-monitoring/gateway-reach.ts'
 import { startWatchdog } from './self-monitoring/watchdog.ts'
+import { followSettings } from './settings/follow.ts'
+import { InstallationSettings } from './settings/installation-settings.ts'
 import type { DatabaseAddress } from './store/db/connection.ts'
 import { type Database, openDatabase } from './store/db/database.ts'
 import { isDatabaseAway, problemOf } from './store/db/faults.ts'
@@ -55,17 +56,18 @@ const startPauseMs = 500
 const databaseWaitMs = 10_000
 
 export async function startCoordinator(options: CoordinatorOptions): Promise<RunningCoordinator> {
-  const { config, runtime, logger, write } = options
+  const { config, runtime, logger } = options
   const startedMs = runtime.monotonicMs()
   let findProblem = (): Problem | null => ({ kind: 'not_started', since_ms: startedMs })
+  const reach = new GatewayReach(runtime)
+  const settings = createSettings(options, reach)
   const watchdog = startWatchdog(
     {
       runtime,
       logger,
-      gateways: createGateways(config.gateways, { runtime, write, network: config.network }),
-      operatorPhone: config.operatorPhone,
+      settings,
+      reach,
       heartbeatUrl: config.heartbeatUrl,
-      network: config.network,
       host: hostname(),
       // Several coordinators may share the folder.
       outageFile: join(config.dataDir, `outage-${hostname()}-${config.port}.json`),
@@ -77,7 +79,7 @@ export async function startCoordinator(options: CoordinatorOptions): Promise<Run
       .stopWith({ kind: 'database_stopped', since_ms: runtime.monotonicMs() })
       .finally(() => options.onFatal(error))
   try {
-    const started = await startWhenDatabaseWorks({ ...options, onFatal }, watchdog.gateways, (error) => {
+    const started = await startWhenDatabaseWorks({ ...options, onFatal }, settings, (error) => {
       findProblem = () => ({ kind: problemOf(error), since_ms: startedMs })
     })
     findProblem = started.findProblem
@@ -90,6 +92,26 @@ export async function startCoordinator(options: CoordinatorOptions): Promise<Run
   }
 }
 
+function createSettings(
+  { config, runtime, logger, write }: CoordinatorOptions,
+  reach: GatewayReach,
+): InstallationSettings {
+  const { network } = config
+  return new InstallationSettings({
+    environment: {
+      sms_gateways: config.gateways === defaultGateways ? null : config.gateways,
+      references: config.references.length === 0 ? null : config.references,
+      operator_phone: config.operatorPhone,
+    },
+    network,
+    logger,
+    secretKeys: secretKeysFrom(config, runtime),
+    cacheFile: join(config.dataDir, 'settings-cache.json'),
+    createGateways: (gateways) =>
+      createGateways(gateways, { runtime, write, network }).map((one) => reach.watch(one)),
+  })
+}
+
 type Started = RunningCoordinator & { findProblem: () => Problem | null }
 
 /**
@@ -98,13 +120,13 @@ type Started = RunningCoordinator & { findProblem: () => Problem | null }
  */
 async function startWhenDatabaseWorks(
   options: CoordinatorOptions,
-  gateways: readonly Gateway[],
+  settings: InstallationSettings,
   onDatabaseFault: (error: unknown) => void,
 ): Promise<Started> {
   const { config, runtime, logger } = options
   for (;;) {
     try {
-      return await startOnce(options, gateways)
+      return await startOnce(options, settings)
     } catch (error) {
       if (config.databaseUrl === null || !isDatabaseAway(error)) throw error
       onDatabaseFault(error)
@@ -114,7 +136,7 @@ async function startWhenDatabaseWorks(
   }
 }
 
-async function startOnce(options: CoordinatorOptions, gateways: readonly Gateway[]): Promise<Started> {
+async function startOnce(options: CoordinatorOptions, settings: InstallationSettings): Promise<Started> {
   const { config, runtime, logger } = options
   /** One for each part that has started; each step below adds its own. */
   const stops: Stop[] = []
@@ -129,18 +151,18 @@ async function startOnce(options: CoordinatorOptions, gateways: readonly Gateway
     const keys = loadCoordinatorKeys(config.dataDir, runtime)
     const secretKeys = secretKeysFrom(config, runtime)
     const database = await openCoordinatorDatabase(options, stops, { waitMs: databaseWaitMs })
-    const context = createContext(options, database)
+    const context = createContext(options, database, settings)
+    stops.push(await followSettings(settings, context))
     stops.push(await startHeartbeat(context))
     await ensureBasics(context, options)
     await tellUnreadableSecrets(context, secretKeys)
     const workers = await startWorkers({
       ...context,
-      gateways,
-      outgoing: new Outgoing(),
+      secretKeys,
       retentionDays: config.retentionDays,
     })
     stops.push(workers.stop)
-    await serve(context, { config, keys, secretKeys, gateways }, stops)
+    await serve(context, { config, keys, secretKeys, settings }, stops)
     const findProblem = (): Problem | null => {
       const [kind, nowMs] = [database.problem(), runtime.monotonicMs()]
       return kind === null ? stalledWorker(workers.progress(), nowMs) : { kind, since_ms: nowMs }
@@ -178,16 +200,16 @@ export async function openCoordinatorDatabase(
 const createContext = (
   { config, runtime, logger }: CoordinatorOptions,
   database: Database,
+  settings: InstallationSettings,
 ): DatabaseContext => ({
   database,
   store: flowStore(database.system),
   runtime,
   logger,
   coordinatorId: uuidv7(runtime),
-  operatorPhone: config.operatorPhone,
+  settings,
   operatorWaitMs: config.operatorWaitMs,
-  withoutReferences: config.references.length === 0,
-  publicUrl: urlForPhones(config),
+  publicUrl: config.publicUrl,
 })
 
 /** What every installation has from its first start: the operator's key and the service levels. */
@@ -201,18 +223,18 @@ type Serving = {
   config: CoordinatorConfig
   keys: CoordinatorKeys
   secretKeys: ReadSecretKeys
-  gateways: readonly Gateway[]
+  settings: InstallationSettings
 }
 
 /** Opens the port that the API, the dashboard and the probe link share. */
 async function serve(
   context: DatabaseContext,
-  { config, keys, secretKeys, gateways }: Serving,
+  { config, keys, secretKeys, settings }: Serving,
   stops: Stop[],
 ): Promise<void> {
   // Field by field: the other settings hold secrets, and API answers are made of this.
-  const { publicUrl, references, returnDomains, trial, unread } = config
-  const setup = { publicUrl, references, returnDomains, trial, unread, gateways }
+  const { publicUrl, returnDomains, trial, unread } = config
+  const setup = { publicUrl, returnDomains, trial, unread }
   const readiness = { ...context, setup, secretKeys, rootKey: keys.rootX }
   const metrics = createMetrics(context.database, () => readReadiness(readiness))
   const built = join(import.meta.dirname, '../dist')
@@ -223,11 +245,12 @@ async function serve(
     secretKeys,
     registry: metrics.registry,
     setup,
+    settings,
     webRoot: join(built, 'web'),
     responderPath: join(built, 'mailscout-responder.cjs'),
   })
   stops.push(() => server.close())
-  const hub = await startHub({ ...context, keys, secretKeys, references }, server.server)
+  const hub = await startHub({ ...context, keys, secretKeys }, server.server)
   stops.push(() => hub.close())
   metrics.watch(hub)
   await server.listen({ port: config.port, host: config.host }).catch((error: unknown) => {

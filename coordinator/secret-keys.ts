@@ -1,8 +1,8 @@
 /**
- * The keys that encrypt the passwords of monitors. The first one encrypts, and all of them decrypt: so a new
- * key takes over while passwords are still under the old one.
+ * The keys that encrypt passwords, destinations and stored settings. The first one encrypts, and all of them
+ * decrypt: so a new key takes over while secrets are still under the old one.
  */
-import { hkdfSync } from 'node:crypto'
+import { createHmac, hkdfSync } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { errorMessage, MailscoutError } from '../common/errors.ts'
@@ -16,6 +16,8 @@ export type SecretKeys = {
   /** The name of the key that encrypts. */
   current: string
   ids: string[]
+  /** A short name for a secret. The same secret gives the same name for as long as the key is current. */
+  fingerprint(secret: string): string
   encrypt(secret: SecretName, password: string): EncryptedSecret
   /** @throws MailscoutError SECRET_UNREADABLE where its key is not here. */
   decrypt(secret: EncryptedSecret): string
@@ -41,6 +43,8 @@ export const secretKeysFrom =
     return {
       current: current.id,
       ids: all.map(({ id }) => id),
+      fingerprint: (secret) =>
+        createHmac('sha256', current.fingerprintKey).update(secret).digest('hex').slice(0, 12),
       encrypt: ({ customer_id, id }, password) => {
         const box = encrypt(current.key, password, [customer_id, id], runtime)
         return { customer_id, id, key_id: current.id, box }
@@ -55,13 +59,17 @@ export const secretKeysFrom =
 
 export const whereKeysAre =
   'Add the key from your backup or another coordinator below the current key. If it is lost, enter the ' +
-  "monitors' passwords again"
+  'passwords, destinations and settings again'
 
 /** The id follows from the key, and says nothing of it. */
-function keyOf(text: string): { id: string; key: Uint8Array } {
+function keyOf(text: string): { id: string; key: Uint8Array; fingerprintKey: Uint8Array } {
   const derive = (purpose: string, bytes: number) =>
     Buffer.from(hkdfSync('sha256', text, '', `mailscout secrets: ${purpose}`, bytes))
-  return { id: derive('id', 9).toString('base64url'), key: derive('key', 32) }
+  return {
+    id: derive('id', 9).toString('base64url'),
+    key: derive('key', 32),
+    fingerprintKey: derive('fingerprint', 32),
+  }
 }
 
 function keysInFile(

@@ -2,8 +2,12 @@
 
 import { errorMessage } from '../common/errors.ts'
 import { continueCustomerAction } from './flow/access/customer-actions.ts'
+import { startDispatcher } from './flow/alerts/dispatcher.ts'
 import { escalateNext } from './flow/alerts/escalate.ts'
-import { type SendContext, sendNextPage } from './flow/alerts/send-pages.ts'
+import { Outgoing } from './flow/alerts/outgoing.ts'
+import { sendReminders } from './flow/alerts/reminders.ts'
+import { sendNextPage } from './flow/alerts/send-sms.ts'
+import type { ChannelContext } from './flow/alerts/send-to-channel.ts'
 import { reviewSmsAllowances } from './flow/alerts/sms-allowance.ts'
 import type { DatabaseContext } from './flow/context.ts'
 import { reviewFindingsNext } from './flow/findings/review.ts'
@@ -16,8 +20,8 @@ import { resumeNext } from './flow/monitors/pause.ts'
 import { surveyNext } from './flow/monitors/surveys.ts'
 import { startWorker, type Worker } from './flow/worker.ts'
 import { repeat, type Stop } from './repeat.ts'
+import { nextPageDue } from './store/alerts/claim.ts'
 import { nextStepDue } from './store/alerts/incident-steps.ts'
-import { nextPageDue } from './store/alerts/outbox.ts'
 import type { Due } from './store/db/clock.ts'
 import type { Database } from './store/db/database.ts'
 import { tidyUp } from './store/db/housekeeping.ts'
@@ -27,7 +31,7 @@ import { beat, signOff } from './store/fleet/probe-link.ts'
 import { nextJudgementDue } from './store/incidents/judging.ts'
 
 /**
- * A silent coordinator counts as gone after 5 s (store/alerts/outbox.ts) and 10 s
+ * A silent coordinator counts as gone after 5 s (store/alerts/claim.ts) and 10 s
  * (store/incidents/evidence.ts).
  */
 const beatMs = 1_000
@@ -57,7 +61,7 @@ export async function startHeartbeat(context: DatabaseContext): Promise<Stop> {
   }
 }
 
-type WorkContext = DatabaseContext & SendContext & { retentionDays: number | null }
+type WorkContext = ChannelContext & { retentionDays: number | null }
 
 export type Workers = {
   /** When each worker that an alert depends on last made progress, by the monotonic clock. */
@@ -86,16 +90,18 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
     resume: new Turns(shares.resumes, runtime),
     findings: new Turns(shares.findings, runtime),
   }
+  const sms = { ...context, outgoing: new Outgoing() }
   const workers = {
     assign: start('assign', 1, () => assignNext(context, turns.assign), nextAssignmentDue),
     judge: start('judge', 2, judgeNext, nextJudgementDue),
     escalate: start('escalate', 1, escalateNext, nextStepDue),
-    pages: start('pages', pagesAtOnce, sendNextPage, nextPageDue),
+    pages: start('pages', pagesAtOnce, () => sendNextPage(sms), nextPageDue),
+    channels: startDispatcher(context),
     // Free even while customers' pages hold all the others. It polls, and is woken along with them.
     operatorPages: start(
       'operator pages',
       1,
-      () => sendNextPage(context, 'operator'),
+      () => sendNextPage(sms, 'operator'),
       async () => null,
     ),
     // These can wait for the next poll, and then share a transaction.
@@ -118,8 +124,8 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
   const stopWorkers = () => stopAll(Object.values(workers).map((worker) => worker.stop))
   const wakeOnNotice = (channel: 'assign' | 'judge' | 'pages'): Promise<Stop> => {
     const wake = () => {
+      if (channel === 'pages') for (const other of [workers.channels, workers.operatorPages]) other.wake()
       workers[channel].wake()
-      if (channel === 'pages') workers.operatorPages.wake()
     }
     return database.listen(channel, wake, wake)
   }
@@ -136,6 +142,7 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
       evaluation: workers.judge.progressMs(),
       escalation: workers.escalate.progressMs(),
       SMS: workers.pages.progressMs(),
+      notification: workers.channels.progressMs(),
     }),
     async stop() {
       await stopReviews()
@@ -155,6 +162,7 @@ function startReviews(context: WorkContext): Stop {
     every(reviewMs, 'reviewing assignments', () => reviewAssignments(context)),
     every(reviewMs, 'reviewing the fleet', () => reviewFleet(context)),
     every(reviewMs, 'alerting of rejected probes', () => alertOfRejectedProbes(context)),
+    every(reviewMs, 'sending reminders', () => sendReminders(context)),
     every(reviewMs, 'counting SMS', () => reviewSmsAllowances(context)),
     every(tidyMs, 'turning the weeks of results', () => turnWeeks(context, context.retentionDays)),
     every(tidyMs, 'tidying up', async () =>

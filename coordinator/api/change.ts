@@ -44,8 +44,7 @@ export async function change<T>(
       }
     }
     const answer = await work({ ...context, sql })
-    if (claim !== undefined)
-      await keepAnswer(sql, claim, reply.statusCode, secret ? { ...answer, [secret]: null } : answer)
+    if (claim !== undefined) await keepAnswer(sql, claim, reply.statusCode, withoutSecrets(answer, secret))
     return answer
   }
   return withRetry(runtime, async () => {
@@ -53,6 +52,16 @@ export async function change<T>(
     return database.system.begin(transaction)
   })
 }
+
+/** A member named `secret` is shown once wherever it stands, as in the methods of a contact. */
+const withoutSecrets = (answer: unknown, member: string | undefined): unknown =>
+  answer === undefined
+    ? answer
+    : JSON.parse(
+        JSON.stringify(member ? { ...(answer as object), [member]: null } : answer, (name, value) =>
+          name === 'secret' ? null : value,
+        ),
+      )
 
 /** Any printable ASCII. Most clients send a UUID. */
 const keyPattern = /^[\x21-\x7e]{1,255}$/
@@ -78,4 +87,6 @@ function idempotencyKeyOf(request: FastifyRequest): IdempotencyKey | undefined {
  * is not in there, and a repeated request has the same.
  */
 const hidePasswords = (apiKey: string) => (name: string, value: unknown) =>
-  name === 'password' ? createHmac('sha256', apiKey).update(String(value)).digest('base64url') : value
+  ['password', 'token', 'secret'].includes(name) || (name === 'address' && String(value).includes('/'))
+    ? createHmac('sha256', apiKey).update(String(value)).digest('base64url')
+    : value

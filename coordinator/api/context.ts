@@ -5,6 +5,7 @@ import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox'
 import type { FastifyBaseLogger, FastifyInstance, FastifyRequest, RawServerDefault } from 'fastify'
 import type { ReadBacking, Setup } from '../flow/monitors/backing.ts'
 import { customerOf, type ManageContext } from '../manage/actor.ts'
+import type { InstallationSettings } from '../settings/installation-settings.ts'
 import type { Sql } from '../store/db/connection.ts'
 import type { Paging, Whose } from '../store/db/listing.ts'
 import type { Authenticator, Identity, Needs } from './access/auth.ts'
@@ -18,6 +19,7 @@ export type ApiContext = ManageContext & {
   authenticator: Authenticator
   live: LiveHub
   setup: Setup
+  settings: InstallationSettings
   /** The built responder. */
   responderPath: string
   backing: ReadBacking

@@ -1,6 +1,8 @@
 /** The schemas of all requests at /forms.json. The dashboard builds and checks its forms by them. */
+
 import type { FastifyInstance } from 'fastify'
 import { kinds } from '../../common/wire/assignment.ts'
+import { channels } from '../channels/kinds.ts'
 import { membersOf } from '../contract/monitor-kinds.ts'
 import { waysOfTls } from '../manage/target-rules.ts'
 
@@ -13,5 +15,5 @@ export function serveForms(app: FastifyInstance): void {
   const targets = Object.fromEntries(
     kinds.map((kind) => [kind, { ...membersOf(kind), tls: waysOfTls[kind] }]),
   )
-  app.get('/forms.json', { schema: { hide: true } }, async () => ({ requests, targets }))
+  app.get('/forms.json', { schema: { hide: true } }, async () => ({ requests, targets, channels }))
 }

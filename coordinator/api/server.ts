@@ -20,6 +20,7 @@ import type { DatabaseContext } from '../flow/context.ts'
 import { createBacking, type Setup } from '../flow/monitors/backing.ts'
 import type { CoordinatorKeys } from '../keys.ts'
 import type { ReadSecretKeys } from '../secret-keys.ts'
+import type { InstallationSettings } from '../settings/installation-settings.ts'
 import { registerApiKeys } from './access/api-keys.ts'
 import { registerAuditLog } from './access/audit-log.ts'
 import { createAuthenticator, requireRights } from './access/auth.ts'
@@ -28,10 +29,12 @@ import { registerMe } from './access/me.ts'
 import { registerServiceLevels } from './access/service-levels.ts'
 import { registerSession } from './access/session.ts'
 import { requireOwnOrigin } from './access/session-cookie.ts'
+import { registerSettings } from './access/settings.ts'
 import { registerContacts } from './alerts/contacts.ts'
 import { registerEscalationPolicies } from './alerts/escalation-policies.ts'
 import { registerPages } from './alerts/pages.ts'
 import { registerSmsTests } from './alerts/sms-tests.ts'
+import { registerTestMessages } from './alerts/test-messages.ts'
 import { takeJsonOnly } from './body.ts'
 import { withConnectionShares } from './connection-share.ts'
 import type { ApiContext, ApiServer } from './context.ts'
@@ -76,6 +79,7 @@ export type ServerOptions = DatabaseContext & {
   responderPath: string
   registry: Registry
   setup: Setup
+  settings: InstallationSettings
   /** Per key. The default is enough for an onboarding script and a dozen dashboards. */
   requestRate?: { burst: number; perSecond: number }
 }
@@ -164,6 +168,8 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerMaintenanceWindows(app, context)
   registerProbes(app, context)
   registerSmsTests(app, context)
+  registerTestMessages(app, context)
+  registerSettings(app, context)
   registerReadiness(app, context)
   registerAuditLog(app, context)
   registerStream(app, context)

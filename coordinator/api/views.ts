@@ -2,6 +2,7 @@
 
 import type { Static } from 'typebox'
 import { isoTime } from '../../common/durations.ts'
+import { numberOf } from '../channels/voice/account.ts'
 import type { Page } from '../contract/pages.ts'
 import type { Probe } from '../contract/probes.ts'
 import type { Place, Result } from '../contract/results.ts'
@@ -43,6 +44,7 @@ function placeOf({ outcome, detail, late_rtt_ms }: ResultRow, legs: Legs | null)
 
 export const showPage = ({ recipient: _, ...row }: PageRow): Static<typeof Page> => ({
   ...row,
+  address: numberOf(row.address),
   due_at: isoTime(row.due_at),
   accepted_at: isoOrNull(row.accepted_at),
 })

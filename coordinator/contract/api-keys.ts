@@ -77,5 +77,9 @@ export const Person = Type.Object({
 export const Session = Type.Object({
   me: Type.Union([Person, Type.Null()], { description: 'Who is signed in; null if nobody' }),
   public_url: field(Text, 'The public URL of this installation', 'https://mailscout.example'),
-  phones_ring: field(Truth, 'False if the only gateway is `console`, which just prints SMS', true),
+  phones_ring: field(
+    Truth,
+    'False if no alert can leave: SMS are only printed, and no other channel is in use',
+    true,
+  ),
 })

@@ -1,5 +1,16 @@
 import { Type } from 'typebox'
-import { ContactId, CustomerId, field, Name, NewOwner, PolicyId, partial, query } from './schemas.ts'
+import {
+  ContactId,
+  CustomerId,
+  field,
+  Name,
+  NewOwner,
+  orNull,
+  PolicyId,
+  partial,
+  query,
+  Text,
+} from './schemas.ts'
 
 const Step = query({
   after_s: Type.Integer({
@@ -29,12 +40,26 @@ const settings = {
     examples: [2],
     description: 'How many times to repeat all steps if nobody acknowledges the incident',
   }),
+  remind_after_s: Type.Union(
+    [Type.Integer({ minimum: 60, maximum: 604_800, examples: [3600] }), Type.Null()],
+    {
+      description:
+        'If the incident is still open this many seconds after it was acknowledged, everyone who ' +
+        'was alerted gets one reminder; null or left out for none',
+    },
+  ),
 }
-const { repeat, ...required } = settings
+const { repeat, remind_after_s, ...required } = settings
 export const NewPolicy = query({
   customer_id: NewOwner,
   ...required,
   repeat: Type.Optional(repeat),
+  remind_after_s: Type.Optional(remind_after_s),
 })
 export const PolicyChange = partial(settings)
-export const Policy = Type.Object({ id: PolicyId, customer_id: CustomerId, ...settings })
+export const Policy = Type.Object({
+  id: PolicyId,
+  customer_id: CustomerId,
+  ...settings,
+  notice: field(orNull(Text), 'A warning if the policy depends on e-mail alone; otherwise null', null),
+})

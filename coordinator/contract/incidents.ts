@@ -146,6 +146,7 @@ export type IncidentEventType =
   | 'all_clear_waits'
   | 'fails_again'
   | 'acknowledged'
+  | 'reminded'
   | 'next_called'
   | 'fleet_acknowledged'
   | 'resolved'

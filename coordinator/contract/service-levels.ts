@@ -1,4 +1,5 @@
 import { Type } from 'typebox'
+import { paidChannels } from '../core/alerts/channels.ts'
 import { field, Id, LevelName, Mode, oneOf, partial, query, Seconds, Time } from './schemas.ts'
 
 const settings = {
@@ -17,10 +18,10 @@ const settings = {
   }),
   period_min_s: field(Seconds(1, 86_400, 300), 'The shortest interval a monitor may use, in seconds'),
   mode: field(Mode, 'The fastest mode that a monitor may use. Slower modes are also allowed'),
-  channels: Type.Array(oneOf('sms'), {
+  channels: Type.Array(oneOf(...paidChannels), {
     maxItems: 5,
     uniqueItems: true,
-    description: 'The channels through which contacts may be alerted',
+    description: 'The paid channels that contacts may use. All other channels are always allowed',
     examples: [['sms']],
   }),
   sms_per_day: Type.Integer({

@@ -6,9 +6,9 @@
 import { dayMs, hourMs } from '../../common/durations.ts'
 import type { MailRoute, Outcome, ResultDetail } from '../../common/wire/results.ts'
 import { isFailure } from '../../common/wire/results.ts'
+import { shortTime } from './alerts/short-time.ts'
 import { serverSaid } from './judgement/blocked.ts'
 import { isPass, passMemoryMs } from './judgement/verdict.ts'
-import { shortTime } from './sms/text.ts'
 
 export type RouteFact = {
   id: string

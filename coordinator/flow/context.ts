@@ -1,6 +1,8 @@
 /** What the flows work with: a context outside a transaction, and inside it the transaction itself. */
+
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
+import type { LiveSettings } from '../channels/live-settings.ts'
 import type { Database } from '../store/db/database.ts'
 import type { Operations, Store } from '../store/flow-store.ts'
 
@@ -8,13 +10,10 @@ import type { Operations, Store } from '../store/flow-store.ts'
 type Surroundings = {
   runtime: Runtime
   logger: Logger
-  /** Who is paged about our own trouble; null: it is only logged. */
-  operatorPhone: string | null
+  settings: LiveSettings
   /** How long the operator has an outage that nobody can confirm to himself, before its customer is told. */
   operatorWaitMs: number
-  /** True: no reference mail system is configured, so no probe can prove its health by one. */
-  withoutReferences?: boolean
-  /** Where a phone finds our pages; null: nowhere. */
+  /** The base of acknowledge links; null: there are none. */
   publicUrl: string | null
 }
 

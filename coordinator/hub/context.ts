@@ -1,6 +1,5 @@
 /** What the probe link works with, and the session of a probe. */
 import type { WebSocket } from 'ws'
-import type { Reference } from '../../common/wire/assignment.ts'
 import type { Capabilities } from '../../common/wire/capabilities.ts'
 import type { CoordinatorFrame } from '../../common/wire/frames.ts'
 import type { DatabaseContext } from '../flow/context.ts'
@@ -11,8 +10,6 @@ import type { LinkedProbe } from '../store/fleet/probe-link.ts'
 export type HubContext = DatabaseContext & {
   keys: CoordinatorKeys
   secretKeys: ReadSecretKeys
-  /** Where probes send their control trips. */
-  references: Reference[]
 }
 
 /** With what a running hub counts for the metrics. */

@@ -34,8 +34,9 @@ async function makeManifest(
   session: Session,
   changed: Spots | undefined,
 ): Promise<void> {
-  const { keys, runtime, references, database } = context
+  const { keys, runtime, settings, database } = context
   const shelves = await currentShelves(context, session, changed ?? 'all')
+  const references = [...settings.references]
   const page_hashes = hashesOn(shelves)
   const hash = sha256(JSON.stringify([page_hashes, references]))
   const version = await versionManifest(database.system, session.probe.id, hash)

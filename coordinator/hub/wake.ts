@@ -45,7 +45,15 @@ export async function wakeSessions(
     (payload) => void onProbeChanged(payload).catch(fail),
     onListening,
   )
+  // The reference servers are part of every manifest.
+  const unsubscribe = context.settings.subscribe(() => {
+    for (const session of sessions.values()) {
+      stale.set(session, stale.get(session) ?? [])
+      wake(session).catch(fail)
+    }
+  })
   return async () => {
+    unsubscribe()
     stopping.abort()
     await unlisten()
   }

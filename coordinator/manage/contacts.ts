@@ -1,8 +1,10 @@
 import type { Static } from 'typebox'
-import { errorMessage, MailscoutError } from '../../common/errors.ts'
+import { MailscoutError } from '../../common/errors.ts'
 import { uuidv7 } from '../../common/runtime.ts'
+import { channels } from '../channels/kinds.ts'
+import { hasSecrets } from '../channels/stored-destination.ts'
 import type { ContactChange, NewContact } from '../contract/contacts.ts'
-import { readPhone } from '../core/sms/phone-numbers.ts'
+import { isPaid } from '../core/alerts/channels.ts'
 import { findCustomer } from '../store/access/customers.ts'
 import {
   type ContactMethod,
@@ -11,47 +13,64 @@ import {
   findContact,
   insertContact,
   lockContactForChange,
+  readMethodSecrets,
   replaceContact,
 } from '../store/alerts/contacts.ts'
 import { monitorIdsWithContact, policiesWithContact } from '../store/alerts/escalation-policies.ts'
 import { amendPaging } from '../store/alerts/incident-steps.ts'
 import type { Sql } from '../store/db/connection.ts'
+import { deleteSecrets, insertSecret } from '../store/monitors/secrets.ts'
 import { type Actor, audit, type ById, customerOf, readLocked, type Tx } from './actor.ts'
-import { type FieldFault, fieldFault, found, RequestFault } from './faults.ts'
+import {
+  type KnownDestination,
+  type ReadDestination,
+  readDestinations,
+  type TypedDestination,
+} from './destinations.ts'
+import { fieldFault, found } from './faults.ts'
 import { levelOf } from './known-customer.ts'
+
+/** With the signing secrets that were generated just now. */
+export type SavedContact = Omit<ContactRow, 'methods'> & {
+  methods: (ContactMethod & { new_secret?: string })[]
+}
 
 export async function createContact(
   tx: Tx,
   actor: Actor,
   input: Static<typeof NewContact>,
-): Promise<ContactRow> {
-  const { name, methods } = input
+): Promise<SavedContact> {
+  const { name } = input
   const customer_id = customerOf(actor, input.customer_id)
-  await checkMethods(tx.sql, customer_id, methods, [])
-  const contact = { id: uuidv7(tx.runtime), customer_id, name, methods: withIds(tx, methods, []) }
+  const methods = await readMethods(tx, customer_id, input.methods, [])
+  const contact = { id: uuidv7(tx.runtime), customer_id, name, methods }
   await insertContact(tx.sql, contact)
-  await audit(tx, actor, 'contact.create', contact, { name, methods })
-  return contact
+  await saveSecrets(tx, customer_id, methods)
+  await audit(tx, actor, 'contact.create', contact, { name, methods: methods.map(logged) })
+  return await saved(tx, contact, methods)
 }
 
 export async function changeContact(
   tx: Tx,
   actor: Actor,
   { id, ...change }: ById & Static<typeof ContactChange>,
-): Promise<ContactRow> {
+): Promise<SavedContact> {
   const { sql } = tx
   const before = await lockedContact(sql, actor, id)
   const { customer_id } = before
-  const contact = { ...before, name: change.name ?? before.name }
-  if (change.methods !== undefined) {
-    await checkMethods(sql, customer_id, change.methods, before.methods)
-    contact.methods = withIds(tx, change.methods, before.methods)
-    // Before the methods change: whoever takes a step locks its incident first, and the methods after it.
+  const methods =
+    change.methods && (await readMethods(tx, customer_id, change.methods, await openMethods(tx, before)))
+  // Before the methods change: whoever takes a step locks its incident first, and the methods after it.
+  if (methods !== undefined)
     await amendPaging(sql, customer_id, await monitorIdsWithContact(sql, customer_id, id))
-  }
+  const contact = { ...before, name: change.name ?? before.name, methods: methods ?? before.methods }
   await replaceContact(sql, contact)
-  await audit(tx, actor, 'contact.change', contact, change)
-  return contact
+  await saveSecrets(tx, customer_id, methods ?? [])
+  await audit(tx, actor, 'contact.change', contact, {
+    ...change,
+    ...(methods && { methods: methods.map(logged) }),
+  })
+  return await saved(tx, contact, methods ?? [])
 }
 
 export async function removeContact(tx: Tx, actor: Actor, { id }: ById): Promise<void> {
@@ -72,53 +91,71 @@ const lockedContact = (sql: Sql, actor: Actor, id: string): Promise<ContactRow> 
     ({ customer_id }) => lockContactForChange(sql, customer_id, id),
   )
 
-/**
- * Replaces typed numbers by their stored form, before the audit log or a repeated request sees them. Numbers
- * that the contact already has are kept as they are, even if they look wrong.
- */
-export async function readNumbers(
-  sql: Sql,
-  customerId: string,
-  methods: ContactMethod[],
-  before: readonly ContactMethod[],
-): Promise<void> {
-  const country = (await findCustomer(sql, customerId, customerId))?.country ?? null
-  const faults: FieldFault[] = []
-  for (const [index, method] of methods.entries()) {
-    if (before.some(({ address }) => address === method.address)) continue
+/** Replaces typed phone numbers by their stored form, so that a repeated request is recognized. */
+export async function readNumbers(sql: Sql, customerId: string, methods: TypedDestination[]): Promise<void> {
+  const country = await countryOf(sql, customerId)
+  for (const method of methods.filter(({ kind }) => kind === 'sms'))
     try {
-      method.address = readPhone(method.address, country)
-    } catch (error) {
-      faults.push({ field: `methods.${index}.address`, message: errorMessage(error) })
+      method.address = channels.sms.fields.address.read(method.address, country)
+    } catch {
+      // Creating the contact reports it, together with the other faults.
     }
-  }
-  if (faults.length > 0) throw new RequestFault(faults)
 }
 
-async function checkMethods(
-  sql: Sql,
+const countryOf = async (sql: Sql, customerId: string) =>
+  (await findCustomer(sql, customerId, customerId))?.country ?? null
+
+async function readMethods(
+  tx: Tx,
   customerId: string,
-  methods: ContactMethod[],
-  before: readonly ContactMethod[],
-): Promise<void> {
-  await readNumbers(sql, customerId, methods, before)
-  const level = await levelOf(sql, customerId)
-  for (const [index, { kind, address }] of methods.entries()) {
-    if (!level.channels.includes(kind))
-      throw fieldFault(
-        `methods.${index}.kind`,
-        `is not included in the service level ${level.name}`,
-        'SERVICE_LEVEL_EXCEEDED',
-      )
-    if (methods.findIndex((other) => other.kind === kind && other.address === address) !== index)
-      throw fieldFault(`methods.${index}.address`, 'is listed twice: every alert would be sent twice')
+  typed: readonly TypedDestination[],
+  before: readonly KnownDestination[],
+): Promise<ReadDestination[]> {
+  const country = await countryOf(tx.sql, customerId)
+  const methods = readDestinations(tx, typed, { list: 'methods', before, country, isCustomers: true })
+  const level = await levelOf(tx.sql, customerId)
+  const beyond = methods.findIndex(({ kind }) => isPaid(kind) && !(level.channels as string[]).includes(kind))
+  if (beyond >= 0)
+    throw fieldFault(
+      `methods.${beyond}.kind`,
+      `is not included in the service level ${level.name}`,
+      'SERVICE_LEVEL_EXCEEDED',
+    )
+  return methods
+}
+
+/** The contact's methods with their secrets in the clear. */
+export async function openMethods(tx: Tx, contact: ContactRow): Promise<KnownDestination[]> {
+  const secrets = await readMethodSecrets(tx.sql, contact)
+  return contact.methods.map((method) => {
+    const secret = secrets.find(({ id }) => id === method.id)
+    if (secret === undefined)
+      return { ...method, destination: { kind: method.kind, address: method.address } }
+    const keys = tx.secretKeys()
+    return {
+      ...method,
+      destination: keys.ids.includes(secret.key_id) ? JSON.parse(keys.decrypt(secret)) : null,
+    }
+  })
+}
+
+async function saveSecrets(tx: Tx, customer_id: string, methods: readonly ReadDestination[]): Promise<void> {
+  for (const { id, destination } of methods.filter((method) => hasSecrets(method.destination))) {
+    await deleteSecrets(tx.sql, customer_id, [id])
+    await insertSecret(tx.sql, tx.secretKeys().encrypt({ customer_id, id }, JSON.stringify(destination)))
   }
 }
 
-/** Methods that the contact already had keep their ids. */
-const withIds = ({ runtime }: Tx, methods: ContactMethod[], before: ContactRow['methods']) =>
-  methods.map(({ kind, address }) => ({
-    id: before.find((old) => old.kind === kind && old.address === address)?.id ?? uuidv7(runtime),
-    kind,
-    address,
-  }))
+const logged = ({ kind, address }: ReadDestination) => ({ kind, address })
+
+/** Read again, because a destination may be disabled already. The methods keep the order of the request. */
+async function saved(tx: Tx, contact: ContactRow, read: readonly ReadDestination[]): Promise<SavedContact> {
+  const stored = (await findContact(tx.sql, contact.customer_id, contact.id))?.methods ?? []
+  const methods = contact.methods.flatMap(({ id }) => {
+    const new_secret = read.find((method) => method.id === id)?.new_secret
+    return stored
+      .filter((method) => method.id === id)
+      .map((method) => ({ ...method, ...(new_secret && { new_secret }) }))
+  })
+  return { ...contact, methods }
+}

@@ -13,6 +13,7 @@ import {
   monitorIdsWithPolicy,
   monitorsWithPolicy,
   replaceEscalationPolicy,
+  type ShownPolicyRow,
 } from '../store/alerts/escalation-policies.ts'
 import { amendPaging } from '../store/alerts/incident-steps.ts'
 import type { Sql } from '../store/db/connection.ts'
@@ -24,29 +25,29 @@ export async function createPolicy(
   tx: Tx,
   actor: Actor,
   input: Static<typeof NewPolicy>,
-): Promise<EscalationPolicyRow> {
-  const { name, steps, repeat = 0 } = input
+): Promise<ShownPolicyRow> {
+  const { name, steps, repeat = 0, remind_after_s = null } = input
   const customer_id = customerOf(actor, input.customer_id)
-  const policy = { id: uuidv7(tx.runtime), customer_id, name, steps, repeat }
+  const policy = { id: uuidv7(tx.runtime), customer_id, name, steps, repeat, remind_after_s }
   await requireCustomer(tx.sql, customer_id)
   await checkSteps(tx.sql, customer_id, steps)
   await insertEscalationPolicy(tx.sql, policy)
   await audit(tx, actor, 'escalation_policy.create', policy, input)
-  return policy
+  return found(await findEscalationPolicy(tx.sql, policy.customer_id, policy.id), 'escalation policy')
 }
 
 export async function changePolicy(
   tx: Tx,
   actor: Actor,
   { id, ...change }: ById & Static<typeof PolicyChange>,
-): Promise<EscalationPolicyRow> {
+): Promise<ShownPolicyRow> {
   const { sql } = tx
   const policy = { ...(await lockedPolicy(sql, actor, id)), ...change }
   if (change.steps !== undefined) await checkSteps(sql, policy.customer_id, policy.steps)
   await replaceEscalationPolicy(sql, policy)
   await amendPaging(sql, policy.customer_id, await monitorIdsWithPolicy(sql, policy.customer_id, id))
   await audit(tx, actor, 'escalation_policy.change', policy, change)
-  return policy
+  return found(await findEscalationPolicy(tx.sql, policy.customer_id, policy.id), 'escalation policy')
 }
 
 export async function removePolicy(tx: Tx, actor: Actor, { id }: ById): Promise<void> {

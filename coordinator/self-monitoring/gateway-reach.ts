@@ -7,30 +7,35 @@ import type { Gateway } from '../channels/sms/gateways/gateway.ts'
 /** An alert that no gateway took is retried every minute, so a lasting failure is seen again within this. */
 const failureValidMs = 2 * minuteMs
 
-export type GatewayReach = { gateways: Gateway[]; isAnyReachable(): boolean }
+export class GatewayReach {
+  readonly #runtime: Runtime
+  readonly #failedAtMs = new Map<string, number>()
 
-/** Send through the returned gateways. */
-export function watchGatewayReach(gateways: readonly Gateway[], runtime: Runtime): GatewayReach {
-  const failedAtMs = new Map<string, number>()
-  const watched = gateways.map(
-    (gateway): Gateway => ({
-      name: gateway.name,
-      kind: gateway.kind,
-      async send(sms) {
+  constructor(runtime: Runtime) {
+    this.#runtime = runtime
+  }
+
+  /** Send through the returned gateway. */
+  watch(gateway: Gateway): Gateway {
+    return {
+      ...gateway,
+      send: async (sms) => {
         try {
           const acceptance = await gateway.send(sms)
-          failedAtMs.delete(gateway.name)
+          this.#failedAtMs.delete(gateway.name)
           return acceptance
         } catch (error) {
           // A rejection may be about one customer's wrong number.
-          if (isMailscoutError(error, 'GATEWAY_REFUSED')) failedAtMs.delete(gateway.name)
-          else failedAtMs.set(gateway.name, runtime.monotonicMs())
+          if (isMailscoutError(error, 'GATEWAY_REFUSED')) this.#failedAtMs.delete(gateway.name)
+          else this.#failedAtMs.set(gateway.name, this.#runtime.monotonicMs())
           throw error
         }
       },
-    }),
-  )
-  const hasFailed = ({ name }: Gateway) =>
-    runtime.monotonicMs() - (failedAtMs.get(name) ?? Number.NEGATIVE_INFINITY) < failureValidMs
-  return { gateways: watched, isAnyReachable: () => !gateways.every(hasFailed) }
+    }
+  }
+
+  isAnyReachable(gateways: readonly Gateway[]): boolean {
+    const failedSinceMs = this.#runtime.monotonicMs() - failureValidMs
+    return !gateways.every(({ name }) => (this.#failedAtMs.get(name) ?? failedSinceMs) > failedSinceMs)
+  }
 }

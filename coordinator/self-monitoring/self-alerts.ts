@@ -1,19 +1,19 @@
 /** Tells the operator when this coordinator cannot send alerts, and when it can again. Uses no database. */
+
 import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import type { Gateway } from '../channels/sms/gateways/gateway.ts'
+import type { LiveSettings } from '../channels/live-settings.ts'
+import type { SelfAlert } from '../core/alerts/alert.ts'
 import { afterSending, decideSelfAlert, type Problem, type SelfOutage } from '../core/self-monitoring.ts'
-import { selfAlertText, selfRecoveryText } from '../core/sms/self-alert-text.ts'
-import { DirectSms } from './direct-sms.ts'
+import { smsText } from '../core/sms/alert-text.ts'
+import { DirectAlert } from './direct-alert.ts'
 import { readOutage, type SavedOutage, writeOutage } from './outage-file.ts'
 
 export type SelfAlertOptions = {
   runtime: Runtime
   logger: Logger
-  gateways: readonly Gateway[]
-  /** Null: it is only logged. */
-  operatorPhone: string | null
+  settings: LiveSettings
   /** Names this coordinator among several. */
   host: string
   outageFile: string
@@ -24,7 +24,7 @@ export class SelfAlerts {
   /** What an earlier process left, until this one has been healthy. */
   #inherited: SelfOutage | null
   #outage: SelfOutage | null
-  #unsent: { kind: 'alert' | 'recovery'; sms: DirectSms } | null = null
+  #unsent: { kind: 'alert' | 'recovery'; alert: DirectAlert } | null = null
   #written: string | null = null
   #turn = Promise.resolve()
 
@@ -37,7 +37,7 @@ export class SelfAlerts {
     this.#outage = saved?.alerted ? this.#inherited : null
   }
 
-  /** Takes the present state, and resolves once any SMS that is due has been tried. */
+  /** Takes the present state, and resolves once any notification that is due has been tried. */
   observe(problem: Problem | null): Promise<void> {
     this.#turn = this.#turn.then(() => this.#step(problem))
     return this.#turn
@@ -54,30 +54,29 @@ export class SelfAlerts {
   async #step(problem: Problem | null): Promise<void> {
     if (problem === null) this.#inherited = null
     // An alert that may have arrived needs its recovery notification.
-    if (problem === null && this.#outage !== null && this.#unsent?.sms.mayHaveArrived)
+    if (problem === null && this.#outage !== null && this.#unsent?.alert.mayHaveArrived)
       this.#outage = { ...this.#outage, alerted: true }
     const { outage, send } = decideSelfAlert(this.#outage, problem, this.#options.runtime.monotonicMs())
     this.#outage = outage
     if (outage === null || send === null) this.#unsent = null
-    else if (await this.#send(send, this.#textOf(outage, problem))) this.#outage = afterSending(outage, send)
+    else if (await this.#send(send, this.#alertOf(outage, problem))) this.#outage = afterSending(outage, send)
     if (this.#outage === null || this.#outage.alerted) this.#save()
   }
 
-  #textOf({ since_ms, healthy_since_ms }: SelfOutage, problem: Problem | null): string {
+  #alertOf({ since_ms, healthy_since_ms }: SelfOutage, problem: Problem | null): SelfAlert {
     const [{ host }, offsetMs] = [this.#options, this.#wallOffsetMs()]
+    const outage = { host, since_ms: Math.round(since_ms + offsetMs) }
     return problem === null
-      ? selfRecoveryText(host, since_ms + offsetMs, (healthy_since_ms ?? since_ms) + offsetMs)
-      : selfAlertText(host, problem, since_ms + offsetMs)
+      ? { type: 'self_up', ...outage, until_ms: Math.round((healthy_since_ms ?? since_ms) + offsetMs) }
+      : { type: 'self_down', ...outage, problem }
   }
 
-  async #send(kind: 'alert' | 'recovery', text: string): Promise<boolean> {
-    const { logger, operatorPhone } = this.#options
+  async #send(kind: 'alert' | 'recovery', alert: SelfAlert): Promise<boolean> {
     if (this.#unsent?.kind !== kind) {
-      logger[kind === 'alert' ? 'error' : 'info'](text)
-      if (operatorPhone === null) return true
-      this.#unsent = { kind, sms: new DirectSms(this.#options, operatorPhone, text) }
+      this.#options.logger[kind === 'alert' ? 'error' : 'info'](smsText(alert))
+      this.#unsent = { kind, alert: new DirectAlert(this.#options, alert) }
     }
-    const isSent = await this.#unsent.sms.send()
+    const isSent = await this.#unsent.alert.send()
     if (isSent) this.#unsent = null
     return isSent
   }

@@ -2,7 +2,9 @@
  * What judging, escalating and paging ask of the store. They see nothing else of it, so the simulator in
  * `test/sim/flows` runs them on rows in memory.
  */
+
 import { systemRuntime } from '../../common/runtime.ts'
+import { claimDuePages } from './alerts/claim.ts'
 import * as incidentSteps from './alerts/incident-steps.ts'
 import * as outbox from './alerts/outbox.ts'
 import { findPhoneLink, insertPhoneLink } from './alerts/phone-links.ts'
@@ -87,7 +89,7 @@ const operations = {
   readInformed: outbox.readInformed,
   cancelPendingPages: outbox.cancelPendingPages,
   cancelUnheardPages: outbox.cancelUnheardPages,
-  claimDuePages: outbox.claimDuePages,
+  claimDuePages,
   noteQueued: outbox.noteQueued,
   acceptPage: outbox.acceptPage,
   postponePage: outbox.postponePage,
@@ -119,13 +121,22 @@ export function flowStore(pool: SqlPool): Store {
   const turns = {
     judgements: new Turns(shares.judgements, systemRuntime),
     steps: new Turns(shares.steps, systemRuntime),
-    pages: new Turns(shares.pages, systemRuntime),
+    sms: new Turns(shares.pages, systemRuntime),
+    others: new Turns(shares.pages, systemRuntime),
   }
   const inTurn = (sql: Sql): Partial<Operations> => ({
     claimDueMonitor: () => judging.claimDueMonitor(sql, turns.judgements),
     claimDueStep: () => incidentSteps.claimDueStep(sql, turns.steps),
-    claimDuePages: (coordinatorId, limit, leaseMs, inHand, whose) =>
-      outbox.claimDuePages(sql, coordinatorId, limit, leaseMs, inHand, whose, turns.pages),
+    claimDuePages: (coordinatorId, limit, leaseMs, inHand, lane) =>
+      claimDuePages(
+        sql,
+        coordinatorId,
+        limit,
+        leaseMs,
+        inHand,
+        lane,
+        typeof lane === 'object' ? turns.others : turns.sms,
+      ),
   })
   return {
     transaction: (work) => pool.begin((sql) => work(Object.assign(transactionOn(sql), inTurn(sql)))),

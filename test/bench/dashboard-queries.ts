@@ -23,6 +23,7 @@ import { flowStore } from '../../coordinator/store/flow-store.ts'
 import { secretKeysOf, testSetup } from '../support/api.ts'
 import { addLargeInstallation, addSetUp } from '../support/large-installation.ts'
 import { addMadeUpYear } from '../support/made-up-year.ts'
+import { testSettings } from '../support/settings.ts'
 import { benchOverview } from './dashboard-browser.ts'
 import { againstGoal, type Row } from './report.ts'
 
@@ -126,7 +127,7 @@ export async function benchDashboardQueries(): Promise<Row[]> {
     const app = await buildServer({
       ...context,
       coordinatorId: uuidv7(systemRuntime),
-      operatorPhone: null,
+      settings: testSettings(),
       operatorWaitMs: 600_000,
       publicUrl: null,
       setup: testSetup(),

@@ -36,7 +36,7 @@ export const flowMutants: Mutant[] = [
   },
   {
     name: 'repeat-in-doubt-not-marked',
-    file: 'coordinator/flow/alerts/send-pages.ts',
+    file: 'coordinator/flow/alerts/send-sms.ts',
     find: 'await attempt(context, inOrder, page, page.doubts > 0)',
     replace: 'await attempt(context, inOrder, page, false)',
     why: 'What a sender that died may have sent is marked as a repeat.',
@@ -44,7 +44,7 @@ export const flowMutants: Mutant[] = [
   },
   {
     name: 'every-page-marked',
-    file: 'coordinator/flow/alerts/send-pages.ts',
+    file: 'coordinator/flow/alerts/send-sms.ts',
     find: 'repeated ? markRepeat(page.text) : page.text',
     replace: 'markRepeat(page.text)',
     why: 'The mark of a repeat has its cause: it excuses a duplicate.',
@@ -52,15 +52,15 @@ export const flowMutants: Mutant[] = [
   },
   {
     name: 'lanes-take-from-each-other',
-    file: 'coordinator/flow/alerts/send-pages.ts',
-    find: 'await claim([...this.#inHand])',
-    replace: 'await claim([])',
+    file: 'coordinator/flow/alerts/outgoing.ts',
+    find: 'const inHand = [...this.#inHand.keys()]',
+    replace: 'const inHand: string[] = []',
     why: 'What one lane is sending no other lane of its process sends too.',
     caughtBy: seeds,
   },
   {
     name: 'page-taken-from-who-is-sending-it',
-    file: 'coordinator/store/alerts/outbox.ts',
+    file: 'coordinator/store/alerts/claim.ts',
     find: "and not exists (select 1 from coordinators c where c.id = claimed_by and c.seen_at > now() - interval '5 seconds'))",
     replace: 'and claimed_by is not null)',
     why: "A page is its sender's as long as that lives.",
@@ -71,7 +71,7 @@ export const flowMutants: Mutant[] = [
   },
   {
     name: 'doubt-waits-for-the-first-gateway',
-    file: 'coordinator/flow/alerts/send-pages.ts',
+    file: 'coordinator/flow/alerts/send-sms.ts',
     find: 'inTurn(gateways, page.doubts)',
     replace: 'inTurn(gateways, 0)',
     why: 'A gateway that swallows does not stand before one that accepts.',
@@ -82,7 +82,7 @@ export const flowMutants: Mutant[] = [
   },
   {
     name: 'outdated-page-sent',
-    file: 'coordinator/flow/alerts/send-pages.ts',
+    file: 'coordinator/flow/alerts/outgoing.ts',
     find: 'if (page.outdated) {',
     replace: "if (page.outdated && page.kind === 'fleet') {",
     why: 'After the all-clear nobody is told of the trouble.',

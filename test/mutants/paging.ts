@@ -68,8 +68,8 @@ export const pagingMutants: Mutant[] = [
   {
     name: 'all-clear-to-who-was-not-told',
     file: 'coordinator/store/alerts/outbox.ts',
-    find: `and \${isHeard(sql)} group by`,
-    replace: 'group by',
+    find: `and (\${isHeard(sql)} or`,
+    replace: 'and (true or',
     why: 'The all-clear goes to those who were told of the trouble, and to nobody else.',
     caughtBy: {
       file: pages,
@@ -78,8 +78,8 @@ export const pagingMutants: Mutant[] = [
   },
   {
     name: 'all-clear-to-who-was-being-told',
-    file: 'coordinator/store/alerts/outbox.ts',
-    find: `not \${isTroubleHeard} or `,
+    file: 'coordinator/core/alerts/relevance.ts',
+    find: '!known.trouble_heard || ',
     replace: '',
     why: 'Whoever was being told as the trouble ended, and was not told after all, hears nothing of its end.',
     caughtBy: {
@@ -89,8 +89,8 @@ export const pagingMutants: Mutant[] = [
   },
   {
     name: 'all-clear-after-newer-trouble',
-    file: 'coordinator/store/alerts/outbox.ts',
-    find: ` or \${isOvertaken}`,
+    file: 'coordinator/core/alerts/relevance.ts',
+    find: ' || known.newer_heard',
     replace: '',
     why: 'Whoever has heard that mail is gone again is not told afterwards that it is back.',
     caughtBy: {
@@ -100,7 +100,7 @@ export const pagingMutants: Mutant[] = [
   },
   {
     name: 'all-clear-beside-newer-trouble',
-    file: 'coordinator/flow/alerts/send-pages.ts',
+    file: 'coordinator/flow/alerts/outgoing.ts',
     find: 'if (page.premature) {',
     replace: "if (page.premature && page.kind === 'fleet') {",
     why: 'While a phone is being told that mail is gone again, nobody knows whether it still wants the all-clear before.',
@@ -111,9 +111,9 @@ export const pagingMutants: Mutant[] = [
   },
   {
     name: 'given-up-while-awaited',
-    file: 'coordinator/flow/alerts/send-pages.ts',
-    find: 'if (page.awaited) return false',
-    replace: '',
+    file: 'coordinator/core/alerts/retries.ts',
+    find: '!awaited && (inDoubt',
+    replace: '(inDoubt',
     why: 'What tells of an open incident is tried until somebody acknowledges.',
     caughtBy: {
       file: 'test/flow/alerts/judge-pages.test.ts',
@@ -122,10 +122,9 @@ export const pagingMutants: Mutant[] = [
   },
   {
     name: 'refused-page-given-up',
-    file: 'coordinator/flow/alerts/send-pages.ts',
-    find: 'if (page.awaited) return false',
-    replace:
-      "if (delivery.attempts.every(({ outcome }) => outcome === 'refused')) return true\n  if (page.awaited) return false",
+    file: 'coordinator/flow/alerts/send-sms.ts',
+    find: 'const delayMs = retryInMs(',
+    replace: "const delayMs = attempts.every(({ outcome }) => outcome === 'refused') ? null : retryInMs(",
     why: 'An account without credit is topped up within the outage.',
     caughtBy: {
       file: 'test/scenarios/paging-transcripts.test.ts',
@@ -134,9 +133,9 @@ export const pagingMutants: Mutant[] = [
   },
   {
     name: 'given-up-at-the-first-doubt',
-    file: 'coordinator/flow/alerts/send-pages.ts',
-    find: 'isDoubtfulForLong(page) : page.attempts',
-    replace: 'page.attempts >= doubtsMax : page.attempts',
+    file: 'coordinator/core/alerts/retries.ts',
+    find: 'isDoubtfulForLong(page) : attempts',
+    replace: 'attempts >= doubtsMax : attempts',
     why: 'Attempts in which no gateway was there do not count as doubts.',
     caughtBy: {
       file: 'test/flow/alerts/judge-pages.test.ts',
@@ -145,7 +144,7 @@ export const pagingMutants: Mutant[] = [
   },
   {
     name: 'repeat-not-marked',
-    file: 'coordinator/flow/alerts/send-pages.ts',
+    file: 'coordinator/flow/alerts/send-sms.ts',
     find: 'await attempt(context, others(first.gateway), page, true)',
     replace: 'await attempt(context, others(first.gateway), page, false)',
     why: 'A page that a gateway may have sent already is marked as a repeat.',
@@ -156,7 +155,7 @@ export const pagingMutants: Mutant[] = [
   },
   {
     name: 'repeat-after-a-crash-not-marked',
-    file: 'coordinator/store/alerts/outbox.ts',
+    file: 'coordinator/store/alerts/claim.ts',
     find: "doubts = doubts + (state = 'sending')::int",
     replace: 'doubts = doubts',
     why: 'What a vanished coordinator was sending may have been sent.',

@@ -6,7 +6,7 @@ const phones = 'test/flow/alerts/phone-page.test.ts'
 export const phoneMutants: Mutant[] = [
   {
     name: 'link-is-stored',
-    file: 'coordinator/flow/alerts/send-pages.ts',
+    file: 'coordinator/flow/alerts/send-sms.ts',
     find: 'text: textOf(page, repeated),\n      }),',
     replace: 'text: linked(page, textOf(page, repeated)),\n      }),',
     why: 'Whoever may read the pages may not answer them.',

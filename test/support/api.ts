@@ -1,4 +1,5 @@
 /** The API of a coordinator on a database of its own, asked without a port. For tests under test/flow. */
+
 import { Registry } from 'prom-client'
 import { silentLogger } from '../../common/log.ts'
 import { type Runtime, systemRuntime, uuidv7 } from '../../common/runtime.ts'
@@ -11,6 +12,7 @@ import { type ReadSecretKeys, secretKeysFrom } from '../../coordinator/secret-ke
 import { flowStore } from '../../coordinator/store/flow-store.ts'
 import { freshDatabase, type TestDatabase } from './database.ts'
 import { Installation } from './installation.ts'
+import { testKeys, testSettings } from './settings.ts'
 
 export type Answer<T = Json> = { status: number; body: T; headers: Record<string, unknown> }
 // biome-ignore lint/suspicious/noExplicitAny: a test reads any member, and finds out where it is missing
@@ -38,9 +40,7 @@ export type TestApi = TestDatabase & {
 /** An installation that could keep its promises: gateway and reference are there. */
 export const testSetup = (changes: Partial<Setup> = {}): Setup => ({
   publicUrl: 'https://mailscout.example',
-  references: [{ address: 'scout@reference.example' }],
   returnDomains: [],
-  gateways: [{ name: 'kannel', kind: 'http', send: async () => ({}) }],
   trial: false,
   unread: [],
   ...changes,
@@ -64,12 +64,12 @@ export async function startTestApi(options: Partial<ServerOptions> = {}): Promis
     runtime,
     logger: silentLogger,
     coordinatorId: uuidv7(runtime),
-    operatorPhone: null,
+    settings: testSettings(),
     operatorWaitMs: 600_000,
     publicUrl: null,
     version: '0.0.0-test',
     keys: { rootX: installation.root.x, rootKid: installation.root.kid },
-    secretKeys: secretKeysOf('key of the tests'),
+    secretKeys: testKeys,
     registry: new Registry(),
     setup: testSetup(),
     webRoot: '/nonexistent',

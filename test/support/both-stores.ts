@@ -1,5 +1,7 @@
 /** Runs one suite against both stores: PostgreSQL, and the simulator's in memory. */
+
 import { afterAll, beforeAll, beforeEach, describe } from 'vitest'
+import { relevanceOf } from '../../coordinator/core/alerts/relevance.ts'
 import type { NewPage } from '../../coordinator/store/alerts/outbox.ts'
 import type { Operations } from '../../coordinator/store/flow-store.ts'
 import { freshDatabase, type TestDatabase } from './database.ts'
@@ -68,6 +70,9 @@ function stageOn(groundNow: () => Ground) {
       contact_method_id: groundNow().methodId,
       address: '+61400000001',
       text: 'DOWN',
+      finding_id: null,
+      channel: 'sms' as const,
+      facts: null,
     },
     due_at: await groundNow().nowMs(),
     ...changes,
@@ -77,7 +82,12 @@ function stageOn(groundNow: () => Ground) {
     return within((tx) => tx.insertPage(page))
   }
   const claim = (coordinatorId = alive, inHand: string[] = []) =>
-    within((tx) => tx.claimDuePages(coordinatorId, 1, leaseMs, inHand))
+    within(async (tx) =>
+      (await tx.claimDuePages(coordinatorId, 1, leaseMs, inHand)).map((page) => ({
+        ...page,
+        ...relevanceOf(page, page.circumstances),
+      })),
+    )
   const customerId = () => groundNow().monitor.customer_id
 
   /** Runs `work` in a transaction that stays open; the returned function ends it. */

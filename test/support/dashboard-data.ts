@@ -91,6 +91,8 @@ export function sceneData(scene: DashboardScene, nowMs: number): DashboardData {
         name: 'Wake',
         steps: [{ after_s: 0, contact_ids: [fixtureId(8, 2)] }],
         repeat: 0,
+        remind_after_s: null,
+        notice: null,
       },
     ],
     contacts: [
@@ -533,6 +535,8 @@ const page = ({ index, step, dueMs, text, address, accepted, kind = 'down' }: Pa
   kind,
   step,
   round: 0,
+  finding_id: null,
+  channel: 'sms',
   contact_method_id: null,
   provider_id: null,
   address,

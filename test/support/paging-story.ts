@@ -5,6 +5,7 @@
  *   00:00 m1 first takes DOWN for Alice
  *   10:00 m1 first is silent on DOWN (repeat) for Bob
  */
+
 import { MailscoutError } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Gateway, Sms } from '../../coordinator/channels/sms/gateways/gateway.ts'
@@ -16,7 +17,8 @@ import type {
 } from '../../coordinator/core/judgement/evidence.ts'
 import type { MaintenanceWindow } from '../../coordinator/core/maintenance.ts'
 import { escalateNext } from '../../coordinator/flow/alerts/escalate.ts'
-import { Outgoing, type SendContext, sendNextPage } from '../../coordinator/flow/alerts/send-pages.ts'
+import { Outgoing } from '../../coordinator/flow/alerts/outgoing.ts'
+import { type SendContext, sendNextPage } from '../../coordinator/flow/alerts/send-sms.ts'
 import { inTransaction, type Transaction } from '../../coordinator/flow/context.ts'
 import {
   acknowledge,
@@ -35,6 +37,7 @@ import { MemoryStore, type StoredEvent, storedMonitor } from '../sim/flows/store
 import { FakeRuntime } from './fake-runtime.ts'
 import { defaultRules } from './judgement-setting.ts'
 import { clock, startMs } from './judgement-words.ts'
+import { testSettings } from './settings.ts'
 
 /**
  * What a gateway does with a message: accepts it, can only queue it, gives no answer, is unreachable, or
@@ -105,7 +108,7 @@ export class PagingStory {
     this.#setting = setting
     const nowMs = this.#runtime.wallMs
     for (const { who } of setting.steps)
-      this.#recipients.set(who, [{ contact_method_id: who, address: who, contact_name: who }])
+      this.#recipients.set(who, [{ contact_method_id: who, channel: 'sms', address: who, contact_name: who }])
     this.#store = new MemoryStore(
       {
         nowMs,
@@ -138,8 +141,12 @@ export class PagingStory {
     this.#store.fleet.committed.set(theFleet, { ...quietFleet, watched: setting.watched })
     this.#context = {
       ...{ store: this.#store, runtime: this.#runtime, logger: quietLogger, coordinatorId: 'coordinator' },
-      ...{ operatorPhone: setting.operator, operatorWaitMs: 600_000, publicUrl: null },
-      ...{ outgoing: new Outgoing(), gateways: gatewayNames.map((name) => this.#gateway(name)) },
+      ...{ operatorWaitMs: 600_000, publicUrl: null },
+      ...{ outgoing: new Outgoing() },
+      settings: testSettings({
+        operatorPhone: setting.operator,
+        gateways: gatewayNames.map((name) => this.#gateway(name)),
+      }),
     }
     this.#store.heartbeats.start('coordinator')
   }
@@ -147,7 +154,7 @@ export class PagingStory {
   async changePolicy({ steps, repeat }: Pick<PagingSetting, 'steps' | 'repeat'>): Promise<void> {
     Object.assign(this.#setting, { steps, repeat })
     for (const { who } of steps)
-      this.#recipients.set(who, [{ contact_method_id: who, address: who, contact_name: who }])
+      this.#recipients.set(who, [{ contact_method_id: who, channel: 'sms', address: who, contact_name: who }])
     await this.#store.transaction((tx) => tx.amendPaging('customer', this.#setting.monitors))
   }
 

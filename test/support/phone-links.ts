@@ -3,7 +3,8 @@
  */
 
 import type { Gateway, Sms } from '../../coordinator/channels/sms/gateways/gateway.ts'
-import { Outgoing, type SendContext, sendNextPage } from '../../coordinator/flow/alerts/send-pages.ts'
+import { type SendContext, sendNextPage } from '../../coordinator/flow/alerts/send-sms.ts'
+import { sendingThrough } from './settings.ts'
 import { newId, type WatchedMonitor } from './watched-monitor.ts'
 
 export const publicUrl = 'https://scout.example'
@@ -42,7 +43,7 @@ export async function sendDue(
       return answer({ to, text, reference })
     },
   }
-  const context: SendContext = { ...monitor.context, gateways: [gateway], outgoing: new Outgoing() }
+  const context: SendContext = sendingThrough(monitor.context, [gateway])
   while (await sendNextPage(context));
   return sent
 }

@@ -142,6 +142,9 @@ export async function addIncident(
     step: 0,
     round: 0,
     contact_method_id: null,
+    finding_id: null,
+    channel: 'sms' as const,
+    facts: null,
   }
   const shown = { address: '+61412345678', text: `DOWN ${code} since ${isoTime(nowMs)}`, due_at: nowMs }
   const pageId = newId()

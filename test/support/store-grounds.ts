@@ -6,8 +6,8 @@
 import type { Outcome, ResultDetail } from '../../common/wire/results.ts'
 import type { TestEvidence } from '../../coordinator/core/alerts/diagnosis.ts'
 import type { MaintenanceWindow } from '../../coordinator/core/maintenance.ts'
+import { nextPageDue } from '../../coordinator/store/alerts/claim.ts'
 import { nextStepDue } from '../../coordinator/store/alerts/incident-steps.ts'
-import { nextPageDue } from '../../coordinator/store/alerts/outbox.ts'
 import type { Due } from '../../coordinator/store/db/clock.ts'
 import { insertLateReturns } from '../../coordinator/store/fleet/ingest.ts'
 import { beat } from '../../coordinator/store/fleet/probe-link.ts'
@@ -145,7 +145,7 @@ export async function memoryGround(): Promise<Ground> {
       sentBy: (probeIds) => sent.filter(({ probe_id }) => probeIds.includes(probe_id)),
       lateReturns: (testIds) => lates.filter(({ test_id }) => testIds.includes(test_id)),
       policy: () => ({ steps: [{ after_s: 0, contact_ids: [contactId] }], repeat: 0 }),
-      recipients: new Map([[contactId, [recipient]]]),
+      recipients: new Map([[contactId, [{ ...recipient, channel: 'sms' }]]]),
       windows: () => windows,
     },
     (commit) => jobs.push(...commit.jobs),

@@ -2,12 +2,13 @@
  * An incident as the flows tell of it, written by hand for the oracle of the flows: all is well, until a test
  * spoils it.
  */
+
+import type { PageFacts } from '../../coordinator/core/alerts/alert.ts'
 import {
   blindOverText,
   blindText,
   downText,
   fleetText,
-  type PageFacts,
   pastText,
   resolvedText,
   unconfirmedResolvedText,
@@ -50,7 +51,7 @@ export type Story = ReturnType<typeof wellTold>
  */
 function wellTold() {
   const recipient = (contact_name: string, address: string) => [
-    { contact_method_id: contact_name, contact_name, address },
+    { contact_method_id: contact_name, channel: 'sms' as const, contact_name, address },
   ]
   return {
     contacts: new Map([

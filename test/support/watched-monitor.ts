@@ -25,6 +25,7 @@ import { insertMonitor } from '../../coordinator/store/monitors/monitors.ts'
 import type { TestDatabase } from './database.ts'
 import { testPlan } from './plans.ts'
 import { addProbe } from './records.ts'
+import { testSettings } from './settings.ts'
 import { startUptimeOf, uptimeOf } from './uptime.ts'
 
 export const newId = () => uuidv7(systemRuntime)
@@ -64,7 +65,7 @@ export class WatchedMonitor {
       runtime: systemRuntime,
       logger: silentLogger,
       coordinatorId: newId(),
-      operatorPhone: '+61400000000',
+      settings: testSettings({ operatorPhone: '+61400000000' }),
       operatorWaitMs: 600_000,
       publicUrl: null,
     }

@@ -110,6 +110,8 @@ export const samplePage = (given: Partial<Page> = {}): Page => ({
   id: 's1',
   customer_id: 'c1',
   incident_id: 'i1',
+  finding_id: null,
+  channel: 'sms',
   kind: 'down',
   step: 0,
   round: 0,

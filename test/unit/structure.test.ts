@@ -80,7 +80,7 @@ const layers = [
   ['channels'],
   ['contract'],
   ['store'],
-  ['self-monitoring'],
+  ['settings', 'self-monitoring'],
   ['flow'],
   ['manage'],
   ['api', 'hub'],

@@ -23,13 +23,13 @@ const NewSession = query({
 })
 
 export function registerSession(app: ApiServer, context: ApiContext): void {
-  const { authenticator, database, keys, runtime, setup } = context
+  const { authenticator, backing, database, keys, runtime, setup } = context
   const signIns = new TokenBuckets(signInRate)
   const schema = { tags: ['me'], response: { 200: Session } }
-  const show = (me: Identity | null) => ({
+  const show = async (me: Identity | null) => ({
     me,
     public_url: setup.publicUrl,
-    phones_ring: !setup.gateways.every(isConsole),
+    phones_ring: !context.settings.gateways.every(isConsole) || (await backing()).has_other_channels,
   })
 
   const replace = async ({ headers }: FastifyRequest, reply: FastifyReply, token: string, lastsS: number) => {

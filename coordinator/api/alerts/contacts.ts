@@ -1,19 +1,24 @@
 import type { Static } from 'typebox'
 import { Contact, ContactChange, NewContact } from '../../contract/contacts.ts'
-import { judgePhone } from '../../core/sms/phone-numbers.ts'
 import { customerOf } from '../../manage/actor.ts'
-import { changeContact, createContact, readNumbers, removeContact } from '../../manage/contacts.ts'
-import { type ContactRow, findContact, listContacts } from '../../store/alerts/contacts.ts'
+import {
+  changeContact,
+  createContact,
+  readNumbers,
+  removeContact,
+  type SavedContact,
+} from '../../manage/contacts.ts'
+import { findContact, listContacts } from '../../store/alerts/contacts.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'
+import { showDestination } from './destination-view.ts'
 import { appliesAtOnce } from './escalation-policies.ts'
 
-const show = ({ methods, ...contact }: ContactRow): Static<typeof Contact> => ({
-  ...contact,
-  methods: methods.map((method) => ({ ...method, notice: judgePhone(method.address).why })),
-})
-
 export function registerContacts(app: ApiServer, context: ApiContext): void {
+  const show = ({ methods, ...contact }: SavedContact): Static<typeof Contact> => ({
+    ...contact,
+    methods: methods.map((method) => showDestination(method, context.settings)),
+  })
   const routes = resourceRoutes(app, context, {
     path: 'contacts',
     name: 'contact',
@@ -28,7 +33,7 @@ export function registerContacts(app: ApiServer, context: ApiContext): void {
       body: NewContact,
       async prepare(actor, { customer_id, methods }) {
         const whose = customerOf(actor, customer_id)
-        await read(context, whose, (sql) => readNumbers(sql, whose, methods, []))
+        await read(context, whose, (sql) => readNumbers(sql, whose, methods))
       },
     },
     createContact,
@@ -36,7 +41,7 @@ export function registerContacts(app: ApiServer, context: ApiContext): void {
   routes.change(
     {
       summary: 'Change a contact',
-      description: `\`methods\` replaces all phone numbers. ${appliesAtOnce}`,
+      description: `\`methods\` replaces all methods. ${appliesAtOnce}`,
       body: ContactChange,
     },
     changeContact,

@@ -1,9 +1,10 @@
 import { NewPolicy, Policy, PolicyChange } from '../../contract/escalation-policies.ts'
+import { emailOnlyNotice } from '../../core/alerts/email-only.ts'
 import { changePolicy, createPolicy, removePolicy } from '../../manage/escalation-policies.ts'
 import {
-  type EscalationPolicyRow,
   findEscalationPolicy,
   listEscalationPolicies,
+  type ShownPolicyRow,
 } from '../../store/alerts/escalation-policies.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'
@@ -17,7 +18,9 @@ export function registerEscalationPolicies(app: ApiServer, context: ApiContext):
     path: 'escalation-policies',
     name: 'escalation policy',
     Shown: Policy,
-    view: () => (row: EscalationPolicyRow) => row,
+    view:
+      () =>
+      ({ reach, ...row }: ShownPolicyRow) => ({ ...row, notice: emailOnlyNotice(reach) }),
   })
   routes.list({ summary: 'List escalation policies' }, listEscalationPolicies)
   routes.show({ summary: 'Show an escalation policy' }, findEscalationPolicy)

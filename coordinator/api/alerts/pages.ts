@@ -1,6 +1,6 @@
 import { Type } from 'typebox'
 import { Page } from '../../contract/pages.ts'
-import { ById, field, IncidentId, listOf, OwnedListQuery, query } from '../../contract/schemas.ts'
+import { ById, field, Id, IncidentId, listOf, OwnedListQuery, query } from '../../contract/schemas.ts'
 import { found } from '../../manage/faults.ts'
 import { findPages, listPages } from '../../store/alerts/pages.ts'
 import { rightsOf } from '../access/auth.ts'
@@ -10,6 +10,9 @@ import { showPage } from '../views.ts'
 const PagesQuery = query({
   ...OwnedListQuery.properties,
   incident_id: Type.Optional(field(IncidentId, 'Filter by incident')),
+  finding_id: Type.Optional(
+    field(Id, 'List the notifications about this warning. Without it, those about incidents are listed'),
+  ),
 })
 
 export function registerPages(app: ApiServer, context: ApiContext): void {
@@ -29,11 +32,10 @@ export function registerPages(app: ApiServer, context: ApiContext): void {
     async (request) => {
       // Operators who look at one customer still see the pages that went to themselves.
       const rights = rightsOf(request.identity)
-      const { incident_id } = request.query
       return showList(
         context,
         request,
-        (sql, whose, paging) => listPages(sql, { whose, rights }, incident_id, paging),
+        (sql, whose, paging) => listPages(sql, { whose, rights }, request.query, paging),
         showPage,
       )
     },

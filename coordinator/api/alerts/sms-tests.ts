@@ -5,6 +5,7 @@ import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import { sleep, uuidv7 } from '../../../common/runtime.ts'
+import { operatorPhoneOf } from '../../channels/live-settings.ts'
 import type { Gateway } from '../../channels/sms/gateways/gateway.ts'
 import { ById, listOf, OwnedListQuery } from '../../contract/schemas.ts'
 import { Answer, NewTest, SmsTest } from '../../contract/sms-tests.ts'
@@ -133,7 +134,7 @@ async function known(context: ApiContext, request: FastifyRequest, id: string): 
 
 type Asked = FastifyRequest<{ Body: Static<typeof NewTest> }>
 
-function gatewaysFor({ setup: { gateways } }: ApiContext, { identity, body }: Asked): readonly Gateway[] {
+function gatewaysFor({ settings: { gateways } }: ApiContext, { identity, body }: Asked): readonly Gateway[] {
   if (body.gateway === undefined) return gateways
   if (identity.scope !== 'operator')
     throw fieldFault('gateway', 'can only be chosen by an operator: leave it out', 'FORBIDDEN')
@@ -141,7 +142,7 @@ function gatewaysFor({ setup: { gateways } }: ApiContext, { identity, body }: As
   if (named.length === 0)
     throw fieldFault(
       'gateway',
-      `is not in MAILSCOUT_SMS_GATEWAYS: ${gateways.map(({ name }) => name).join(', ')}`,
+      `is not one of the SMS gateways: ${gateways.map(({ name }) => name).join(', ')}`,
     )
   return named
 }
@@ -179,22 +180,23 @@ function tooMany(address: string, againMs: number, nowMs: number): RateLimited {
 }
 
 async function recipientOf(
-  { operatorPhone }: ApiContext,
+  { settings }: ApiContext,
   sql: Sql,
   { identity, body }: Asked,
 ): Promise<{ customer_id: Whose; address: string }> {
   if (body.contact_id === undefined) {
     if (identity.scope !== 'operator')
       throw fieldFault('contact_id', 'is required: name the contact whose phone to test')
+    const operatorPhone = operatorPhoneOf(settings)
     if (operatorPhone === null)
       throw new MailscoutError(
         'CONFLICT',
-        'MAILSCOUT_OPERATOR_PHONE is not set: set it, or name a contact_id',
+        'The operator has no phone: add one in the settings, or name a contact_id',
       )
     return { customer_id: null, address: operatorPhone }
   }
   const contact = found(await findContact(sql, identity.customer_id, body.contact_id), 'contact')
-  const phones = contact.methods.map(({ address }) => address)
+  const phones = contact.methods.flatMap(({ kind, address }) => (kind === 'sms' ? [address] : []))
   const [only] = phones
   if (only === undefined) throw new MailscoutError('CONFLICT', 'This contact has no phone')
   if (body.address === undefined && phones.length === 1)

@@ -3,8 +3,8 @@
  * who looks after it, what can I do?
  */
 import { formatDuration, hourMs, minuteMs } from '../../../common/durations.ts'
+import { shortTime } from '../../core/alerts/short-time.ts'
 import { cutEnd } from '../../core/sms/room.ts'
-import { shortTime } from '../../core/sms/text.ts'
 import type { NextCall } from '../../flow/alerts/next-call.ts'
 import type { Story } from './story.ts'
 

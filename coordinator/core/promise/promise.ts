@@ -3,6 +3,7 @@
  * promise needs vantages, proofs of their health, a way to a phone, and somebody who carries it.
  */
 
+import type { ChannelKind } from '../alerts/channels.ts'
 import { failsWidely } from '../judgement/verdict.ts'
 import { phoneFault } from '../sms/phone-numbers.ts'
 import type { SmsWay } from '../sms/way.ts'
@@ -12,6 +13,10 @@ import { type Lack, lacks } from './lacks.ts'
 /** What is the same for all monitors. */
 export type Backing = {
   sms: SmsWay
+  /** Channels for which the operator has set up no account. */
+  without_account: readonly ChannelKind[]
+  /** Some contact can be alerted without SMS. */
+  has_other_channels: boolean
   /** The addresses of the reference mail systems. */
   references: readonly string[]
   /** How many mail domains are watched. */
@@ -28,8 +33,12 @@ export type PromisedVantage = StandingVantage & {
   monitors_held: number
 }
 
-/** The steps of the escalation policy, with the phones that can ring; null: there is no policy. */
-export type Reach = readonly { after_s: number; phones: readonly string[] }[] | null
+/**
+ * The steps of the escalation policy, with their SMS numbers and other channels; null: there is no policy.
+ */
+export type Reach =
+  | readonly { after_s: number; phones: readonly string[]; channels?: readonly ChannelKind[] }[]
+  | null
 
 export const reachOf = (steps: Reach): Reach =>
   steps?.map((step) => ({ ...step, phones: step.phones.filter((phone) => phoneFault(phone) === null) })) ??
@@ -49,7 +58,15 @@ export function promise(
   reach: Reach,
   backing: Backing,
 ): Promised {
-  const firstS = firstPageS(reach)
+  const hasSms = backing.sms === 'gateway' || backing.sms === 'terminal'
+  const working = reach?.map(({ after_s, phones, channels = [] }) => ({
+    after_s,
+    phones: hasSms ? phones : [],
+    channels: channels.filter((channel) => !backing.without_account.includes(channel)),
+  }))
+  const firstS = firstPageS(working ?? null)
+  const needsSms =
+    firstS === null && (reach?.some(({ phones }) => phones.length > 0) || !backing.has_other_channels)
   // Before the first return there are no verdicts, but whether the vantages could report an outage is known.
   const seats = monitor.pending
     ? vantages.map((vantage) => ({ ...vantage, verdict: 'pass' as const }))
@@ -64,9 +81,9 @@ export function promise(
   const missing: Record<Lack, boolean> = {
     running: monitor.paused === true,
     policy: reach === null,
-    contact: reach !== null && firstS === null,
-    gateway: backing.sms === 'console',
-    gateway_answer: backing.sms === 'failing',
+    contact: reach !== null && firstS === null && !reach.some(({ phones }) => phones.length > 0),
+    gateway: needsSms && backing.sms === 'console',
+    gateway_answer: needsSms && backing.sms === 'failing',
     return: monitor.pending,
     vantages: watching === null && !monitor.paused,
     proof: watching !== null && proving === null,
@@ -82,12 +99,12 @@ export function promise(
 export const contractS = (timing: Timing, reach: Reach): number =>
   detectionBoundS(timing) + (firstPageS(reach) ?? 0)
 
-/** From the opening of the incident until the first step that reaches a phone; null: none does. */
+/** From the opening of the incident until the first step that reaches anybody; null: none does. */
 function firstPageS(reach: Reach): number | null {
   let waitS = 0
-  for (const { after_s, phones } of reach ?? []) {
+  for (const { after_s, phones, channels = [] } of reach ?? []) {
     waitS += after_s
-    if (phones.length > 0) return waitS
+    if (phones.length + channels.length > 0) return waitS
   }
   return null
 }
@@ -119,7 +136,7 @@ export const provingDomainsMin = 10
 export function canProveItself(
   trips: readonly TripToReference[],
   targetDomain: string | null,
-  backing: Backing,
+  backing: Pick<Backing, 'references' | 'watched_domains'>,
 ): boolean {
   if (backing.references.length === 0) return backing.watched_domains >= provingDomainsMin
   return backing.references.some((reference) => answers(trips, reference, targetDomain))

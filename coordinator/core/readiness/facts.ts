@@ -1,4 +1,5 @@
 /** The facts that the readiness list is made from. */
+import type { ChannelKind } from '../alerts/channels.ts'
 import type { TripToReference } from '../promise/promise.ts'
 import type { GatewayName, StuckPages, TestOfWay } from '../sms/way.ts'
 import type { Named, Some } from './item.ts'
@@ -35,6 +36,14 @@ export type ReadinessFacts = {
   unanswered: Some<Named>
   /** `fault`: why no phone can have that number. */
   operator_phone: { address: string; fault: string | null } | null
+  /** The operator's destinations on other channels than SMS. */
+  operator_others: readonly { channel: ChannelKind; works: boolean }[]
+  /** Whether the policies of monitors use SMS, and any other channel that works. */
+  in_use: { sms: boolean; others: boolean }
+  /** Contacts of those policies with a method that cannot be sent to. */
+  broken_methods: Some<Named & { channel: ChannelKind; is_disabled: boolean }>
+  /** Those policies that reach nobody but by e-mail. */
+  email_only: Some<Named & { customer: string }>
   operator_tests: readonly (TestOfWay & { id: string; state: string })[]
   stuck: StuckPages | null
   probes: readonly ProbeFact[]

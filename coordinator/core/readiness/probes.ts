@@ -119,7 +119,6 @@ function newProbe({ probes, public_url }: ReadinessFacts, missing: number): Step
 }
 
 const backingOf = ({ references, watched_domains }: ReadinessFacts) => ({
-  sms: 'gateway' as const,
   references: references.map(({ address }) => address),
   watched_domains,
 })

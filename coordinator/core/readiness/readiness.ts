@@ -3,6 +3,7 @@
  * operator works through it. An item that is not green says what is wrong, what that means for an outage, and
  * what to do.
  */
+import { destinations } from './destinations.ts'
 import type { ReadinessFacts } from './facts.ts'
 import type { ReadinessItem, Status } from './item.ts'
 import { pendingMonitors } from './pending-monitors.ts'
@@ -27,6 +28,7 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem)[] = [
   passwords,
   silentPolicies,
   contacts,
+  destinations,
   inboxes,
   rejectedProbes,
   clocks,

@@ -8,19 +8,21 @@ export type SilentStep = { policy_id: string; step: number }
 
 /**
  * `isPossible`: a phone may have that number. `reached`: phones for which somebody has said that a test SMS
- * arrived.
+ * arrived. `reachable`: the contacts that have a working method on another channel.
  */
 export function reviewPhones(
   policies: readonly UsedPolicy[],
   phones: readonly ContactPhone[],
   reached: readonly ContactPhone[],
   isPossible: (address: string) => boolean,
+  reachable: ReadonlySet<string> = new Set(),
 ): { silent: SilentStep[]; untested: ContactPhone[] } {
   const phonesOf = Map.groupBy(phones, ({ contact_id }) => contact_id)
   const ringing = (contactIds: readonly string[]) => contactIds.flatMap((id) => phonesOf.get(id) ?? [])
   const silent = policies.flatMap(({ id, steps }) =>
     steps.flatMap(({ contact_ids }, index) =>
-      ringing(contact_ids).some(({ address }) => isPossible(address))
+      ringing(contact_ids).some(({ address }) => isPossible(address)) ||
+      contact_ids.some((id) => reachable.has(id))
         ? []
         : [{ policy_id: id, step: index + 1 }],
     ),

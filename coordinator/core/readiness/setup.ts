@@ -39,7 +39,7 @@ export function publicAddress(facts: ReadinessFacts): ReadinessItem {
     return item('public_url', title, 'ok', `${url}: everything runs on this machine (demo).`)
   const port = new URL(url).port || '80'
   return item('public_url', title, 'warning', `PUBLIC_URL is ${url}, which only works on this machine.`, {
-    consequence: 'Links in SMS do not work, and remote probes cannot connect.',
+    consequence: 'Links in alerts do not work, and remote probes cannot connect.',
     steps: [
       step(
         `Put a TLS reverse proxy with WebSocket support in front of port ${port}. For Caddy:`,

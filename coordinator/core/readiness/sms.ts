@@ -18,38 +18,26 @@ import {
 const terminalWords = 'SMS are printed on the terminal (demo).'
 const isTrial = (facts: ReadinessFacts): boolean => smsWay(facts, [], null) === 'terminal'
 
-/** Two to choose from: a gateway of one's own, and a request that most providers take. */
-const gatewayExamples = [
-  `MAILSCOUT_SMS_GATEWAYS='[{"name":"kannel","kind":"http",` +
-    `"url":"http://127.0.0.1:13013/cgi-bin/sendsms?username=USER&password=PASSWORD&to={to}&text={text}"}]'`,
-  `MAILSCOUT_SMS_GATEWAYS='[{"name":"provider","kind":"http","method":"POST",` +
-    `"url":"https://sms.example/v1/messages","headers":{"authorization":"Bearer TOKEN"},` +
-    `"body":{"to":"{to}","text":"{text}"}}]'`,
-] as const
+const gatewayExample = `MAILSCOUT_SMS_GATEWAYS='[{"kind":"kannel","account":"USER","secret":"PASSWORD"}]'`
 
 export function smsGateways(facts: ReadinessFacts): ReadinessItem {
   const title = 'SMS gateways'
   const real = facts.gateways.filter((gateway) => !isConsole(gateway))
   if (real.length === 0) {
     if (isTrial(facts)) return item('sms_gateways', title, 'ok', terminalWords)
-    return item(
-      'sms_gateways',
-      title,
-      'failing',
-      "None is configured: SMS are only printed in the coordinator's output.",
-      {
-        consequence: 'No alert can reach a phone.',
-        steps: [
-          setting('Configure an SMS gateway, for example your own Kannel', gatewayExamples[0]),
-          step(
-            'Or use an SMS provider, with the URL, headers and fields from its documentation:',
-            'Setting',
-            gatewayExamples[1],
-          ),
-          step('Then send a test SMS from here.'),
-        ],
-      },
-    )
+    const { sms, others } = facts.in_use
+    const hasOthers = others || facts.operator_others.some(({ works }) => works)
+    if (hasOthers && !sms && facts.operator_phone === null)
+      return item('sms_gateways', title, 'ok', 'None is needed: all alerts go through other channels.')
+    const finding = "None is configured: SMS are only printed in the coordinator's output."
+    return item('sms_gateways', title, others ? 'warning' : 'failing', finding, {
+      consequence: others ? 'Contacts who have only SMS get no alerts.' : 'No alert can reach a phone.',
+      steps: [
+        step('Give your contacts a method that needs no gateway, such as ntfy, Teams or a webhook.'),
+        setting('Or add an SMS gateway under Settings, or configure one', gatewayExample),
+        step('Then send a test from here or from the contact.'),
+      ],
+    })
   }
   const way = smsWay(facts, facts.operator_tests, facts.stuck)
   const states = real.map((gateway) => ({ gateway, ...wordsOf(facts, gateway) }))
@@ -100,8 +88,8 @@ function gatewaySteps({ public_url, gateways, operator_phone, operator_tests }: 
   const real = gateways.filter((gateway) => !isConsole(gateway)).map(({ name }) => name)
   const refusing = real.filter((name) => gatewayStanding(name, operator_tests).standing === 'refusing')
   const mend =
-    `Check the gateway's error, correct the settings of ${listed(refusing)} in MAILSCOUT_SMS_GATEWAYS, ` +
-    'and restart the coordinator.'
+    `Check the gateway's error, and correct the settings of ${listed(refusing)} under Settings. If ` +
+    'they are in MAILSCOUT_SMS_GATEWAYS, correct them there and restart the coordinator.'
   return [
     ...(refusing.length > 0 ? [step(mend)] : []),
     withKey(
@@ -124,13 +112,22 @@ const awaitsAnswer = <T extends { state: string; arrived: boolean | null }>(
 
 export function operatorPhone(facts: ReadinessFacts): ReadinessItem {
   const { operator_phone: phone, operator_tests: tests, now_ms } = facts
-  const title = 'Operator phone'
+  const title = 'Operator alerts'
+  const working = facts.operator_others.flatMap(({ channel, works }) => (works ? [channel] : []))
+  if (working.length > 0 && phone?.fault == null)
+    return item('operator_phone', title, 'ok', `You are alerted by ${listed([...new Set(working)])}.`)
   if (isTrial(facts) && phone !== null)
     return item('operator_phone', title, 'ok', `${phone.address}. ${terminalWords}`)
-  const set = setting("Set the operator's phone number", 'MAILSCOUT_OPERATOR_PHONE=+61412345678')
+  const set = setting(
+    'Add a destination of your own under Settings, or set your phone number',
+    'MAILSCOUT_OPERATOR_PHONE=+61412345678',
+  )
   const consequence = 'Nobody is alerted if too few probes are healthy or Mailscout itself fails.'
   if (phone === null)
-    return item('operator_phone', title, 'failing', 'None is set.', { consequence, steps: [set] })
+    return item('operator_phone', title, 'failing', 'The operator has no working destination.', {
+      consequence,
+      steps: [set],
+    })
   if (phone.fault !== null)
     return item('operator_phone', title, 'failing', `${phone.address} ${phone.fault}.`, {
       consequence,
@@ -168,21 +165,28 @@ export function silentPolicies(facts: ReadinessFacts): ReadinessItem {
   const { count, first } = facts.silent_steps
   const title = 'Escalation policies'
   if (isUnused(facts)) return item('policies', title, 'ok', noPolicyYet)
-  if (count === 0) return item('policies', title, 'ok', 'Every step of every policy in use reaches a phone.')
+  if (count === 0) return item('policies', title, 'ok', 'Every step of every policy in use reaches somebody.')
   const steps = first.map(({ name, customer, step: number }) => `step ${number} of “${name}” (${customer})`)
-  return item('policies', title, 'failing', `No valid phone number in ${some(steps, count)}.`, {
-    consequence: 'That step alerts nobody.',
-    steps: [
-      step("Correct the contacts' numbers (PATCH /v1/contacts/ID), or add other contacts to the step."),
-    ],
-    concerns: { count, first: first.map(({ id, name }) => ({ kind: 'policy', id, name })) },
-  })
+  return item(
+    'policies',
+    title,
+    'failing',
+    `No valid phone number or working destination in ${some(steps, count)}.`,
+    {
+      consequence: 'That step alerts nobody.',
+      steps: [
+        step("Correct the contacts' methods (PATCH /v1/contacts/ID), or add other contacts to the step."),
+      ],
+      concerns: { count, first: first.map(({ id, name }) => ({ kind: 'policy', id, name })) },
+    },
+  )
 }
 
 export function contacts(facts: ReadinessFacts): ReadinessItem {
   const { count, first } = facts.untested
   const title = 'Contact phones'
   if (isUnused(facts)) return item('contacts', title, 'ok', noPolicyYet)
+  if (!facts.in_use.sms) return item('contacts', title, 'ok', 'No contact is alerted by SMS.')
   if (isTrial(facts)) return item('contacts', title, 'ok', terminalWords)
   if (count === 0)
     return item('contacts', title, 'ok', 'A test SMS has arrived on every phone that gets alerts.')

@@ -1,8 +1,8 @@
 /** What a coordinator tells its operator about itself. Times are wall-clock times. */
 import { formatDuration } from '../../../common/durations.ts'
+import { shortTime } from '../alerts/short-time.ts'
 import type { Problem } from '../self-monitoring.ts'
 import { compose, nameOf } from './fit-text.ts'
-import { shortTime } from './text.ts'
 
 const causes: Record<Exclude<Problem['kind'], 'stalled'>, string> = {
   unavailable: 'its database is unavailable',
@@ -13,9 +13,11 @@ const causes: Record<Exclude<Problem['kind'], 'stalled'>, string> = {
   database_stopped: 'its embedded database has stopped',
 }
 
+export const causeOfProblem = (problem: Problem): string =>
+  problem.kind === 'stalled' ? `its ${problem.worker} worker is stalled` : causes[problem.kind]
+
 export function selfAlertText(host: string, problem: Problem, sinceMs: number): string {
-  const cause = problem.kind === 'stalled' ? `its ${problem.worker} worker is stalled` : causes[problem.kind]
-  const what = ` since ${shortTime(sinceMs)}: ${cause}. It cannot send alerts`
+  const what = ` since ${shortTime(sinceMs)}: ${causeOfProblem(problem)}. It cannot send alerts`
   return compose(['MAILSCOUT DOWN ', nameOf({ monitor_name: host }), what])
 }
 

@@ -5,36 +5,13 @@
  * (core/alerts/cause.ts puts what happened and the reply first). Causes and lists stand at the end, where the
  * mark of a repeat takes its room from.
  */
-import { formatDuration, isoTime } from '../../../common/durations.ts'
-import type { SystemFacts } from '../mail-system.ts'
+
+import { formatDuration } from '../../../common/durations.ts'
+import { closings, type PageFacts } from '../alerts/alert.ts'
+import { shortTime } from '../alerts/short-time.ts'
 import { causeOf, codeOf, compose, fixed, nameOf, type Piece, witnesses } from './fit-text.ts'
 import { alphabetFor, cutEnd } from './room.ts'
 import { isAllWell, othersNow, partOf, stillOthers, systemName } from './system-text.ts'
-
-export type PageFacts = {
-  monitor_name: string
-  /** Null or absent: the monitor belongs to no mail system. */
-  system?: SystemFacts | null
-  /** Absent: a mail is sent. */
-  is_service?: boolean
-  code: string
-  cause: string
-  since_ms: number
-  /** Regions whose mail fails. */
-  failing_regions: string[]
-  passing_regions: string[]
-  /** One outage of a series. */
-  flapping: boolean
-  /** In a series: when the all-clear can come at the earliest, if mail returned at once. */
-  up_from_ms?: number
-}
-
-/** `03:12 UTC 24 Nov`. */
-export function shortTime(wallMs: number): string {
-  const [, month, day] = isoTime(wallMs).slice(0, 10).split('-')
-  const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec']
-  return `${isoTime(wallMs).slice(11, 16)} UTC ${Number(day)} ${months[Number(month) - 1]}`
-}
 
 /** ` since 03:12 UTC 24 Nov` */
 const since = ({ since_ms }: Pick<PageFacts, 'since_ms'>): Piece =>
@@ -75,6 +52,12 @@ export function resolvedText(facts: PageFacts & { resolved_ms: number }): string
   const name = isAllWell(system) ? systemName(system) : nameOf(facts)
   const who = passing_regions.length === 0 ? [] : [back]
   return compose(['UP ', name, when, ...stillOthers(system), ...who, codeOf(facts)])
+}
+
+/** Somebody has acknowledged the incident, and it lasts. */
+export function stillOpenText(facts: PageFacts & { by: string }): string {
+  const who = witnesses('. Acknowledged by ', facts.by)
+  return compose(['STILL DOWN ', nameOf(facts), since(facts), ': ', causeOf(facts), who, codeOf(facts)])
 }
 
 /** Nobody was woken: the outage was over before we heard of it. */
@@ -128,13 +111,6 @@ export function blindOverText(spell: {
     `BLIND OVER at ${shortTime(over_ms)}, after ${formatDuration(over_ms - since_ms)}: ${left}`,
     codeOf(spell),
   ])
-}
-
-const closings = {
-  resolved_by_hand: 'resolved manually',
-  monitor_deleted: 'no longer monitored',
-  monitor_paused: 'monitoring is paused',
-  target_changed: 'the target was changed',
 }
 
 /** A person has ended the incident, or its target is no longer monitored. Nobody says that mail returns. */

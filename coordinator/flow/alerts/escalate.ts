@@ -4,15 +4,14 @@ import { firstStep, lastTaken, passedSteps, stepAfter } from '../../core/escalat
 import type { Effect } from '../../core/judgement/evidence.ts'
 import { isSeries } from '../../core/judgement/flapping.ts'
 import { maintenanceAt, maintenanceOver } from '../../core/maintenance.ts'
-import { pastText } from '../../core/sms/text.ts'
 import type { IncidentRow } from '../../store/incidents/incident-log.ts'
 import { type FlowContext, inTransaction, type Transaction } from '../context.ts'
 import { guardedUntil } from '../fleet/fleet.ts'
 import { pageUnjudged } from '../incidents/blind-spell.ts'
 import { turnToCustomer } from '../incidents/unconfirmed.ts'
 import { isHeld, named, takeStep } from './steps.ts'
-import { troubleText } from './trouble-text.ts'
-import { factsOf, logIncidentEvent, writePages } from './write-pages.ts'
+import { troubleAlert } from './trouble-alert.ts'
+import { factsOf, logIncidentEvent, namesOf, writePages } from './write-pages.ts'
 
 /** Takes the step that has been due longest; false if none is due. */
 export async function escalateNext(context: FlowContext): Promise<boolean> {
@@ -61,14 +60,14 @@ async function catchUp(tx: Transaction, incident: IncidentRow, nowMs: number): P
     const recipients = (await tx.readRecipients(customer_id, contact_ids)).filter(
       ({ address }) => !known.has(address),
     )
-    const text = await troubleText(tx, incident, nowMs)
-    await writePages(tx, incident, nowMs, { kind: 'down', text, step, round }, recipients)
+    const alert = await troubleAlert(tx, incident, nowMs)
+    await writePages(tx, incident, nowMs, { kind: 'down', alert, step, round }, recipients)
     for (const { address, contact_name } of recipients) {
       known.add(address)
       to.push(contact_name)
     }
   }
-  await logIncidentEvent(tx, incident, nowMs, 'policy_changed', { to })
+  await logIncidentEvent(tx, incident, nowMs, 'policy_changed', { to: [...new Set(to)] })
   if (policy === null) await logIncidentEvent(tx, incident, nowMs, 'no_policy', {})
   const next = policy === null ? null : stepAfter(policy, last, last.taken_ms)
   await tx.setNextStep(customer_id, id, next)
@@ -162,9 +161,9 @@ export async function pagePastOutage(
   const dueMs = now?.ends_ms ?? (await guardedUntil(tx, incident, nowMs)) ?? nowMs
   const policy = await tx.readMonitorPolicy(customer_id, monitor_id)
   const recipients = await tx.readRecipients(customer_id, policy?.steps[0]?.contact_ids ?? [])
-  const text = pastText({ ...factsOf(incident, incident.vantages), ended_ms })
-  await writePages(tx, incident, dueMs, { kind: 'past', text, step: 0, round: 0 }, recipients)
-  const to = recipients.map((recipient) => recipient.contact_name)
+  const alert = { type: 'past', ...factsOf(incident, incident.vantages), ended_ms } as const
+  await writePages(tx, incident, dueMs, { kind: 'past', alert }, recipients)
+  const to = namesOf(recipients)
   await say(to.length === 0 ? 'nobody_to_page' : 'paged', { kind: 'past', to })
   await tx.announce('pages')
 }

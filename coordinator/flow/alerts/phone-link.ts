@@ -1,12 +1,12 @@
-/** The link in an SMS about open trouble, by which its reader can answer without a key. */
+/** The link in an alert about open trouble, by which its reader can answer without a key. */
 
 import { createHash } from 'node:crypto'
 import type { Runtime } from '../../../common/runtime.ts'
 import type { Delivery } from '../../channels/sms/gateways/failover.ts'
-import type { PageKind } from '../../contract/pages.ts'
+import type { PageKind } from '../../core/alerts/alert.ts'
 import { addLink } from '../../core/sms/text.ts'
 import type { ClaimedPage } from '../../store/alerts/outbox.ts'
-import type { FlowContext, Transaction } from '../context.ts'
+import type { Transaction } from '../context.ts'
 
 export const phonePath = '/a'
 const linkedKinds: readonly PageKind[] = ['down', 'unconfirmed', 'fleet', 'blind']
@@ -15,17 +15,17 @@ const linkedKinds: readonly PageKind[] = ['down', 'unconfirmed', 'fleet', 'blind
 const isQuestion = ({ kind, recipient }: ClaimedPage): boolean =>
   linkedKinds.includes(kind) && (kind !== 'unconfirmed' || recipient === 'operator')
 
+type Linking = { publicUrl: string | null; settings: { gateways: readonly { kind: string }[] } }
+
 const thisMachine = /^(localhost|.+\.localhost|127(\.\d+){3}|\[::1\])$/
 
 /**
  * No phone can open an address of this machine, so it is used only if every SMS is read in a terminal here.
  */
-export function urlForPhones(config: {
-  publicUrl: string
-  gateways: readonly { kind: string }[]
-}): string | null {
-  const isReadHere = config.gateways.every(({ kind }) => kind === 'console')
-  return thisMachine.test(new URL(config.publicUrl).hostname) && !isReadHere ? null : config.publicUrl
+export function urlForPhones({ publicUrl, settings }: Linking): string | null {
+  if (publicUrl === null) return null
+  const isReadHere = settings.gateways.every(({ kind }) => kind === 'console')
+  return thisMachine.test(new URL(publicUrl).hostname) && !isReadHere ? null : publicUrl
 }
 
 /** 72 bits: 12 characters, or 13. */
@@ -43,24 +43,23 @@ export const hashToken = (token: string): string => createHash('sha256').update(
 const linkOf = (publicUrl: string, token: string): string => `${publicUrl}${phonePath}/${token}`
 
 /** How many characters a text must leave free for the link and the space before it. */
-export const linkRoom = ({ publicUrl }: Pick<FlowContext, 'publicUrl'>): number =>
-  publicUrl === null ? 0 : ` ${linkOf(publicUrl, 'x'.repeat(tokenLengthMax))}`.length
+export function linkRoom(context: Linking): number {
+  const url = urlForPhones(context)
+  return url === null ? 0 : ` ${linkOf(url, 'x'.repeat(tokenLengthMax))}`.length
+}
 
 /** Runs in the transaction that claims the page, so that every link that is sent is stored. */
-export async function giveLink(
-  tx: Transaction,
-  page: ClaimedPage | undefined,
-): Promise<ClaimedPage | undefined> {
-  const { publicUrl } = tx
-  if (page === undefined || publicUrl === null || page.outdated || !isQuestion(page)) return page
+export async function giveLink(tx: Transaction, page: ClaimedPage): Promise<string | null> {
+  const url = page.channel === 'sms' ? urlForPhones(tx) : tx.publicUrl
+  if (url === null || page.customer_id === null || !isQuestion(page)) return null
   const token = makeToken(tx.runtime)
   await tx.insertPhoneLink({ token_hash: hashToken(token), customer_id: page.customer_id, page_id: page.id })
-  return { ...page, link: linkOf(publicUrl, token) }
+  return linkOf(url, token)
 }
 
 /** The text as it is sent. The stored text has no link. */
-export const linked = ({ link }: ClaimedPage, text: string): string =>
-  link === undefined ? text : addLink(text, link)
+export const linked = ({ link }: { link: string | null }, text: string): string =>
+  link === null ? text : addLink(text, link)
 
 const quotedLink = /(\/a\/|%2Fa%2F)[\w-]+/gi
 

@@ -3,7 +3,6 @@
  * back.
  */
 import { dayMs } from '../../../common/durations.ts'
-import { smsExceededText } from '../../core/sms/allowance.ts'
 import { claimOverdrafts } from '../../store/alerts/sms-allowance.ts'
 import { transactionOn } from '../../store/flow-store.ts'
 import type { DatabaseContext } from '../context.ts'
@@ -17,8 +16,8 @@ export async function reviewSmsAllowances(context: DatabaseContext): Promise<voi
     // The incident may last for days, and each page is unique by its round.
     const round = Math.floor(nowMs / dayMs)
     for (const { customer_id, incident_id: id, code, ...overdraft } of overdrafts) {
-      const text = smsExceededText({ ...overdraft, code })
-      await pageOperator(tx, { customer_id, id, code }, nowMs, { kind: 'sms_exceeded', text, round })
+      const alert = { type: 'sms_exceeded', ...overdraft, code } as const
+      await pageOperator(tx, { customer_id, id, code }, nowMs, { kind: 'sms_exceeded', alert, round })
     }
     return overdrafts
   })

@@ -5,8 +5,8 @@ import { freshLookMs, lastEnded, type Maintenance, maintenanceAt } from '../../c
 import type { IncidentRow } from '../../store/incidents/incident-log.ts'
 import type { Transaction } from '../context.ts'
 import { joinsAnother, partJoined } from '../incidents/joined-incidents.ts'
-import { troubleText } from './trouble-text.ts'
-import { logIncidentEvent, writePages } from './write-pages.ts'
+import { troubleAlert } from './trouble-alert.ts'
+import { logIncidentEvent, namesOf, writePages } from './write-pages.ts'
 
 /**
  * In maintenance nobody is paged: the step waits until it ends, and the log says so. If the outage began in
@@ -68,15 +68,15 @@ export async function takeStep(
   const step = policy?.steps[cursor.step]
   const recipients = step === undefined ? [] : await tx.readRecipients(incident.customer_id, step.contact_ids)
   const { step: number, round } = cursor
-  const text = await troubleText(tx, incident, nowMs)
-  await writePages(tx, incident, nowMs, { kind: 'down', text, step: number, round }, recipients)
+  const alert = await troubleAlert(tx, incident, nowMs)
+  await writePages(tx, incident, nowMs, { kind: 'down', alert, step: number, round }, recipients)
   if (recipients.length === 0)
     await logIncidentEvent(tx, incident, nowMs, 'nobody_to_page', { step: number, round })
   else
     await logIncidentEvent(tx, incident, nowMs, 'paged', {
       step: number,
       round,
-      to: recipients.map((recipient) => recipient.contact_name),
+      to: namesOf(recipients),
     })
   const next = policy === null ? null : stepAfter(policy, cursor, nowMs)
   await tx.setNextStep(incident.customer_id, incident.id, next)

@@ -2,41 +2,74 @@
 
 import { uuidv7 } from '../../../common/runtime.ts'
 import type { IncidentEventType } from '../../contract/incidents.ts'
-import type { PageKind } from '../../contract/pages.ts'
+import type { Alert, Notice, PageFacts, PageKind } from '../../core/alerts/alert.ts'
+import { carries } from '../../core/alerts/carries.ts'
+import { isSystem } from '../../core/alerts/channels.ts'
+import { describeAlert, wholeText } from '../../core/alerts/message.ts'
 import type { VoteView } from '../../core/judgement/evidence.ts'
 import { allClearMs } from '../../core/judgement/flapping.ts'
-import { closedText, type PageFacts, resolvedText, unconfirmedResolvedText } from '../../core/sms/text.ts'
+import { smsText } from '../../core/sms/alert-text.ts'
 import type { Recipient } from '../../store/alerts/incident-steps.ts'
-import type { InformedRecipient } from '../../store/alerts/outbox.ts'
+import type { InformedRecipient, NewPage } from '../../store/alerts/outbox.ts'
 import type { IncidentRow } from '../../store/incidents/incident-log.ts'
 import type { Transaction } from '../context.ts'
 import { readSystem } from '../incidents/mail-system.ts'
+import { linkRoom } from './phone-link.ts'
+
+type IncidentKey = Pick<IncidentRow, 'customer_id' | 'id'>
+type Addressee = Pick<NewPage, 'recipient' | 'contact_method_id' | 'channel' | 'address'>
+type Draft = { kind: PageKind; alert: Alert; step?: number; round?: number }
+
+const operatorsOf = ({ settings }: Transaction): Addressee[] =>
+  settings.operator.map(({ address, destination }) => ({
+    recipient: 'operator',
+    contact_method_id: null,
+    channel: destination.kind,
+    address,
+  }))
+
+const addresseeOf = ({
+  contact_method_id,
+  channel,
+  address,
+}: Omit<Recipient, 'contact_name'>): Addressee => ({
+  recipient: contact_method_id,
+  contact_method_id,
+  channel,
+  address,
+})
 
 /** Pages the operator: about trouble of our own, or if nobody can tell whether a customer's mail works. */
 export async function pageOperator(
   tx: Transaction,
   incident: Pick<IncidentRow, 'customer_id' | 'id' | 'code'>,
   nowMs: number,
-  { kind, text, round = 0 }: { kind: PageKind; text: string; round?: number },
+  draft: Draft,
 ): Promise<void> {
-  if (tx.operatorPhone === null) {
+  const { kind } = draft
+  if (tx.settings.operator.length === 0) {
     await logIncidentEvent(tx, incident, nowMs, 'nobody_to_page', { recipient: 'operator', kind })
     tx.logger.error(
       { incident: incident.id, code: incident.code, kind },
-      'cannot alert the operator: MAILSCOUT_OPERATOR_PHONE is not set',
+      'cannot alert the operator: add a destination in the settings, or set MAILSCOUT_OPERATOR_PHONE',
     )
     return
   }
-  await writePage(tx, incident, nowMs, {
-    kind,
-    text,
-    step: 0,
-    round,
-    recipient: 'operator',
-    contact_method_id: null,
-    address: tx.operatorPhone,
-  })
+  for (const to of operatorsOf(tx)) await writePage(tx, incident, nowMs, draft, to)
   await logIncidentEvent(tx, incident, nowMs, 'paged', { kind, to: ['operator'] })
+  await tx.announce('pages')
+}
+
+/** A notification that belongs to no incident. The caller makes sure that it is written only once. */
+export async function writeNotices(
+  tx: Transaction,
+  customerId: string | null,
+  alert: Notice,
+  recipients: readonly Omit<Recipient, 'contact_name'>[] | 'operator',
+): Promise<void> {
+  const all = recipients === 'operator' ? operatorsOf(tx) : oncePerAddress(recipients).map(addresseeOf)
+  const [subject, nowMs] = [{ customer_id: customerId, id: null }, await tx.nowMs()]
+  for (const to of all) await writePage(tx, subject, nowMs, { kind: alert.type, alert }, to)
   await tx.announce('pages')
 }
 
@@ -70,16 +103,13 @@ export async function pageRecovery(
   const facts = { ...factsOf(incident, votes), resolved_ms }
   const { customer_id, id, kind } = incident
   const dueMs = kind === 'down' ? earliestMs : await roomForAllClearMs(tx, incident, nowMs)
-  const up =
-    by === 'resolved'
-      ? resolvedText({ ...facts, system: await readSystem(tx, incident) })
-      : closedText(facts, by)
+  const closed = by === 'resolved' ? null : ({ type: 'closed', ...facts, by } as const)
+  const up = closed ?? { type: 'resolved', ...facts, system: await readSystem(tx, incident) }
   const customers = new Set((await tx.readInformed(customer_id, id, 'down')).map(({ address }) => address))
   const isUntold = ({ address }: InformedRecipient): boolean => !told.includes(address)
-  await pageWhoHeard(tx, incident, 'down', dueMs, { kind: 'resolved', text: up }, isUntold)
+  await pageWhoHeard(tx, incident, 'down', dueMs, { kind: 'resolved', alert: up }, isUntold)
   // Customers who were told that their mail is not watched hear when all of it is again (unconfirmed.ts).
-  const confirmed = by === 'resolved' ? unconfirmedResolvedText(facts) : closedText(facts, by)
-  const draft = { kind: 'unconfirmed_resolved', text: confirmed } as const
+  const draft: Draft = { kind: 'unconfirmed_resolved', alert: closed ?? { type: 'confirmed_ok', ...facts } }
   const isOperator = ({ recipient, address }: InformedRecipient): boolean =>
     recipient === 'operator' && !customers.has(address)
   await pageWhoHeard(tx, incident, 'unconfirmed', nowMs, draft, isOperator)
@@ -96,81 +126,71 @@ async function roomForAllClearMs(tx: Transaction, incident: IncidentRow, nowMs: 
 }
 
 /**
- * To everybody who was told of the trouble. If that page is being sent right now, this one is due after it.
+ * To everybody who was told of the trouble. If an SMS about it is being sent right now, this one is due after
+ * it. The other channels keep the order when they send.
  */
 export async function pageWhoHeard(
   tx: Transaction,
-  incident: Pick<IncidentRow, 'customer_id' | 'id'>,
+  incident: IncidentKey,
   told: PageKind,
   nowMs: number,
-  draft: Pick<Draft, 'kind' | 'text'>,
+  draft: Draft,
   isFor = (_: InformedRecipient): boolean => true,
 ): Promise<void> {
-  const informed = (await tx.readInformed(incident.customer_id, incident.id, told)).filter(isFor)
+  const informed = (await tx.readInformed(incident.customer_id, incident.id, told))
+    // A program knows only the incidents that it was sent.
+    .filter((one) => isFor(one) && (one.directly || !isSystem(one.channel)))
   const latestFirst = informed.toSorted((a, b) => Number(b.being_told) - Number(a.being_told))
-  for (const { being_told, ...recipient } of onePerPhone(latestFirst)) {
-    const dueMs = being_told ? nowMs + tellingMsMax : nowMs
-    await writePage(tx, incident, dueMs, { ...draft, step: 0, round: 0, ...recipient })
-  }
+  for (const { being_told, directly: _, ...to } of oncePerAddress(latestFirst))
+    await writePage(
+      tx,
+      incident,
+      being_told && to.channel === 'sms' ? nowMs + tellingMsMax : nowMs,
+      draft,
+      to,
+    )
 }
 
-type Draft = {
-  kind: PageKind
-  text: string
-  step: number
-  round: number
-  recipient: string
-  contact_method_id: string | null
-  address: string
-}
-
-/** Several contacts may share a phone, for example one that is handed over with the duty. */
-const onePerPhone = <R extends { address: string }>(recipients: readonly R[]): R[] =>
+/** Several contacts may share a destination, for example a phone that is handed over with the duty. */
+const oncePerAddress = <R extends { address: string }>(recipients: readonly R[]): R[] =>
   recipients.filter(
     ({ address }, index) => recipients.findIndex((other) => other.address === address) === index,
   )
 
-/** The same page to each phone of the recipients, due at `dueMs`. */
+/** The same page to each destination of the recipients, due at `dueMs`. */
 export async function writePages(
   tx: Transaction,
-  incident: IncidentRow,
+  incident: IncidentKey,
   dueMs: number,
-  draft: Pick<Draft, 'kind' | 'text' | 'step' | 'round'>,
+  draft: Draft,
   recipients: readonly Recipient[],
 ): Promise<void> {
-  for (const { contact_method_id, address } of onePerPhone(recipients))
-    await writePage(tx, incident, dueMs, {
-      ...draft,
-      recipient: contact_method_id,
-      contact_method_id,
-      address,
-    })
+  for (const to of oncePerAddress(recipients)) await writePage(tx, incident, dueMs, draft, addresseeOf(to))
 }
 
 async function writePage(
   tx: Transaction,
-  incident: Pick<IncidentRow, 'customer_id' | 'id'>,
+  { customer_id, id: incident_id }: { customer_id: string | null; id: string | null },
   dueMs: number,
-  draft: Draft,
+  { kind, alert, step = 0, round = 0 }: Draft,
+  to: Addressee,
 ): Promise<void> {
-  const { customer_id, id: incident_id } = incident
-  const { kind, text, step, round, recipient, contact_method_id, address } = draft
+  if (!carries(to.channel, alert)) return
   const id = uuidv7(tx.runtime)
   await tx.insertPage({
-    id,
-    customer_id,
-    incident_id,
-    kind,
-    step,
-    round,
-    recipient,
-    contact_method_id,
-    address,
-    text,
+    ...{ id, customer_id, incident_id, kind, step, round, ...to },
+    finding_id: 'finding_id' in alert ? alert.finding_id : null,
+    facts: alert,
+    text: to.channel === 'sms' ? smsText(alert, linkRoom(tx)) : wholeText(describeAlert(alert, null)),
     due_at: dueMs,
   })
-  await tx.announce('live', { kind: 'page', customer_id, id })
+  if (incident_id !== null) await tx.announce('live', { kind: 'page', customer_id, id })
 }
+
+/** A contact with several methods is named once. */
+export const namesOf = (recipients: readonly Recipient[]): string[] => [
+  ...new Set(recipients.map(({ contact_name }) => contact_name)),
+]
 
 export function factsOf(incident: IncidentRow, votes: VoteView[]): PageFacts {
   const regionsWith = (vote: VoteView['vote']) => [
@@ -186,20 +206,6 @@ export function factsOf(incident: IncidentRow, votes: VoteView[]): PageFacts {
     passing_regions: regionsWith('pass'),
     flapping: incident.flapping,
   }
-}
-
-/** Logs who acknowledged the incident, and that these pages were cancelled for it. */
-export async function logAcknowledged(
-  tx: Transaction,
-  incident: { customer_id: string; id: string },
-  atMs: number,
-  by: string,
-  cancelled: readonly string[],
-): Promise<void> {
-  const detail = { by, pages_cancelled: cancelled.length }
-  await logIncidentEvent(tx, incident, atMs, 'acknowledged', detail)
-  for (const id of cancelled)
-    await tx.announce('live', { kind: 'page', customer_id: incident.customer_id, id })
 }
 
 export async function logIncidentEvent(

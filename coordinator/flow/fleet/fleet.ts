@@ -7,7 +7,6 @@ import { type Fleet, fleetWindowMs, guardFleet } from '../../core/fleet/fleet-gu
 import { countByProbe, total } from '../../core/fleet/system-counts.ts'
 import { contradictionWindowMs, isContradicted } from '../../core/judgement/contradiction.ts'
 import { failsWidely, isRejectedWidely } from '../../core/judgement/verdict.ts'
-import { fleetText } from '../../core/sms/text.ts'
 import {
   countWatchedDomains,
   loadFailures,
@@ -15,7 +14,6 @@ import {
   saveProbeCounts,
 } from '../../store/fleet/fleet.ts'
 import type { IncidentRow } from '../../store/incidents/incident-log.ts'
-import { linkRoom } from '../alerts/phone-link.ts'
 import { logIncidentEvent, pageOperator } from '../alerts/write-pages.ts'
 import type { DatabaseContext, Transaction } from '../context.ts'
 
@@ -76,6 +74,7 @@ async function tellOfFleet(
   nowMs: number,
 ): Promise<void> {
   tx.logger.error({ ...fleet, until: isoTime(untilMs) }, 'many domains failing at once: alerts held')
-  const text = fleetText(fleet, untilMs, incident.code, linkRoom(tx))
-  await pageOperator(tx, incident, nowMs, { kind: 'fleet', text })
+  const { failing, watched } = fleet
+  const alert = { type: 'fleet', failing, watched, until_ms: untilMs, code: incident.code } as const
+  await pageOperator(tx, incident, nowMs, { kind: 'fleet', alert })
 }

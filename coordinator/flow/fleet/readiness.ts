@@ -1,19 +1,24 @@
 /** Collects the facts for the readiness list, and logs what is not ready after the start. */
+
 import { errorMessage } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/log.ts'
 import { domainOf } from '../../../common/mail/headers.ts'
 import type { Runtime } from '../../../common/runtime.ts'
+import { channelsWithoutAccount, type LiveSettings, operatorPhoneOf } from '../../channels/live-settings.ts'
+import { reviewMethods } from '../../core/readiness/destinations.ts'
 import type { ReadinessFacts } from '../../core/readiness/facts.ts'
 import { judgeReadiness, type Readiness } from '../../core/readiness/readiness.ts'
 import { probesOutside } from '../../core/readiness/return-domains.ts'
 import { reviewPhones } from '../../core/readiness/rung-phones.ts'
 import { phoneFault } from '../../core/sms/phone-numbers.ts'
 import type { ReadSecretKeys } from '../../secret-keys.ts'
+import { disabledOfOperator } from '../../store/alerts/destinations.ts'
 import { listOverdrafts } from '../../store/alerts/sms-allowance.ts'
 import { countedDomains, listOperatorTests, readStuckPages } from '../../store/alerts/sms-way.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Database } from '../../store/db/database.ts'
 import {
+  listOtherMethods,
   listPhones,
   listReachedPhones,
   listUsedPolicies,
@@ -30,7 +35,7 @@ import { faultOfSecrets } from '../monitors/secrets.ts'
 
 export type ReadinessContext = {
   database: Database
-  operatorPhone: string | null
+  settings: LiveSettings
   rootKey: string
   secretKeys: ReadSecretKeys
   setup: Setup
@@ -79,12 +84,13 @@ export function tellReadiness(context: ReadinessContext & { runtime: Runtime; lo
 
 async function readFacts({
   database,
-  operatorPhone,
+  settings,
   rootKey,
   secretKeys,
   setup,
 }: ReadinessContext): Promise<ReadinessFacts> {
   const { system: sql } = database
+  const operatorPhone = operatorPhoneOf(settings)
   const passwordFault = await faultOfSecrets(database, secretKeys)
   const [now_ms, probes, monitors, newest, phones, overdrafts, operator_tests, stuck, watched_domains] =
     await Promise.all([
@@ -92,7 +98,7 @@ async function readFacts({
       readProbeFacts(sql),
       readMonitorFacts(sql),
       readNewest(sql),
-      readPhoneFacts(sql),
+      readPhoneFacts(sql, settings),
       listOverdrafts(sql),
       listOperatorTests(sql, operatorPhone),
       readStuckPages(sql),
@@ -101,12 +107,13 @@ async function readFacts({
   const outside = probesOutside(probes, setup.returnDomains).map(({ id }) => id)
   return {
     ...{ now_ms, probes, monitors, newest, overdrafts, operator_tests, stuck, watched_domains, ...phones },
+    ...(await readOperatorFacts(sql, settings)),
     password_fault: passwordFault?.message ?? null,
     public_url: setup.publicUrl,
     trial: setup.trial,
     unread: setup.unread,
-    gateways: setup.gateways,
-    references: setup.references.map(({ address }) => ({ address, domain: domainOf(address) })),
+    gateways: settings.gateways,
+    references: settings.references.map(({ address }) => ({ address, domain: domainOf(address) })),
     root_key: rootKey,
     return_domains: setup.returnDomains,
     long_pending: await nameLongPending(sql),
@@ -116,21 +123,46 @@ async function readFacts({
   }
 }
 
-async function readPhoneFacts(sql: Sql): Promise<Pick<ReadinessFacts, 'silent_steps' | 'untested'>> {
-  const [policies, phones, reached] = await Promise.all([
+async function readOperatorFacts(
+  sql: Sql,
+  settings: LiveSettings,
+): Promise<Pick<ReadinessFacts, 'operator_others'>> {
+  const [disabled, withoutAccount] = [await disabledOfOperator(sql), channelsWithoutAccount(settings)]
+  const others = settings.operator.filter(({ destination }) => destination.kind !== 'sms')
+  return {
+    operator_others: others.map(({ address, destination: { kind } }) => ({
+      channel: kind,
+      works: !disabled.has(address) && !withoutAccount.includes(kind),
+    })),
+  }
+}
+
+type PhoneFacts = 'silent_steps' | 'untested' | 'in_use' | 'broken_methods' | 'email_only'
+
+async function readPhoneFacts(sql: Sql, settings: LiveSettings): Promise<Pick<ReadinessFacts, PhoneFacts>> {
+  const [policies, phones, reached, others] = await Promise.all([
     listUsedPolicies(sql),
     listPhones(sql),
     listReachedPhones(sql),
+    listOtherMethods(sql),
   ])
+  const methods = reviewMethods(policies, phones, others, channelsWithoutAccount(settings))
   const { silent, untested } = reviewPhones(
     policies,
     phones,
     reached,
     (address) => phoneFault(address) === null,
+    methods.reachable,
   )
   const { count, first } = await nameUntestedPhones(sql, untested)
   return {
     silent_steps: await nameSilentSteps(sql, silent),
     untested: { count, first: first.map((phone) => ({ ...phone, fault: phoneFault(phone.address) })) },
+    in_use: methods.in_use,
+    broken_methods: methods.broken,
+    email_only: await nameSilentSteps(
+      sql,
+      methods.email_only.map((policy_id) => ({ policy_id, step: 1 })),
+    ),
   }
 }

@@ -1,8 +1,6 @@
 /** Pages to the operator about monitors that cannot be judged: one page each, or one for many at once. */
 import { isSpellOver, tellUnjudged } from '../../core/fleet/blind-spell.ts'
-import { blindOverText, blindText, unconfirmedText } from '../../core/sms/text.ts'
 import type { IncidentRow } from '../../store/incidents/incident-log.ts'
-import { linkRoom } from '../alerts/phone-link.ts'
 import { factsOf, logIncidentEvent, pageOperator, pageWhoHeard } from '../alerts/write-pages.ts'
 import type { Transaction } from '../context.ts'
 
@@ -12,8 +10,8 @@ export async function pageUnjudged(tx: Transaction, incident: IncidentRow, nowMs
   const { spell: next, telling } = tellUnjudged(spell, unjudged, incident, nowMs)
   if (next !== null && next !== spell) await tx.saveBlindSpell(next)
   if (telling === 'alone' || next === null) {
-    const text = unconfirmedText(factsOf(incident, incident.vantages), linkRoom(tx))
-    return await pageOperator(tx, incident, nowMs, { kind: 'unconfirmed', text })
+    const alert = { type: 'unconfirmed', ...factsOf(incident, incident.vantages) } as const
+    return await pageOperator(tx, incident, nowMs, { kind: 'unconfirmed', alert })
   }
   const { customer_id, incident_id, code, round } = next
   if (incident.id !== incident_id)
@@ -23,7 +21,7 @@ export async function pageUnjudged(tx: Transaction, incident: IncidentRow, nowMs
   const first = { customer_id, id: incident_id, code }
   await pageOperator(tx, first, nowMs, {
     kind: 'blind',
-    text: blindText(unjudged, code, linkRoom(tx)),
+    alert: { type: 'blind', unjudged, code },
     round,
   })
 }
@@ -40,7 +38,7 @@ export async function endBlindSpell(tx: Transaction, nowMs: number): Promise<voi
   const { customer_id, incident_id: id } = spell
   await pageWhoHeard(tx, { customer_id, id }, 'blind', nowMs, {
     kind: 'blind_resolved',
-    text: blindOverText({ ...spell, over_ms: nowMs, unjudged }),
+    alert: { type: 'blind_over', code: spell.code, since_ms: spell.since_ms, over_ms: nowMs, unjudged },
   })
   await tx.announce('pages')
 }

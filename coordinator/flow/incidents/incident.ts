@@ -8,8 +8,9 @@ import type { Effect, MonitorState } from '../../core/judgement/evidence.ts'
 import { resolveByHand } from '../../core/judgement/judgement.ts'
 import type { IncidentRow } from '../../store/incidents/incident-log.ts'
 import type { ClaimedMonitor } from '../../store/incidents/judging.ts'
+import { noteAcknowledged } from '../alerts/acknowledged.ts'
 import { goOnPaging, pagePastOutage, startPaging } from '../alerts/escalate.ts'
-import { type Ending, logAcknowledged, logIncidentEvent, pageRecovery } from '../alerts/write-pages.ts'
+import { type Ending, logIncidentEvent, pageRecovery } from '../alerts/write-pages.ts'
 import type { Transaction } from '../context.ts'
 import { endBlindSpell } from './blind-spell.ts'
 import { findCause } from './cause.ts'
@@ -207,7 +208,7 @@ export async function acknowledge(
   if (!(await tx.acknowledgeIncident(incident, by))) return false
   const { customer_id, id, monitor_id } = incident
   const cancelled = await tx.cancelUnheardPages(customer_id, id)
-  await logAcknowledged(tx, incident, await tx.nowMs(), by, cancelled)
+  await noteAcknowledged(tx, incident, await tx.nowMs(), { by, cancelled, told: 'down' })
   await tx.announce('live', { kind: 'incident', customer_id, id, monitor_id })
   for (const joined of await tx.lockJoined(incident)) await acknowledge(tx, joined, by, rights)
   return true

@@ -96,9 +96,9 @@ export async function tellWithLeaders(
     if (leader === null || leader.resolved_at === null || leader.closed) continue
     const system = await readSystem(tx, leader)
     const resolved_ms = leader.first_pass_at ?? leader.resolved_at
-    const text = resolvedText({ ...factsOf(leader, []), system, resolved_ms })
+    const facts = { type: 'resolved', ...factsOf(leader, []), system, resolved_ms } as const
     const dueMs = system?.others.down.length === 0 ? nowMs : null
-    phones.push(...(await tx.rewordAllClear(leader, text, dueMs)))
+    phones.push(...(await tx.rewordAllClear(leader, { facts, text: resolvedText(facts) }, dueMs)))
   }
   return phones
 }

@@ -5,20 +5,23 @@
  *   witnesses see mail fail ─► the operator's time is over, or no page reaches him ─► escalation (MAYBE DOWN)
  *   no witnesses, or many mail systems at once ─► after an hour, one message that mail is not watched
  */
+
+import type { Alert } from '../../core/alerts/alert.ts'
+import { carries } from '../../core/alerts/carries.ts'
 import { firstStep, lastTaken } from '../../core/escalation.ts'
 import type { Effect } from '../../core/judgement/evidence.ts'
 import { roomForNoticeMs } from '../../core/judgement/flapping.ts'
 import { type CustomerWord, customerWord, patienceMs } from '../../core/judgement/unconfirmed.ts'
 import { sawFailure } from '../../core/judgement/votes.ts'
 import { lastEnded } from '../../core/maintenance.ts'
-import { closedText, notWatchedText, unconfirmedResolvedText } from '../../core/sms/text.ts'
 import type { IncidentRow } from '../../store/incidents/incident-log.ts'
 import type { ClaimedMonitor } from '../../store/incidents/judging.ts'
+import { noteAcknowledged } from '../alerts/acknowledged.ts'
 import { heldUntil, takeStep } from '../alerts/steps.ts'
 import {
   factsOf,
-  logAcknowledged,
   logIncidentEvent,
+  namesOf,
   pageWhoHeard,
   tellingMsMax,
   writePages,
@@ -92,7 +95,8 @@ async function nextWord(
   // If the incident began in maintenance, all waiting times count from the end of that.
   const history = await tx.windowHistory(customer_id, monitor_id, since_at, nowMs)
   const heldMs = lastEnded(history, { start_ms: since_at, end_ms: nowMs }) ?? 0
-  const page = tx.operatorPhone === null ? null : await tx.readOperatorPage()
+  const hasOperator = tx.settings.operator.length > 0
+  const page = hasOperator ? await tx.readOperatorPage() : null
   const isOut = page !== null && page.state !== 'accepted' && page.state !== 'cancelled'
   const heardByMs = isOut ? page.created_ms + tellingMsMax : nowMs
   const failures = incident.vantages.filter(sawFailure)
@@ -102,7 +106,7 @@ async function nextWord(
       witnessed_ms: witnessed_at === null ? null : Math.max(witnessed_at, heldMs),
       proven: failures.length > 0 && failures.every(({ final }) => final),
       unjudged_systems: await tx.countUnjudgedSystems(customer_id),
-      operator_hears: tx.operatorPhone !== null && (!isOut || nowMs < heardByMs),
+      operator_hears: hasOperator && (!isOut || nowMs < heardByMs),
       put_off_ms: put_off_at,
     },
     tx.operatorWaitMs,
@@ -146,12 +150,14 @@ async function tellNotWatched(tx: Transaction, incident: IncidentRow, nowMs: num
   const policy = await tx.readMonitorPolicy(customer_id, monitor_id)
   const known = new Set((await tx.listNotWatched(customer_id)).map(({ address }) => address))
   const contacts = await tx.readRecipients(customer_id, policy?.steps[0]?.contact_ids ?? [])
-  const recipients = contacts.filter(({ address }) => !known.has(address))
+  const recipients = contacts.filter(
+    ({ channel, address }) => carries(channel, { type: 'not_watched' }) && !known.has(address),
+  )
   if (recipients.length === 0) return
   const others = (await tx.listUnjudged(customer_id)).length - 1
-  const text = notWatchedText({ ...factsOf(incident, []), others })
-  await writePages(tx, incident, nowMs, { kind: 'unconfirmed', text, step: 0, round: 0 }, recipients)
-  const to = recipients.map(({ contact_name }) => contact_name)
+  const alert = { type: 'not_watched', ...factsOf(incident, []), others } as const
+  await writePages(tx, incident, nowMs, { kind: 'unconfirmed', alert }, recipients)
+  const to = namesOf(recipients)
   await logIncidentEvent(tx, incident, nowMs, 'paged', { kind: 'unconfirmed', to })
   await tx.announce('pages')
 }
@@ -167,9 +173,11 @@ export async function endNotWatched(tx: Transaction, customerId: string, nowMs: 
     const incident = await tx.readIncident(customerId, id)
     if (incident === null) continue
     const facts = { ...factsOf(incident, incident.vantages), resolved_ms: nowMs }
-    const text = incident.closed ? closedText(facts, 'resolved_by_hand') : unconfirmedResolvedText(facts)
+    const alert: Alert = incident.closed
+      ? { type: 'closed', ...facts, by: 'resolved_by_hand' }
+      : { type: 'confirmed_ok', ...facts }
     const heard = new Set(phones.map(({ address }) => address))
-    await pageWhoHeard(tx, incident, 'unconfirmed', nowMs, { kind: 'unconfirmed_resolved', text }, (phone) =>
+    await pageWhoHeard(tx, incident, 'unconfirmed', nowMs, { kind: 'unconfirmed_resolved', alert }, (phone) =>
       heard.has(phone.address),
     )
   }
@@ -194,7 +202,7 @@ export async function putOff(
     if (!(await tx.putOffIncident(one, by, nowMs + patienceMs))) continue
     isNew ||= one.id === incident.id
     const cancelled = await tx.cancelUnheardPages(one.customer_id, one.id, 'operator')
-    await logAcknowledged(tx, one, nowMs, by, cancelled)
+    await noteAcknowledged(tx, one, nowMs, { by, cancelled, told: 'unconfirmed' })
     await tx.announce('live', { kind: 'incident', customer_id: one.customer_id, id: one.id })
   }
   return isNew

@@ -2,23 +2,25 @@
  * What the promises of all monitors rest on. Every view of a monitor needs it, so it is kept for a few
  * seconds.
  */
+
 import type { Runtime } from '../../../common/runtime.ts'
 import type { UnreadSetting } from '../../../common/setting-names.ts'
-import type { Reference } from '../../../common/wire/assignment.ts'
-import type { Gateway } from '../../channels/sms/gateways/gateway.ts'
+import { channelsWithoutAccount, type LiveSettings, operatorPhoneOf } from '../../channels/live-settings.ts'
 import type { Backing } from '../../core/promise/promise.ts'
 import { smsWay } from '../../core/sms/way.ts'
-import { countedDomains, listOperatorTests, readStuckPages } from '../../store/alerts/sms-way.ts'
+import {
+  countedDomains,
+  hasOtherChannels,
+  listOperatorTests,
+  readStuckPages,
+} from '../../store/alerts/sms-way.ts'
 import type { Database } from '../../store/db/database.ts'
 
-/** The settings that decide whether anybody is told of an outage. */
+/** The settings of the environment that decide whether anybody is told of an outage. */
 export type Setup = {
   publicUrl: string
-  references: readonly Reference[]
   /** Where test mails return to, named before the probes are there. */
   returnDomains: readonly string[]
-  /** In the order of failover. */
-  gateways: readonly Gateway[]
   /** Somebody is watching the terminal, so an SMS printed there has arrived. */
   trial: boolean
   unread: readonly UnreadSetting[]
@@ -29,24 +31,26 @@ const freshMs = 5_000
 export type ReadBacking = () => Promise<Backing>
 
 export function createBacking(
-  {
-    database,
-    runtime,
-    operatorPhone,
-  }: { database: Database; runtime: Runtime; operatorPhone: string | null },
+  { database, runtime, settings }: { database: Database; runtime: Runtime; settings: LiveSettings },
   setup: Setup,
 ): ReadBacking {
   let known: { untilMs: number; backing: Promise<Backing> } | null = null
+  settings.subscribe(() => {
+    known = null
+  })
   const readAnew = async (): Promise<Backing> => {
     const { system } = database
-    const [tests, stuck, watched_domains] = await Promise.all([
-      listOperatorTests(system, operatorPhone),
+    const [tests, stuck, watched_domains, hasOthers] = await Promise.all([
+      listOperatorTests(system, operatorPhoneOf(settings)),
       readStuckPages(system),
       countedDomains(system),
+      hasOtherChannels(system, channelsWithoutAccount(settings)),
     ])
     return {
-      sms: smsWay(setup, tests, stuck),
-      references: setup.references.map(({ address }) => address),
+      sms: smsWay({ gateways: settings.gateways, trial: setup.trial }, tests, stuck),
+      without_account: channelsWithoutAccount(settings),
+      has_other_channels: hasOthers,
+      references: settings.references.map(({ address }) => address),
       watched_domains,
     }
   }

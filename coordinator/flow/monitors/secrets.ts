@@ -1,7 +1,11 @@
 /** The stored passwords and their keys: which cannot be read, and what is still under an old key. */
+
 import { isMailscoutError, MailscoutError } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/log.ts'
 import { type ReadSecretKeys, type SecretKeys, whereKeysAre } from '../../secret-keys.ts'
+import { openSetting, sealSetting } from '../../settings/stored.ts'
+import { lockSettings, readSettingRows, saveSetting } from '../../store/access/settings.ts'
+import type { Sql } from '../../store/db/connection.ts'
 import type { Database } from '../../store/db/database.ts'
 import {
   countSecretsBeyond,
@@ -53,9 +57,18 @@ export async function rotateSecrets(database: Database, keys: SecretKeys): Promi
       return secrets.at(-1)
     })
   } while (last !== undefined)
+  rotated += await database.system.begin((sql) => rotateSettings(sql, keys))
   const left = await countSecretsBeyond(database.system, keys.ids)
   if (left > 0) throw unreadable(left)
   return rotated
+}
+
+async function rotateSettings(sql: Sql, keys: SecretKeys): Promise<number> {
+  await lockSettings(sql)
+  const rows = await readSettingRows(sql)
+  const old = rows.filter(({ key_id }) => key_id !== keys.current && keys.ids.includes(key_id))
+  for (const row of old) await saveSetting(sql, sealSetting(keys, row.name, openSetting(keys, row)))
+  return old.length
 }
 
 const unreadable = (count: number): MailscoutError =>

@@ -92,7 +92,10 @@ export async function detachMonitor(sql: Sql, { customer_id, id }: MonitorKey): 
 
 /** Removes what else was set up for a deleted customer, once all its monitors are detached. */
 export async function deleteSetup(sql: Sql, id: string): Promise<void> {
-  for (const table of ['escalation_policies', 'contacts', 'mail_systems'])
+  await sql`
+    delete from secrets
+    where customer_id = ${id} and id in (select id from contact_methods where customer_id = ${id})`
+  for (const table of ['escalation_policies', 'contacts', 'mail_systems', 'destination_states'])
     await sql`delete from ${sql(table)} where customer_id = ${id}`
   await sql`update maintenance_windows set valid_until = now() where customer_id = ${id}
     and valid_until is null`

@@ -1,19 +1,25 @@
+import type { ShownDestination } from '../../channels/stored-destination.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import type { EncryptedSecret } from '../monitors/secrets.ts'
+import { disabledReason } from './destinations.ts'
 
-export type ContactMethod = { kind: 'sms'; address: string }
+export type ContactMethod = ShownDestination & { id: string; disabled_reason?: string | null }
 export type ContactRow = {
   id: string
   customer_id: string
   name: string
-  methods: (ContactMethod & { id: string })[]
+  methods: ContactMethod[]
 }
+
+type ContactKey = Pick<ContactRow, 'customer_id' | 'id'>
 
 const selection = (sql: Sql) => sql`
   select contacts.id, contacts.customer_id, contacts.name,
     coalesce((
       select jsonb_agg(
-        jsonb_build_object('id', method.id, 'kind', method.kind, 'address', method.address)
+        jsonb_build_object('id', method.id, 'kind', method.kind, 'address', method.address,
+          'options', method.options, 'disabled_reason', ${disabledReason(sql, 'method')})
         order by method.id)
       from contact_methods as method
       where method.customer_id = contacts.customer_id and method.contact_id = contacts.id), '[]') as methods
@@ -42,23 +48,35 @@ export async function replaceContact(sql: Sql, contact: ContactRow): Promise<voi
   const { id, customer_id, name, methods } = contact
   await sql`update contacts set name = ${name} where customer_id = ${customer_id} and id = ${id}`
   const kept = methods.map((method) => method.id)
-  await sql`
-    delete from contact_methods
-    where customer_id = ${customer_id} and contact_id = ${id} and id <> all(${kept}::uuid[])`
+  await deleteMethods(sql, contact, kept)
   await insertMethods(sql, contact, methods)
 }
 
-async function insertMethods(sql: Sql, contact: ContactRow, methods: ContactRow['methods']): Promise<void> {
-  const rows = methods.map((method) => ({
-    ...method,
-    customer_id: contact.customer_id,
-    contact_id: contact.id,
-  }))
-  await sql`insert into contact_methods ${sql(rows)} on conflict do nothing`
+async function deleteMethods(sql: Sql, { customer_id, id }: ContactKey, kept: string[]): Promise<void> {
+  await sql`
+    with removed as (
+      delete from contact_methods
+      where customer_id = ${customer_id} and contact_id = ${id} and id <> all(${kept}::uuid[])
+      returning id)
+    delete from secrets where customer_id = ${customer_id} and id in (select id from removed)`
 }
 
+async function insertMethods(sql: Sql, contact: ContactKey, methods: ContactMethod[]): Promise<void> {
+  for (const { id, kind, address, options } of methods)
+    await sql`
+      insert into contact_methods (customer_id, id, contact_id, kind, address, options)
+      values (${contact.customer_id}, ${id}, ${contact.id}, ${kind}, ${address}, ${sql.json(options)})
+      on conflict (customer_id, id) do update set options = excluded.options`
+}
+
+/** Of those of the contact's methods that have secrets. */
+export const readMethodSecrets = (sql: Sql, { customer_id, id }: ContactKey): Promise<EncryptedSecret[]> =>
+  sql<EncryptedSecret[]>`
+    select customer_id, id, key_id, box from contact_methods join secrets using (customer_id, id)
+    where customer_id = ${customer_id} and contact_id = ${id}`
+
 /**
- * Which ids are contacts of this customer with a phone. They cannot be deleted until the transaction ends.
+ * Which ids are contacts of this customer with a method. They cannot be deleted until the transaction ends.
  */
 export async function lockContacts(sql: Sql, customerId: string, ids: string[]): Promise<Set<string>> {
   const rows = await sql<{ id: string }[]>`
@@ -74,5 +92,6 @@ export async function lockContactForChange(sql: Sql, customerId: string, id: str
 }
 
 export async function deleteContact(sql: Sql, customerId: string, id: string): Promise<void> {
+  await deleteMethods(sql, { customer_id: customerId, id }, [])
   await sql`delete from contacts where customer_id = ${customerId} and id = ${id}`
 }

@@ -1,6 +1,8 @@
+import type { PolicyReach } from '../../core/alerts/email-only.ts'
 import type { PolicyStep } from '../../core/escalation.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import { disabledReason } from './destinations.ts'
 
 export type EscalationPolicyRow = {
   id: string
@@ -8,16 +10,40 @@ export type EscalationPolicyRow = {
   name: string
   steps: PolicyStep[]
   repeat: number
+  remind_after_s: number | null
 }
 
-const columns = (sql: Sql) => sql`id, customer_id, name, steps, repeat`
+export type ShownPolicyRow = EscalationPolicyRow & { reach: PolicyReach }
+
+/** Monitors are searched only if nothing but e-mail is used. */
+const reach = (sql: Sql) => sql`(
+  with methods as (
+    select m.kind, lower(split_part(m.address, '@', 2)) as domain from contact_methods m
+    where m.customer_id = escalation_policies.customer_id and ${disabledReason(sql, 'm')} is null
+      and m.contact_id = any(array(
+        select jsonb_array_elements_text(jsonb_path_query_array(steps, '$[*].contact_ids[*]'))::uuid))),
+  domains as (
+    select distinct domain from methods where not exists (select from methods where kind <> 'email'))
+  select jsonb_build_object(
+    'has_other_channels', exists (select from methods where kind <> 'email'),
+    'domains', array(select domain from domains order by 1),
+    'monitored', array(
+      select domain from domains where exists (
+        select from monitors t
+        where t.escalation_policy_id = escalation_policies.id and t.deleted_at is null
+          and '.' || lower(coalesce(split_part(t.target->>'address', '@', 2), t.target->>'host'))
+            like '%.' || domain)
+      order by 1)))`
+
+const columns = (sql: Sql) =>
+  sql`id, customer_id, name, steps, repeat, remind_after_s, ${reach(sql)} as reach`
 
 export async function listEscalationPolicies(
   sql: Sql,
   whose: Whose,
   paging: Paging,
-): Promise<EscalationPolicyRow[]> {
-  return sql<EscalationPolicyRow[]>`
+): Promise<ShownPolicyRow[]> {
+  return sql<ShownPolicyRow[]>`
     select ${columns(sql)} from escalation_policies
     where ${ofCustomer(sql, whose)} and ${olderThan(sql, paging)}
     order by id desc limit ${paging.limit + 1}`
@@ -27,8 +53,8 @@ export async function findEscalationPolicy(
   sql: Sql,
   whose: Whose,
   id: string,
-): Promise<EscalationPolicyRow | undefined> {
-  const [row] = await sql<EscalationPolicyRow[]>`
+): Promise<ShownPolicyRow | undefined> {
+  const [row] = await sql<ShownPolicyRow[]>`
     select ${columns(sql)} from escalation_policies
     where id = ${id} and ${ofCustomer(sql, whose)}`
   return row
@@ -36,14 +62,16 @@ export async function findEscalationPolicy(
 
 export async function insertEscalationPolicy(sql: Sql, policy: EscalationPolicyRow): Promise<void> {
   await sql`
-    insert into escalation_policies (id, customer_id, name, steps, repeat)
-    values (${policy.id}, ${policy.customer_id}, ${policy.name}, ${sql.json(policy.steps)}, ${policy.repeat})`
+    insert into escalation_policies (id, customer_id, name, steps, repeat, remind_after_s)
+    values (${policy.id}, ${policy.customer_id}, ${policy.name}, ${sql.json(policy.steps)}, ${policy.repeat},
+      ${policy.remind_after_s})`
 }
 
 export async function replaceEscalationPolicy(sql: Sql, policy: EscalationPolicyRow): Promise<void> {
   await sql`
     update escalation_policies
-    set name = ${policy.name}, steps = ${sql.json(policy.steps)}, repeat = ${policy.repeat}
+    set name = ${policy.name}, steps = ${sql.json(policy.steps)}, repeat = ${policy.repeat},
+      remind_after_s = ${policy.remind_after_s}
     where customer_id = ${policy.customer_id} and id = ${policy.id}`
 }
 

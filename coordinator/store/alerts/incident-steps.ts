@@ -1,9 +1,11 @@
 /** The escalation of an incident: which step is next, when it is due, and whom it pages. */
+import type { ChannelKind } from '../../core/alerts/channels.ts'
 import type { EscalationPolicy, StepCursor } from '../../core/escalation.ts'
 import { type Due, earliestDue } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
 import { type IncidentRow, incidentRows } from '../incidents/incident-log.ts'
+import { disabledReason } from './destinations.ts'
 
 export async function setNextStep(
   sql: Sql,
@@ -131,13 +133,20 @@ export async function readMonitorPolicy(
   return row ?? null
 }
 
-export type Recipient = { contact_method_id: string; address: string; contact_name: string }
+export type Recipient = {
+  contact_method_id: string
+  channel: ChannelKind
+  address: string
+  contact_name: string
+}
 
+/** The methods of these contacts, except disabled ones. */
 export function readRecipients(sql: Sql, customerId: string, contactIds: string[]): Promise<Recipient[]> {
   return sql<Recipient[]>`
-    select m.id as contact_method_id, m.address, c.name as contact_name
+    select m.id as contact_method_id, m.kind as channel, m.address, c.name as contact_name
     from contact_methods m
     join contacts c on c.customer_id = m.customer_id and c.id = m.contact_id
     where m.customer_id = ${customerId} and m.contact_id = any(${contactIds}::uuid[])
+      and ${disabledReason(sql, 'm')} is null
     order by m.id`
 }

@@ -1,16 +1,19 @@
 /** Pages as people read them. Sending them is in outbox.ts. */
+import type { ChannelKind } from '../../core/alerts/channels.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 
 export type PageRow = {
   id: string
   customer_id: string
-  incident_id: string
+  incident_id: string | null
+  finding_id: string | null
   kind: string
   step: number
   round: number
   recipient: string
   contact_method_id: string | null
+  channel: ChannelKind
   address: string
   text: string
   state: 'pending' | 'sending' | 'accepted' | 'failed' | 'cancelled'
@@ -23,21 +26,22 @@ export type PageRow = {
 }
 
 const columns = (sql: Sql) => sql`
-  id, customer_id, incident_id, kind, step, round, recipient, contact_method_id, address, text, state, due_at,
-  accepted_at, gateway, provider_id, attempts, last_error`
+  id, customer_id, incident_id, finding_id, kind, step, round, recipient, contact_method_id, channel, address,
+  text, state, due_at, accepted_at, gateway, provider_id, attempts, last_error`
 
 /** Customers do not see pages to the operator, which are about his installation. */
 export async function listPages(
   sql: Sql,
   reader: { whose: Whose; rights: 'operator' | 'customer' },
-  incidentId: string | undefined,
+  { incident_id, finding_id }: { incident_id?: string; finding_id?: string },
   paging: Paging,
 ): Promise<PageRow[]> {
   return sql<PageRow[]>`
     select ${columns(sql)} from pages
     where ${ofCustomer(sql, reader.whose)} and ${olderThan(sql, paging)}
       and ${reader.rights === 'operator' ? sql`true` : sql`recipient <> 'operator'`}
-      and ${incidentId === undefined ? sql`true` : sql`incident_id = ${incidentId}`}
+      and ${incident_id === undefined ? sql`true` : sql`incident_id = ${incident_id}`}
+      and ${finding_id === undefined ? sql`incident_id is not null` : sql`finding_id = ${finding_id}`}
     order by id desc limit ${paging.limit + 1}`
 }
 
@@ -45,6 +49,6 @@ export async function listPages(
 export async function findPages(sql: Sql, whose: Whose, ids: string[]): Promise<PageRow[]> {
   return sql<PageRow[]>`
     select ${columns(sql)} from pages
-    where id = any(${ids}::uuid[])
+    where id = any(${ids}::uuid[]) and customer_id is not null
       and ${whose === null ? sql`true` : sql`customer_id = ${whose} and recipient <> 'operator'`}`
 }

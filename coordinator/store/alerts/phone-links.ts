@@ -1,6 +1,6 @@
 /** Links in pages, and whom they belong to. */
 import type { IncidentEventType } from '../../contract/incidents.ts'
-import type { PageKind } from '../../contract/pages.ts'
+import type { PageKind } from '../../core/alerts/alert.ts'
 import type { Sql } from '../db/connection.ts'
 
 export type PhoneLink = {

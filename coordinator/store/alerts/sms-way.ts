@@ -1,6 +1,8 @@
 /** What is known about whether an SMS gets out of this installation. */
+
 import type { StuckPages, TestOfWay } from '../../core/sms/way.ts'
 import type { Sql } from '../db/connection.ts'
+import { disabledReason } from './destinations.ts'
 
 /** More than anybody has gateways and tests in a row. */
 const testsRead = 50
@@ -27,10 +29,10 @@ const stuckAfter = (sql: Sql) => sql`now() - interval '2 minutes'`
 export async function readStuckPages(sql: Sql): Promise<StuckPages | null> {
   const [row] = await sql<{ count: number; since_ms: number | null; error: string | null }[]>`
     select count(*)::int as count, min(created_at) as since_ms, min(last_error) as error from pages
-    where state in ('pending', 'sending') and attempts > 1 and last_error is not null
+    where state in ('pending', 'sending') and attempts > 1 and last_error is not null and channel = 'sms'
       and created_at < ${stuckAfter(sql)}
-      and created_at > coalesce((select max(accepted_at) from pages where accepted_at is not null),
-        '-infinity')`
+      and created_at > coalesce(
+        (select max(accepted_at) from pages where accepted_at is not null and channel = 'sms'), '-infinity')`
   const { count = 0, since_ms = null, error = null } = row ?? {}
   return count === 0 || since_ms === null ? null : { count, since_ms, error: error ?? '' }
 }
@@ -38,4 +40,14 @@ export async function readStuckPages(sql: Sql): Promise<StuckPages | null> {
 export async function countedDomains(sql: Sql): Promise<number> {
   const [row] = await sql<{ watched: number }[]>`select watched from fleet`
   return row?.watched ?? 0
+}
+
+/** Whether any contact can be alerted without SMS. */
+export async function hasOtherChannels(sql: Sql, withoutAccount: readonly string[]): Promise<boolean> {
+  const rows = await sql`
+    select from contact_methods m
+    where kind <> 'sms' and kind <> all(${withoutAccount as string[]}::text[])
+      and ${disabledReason(sql, 'm')} is null
+    limit 1`
+  return rows.length > 0
 }

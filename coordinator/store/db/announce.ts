@@ -14,6 +14,8 @@ export type Channels = {
   judge: undefined
   /** Pages are due. */
   pages: undefined
+  /** The operator has changed the settings. */
+  settings: undefined
   /** Monitors need assignments. */
   assign: undefined
   /** A probe or its jobs have changed, with `orders` its assignments too: its session reads them again. */

@@ -38,7 +38,7 @@ export class Turns {
   }
 
   /** `find` locks the oldest due rows within the scope; with null, of the whole queue. */
-  async claim<Row extends { customer_id: string }>(
+  async claim<Row extends { customer_id: string | null }>(
     find: (scope: Scope | null) => PromiseLike<Row[]>,
     dueMsOf: (row: Row) => number,
   ): Promise<Row[]> {
@@ -50,7 +50,7 @@ export class Turns {
       if (rows.length === 0) this.#endRound()
     }
     if (rows.length === 0) rows = await find(null)
-    for (const row of rows) this.#count(row.customer_id, dueMsOf(row))
+    for (const row of rows) if (row.customer_id !== null) this.#count(row.customer_id, dueMsOf(row))
     if (rows.length === 0 || this.#servedSinceSkip >= sharesPerRoundMax * this.#share) this.#endRound()
     return rows
   }
@@ -79,7 +79,7 @@ export class Turns {
  * Runs the query that `find` makes of a condition on `table`, whose rows are due at `column`. Without
  * `turns`, the oldest rows come first whoever owns them.
  */
-export async function claimInTurn<Row extends { customer_id: string }>(
+export async function claimInTurn<Row extends { customer_id: string | null }>(
   sql: Sql,
   turns: Turns | undefined,
   { table, column, dueMsOf }: { table: string; column: string; dueMsOf: (row: Row) => number },

@@ -33,7 +33,9 @@ export async function readBacklog(sql: Sql): Promise<Backlog> {
         where next_step_at <= now() and ${mailIsGone(sql)}), 0)::float8 as escalation_step,
       coalesce((
         select extract(epoch from now() - min(${pageWantedSince(sql)})) from pages
-        where state in ('pending', 'sending') and ${pageWantedSince(sql)} <= now()), 0)::float8 as page,
+        -- A customer's dead webhook is no fault of this installation.
+        where state in ('pending', 'sending') and channel in ('sms', 'email', 'voice')
+          and ${pageWantedSince(sql)} <= now()), 0)::float8 as page,
       coalesce((
         select extract(epoch from now() - min(assign_at)) from monitors
         where assign_at <= now()), 0)::float8 as assignment`

@@ -2,12 +2,15 @@
  * The facts for the readiness list that are in the database. There may be ten thousand monitors, so what
  * concerns them is counted, and only the first few are named.
  */
+
 import { domainOf } from '../../../common/mail/headers.ts'
 import type { Health, Outcome } from '../../../common/wire/results.ts'
 import { cameBack } from '../../core/fleet/probe-health.ts'
+import type { OtherMethod } from '../../core/readiness/destinations.ts'
 import type { ProbeFact, ReadinessFacts, UntestedPhone } from '../../core/readiness/facts.ts'
 import type { Named, Some } from '../../core/readiness/item.ts'
 import type { ContactPhone, SilentStep, UsedPolicy } from '../../core/readiness/rung-phones.ts'
+import { disabledReason } from '../alerts/destinations.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import { monitorsOf } from '../monitors/monitor-counts.ts'
@@ -114,7 +117,18 @@ export async function listUsedPolicies(sql: Sql): Promise<UsedPolicy[]> {
 }
 
 export async function listPhones(sql: Sql): Promise<ContactPhone[]> {
-  return await sql<ContactPhone[]>`select contact_id, address from contact_methods order by id desc`
+  return await sql<
+    ContactPhone[]
+  >`select contact_id, address from contact_methods where kind = 'sms' order by id desc`
+}
+
+export async function listOtherMethods(sql: Sql): Promise<OtherMethod[]> {
+  return await sql<OtherMethod[]>`
+    select m.contact_id, c.name, m.kind as channel, ${disabledReason(sql, 'm')} is not null as is_disabled
+    from contact_methods m
+    join contacts c on c.customer_id = m.customer_id and c.id = m.contact_id
+    where m.kind <> 'sms'
+    order by m.id desc`
 }
 
 /** The contacts' phones where somebody has confirmed the last test SMS that was answered. */

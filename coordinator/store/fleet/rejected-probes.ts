@@ -18,7 +18,3 @@ export async function claimRejectionAlert(sql: Sql, probeId: string, forMs: numb
     update probes set rejection_alert_at = ${fromNow(sql, forMs)} where id = ${probeId} and ${isDue(sql)}`
   return count > 0
 }
-
-export async function putOffRejectionAlert(sql: Sql, probeId: string, byMs: number): Promise<void> {
-  await sql`update probes set rejection_alert_at = ${fromNow(sql, byMs)} where id = ${probeId}`
-}

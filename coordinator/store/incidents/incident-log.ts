@@ -26,6 +26,7 @@ export type IncidentRow = {
   /** When the monitor was found down: as the incident opened, or when it was confirmed later. */
   down_at: number | null
   acknowledged_at: number | null
+  acknowledged_by: string | null
   resolved_at: number | null
   /** When the first mail was accepted after the outage; null: not known, or not over. */
   first_pass_at: number | null

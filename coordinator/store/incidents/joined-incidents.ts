@@ -1,5 +1,8 @@
 /** Incidents of one mail system for which the pages of another one speak (core/mail-system.ts). */
+import { storable } from '../../../common/storable.ts'
+import type { Alert } from '../../core/alerts/alert.ts'
 import type { Member } from '../../core/mail-system.ts'
+import { isToPerson } from '../alerts/heard.ts'
 import { clockLacks } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { isPassed } from '../history/results.ts'
@@ -95,12 +98,14 @@ export async function lockJoined(sql: Sql, { customer_id, id }: IncidentKey): Pr
 export async function rewordAllClear(
   sql: Sql,
   { customer_id, id }: IncidentKey,
-  text: string,
+  { facts, text }: { facts: Alert; text: string },
   dueMs: number | null,
 ): Promise<string[]> {
   const rows = await sql<{ address: string }[]>`
-    update pages set text = ${text}, due_at = least(due_at, ${dueMs})
+    update pages set facts = ${sql.json(storable(facts) as never)}, due_at = least(due_at, ${dueMs}),
+      text = case when channel = 'sms' then ${text} else text end
     where customer_id = ${customer_id} and incident_id = ${id} and kind = 'resolved' and state = 'pending'
+      and ${isToPerson(sql)}
     returning address`
   return rows.map(({ address }) => address)
 }

@@ -50,7 +50,8 @@ export async function readOperatorPage(sql: Sql): Promise<{ state: string; creat
   const [page] = await sql<{ state: string; created_ms: number }[]>`
     select state, created_at as created_ms from pages
     where recipient = 'operator'
-    order by created_at desc limit 1`
+    -- It may have gone to several destinations, and one is enough.
+    order by created_at desc, state = 'accepted' desc limit 1`
   return page ?? null
 }
 

@@ -2,15 +2,18 @@
  * What a monitor's promise rests on besides its vantages: whom it can page, and which references answer its
  * probes.
  */
+
 import { domainOf } from '../../../common/mail/headers.ts'
 import type { Outcome } from '../../../common/wire/results.ts'
+import type { ChannelKind } from '../../core/alerts/channels.ts'
 import { cameBack } from '../../core/fleet/probe-health.ts'
 import type { TripToReference } from '../../core/promise/promise.ts'
+import { disabledReason } from '../alerts/destinations.ts'
 import type { Sql } from '../db/connection.ts'
 
-export type StoredStep = { after_s: number; phones: string[] }
+export type StoredStep = { after_s: number; phones: string[]; channels: ChannelKind[] }
 
-/** The steps of the policies of these monitors, with the phones of their contacts; by the policy's id. */
+/** The steps of the policies of these monitors, with the methods of their contacts; by the policy's id. */
 export async function stepsOfPolicies(
   sql: Sql,
   monitors: readonly { customer_id: string; escalation_policy_id: string | null }[],
@@ -21,13 +24,15 @@ export async function stepsOfPolicies(
     ),
   )
   if (policies.size === 0) return new Map()
+  const methodsOfStep = sql`
+    from contact_methods m
+    where m.customer_id = p.customer_id
+      and m.contact_id = any(array(select jsonb_array_elements_text(step->'contact_ids')::uuid))`
   const rows = await sql<(StoredStep & { id: string })[]>`
     select p.id, (step->>'after_s')::float8 as after_s,
-      array(
-        select m.address from contact_methods m
-        where m.customer_id = p.customer_id
-          and m.contact_id = any(array(select jsonb_array_elements_text(step->'contact_ids')::uuid)))
-        as phones
+      array(select m.address ${methodsOfStep} and m.kind = 'sms') as phones,
+      array(select distinct m.kind ${methodsOfStep} and m.kind <> 'sms'
+        and ${disabledReason(sql, 'm')} is null) as channels
     from unnest(${[...policies.values()]}::uuid[], ${[...policies.keys()]}::uuid[])
       as wanted (customer_id, id)
     join escalation_policies p on p.customer_id = wanted.customer_id and p.id = wanted.id

@@ -35,7 +35,8 @@ export async function secretsForProbe(sql: Sql, probeId: string, ids: string[]):
 /** How many are encrypted with keys other than these. */
 export async function countSecretsBeyond(sql: Sql, keyIds: readonly string[]): Promise<number> {
   const [row] = await sql<{ count: number }[]>`
-    select count(*) as count from secrets where key_id <> all(${keyIds}::text[])`
+    select count(*) as count from (select key_id from secrets union all select key_id from settings) boxes
+    where key_id <> all(${keyIds}::text[])`
   return row?.count ?? 0
 }
 

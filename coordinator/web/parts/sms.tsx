@@ -22,7 +22,11 @@ function Sms({ page }: { page: Page }) {
       <p class="sms-head">
         <Moment time={page.accepted_at ?? page.due_at} seconds />
         <span>
-          <a href={incidentHref(page.incident_id)}>{pageWord(page)}</a>
+          {page.incident_id === null ? (
+            pageWord(page)
+          ) : (
+            <a href={incidentHref(page.incident_id)}>{pageWord(page)}</a>
+          )}
           {' to '}
           <span class="num nowrap">{page.address}</span>
         </span>

@@ -45,6 +45,7 @@ const titles: Record<IncidentEventType, (detail: Detail) => Said> = {
   all_clear_waits: () => 'Tests are passing again; the recovery notification is delayed',
   fails_again: () => 'Tests are failing again',
   acknowledged: (detail) => `Acknowledged${byWhom(detail.by)}`,
+  reminded: () => 'Reminder sent: the incident is acknowledged and still open',
   next_called: (detail) => `Escalated to the next step${byWhom(detail.by)}`,
   fleet_acknowledged: () => 'The operator acknowledged the mass outage',
   resolved: (detail) =>

@@ -1,5 +1,5 @@
 /** The words, shapes and tones of everything that has a state. A state never shows by colour alone. */
-import type { PageKind } from '../../contract/pages.ts'
+import type { PageKind } from '../../core/alerts/alert.ts'
 import type { Decision, Monitor, Outcome, Page, Probe, VerdictWord } from '../api/resources.ts'
 import { type Kind, type Said, say } from './kinds.ts'
 
@@ -161,6 +161,12 @@ const pageKinds: Record<PageKind, string> = {
   fleet: 'Mass outage',
   blind: 'Monitoring outage',
   blind_resolved: 'Monitoring restored',
+  acknowledged: 'Acknowledgement',
+  reminder: 'Reminder',
+  warning: 'Warning',
+  warning_cleared: 'Warning cleared',
+  destination_disabled: 'Destination disabled',
+  probe_rejected: 'Probe rejected',
   sms_exceeded: 'Daily SMS limit exceeded',
   unconfirmed: 'Unconfirmed',
   unconfirmed_resolved: 'Unconfirmed incident resolved',

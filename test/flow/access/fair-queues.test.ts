@@ -1,8 +1,9 @@
 /** A customer with a long backlog does not keep others waiting behind it. */
+
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { escalateNext } from '../../../coordinator/flow/alerts/escalate.ts'
-import { Outgoing, type SendContext, sendNextPage } from '../../../coordinator/flow/alerts/send-pages.ts'
+import { type SendContext, sendNextPage } from '../../../coordinator/flow/alerts/send-sms.ts'
 import { assignNext } from '../../../coordinator/flow/fleet/assign.ts'
 import { judgeNext } from '../../../coordinator/flow/incidents/judge.ts'
 import { resumeNext } from '../../../coordinator/flow/monitors/pause.ts'
@@ -12,6 +13,7 @@ import { flowStore } from '../../../coordinator/store/flow-store.ts'
 import { startWorkers } from '../../../coordinator/workers.ts'
 import { copyMonitor } from '../../support/copy-monitor.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { sendingThrough, testKeys } from '../../support/settings.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let own: TestDatabase
@@ -56,7 +58,7 @@ function sending(): SendContext & { sentTo: string[] } {
     sentTo.push(to)
     return {}
   }
-  return { ...context, gateways: [{ name: 'g', kind: 'played', send }], outgoing: new Outgoing(), sentTo }
+  return { ...sendingThrough(context, [{ name: 'g', kind: 'played', send }]), sentTo }
 }
 
 test('assignments', async () => {
@@ -130,7 +132,11 @@ test("running workers alert the operator while a customer's pages hang, and fini
     return to === 'operator' ? {} : await hanging.promise
   }
   const gateways = [{ name: 'g', kind: 'played', send }]
-  const workers = await startWorkers({ ...context, outgoing: new Outgoing(), gateways, retentionDays: null })
+  const workers = await startWorkers({
+    ...sendingThrough(context, gateways),
+    secretKeys: testKeys,
+    retentionDays: null,
+  })
   onTestFinished(async () => {
     hanging.resolve({})
     await workers.stop()

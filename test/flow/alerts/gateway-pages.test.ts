@@ -2,15 +2,17 @@
  * Pages and gateways that take a message without sending it: a Kannel without a link, a console. The store is
  * real.
  */
+
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { MailscoutError } from '../../../common/errors.ts'
 import { createGateways, parseGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
-import { Outgoing, type SendContext, sendNextPage } from '../../../coordinator/flow/alerts/send-pages.ts'
+import { type SendContext, sendNextPage } from '../../../coordinator/flow/alerts/send-sms.ts'
 import { beat } from '../../../coordinator/store/fleet/probe-link.ts'
 import { acknowledgeIncident } from '../../../coordinator/store/incidents/incidents.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
+import { sendingThrough } from '../../support/settings.ts'
 import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let own: TestDatabase
@@ -46,7 +48,7 @@ const gateway = (name: string, way: Way): Played => ({
 async function send(...gateways: Gateway[]): Promise<void> {
   const coordinatorId = newId()
   await beat(monitor.sql, coordinatorId)
-  const context: SendContext = { ...monitor.context, coordinatorId, gateways, outgoing: new Outgoing() }
+  const context: SendContext = sendingThrough({ ...monitor.context, coordinatorId }, gateways)
   while (await sendNextPage(context));
 }
 const page = async () => (await monitor.pages())[0]
@@ -85,12 +87,7 @@ describe('a gateway that has the page and no way to send it', () => {
     const died = newId()
     await beat(monitor.sql, died)
     const hanging: Gateway = { name: 'next', kind: 'played', send: () => new Promise(() => {}) }
-    void sendNextPage({
-      ...monitor.context,
-      coordinatorId: died,
-      gateways: [kannel, hanging],
-      outgoing: new Outgoing(),
-    })
+    void sendNextPage(sendingThrough({ ...monitor.context, coordinatorId: died }, [kannel, hanging]))
     await expect.poll(async () => (await page())?.queued_by).toEqual(['kannel'])
     await own.admin`update coordinators set seen_at = now() - interval '6 seconds' where id = ${died}`
     const next = gateway('next', 'takes')

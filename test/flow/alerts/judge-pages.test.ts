@@ -7,12 +7,14 @@ import { formatDuration } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import { escalateNext } from '../../../coordinator/flow/alerts/escalate.ts'
-import { Outgoing, type SendContext, sendNextPage } from '../../../coordinator/flow/alerts/send-pages.ts'
+import { Outgoing } from '../../../coordinator/flow/alerts/outgoing.ts'
+import { type SendContext, sendNextPage } from '../../../coordinator/flow/alerts/send-sms.ts'
 import { endIncidentByHand } from '../../../coordinator/flow/incidents/incident.ts'
 import { readBacklog } from '../../../coordinator/store/fleet/backlog.ts'
 import { beat } from '../../../coordinator/store/fleet/probe-link.ts'
 import { acknowledgeIncident } from '../../../coordinator/store/incidents/incidents.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { sendingThrough } from '../../support/settings.ts'
 import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let own: TestDatabase
@@ -52,7 +54,10 @@ const down = async (options: Parameters<typeof WatchedMonitor.create>[1] = {}) =
   const monitor = await WatchedMonitor.create(own, options)
   const incidentId = await monitor.goDown()
   const outgoing = new Outgoing()
-  const sending = (...gateways: Gateway[]): SendContext => ({ ...monitor.context, gateways, outgoing })
+  const sending = (...gateways: Gateway[]): SendContext => ({
+    ...sendingThrough(monitor.context, gateways),
+    outgoing,
+  })
   const incident = { customer_id: monitor.customerId, id: incidentId, monitor_id: monitor.id }
   return { monitor, incident, sending }
 }
@@ -353,7 +358,7 @@ describe('sending', () => {
     const vanished = { ...monitor.context, coordinatorId: newId() }
     await beat(monitor.sql, vanished.coordinatorId)
     const hanging: Gateway = { name: 'hanging', kind: 'played', send: () => new Promise(() => {}) }
-    void sendNextPage({ ...vanished, gateways: [hanging], outgoing: new Outgoing() })
+    void sendNextPage(sendingThrough(vanished, [hanging]))
     await expect.poll(async () => (await monitor.pages()).map(({ state }) => state)).toEqual(['sending'])
     const sound = gateway('sound', 'accepts')
     // While the other coordinator lives, the page is its own.

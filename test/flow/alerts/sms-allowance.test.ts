@@ -4,10 +4,11 @@
  */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
-import { Outgoing, sendNextPage } from '../../../coordinator/flow/alerts/send-pages.ts'
+import { sendNextPage } from '../../../coordinator/flow/alerts/send-sms.ts'
 import { reviewSmsAllowances } from '../../../coordinator/flow/alerts/sms-allowance.ts'
 import { listOverdrafts } from '../../../coordinator/store/alerts/sms-allowance.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { sendingThrough } from '../../support/settings.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let own: TestDatabase
@@ -27,7 +28,7 @@ test('the operator is told once a day, and the pages have gone out', async () =>
       return {}
     },
   }
-  const sending = { ...monitor.context, gateways: [gateway], outgoing: new Outgoing() }
+  const sending = sendingThrough(monitor.context, [gateway])
   const sendAll = async () => {
     while (await sendNextPage(sending)) {}
     return sent.splice(0)

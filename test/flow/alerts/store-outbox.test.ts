@@ -3,7 +3,8 @@
  * the planner chooses.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { claimDuePages, insertPage } from '../../../coordinator/store/alerts/outbox.ts'
+import { claimDuePages } from '../../../coordinator/store/alerts/claim.ts'
+import { insertPage } from '../../../coordinator/store/alerts/outbox.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
 
@@ -45,6 +46,9 @@ test('a page is written once, however often its step is taken', async () => {
     contact_method_id: monitor.methodId,
     address: '+61400000001',
     text: 'DOWN',
+    finding_id: null,
+    channel: 'sms' as const,
+    facts: null,
     due_at: Date.now(),
   }
   const write = (changes: { round?: number } = {}) =>

@@ -2,11 +2,13 @@
  * Test SMS: who may send them, what the gateway answers, and how often a phone may be tested. Only the
  * gateways are fake.
  */
+
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { MailscoutError } from '../../../common/errors.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import { testSmsText } from '../../../coordinator/core/sms/test-sms.ts'
-import { type Json, startTestApi, type TestApi, testSetup } from '../../support/api.ts'
+import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
+import { testSettings } from '../../support/settings.ts'
 
 const operatorPhone = '+61400000999'
 const sent: string[] = []
@@ -30,8 +32,7 @@ const newPhone = () => `+614000001${String(++numbers).padStart(2, '0')}`
 
 beforeAll(async () => {
   api = await startTestApi({
-    setup: testSetup({ gateways: [gateway('kannel'), gateway('provider')] }),
-    operatorPhone,
+    settings: testSettings({ gateways: [gateway('kannel'), gateway('provider')], operatorPhone }),
   })
   acme = await api.customer('Acme')
 })

@@ -64,7 +64,7 @@ describe('contacts', () => {
     ['a name that turns the reading direction round', { name: 'A\u202eB', methods: [method] }, 'name'],
     ['a number where text belongs', { name: 7, methods: [method] }, 'name'],
     ['an unknown member', { name: 'A', methods: [method], phone: '1' }, 'phone'],
-    ['an unknown member inside', { name: 'A', methods: [{ ...method, id: unknownId }] }, 'methods.0.id'],
+    ['an unknown member inside', { name: 'A', methods: [{ ...method, label: 'work' }] }, 'methods.0.label'],
   ])('%s is refused', async (_, body, field) => {
     expect(await ask('POST', '/v1/contacts', body)).toMatchObject(refusal(400, field))
   })

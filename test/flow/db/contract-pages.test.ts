@@ -39,7 +39,7 @@ onBothStores((stage) => {
       await stage.ground.beat(alive)
       const first = await holding((tx) => tx.claimDuePages(alive, 1, leaseMs, []))
       expect(first.value).toMatchObject([
-        { incident_id: id, attempts: 1, doubts: 0, outdated: false, awaited: true },
+        { incident_id: id, attempts: 1, doubts: 0, circumstances: { resolved: false, acknowledged: false } },
       ])
       expect(await claim(other)).toEqual([])
       await first.end()
@@ -265,11 +265,7 @@ onBothStores((stage) => {
     ] as const)(
       'of kind %s is premature while a later page %s is on its way to its phone, and outdated where that %s rung',
       async (kind, trouble, told) => {
-        const claimNew = async (
-          id: string,
-          changes: Partial<NewPage>,
-          inHand: string[] = [],
-        ): Promise<ClaimedPage> => {
+        const claimNew = async (id: string, changes: Partial<NewPage>, inHand: string[] = []) => {
           await addPage(id, { kind: trouble, ...changes })
           const [page] = await claim(alive, inHand)
           if (page === undefined) throw new Error('nothing claimed')
@@ -441,7 +437,12 @@ onBothStores((stage) => {
   test('recipients of a step are those of its contacts', async () => {
     const named = (contactIds: string[]) => within((tx) => tx.readRecipients(customerId(), contactIds))
     expect(await named([stage.ground.contactId])).toEqual([
-      { contact_method_id: stage.ground.methodId, address: '+61400000001', contact_name: 'Alice' },
+      {
+        contact_method_id: stage.ground.methodId,
+        channel: 'sms',
+        address: '+61400000001',
+        contact_name: 'Alice',
+      },
     ])
     expect(await named([newId()])).toEqual([])
     const policy = await within((tx) => tx.readMonitorPolicy(customerId(), stage.ground.monitor.monitor_id))

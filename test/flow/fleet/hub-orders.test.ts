@@ -24,6 +24,7 @@ import { FakeRuntime } from '../../support/fake-runtime.ts'
 import { addNewMonitors } from '../../support/large-installation.ts'
 import { uuidOf } from '../../support/plans.ts'
 import { temporaryDirectory } from '../../support/probe-parts.ts'
+import { testSettings } from '../../support/settings.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
 
 const many = 600
@@ -42,7 +43,12 @@ beforeAll(async () => {
   const directory = temporaryDirectory()
   const keys = loadCoordinatorKeys(directory.path, monitor.context.runtime)
   directory.remove()
-  context = { ...monitor.context, keys, secretKeys: secretKeysOf('any key'), references: [] }
+  context = {
+    ...monitor.context,
+    keys,
+    secretKeys: secretKeysOf('any key'),
+    settings: testSettings({ references: [] }),
+  }
   await addMonitors(many)
 })
 afterAll(() => own.drop())

@@ -1,4 +1,5 @@
 /** Whatever a mail server says ends up in a committed row, and no record can block a probe's reports. */
+
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import fc from 'fast-check'
@@ -29,6 +30,7 @@ import {
   routeTestOf,
   temporaryDirectory,
 } from '../../support/probe-parts.ts'
+import { testSettings } from '../../support/settings.ts'
 import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 const key = createKeyPair()
@@ -46,7 +48,14 @@ beforeAll(async () => {
   const keys = loadCoordinatorKeys(directory.path, systemRuntime)
   directory.remove()
   const secretKeys = secretKeysOf('any key')
-  context = { ...monitor.context, logger, keys, secretKeys, references: [], counts: { setAside: 0 } }
+  context = {
+    ...monitor.context,
+    logger,
+    keys,
+    secretKeys,
+    settings: testSettings({ references: [] }),
+    counts: { setAside: 0 },
+  }
   const probe = {
     ...(await findProbe(own.admin, monitor.probe('eu').id)),
     public_key: key.x,

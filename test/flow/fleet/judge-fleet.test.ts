@@ -6,11 +6,12 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { hourMs } from '../../../common/durations.ts'
 import { showProbe } from '../../../coordinator/api/views.ts'
 import { escalateNext } from '../../../coordinator/flow/alerts/escalate.ts'
-import { Outgoing, sendNextPage } from '../../../coordinator/flow/alerts/send-pages.ts'
+import { sendNextPage } from '../../../coordinator/flow/alerts/send-sms.ts'
 import { reviewFleet } from '../../../coordinator/flow/fleet/fleet.ts'
 import { findProbe } from '../../../coordinator/store/fleet/probes.ts'
 import { insertMaintenanceWindow } from '../../../coordinator/store/monitors/maintenance.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { sendingThrough } from '../../support/settings.ts'
 import { type KnownProbe, newId, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let own: TestDatabase
@@ -135,11 +136,7 @@ describe('monitors that cannot be judged', () => {
     const sent: string[] = []
     const send = async ({ text }: { text: string }) => ({ providerId: String(sent.push(text)) })
     const tell = async ({ context }: WatchedMonitor) => {
-      const sending = {
-        ...context,
-        gateways: [{ name: 'played', kind: 'played', send }],
-        outgoing: new Outgoing(),
-      }
+      const sending = sendingThrough(context, [{ name: 'played', kind: 'played', send }])
       while (await sendNextPage(sending)) {}
       return sent.splice(0).toSorted()
     }
@@ -317,7 +314,7 @@ describe('an outage that was over before we heard of it', () => {
       kind: 'played',
       send: async ({ text }: { text: string }) => ({ providerId: String(sent.push(text)) }),
     }
-    const sending = { ...last.context, gateways: [gateway], outgoing: new Outgoing() }
+    const sending = sendingThrough(last.context, [gateway])
     const sendAll = async () => {
       while (await sendNextPage(sending)) {}
       return sent.splice(0).map((text) =>
@@ -354,9 +351,7 @@ describe('an outage that was over before we heard of it', () => {
       kind: 'played',
       send: async ({ text }: { text: string }) => ({ providerId: String(sent.push(text)) }),
     }
-    expect(await sendNextPage({ ...monitor.context, gateways: [gateway], outgoing: new Outgoing() })).toBe(
-      true,
-    )
+    expect(await sendNextPage(sendingThrough(monitor.context, [gateway]))).toBe(true)
     expect(sent).toEqual([pages[0]?.text])
     await monitor.report('eu', [{ outcome: 'ok', agoS: 5, cause: 'open' }])
     await monitor.judge()

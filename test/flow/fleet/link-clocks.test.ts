@@ -2,6 +2,7 @@
  * Both ends of the probe link with a clock each: the hub's handlers on a real database, and a probe whose
  * clock is ahead or behind.
  */
+
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { secondMs } from '../../../common/durations.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
@@ -17,6 +18,7 @@ import { greet, type SessionState, step } from '../../../probe/link/session.ts'
 import { secretKeysOf } from '../../support/api.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import { healthy, recordingLogger, temporaryDirectory } from '../../support/probe-parts.ts'
+import { testSettings } from '../../support/settings.ts'
 import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let own: TestDatabase
@@ -68,7 +70,7 @@ async function meet(identity: Identity, aheadMs: () => number) {
     logger,
     keys,
     secretKeys: secretKeysOf('key of the tests'),
-    references: [],
+    settings: testSettings({ references: [] }),
     counts: { setAside: 0 },
   }
   const connection: Connection = {

@@ -10,12 +10,13 @@ import { createMetrics } from '../../../coordinator/metrics.ts'
 import { insertControlTrips } from '../../../coordinator/store/fleet/ingest.ts'
 import { type Json, secretKeysOf, startTestApi, type TestApi, testSetup } from '../../support/api.ts'
 import { addAssignment, addProbe } from '../../support/records.ts'
+import { testSettings } from '../../support/settings.ts'
 import { startUptimeOf } from '../../support/uptime.ts'
 
 const operatorPhone = '+61400000999'
 let api: TestApi
 beforeAll(async () => {
-  api = await startTestApi({ operatorPhone })
+  api = await startTestApi({ settings: testSettings({ operatorPhone }) })
 })
 afterAll(() => api?.stop())
 
@@ -71,7 +72,9 @@ test('a new installation becomes green step by step, as its list says', async ()
   expect((await read()).status).toBe('ok')
 
   await api.admin`delete from contact_methods where contact_id = ${contact.id}`
-  expect(await open()).toEqual({ policies: 'No valid phone number in step 1 of “Wake” (Acme).' })
+  expect(await open()).toEqual({
+    policies: 'No valid phone number or working destination in step 1 of “Wake” (Acme).',
+  })
   expect((await acme.ask('GET', `/v1/monitors/${monitor.id}`)).body.detection_bound_lacks).toContain(
     'contact',
   )
@@ -89,7 +92,7 @@ test('it is the operator that is told, also by the metrics', async () => {
   const secretKeys = secretKeysOf('any key')
   const context = {
     database: api.database,
-    operatorPhone: null,
+    settings: testSettings(),
     rootKey: 'x',
     secretKeys,
     setup: testSetup(),
@@ -113,7 +116,7 @@ test('a probe outside the return domains that were named is told with the monito
   await addAssignment(api.admin, monitor, probe.id)
   const { items } = await readReadiness({
     database: api.database,
-    operatorPhone: null,
+    settings: testSettings(),
     rootKey: 'x',
     secretKeys: secretKeysOf('any key'),
     setup: testSetup({ returnDomains: ['eu.probe.example', 'us.probe.example'] }),

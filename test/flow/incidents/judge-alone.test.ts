@@ -1,6 +1,8 @@
 /** Monitors with a single probe: what the customer is told when no other location can confirm an outage. */
+
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { testSettings } from '../../support/settings.ts'
 import { type Told, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let own: TestDatabase
@@ -14,7 +16,7 @@ async function alone(settings: object = {}, probes?: WatchedMonitor): Promise<Wa
     ...{ regions: ['eu'], settings },
     ...(probes && { probes: [probes.probe('eu')] }),
   })
-  monitor.context.withoutReferences = true
+  monitor.context.settings = testSettings({ operatorPhone: '+61400000000', references: [] })
   await own.admin`update probes set connected_at = now() - interval '1 day'`
   return monitor
 }

@@ -2,13 +2,14 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { hourMs } from '../../../common/durations.ts'
 import { escalateNext } from '../../../coordinator/flow/alerts/escalate.ts'
-import { Outgoing, sendNextPage } from '../../../coordinator/flow/alerts/send-pages.ts'
+import { sendNextPage } from '../../../coordinator/flow/alerts/send-sms.ts'
 import { acknowledge, endIncidentByHand } from '../../../coordinator/flow/incidents/incident.ts'
 import { amendPaging } from '../../../coordinator/store/alerts/incident-steps.ts'
 import { transactionOn } from '../../../coordinator/store/flow-store.ts'
 import { insertMailSystem } from '../../../coordinator/store/monitors/mail-systems.ts'
 import { insertMaintenanceWindow } from '../../../coordinator/store/monitors/maintenance.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { sendingThrough } from '../../support/settings.ts'
 import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let own: TestDatabase
@@ -58,7 +59,7 @@ async function work({ context }: WatchedMonitor): Promise<void> {
     },
   }
   while (await escalateNext(context)) {}
-  const sending = { ...context, gateways: [gateway], outgoing: new Outgoing() }
+  const sending = sendingThrough(context, [gateway])
   while (await sendNextPage(sending)) {}
 }
 

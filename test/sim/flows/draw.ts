@@ -7,6 +7,7 @@ import type { FlowSetting, FlowTrouble, Way } from './setting.ts'
 export const operatorPhone = '+61400000000'
 const recipient = (name: string, number: number) => ({
   contact_method_id: `method-${name}`,
+  channel: 'sms' as const,
   address: `+6140000000${number}`,
   contact_name: name,
 })

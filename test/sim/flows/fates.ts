@@ -34,7 +34,7 @@ export type Fate = {
 const promptMs = 130_000
 /**
  * If the coordinator or the gateways were away, the pause before the next attempt may have grown as long as
- * the time before it (flow/alerts/send-pages.ts doubles each pause, up to an hour). Then the times above count
+ * the time before it (flow/alerts/send-sms.ts doubles each pause, up to an hour). Then the times above count
  * again. Senders that died may have doubled the pause too.
  */
 const pauseMs = { min: 480_000, max: 3_600_000 }

@@ -1,5 +1,7 @@
-/** Pages in memory: a model of coordinator/store/alerts/outbox.ts. */
-import type { PageKind } from '../../../coordinator/contract/pages.ts'
+/** Pages in memory: a model of coordinator/store/alerts/outbox.ts and claim.ts, for SMS about incidents. */
+
+import type { PageKind } from '../../../coordinator/core/alerts/alert.ts'
+import { troubleBefore } from '../../../coordinator/core/alerts/relevance.ts'
 import { noticeWindowMs } from '../../../coordinator/core/judgement/flapping.ts'
 import type { ClaimedPage } from '../../../coordinator/store/alerts/outbox.ts'
 import type { Operations } from '../../../coordinator/store/flow-store.ts'
@@ -26,16 +28,10 @@ type PageOperations = Pick<
 const cancelled = (row: StoredPage): StoredPage => ({ ...row, state: 'cancelled' })
 const released = { claimed_by: null, claimed_until: null }
 
-/** `isHeard` in store/alerts/outbox.ts. */
+/** `isHeard` in store/alerts/heard.ts. */
 const isHeard = ({ state, doubts }: StoredPage): boolean =>
   state === 'accepted' || state === 'sending' || doubts > 0
 const tellsOfNow = ({ kind }: StoredPage): boolean => kind === 'down' || kind === 'unconfirmed'
-/** The trouble that each all-clear ends. */
-const troubleOf: Partial<Record<PageKind, PageKind>> = {
-  resolved: 'down',
-  unconfirmed_resolved: 'unconfirmed',
-  blind_resolved: 'blind',
-}
 
 export function pageOperations(store: MemoryStore, tx: Ongoing): PageOperations {
   const { pages, pageKeys, phoneLinks, incidents, heartbeats, fleet } = store
@@ -80,7 +76,7 @@ export function pageOperations(store: MemoryStore, tx: Ongoing): PageOperations 
         created_at: tx.startedMs,
         ...released,
       }
-      tx.write(pages, page.id, { ...page, ...untouched, state: 'pending' })
+      tx.write(pages, page.id, { ...page, ...untouched, state: 'pending' } as StoredPage)
       return true
     },
     readInformed: async (_customerId, incidentId, kind) => {
@@ -88,8 +84,8 @@ export function pageOperations(store: MemoryStore, tx: Ongoing): PageOperations 
       const whom = Map.groupBy(told, ({ recipient, address }) => `${recipient} ${address}`)
       return [...whom.values()]
         .flatMap((pages) =>
-          pages.slice(0, 1).map(({ recipient, contact_method_id, address }) => ({
-            ...{ recipient, contact_method_id, address },
+          pages.slice(0, 1).map(({ recipient, contact_method_id, channel, address }) => ({
+            ...{ recipient, contact_method_id, channel, address, directly: true },
             being_told: pages.some(({ state }) => state === 'sending'),
           })),
         )
@@ -141,31 +137,19 @@ export function pageOperations(store: MemoryStore, tx: Ongoing): PageOperations 
         }
         tx.write(pages, page.id, claimed)
         const incident = tx.read(incidents, page.incident_id)
-        const isOver = incident?.resolved_at != null
-        const isAcknowledged =
-          incident?.acknowledged_at != null && (page.kind === 'down' || page.recipient === 'operator')
-        if (page.kind === 'blind') {
-          const lasts = tx.read(fleet, theFleet)?.blind_spell?.incident_id === page.incident_id
-          return { ...claimed, outdated: !lasts, premature: false, awaited: lasts }
+        const newer = newerTrouble(page)
+        const circumstances = {
+          resolved: incident?.resolved_at != null,
+          acknowledged: incident?.acknowledged_at != null,
+          blind: tx.read(fleet, theFleet)?.blind_spell?.incident_id === page.incident_id,
+          trouble_heard: ofIncident(page.incident_id).some(
+            (told) =>
+              troubleBefore[page.kind]?.includes(told.kind) && told.address === page.address && isHeard(told),
+          ),
+          newer_heard: newer.some(({ state, doubts }) => state === 'accepted' || doubts > 0),
+          newer_sending: newer.some(({ state }) => state === 'sending'),
         }
-        const trouble = troubleOf[page.kind]
-        if (trouble !== undefined) {
-          const told = ofIncident(page.incident_id).filter(
-            ({ kind, address }) => kind === trouble && address === page.address,
-          )
-          const newer = newerTrouble(page)
-          const isOvertaken = newer.some(({ state, doubts }) => state === 'accepted' || doubts > 0)
-          const premature = newer.some(({ state }) => state === 'sending')
-          return { ...claimed, outdated: !told.some(isHeard) || isOvertaken, premature, awaited: false }
-        }
-        const isUnwanted = isOver || (isAcknowledged && claimed.doubts === 0)
-        const tells = tellsOfNow(page)
-        return {
-          ...claimed,
-          outdated: tells && isUnwanted,
-          premature: false,
-          awaited: tells && !isOver && !isAcknowledged,
-        }
+        return { ...claimed, created_ms: page.created_at, age_ms: nowMs - page.created_at, circumstances }
       })
     },
     noteQueued: async (page, coordinatorId, gateway) => {

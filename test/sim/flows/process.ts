@@ -3,14 +3,17 @@
  * It may die at any statement, commit or answer. Polls that would find nothing are skipped; the others run
  * at the second they would run at.
  */
+
 import type { Logger } from '../../../common/log.ts'
 import { type Runtime, uuidv7 } from '../../../common/runtime.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import { escalateNext } from '../../../coordinator/flow/alerts/escalate.ts'
-import { Outgoing, type SendContext, sendNextPage } from '../../../coordinator/flow/alerts/send-pages.ts'
+import { Outgoing } from '../../../coordinator/flow/alerts/outgoing.ts'
+import { type SendContext, sendNextPage } from '../../../coordinator/flow/alerts/send-sms.ts'
 import { judgeNext } from '../../../coordinator/flow/incidents/judge.ts'
 import { startWorker, type Worker } from '../../../coordinator/flow/worker.ts'
 import type { Operations, Store } from '../../../coordinator/store/flow-store.ts'
+import { testSettings } from '../../support/settings.ts'
 import type { Events } from '../events.ts'
 import type { Random } from '../random.ts'
 import type { Ongoing } from './rows.ts'
@@ -61,8 +64,15 @@ export class SimProcess {
     const logger = this.#logger()
     const gateways = around.gateways(this)
     const outgoing = new Outgoing()
-    const known = { coordinatorId, operatorPhone, operatorWaitMs, publicUrl: null }
-    this.context = { store: this.#store(), runtime, logger, ...known, gateways, outgoing }
+    const known = { coordinatorId, operatorWaitMs, publicUrl: null }
+    this.context = {
+      store: this.#store(),
+      runtime,
+      logger,
+      ...known,
+      settings: testSettings({ gateways, operatorPhone }),
+      outgoing,
+    }
   }
 
   /** The process may die at its first statement, so its creator must know it before this. */

@@ -39,6 +39,8 @@ export type StoredIncident = IncidentRow & {
 export type SentTest = { probe_id: string; started_ms: number; sent_ms?: number; outcome: Outcome }
 
 export type StoredPage = NewPage & {
+  customer_id: string
+  incident_id: string
   state: 'pending' | 'sending' | 'accepted' | 'failed' | 'cancelled'
   attempts: number
   claimed_by: string | null

@@ -1,12 +1,12 @@
 /** Shortened names: whoever has several monitors must see at a glance which one it is. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import type { PageFacts } from '../../../coordinator/core/alerts/alert.ts'
 import { shortenName } from '../../../coordinator/core/sms/short-name.ts'
 import {
   downText,
   maybeDownText,
   notWatchedText,
-  type PageFacts,
   resolvedText,
   unconfirmedText,
 } from '../../../coordinator/core/sms/text.ts'

@@ -1,5 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import type { PageFacts } from '../../../coordinator/core/alerts/alert.ts'
+import { shortTime } from '../../../coordinator/core/alerts/short-time.ts'
 import { septets, toGsm7 } from '../../../coordinator/core/sms/gsm7.ts'
 import {
   addLink,
@@ -11,10 +13,8 @@ import {
   markRepeat,
   maybeDownText,
   notWatchedText,
-  type PageFacts,
   pastText,
   resolvedText,
-  shortTime,
   unconfirmedResolvedText,
   unconfirmedText,
 } from '../../../coordinator/core/sms/text.ts'

@@ -10,14 +10,15 @@ test.each([
   ['http://[::1]:8080', 'http', false],
   ['http://localhost:8080', 'console', true],
 ])('%s is an address for the SMS of a gateway of the kind %s: %s', (publicUrl, kind, isOne) => {
-  expect(urlForPhones({ publicUrl, gateways: [{ kind: 'console' }, { kind }] })).toBe(
+  expect(urlForPhones({ publicUrl, settings: { gateways: [{ kind: 'console' }, { kind }] } })).toBe(
     isOne ? publicUrl : null,
   )
 })
 
 test('a text leaves room for the link, where there is one', () => {
-  expect(linkRoom({ publicUrl: 'https://scout.example' })).toBe(
+  const settings = { gateways: [] }
+  expect(linkRoom({ publicUrl: 'https://scout.example', settings })).toBe(
     ' https://scout.example/a/0123456789abc'.length,
   )
-  expect(linkRoom({ publicUrl: null })).toBe(0)
+  expect(linkRoom({ publicUrl: null, settings })).toBe(0)
 })

@@ -1,4 +1,5 @@
 /** What the operator and a heartbeat service hear of a coordinator's own trouble. */
+
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { createServer, type RequestListener } from 'node:http'
@@ -12,10 +13,11 @@ import { silentLogger } from '../../../common/log.ts'
 import { directNetwork } from '../../../coordinator/channels/http/network.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import { type Problem, stalledWorker } from '../../../coordinator/core/self-monitoring.ts'
-import { watchGatewayReach } from '../../../coordinator/self-monitoring/gateway-reach.ts'
+import { GatewayReach } from '../../../coordinator/self-monitoring/gateway-reach.ts'
 import { heartbeatTo } from '../../../coordinator/self-monitoring/heartbeat-url.ts'
 import { startWatchdog } from '../../../coordinator/self-monitoring/watchdog.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
+import { testSettings } from '../../support/settings.ts'
 
 /** Notes every text that it is given, and then fails with `fault`, if that is set. */
 function fakeGateway(name = 'first') {
@@ -39,11 +41,10 @@ function machine(gateways: Gateway[]) {
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const options = {
     runtime,
-    gateways,
+    settings: testSettings({ gateways, operatorPhone: '+61400000001' }),
     logger: silentLogger,
-    operatorPhone: '+61400000001',
     heartbeatUrl: null,
-    network: directNetwork,
+    reach: new GatewayReach(runtime),
     host: 'mon1',
     outageFile: join(folder, 'outage.json'),
   }
@@ -225,10 +226,11 @@ describe('the heartbeat', () => {
   ] as const)('after gateways have answered %s and %s, it goes on: %s', async (one, other, goesOn) => {
     const fakes = [one, other].map((fault, index) => Object.assign(fakeGateway(`no-${index}`), { fault }))
     const runtime = new FakeRuntime()
-    const { gateways, isAnyReachable } = watchGatewayReach(fakes, runtime)
+    const reach = new GatewayReach(runtime)
+    const gateways = fakes.map((fake) => reach.watch(fake))
     await Promise.allSettled(gateways.map((gateway) => gateway.send({ to: '+1', text: '', reference: '' })))
-    expect(isAnyReachable()).toBe(goesOn)
+    expect(reach.isAnyReachable(gateways)).toBe(goesOn)
     runtime.advance(120_000)
-    expect(isAnyReachable()).toBe(true)
+    expect(reach.isAnyReachable(gateways)).toBe(true)
   })
 })

@@ -170,7 +170,7 @@ describe('the readiness list', () => {
       { silent_steps: { count: 1, first: [{ id: 'p1', name: 'Wake', customer: 'Acme', step: 2 }] } },
       'policies',
       'failing',
-      'No valid phone number in step 2 of “Wake” (Acme).',
+      'No valid phone number or working destination in step 2 of “Wake” (Acme).',
     ],
     [
       'a contact that was never tested',
@@ -258,7 +258,7 @@ describe('the readiness list', () => {
     expect(create).toContain('https://scout.acme.example/v1/probes')
     expect(start).toContain('MAILSCOUT_COORDINATORS=wss://scout.acme.example/probe')
     expect(codeOf(facts, 'monitors').join('\n')).toContain('"customer_id":"c-17"')
-    expect(codeOf(facts, 'sms_gateways')[0]).toContain('MAILSCOUT_SMS_GATEWAYS=')
+    expect(codeOf(facts, 'sms_gateways').join()).toContain('MAILSCOUT_SMS_GATEWAYS=')
     const responder =
       codeOf({ ...readyFacts, references: [] }, 'references').find((code) => code.startsWith('{')) ?? ''
     expect(JSON.parse(responder)).toMatchObject({
@@ -273,5 +273,5 @@ it('the examples of gateways are settings that the coordinator takes', async () 
   const examples = itemOf(bareFacts, 'sms_gateways').steps.flatMap(
     ({ code }) => /='(.*)'$/.exec(code ?? '')?.[1] ?? [],
   )
-  expect(examples.map((example) => parseGateways(example).length)).toEqual([1, 1])
+  expect(examples.map((example) => parseGateways(example).length)).toEqual([1])
 })

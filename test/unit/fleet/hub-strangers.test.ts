@@ -2,6 +2,7 @@
  * The probe link's port is open to everybody: what strangers send, or do not answer, must not stop the
  * coordinator.
  */
+
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:http'
 import { type AddressInfo, connect, type Socket } from 'node:net'
@@ -10,6 +11,7 @@ import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import type { HubContext } from '../../../coordinator/hub/context.ts'
 import { type Hub, startHub } from '../../../coordinator/hub/server.ts'
+import { testSettings } from '../../support/settings.ts'
 
 let server: Server
 let hub: Hub
@@ -27,7 +29,12 @@ beforeEach(async () => {
   // No stranger gets as far as the database.
   const database = { listen: async () => async () => {} }
   hub = await startHub(
-    { database, logger: { ...silentLogger, warn }, runtime: systemRuntime } as unknown as HubContext,
+    {
+      database,
+      settings: testSettings(),
+      logger: { ...silentLogger, warn },
+      runtime: systemRuntime,
+    } as unknown as HubContext,
     server,
   )
 })

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { outcomes, type ResultDetail } from '../../../common/wire/results.ts'
+import type { PageFacts } from '../../../coordinator/core/alerts/alert.ts'
 import { describeCause } from '../../../coordinator/core/alerts/cause.ts'
 import {
   diagnose,
@@ -14,7 +15,7 @@ import {
 } from '../../../coordinator/core/alerts/diagnosis.ts'
 import type { VoteView } from '../../../coordinator/core/judgement/evidence.ts'
 import { septets } from '../../../coordinator/core/sms/gsm7.ts'
-import { downText, type PageFacts, pastText, unconfirmedText } from '../../../coordinator/core/sms/text.ts'
+import { downText, pastText, unconfirmedText } from '../../../coordinator/core/sms/text.ts'
 
 const accepted: ResultDetail = {
   server_words: '250 2.0.0 Ok: queued as 4F1',

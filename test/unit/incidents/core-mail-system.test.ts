@@ -1,9 +1,10 @@
 /** Whose pages speak for whom within a mail system, and what they say of the others. */
 import { describe, expect, test } from 'vitest'
 import { hourMs, minuteMs } from '../../../common/durations.ts'
+import type { PageFacts } from '../../../coordinator/core/alerts/alert.ts'
 import { leadersFor, type Member, systemFacts } from '../../../coordinator/core/mail-system.ts'
 import { septets } from '../../../coordinator/core/sms/gsm7.ts'
-import { downText, type PageFacts, resolvedText } from '../../../coordinator/core/sms/text.ts'
+import { downText, resolvedText } from '../../../coordinator/core/sms/text.ts'
 
 const nowMs = Date.UTC(2026, 10, 24, 3, 14)
 

@@ -32,7 +32,13 @@ const vantage = (region: string, changes: Partial<PromisedVantage> = {}): Promis
 const both = [vantage('eu'), vantage('us')]
 const phones = ['+61412345678']
 const atOnce: Reach = [{ after_s: 0, phones }]
-const backing: Backing = { sms: 'gateway', references: [reference], watched_domains: 1 }
+const backing: Backing = {
+  sms: 'gateway',
+  without_account: [],
+  has_other_channels: false,
+  references: [reference],
+  watched_domains: 1,
+}
 const boundS = 600 + 600 + 630 + 30
 
 describe('the promise of a monitor', () => {

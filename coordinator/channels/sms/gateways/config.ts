@@ -35,6 +35,13 @@ export function parseGateways(text: string): GatewaySettings[] {
   if (!Array.isArray(value) || value.length < 1 || value.length > gatewaysMax) {
     throw new Error(`must be a JSON array of 1 to ${gatewaysMax} gateways, e.g. [{"kind":"console"}]`)
   }
+  const { settings, faults } = readGateways(value)
+  if (faults.length > 0) throw new Error(`has ${faults.length} error(s): ${faults.join('; ')}`)
+  return settings
+}
+
+/** Each fault begins with its place, like `[0].url must …`. The settings are valid only if there is none. */
+export function readGateways(value: readonly unknown[]): { settings: GatewaySettings[]; faults: string[] } {
   const items = value.map(tidied)
   const faults = items.flatMap((item, index) => faultsOf(item).map((fault) => `[${index}]${fault}`))
   const settings = items.map((item) => ({ ...item, name: item?.name ?? item?.kind })) as GatewaySettings[]
@@ -43,8 +50,7 @@ export function parseGateways(text: string): GatewaySettings[] {
     if (name !== undefined && first < index)
       faults.push(`[${index}].name must differ from the name of [${first}] (the default name is the kind)`)
   })
-  if (faults.length > 0) throw new Error(`has ${faults.length} error(s): ${faults.join('; ')}`)
-  return settings
+  return { settings, faults }
 }
 
 function parseJson(text: string): unknown {

@@ -1,0 +1,57 @@
+/** The settings that the operator can change without a restart. */
+import type { Static } from 'typebox'
+import { Settings, SettingsChange } from '../../contract/settings.ts'
+import type { Tx } from '../../manage/actor.ts'
+import { changeSettings, readStored, type SavedSettings, variables } from '../../manage/settings.ts'
+import { withMasks } from '../../settings/masks.ts'
+import { disabledOfOperator } from '../../store/alerts/destinations.ts'
+import { showDestination } from '../alerts/destination-view.ts'
+import { change } from '../change.ts'
+import type { ApiContext, ApiServer } from '../context.ts'
+
+export function registerSettings(app: ApiServer, context: ApiContext): void {
+  const { database, settings } = context
+  const config = { needs: 'operator' } as const
+  const common = { tags: ['settings'], response: { 200: Settings } }
+
+  async function show({ sql }: Tx, stored: SavedSettings): Promise<Static<typeof Settings>> {
+    const [{ smtp, voice }, { environment }] = [stored, settings]
+    const disabled = await disabledOfOperator(sql)
+    const outlets = { gateways: settings.gateways, network: settings.network, smtp, voice }
+    return {
+      sms_gateways: (environment.sms_gateways ?? stored.sms_gateways).map(withMasks),
+      smtp: smtp && withMasks(smtp),
+      voice: voice && (withMasks(voice) as Static<typeof Settings>['voice']),
+      references: environment.references ?? stored.references,
+      operator_destinations: stored.operator_destinations.map((one) =>
+        showDestination({ ...one, disabled_reason: disabled.get(one.address) ?? null }, outlets),
+      ),
+      operator_phone: environment.operator_phone,
+      locked: {
+        sms_gateways: environment.sms_gateways && variables.sms_gateways,
+        references: environment.references && variables.references,
+      },
+    }
+  }
+
+  app.get('/settings', { config, schema: { ...common, summary: 'Show the settings' } }, async () => {
+    const tx = { ...context, sql: database.system }
+    return show(tx, await readStored(tx))
+  })
+
+  const description =
+    'Each member that is given replaces the stored one. The change applies on all coordinators without a ' +
+    'restart. A masked secret is kept, unless its host changes.'
+  app.patch(
+    '/settings',
+    { config, schema: { ...common, summary: 'Change the settings', description, body: SettingsChange } },
+    async (request, reply) => {
+      const shown = await change(context, { request, reply, whose: null }, async (tx) =>
+        show(tx, await changeSettings(tx, request.identity, request.body, settings.environment)),
+      )
+      // The caller's next request may be a test.
+      await settings.load(database.system)
+      return shown
+    },
+  )
+}

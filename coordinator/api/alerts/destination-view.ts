@@ -1,0 +1,32 @@
+/** A contact method or a destination of the operator, as the API shows it. */
+import type { Static } from 'typebox'
+import type { Outlets } from '../../channels/channel.ts'
+import { callFault, numberOf } from '../../channels/voice/account.ts'
+import type { ShownDestination } from '../../contract/destinations.ts'
+import { judgePhone } from '../../core/sms/phone-numbers.ts'
+import type { ContactMethod } from '../../store/alerts/contacts.ts'
+
+export function showDestination(
+  method: ContactMethod & { new_secret?: string },
+  outlets: Outlets,
+): Static<typeof ShownDestination> {
+  const { id, kind, address, options, disabled_reason = null, new_secret = null } = method
+  return {
+    ...{ id, kind, address: numberOf(address), ...options },
+    ...(kind === 'webhook' ? { secret: new_secret } : {}),
+    notice:
+      disabled_reason === null
+        ? noticeOf(method, outlets)
+        : `is disabled after the response: ${disabled_reason}`,
+    ...(kind === 'sms' ? {} : { disabled: disabled_reason !== null }),
+  }
+}
+
+function noticeOf({ kind, address }: ContactMethod, { smtp, voice }: Outlets): string | null {
+  if (kind === 'sms') return judgePhone(address).why
+  if (kind === 'email' && smtp === null) return 'gets nothing until the operator has set up an SMTP account'
+  if (kind !== 'voice') return null
+  return voice === null
+    ? 'is not called until the operator has set up phone calls'
+    : callFault(voice, numberOf(address))
+}

@@ -1,0 +1,74 @@
+/** What a channel consists of. Each has a folder of its own, and a line in `kinds.ts`. */
+import type { Runtime } from '../../common/runtime.ts'
+import type { Alert } from '../core/alerts/alert.ts'
+import type { ChannelKind } from '../core/alerts/channels.ts'
+import type { Message } from '../core/alerts/message.ts'
+import type { Country } from '../core/sms/phone-numbers.ts'
+import type { SmtpAccount } from './email/account.ts'
+import type { Network } from './http/network.ts'
+import type { Gateway } from './sms/gateways/gateway.ts'
+import type { VoiceAccount } from './voice/account.ts'
+
+export type FieldName = 'address' | 'token' | 'url' | 'secret'
+
+/** Where a notification goes, with its secrets in the clear. Which members it has depends on the channel. */
+export type Destination = { kind: ChannelKind; address: string } & Partial<Record<FieldName, string>>
+
+export type Field = {
+  title: string
+  description: string
+  example: string
+  optional?: true
+  /** Stored encrypted, and masked wherever it is shown. */
+  secret?: true
+  /** Returns the stored form. Throws an Error that completes "FIELD …" and quotes no secret. */
+  read: (typed: string, country: Country | null) => string
+}
+
+export type Parcel = {
+  /** The same for every attempt. */
+  id: string
+  created_ms: number
+  alert: Alert
+  /** The alert in words. */
+  message: Message
+  customer: { id: string; name: string } | null
+  incident: { id: string; monitor_id: string } | null
+  /** Where the recipient can acknowledge; null if there is nothing to acknowledge. */
+  link: string | null
+  /** The destination was alerted in an earlier step or round of this incident. */
+  escalated: boolean
+}
+
+/** The operator's accounts, and the way out to the network. */
+export type Outlets = {
+  /** In the order of failover. */
+  readonly gateways: readonly Gateway[]
+  readonly smtp: SmtpAccount | null
+  readonly voice: VoiceAccount | null
+  readonly network: Network
+}
+
+/** `isCustomers`: a customer chose the address, so it may not lead into a private network. */
+export type Way = { outlets: Outlets; runtime: Runtime; isCustomers: boolean }
+
+export type Sent = {
+  /**
+   * `unavailable`: not taken, but it may be later. `unknown`: it may have arrived. `refused`: this message
+   * will never be taken. `gone`: no message will.
+   */
+  outcome: 'accepted' | 'unavailable' | 'unknown' | 'refused' | 'gone'
+  /** The provider's response or what went wrong, without secrets. */
+  said: string
+  providerId?: string | undefined
+  retryAfterMs?: number | null | undefined
+}
+
+export type ChannelForm = {
+  title: string
+  fields: { address: Field } & Partial<Record<FieldName, Field>>
+}
+
+export type Channel = ChannelForm & {
+  send(destination: Destination, parcel: Parcel, way: Way): Promise<Sent>
+}

@@ -1,0 +1,19 @@
+import { cutTo } from '../../core/alerts/message.ts'
+import type { Parcel } from '../channel.ts'
+import { detailsOf, escapeMarkdown, withLink, withoutMentions } from '../plain-text.ts'
+
+const suppressEmbeds = 4
+/** Of Discord's 2,000 characters, the rest is for the link. */
+const textLengthMax = 1700
+
+/** Angle brackets make mentions, timestamps and custom emoji. */
+const literal = (text: string): string => escapeMarkdown(withoutMentions(text)).replaceAll('<', '\\<')
+
+export function messageOf(parcel: Parcel) {
+  const text = `**${literal(parcel.message.title)}**\n${literal(detailsOf(parcel))}`
+  return {
+    content: withLink(cutTo(text, textLengthMax), parcel),
+    allowed_mentions: { parse: [] },
+    flags: suppressEmbeds,
+  }
+}

@@ -1,0 +1,66 @@
+/** E-mail, through the operator's SMTP account. */
+import { createTransport } from 'nodemailer'
+import { errorMessage } from '../../../common/errors.ts'
+import { isMailAddress } from '../../../common/mail/headers.ts'
+import { mailboxFault, readMailbox } from '../../../common/typed.ts'
+import type { Channel, Sent } from '../channel.ts'
+import type { SmtpAccount } from './account.ts'
+import { mailOf } from './render.ts'
+
+/** For each stage. All of them together stay within the claim on a notification. */
+const stageMsMax = 10_000
+
+export function readAddress(typed: string): string {
+  const address = readMailbox(typed)
+  if (!isMailAddress(address)) throw new Error(mailboxFault(address))
+  // A customer must not make the operator's mail server connect to an IP address of their choice.
+  if (address.endsWith(']')) throw new Error('must have a domain after the @')
+  return address
+}
+
+export const email: Channel = {
+  title: 'E-mail',
+  fields: {
+    address: {
+      title: 'E-mail address',
+      description: 'Use a mailbox that does not depend on the monitored servers',
+      example: 'ann@example.org',
+      read: readAddress,
+    },
+  },
+  async send({ address }, parcel, { outlets: { smtp } }) {
+    if (smtp === null) return { outcome: 'unavailable', said: 'the operator has not set up an SMTP account' }
+    const transport = transportFor(smtp)
+    try {
+      const { response, messageId } = await transport.sendMail(mailOf(smtp.from, address, parcel))
+      return { outcome: 'accepted', said: response, providerId: messageId }
+    } catch (error) {
+      return failureOf(error)
+    } finally {
+      transport.close()
+    }
+  },
+}
+
+const transportFor = ({ host, port, tls, user, password }: SmtpAccount) =>
+  createTransport({
+    ...{ host, port },
+    secure: tls === 'implicit',
+    requireTLS: tls === 'starttls',
+    ignoreTLS: tls === 'none',
+    ...(user === undefined ? {} : { auth: { user, pass: password ?? '' } }),
+    dnsTimeout: stageMsMax,
+    connectionTimeout: stageMsMax,
+    greetingTimeout: stageMsMax,
+    socketTimeout: stageMsMax,
+  })
+
+/**
+ * Only an unknown mailbox or a rejected message is final. A rejected login, sender or relay is a fault of the
+ * account, which may be corrected during the outage. A repeat has the same Message-ID.
+ */
+function failureOf(error: unknown): Sent {
+  const { responseCode = 0, command, response = '' } = error as Record<string, never>
+  const isFinal = responseCode >= 500 && (command === 'DATA' || /\b5\.1\.[1-3]\b/.test(response))
+  return { outcome: isFinal ? 'refused' : 'unavailable', said: errorMessage(error) }
+}

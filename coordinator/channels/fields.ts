@@ -1,0 +1,42 @@
+/** Fields that several channels share. */
+import { unquoted } from '../../common/typed.ts'
+import type { Field } from './channel.ts'
+
+/** Mail programs and chats put angle brackets around a copied URL. */
+export function readUrl(typed: string): URL {
+  const text = unquoted(typed).replace(/^<(.*)>$/, '$1')
+  if (!/^https?:\/\/[^\s/]\S*$/i.test(text) || !URL.canParse(text))
+    throw new Error('must be a URL that starts with https:// or http://')
+  const url = new URL(text)
+  url.hash = ''
+  return url
+}
+
+/** Whoever has such a URL can post there. */
+export const secretUrl = (title: string, description: string, example: string): Field => ({
+  ...{ title, description, example },
+  secret: true,
+  read: (typed) => readUrl(typed).href,
+})
+
+export function readServerUrl(typed: string): string {
+  const { origin, pathname, search, username, password } = readUrl(typed)
+  if (search + username + password !== '') throw new Error('must have no query and no login')
+  return origin + pathname.replace(/\/+$/, '')
+}
+
+/** Another server than the provider's usual one. */
+export const serverUrl = (description: string, example: string): Field => ({
+  ...{ title: 'API server', description, example },
+  optional: true,
+  read: readServerUrl,
+})
+
+/** `rule` completes "must be …". */
+export const matching =
+  (pattern: RegExp, rule: string) =>
+  (typed: string): string => {
+    const text = unquoted(typed)
+    if (pattern.test(text)) return text
+    throw new Error(`must be ${rule}`)
+  }

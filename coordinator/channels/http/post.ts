@@ -1,0 +1,44 @@
+/** One request to a channel's provider, and what its response means. */
+import { errorMessage, isMailscoutError } from '../../../common/errors.ts'
+import type { Sent, Way } from '../channel.ts'
+import { type Answer, exchange } from './exchange.ts'
+import type { HttpRequest } from './request.ts'
+
+/** What the provider's response says beyond its status. */
+export type Reading = (answer: Answer) => Partial<Sent> | undefined
+
+export const postJson = (url: URL | string, value: unknown, headers = {}): HttpRequest => ({
+  url: new URL(url),
+  method: 'POST',
+  headers: { 'content-type': 'application/json', ...headers },
+  body: JSON.stringify(value),
+})
+
+export async function post(
+  name: string,
+  request: HttpRequest,
+  { runtime, outlets, isCustomers }: Way,
+  read?: Reading,
+): Promise<Sent> {
+  try {
+    const answer = await exchange(name, request, { runtime, network: outlets.network, isCustomers })
+    const { status, body, retryAfterMs } = answer
+    const words = status >= 300 && status < 400 ? 'redirects are not followed: use the final URL' : body
+    return { outcome: outcomeOf(status), said: `${status} ${words}`, retryAfterMs, ...read?.(answer) }
+  } catch (error) {
+    // A name that resolves to a forbidden address may be corrected during the outage.
+    const isUnsent =
+      isMailscoutError(error, 'GATEWAY_UNAVAILABLE') || isMailscoutError(error, 'GATEWAY_REFUSED')
+    return { outcome: isUnsent ? 'unavailable' : 'unknown', said: errorMessage(error) }
+  }
+}
+
+/** Also 401, 403 and 404: a token or a proxy may be corrected during the outage. */
+const statusesToRetry: readonly number[] = [401, 403, 404, 407, 408, 425, 429, 502, 503]
+
+function outcomeOf(status: number): Sent['outcome'] {
+  if (status >= 200 && status < 300) return 'accepted'
+  if (status === 410) return 'gone'
+  if (statusesToRetry.includes(status)) return 'unavailable'
+  return status >= 500 ? 'unknown' : 'refused'
+}

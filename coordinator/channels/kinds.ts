@@ -1,0 +1,52 @@
+/** Every channel, by its name in the API. */
+
+import { errorMessage } from '../../common/errors.ts'
+import { storableText } from '../../common/storable.ts'
+import type { Alert } from '../core/alerts/alert.ts'
+import type { ChannelKind } from '../core/alerts/channels.ts'
+import { describeAlert } from '../core/alerts/message.ts'
+import type { Channel, ChannelForm, Destination, Parcel, Sent, Way } from './channel.ts'
+import { discord } from './discord/channel.ts'
+import { email } from './email/channel.ts'
+import { printable } from './http/printable.ts'
+import { ntfy } from './ntfy/channel.ts'
+import { pagerduty } from './pagerduty/channel.ts'
+import { hideSecrets } from './secrets.ts'
+import { slack } from './slack/channel.ts'
+import { sms } from './sms/channel.ts'
+import { teams } from './teams/channel.ts'
+import { telegram } from './telegram/channel.ts'
+import { voice } from './voice/channel.ts'
+import { webhook } from './webhook/channel.ts'
+
+/**
+ * One attempt is one request. An SMS may pass through several gateways, which flow/alerts/send-sms.ts tracks.
+ */
+const direct = { voice, email, ntfy, telegram, slack, teams, discord, pagerduty, webhook }
+
+export const channels: Record<ChannelKind, ChannelForm> = { sms, ...direct }
+
+const saidLengthMax = 300
+
+/** Never throws. For every channel but SMS. */
+export async function sendTo(destination: Destination, parcel: Parcel, way: Way): Promise<Sent> {
+  if (destination.kind === 'sms') return { outcome: 'refused', said: 'an SMS needs a gateway' }
+  const channel: Channel = direct[destination.kind]
+  const sent = await channel
+    .send(destination, parcel, way)
+    .catch((error: unknown): Sent => ({ outcome: 'unknown', said: errorMessage(error) }))
+  const said = hideSecrets(sent.said, channel, destination, parcel, way.outlets).slice(0, saidLengthMax)
+  const providerId = sent.providerId && storableText(sent.providerId.slice(0, 200))
+  return { ...sent, providerId, said: storableText(printable(said).trim()) }
+}
+
+/** For what is sent without the outbox, and belongs to no incident. */
+export const parcelOfOwn = (
+  id: string,
+  alert: Alert,
+  created_ms: number,
+  customer: Parcel['customer'] = null,
+): Parcel => ({
+  ...{ id, created_ms, alert, customer, incident: null, link: null, escalated: false },
+  message: describeAlert(alert, customer?.name ?? null),
+})

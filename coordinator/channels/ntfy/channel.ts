@@ -1,0 +1,52 @@
+/** ntfy. JSON goes to the server's root: at the topic's URL it would become the text of the message. */
+import { Type } from 'typebox'
+import type { Channel } from '../channel.ts'
+import { matching, readUrl } from '../fields.ts'
+import { post, postJson } from '../http/post.ts'
+import { parsed } from '../http/verdict.ts'
+import { publicationOf } from './render.ts'
+
+const Published = Type.Object({ id: Type.String() })
+const Refusal = Type.Object({ error: Type.String() })
+
+export const ntfy: Channel = {
+  title: 'ntfy',
+  fields: {
+    address: {
+      title: 'Topic URL',
+      description: 'Anybody who knows a public topic can read it, so choose a name that is hard to guess',
+      example: 'https://ntfy.sh/mail-alerts-7f3k9q',
+      secret: true,
+      read(typed) {
+        // The ntfy apps show a topic without its scheme.
+        const url = readUrl(/^[\w.-]+(:\d+)?\//.test(typed) ? `https://${typed}` : typed)
+        url.pathname = url.pathname.replace(/\/+$/, '')
+        if (/\/[\w-]{1,64}$/.test(url.pathname)) return url.href
+        throw new Error('must end with the topic (letters, digits, - and _), like https://ntfy.sh/mytopic')
+      },
+    },
+    token: {
+      title: 'Access token',
+      description: 'Only for a protected topic',
+      example: 'tk_…',
+      optional: true,
+      secret: true,
+      read: matching(/^[!-~]{1,500}$/, 'ASCII without spaces'),
+    },
+  },
+  send({ address, token }, parcel, way) {
+    const root = new URL(address)
+    const topic = root.pathname.slice(root.pathname.lastIndexOf('/') + 1)
+    root.pathname = root.pathname.slice(0, -topic.length)
+    const login = token === undefined ? {} : { authorization: `Bearer ${token}` }
+    return post('ntfy', postJson(root, publicationOf(topic, parcel), login), way, (answer) => {
+      const refusal = parsed(Refusal, answer)
+      if (refusal !== undefined) return { said: `${answer.status} ${refusal.error}` }
+      if (answer.status !== 200) return undefined
+      const providerId = parsed(Published, answer)?.id
+      return providerId === undefined
+        ? { outcome: 'refused', said: '200, but the response is not that of an ntfy server' }
+        : { providerId, said: `200 published as ${providerId}` }
+    })
+  },
+}

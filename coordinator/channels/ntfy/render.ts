@@ -1,0 +1,24 @@
+import type { Level } from '../../core/alerts/message.ts'
+import type { Parcel } from '../channel.ts'
+import { detailsOf, withLink } from '../plain-text.ts'
+
+/** Priority 5 can override Do Not Disturb. Tags are shown as emoji. */
+const looks: Record<Level, { priority: number; tags: string[] }> = {
+  alert: { priority: 5, tags: ['rotating_light'] },
+  warning: { priority: 3, tags: ['warning'] },
+  recovery: { priority: 3, tags: ['white_check_mark'] },
+  info: { priority: 3, tags: [] },
+}
+
+export function publicationOf(topic: string, parcel: Parcel) {
+  const { message, link } = parcel
+  const answer =
+    link === null ? {} : { click: link, actions: [{ action: 'view', label: 'Acknowledge', url: link }] }
+  return {
+    topic,
+    title: message.title,
+    message: withLink(detailsOf(parcel), parcel),
+    ...looks[message.level],
+    ...answer,
+  }
+}

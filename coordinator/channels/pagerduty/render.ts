@@ -1,0 +1,47 @@
+import type { Alert } from '../../core/alerts/alert.ts'
+import { cutTo, type Level } from '../../core/alerts/message.ts'
+import type { Parcel } from '../channel.ts'
+
+const severities: Record<Level, string> = {
+  alert: 'critical',
+  warning: 'warning',
+  recovery: 'info',
+  info: 'info',
+}
+const endings: readonly Alert['type'][] = [
+  'resolved',
+  'closed',
+  'confirmed_ok',
+  'blind_over',
+  'warning_cleared',
+  'self_up',
+]
+
+/** PagerDuty merges events with the same key, so a repeat or a later step opens no second alert. */
+function dedupKeyOf({ id, alert, incident }: Parcel): string {
+  if ('finding_id' in alert) return alert.finding_id
+  if ('host' in alert) return `mailscout-${alert.host}`
+  if (incident === null) return id
+  if (alert.type === 'blind' || alert.type === 'blind_over') return `${incident.id}-monitoring`
+  return 'cause' in alert ? incident.id : id
+}
+
+/** What is over already is opened and resolved at once, so that it leaves a record and no open alert. */
+export function eventsOf(parcel: Parcel): [object, object?] {
+  const { alert, message, link } = parcel
+  const event = (event_action: string) => ({ event_action, dedup_key: dedupKeyOf(parcel) })
+  if (alert.type === 'acknowledged') return [event('acknowledge')]
+  if (endings.includes(alert.type)) return [event('resolve')]
+  const trigger = {
+    ...event('trigger'),
+    payload: {
+      summary: cutTo('cause' in alert ? `${message.title}: ${alert.cause}` : message.title, 1000),
+      source: 'monitor_name' in alert ? alert.monitor_name : 'Mailscout',
+      severity: severities[message.level],
+      custom_details: Object.fromEntries(message.details),
+    },
+    client: 'Mailscout',
+    links: link === null ? [] : [{ href: link, text: 'Acknowledge in Mailscout' }],
+  }
+  return alert.type === 'past' || alert.type === 'test' ? [trigger, event('resolve')] : [trigger]
+}

@@ -1,0 +1,17 @@
+/** Names and SMTP responses come from strangers, and must stay text in every chat. */
+import { cutTo, detailLines } from '../core/alerts/message.ts'
+import type { Parcel } from './channel.ts'
+
+/** Fits every provider, even as UTF-8 or with each character escaped, and leaves room for a link. */
+const detailsLengthMax = 800
+
+export const detailsOf = ({ message }: Parcel): string => cutTo(detailLines(message), detailsLengthMax)
+
+export const withLink = (text: string, { link }: Parcel): string =>
+  link === null ? text : `${text}\nAcknowledge: ${link}`
+
+/** A zero-width space keeps `@channel` from being a mention. Mail addresses stay as they are. */
+export const withoutMentions = (text: string): string => text.replace(/(?<![A-Za-z0-9])@/g, '@\u200b')
+
+/** Every line starts with a label of ours, so only inline markup needs escaping. */
+export const escapeMarkdown = (text: string): string => text.replace(/[\\`*_~|[\]]/g, '\\$&')

@@ -1,0 +1,33 @@
+/** A provider's response may quote the request, and responses are stored, logged and shown. */
+import type { ChannelForm, Destination, FieldName, Outlets, Parcel } from './channel.ts'
+
+/** Shorter pieces would also remove parts of ordinary words. */
+const pieceLengthMin = 4
+
+export function hideSecrets(
+  text: string,
+  { fields }: ChannelForm,
+  destination: Destination,
+  { link }: Parcel,
+  { smtp, voice }: Outlets,
+): string {
+  const own = Object.entries(fields).flatMap(([name, { secret }]) =>
+    secret ? (destination[name as FieldName] ?? []) : [],
+  )
+  const pieces = [...own.flatMap(piecesOf), link?.split('/').at(-1), smtp?.password, voice?.secret]
+    .filter((piece): piece is string => piece !== undefined && piece.length >= pieceLengthMin)
+    .flatMap((piece) => [piece, encodeURIComponent(piece.toWellFormed())])
+    .toSorted((a, b) => b.length - a.length)
+  return pieces.reduce((rest, piece) => rest.replaceAll(piece, '…'), text)
+}
+
+/** Of a URL, any part after the host may be the secret one. Plain words such as `hooks` are not. */
+function piecesOf(secret: string): string[] {
+  if (!/^https?:/.test(secret)) return [secret]
+  const { pathname, searchParams, password, search } = new URL(secret)
+  const segments = pathname.split('/')
+  const unusual = segments.filter(
+    (segment, index) => index === segments.length - 1 || /\d|.{12}/.test(segment),
+  )
+  return [pathname + search, ...unusual, ...searchParams.values(), password]
+}

@@ -1,0 +1,24 @@
+/** An incoming webhook of Slack or Mattermost. */
+import type { Channel } from '../channel.ts'
+import { secretUrl } from '../fields.ts'
+import { post, postJson } from '../http/post.ts'
+import { postOf } from './render.ts'
+
+/** Slack's words for a webhook, channel or workspace that no longer exists. Their statuses vary. */
+const gone =
+  /^(invalid_token|no_service|no_service_id|no_team|team_disabled|channel_not_found|channel_is_archived)$/
+
+export const slack: Channel = {
+  title: 'Slack or Mattermost',
+  fields: {
+    address: secretUrl(
+      'Webhook URL',
+      'The URL of an incoming webhook for the channel',
+      'https://hooks.slack.com/services/…',
+    ),
+  },
+  send: ({ address }, parcel, way) =>
+    post('slack', postJson(address, postOf(parcel)), way, ({ status, body }) =>
+      status >= 400 && gone.test(body.trim()) ? { outcome: 'gone' } : undefined,
+    ),
+}

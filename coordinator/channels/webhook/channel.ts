@@ -1,0 +1,46 @@
+/** JSON events, signed as in Standard Webhooks (standardwebhooks.com). */
+import { createHmac } from 'node:crypto'
+import type { Runtime } from '../../../common/runtime.ts'
+import type { Channel } from '../channel.ts'
+import { matching, secretUrl } from '../fields.ts'
+import { post, postJson } from '../http/post.ts'
+import { eventOf } from './render.ts'
+
+const prefix = 'whsec_'
+
+export const newSigningSecret = (runtime: Runtime): string =>
+  prefix + Buffer.from(runtime.randomBytes(32)).toString('base64')
+
+export const webhook: Channel = {
+  title: 'Webhook',
+  fields: {
+    address: secretUrl(
+      'URL',
+      'It receives every event as a signed JSON request',
+      'https://tickets.example/hook',
+    ),
+    secret: {
+      title: 'Signing secret',
+      description: 'Leave it empty to have one generated and shown once',
+      example: 'whsec_…',
+      optional: true,
+      secret: true,
+      read: matching(/^whsec_[A-Za-z0-9+/]{32,86}={0,2}$/, 'whsec_ followed by 24 to 64 bytes in base64'),
+    },
+  },
+  async send({ address, secret = '' }, parcel, way) {
+    const request = postJson(address, eventOf(parcel))
+    const timestamp = String(Math.floor(way.runtime.wallMs() / 1000))
+    const signature = createHmac('sha256', Buffer.from(secret.slice(prefix.length), 'base64'))
+      .update(`${parcel.id}.${timestamp}.${request.body}`)
+      .digest('base64')
+    const signed = {
+      'webhook-id': parcel.id,
+      'webhook-timestamp': timestamp,
+      'webhook-signature': `v1,${signature}`,
+    }
+    const sent = await post('webhook', { ...request, headers: { ...request.headers, ...signed } }, way)
+    // The receiver may be fixed, so everything but 410 is retried.
+    return sent.outcome === 'refused' ? { ...sent, outcome: 'unavailable' } : sent
+  },
+}

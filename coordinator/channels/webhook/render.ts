@@ -1,0 +1,73 @@
+/** The body of a webhook. Programs rely on it, and docs/reference/webhooks.md describes it. */
+import { isoTime } from '../../../common/durations.ts'
+import type { Alert, IncidentAlert } from '../../core/alerts/alert.ts'
+import { detailLines } from '../../core/alerts/message.ts'
+import type { Parcel } from '../channel.ts'
+
+export const eventTypes = {
+  down: 'incident.opened',
+  maybe_down: 'incident.opened',
+  acknowledged: 'incident.acknowledged',
+  reminder: 'incident.reminder',
+  resolved: 'incident.resolved',
+  closed: 'incident.resolved',
+  confirmed_ok: 'incident.resolved',
+  past: 'incident.past',
+  unconfirmed: 'incident.unconfirmed',
+  not_watched: 'incident.unconfirmed',
+  warning: 'warning.opened',
+  warning_cleared: 'warning.cleared',
+  destination_disabled: 'destination.disabled',
+  probe_rejected: 'installation.probe_rejected',
+  fleet: 'installation.mass_outage',
+  blind: 'installation.monitoring_outage',
+  blind_over: 'installation.monitoring_resumed',
+  sms_exceeded: 'installation.sms_limit',
+  self_down: 'installation.down',
+  self_up: 'installation.up',
+  test: 'test',
+} satisfies Record<Alert['type'], string>
+
+export function eventOf(parcel: Parcel) {
+  const { alert, message, customer, link, escalated } = parcel
+  return {
+    type: escalated ? 'incident.escalated' : eventTypes[alert.type],
+    timestamp: isoTime(parcel.created_ms),
+    data: {
+      title: message.title,
+      text: detailLines(message),
+      customer,
+      ...subjectOf(parcel),
+      acknowledge_url: link,
+    },
+  }
+}
+
+function subjectOf({ alert, incident }: Parcel) {
+  if ('finding_id' in alert) {
+    const { finding_id: id, finding_kind: kind, urgency, text } = alert
+    return {
+      monitor: { id: alert.monitor_id, name: alert.monitor_name },
+      warning: { id, kind, urgency, text, since: isoTime(alert.since_ms) },
+    }
+  }
+  if (incident === null || !('cause' in alert)) return {}
+  return {
+    monitor: { id: incident.monitor_id, name: alert.monitor_name },
+    incident: { id: incident.id, ...incidentOf(alert) },
+  }
+}
+
+function incidentOf(alert: IncidentAlert) {
+  const endMs = 'resolved_ms' in alert ? alert.resolved_ms : 'ended_ms' in alert ? alert.ended_ms : null
+  return {
+    code: alert.code,
+    status: alert.type,
+    cause: alert.cause,
+    since: isoTime(alert.since_ms),
+    failing_locations: alert.failing_regions,
+    passing_locations: alert.passing_regions,
+    acknowledged_by: 'acknowledged_ms' in alert ? alert.by : null,
+    ended_at: endMs === null ? null : isoTime(endMs),
+  }
+}

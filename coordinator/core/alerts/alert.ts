@@ -1,0 +1,91 @@
+/**
+ * What a notification says, as facts. The outbox stores them, and each channel puts them into its own form.
+ */
+import type { Urgency } from '../certificates.ts'
+import type { SystemFacts } from '../mail-system.ts'
+import type { Problem } from '../self-monitoring.ts'
+import type { ChannelKind } from './channels.ts'
+
+export type PageFacts = {
+  monitor_name: string
+  /** Null or absent: the monitor belongs to no mail system. */
+  system?: SystemFacts | null
+  /** Absent: a mail is sent. */
+  is_service?: boolean
+  code: string
+  cause: string
+  since_ms: number
+  /** Regions whose mail fails. */
+  failing_regions: string[]
+  passing_regions: string[]
+  /** One outage of a series. */
+  flapping: boolean
+  /** In a series: when the all-clear can come at the earliest, if mail returned at once. */
+  up_from_ms?: number
+}
+
+/** Why an incident ended although nobody knows whether mail works again. */
+export const closings = {
+  resolved_by_hand: 'resolved manually',
+  monitor_deleted: 'no longer monitored',
+  monitor_paused: 'monitoring is paused',
+  target_changed: 'the target was changed',
+}
+
+export type IncidentAlert = PageFacts &
+  (
+    | { type: 'down' | 'maybe_down' | 'unconfirmed' }
+    | { type: 'not_watched'; others: number }
+    | { type: 'acknowledged' | 'reminder'; by: string; acknowledged_ms: number }
+    | { type: 'resolved' | 'confirmed_ok'; resolved_ms: number }
+    | { type: 'closed'; resolved_ms: number; by: keyof typeof closings }
+    | { type: 'past'; ended_ms: number }
+  )
+
+export type WarningAlert = {
+  type: 'warning' | 'warning_cleared'
+  finding_id: string
+  finding_kind: string
+  monitor_id: string
+  monitor_name: string
+  urgency: Urgency
+  text: string
+  since_ms: number
+}
+
+/** What belongs to no incident. */
+export type Notice =
+  | WarningAlert
+  | { type: 'destination_disabled'; owner: string; channel: ChannelKind; address: string; reason: string }
+  | { type: 'probe_rejected'; name: string; rejected_by: number }
+
+/** For the operator, about many monitors or a customer. The incident is the one that revealed it. */
+type InstallationAlert = { code: string } & (
+  | { type: 'fleet'; failing: number; watched: number; until_ms: number }
+  | { type: 'blind'; unjudged: number }
+  | { type: 'blind_over'; since_ms: number; over_ms: number; unjudged: number }
+  | { type: 'sms_exceeded'; name: string; service_level: string; sms: number; sms_per_day: number }
+)
+
+/** These do not pass through the outbox. */
+export type SelfAlert =
+  | { type: 'self_down'; host: string; problem: Problem; since_ms: number }
+  | { type: 'self_up'; host: string; since_ms: number; until_ms: number }
+
+/** Stored rows outlive a version, so members may be added here but never renamed or removed. */
+export type Alert = IncidentAlert | Notice | InstallationAlert | SelfAlert | { type: 'test' }
+
+/** The role of a notification in the outbox, which the API shows as its `kind`. */
+export type PageKind =
+  | 'down'
+  | 'acknowledged'
+  | 'reminder'
+  | 'resolved'
+  | 'past'
+  | 'unconfirmed'
+  | 'unconfirmed_resolved'
+  | 'fleet'
+  | 'blind'
+  | 'blind_resolved'
+  | 'sms_exceeded'
+  | Notice['type']

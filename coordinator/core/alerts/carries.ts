@@ -1,0 +1,26 @@
+/** Which alerts a channel is sent at all. */
+
+import type { Alert } from './alert.ts'
+import type { ChannelKind } from './channels.ts'
+
+/** Nobody wants a call at night to hear that all is well. */
+export const notWorthACall: readonly Alert['type'][] = [
+  'not_watched',
+  'acknowledged',
+  'resolved',
+  'confirmed_ok',
+  'closed',
+  'past',
+  'blind_over',
+  'sms_exceeded',
+  'probe_rejected',
+  'warning_cleared',
+  'self_up',
+]
+
+export function carries(channel: ChannelKind, { type }: Pick<Alert, 'type'>): boolean {
+  if (channel === 'voice') return !notWorthACall.includes(type)
+  if (channel === 'sms') return type !== 'acknowledged'
+  // PagerDuty has reminders of its own.
+  return channel !== 'pagerduty' || type !== 'reminder'
+}

@@ -1,0 +1,192 @@
+/** An alert in words, for the channels that have more room than an SMS. All of it is plain text. */
+import { formatDuration } from '../../../common/durations.ts'
+import { cutEnd, tidy } from '../sms/room.ts'
+import { causeOfProblem } from '../sms/self-alert-text.ts'
+import { type Alert, closings, type IncidentAlert } from './alert.ts'
+import { shortTime } from './short-time.ts'
+
+/** `alert` should wake somebody. */
+export type Level = 'alert' | 'warning' | 'recovery' | 'info'
+export type Detail = readonly [label: string, value: string]
+export type Message = { level: Level; title: string; details: Detail[] }
+
+type Draft = [Level, string, Record<string, string | null | undefined>]
+
+const valueLengthMax = 500
+
+/** Cuts between characters as a reader sees them. */
+export const cutTo = (text: string, length: number): string =>
+  cutEnd(text, length, { size: (part) => part.length })
+
+/** `customer`: null if it concerns none. */
+export function describeAlert(alert: Alert, customer: string | null): Message {
+  const [level, title, facts] = draftOf(alert)
+  const details = Object.entries({ Customer: customer, ...facts }).flatMap(([label, value]): Detail[] =>
+    value ? [[label, cutTo(tidy(value), valueLengthMax)]] : [],
+  )
+  return { level, title: tidy(title), details }
+}
+
+export const detailLines = ({ details }: Message): string =>
+  details.map(([label, value]) => `${label}: ${value}`).join('\n')
+
+export const wholeText = (message: Message): string => `${message.title}\n${detailLines(message)}`
+
+const checkProbes = 'Check the probes and reference servers.'
+
+function draftOf(alert: Alert): Draft {
+  switch (alert.type) {
+    case 'warning':
+      return ['warning', `WARNING: ${alert.monitor_name}`, { Warning: alert.text, ...since(alert) }]
+    case 'warning_cleared':
+      return ['recovery', `CLEARED: ${alert.monitor_name}`, { 'No longer applies': alert.text }]
+    case 'destination_disabled':
+      return [
+        'warning',
+        `DESTINATION DISABLED: ${alert.channel} of ${alert.owner}`,
+        {
+          Address: alert.address,
+          Response: alert.reason,
+          'What to do':
+            'It gets no alerts. Enter a new address, or send it a test message to enable it again.',
+        },
+      ]
+    case 'probe_rejected':
+      return [
+        'warning',
+        `PROBE REJECTED: ${alert.name}`,
+        {
+          Cause: `${alert.rejected_by} domains reject its mail`,
+          'What to do': 'Check blocklists, reverse DNS and SPF.',
+        },
+      ]
+    case 'fleet':
+      return [
+        'alert',
+        `MASS OUTAGE: ${alert.failing}${alert.watched ? ` of ${alert.watched}` : ''} mail domains failing`,
+        {
+          'Customer alerts held until': shortTime(alert.until_ms),
+          'What to do': checkProbes,
+          Code: alert.code,
+        },
+      ]
+    case 'blind':
+      return [
+        'alert',
+        `MONITORING OUTAGE: ${alert.unjudged} or more monitors have unknown status`,
+        { Cause: 'too few healthy probes', 'What to do': checkProbes, Code: alert.code },
+      ]
+    case 'blind_over':
+      return [
+        'recovery',
+        'MONITORING HAS RESUMED',
+        {
+          Duration: formatDuration(alert.over_ms - alert.since_ms),
+          'Monitors still unknown': alert.unjudged === 0 ? null : String(alert.unjudged),
+          Code: alert.code,
+        },
+      ]
+    case 'sms_exceeded':
+      return [
+        'warning',
+        `SMS LIMIT: ${alert.name}`,
+        {
+          'SMS in 24 hours': String(alert.sms),
+          Limit: `${alert.sms_per_day} on ${alert.service_level}. Alerts are still sent.`,
+        },
+      ]
+    case 'self_down':
+      return [
+        'alert',
+        `MAILSCOUT DOWN: ${alert.host}`,
+        { Cause: `${causeOfProblem(alert.problem)}. It cannot send alerts.`, ...since(alert) },
+      ]
+    case 'self_up':
+      return [
+        'recovery',
+        `MAILSCOUT UP: ${alert.host}`,
+        { Status: 'It can send alerts again.', Duration: formatDuration(alert.until_ms - alert.since_ms) },
+      ]
+    case 'test':
+      return [
+        'info',
+        'TEST: Mailscout',
+        { Status: 'Nothing is wrong. Alerts about e-mail outages will arrive here.' },
+      ]
+    default: {
+      const [level, word, facts] = incidentDraft(alert)
+      const others = alert.system?.others.down.join(', ')
+      return [
+        level,
+        `${word}: ${alert.monitor_name}`,
+        { ...facts, 'Mail system': alert.system?.name, 'Also down': others, Code: alert.code },
+      ]
+    }
+  }
+}
+
+const since = ({ since_ms }: { since_ms: number }) => ({ Since: shortTime(since_ms) })
+
+function incidentDraft(alert: IncidentAlert): Draft {
+  const passing = alert.passing_regions.join(', ')
+  const seen = {
+    Cause: alert.cause,
+    'Failing from': alert.failing_regions.join(', '),
+    'Passing from': passing,
+  }
+  const trouble = { ...seen, ...since(alert) }
+  const lasted = (untilMs: number) => ({ Duration: formatDuration(untilMs - alert.since_ms) })
+  switch (alert.type) {
+    case 'down': {
+      const next = alert.flapping && alert.up_from_ms !== undefined ? shortTime(alert.up_from_ms) : null
+      return [
+        'alert',
+        alert.flapping ? 'UNSTABLE' : 'DOWN',
+        { ...trouble, 'No recovery notification before': next },
+      ]
+    }
+    case 'maybe_down':
+      return ['alert', 'MAYBE DOWN', { Status: 'Tests fail, but the outage is not confirmed.', ...trouble }]
+    case 'unconfirmed':
+      return ['alert', 'UNCONFIRMED', { Status: 'Too few healthy probes.', ...trouble }]
+    case 'not_watched':
+      return [
+        'warning',
+        'NOT WATCHED',
+        {
+          Status: 'We cannot tell whether mail works, and are working on it.',
+          'More monitors affected': alert.others > 0 ? String(alert.others) : null,
+          ...since(alert),
+        },
+      ]
+    case 'acknowledged':
+      return ['info', 'ACKNOWLEDGED', { By: alert.by, ...trouble }]
+    case 'reminder':
+      return [
+        'alert',
+        'STILL DOWN',
+        { Acknowledged: `by ${alert.by} at ${shortTime(alert.acknowledged_ms)}`, ...trouble },
+      ]
+    case 'resolved':
+      return [
+        'recovery',
+        'UP',
+        {
+          Since: shortTime(alert.resolved_ms),
+          ...lasted(alert.resolved_ms),
+          'Cause was': alert.cause,
+          'Passing from': passing,
+        },
+      ]
+    case 'confirmed_ok':
+      return ['recovery', 'CONFIRMED OK', { Status: 'Enough probes are reporting, and tests pass.' }]
+    case 'closed':
+      return ['info', 'CLOSED', { Reason: closings[alert.by], ...lasted(alert.resolved_ms) }]
+    case 'past':
+      return [
+        'warning',
+        'WAS DOWN',
+        { Status: 'The outage was over when it was detected.', ...trouble, ...lasted(alert.ended_ms) },
+      ]
+  }
+}

@@ -1,0 +1,85 @@
+/** The channels other than SMS: which contacts they reach, and what is wrong with them. */
+import type { ChannelKind } from '../alerts/channels.ts'
+import type { ReadinessFacts } from './facts.ts'
+import { item, type ReadinessItem, some, step } from './item.ts'
+import type { ContactPhone, UsedPolicy } from './rung-phones.ts'
+
+export type OtherMethod = { contact_id: string; name: string; channel: ChannelKind; is_disabled: boolean }
+
+const namedMax = 5
+
+export function reviewMethods(
+  policies: readonly UsedPolicy[],
+  phones: readonly ContactPhone[],
+  methods: readonly OtherMethod[],
+  withoutAccount: readonly ChannelKind[],
+) {
+  const contactsOf = ({ steps }: UsedPolicy) => steps.flatMap(({ contact_ids }) => contact_ids)
+  const idsOf = (some: readonly { contact_id: string }[]) => new Set(some.map(({ contact_id }) => contact_id))
+  const used = new Set(policies.flatMap(contactsOf))
+  const works = ({ channel, is_disabled }: OtherMethod) => !is_disabled && !withoutAccount.includes(channel)
+  const working = methods.filter(works)
+  const broken = methods.filter((method) => used.has(method.contact_id) && !works(method))
+  const reachable = idsOf(working)
+  const beyondEmail = idsOf([...phones, ...working.filter(({ channel }) => channel !== 'email')])
+  const isEmailOnly = (ids: string[]) =>
+    ids.some((id) => reachable.has(id)) && !ids.some((id) => beyondEmail.has(id))
+  return {
+    reachable,
+    in_use: {
+      sms: phones.some(({ contact_id }) => used.has(contact_id)),
+      others: working.some(({ contact_id }) => used.has(contact_id)),
+    },
+    broken: {
+      count: broken.length,
+      first: broken.slice(0, namedMax).map(({ contact_id: id, ...method }) => ({ id, ...method })),
+    },
+    email_only: policies.filter((policy) => isEmailOnly(contactsOf(policy))).map(({ id }) => id),
+  }
+}
+
+export function destinations({
+  broken_methods: broken,
+  email_only: emailOnly,
+}: ReadinessFacts): ReadinessItem {
+  const title = 'Other channels'
+  if (broken.count > 0) {
+    const words = broken.first.map(
+      ({ name, channel, is_disabled }) =>
+        `${channel} of ${name} (${is_disabled ? 'disabled' : 'no account is set up'})`,
+    )
+    return item('destinations', title, 'warning', `Cannot be sent to: ${some(words, broken.count)}.`, {
+      consequence: 'These destinations get no alerts.',
+      steps: [
+        step('Give a disabled destination a new address, or send it a test message to enable it again.'),
+        step('Set up the accounts for e-mail and phone calls under Settings.'),
+      ],
+      concerns: {
+        count: broken.count,
+        first: broken.first.map(({ id, name }) => ({ kind: 'contact', id, name })),
+      },
+    })
+  }
+  if (emailOnly.count === 0)
+    return item(
+      'destinations',
+      title,
+      'ok',
+      'No destination is disabled, and no policy depends on e-mail alone.',
+    )
+  const words = emailOnly.first.map(({ name, customer }) => `“${name}” (${customer})`)
+  return item(
+    'destinations',
+    title,
+    'warning',
+    `Alerts go only by e-mail in ${some(words, emailOnly.count)}.`,
+    {
+      consequence: 'An e-mail outage may also stop the alert about it.',
+      steps: [step('Add a method on another channel, such as ntfy, to one of the contacts.')],
+      concerns: {
+        count: emailOnly.count,
+        first: emailOnly.first.map(({ id, name }) => ({ kind: 'policy', id, name })),
+      },
+    },
+  )
+}

@@ -1,0 +1,38 @@
+/** Disables a destination that is gone for good, and says so through another. */
+import { chooseFallbacks } from '../../core/alerts/fallbacks.ts'
+import {
+  contactNameOf,
+  type DestinationKey,
+  disableDestination,
+  listFallbacks,
+} from '../../store/alerts/destinations.ts'
+import type { ClaimedPage } from '../../store/alerts/outbox.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Transaction } from '../context.ts'
+import { writeNotices } from './write-pages.ts'
+
+export async function disableGone(
+  tx: Transaction,
+  sql: Sql,
+  { channel, address, contact_method_id }: ClaimedPage,
+  key: DestinationKey,
+  reason: string,
+): Promise<void> {
+  if (!(await disableDestination(sql, key, reason))) return
+  const { customer_id } = key
+  tx.logger.warn(
+    { customer: customer_id, channel, address, reason },
+    'a destination is gone and was disabled',
+  )
+  const name =
+    customer_id === null ? 'the operator' : await contactNameOf(sql, customer_id, contact_method_id)
+  const alert = {
+    type: 'destination_disabled',
+    owner: name ?? 'a contact',
+    channel,
+    address,
+    reason,
+  } as const
+  const others = customer_id === null ? [] : chooseFallbacks(await listFallbacks(sql, key))
+  await writeNotices(tx, customer_id, alert, others.length > 0 ? others : 'operator')
+}

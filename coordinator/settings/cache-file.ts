@@ -1,0 +1,23 @@
+/**
+ * A copy of the encrypted settings on disk. With it, a coordinator that starts while its database is down can
+ * still alert the operator.
+ */
+import { readFileSync } from 'node:fs'
+import { writePrivateFile } from '../../common/wire/keys.ts'
+import type { SettingRow } from '../store/access/settings.ts'
+
+export const textOfRows = (rows: readonly SettingRow[]): string =>
+  JSON.stringify(rows.map((row) => ({ ...row, box: Buffer.from(row.box).toString('base64') })))
+
+export const writeCache = (path: string, rows: readonly SettingRow[]): void =>
+  writePrivateFile(path, textOfRows(rows))
+
+/** Empty if the file is missing or damaged: the database has the same. */
+export function readCache(path: string): SettingRow[] {
+  try {
+    const rows: (Omit<SettingRow, 'box'> & { box: string })[] = JSON.parse(readFileSync(path, 'utf8'))
+    return rows.map((row) => ({ ...row, box: Buffer.from(row.box, 'base64') }))
+  } catch {
+    return []
+  }
+}

@@ -1,0 +1,129 @@
+/** The settings in force: what the environment sets, and otherwise what is stored. */
+import { errorMessage } from '../../common/errors.ts'
+import type { Logger } from '../../common/log.ts'
+import type { Reference } from '../../common/wire/assignment.ts'
+import type { Network } from '../channels/http/network.ts'
+import type { LiveSettings, OperatorDestination } from '../channels/live-settings.ts'
+import { defaultGateways, type GatewaySettings } from '../channels/sms/gateways/config.ts'
+import type { Gateway } from '../channels/sms/gateways/gateway.ts'
+import type { ReadSecretKeys } from '../secret-keys.ts'
+import { readSettingRows, type SettingRow } from '../store/access/settings.ts'
+import type { Sql } from '../store/db/connection.ts'
+import { readCache, textOfRows, writeCache } from './cache-file.ts'
+import { noSettings, openSettings, type StoredSettings } from './stored.ts'
+
+/** Null: the variable is not set. */
+export type FromEnvironment = {
+  sms_gateways: GatewaySettings[] | null
+  references: Reference[] | null
+  operator_phone: string | null
+}
+
+type Options = {
+  environment: FromEnvironment
+  network: Network
+  secretKeys: ReadSecretKeys
+  logger: Logger
+  cacheFile: string
+  createGateways: (settings: readonly GatewaySettings[]) => readonly Gateway[]
+}
+
+export class InstallationSettings implements LiveSettings {
+  readonly environment: FromEnvironment
+  readonly network: Network
+  readonly #options: Options
+  readonly #listeners = new Set<() => void>()
+  #stored: StoredSettings = noSettings
+  #gateways: readonly Gateway[]
+  /** The rows that are in force, and those in the cache file. */
+  #applied = textOfRows([])
+  #cached: string
+  #loading: Promise<unknown> = Promise.resolve()
+
+  constructor(options: Options) {
+    this.#options = options
+    this.environment = options.environment
+    this.network = options.network
+    this.#gateways = this.#createGateways()
+    const rows = readCache(options.cacheFile)
+    this.#cached = textOfRows(rows)
+    this.#apply(rows)
+  }
+
+  get gateways(): readonly Gateway[] {
+    return this.#gateways
+  }
+
+  get smtp() {
+    return this.#stored.smtp
+  }
+
+  get voice() {
+    return this.#stored.voice
+  }
+
+  get references(): readonly Reference[] {
+    return this.environment.references ?? this.#stored.references
+  }
+
+  get operator(): readonly OperatorDestination[] {
+    const { operator_phone: address } = this.environment
+    const others = this.#stored.operator_destinations.filter((one) => one.address !== address)
+    return address === null ? others : [{ address, destination: { kind: 'sms', address } }, ...others]
+  }
+
+  subscribe(listener: () => void): () => void {
+    this.#listeners.add(listener)
+    return () => this.#listeners.delete(listener)
+  }
+
+  /** One at a time, so that an older reading never replaces a newer one. */
+  load(sql: Sql): Promise<void> {
+    const loaded = this.#loading.then(async () => {
+      const rows = await readSettingRows(sql)
+      this.#apply(rows)
+      this.#cache(rows)
+    })
+    this.#loading = loaded.catch(() => {})
+    return loaded
+  }
+
+  #apply(rows: readonly SettingRow[]): void {
+    const text = textOfRows(rows)
+    if (text === this.#applied) return
+    const before = this.#stored
+    try {
+      const opened = rows.length === 0 ? {} : openSettings(this.#options.secretKeys(), rows)
+      // What cannot be opened stays as it was, and is tried again: its key may be on its way.
+      const kept = rows.flatMap(({ name }) =>
+        name in before ? [[name, before[name as keyof StoredSettings]]] : [],
+      )
+      const next: StoredSettings = { ...noSettings, ...Object.fromEntries(kept), ...opened }
+      if (Object.keys(opened).length === rows.length) this.#applied = text
+      if (JSON.stringify(next) === JSON.stringify(before)) return
+      this.#stored = next
+    } catch (error) {
+      this.#options.logger.error({ reason: errorMessage(error) }, 'the stored settings cannot be decrypted')
+      return
+    }
+    this.#gateways = this.#createGateways()
+    for (const listener of this.#listeners) listener()
+  }
+
+  #cache(rows: readonly SettingRow[]): void {
+    const text = textOfRows(rows)
+    if (text === this.#cached) return
+    this.#cached = text
+    try {
+      writeCache(this.#options.cacheFile, rows)
+    } catch (error) {
+      const reason = errorMessage(error)
+      this.#options.logger.warn({ reason }, 'a start without the database will not know the latest settings')
+    }
+  }
+
+  #createGateways(): readonly Gateway[] {
+    const settings = this.environment.sms_gateways ?? this.#stored.sms_gateways
+    return this.#options.createGateways(settings.length > 0 ? settings : defaultGateways)
+  }
+}

@@ -1,0 +1,52 @@
+/** Masking the secrets of an account or a gateway, and putting them back when a client returns the mask. */
+import { isDeepStrictEqual } from 'node:util'
+import { isMasked, mask } from '../channels/stored-destination.ts'
+
+type Entry = Record<string, unknown>
+
+const secretName = /secret|password|token/
+
+/** The templates of an `http` gateway may hold a password anywhere. */
+function masked(name: string, value: unknown, { kind }: Entry): unknown {
+  if (secretName.test(name) || name === 'body') return mask
+  if (name === 'headers')
+    return Object.fromEntries(Object.keys(value as Entry).map((header) => [header, mask]))
+  if (name !== 'url' || !URL.canParse(String(value))) return value
+  const { origin, username, password } = new URL(String(value))
+  return kind === 'http' || username + password !== '' ? `${origin}/${mask}` : value
+}
+
+export const withMasks = <E extends object>(entry: E): E =>
+  Object.fromEntries(
+    Object.entries(entry).map(([name, value]) => [name, masked(name, value, entry as Entry)]),
+  ) as E
+
+const hostOf = ({ kind, host, url }: Entry): string =>
+  `${kind} ${host ?? (URL.canParse(String(url)) ? new URL(String(url)).origin : url)}`
+
+export type MaskFault = { field: string; message: string }
+
+/**
+ * `typed` with the secrets of `stored` in place of their masks. A secret goes only to the host that it was
+ * for.
+ */
+export function withoutMasks<E extends object>(
+  typed: E,
+  stored: object | null | undefined,
+): { entry: E; fault: MaskFault | null } {
+  const before = (stored ?? {}) as Entry
+  const shown = withMasks(before)
+  const names = Object.entries(typed).flatMap(([name, value]) =>
+    isMasked(JSON.stringify(value) ?? '') ? [name] : [],
+  )
+  const entry = { ...typed, ...Object.fromEntries(names.map((name) => [name, before[name]])) }
+  const unknown = names.find((name) => !isDeepStrictEqual((typed as Entry)[name], shown[name]))
+  if (unknown !== undefined)
+    return {
+      entry,
+      fault: { field: unknown, message: 'contains a mask that matches nothing stored: enter it in full' },
+    }
+  const [kept] = names
+  if (kept === undefined || hostOf(entry) === hostOf(before)) return { entry, fault: null }
+  return { entry, fault: { field: kept, message: 'must be entered again, because the host has changed' } }
+}

@@ -1,0 +1,47 @@
+/**
+ * The settings that are kept in the database. Each is one encrypted document, as most of them hold secrets.
+ */
+import type { Reference } from '../../common/wire/assignment.ts'
+import type { Destination } from '../channels/channel.ts'
+import type { SmtpAccount } from '../channels/email/account.ts'
+import type { GatewaySettings } from '../channels/sms/gateways/config.ts'
+import type { ShownDestination } from '../channels/stored-destination.ts'
+import type { VoiceAccount } from '../channels/voice/account.ts'
+import type { SecretKeys } from '../secret-keys.ts'
+import type { SettingRow } from '../store/access/settings.ts'
+
+export type StoredDestination = ShownDestination & { id: string; destination: Destination }
+
+export type StoredSettings = {
+  sms_gateways: GatewaySettings[]
+  smtp: SmtpAccount | null
+  voice: VoiceAccount | null
+  references: Reference[]
+  operator_destinations: StoredDestination[]
+}
+
+export const noSettings: StoredSettings = {
+  sms_gateways: [],
+  smtp: null,
+  voice: null,
+  references: [],
+  operator_destinations: [],
+}
+
+/** Binds a box to its name, as a password is bound to its customer. */
+const owner = 'settings'
+
+export function sealSetting(keys: SecretKeys, name: string, value: unknown): SettingRow {
+  const { key_id, box } = keys.encrypt({ customer_id: owner, id: name }, JSON.stringify(value))
+  return { name, key_id, box }
+}
+
+/** @throws MailscoutError SECRET_UNREADABLE */
+export const openSetting = (keys: SecretKeys, { name, key_id, box }: SettingRow): unknown =>
+  JSON.parse(keys.decrypt({ customer_id: owner, id: name, key_id, box }))
+
+/** Without the documents whose key is missing, which readiness reports. */
+export const openSettings = (keys: SecretKeys, rows: readonly SettingRow[]): Partial<StoredSettings> =>
+  Object.fromEntries(
+    rows.filter(({ key_id }) => keys.ids.includes(key_id)).map((row) => [row.name, openSetting(keys, row)]),
+  )

@@ -1,0 +1,18 @@
+/** What the operator sets up in the dashboard, as encrypted documents. coordinator/settings opens them. */
+import type { Sql } from '../db/connection.ts'
+
+export type SettingRow = { name: string; key_id: string; box: Uint8Array }
+
+export const readSettingRows = (sql: Sql): Promise<SettingRow[]> =>
+  sql<SettingRow[]>`select name, key_id, box from settings order by name`
+
+/** Until the transaction ends. Not a row lock, because there may be no row yet. */
+export async function lockSettings(sql: Sql): Promise<void> {
+  await sql`select pg_advisory_xact_lock(hashtext('settings'))`
+}
+
+export async function saveSetting(sql: Sql, { name, key_id, box }: SettingRow): Promise<void> {
+  await sql`
+    insert into settings (name, key_id, box) values (${name}, ${key_id}, ${box})
+    on conflict (name) do update set key_id = excluded.key_id, box = excluded.box`
+}

@@ -1,0 +1,128 @@
+/**
+ * What is known about a destination beyond its settings: whether it may be sent to, and with which secrets.
+ */
+import type { ChannelKind } from '../../core/alerts/channels.ts'
+import type { Sql } from '../db/connection.ts'
+import type { EncryptedSecret } from '../monitors/secrets.ts'
+import type { ClaimedPage } from './outbox.ts'
+
+/** `customer_id` null: one of the operator's. */
+export type DestinationKey = { customer_id: string | null; address: string }
+
+const isState = (sql: Sql, { customer_id, address }: DestinationKey) =>
+  sql`address = ${address} and customer_id is not distinct from ${customer_id}::uuid`
+
+/** Of `method`, a row of `contact_methods`; null if it is enabled. */
+export const disabledReason = (sql: Sql, method: string) => sql`(
+  select d.disabled_reason from destination_states d
+  where d.address = ${sql(method)}.address and d.customer_id = ${sql(method)}.customer_id)`
+
+export async function holdDestination(sql: Sql, key: DestinationKey, forMs: number): Promise<void> {
+  await sql`
+    insert into destination_states (customer_id, address, held_until)
+    values (${key.customer_id}, ${key.address}, now() + ${forMs} * interval '1 millisecond')
+    on conflict (address, customer_id) do update set held_until = excluded.held_until`
+}
+
+/** False if it was disabled already. */
+export async function disableDestination(sql: Sql, key: DestinationKey, reason: string): Promise<boolean> {
+  const { count } = await sql`
+    insert into destination_states as d (customer_id, address, disabled_reason)
+    values (${key.customer_id}, ${key.address}, ${reason})
+    on conflict (address, customer_id) do update set disabled_reason = excluded.disabled_reason
+    where d.disabled_reason is null`
+  return count > 0
+}
+
+export async function enableDestination(sql: Sql, key: DestinationKey): Promise<void> {
+  await sql`delete from destination_states where ${isState(sql, key)}`
+}
+
+/** Why each disabled destination of the operator is, by address. */
+export async function disabledOfOperator(sql: Sql): Promise<Map<string, string>> {
+  const rows = await sql<{ address: string; disabled_reason: string }[]>`
+    select address, disabled_reason from destination_states
+    where customer_id is null and disabled_reason is not null`
+  return new Map(rows.map(({ address, disabled_reason }) => [address, disabled_reason]))
+}
+
+export type SendingFacts = {
+  customer_name: string | null
+  monitor_id: string | null
+  /** The destination was alerted in an earlier step or round. */
+  escalated: boolean
+  disabled_reason: string | null
+  /** On this channel, if it has a daily limit. */
+  accepted_today: number
+}
+
+export async function readSendingFacts(
+  sql: Sql,
+  page: ClaimedPage,
+  key: DestinationKey,
+): Promise<SendingFacts> {
+  const { customer_id, incident_id, kind, step, round, address, channel } = page
+  const [facts] = await sql<SendingFacts[]>`
+    select (select name from customers where id = ${customer_id}) as customer_name,
+      (select monitor_id from incidents where customer_id = ${customer_id} and id = ${incident_id})
+        as monitor_id,
+      ${kind === 'down'}::boolean and exists (
+        select from pages
+        where incident_id = ${incident_id} and kind = 'down' and address = ${address} and state = 'accepted'
+          and (round, step) < (${round}, ${step})) as escalated,
+      (select disabled_reason from destination_states where ${isState(sql, key)}) as disabled_reason,
+      (select count(*)::int from pages
+        where customer_id = ${key.customer_id} and channel in ('email', 'voice') and channel = ${channel}
+          and accepted_at > now() - interval '24 hours' and recipient <> 'operator') as accepted_today`
+  return facts as SendingFacts
+}
+
+/**
+ * The secrets of the customer's method with this address; undefined if there is none any more. By address,
+ * because several contacts may share a destination, and the one that a page names may have been removed.
+ */
+export async function findMethodSecret(
+  sql: Sql,
+  { customer_id, address }: DestinationKey,
+  preferredId: string | null,
+): Promise<EncryptedSecret | undefined> {
+  const secretOf = (which: ReturnType<typeof isState>) => sql<EncryptedSecret[]>`
+    select customer_id, id, key_id, box from contact_methods join secrets using (customer_id, id)
+    where customer_id = ${customer_id} and address = ${address} and ${which} limit 1`
+  return (await secretOf(sql`id = ${preferredId}`))[0] ?? (await secretOf(sql`true`))[0]
+}
+
+export type Fallback = {
+  contact_method_id: string
+  channel: ChannelKind
+  address: string
+  contact_name: string
+  /** Its contact also has the disabled destination. */
+  is_same_contact: boolean
+}
+
+/** The customer's working methods, those of the contacts with this destination first. */
+export function listFallbacks(sql: Sql, { customer_id, address }: DestinationKey): Promise<Fallback[]> {
+  return sql<Fallback[]>`
+    select m.id as contact_method_id, m.kind as channel, m.address, c.name as contact_name,
+      exists (
+        select from contact_methods gone
+        where gone.customer_id = m.customer_id and gone.contact_id = m.contact_id
+          and gone.address = ${address}) as is_same_contact
+    from contact_methods m
+    join contacts c on c.customer_id = m.customer_id and c.id = m.contact_id
+    where m.customer_id = ${customer_id} and ${disabledReason(sql, 'm')} is null
+    order by is_same_contact desc, m.id limit 100`
+}
+
+export async function contactNameOf(
+  sql: Sql,
+  customerId: string,
+  methodId: string | null,
+): Promise<string | null> {
+  const [row] = await sql<{ name: string }[]>`
+    select c.name from contact_methods m
+    join contacts c on c.customer_id = m.customer_id and c.id = m.contact_id
+    where m.customer_id = ${customerId} and m.id = ${methodId}`
+  return row?.name ?? null
+}

@@ -1,0 +1,52 @@
+/** The settings of a coordinator under test. */
+import { randomUUID } from 'node:crypto'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { silentLogger } from '../../common/log.ts'
+import { systemRuntime } from '../../common/runtime.ts'
+import type { Reference } from '../../common/wire/assignment.ts'
+import { directNetwork, type Network } from '../../coordinator/channels/http/network.ts'
+import type { Gateway } from '../../coordinator/channels/sms/gateways/gateway.ts'
+import { Outgoing } from '../../coordinator/flow/alerts/outgoing.ts'
+import type { FlowContext } from '../../coordinator/flow/context.ts'
+import { type ReadSecretKeys, secretKeysFrom } from '../../coordinator/secret-keys.ts'
+import { InstallationSettings } from '../../coordinator/settings/installation-settings.ts'
+
+type Given = {
+  gateways?: readonly Gateway[]
+  operatorPhone?: string | null
+  references?: Reference[]
+  network?: Network
+}
+
+export const testKeys: ReadSecretKeys = secretKeysFrom(
+  { dataDir: '', secretKeys: ['key of the tests'], secretKeyFile: null },
+  systemRuntime,
+)
+
+export function testSettings({
+  gateways = [{ name: 'kannel', kind: 'http', send: async () => ({}) }],
+  operatorPhone = null,
+  references = [{ address: 'scout@reference.example' }],
+  network = directNetwork,
+}: Given = {}): InstallationSettings {
+  return new InstallationSettings({
+    environment: { sms_gateways: null, references, operator_phone: operatorPhone },
+    network,
+    secretKeys: testKeys,
+    logger: silentLogger,
+    cacheFile: join(tmpdir(), `mailscout-test-settings-${randomUUID()}.json`),
+    createGateways: () => gateways,
+  })
+}
+
+/** The context as a coordinator of its own that sends SMS through these gateways. */
+export function sendingThrough<C extends FlowContext>(context: C, gateways: readonly Gateway[]) {
+  const { operator, references } = context.settings
+  const operatorPhone = operator[0]?.address ?? null
+  return {
+    ...context,
+    settings: testSettings({ gateways, operatorPhone, references: [...references] }),
+    outgoing: new Outgoing(),
+  }
+}
