@@ -1,10 +1,12 @@
 import { Type } from 'typebox'
+import { warningChannels } from '../core/findings/notify.ts'
 import {
   ContactId,
   CustomerId,
   field,
   Name,
   NewOwner,
+  oneOf,
   orNull,
   PolicyId,
   partial,
@@ -48,13 +50,20 @@ const settings = {
         'was alerted gets one reminder; null or left out for none',
     },
   ),
+  warnings: field(
+    oneOf(...warningChannels),
+    'How the contacts of the first step get warnings, such as an expiring certificate. `free_channels` ' +
+      '(the default): by every channel except SMS and voice. `all_channels`: by all. `none`: by none',
+    'free_channels',
+  ),
 }
-const { repeat, remind_after_s, ...required } = settings
+const { repeat, remind_after_s, warnings, ...required } = settings
 export const NewPolicy = query({
   customer_id: NewOwner,
   ...required,
   repeat: Type.Optional(repeat),
   remind_after_s: Type.Optional(remind_after_s),
+  warnings: Type.Optional(warnings),
 })
 export const PolicyChange = partial(settings)
 export const Policy = Type.Object({

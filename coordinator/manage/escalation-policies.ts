@@ -17,6 +17,7 @@ import {
 } from '../store/alerts/escalation-policies.ts'
 import { amendPaging } from '../store/alerts/incident-steps.ts'
 import type { Sql } from '../store/db/connection.ts'
+import { requestReviews } from '../store/findings/reviews.ts'
 import { type Actor, audit, type ById, customerOf, readLocked, type Tx } from './actor.ts'
 import { fieldFault, found } from './faults.ts'
 import { requireCustomer } from './known-customer.ts'
@@ -26,9 +27,9 @@ export async function createPolicy(
   actor: Actor,
   input: Static<typeof NewPolicy>,
 ): Promise<ShownPolicyRow> {
-  const { name, steps, repeat = 0, remind_after_s = null } = input
+  const { name, steps, repeat = 0, remind_after_s = null, warnings = 'free_channels' } = input
   const customer_id = customerOf(actor, input.customer_id)
-  const policy = { id: uuidv7(tx.runtime), customer_id, name, steps, repeat, remind_after_s }
+  const policy = { id: uuidv7(tx.runtime), customer_id, name, steps, repeat, remind_after_s, warnings }
   await requireCustomer(tx.sql, customer_id)
   await checkSteps(tx.sql, customer_id, steps)
   await insertEscalationPolicy(tx.sql, policy)
@@ -45,7 +46,9 @@ export async function changePolicy(
   const policy = { ...(await lockedPolicy(sql, actor, id)), ...change }
   if (change.steps !== undefined) await checkSteps(sql, policy.customer_id, policy.steps)
   await replaceEscalationPolicy(sql, policy)
-  await amendPaging(sql, policy.customer_id, await monitorIdsWithPolicy(sql, policy.customer_id, id))
+  const monitorIds = await monitorIdsWithPolicy(sql, policy.customer_id, id)
+  await amendPaging(sql, policy.customer_id, monitorIds)
+  await requestReviews(sql, { ifOpen: monitorIds })
   await audit(tx, actor, 'escalation_policy.change', policy, change)
   return found(await findEscalationPolicy(tx.sql, policy.customer_id, policy.id), 'escalation policy')
 }

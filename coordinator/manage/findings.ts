@@ -1,5 +1,6 @@
 import { MailscoutError } from '../../common/errors.ts'
 import { announceFindings, type FindingRow, findFinding, saveFinding } from '../store/findings/findings.ts'
+import { cancelNotifications } from '../store/findings/notifications.ts'
 import { requestReview } from '../store/findings/reviews.ts'
 import { lockMonitorForChange } from '../store/monitors/monitors.ts'
 import { type Actor, audit, type ById, readLocked, type Tx } from './actor.ts'
@@ -21,7 +22,14 @@ export async function muteOrUnmuteFinding(
   // A flapping warning may be closed at this moment and open again with the next test.
   if (before.closed_ms !== null && !before.flapping)
     throw new MailscoutError('CONFLICT', `This warning is closed: only an open one can be ${verb}d`)
-  const after = { ...before, muted_ms: mutes ? before.now_ms : null, muted_by: mutes ? actor.name : null }
+  const after = mutes
+    ? {
+        ...before,
+        muted_ms: before.now_ms,
+        muted_by: actor.name,
+        notified: (await cancelNotifications(sql, before)) && before.notified,
+      }
+    : { ...before, muted_ms: null, muted_by: null }
   await saveFinding(sql, after)
   if (!mutes) await requestReview(sql, after)
   await announceFindings(sql, [after])

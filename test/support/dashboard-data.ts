@@ -92,6 +92,7 @@ export function sceneData(scene: DashboardScene, nowMs: number): DashboardData {
         steps: [{ after_s: 0, contact_ids: [fixtureId(8, 2)] }],
         repeat: 0,
         remind_after_s: null,
+        warnings: 'free_channels',
         notice: null,
       },
     ],

@@ -3,6 +3,7 @@
  *
  *   claim and lock ─► load evidence ─► core reconciles ─► findings, notifications, next review ─► commit
  */
+
 import { isDeepStrictEqual } from 'node:util'
 import { uuidv7 } from '../../../common/runtime.ts'
 import type { Finding } from '../../core/findings/finding.ts'
@@ -19,6 +20,7 @@ import {
   scheduleReviews,
 } from '../../store/findings/reviews.ts'
 import type { DatabaseContext } from '../context.ts'
+import { notifyOf } from './notify.ts'
 
 /** Enough to share a commit, and few enough that a change to one of the monitors does not wait long. */
 const reviewsAtOnce = 100
@@ -63,7 +65,10 @@ async function review(context: DatabaseContext, sql: Sql, monitor: ReviewedMonit
   const findings = evidence === null ? known : reconcile(known, evidence, () => uuidv7(context.runtime))
   const times = evidence === null ? [] : reviewTimes(findings, evidence)
   const changed = []
-  for (const finding of findings) {
+  for (const reconciled of findings) {
+    const { notified, wait_ms } = await notifyOf(context, sql, monitor, reconciled)
+    if (wait_ms !== undefined) times.push(wait_ms)
+    const finding = { ...reconciled, notified }
     const before = known.find(({ id }) => id === finding.id)
     if (isDeepStrictEqual(before, finding)) continue
     await saveFinding(sql, { ...finding, customer_id, monitor_id })

@@ -123,7 +123,7 @@ export async function ingestBatch(
   const suspected = ofPresentTarget.filter((result) =>
     suggestsFinding(result, result.finished_at + (result.clock_offset_ms ?? 0)),
   )
-  await requestReviews(system, { tested: ofPresentTarget, suspected })
+  await requestReviews(system, { ifOpen: ofPresentTarget.map(({ monitor_id }) => monitor_id), suspected })
   refused.push(...(await ingestRouteTests(context, probe, batch)))
   for (const refusal of refused) context.logger.warn({ probe: probe.id, ...refusal }, 'a record was rejected')
   return refused

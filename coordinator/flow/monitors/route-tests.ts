@@ -48,7 +48,7 @@ export async function ingestRouteTests(
       ...changed.filter(({ after }) => after === 'failing').map(({ test }) => test),
       ...tests.filter((test) => suggestsFinding(test, test.started_at)),
     ]
-    await requestReviews(sql, { tested: tests, suspected })
+    await requestReviews(sql, { ifOpen: tests.map(({ monitor_id }) => monitor_id), suspected })
     return changed
   })
   for (const change of changes) tellChange(logger, change)

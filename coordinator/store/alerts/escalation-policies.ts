@@ -1,5 +1,6 @@
 import type { PolicyReach } from '../../core/alerts/email-only.ts'
 import type { PolicyStep } from '../../core/escalation.ts'
+import type { WarningChannels } from '../../core/findings/notify.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import { disabledReason } from './destinations.ts'
@@ -11,6 +12,7 @@ export type EscalationPolicyRow = {
   steps: PolicyStep[]
   repeat: number
   remind_after_s: number | null
+  warnings: WarningChannels
 }
 
 export type ShownPolicyRow = EscalationPolicyRow & { reach: PolicyReach }
@@ -36,7 +38,7 @@ const reach = (sql: Sql) => sql`(
       order by 1)))`
 
 const columns = (sql: Sql) =>
-  sql`id, customer_id, name, steps, repeat, remind_after_s, ${reach(sql)} as reach`
+  sql`id, customer_id, name, steps, repeat, remind_after_s, warnings, ${reach(sql)} as reach`
 
 export async function listEscalationPolicies(
   sql: Sql,
@@ -62,16 +64,16 @@ export async function findEscalationPolicy(
 
 export async function insertEscalationPolicy(sql: Sql, policy: EscalationPolicyRow): Promise<void> {
   await sql`
-    insert into escalation_policies (id, customer_id, name, steps, repeat, remind_after_s)
+    insert into escalation_policies (id, customer_id, name, steps, repeat, remind_after_s, warnings)
     values (${policy.id}, ${policy.customer_id}, ${policy.name}, ${sql.json(policy.steps)}, ${policy.repeat},
-      ${policy.remind_after_s})`
+      ${policy.remind_after_s}, ${policy.warnings})`
 }
 
 export async function replaceEscalationPolicy(sql: Sql, policy: EscalationPolicyRow): Promise<void> {
   await sql`
     update escalation_policies
     set name = ${policy.name}, steps = ${sql.json(policy.steps)}, repeat = ${policy.repeat},
-      remind_after_s = ${policy.remind_after_s}
+      remind_after_s = ${policy.remind_after_s}, warnings = ${policy.warnings}
     where customer_id = ${policy.customer_id} and id = ${policy.id}`
 }
 

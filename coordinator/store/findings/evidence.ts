@@ -1,6 +1,8 @@
 /** Loads what a review needs, for many monitors in a fixed number of statements. */
+
 import { certificatesSeen } from '../../core/certificates.ts'
 import { type FindingEvidence, isMailArriving } from '../../core/findings/kind.ts'
+import type { WarningChannels } from '../../core/findings/notify.ts'
 import type { MonitorState } from '../../core/judgement/evidence.ts'
 import { type Maintenance, maintenanceAt } from '../../core/maintenance.ts'
 import type { Sql } from '../db/connection.ts'
@@ -16,6 +18,8 @@ export type ReviewedMonitor = OfMonitor & {
   name: string
   now_ms: number
   maintenance: Maintenance | null
+  /** `contact_ids`: of the first step. */
+  policy: { id: string; warnings: WarningChannels; contact_ids: string[] } | null
   /** Null if the monitor is paused or deleted. */
   evidence: FindingEvidence | null
 }
@@ -23,6 +27,7 @@ export type ReviewedMonitor = OfMonitor & {
 type Row = OfMonitor & {
   id: string
   name: string
+  policy: ReviewedMonitor['policy']
   port: number | null
   is_tested: boolean
   decision: string | null
@@ -34,7 +39,10 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
   const monitors = await sql<Row[]>`
     select m.customer_id, m.id, m.id as monitor_id, m.name, (m.target->>'port')::int as port,
       m.deleted_at is null and m.pause is null as is_tested, s.decision,
-      coalesce(s.state->'blocked', '{}') as blocked, clock_timestamp() as now_ms
+      coalesce(s.state->'blocked', '{}') as blocked, clock_timestamp() as now_ms, (
+        select jsonb_build_object('id', id, 'warnings', warnings, 'contact_ids', steps->0->'contact_ids')
+        from escalation_policies p
+        where p.customer_id = m.customer_id and p.id = m.escalation_policy_id) as policy
     from monitors m left join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
     where m.id = any(${monitorIds}::uuid[])
     order by m.id`
@@ -45,7 +53,7 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
     junkOfMonitors(sql, monitors),
     windowsOfMonitors(sql, monitors),
   ])
-  return monitors.map(({ customer_id, monitor_id, name, port, is_tested, decision, now_ms }) => {
+  return monitors.map(({ customer_id, monitor_id, name, policy, port, is_tested, decision, now_ms }) => {
     const latest = { tests: tests.get(monitor_id) ?? [], routes: routes.get(monitor_id) ?? [] }
     const evidence = {
       ...latest,
@@ -56,7 +64,15 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
       now_ms,
     }
     const maintenance = maintenanceAt(windows.get(monitor_id) ?? [], now_ms)
-    return { customer_id, monitor_id, name, now_ms, maintenance, evidence: is_tested ? evidence : null }
+    return {
+      customer_id,
+      monitor_id,
+      name,
+      policy,
+      now_ms,
+      maintenance,
+      evidence: is_tested ? evidence : null,
+    }
   })
 }
 

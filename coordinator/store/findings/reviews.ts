@@ -11,18 +11,18 @@ export async function requestReview(sql: Sql, { customer_id, monitor_id }: OfMon
 }
 
 /**
- * Requests a review of the `suspected` monitors, and of those `tested` ones that have an open finding. For
+ * Requests a review of the `suspected` monitors, and of those in `ifOpen` that have an open finding. For
  * healthy monitors it only reads one small index.
  */
 export async function requestReviews(
   sql: Sql,
-  { tested, suspected }: { tested: readonly OfMonitor[]; suspected: readonly OfMonitor[] },
+  { ifOpen, suspected = [] }: { ifOpen: readonly string[]; suspected?: readonly OfMonitor[] },
 ): Promise<void> {
-  if (tested.length === 0) return
+  if (ifOpen.length + suspected.length === 0) return
   await sql`
     insert into finding_reviews (customer_id, monitor_id)
     select customer_id, monitor_id from findings
-    where monitor_id = any(${`{${idsOf(tested).join(',')}}`}::uuid[]) and closed_at is null
+    where monitor_id = any(${`{${ifOpen.join(',')}}`}::uuid[]) and closed_at is null
     union
     select * from unnest(${suspected.map(({ customer_id }) => customer_id)}::uuid[],
       ${idsOf(suspected)}::uuid[])`

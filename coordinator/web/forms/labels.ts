@@ -17,6 +17,7 @@ const labels: Record<string, string> = {
   monitors_max: 'Monitor limit',
   after_s: 'Delay',
   repeat: 'Repeats',
+  warnings: 'Send warnings',
   duration_s: 'Duration',
   starts_at: 'Start',
   ends_at: 'End',

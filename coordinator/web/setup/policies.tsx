@@ -2,8 +2,10 @@ import type { Contact, EscalationPolicy } from '../api/resources.ts'
 import { Choices, Entries, Field } from '../forms/fields.tsx'
 import { withQuery } from '../links.ts'
 import { Empty, Loaded } from '../parts/panel.tsx'
+import { optionsFrom } from '../parts/select.tsx'
 import { useAll } from '../state/lists.ts'
 import { several } from '../words/numbers.ts'
+import { warningChannelNames } from '../words/warnings.ts'
 import type { Collection, FieldsProps } from './collection.tsx'
 
 export const policies: Collection<EscalationPolicy> = {
@@ -12,7 +14,7 @@ export const policies: Collection<EscalationPolicy> = {
   one: 'escalation policy',
   about: 'Who is alerted first, and who is next if no one acknowledges. Each monitor uses one policy.',
   owned: 'always',
-  blank: () => ({ steps: [{ after_s: 0 }], repeat: 0 }),
+  blank: () => ({ steps: [{ after_s: 0 }], repeat: 0, warnings: 'free_channels' }),
   Fields,
   Summary({ item: { steps, repeat } }) {
     const people = new Set(steps.flatMap(({ contact_ids }) => contact_ids)).size
@@ -27,6 +29,11 @@ function Fields({ customerId }: FieldsProps) {
     <>
       <Field name="name" />
       <Field name="repeat" />
+      <Field
+        name="warnings"
+        options={optionsFrom(warningChannelNames)}
+        hint="Warnings, such as an expiring certificate, go once to the contacts of the first step."
+      />
       <Loaded of={useAll<Contact>('/contacts', customerId)} what="the contacts">
         {(contacts) =>
           contacts.length === 0 ? (

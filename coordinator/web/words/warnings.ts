@@ -1,5 +1,5 @@
-/** What the dashboard calls the kinds of warning, and the reasons for closing one. */
-import type { Finding } from '../api/resources.ts'
+/** What the dashboard calls the kinds of warning, the reasons for closing one, and the ways to send it. */
+import type { EscalationPolicy, Finding } from '../api/resources.ts'
 
 export const warningKinds: Record<Finding['kind'], string> = {
   certificate_expires: 'Certificate expiry',
@@ -15,4 +15,10 @@ export const closedBecause: Record<NonNullable<Finding['close_reason']>, string>
   monitor_paused: 'closed when the monitor was paused',
   monitor_deleted: 'closed when the monitor was deleted',
   target_changed: 'closed when the target was changed',
+}
+
+export const warningChannelNames: Record<EscalationPolicy['warnings'], string> = {
+  free_channels: 'Not by SMS or voice',
+  all_channels: 'By every channel',
+  none: 'Never',
 }

@@ -1,0 +1,59 @@
+/** When a finding is sent, and by which channels. */
+import { minuteMs } from '../../../common/durations.ts'
+import type { WarningAlert } from '../alerts/alert.ts'
+import { type ChannelKind, isPaid } from '../alerts/channels.ts'
+import type { Maintenance } from '../maintenance.ts'
+import { type CloseReason, type Finding, textOf } from './finding.ts'
+import type { Situation } from './kind.ts'
+import { flappingMs } from './reconcile.ts'
+
+/** The values of an escalation policy's `warnings`. */
+export const warningChannels = ['free_channels', 'all_channels', 'none'] as const
+export type WarningChannels = (typeof warningChannels)[number]
+
+export const sendsWarnings = (setting: WarningChannels, channel: ChannelKind): boolean =>
+  setting === 'all_channels' || (setting === 'free_channels' && !isPaid(channel))
+
+/** A maintenance window can be ended early. */
+const maintenanceReviewMs = 5 * minuteMs
+
+export type Step =
+  | { action: 'nothing' | 'send_opening' | 'send_clearing' | 'skip_clearing' }
+  | { action: 'wait'; until_ms: number }
+
+export function nextStep(finding: Finding, maintenance: Maintenance | null, nowMs: number): Step {
+  const { closed_ms, notified, muted_ms, flapping, close_reason } = finding
+  if (closed_ms === null ? notified || muted_ms !== null : !notified) return { action: 'nothing' }
+  if (closed_ms !== null && flapping && close_reason === 'cleared' && nowMs < closed_ms + flappingMs)
+    return { action: 'wait', until_ms: closed_ms + flappingMs }
+  if (muted_ms !== null) return { action: 'skip_clearing' }
+  if (maintenance !== null)
+    return { action: 'wait', until_ms: Math.min(maintenance.ends_ms, nowMs + maintenanceReviewMs) }
+  return { action: closed_ms === null ? 'send_opening' : 'send_clearing' }
+}
+
+/** First in the text, so that nobody takes these for a repair even if an SMS cuts off the rest. */
+const reasons: Record<CloseReason, string> = {
+  cleared: '',
+  unobserved: '(no test could check it for a week) ',
+  monitor_paused: '(the monitor was paused) ',
+  monitor_deleted: '(the monitor was deleted) ',
+  target_changed: '(the target was changed) ',
+}
+
+export function alertOf(
+  finding: Finding,
+  monitor: { monitor_id: string; name: string },
+  situation: Situation,
+): WarningAlert {
+  return {
+    type: finding.closed_ms === null ? 'warning' : 'warning_cleared',
+    finding_id: finding.id,
+    finding_kind: finding.kind,
+    monitor_id: monitor.monitor_id,
+    monitor_name: monitor.name,
+    urgency: finding.urgency,
+    text: `${reasons[finding.close_reason ?? 'cleared']}${textOf(finding, situation)}`,
+    since_ms: finding.since_ms,
+  }
+}
