@@ -4,6 +4,7 @@
 
 import { benchConnectionMemory } from './connection-memory.ts'
 import { benchDashboardQueries } from './dashboard-queries.ts'
+import { benchDecisionToGateway } from './decision-to-gateway.ts'
 import { benchGrowth } from './growth.ts'
 import { benchIngest } from './ingest.ts'
 import { benchOrders } from './orders.ts'
@@ -23,6 +24,7 @@ const benches: Record<string, Bench> = {
   'probe-connection-memory': benchConnectionMemory,
   ingest: benchIngest,
   'dashboard-queries': benchDashboardQueries,
+  'decision-to-gateway': benchDecisionToGateway,
   ...serviceBenches,
 }
 

@@ -2,6 +2,7 @@
  * What must hold for every history, whatever was killed and when. Each check returns its faults in words,
  * with what to search for in the logs.
  */
+
 import {
   type History,
   type Interval,
@@ -19,6 +20,7 @@ import {
   union,
 } from './history.ts'
 import { heldUntilMs, stepsOf } from './steps.ts'
+import { webhookFaults } from './webhook.ts'
 
 export type Fault = { check: string; what: string }
 type Check = (history: History) => string[]
@@ -43,6 +45,7 @@ export const checks: Readonly<Record<string, Check>> = {
   'an unmarked SMS came twice': unmarkedDuplicates,
   'a due step was late': lateSteps,
   'a page was late at the gateway': latePages,
+  'a webhook event was lost, doubled or out of order': webhookFaults,
   'an incident is stuck': stuckIncidents,
   'an incident was not told of': untoldIncidents,
   'an all-clear is missing': missingAllClears,

@@ -22,6 +22,7 @@ type Page = {
   kind: string
   step: number
   round: number
+  channel: string
   address: string
   state: string
 }
@@ -48,7 +49,7 @@ export async function collect(
   for (const incident of await api.all<Incident>('/v1/incidents')) {
     incidents.push(seenIncident(incident, await api.all<Event>(`/v1/incidents/${incident.id}/events`)))
   }
-  const pages = (await api.all<Page>('/v1/pages')).map(seenPage)
+  const pages = (await api.all<Page>('/v1/pages')).filter(({ channel }) => channel === 'sms').map(seenPage)
   return {
     endedMs,
     coordinators: { a: coordinators.a.lives, b: coordinators.b.lives },
@@ -62,6 +63,7 @@ export async function collect(
     incidents,
     pages,
     sms: gateway.record,
+    hooks: installation.receiver.record,
     unexpectedEnds,
   }
 }

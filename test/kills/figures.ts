@@ -42,6 +42,8 @@ export function figuresOf({ history, killed, batches, acknowledgementsMs }: Ran,
     pages: history.pages.length,
     sms: sms.length,
     repeats: sms.filter(isRepeat).length,
+    webhook_events: new Set(history.hooks.map(({ id }) => id)).size,
+    webhook_requests: history.hooks.length,
     gateway_silent: history.sms.filter(({ behaviour }) => behaviour === 'accept-then-hang').length,
     gateway_refused: history.sms.filter(({ behaviour }) => behaviour === 'refuse').length,
     /** All times are in ms. For a step: from when it was due and could be taken. */

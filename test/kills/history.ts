@@ -76,6 +76,9 @@ export type Sms = {
   sent: boolean
 }
 
+/** One request at the webhook receiver. `taken`: it did not answer with an error. */
+export type Hook = { id: string; type: string; incidentId: string; taken: boolean }
+
 export type History = {
   endedMs: number
   coordinators: Readonly<Record<string, readonly Life[]>>
@@ -91,8 +94,10 @@ export type History = {
   /** In the order of the API's answer, so that duplicates show. */
   results: readonly SeenResult[]
   incidents: readonly SeenIncident[]
+  /** Those by SMS. */
   pages: readonly SeenPage[]
   sms: readonly Sms[]
+  hooks: readonly Hook[]
   /** Processes that ended although nobody killed them. */
   unexpectedEnds: readonly string[]
 }

@@ -1,7 +1,9 @@
 /**
  * An installation of real processes on the loopback: two coordinators on one PostgreSQL, three probes behind
- * a recording relay, mail systems made of the responder, and a recording SMS gateway. It needs no root.
+ * a recording relay, mail systems made of the responder, a recording SMS gateway and a webhook receiver.
+ * It needs no root.
  */
+
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
@@ -13,6 +15,7 @@ import { Database } from './database.ts'
 import { type Gateway, startGateway } from './gateway.ts'
 import type { Policy, WatchedMonitor } from './history.ts'
 import { Part, type PartOptions } from './part.ts'
+import { type Receiver, startReceiver } from './webhook.ts'
 import { type Relay, startRelay, WireRecord } from './wire.ts'
 
 export const regions = ['eu', 'us', 'ap'] as const
@@ -56,6 +59,7 @@ export class Installation {
   readonly coordinators: Readonly<Record<'a' | 'b', Part>>
   readonly wire = new WireRecord()
   readonly gateway: Gateway
+  readonly receiver: Receiver
   /** By mail system. */
   readonly mailSystems = new Map<string, Part>()
   /** By probe id. */
@@ -73,6 +77,7 @@ export class Installation {
       options,
       ports,
       await startGateway(options.random.stream('gateway')),
+      await startReceiver(options.random.stream('webhook')),
     )
     try {
       await installation.#start(systems)
@@ -83,10 +88,16 @@ export class Installation {
     }
   }
 
-  private constructor(options: InstallationOptions, ports: ReadonlyMap<string, number>, gateway: Gateway) {
+  private constructor(
+    options: InstallationOptions,
+    ports: ReadonlyMap<string, number>,
+    gateway: Gateway,
+    receiver: Receiver,
+  ) {
     this.#options = options
     this.#ports = ports
     this.gateway = gateway
+    this.receiver = receiver
     this.database = new Database(options.directory, this.#port('database'), options.logger)
     const key = randomBytes(32).toString('base64url')
     this.api = new Api([`http://${this.#listen('a')}`, `http://${this.#listen('b')}`], key)
@@ -115,7 +126,11 @@ export class Installation {
     const parts = [...this.probes.values(), ...this.mailSystems.values(), ...Object.values(this.coordinators)]
     await Promise.all(parts.map((part) => part.kill()))
     await this.database.stop()
-    await Promise.all([...this.#relays.map((relay) => relay.close()), this.gateway.close()])
+    await Promise.all([
+      ...this.#relays.map((relay) => relay.close()),
+      this.gateway.close(),
+      this.receiver.close(),
+    ])
   }
 
   #part(
@@ -147,6 +162,7 @@ export class Installation {
       DATA_DIR: join(this.#options.directory, 'coordinators'),
       MAILSCOUT_OPERATOR_KEY: key,
       MAILSCOUT_OPERATOR_PHONE: '+61400000999',
+      MAILSCOUT_ALLOW_TARGETS: '127.0.0.0/8',
       MAILSCOUT_SMS_GATEWAYS: JSON.stringify([{ name: 'recording', kind: 'http', url: this.gateway.url }]),
       MAILSCOUT_REFERENCES: references
         .map((reference) => `scout@${reference}.example=${this.#listen(reference)}`)
@@ -217,7 +233,8 @@ export class Installation {
     const owned = { customer_id: customer.id }
     const steps = []
     for (const [index, after_s] of waits.entries()) {
-      const methods = [{ kind: 'sms', address: `+6140000000${index}` }]
+      const webhook = index === 0 ? [{ kind: 'webhook', address: this.receiver.url }] : []
+      const methods = [{ kind: 'sms', address: `+6140000000${index}` }, ...webhook]
       const contact = await api.post<{ id: string }>('/v1/contacts', {
         ...owned,
         name: `Step ${index}`,

@@ -15,7 +15,8 @@ import { InstallationSettings } from '../../coordinator/settings/installation-se
 type Given = {
   gateways?: readonly Gateway[]
   operatorPhone?: string | null
-  references?: Reference[]
+  /** Null: the stored ones. */
+  references?: Reference[] | null
   network?: Network
 }
 

@@ -2,9 +2,10 @@
  * The checks of the runs with real processes can fail: a history in which all is well, and what each spoiled
  * thing in it is called.
  */
+
 import { describe, expect, test } from 'vitest'
 import { judge } from '../kills/checks.ts'
-import type { History, IncidentEvent, SeenIncident, SeenPage, Sms } from '../kills/history.ts'
+import type { History, Hook, IncidentEvent, SeenIncident, SeenPage, Sms } from '../kills/history.ts'
 import { drawBlows } from '../kills/plan.ts'
 import { Random } from '../sim/random.ts'
 
@@ -40,6 +41,12 @@ const page = (id: string, kind: string, to: string, writtenMs: number, step = 0)
   writtenMs,
 })
 
+const hook = (what: string, id: string, taken = true): Hook => ({
+  id,
+  type: `incident.${what}`,
+  incidentId: incident.id,
+  taken,
+})
 const sms = (pageId: string, to: string, text: string, atMs: number): Sms => ({
   atMs,
   pageId,
@@ -102,6 +109,7 @@ const well: History = {
     sms('clear', phone, 'UP broken-1 1. Code K7QX', 150_050),
     sms('clear too', second, 'UP broken-1 1. Code K7QX', 150_050),
   ],
+  hooks: [hook('opened', 'a'), hook('resolved', 'b')],
   unexpectedEnds: [],
 }
 
@@ -341,4 +349,17 @@ test('the plan kills as often as it is told, in bursts with rests between, and i
   for (const target of Object.keys(kills)) expect(blows.some((blow) => blow.target === target)).toBe(true)
   expect(blows.filter(({ pauseMs }) => pauseMs > 10_000).length).toBeGreaterThan(50)
   expect(drawBlows(new Random(7n), 1000, 2_300)).toEqual(blows)
+})
+
+test.each<[string, Hook[], boolean]>([
+  [
+    'a repeat with the same id',
+    [hook('opened', 'a', false), hook('opened', 'a'), hook('resolved', 'b')],
+    false,
+  ],
+  ['a repeat with another id', [hook('opened', 'a'), hook('opened', 'c'), hook('resolved', 'b')], true],
+  ['an event that was never taken', [hook('opened', 'a'), hook('resolved', 'b', false)], true],
+  ['events in the wrong order', [hook('resolved', 'b'), hook('opened', 'a')], true],
+])('webhooks: %s', (_, hooks, isFault) => {
+  expect(spoiled({ hooks })).toEqual(isFault ? ['a webhook event was lost, doubled or out of order'] : [])
 })

@@ -1,4 +1,5 @@
 /** A whole coordinator on a real database, whose clock the test moves. */
+
 import { EventEmitter, once } from 'node:events'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { createServer } from 'node:http'
@@ -10,10 +11,13 @@ import { expect, onTestFinished, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { startCoordinator } from '../../../coordinator/app.ts'
 import { readCoordinatorConfig } from '../../../coordinator/config.ts'
+import { startChatProviders } from '../../support/chat-providers.ts'
 import { freshDatabase } from '../../support/database.ts'
 import { DatabaseRelay } from '../../support/database-relay.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 import { freePort } from '../../support/free-port.ts'
+
+const operatorKey = 'the key of the operator of this test'
 
 async function installation() {
   const own = await freshDatabase()
@@ -33,6 +37,7 @@ async function installation() {
     HOST: '127.0.0.1',
     DATA_DIR: dataDir,
     DATABASE_URL: relay.url,
+    MAILSCOUT_OPERATOR_KEY: operatorKey,
     MAILSCOUT_OPERATOR_PHONE: '+61400000001',
     MAILSCOUT_HEARTBEAT_URL: `http://127.0.0.1:${(service.address() as AddressInfo).port}/ping`,
   })
@@ -54,7 +59,14 @@ async function installation() {
     async start() {
       const running = await startCoordinator({ config, runtime, logger, write, onFatal: () => {} })
       onTestFinished(running.stop)
+      return running
     },
+    changeSettings: (settings: object) =>
+      fetch(`http://127.0.0.1:${config.port}/v1/settings`, {
+        method: 'PATCH',
+        headers: { authorization: `Bearer ${operatorKey}`, 'content-type': 'application/json' },
+        body: JSON.stringify(settings),
+      }),
     /** Moves the clock by seconds, with a write check in each, so that answers keep up. */
     async until(isThere: () => boolean) {
       while (!isThere()) {
@@ -80,6 +92,26 @@ test('a coordinator that starts without its database alerts, waits, and reports 
   await starting
   await until(() => sms().length === 2 && seen.heartbeats > 0)
   expect([sms()[1], await readyz()]).toEqual([expect.stringContaining('it can send alerts again'), 200])
+})
+
+test('a destination from the dashboard is alerted too, also by a start without the database', async () => {
+  const { own, relay, start, changeSettings, runtime, nextFailedStart } = await installation()
+  const providers = await startChatProviders()
+  onTestFinished(providers.close)
+  const first = await start()
+  await changeSettings({ operator_destinations: [providers.methods.ntfy] })
+  await first.stop()
+  const [{ name } = {}] = await own.admin`select current_database() as name`
+  await own.admin.unsafe(`alter database ${name} set default_transaction_read_only = on`)
+  await relay.drop()
+  const starting = start()
+  await nextFailedStart()
+  await Promise.all([nextFailedStart(), runtime.advanceAsync(60_500)])
+  await expect.poll(() => providers.of('ntfy')[0]?.body.message).toContain('its database is read-only')
+
+  await own.admin.unsafe(`alter database ${name} reset default_transaction_read_only`)
+  await runtime.advanceAsync(1_000)
+  await starting
 })
 
 test('a stalled queue alerts the operator and stops the heartbeat, while /readyz stays 200', async () => {

@@ -15,6 +15,8 @@ import { noteJobTaken, sendJobs, sendManifest } from '../../../coordinator/hub/o
 import { startHub } from '../../../coordinator/hub/server.ts'
 import { wakeSessions } from '../../../coordinator/hub/wake.ts'
 import { loadCoordinatorKeys } from '../../../coordinator/keys.ts'
+import { sealSetting } from '../../../coordinator/settings/stored.ts'
+import { saveSetting } from '../../../coordinator/store/access/settings.ts'
 import { findProbe, testsNowAtOnce } from '../../../coordinator/store/fleet/probe-link.ts'
 import { insertJob, insertJobs } from '../../../coordinator/store/incidents/judging.ts'
 import { type Enrolled, enrolProbes, SimulatedProbe } from '../../bench/simulated-probe.ts'
@@ -24,7 +26,7 @@ import { FakeRuntime } from '../../support/fake-runtime.ts'
 import { addNewMonitors } from '../../support/large-installation.ts'
 import { uuidOf } from '../../support/plans.ts'
 import { temporaryDirectory } from '../../support/probe-parts.ts'
-import { testSettings } from '../../support/settings.ts'
+import { testKeys, testSettings } from '../../support/settings.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
 
 const many = 600
@@ -192,6 +194,23 @@ test('a probe that sends thousands of frames at once is made to wait, and not cu
   const taken = () => own.admin`select from jobs where id = ${uuidOf(2)} and taken_at is not null`
   await vi.waitFor(async () => expect(await taken()).toHaveLength(1), 20_000)
   expect([...hub.sessions.values()]).toMatchObject([{ socket: { readyState: 1 } }])
+  await hub.close()
+  server.close()
+})
+
+test('references that are saved in the dashboard reach a connected probe at once', async () => {
+  const settings = testSettings({ references: null })
+  const server = createServer().listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const hub = await startHub({ ...context, settings }, server)
+  const [enrolled] = await enrolProbes(own.admin, 1)
+  await new SimulatedProbe(enrolled as Enrolled, (server.address() as AddressInfo).port).connected
+  const version = () => [...hub.sessions.values()][0]?.manifestVersion ?? 0
+  await expect.poll(version).toBeGreaterThan(0)
+  const before = version()
+  await saveSetting(own.admin, sealSetting(testKeys(), 'references', [{ address: 'scout@new.example' }]))
+  await settings.load(own.admin)
+  await expect.poll(version).toBeGreaterThan(before)
   await hub.close()
   server.close()
 })

@@ -1,0 +1,133 @@
+/**
+ * From the start of the transaction that decides to alert until the SMS gateway or the webhook has the request.
+ * A real coordinator takes an escalation step every 50 ms. The floor is what no sender can do without: one
+ * commit that notifies, and one request on a new connection.
+ */
+import { once } from 'node:events'
+import { createServer, request } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { setTimeout as pause } from 'node:timers/promises'
+import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
+import { type Coordinator, startCoordinator } from './coordinator.ts'
+import type { Row } from './report.ts'
+
+const decisions = 260
+const everyMs = 50
+const warmUp = 40
+const hangingContacts = 10
+const methodsEach = 10
+
+const nowMs = (): number => performance.timeOrigin + performance.now()
+const p99 = (values: readonly number[]): number =>
+  values.toSorted((a, b) => a - b)[Math.ceil(values.length * 0.99) - 1] ?? Number.NaN
+
+export async function benchDecisionToGateway(): Promise<Row[]> {
+  const arrivedMs = new Map<string, number>()
+  const server = createServer(({ url = '', headers }, response) => {
+    if (url.startsWith('/hang')) return
+    const id = headers['webhook-id'] ?? new URL(url, 'http://gateway').searchParams.get('id')
+    arrivedMs.set(String(id), nowMs())
+    response.writeHead(204).end()
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const coordinator = await startCoordinator({
+    MAILSCOUT_ALLOW_TARGETS: '127.0.0.0/8',
+    MAILSCOUT_SMS_GATEWAYS: JSON.stringify([
+      { kind: 'http', url: `${origin}/?id={reference}&to={to}&text={text}` },
+    ]),
+  })
+  try {
+    const { alerting, hanging } = await setUp(coordinator, origin)
+    const measure = async (count: number, round: number, monitorIds: string[] = []) => {
+      await decide(coordinator, [...monitorIds, ...alerting.slice(0, count)], round)
+      const read = () => coordinator.admin<{ id: string; created_ms: number }[]>`
+        select p.id, (extract(epoch from p.created_at) * 1000)::float8 as created_ms
+        from pages p join incidents i on i.id = p.incident_id
+        where p.round = ${round} and i.monitor_id <> ${hanging}`
+      const expected = arrivedMs.size + 2 * count
+      while (arrivedMs.size < expected) await pause(100)
+      return p99((await read()).map(({ id, created_ms }) => (arrivedMs.get(id) ?? Number.NaN) - created_ms))
+    }
+    await measure(warmUp, 0)
+    const alone = await measure(decisions, 1)
+    const floor = await measureFloor(coordinator, origin)
+    // It lasts long enough to include their first attempts, their time-outs and their retries.
+    const beside = await measure(decisions, 2, [hanging])
+    const row = (name: string, ours: number, mostMs: number): Row => ({
+      ...{ row: name, ours, floor, ratio: ours / floor, unit: 'ms', runs: 1 },
+      goal: `under ${mostMs} ms at p99`,
+      met: ours < mostMs,
+    })
+    return [row('decision-to-gateway', alone, 50), row('… while 100 others hang', beside, 1000)]
+  } finally {
+    server.closeAllConnections()
+    server.close()
+    await coordinator.stop()
+  }
+}
+
+/** One customer, so that the hanging destinations also compete for its share. */
+async function setUp({ api, admin }: Coordinator, origin: string) {
+  type Made = { id: string }
+  const customer = await api.post<Made>('/v1/customers', { name: 'Bench', service_level: 'standard' })
+  await admin`update service_levels set monitors_max = null`
+  const make = async (path: string, body: object) =>
+    (await api.post<Made>(`/v1/${path}`, { customer_id: customer.id, ...body })).id
+  const monitorsFor = async (contacts: object[][], count: number) => {
+    const contact_ids: string[] = []
+    for (const methods of contacts) contact_ids.push(await make('contacts', { name: 'Ann', methods }))
+    const policy = await make('escalation-policies', { name: 'Now', steps: [{ after_s: 0, contact_ids }] })
+    const ids: string[] = []
+    for (let index = 0; index < count; index++) {
+      const target = { address: `scout@${contacts.length}-${index}.example` }
+      ids.push(
+        await make('monitors', { name: 'Mail', kind: 'roundtrip', target, escalation_policy_id: policy }),
+      )
+    }
+    return ids
+  }
+  const silent = Array.from({ length: hangingContacts }, (_, contact) =>
+    Array.from({ length: methodsEach }, (_, method) => ({
+      kind: 'webhook',
+      address: `${origin}/hang/${contact}/${method}`,
+    })),
+  )
+  const [hanging = ''] = await monitorsFor(silent, 1)
+  const methods = [
+    { kind: 'sms', address: '+61412345678' },
+    { kind: 'webhook', address: `${origin}/events` },
+  ]
+  const alerting = await monitorsFor([methods], decisions)
+  for (const [index, monitorId] of [hanging, ...alerting].entries())
+    await admin`
+      insert into incidents (customer_id, id, monitor_id, code, kind, since_at, opened_at, cause, vantages)
+      values (${customer.id}, ${uuidv7(systemRuntime)}, ${monitorId}, ${String(index)}, 'down', now(), now(),
+        ${admin.json({ text: 'no connection' })}, '[]')`
+  return { alerting, hanging }
+}
+
+/** Makes the first step of each monitor's incident due, one after the other. */
+async function decide({ admin }: Coordinator, monitorIds: string[], round: number): Promise<void> {
+  await admin`
+    update incidents set next_step = 0, next_round = ${round},
+      next_step_at = now() + (1500 + place * ${everyMs}) * interval '1 millisecond'
+    from unnest(${monitorIds}::uuid[]) with ordinality as due (id, place)
+    where monitor_id = due.id`
+}
+
+async function measureFloor({ admin }: Coordinator, origin: string): Promise<number> {
+  await admin`create table floor (id int)`
+  const timesMs: number[] = []
+  for (let index = 0; index < decisions; index++) {
+    const startedMs = nowMs()
+    await admin`with one as (insert into floor values (${index})) select pg_notify('floor', '')`
+    const [response] = await once(
+      request(`${origin}/?id=floor`, { method: 'POST', agent: false }).end(),
+      'response',
+    )
+    timesMs.push(nowMs() - startedMs)
+    response.resume()
+  }
+  return p99(timesMs)
+}
