@@ -116,7 +116,10 @@ const well: History = {
 const spoiled = (changes: Partial<History>): string[] => [
   ...new Set(judge({ ...well, ...changes }).map(({ check }) => check)),
 ]
-const withIncident = (changes: Partial<SeenIncident>) => ({ incidents: [{ ...incident, ...changes }] })
+const withIncident = (changes: Partial<SeenIncident>) => ({
+  incidents: [{ ...incident, ...changes }],
+  hooks: changes.resolvedMs === null ? well.hooks.slice(0, 1) : well.hooks,
+})
 
 test('a history in which all is well has no fault', () => {
   expect(judge(well)).toEqual([])

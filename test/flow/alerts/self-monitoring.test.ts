@@ -17,7 +17,7 @@ import { DatabaseRelay } from '../../support/database-relay.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 import { freePort } from '../../support/free-port.ts'
 
-const operatorKey = 'the key of the operator of this test'
+const operatorKey = 'the-key-of-the-operator-of-this-test'
 
 async function installation() {
   const own = await freshDatabase()

@@ -29,9 +29,9 @@ test('an SMS that was queued or being sent before the upgrade goes out after it,
     values ('${id}', 'old', 3, 2, 60, 'seed', '{sms}', 100);
     insert into customers (id, name, service_level_id) values ('${id}', 'Acme', '${id}');
     insert into monitors (customer_id, id, name, kind, target, period_s, timeout_s, slow_s, retest_wait_s,
-      hard_confirm_s, open_period_s, accept_echo, vantages, quorum, mode)
+      hard_confirm_s, open_period_s, accept_echo, vantages, quorum, mode, epoch_at)
     values ('${id}', '${id}', 'Mail', 'roundtrip', '{"address":"scout@acme.example"}', 300, 600, 120, 30, 180,
-      300, false, 3, 2, 'seed');
+      300, false, 3, 2, 'seed', now());
     insert into incidents (customer_id, id, monitor_id, code, kind, since_at, opened_at, cause, vantages)
     values ('${id}', '${id}', '${id}', 'K7QX', 'down', now(), now(), '{}', '[]');
     insert into pages (customer_id, id, incident_id, kind, step, round, recipient, address, text, due_at, state,

@@ -203,6 +203,7 @@ test('references that are saved in the dashboard reach a connected probe at once
   const server = createServer().listen(0, '127.0.0.1')
   await once(server, 'listening')
   const hub = await startHub({ ...context, settings }, server)
+  await own.admin`update probes set name = id`
   const [enrolled] = await enrolProbes(own.admin, 1)
   await new SimulatedProbe(enrolled as Enrolled, (server.address() as AddressInfo).port).connected
   const version = () => [...hub.sessions.values()][0]?.manifestVersion ?? 0
