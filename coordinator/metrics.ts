@@ -79,7 +79,7 @@ function addBacklog(registry: Registry, database: Database): void {
   gauge('monitors', 'Monitors by status', 'decision', ({ monitors }) =>
     monitors.map((count) => [count.decision, count.monitors]),
   )
-  gauge('pages', 'Notifications in the last 24 h, by state', 'state', ({ pages }) =>
+  gauge('pages', 'SMS in the last 24 h, by state', 'state', ({ pages }) =>
     pages.map(({ state, count }) => [state, count]),
   )
   gauge(

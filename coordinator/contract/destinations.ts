@@ -5,7 +5,7 @@ import { field, MethodId, oneOf, orNull, query, Truth } from './schemas.ts'
 
 const kind = field(oneOf(...channelKinds), 'The channel', 'sms')
 const address = Type.String({
-  maxLength: 2000,
+  maxLength: 1000,
   expects: 'a phone number, URL or other address',
   description:
     "`sms`, `voice`: the phone number with + and country code, or in the national format of the customer's " +

@@ -297,7 +297,10 @@ describe('steps', () => {
     expect(spoiled(withIncident({ events }))).toEqual(['a due step was late'])
     const acknowledged = { type: 'acknowledged', atMs: 123_000, detail: {} }
     expect(
-      spoiled(withIncident({ events: [...events.slice(0, 2), acknowledged, ...events.slice(2)] })),
+      spoiled({
+        ...withIncident({ events: [...events.slice(0, 2), acknowledged, ...events.slice(2)] }),
+        hooks: well.hooks.toSpliced(1, 0, hook('acknowledged', 'c')),
+      }),
     ).toEqual([])
   })
 

@@ -18,7 +18,11 @@ export const pagerduty: Channel = {
   },
   async send({ address, url = 'https://events.pagerduty.com' }, parcel, way) {
     const enqueue = (event: object) =>
-      post('pagerduty', postJson(`${url}/v2/enqueue`, { routing_key: address, ...event }), way)
+      post(
+        'pagerduty',
+        postJson(`${url.replace(/\/v2\/enqueue$/, '')}/v2/enqueue`, { routing_key: address, ...event }),
+        way,
+      )
     const [first, second] = eventsOf(parcel)
     const sent = await enqueue(first)
     return second === undefined || sent.outcome !== 'accepted' ? sent : await enqueue(second)

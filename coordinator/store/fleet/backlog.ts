@@ -41,7 +41,7 @@ export async function readBacklog(sql: Sql): Promise<Backlog> {
         where assign_at <= now()), 0)::float8 as assignment`
   const pages = await sql<Backlog['pages']>`
     select state, count(*) as count from pages
-    where created_at > now() - interval '1 day'
+    where created_at > now() - interval '1 day' and channel = 'sms'
     group by state`
   const [history] = await sql<{ age_s: number }[]>`
     select extract(epoch from now() - rolled_up_until)::float8 as age_s from history`
