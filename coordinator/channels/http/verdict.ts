@@ -70,4 +70,6 @@ export type Acceptance = {
   providerId?: string
   /** What the gateway answered, in a few printable words. */
   said?: string
+  /** It has agreed to report the delivery. */
+  givesReceipt?: true
 }

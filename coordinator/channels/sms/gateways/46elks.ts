@@ -1,17 +1,22 @@
 /** 46elks. It chooses the alphabet and splits long texts itself. Its refusals are plain text. */
 import { Type } from 'typebox'
+import { fieldsOf } from '../../http/callback.ts'
+import { canCallBack } from '../../http/reach.ts'
 import { basicLogin, formRequest } from '../../http/request.ts'
 import { outcomeOf, parsed, unreadable } from '../../http/verdict.ts'
 import { httpKind } from './http-kind.ts'
-import { Account, BaseUrl, Secret, Sender, senderDefault } from './kind.ts'
+import { Account, BaseUrl, Receipts, Secret, Sender, senderDefault } from './kind.ts'
 import { plusNumber } from './numbers.ts'
 
 const Message = Type.Object({ id: Type.String({ minLength: 1 }), status: Type.Optional(Type.String()) })
 
+const urlDefault = 'https://api.46elks.com'
+
 export const elks46 = httpKind({
-  fields: { account: Account, secret: Secret, sender: Sender, url: BaseUrl },
-  request({ account, secret, sender = senderDefault, url = 'https://api.46elks.com' }, { to, text }) {
-    const message = { from: plusNumber(sender), to, message: text }
+  fields: { account: Account, secret: Secret, sender: Sender, url: BaseUrl, receipts: Receipts },
+  request({ account, secret, sender = senderDefault, url = urlDefault }, { to, text, receiptUrl }) {
+    const receipt = receiptUrl === undefined ? {} : { whendelivered: receiptUrl }
+    const message = { from: plusNumber(sender), to, message: text, ...receipt }
     return formRequest(`${url}/a1/sms`, message, basicLogin(account, secret))
   },
   read(answer) {
@@ -22,4 +27,18 @@ export const elks46 = httpKind({
     const { id: providerId, status = 'created' } = message
     return { outcome: status === 'failed' ? 'refused' : outcome, providerId, words: status }
   },
+  callbacks: ({ url = urlDefault, receipts }) => ({
+    givesReceipts: (publicUrl) => receipts ?? canCallBack(url, publicUrl),
+    isAuthentic: () => true,
+    readReceipt(callback) {
+      const { status } = fieldsOf(callback)
+      return status === 'delivered' || status === 'failed' ? { delivery: status, said: status } : null
+    },
+    readReply(callback) {
+      const { id, from, message: text = '' } = fieldsOf(callback)
+      return id && from ? { id, from, text } : null
+    },
+    // 46elks would send the body of our answer as an SMS.
+    answer: { status: 204 },
+  }),
 })

@@ -12,7 +12,7 @@ import { kinds } from './kinds.ts'
 type KindName = keyof typeof kinds
 
 /** Each kind has more settings: its `fields`. */
-export type GatewaySettings = { readonly kind: KindName; readonly name: string }
+export type GatewaySettings = { readonly kind: KindName; readonly name: string; readonly links?: boolean }
 
 /** The default: a trial shows its messages on the terminal. */
 export const defaultGateways: GatewaySettings[] = [{ kind: 'console', name: 'console' }]
@@ -21,7 +21,7 @@ const gatewaysMax = 10
 const nameRule = 'must be 1 to 32 lowercase letters, digits, - and _, starting with a letter or digit'
 const Name = Type.Optional(Type.String({ pattern: '^[a-z0-9][a-z0-9_-]{0,31}$', description: nameRule }))
 /** Pasted values often have blanks around them. */
-const pasted = ['name', 'account', 'secret', 'sender', 'url', 'folder']
+const pasted = ['name', 'account', 'secret', 'signature_secret', 'sender', 'url', 'folder']
 
 const isKind = (kind: unknown): kind is KindName => typeof kind === 'string' && Object.hasOwn(kinds, kind)
 const kindNamed = (name: KindName): Kind => kinds[name]
@@ -82,7 +82,7 @@ function faultsOf(item: Item): string[] {
     return [`.kind must be one of ${Object.keys(kinds).join(', ')}${given}`]
   }
   const { fields, faultsOf } = kindNamed(kind)
-  const all = { name: Name, kind: Type.Literal(kind), ...fields }
+  const all = { name: Name, kind: Type.Literal(kind), links: Type.Optional(Type.Boolean()), ...fields }
   const found = [...Value.Errors(Type.Object(all, { additionalProperties: false }), item)]
   // An unknown field causes two errors.
   const distinct = found.filter(({ keyword }) => keyword !== 'boolean')
@@ -109,5 +109,8 @@ export function createGateways(
   surroundings: Omit<Surroundings, 'isTrial'>,
 ): Gateway[] {
   const around = { ...surroundings, isTrial: settings.every(({ kind }) => kind === 'console') }
-  return settings.map((gateway) => kindNamed(gateway.kind).create(gateway as never, around))
+  return settings.map((gateway) => ({
+    ...kindNamed(gateway.kind).create(gateway as never, around),
+    links: gateway.links ?? true,
+  }))
 }

@@ -1,5 +1,6 @@
-import type { Acceptance } from '../../http/verdict.ts'
 /** What every kind of gateway offers, and how its failures are told apart. */
+import type { Callback, CallbackAnswer, Receipt } from '../../http/callback.ts'
+import type { Acceptance } from '../../http/verdict.ts'
 
 export type Sms = {
   /** E.164, `+61…`. */
@@ -7,6 +8,26 @@ export type Sms = {
   text: string
   /** Our id of the message, the same for every attempt: some providers recognise repeats by it. */
   reference: string
+  /** Where the provider shall report the delivery. */
+  receiptUrl?: string | undefined
+}
+
+/** An SMS from a phone. `id`: the provider's. `from`: E.164. */
+export type Reply = { id: string; from: string; text: string }
+
+/** How a provider reports back. */
+export type Callbacks = {
+  /** Whether to ask for receipts at this PUBLIC_URL. */
+  givesReceipts(publicUrl: string): boolean
+  /** Checks the provider's signature, if it has one. The token in the URL has been checked before. */
+  isAuthentic(callback: Callback): boolean
+  /** Null: the status is not final. */
+  readReceipt(callback: Callback): Receipt | null
+  readReply(callback: Callback): Reply | null
+  /** To append to the URL for replies, if the provider has no fields of its own. */
+  replyQuery?: string
+  /** Satisfies the provider, and makes it send no SMS. */
+  answer: CallbackAnswer
 }
 
 /**
@@ -21,5 +42,8 @@ export type Sms = {
 export type Gateway = {
   readonly name: string
   readonly kind: string
+  /** False: the texts for this gateway have no link. */
+  readonly links?: boolean
+  readonly callbacks?: Callbacks
   send(sms: Sms & { signal?: AbortSignal }): Promise<Acceptance>
 }

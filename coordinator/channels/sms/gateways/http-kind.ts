@@ -1,30 +1,52 @@
 /** For kinds that send a message by one HTTP request: each builds the request and reads the answer. */
 import type { TProperties } from 'typebox'
+import { isMailscoutError } from '../../../../common/errors.ts'
 import { type Answer, exchange } from '../../http/exchange.ts'
 import { directNetwork } from '../../http/network.ts'
 import type { HttpRequest } from '../../http/request.ts'
 import { withoutSecrets } from '../../http/secrets.ts'
 import { conclude, type Verdict } from '../../http/verdict.ts'
-import type { Sms } from './gateway.ts'
+import type { Callbacks, Gateway, Sms } from './gateway.ts'
 import type { KindOf, SettingsOf } from './kind.ts'
 
 type Parts<P extends TProperties> = Pick<KindOf<P>, 'fields' | 'faultsOf'> & {
   request: (settings: SettingsOf<P>, sms: Sms) => HttpRequest
   read: (answer: Answer, settings: SettingsOf<P>) => Verdict
+  callbacks?: (settings: SettingsOf<P>) => Callbacks
 }
 
-export const httpKind = <P extends TProperties>({ request, read, ...parts }: Parts<P>): KindOf<P> => ({
+/** A provider may refuse the whole message because it dislikes the URL for the receipt. */
+const aboutReceiptUrl = /\b21609\b|callback|whendelivered|\bdlr/i
+
+export const httpKind = <P extends TProperties>({
+  request,
+  read,
+  callbacks,
+  ...parts
+}: Parts<P>): KindOf<P> => ({
   faultsOf: urlFaults,
   ...parts,
   create(settings, { runtime, network = directNetwork }) {
     const { name, kind } = settings
     const hide = withoutSecrets(settings)
+    const sendOnce: Gateway['send'] = async ({ signal, ...sms }) => {
+      const answer = await exchange(name, request(settings, sms), { runtime, network, signal })
+      const token = sms.receiptUrl?.split('/').at(-1)
+      const hideAll = (text: string) => hide(token === undefined ? text : text.replaceAll(token, '…'))
+      return conclude(name, answer, read(answer, settings), hideAll)
+    }
     return {
       name,
       kind,
-      async send({ signal, ...sms }) {
-        const answer = await exchange(name, request(settings, sms), { runtime, network, signal })
-        return conclude(name, answer, read(answer, settings), hide)
+      ...(callbacks && { callbacks: callbacks(settings) }),
+      async send({ receiptUrl, ...sms }) {
+        if (receiptUrl === undefined) return await sendOnce(sms)
+        try {
+          return { ...(await sendOnce({ ...sms, receiptUrl })), givesReceipt: true }
+        } catch (error) {
+          if (!isMailscoutError(error, 'GATEWAY_REFUSED') || !aboutReceiptUrl.test(error.message)) throw error
+          return await sendOnce(sms)
+        }
       },
     }
   },

@@ -3,22 +3,40 @@
  * goes out. `3:` it is stored, because every link to an SMS centre is down, and nobody knows for how long.
  */
 
+import { fieldsOf, type Receipt } from '../../http/callback.ts'
+import { canCallBack } from '../../http/reach.ts'
 import { outcomeOf, unreadable, type Verdict } from '../../http/verdict.ts'
 import { httpKind } from './http-kind.ts'
-import { Account, BaseUrl, Secret, Sender } from './kind.ts'
-import { needsUnicode } from './numbers.ts'
+import { Account, BaseUrl, Receipts, Secret, Sender } from './kind.ts'
+import { needsUnicode, plusNumber } from './numbers.ts'
 
 const path = '/cgi-bin/sendsms'
 
+/** The sum of the final reports 1, 2 and 16. */
+const reportMask = '19'
+const reports = new Map<unknown, Receipt>([
+  ['1', { delivery: 'delivered', said: 'delivered' }],
+  ['2', { delivery: 'failed', said: 'not delivered to the phone' }],
+  ['16', { delivery: 'failed', said: 'rejected by the SMSC' }],
+  ['34', { delivery: 'failed', said: 'expired' }],
+])
+const urlDefault = 'http://127.0.0.1:13013'
+
 export const kannel = httpKind({
-  fields: { account: Account, secret: Secret, sender: Sender, url: BaseUrl },
-  request({ account, secret, sender, url = 'http://127.0.0.1:13013' }, { to, text }) {
+  fields: { account: Account, secret: Secret, sender: Sender, url: BaseUrl, receipts: Receipts },
+  request({ account, secret, sender, url = urlDefault }, { to, text, receiptUrl }) {
     const address = new URL(url)
     if (address.pathname === '/') address.pathname = path
     const from = sender === undefined ? {} : { from: sender }
     // Without `charset`, versions of Kannel differ in how they read the text.
     const message = { to, ...from, text, coding: needsUnicode(text) ? '2' : '0', charset: 'UTF-8' }
-    address.search = new URLSearchParams({ username: account, password: secret, ...message }).toString()
+    // Kannel replaces %d by the status, and %% by a percent sign.
+    const receipt = receiptUrl && {
+      'dlr-mask': reportMask,
+      'dlr-url': `${receiptUrl.replaceAll('%', '%%')}?status=%d`,
+    }
+    const login = { username: account, password: secret }
+    address.search = new URLSearchParams({ ...login, ...message, ...receipt }).toString()
     return { url: address, method: 'GET', headers: {} }
   },
   read({ status, body }) {
@@ -30,6 +48,19 @@ export const kannel = httpKind({
     if (!body.startsWith('Sent.')) return unreadable
     return { outcome: 'queued', note: 'this does not confirm sending: set immediate-sendsms-reply = false' }
   },
+  callbacks: ({ url = urlDefault, receipts }) => ({
+    givesReceipts: (publicUrl) => receipts ?? canCallBack(url, publicUrl, true),
+    isAuthentic: () => true,
+    readReceipt: (callback) => reports.get(fieldsOf(callback).status) ?? null,
+    readReply(callback) {
+      const { id, from, text = '' } = fieldsOf(callback)
+      // Without `mo-recode`, UCS-2 comes as its bytes, which for a command are ASCII between zeros.
+      return id && from ? { id, from: plusNumber(from), text: text.replaceAll('\0', '') } : null
+    },
+    replyQuery: '?from=%p&text=%b&id=%I',
+    // After an empty 200, `omit-empty` also keeps Kannel silent. After a 204 only `max-messages = 0` does.
+    answer: { status: 200 },
+  }),
 })
 
 export const queuedByKannel: Verdict = {

@@ -20,7 +20,7 @@ type Named = { readonly name: string; readonly kind: string }
 export type SettingsOf<P extends TProperties> = Static<TObject<P>> & Named
 
 export type KindOf<P extends TProperties> = {
-  /** Its settings, apart from `name` and `kind`. */
+  /** Its settings, apart from `name`, `kind` and `links`. */
   fields: P
   /** Faults that the schemas of `fields` cannot find, like `.url must …`. They quote no values. */
   faultsOf?: (settings: SettingsOf<P>) => string[]
@@ -45,6 +45,9 @@ export const Account = Type.String({ minLength: 1, maxLength: 200 })
 export const Sender = Type.Optional(Type.String({ minLength: 1, maxLength: 40 }))
 /** A proxy or another server to use instead of the provider's own address. */
 export const BaseUrl = Type.Optional(Type.String({ maxLength: 1000 }))
+
+/** False: do not ask for delivery receipts. True: ask even if PUBLIC_URL does not look reachable. */
+export const Receipts = Type.Optional(Type.Boolean())
 
 /** The sender of SMS if the provider requires one and the operator has set none. */
 export const senderDefault = 'Mailscout'

@@ -1,9 +1,12 @@
 /** Twilio, Programmable Messaging. It chooses the alphabet and splits long texts itself. */
 import { Type } from 'typebox'
+import { fieldsOf } from '../../http/callback.ts'
+import { canCallBack } from '../../http/reach.ts'
 import { basicLogin, formRequest } from '../../http/request.ts'
+import { isSignedByTwilio } from '../../http/twilio-signature.ts'
 import { outcomeOf, parsed, unreadable } from '../../http/verdict.ts'
 import { httpKind } from './http-kind.ts'
-import { Account, BaseUrl, Secret, Sender, senderDefault } from './kind.ts'
+import { Account, BaseUrl, Receipts, Secret, Sender, senderDefault } from './kind.ts'
 import { plusNumber } from './numbers.ts'
 
 const Message = Type.Object({ sid: Type.String(), status: Type.String() })
@@ -12,13 +15,23 @@ const Refusal = Type.Object({ code: Type.Number(), message: Type.String() })
 /** Twilio may accept the request although the message has already failed. */
 const lost: readonly string[] = ['failed', 'undelivered', 'canceled']
 
+const urlDefault = 'https://api.twilio.com'
+
 export const twilio = httpKind({
-  fields: { account: Account, secret: Secret, sender: Sender, url: BaseUrl },
-  request({ account, secret, sender = senderDefault, url = 'https://api.twilio.com' }, { to, text }) {
+  fields: {
+    account: Account,
+    secret: Secret,
+    sender: Sender,
+    url: BaseUrl,
+    receipts: Receipts,
+    signature_secret: Type.Optional(Secret),
+  },
+  request({ account, secret, sender = senderDefault, url = urlDefault }, { to, text, receiptUrl }) {
     const address = `${url}/2010-04-01/Accounts/${encodeURIComponent(account)}/Messages.json`
     const isService = /^MG[0-9a-f]{32}$/i.test(sender)
     const from = isService ? { MessagingServiceSid: sender } : { From: plusNumber(sender) }
-    return formRequest(address, { To: to, ...from, Body: text }, basicLogin(account, secret))
+    const receipt = receiptUrl === undefined ? {} : { StatusCallback: receiptUrl }
+    return formRequest(address, { To: to, ...from, Body: text, ...receipt }, basicLogin(account, secret))
   },
   read(answer) {
     const outcome = outcomeOf(answer.status)
@@ -31,4 +44,20 @@ export const twilio = httpKind({
     const { sid: providerId, status } = message
     return lost.includes(status) ? { outcome: 'refused' } : { outcome, providerId, words: status }
   },
+  callbacks: ({ url = urlDefault, receipts, ...keys }) => ({
+    givesReceipts: (publicUrl) => receipts ?? canCallBack(url, publicUrl),
+    isAuthentic: (callback) => isSignedByTwilio(callback, keys),
+    readReceipt(callback) {
+      const { MessageStatus: status = '', ErrorCode: code } = fieldsOf(callback)
+      if (status === 'delivered' || status === 'read') return { delivery: 'delivered', said: status }
+      return lost.includes(status)
+        ? { delivery: 'failed', said: code ? `${status}, error ${code}` : status }
+        : null
+    },
+    readReply(callback) {
+      const { MessageSid: id, From: from, Body: text = '' } = fieldsOf(callback)
+      return id && from ? { id, from, text } : null
+    },
+    answer: { status: 200, xml: '<Response/>' },
+  }),
 })

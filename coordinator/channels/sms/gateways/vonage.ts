@@ -1,10 +1,13 @@
 /** Vonage (Nexmo), SMS API. It always answers 200: each part of the message has a status of its own. */
 import { Type } from 'typebox'
+import { fieldsOf } from '../../http/callback.ts'
+import { canCallBack } from '../../http/reach.ts'
 import { formRequest } from '../../http/request.ts'
 import { outcomeOf, parsed, unreadable, type Verdict } from '../../http/verdict.ts'
 import { httpKind } from './http-kind.ts'
-import { Account, BaseUrl, Secret, Sender, senderDefault } from './kind.ts'
-import { bareNumber, needsUnicode } from './numbers.ts'
+import { Account, BaseUrl, Receipts, Secret, Sender, senderDefault } from './kind.ts'
+import { bareNumber, needsUnicode, plusNumber } from './numbers.ts'
+import { isSignedByVonage } from './vonage-signature.ts'
 
 const Part = Type.Object({
   status: Type.String(),
@@ -16,9 +19,22 @@ const Parts = Type.Object({ messages: Type.Array(Part, { minItems: 1 }) })
 /** All other codes are refusals. 1: too many requests. 5: an internal error at an unknown point. */
 const outcomes: Record<string, Verdict['outcome']> = { 0: 'accepted', 1: 'unavailable', 5: 'unknown' }
 
+/** `accepted`, `buffered` and `unknown` are not final. */
+const lost: readonly string[] = ['failed', 'rejected', 'expired']
+/** Vonage takes callback URLs of up to 100 characters, and our path has 56. */
+const publicUrlLengthMax = 44
+const urlDefault = 'https://rest.nexmo.com'
+
 export const vonage = httpKind({
-  fields: { account: Account, secret: Secret, sender: Sender, url: BaseUrl },
-  request({ account, secret, sender = senderDefault, url = 'https://rest.nexmo.com' }, { to, text }) {
+  fields: {
+    account: Account,
+    secret: Secret,
+    sender: Sender,
+    url: BaseUrl,
+    receipts: Receipts,
+    signature_secret: Type.Optional(Secret),
+  },
+  request({ account, secret, sender = senderDefault, url = urlDefault }, { to, text, receiptUrl }) {
     const login = { api_key: account, api_secret: secret }
     const message = { text, type: needsUnicode(text) ? 'unicode' : 'text' }
     return formRequest(`${url}/sms/json`, {
@@ -26,6 +42,7 @@ export const vonage = httpKind({
       to: bareNumber(to),
       from: bareNumber(sender),
       ...message,
+      ...(receiptUrl === undefined ? {} : { callback: receiptUrl, 'status-report-req': '1' }),
     })
   },
   read(answer) {
@@ -40,4 +57,22 @@ export const vonage = httpKind({
     const providerId = parts[0]?.['message-id']
     return { outcome: outcomes[failed?.status ?? '0'] ?? 'refused', words, providerId }
   },
+  callbacks: ({ url = urlDefault, receipts, signature_secret: key }) => ({
+    givesReceipts: (publicUrl) =>
+      receipts ?? (canCallBack(url, publicUrl) && publicUrl.length <= publicUrlLengthMax),
+    // Vonage signs only if its support has switched that on for the account.
+    isAuthentic: (callback) => key === undefined || isSignedByVonage(fieldsOf(callback), key),
+    readReceipt(callback) {
+      const { status = '', 'err-code': code } = fieldsOf(callback)
+      if (status === 'delivered') return { delivery: 'delivered', said: status }
+      return lost.includes(status)
+        ? { delivery: 'failed', said: code ? `${status}, error ${code}` : status }
+        : null
+    },
+    readReply(callback) {
+      const { messageId: id, msisdn: from, text = '' } = fieldsOf(callback)
+      return id && from ? { id, from: plusNumber(from), text } : null
+    },
+    answer: { status: 204 },
+  }),
 })

@@ -1,0 +1,44 @@
+/**
+ * The URLs at which providers report back. Each has a token that is derived from a key of the installation, so
+ * nothing is stored before a message is sent, and any coordinator can verify it.
+ */
+import { createHmac } from 'node:crypto'
+
+/** Short, because Vonage takes no callback URL over 100 characters. */
+export const callbackPath = '/r'
+/** 96 bits. */
+const tokenLength = 16
+
+/** The source of receipts for calls. No gateway can have this name. */
+export const voiceSource = '(voice)'
+
+export class CallbackUrls {
+  readonly publicUrl: string
+  readonly #key: Uint8Array
+
+  constructor(publicUrl: string, key: Uint8Array) {
+    this.publicUrl = publicUrl
+    this.#key = key
+  }
+
+  /** `source`: the name of a gateway, or `voiceSource`. `id`: of the notification or the test. */
+  receiptToken(source: string, id: string): string {
+    return this.#token('receipt', source, id)
+  }
+
+  replyToken(gateway: string): string {
+    return this.#token('reply', gateway)
+  }
+
+  receipt(source: string, id: string): string {
+    return `${this.publicUrl}${callbackPath}/${id}/${this.receiptToken(source, id)}`
+  }
+
+  reply(gateway: string): string {
+    return `${this.publicUrl}${callbackPath}/${this.replyToken(gateway)}`
+  }
+
+  #token(...parts: string[]): string {
+    return createHmac('sha256', this.#key).update(parts.join('\n')).digest('base64url').slice(0, tokenLength)
+  }
+}

@@ -1,0 +1,25 @@
+/** A provider's request to us: a delivery receipt, a reply, or a key pressed during a call. */
+import { createHash, timingSafeEqual } from 'node:crypto'
+
+export type Callback = {
+  /** As the provider requested it: PUBLIC_URL, path and query. */
+  url: string
+  headers: Readonly<Record<string, string | string[] | undefined>>
+  query: URLSearchParams
+  /** Empty for a GET. */
+  body: URLSearchParams
+}
+
+/** What became of a message or a call. `unanswered` is for calls only. */
+export type Receipt = { delivery: 'delivered' | 'failed' | 'unanswered'; said: string }
+
+export type CallbackAnswer = { status: number; xml?: string }
+
+/** Wherever the provider has put them. */
+export const fieldsOf = ({ query, body }: Callback): Partial<Record<string, string>> =>
+  Object.fromEntries([...query, ...body])
+
+const digest = (text: string) => createHash('sha256').update(text).digest()
+
+/** In constant time, whatever the lengths. */
+export const isSameSecret = (a: string, b: string): boolean => timingSafeEqual(digest(a), digest(b))
