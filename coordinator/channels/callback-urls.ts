@@ -1,6 +1,6 @@
 /**
- * The URLs at which providers report back. Each has a token that is derived from a key of the installation, so
- * nothing is stored before a message is sent, and any coordinator can verify it.
+ * The URLs at which providers report back. Each has a token that is derived from a key of the installation,
+ * so nothing is stored before a message is sent, and any coordinator can verify it.
  */
 import { createHmac } from 'node:crypto'
 
