@@ -13,6 +13,7 @@ import { type Runtime, sleep, uuidv7 } from '../common/runtime.ts'
 import { ensureOperatorKey } from './api/access/auth.ts'
 import { ensureServiceLevels } from './api/access/presets.ts'
 import { buildServer } from './api/server.ts'
+import { CallbackUrls } from './channels/callback-urls.ts'
 import { createGateways, defaultGateways } from './channels/sms/gateways/config.ts'
 import type { CoordinatorConfig } from './config.ts'
 import { type Problem, stalledWorker } from './core/self-monitoring.ts'
@@ -151,7 +152,8 @@ async function startOnce(options: CoordinatorOptions, settings: InstallationSett
     const keys = loadCoordinatorKeys(config.dataDir, runtime)
     const secretKeys = secretKeysFrom(config, runtime)
     const database = await openCoordinatorDatabase(options, stops, { waitMs: databaseWaitMs })
-    const context = createContext(options, database, settings)
+    const callbackUrls = new CallbackUrls(config.publicUrl, keys.callbackKey)
+    const context = { ...createContext(options, database, settings), callbackUrls }
     stops.push(await followSettings(settings, context))
     stops.push(await startHeartbeat(context))
     await ensureBasics(context, options)

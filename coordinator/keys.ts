@@ -3,6 +3,7 @@
  * which the root key certifies. If the root key is kept off-line, its certificate for the signing key is read
  * from `coordinator.crt`, and probes need certificates that were issued in advance.
  */
+import { hkdfSync } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { MailscoutError } from '../common/errors.ts'
@@ -20,6 +21,8 @@ export type CoordinatorKeys = {
   installation: string
   /** Signs assignments and jobs. */
   signing: KeyPair
+  /** For the tokens in the URLs at which providers report back. */
+  callbackKey: Uint8Array
   /** The root key's certificate for `signing`. */
   certificate(): Promise<string>
   /** Certifies a probe's key and its one return address; null if the root key is off-line. */
@@ -46,6 +49,7 @@ export function loadCoordinatorKeys(dataDir: string, runtime: Runtime): Coordina
     rootKid: root.kid,
     installation,
     signing,
+    callbackKey: callbackKeyOf(signing),
     certificate: () =>
       seal(
         'coordinator_certificate',
@@ -72,6 +76,12 @@ export function loadCoordinatorKeys(dataDir: string, runtime: Runtime): Coordina
   }
 }
 
+/** Derived from the signing key, which all coordinators have, even if the root key is off-line. */
+function callbackKeyOf({ privateKey }: KeyPair): Uint8Array {
+  const secret = privateKey.export({ type: 'pkcs8', format: 'der' })
+  return new Uint8Array(hkdfSync('sha256', secret, '', 'mailscout callback URLs', 32))
+}
+
 function offlineKeys(rootX: string, certificatePath: string, signing: KeyPair): CoordinatorKeys {
   if (!isPublicKeyX(rootX))
     throw new MailscoutError(
@@ -92,6 +102,7 @@ function offlineKeys(rootX: string, certificatePath: string, signing: KeyPair): 
     rootKid,
     installation: installationName(rootKid),
     signing,
+    callbackKey: callbackKeyOf(signing),
     certificate: async () => certificate,
     certifyProbe: () => null,
   }

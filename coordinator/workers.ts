@@ -5,6 +5,7 @@ import { continueCustomerAction } from './flow/access/customer-actions.ts'
 import { startDispatcher } from './flow/alerts/dispatcher.ts'
 import { escalateNext } from './flow/alerts/escalate.ts'
 import { Outgoing } from './flow/alerts/outgoing.ts'
+import { evaluateNextReceipt } from './flow/alerts/receipts.ts'
 import { sendReminders } from './flow/alerts/reminders.ts'
 import { sendNextPage } from './flow/alerts/send-sms.ts'
 import type { ChannelContext } from './flow/alerts/send-to-channel.ts'
@@ -105,6 +106,7 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
       async () => null,
     ),
     // These can wait for the next poll, and then share a transaction.
+    receipts: start('receipts', 1, evaluateNextReceipt, async () => null),
     surveys: start('surveys', 1, surveyNext, async () => null),
     pauses: start(
       'pauses',

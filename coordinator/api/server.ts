@@ -33,9 +33,11 @@ import { registerSettings } from './access/settings.ts'
 import { registerContacts } from './alerts/contacts.ts'
 import { registerEscalationPolicies } from './alerts/escalation-policies.ts'
 import { registerPages } from './alerts/pages.ts'
+import { registerSmsGateways } from './alerts/sms-gateways.ts'
 import { registerSmsTests } from './alerts/sms-tests.ts'
 import { registerTestMessages } from './alerts/test-messages.ts'
 import { takeJsonOnly } from './body.ts'
+import { registerCallbacks } from './callbacks/routes.ts'
 import { withConnectionShares } from './connection-share.ts'
 import type { ApiContext, ApiServer } from './context.ts'
 import { serveDashboard } from './dashboard.ts'
@@ -131,6 +133,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
   registerSession(app, context)
   registerResponderFiles(app, context)
   registerPhonePages(app, context)
+  registerCallbacks(app, context)
   await serveReference(app)
   await serveDashboard(app, options.webRoot)
   // Open event streams would keep the server from closing.
@@ -168,6 +171,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerMaintenanceWindows(app, context)
   registerProbes(app, context)
   registerSmsTests(app, context)
+  registerSmsGateways(app, context)
   registerTestMessages(app, context)
   registerSettings(app, context)
   registerReadiness(app, context)

@@ -38,6 +38,8 @@ export type Parcel = {
   link: string | null
   /** The destination was alerted in an earlier step or round of this incident. */
   escalated: boolean
+  /** For a call: where the provider shall report back. */
+  receiptUrl?: string | undefined
 }
 
 /** The operator's accounts, and the way out to the network. */
@@ -61,6 +63,8 @@ export type Sent = {
   /** The provider's response or what went wrong, without secrets. */
   said: string
   providerId?: string | undefined
+  /** The provider has agreed to report the delivery. */
+  givesReceipt?: boolean | undefined
   retryAfterMs?: number | null | undefined
 }
 

@@ -8,13 +8,14 @@ export function hideSecrets(
   text: string,
   { fields }: ChannelForm,
   destination: Destination,
-  { link }: Parcel,
+  { link, receiptUrl }: Parcel,
   { smtp, voice }: Outlets,
 ): string {
   const own = Object.entries(fields).flatMap(([name, { secret }]) =>
     secret ? (destination[name as FieldName] ?? []) : [],
   )
-  const pieces = [...own.flatMap(piecesOf), link?.split('/').at(-1), smtp?.password, voice?.secret]
+  const tokens = [link, receiptUrl].map((url) => url?.split('/').at(-1))
+  const pieces = [...own.flatMap(piecesOf), ...tokens, smtp?.password, voice?.secret]
     .filter((piece): piece is string => piece !== undefined && piece.length >= pieceLengthMin)
     .flatMap((piece) => [piece, encodeURIComponent(piece.toWellFormed())])
     .toSorted((a, b) => b.length - a.length)

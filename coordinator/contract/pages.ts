@@ -1,5 +1,6 @@
 import { Type } from 'typebox'
 import { channelKinds } from '../core/alerts/channels.ts'
+import { deliveryStates } from '../core/alerts/receipts.ts'
 import { at, CustomerId, field, Id, IncidentId, Int, MethodId, oneOf, orNull, Text, Time } from './schemas.ts'
 
 export const Page = Type.Object({
@@ -32,6 +33,12 @@ export const Page = Type.Object({
     'The sending status. `accepted`: a gateway accepted it, which does not prove delivery. `failed`: no ' +
       'more attempts will be made',
     'accepted',
+  ),
+  delivery: field(
+    Type.Union([oneOf(...deliveryStates), Type.Null()]),
+    "What the provider's delivery receipt says. `unanswered`: nobody took the call. `missing`: no receipt " +
+      'came within 5 minutes. Null if none was requested',
+    'delivered',
   ),
   due_at: field(Time, 'When it is due to be sent', at('15:54:21.114')),
   accepted_at: field(orNull(Time), 'When a gateway accepted it; null if none has', at('15:54:22.020')),

@@ -58,6 +58,7 @@ export const Smtp = query({
 export const Voice = query({
   account: line('The Twilio account SID', 'AC0123456789abcdef0123456789abcdef'),
   secret: secret('The auth token'),
+  signature_secret: Type.Optional(secret('The shared key, if a webhook rule of the account signs with one')),
   sender: line('The Twilio number to call from', '+61290000000'),
   countries: Type.Array(Type.With(oneOf(...countries), { expects: 'a country code', examples: ['AU'] }), {
     minItems: 1,

@@ -54,7 +54,7 @@ export const SmsTest = Type.Object({
   created_at: field(Time, 'When it was requested', '2026-10-05T08:40:00.315Z'),
   arrived: field(
     Type.Union([Type.Boolean(), Type.Null()]),
-    'Whether the SMS was received; null if nobody has reported that yet',
+    'Whether the SMS was received, as a person or a delivery receipt has reported; null if neither has',
     true,
   ),
   answered_at: field(orNull(Time), 'When that was reported; null if not yet', '2026-10-05T08:40:41.002Z'),

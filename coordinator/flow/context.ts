@@ -2,6 +2,7 @@
 
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
+import type { CallbackUrls } from '../channels/callback-urls.ts'
 import type { LiveSettings } from '../channels/live-settings.ts'
 import type { Database } from '../store/db/database.ts'
 import type { Operations, Store } from '../store/flow-store.ts'
@@ -15,6 +16,8 @@ type Surroundings = {
   operatorWaitMs: number
   /** The base of acknowledge links; null: there are none. */
   publicUrl: string | null
+  /** Without them no provider is asked to report back. */
+  callbackUrls?: CallbackUrls
 }
 
 export type FlowContext = Surroundings & {

@@ -539,6 +539,7 @@ const page = ({ index, step, dueMs, text, address, accepted, kind = 'down' }: Pa
   finding_id: null,
   channel: 'sms',
   contact_method_id: null,
+  delivery: null,
   provider_id: null,
   address,
   text,

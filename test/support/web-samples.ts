@@ -116,6 +116,7 @@ export const samplePage = (given: Partial<Page> = {}): Page => ({
   step: 0,
   round: 0,
   contact_method_id: null,
+  delivery: null,
   provider_id: null,
   address: '+61 491 570 156',
   text: 'DOWN Head office mail',

@@ -9,7 +9,7 @@ import { operatorPhoneOf } from '../../channels/live-settings.ts'
 import type { Gateway } from '../../channels/sms/gateways/gateway.ts'
 import { ById, listOf, OwnedListQuery } from '../../contract/schemas.ts'
 import { Answer, NewTest, SmsTest } from '../../contract/sms-tests.ts'
-import { testableAgainMs, testSmsText, testsPerDayMax } from '../../core/sms/test-sms.ts'
+import { testableAgainMs, testsPerDayMax } from '../../core/sms/test-sms.ts'
 import { sendTestSms } from '../../flow/alerts/test-sms.ts'
 import { audit } from '../../manage/actor.ts'
 import { fieldFault, found } from '../../manage/faults.ts'
@@ -53,7 +53,8 @@ export function registerSmsTests(app: ApiServer, context: ApiContext): void {
         summary: 'Send a test SMS',
         description:
           'It is sent once, and the response says whether a gateway accepted it. ' +
-          `A phone gets at most ${testsPerDayMax} within 24 hours. The text is always: “${testSmsText}”`,
+          `A phone gets at most ${testsPerDayMax} within 24 hours. The text is fixed. ` +
+          'It has a link, as alerts do, at which the recipient can confirm that it has arrived.',
         body: NewTest,
         response: { 201: SmsTest },
       },

@@ -20,25 +20,28 @@ export function readAnswer(form: URLSearchParams): Answer | null {
   return { kind: 'next', step: Number(step), round: Number(round) }
 }
 
+/** False if it changed nothing. `by`: how the answer came, for the audit log. */
 export async function carryOut(
   context: ApiContext,
   sql: Sql,
   link: PhoneLink,
   answer: Answer,
-): Promise<void> {
+  by = 'SMS',
+): Promise<boolean> {
   const { customer_id, incident_id, who } = link
   const done =
     answer.kind === 'have' ? await takeOn(context, sql, link) : await passOn(context, sql, link, answer)
-  if (!done) return
+  if (!done) return false
   await insertAudit(sql, {
     id: uuidv7(context.runtime),
     customer_id,
-    actor: link.is_operator ? 'operator by SMS' : `contact ${who} by SMS`,
+    actor: link.is_operator ? `operator by ${by}` : `contact ${who} by ${by}`,
     api_key_id: null,
     action: answer.kind === 'have' ? 'incident.acknowledge' : 'incident.call_next',
     object: `incident ${incident_id}`,
     detail: {},
   })
+  return true
 }
 
 async function takeOn(context: ApiContext, sql: Sql, link: PhoneLink): Promise<boolean> {

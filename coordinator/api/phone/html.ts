@@ -100,3 +100,15 @@ ${nobody && html`<p class="note">${nobody}</p>`}
 /** The page for links that are not valid, and for requests that are refused. */
 export const renderNotice = (title: string, text: string): string =>
   page(title, 'idle', html`<h1>${title}</h1><p>${text}</p>`)
+
+const confirmForm = html`<form method="post">
+<button class="first" name="answer" value="arrived">Confirm that it arrived</button>
+</form>`
+
+export function renderTest(isConfirmed: boolean): string {
+  const body = html`
+<h1>This was a test</h1>
+<p>Nothing is wrong. If e-mail stops working, this phone gets an alert with a link like this one.</p>
+${isConfirmed ? html`<p class="settled">The arrival of the SMS is confirmed.</p>` : confirmForm}`
+  return page('Test SMS', 'idle', body)
+}

@@ -3,6 +3,7 @@
  * link scanners open it too. Its buttons are forms, and each answer redirects back to the page, so that
  * loading it again sends nothing again.
  */
+
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { hashToken, phonePath } from '../../flow/alerts/phone-link.ts'
 import { findPhoneLink, type PhoneLink } from '../../store/alerts/phone-links.ts'
@@ -14,6 +15,7 @@ import { TokenBuckets } from '../rate-limit.ts'
 import { carryOut, readAnswer } from './answer.ts'
 import { phoneHeaders, renderNotice, renderScreen } from './html.ts'
 import { readStory } from './story.ts'
+import { confirmTest, showTest } from './test-link.ts'
 import { screenOf } from './words.ts'
 
 const formBytesMax = 1024
@@ -46,8 +48,9 @@ export function registerPhonePages(root: ApiServer, context: ApiContext): void {
 
       app.get<Addressed>('/:token', { schema: { hide: true } }, async (request, reply) => {
         const link = await findPhoneLink(database.system, hashToken(request.params.token))
-        const story = link === null ? null : await within(context, link, (sql) => readStory(sql, link))
-        return story === null ? reply.code(404).send(unknownLink) : reply.send(renderScreen(screenOf(story)))
+        if (link === null) return sendOr404(reply, await showTest(context, request.params.token))
+        const story = await within(context, link, (sql) => readStory(sql, link))
+        return sendOr404(reply, story && renderScreen(screenOf(story)))
       })
 
       // A link that was cut off or became longer on its way.
@@ -55,7 +58,11 @@ export function registerPhonePages(root: ApiServer, context: ApiContext): void {
 
       app.post<Addressed>('/:token', { schema: { hide: true } }, async (request, reply) => {
         const link = await findPhoneLink(database.system, hashToken(request.params.token))
-        if (link === null) return reply.code(404).send(unknownLink)
+        if (link === null) {
+          if (!isOfThisPage(request)) return reply.code(400).send(strangeAnswer)
+          if (!(await confirmTest(context, request.params.token))) return reply.code(404).send(unknownLink)
+          return reply.code(303).header('location', request.params.token).send()
+        }
         const answer = request.body instanceof URLSearchParams ? readAnswer(request.body) : null
         if (answer === null || !isOfThisPage(request)) return reply.code(400).send(strangeAnswer)
         await withRetry(runtime, () => within(context, link, (sql) => carryOut(context, sql, link, answer)))
@@ -66,6 +73,9 @@ export function registerPhonePages(root: ApiServer, context: ApiContext): void {
     { prefix: phonePath },
   )
 }
+
+const sendOr404 = (reply: FastifyReply, page: string | null): FastifyReply =>
+  page === null ? reply.code(404).send(unknownLink) : reply.send(page)
 
 /** With the rights of whoever has the link: contacts see only the rows of their own customer. */
 async function within<T>(

@@ -10,9 +10,6 @@ export type Callback = {
   body: URLSearchParams
 }
 
-/** What became of a message or a call. `unanswered` is for calls only. */
-export type Receipt = { delivery: 'delivered' | 'failed' | 'unanswered'; said: string }
-
 export type CallbackAnswer = { status: number; xml?: string }
 
 /** Wherever the provider has put them. */

@@ -4,6 +4,8 @@ import { parsePhoneNumberFromString } from 'libphonenumber-js/max'
 export type VoiceAccount = {
   account: string
   secret: string
+  /** The shared key, if a webhook rule of the account signs with one. */
+  signature_secret?: string
   sender: string
   /** ISO codes of the countries that may be called. */
   countries: string[]

@@ -1,10 +1,21 @@
 /** A phone call through the operator's Twilio account. */
-import type { Channel } from '../channel.ts'
-import { post } from '../http/post.ts'
+import { Type } from 'typebox'
+import type { Channel, Parcel, Sent, Way } from '../channel.ts'
+import { post, type Reading } from '../http/post.ts'
+import { canCallBack } from '../http/reach.ts'
 import { basicLogin, formRequest } from '../http/request.ts'
+import { parsed, unreadable } from '../http/verdict.ts'
 import { phoneNumber } from '../sms/channel.ts'
-import { callFault, numberOf } from './account.ts'
+import { callFault, numberOf, type VoiceAccount } from './account.ts'
+import { keyPath } from './callbacks.ts'
 import { twimlOf } from './render.ts'
+
+const urlDefault = 'https://api.twilio.com'
+
+const Call = Type.Object({ sid: Type.String(), status: Type.String() })
+const Refusal = Type.Object({ code: Type.Number(), message: Type.String() })
+/** Twilio rejects the whole call if it does not like the URL for its status. */
+const invalidCallback = /^400 21609 /
 
 export const voice: Channel = {
   title: 'Phone call',
@@ -17,14 +28,43 @@ export const voice: Channel = {
   async send({ address }, parcel, way) {
     const twilio = way.outlets.voice
     if (twilio === null) return { outcome: 'unavailable', said: 'the operator has not set up phone calls' }
-    const fault = callFault(twilio, numberOf(address))
+    const to = numberOf(address)
+    const fault = callFault(twilio, to)
     if (fault !== null) return { outcome: 'refused', said: `the number ${fault}` }
-    const { account, secret, sender, url = 'https://api.twilio.com' } = twilio
-    const request = formRequest(
-      `${url}/2010-04-01/Accounts/${encodeURIComponent(account)}/Calls.json`,
-      { To: numberOf(address), From: sender, Twiml: twimlOf(parcel) },
-      basicLogin(account, secret),
-    )
-    return await post('twilio', request, { ...way, isCustomers: false })
+    const { receiptUrl } = parcel
+    if (receiptUrl !== undefined && canCallBack(twilio.url ?? urlDefault, receiptUrl)) {
+      const sent = await call(twilio, to, parcel, receiptUrl, way)
+      if (!invalidCallback.test(sent.said)) return { ...sent, givesReceipt: true }
+    }
+    return await call(twilio, to, parcel, null, way)
   },
+}
+
+function call(
+  twilio: VoiceAccount,
+  to: string,
+  parcel: Parcel,
+  receiptUrl: string | null,
+  way: Way,
+): Promise<Sent> {
+  const { account, secret, sender, url = urlDefault } = twilio
+  const keyUrl = receiptUrl === null || parcel.link === null ? null : receiptUrl + keyPath
+  const status = receiptUrl === null ? {} : { StatusCallback: receiptUrl }
+  const request = formRequest(
+    `${url}/2010-04-01/Accounts/${encodeURIComponent(account)}/Calls.json`,
+    { To: to, From: sender, Twiml: twimlOf(parcel, keyUrl), ...status },
+    basicLogin(account, secret),
+  )
+  return post('twilio', request, { ...way, isCustomers: false }, read)
+}
+
+const read: Reading = (answer) => {
+  const { status } = answer
+  if (status >= 300) {
+    const refusal = parsed(Refusal, answer)
+    return refusal && { said: `${status} ${refusal.code} ${refusal.message}` }
+  }
+  const started = parsed(Call, answer)
+  if (started === undefined) return { outcome: 'unknown', said: `${status} ${unreadable.note}` }
+  return { said: `${status} ${started.status}`, providerId: started.sid }
 }

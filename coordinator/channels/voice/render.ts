@@ -1,5 +1,71 @@
+/** What a call says, as TwiML. */
+import { cutTo, type Detail } from '../../core/alerts/message.ts'
 import type { Parcel } from '../channel.ts'
-import { detailsOf } from '../plain-text.ts'
 
-export const twimlOf = (parcel: Parcel): string =>
-  `<Response><Say>${`${parcel.message.title}. ${detailsOf(parcel)}`.replace(/[<>&]/g, ' ')}</Say></Response>`
+export const acknowledgeKey = '1'
+
+/** A listener cannot skim, so the other details are left to the written channels. */
+const spokenLabels = ['Customer', 'Status', 'Warning', 'Cause', 'Failing from', 'Acknowledged', 'What to do']
+const sentenceLengthMax = 200
+/** Twilio takes 4,000 characters of TwiML. That is for two readings, their markup and a URL. */
+const readingLengthMax = 1400
+
+const spellingAlphabet = (
+  'Alpha Bravo Charlie Delta Echo Foxtrot Golf Hotel India Juliet Kilo Lima Mike November Oscar Papa ' +
+  'Quebec Romeo Sierra Tango Uniform Victor Whiskey X-ray Yankee Zulu'
+).split(' ')
+
+const entities: Record<string, string> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' }
+/** XML has no way to write control characters and the last two of the basic plane. */
+const escapeXml = (text: string): string =>
+  text.replace(/[&<>"\p{Cc}\ufffe\uffff]/gu, (character) => entities[character] ?? ' ')
+
+const say = (xml: string): string => `<Say voice="Polly.Joanna"><prosody rate="slow">${xml}</prosody></Say>`
+const pause = '<Pause length="1"/>'
+const response = (xml: string): string => `<Response>${xml}</Response>`
+
+const prompt = say(`Press ${acknowledgeKey} to acknowledge.`)
+const gather = (keyUrl: string, xml: string): string =>
+  `<Gather numDigits="1" timeout="10" action="${escapeXml(keyUrl)}">${xml}</Gather>` +
+  say('The alert has not been acknowledged. Goodbye.')
+
+/** Everything is said twice. `keyUrl`: where a pressed key is reported; null if there is nothing to ask. */
+export function twimlOf({ message }: Pick<Parcel, 'message'>, keyUrl: string | null): string {
+  const reading = say(readingOf(message.title, message.details)) + (keyUrl === null ? '' : prompt)
+  const twice = pause + reading + pause + reading
+  return response(keyUrl === null ? twice : gather(keyUrl, twice))
+}
+
+export const afterKey = {
+  acknowledged: () => response(say('Acknowledged. Goodbye.')),
+  needless: () => response(say('This alert no longer needs your acknowledgement. Goodbye.')),
+  otherKey: (keyUrl: string) => response(gather(keyUrl, prompt)),
+}
+
+function readingOf(title: string, details: readonly Detail[]): string {
+  // Speech engines spell words in capitals.
+  const headline = title.replace(/^[A-Z ]+/, (words) => words.toLowerCase())
+  const facts = details.filter(([label]) => spokenLabels.includes(label)).map(sentenceOf)
+  const sentences = ['This is Mailscout', headline, ...facts].map((text) =>
+    escapeXml(cutTo(text, sentenceLengthMax)),
+  )
+  const code = details.find(([label]) => label === 'Code')?.[1]
+  const ending = code === undefined ? [] : [`The code is: ${[...code].map(spell).join(', ')}`]
+  return fitting([...sentences, ...ending])
+    .map((text) => text.replace(/\.?$/, '.'))
+    .join(' ')
+}
+
+/** Short names of locations, such as `us`, are letters and not words. */
+const sentenceOf = ([label, value]: Detail): string =>
+  `${label}: ${label === 'Failing from' ? value.replace(/\b[a-z]{2}\b/g, (name) => [...name.toUpperCase()].join(' ')) : value}`
+
+const spell = (character: string): string =>
+  spellingAlphabet.find((word) => word[0] === character) ?? character
+
+/** Escaping can make a sentence six times as long. The longest go first. */
+function fitting(sentences: string[]): string[] {
+  if (sentences.join('. ').length < readingLengthMax) return sentences
+  const longest = Math.max(...sentences.map(({ length }) => length))
+  return fitting(sentences.filter(({ length }) => length < longest))
+}

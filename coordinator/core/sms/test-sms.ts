@@ -6,6 +6,10 @@ export const testSmsText =
   'TEST: Mailscout monitors e-mail and will send outage alerts to this phone. ' +
   'Nothing is wrong now. Please confirm receipt to your administrator.'
 
+/** One SMS with a link of up to 70 characters. */
+export const linkedTestSmsText = (link: string): string =>
+  `TEST: Mailscout will send e-mail outage alerts to this phone. Nothing is wrong. Confirm: ${link}`
+
 /** An earlier test of the same phone. `may_have_reached`: a gateway took it, or nobody knows. */
 export type EarlierTest = { created_ms: number; may_have_reached: boolean }
 

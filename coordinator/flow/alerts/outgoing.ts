@@ -3,6 +3,7 @@
  * between, another coordinator finds the abandoned claim and sends the page again: two alerts are better than
  * none.
  */
+import type { IncidentEventType } from '../../contract/incidents.ts'
 import { type Relevance, relevanceOf } from '../../core/alerts/relevance.ts'
 import type { Lane } from '../../store/alerts/claim.ts'
 import type { ClaimedPage } from '../../store/alerts/outbox.ts'
@@ -66,7 +67,7 @@ export async function isPutAside(context: FlowContext, page: PageInHand): Promis
   return false
 }
 
-type PageEvent = 'page_accepted' | 'page_failed' | 'page_cancelled' | null
+type PageEvent = Extract<IncidentEventType, `page_${string}`> | null
 
 /** Stores the outcome by `write`, together with its entry in the incident's log. */
 export const record = (
@@ -83,7 +84,14 @@ export const record = (
 
 export async function logOutcome(
   tx: Transaction,
-  { id, customer_id, incident_id, kind, channel, address }: ClaimedPage,
+  {
+    id,
+    customer_id,
+    incident_id,
+    kind,
+    channel,
+    address,
+  }: Pick<ClaimedPage, 'id' | 'customer_id' | 'incident_id' | 'kind' | 'channel' | 'address'>,
   event: PageEvent,
   detail: Record<string, unknown>,
 ): Promise<void> {

@@ -9,7 +9,7 @@ import type { ClaimedPage } from '../../store/alerts/outbox.ts'
 import type { Transaction } from '../context.ts'
 
 export const phonePath = '/a'
-const linkedKinds: readonly PageKind[] = ['down', 'unconfirmed', 'fleet', 'blind']
+export const linkedKinds: readonly PageKind[] = ['down', 'unconfirmed', 'fleet', 'blind']
 
 /** Asks for an answer. A customer need not answer the message that his mail is not watched. */
 const isQuestion = ({ kind, recipient }: ClaimedPage): boolean =>
@@ -52,9 +52,14 @@ export function linkRoom(context: Linking): number {
 export async function giveLink(tx: Transaction, page: ClaimedPage): Promise<string | null> {
   const url = page.channel === 'sms' ? urlForPhones(tx) : tx.publicUrl
   if (url === null || page.customer_id === null || !isQuestion(page)) return null
-  const token = makeToken(tx.runtime)
-  await tx.insertPhoneLink({ token_hash: hashToken(token), customer_id: page.customer_id, page_id: page.id })
-  return linkOf(url, token)
+  const { link, token_hash } = makeLink(url, tx.runtime)
+  await tx.insertPhoneLink({ token_hash, customer_id: page.customer_id, page_id: page.id })
+  return link
+}
+
+export function makeLink(publicUrl: string, runtime: Runtime): { link: string; token_hash: string } {
+  const token = makeToken(runtime)
+  return { link: linkOf(publicUrl, token), token_hash: hashToken(token) }
 }
 
 /** The text as it is sent. The stored text has no link. */
@@ -63,12 +68,12 @@ export const linked = ({ link }: { link: string | null }, text: string): string 
 
 const quotedLink = /(\/a\/|%2Fa%2F)[\w-]+/gi
 
+export const hideLinks = (text: string): string => text.replaceAll(quotedLink, '$1…')
+
 /** Removes links from the gateways' answers, which may quote the message and are stored and logged. */
 export const withoutLinks = (delivery: Delivery): Delivery => ({
   ...delivery,
   attempts: delivery.attempts.map((attempt) =>
-    attempt.error === undefined
-      ? attempt
-      : { ...attempt, error: attempt.error.replaceAll(quotedLink, '$1…') },
+    attempt.error === undefined ? attempt : { ...attempt, error: hideLinks(attempt.error) },
   ),
 })

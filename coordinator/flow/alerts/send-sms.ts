@@ -1,4 +1,5 @@
 /** Sending due SMS through the gateways, in order, with failover. One that may have arrived is marked. */
+
 import {
   type Attempt,
   type Delivery,
@@ -7,6 +8,8 @@ import {
   unknownLast,
 } from '../../channels/sms/gateways/failover.ts'
 import type { Gateway } from '../../channels/sms/gateways/gateway.ts'
+import { smsFor } from '../../channels/sms/outgoing-sms.ts'
+import { usableGateways } from '../../core/alerts/receipts.ts'
 import { isDoubtfulForLong, retryInMs } from '../../core/alerts/retries.ts'
 import { smsText } from '../../core/sms/alert-text.ts'
 import { markRepeat } from '../../core/sms/text.ts'
@@ -25,10 +28,7 @@ export async function sendNextPage(
   if (page === undefined) return false
   try {
     if (await isPutAside(context, page)) return true
-    await deliver(
-      context,
-      page.facts === null ? page : { ...page, text: smsText(page.facts, linkRoom(context)) },
-    )
+    await deliver(context, page)
   } finally {
     context.outgoing.letGo(page)
   }
@@ -36,7 +36,7 @@ export async function sendNextPage(
 }
 
 async function deliver(context: SendContext, page: PageInHand): Promise<void> {
-  const { gateways } = context.settings
+  const gateways = usableGateways(context.settings.gateways, page.receipts ?? {})
   // After doubtful attempts start with another gateway each time, so that one that loses pages does not
   // always come first.
   const inOrder = except(inTurn(gateways, page.doubts), page.queued_by)
@@ -50,11 +50,13 @@ async function deliver(context: SendContext, page: PageInHand): Promise<void> {
   const attempts = first === delivery ? delivery.attempts : [...first.attempts, ...delivery.attempts]
   if (delivery.outcome === 'accepted') {
     const repeated = page.doubts > 0 || queued.length > 0 || first !== delivery
+    const { links = true } = gateways.find(({ name }) => name === delivery.gateway) ?? {}
     return await record(context, page, 'page_accepted', { gateway: delivery.gateway, attempts }, (tx) =>
       tx.acceptPage(page, context.coordinatorId, {
         gateway: delivery.gateway,
         providerId: delivery.providerId ?? null,
-        text: textOf(page, repeated),
+        text: textOf(context, page, repeated, links),
+        givesReceipt: delivery.givesReceipt,
       }),
     )
   }
@@ -75,7 +77,11 @@ async function deliver(context: SendContext, page: PageInHand): Promise<void> {
   )
 }
 
-const textOf = (page: PageInHand, repeated: boolean): string => (repeated ? markRepeat(page.text) : page.text)
+/** Without the link itself, which is never stored. */
+function textOf(context: SendContext, page: PageInHand, repeated: boolean, withLink: boolean): string {
+  const text = page.facts === null ? page.text : smsText(page.facts, withLink ? linkRoom(context) : 0)
+  return repeated ? markRepeat(text) : text
+}
 
 const except = (gateways: readonly Gateway[], names: readonly string[]): Gateway[] =>
   gateways.filter(({ name }) => !names.includes(name))
@@ -90,7 +96,11 @@ async function attempt(
   page: PageInHand,
   repeated: boolean,
 ): Promise<Delivery> {
-  const sms = { to: page.address, text: linked(page, textOf(page, repeated)), reference: page.id }
+  const write = (withLink: boolean) => {
+    const text = textOf(context, page, repeated, withLink)
+    return withLink ? linked(page, text) : text
+  }
+  const sms = smsFor(page.address, page.id, write, context.callbackUrls)
   const delivery = withoutLinks(await sendThrough(gateways, sms, context))
   if (delivery.outcome !== 'queued') return delivery
   const { gateway, attempts } = delivery

@@ -1,5 +1,7 @@
 /** One attempt to send a claimed notification on a channel other than SMS, and its record. */
+
 import { errorMessage } from '../../../common/errors.ts'
+import { voiceSource } from '../../channels/callback-urls.ts'
 import type { Destination, Parcel, Sent } from '../../channels/channel.ts'
 import { channels, sendTo } from '../../channels/kinds.ts'
 import { perDayMax } from '../../core/alerts/channels.ts'
@@ -24,7 +26,9 @@ export async function sendToChannel(context: ChannelContext, page: PageInHand): 
   if (await isPutAside(context, page)) return
   const key = { customer_id: page.recipient === 'operator' ? null : page.customer_id, address: page.address }
   const facts = await readSendingFacts(context.database.system, page, key)
-  const parcel = parcelOf(page, facts)
+  const receiptUrl =
+    page.channel === 'voice' ? context.callbackUrls?.receipt(voiceSource, page.id) : undefined
+  const parcel = { ...parcelOf(page, facts), receiptUrl }
   const sent = refusalOf(page, facts) ?? (await attempt(context, page, key, parcel))
   if (sent.outcome !== 'accepted') {
     const { id, channel, address } = page
@@ -91,7 +95,7 @@ function recordSent(
   context: ChannelContext,
   page: PageInHand,
   key: DestinationKey,
-  { outcome, said, providerId, retryAfterMs, text }: Sent & { text: string },
+  { outcome, said, providerId, givesReceipt, retryAfterMs, text }: Sent & { text: string },
 ): Promise<void> {
   const { coordinatorId, database } = context
   return database.system.begin(async (sql) => {
@@ -101,6 +105,7 @@ function recordSent(
         gateway: page.channel,
         providerId: providerId ?? null,
         text,
+        givesReceipt,
       })
       return await logOutcome(tx, page, 'page_accepted', { gateway: page.channel })
     }

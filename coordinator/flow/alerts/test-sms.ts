@@ -5,9 +5,11 @@
 
 import { type Delivery, sendThrough } from '../../channels/sms/gateways/failover.ts'
 import type { Gateway } from '../../channels/sms/gateways/gateway.ts'
-import { testSmsText } from '../../core/sms/test-sms.ts'
-import { endSmsTest, type SmsTestRow, type SmsTestState } from '../../store/alerts/sms-tests.ts'
+import { smsFor } from '../../channels/sms/outgoing-sms.ts'
+import { linkedTestSmsText, testSmsText } from '../../core/sms/test-sms.ts'
+import { endSmsTest, type SmsTestRow, type SmsTestState, saveTestLink } from '../../store/alerts/sms-tests.ts'
 import type { DatabaseContext } from '../context.ts'
+import { hideLinks, makeLink, urlForPhones, withoutLinks } from './phone-link.ts'
 
 const states: Record<Delivery['outcome'], SmsTestState> = {
   accepted: 'accepted',
@@ -19,21 +21,30 @@ const states: Record<Delivery['outcome'], SmsTestState> = {
 
 /** Tries the gateways in order, like a page, until one has accepted it. */
 export async function sendTestSms(
-  { database, runtime, logger }: DatabaseContext,
+  context: DatabaseContext,
   gateways: readonly Gateway[],
   test: SmsTestRow,
 ): Promise<SmsTestRow> {
-  const delivery = await sendThrough(
-    gateways,
-    { to: test.address, text: testSmsText, reference: test.id },
-    { runtime },
-  )
+  const { database, runtime, logger, callbackUrls } = context
+  const link = await giveTestLink(context, test.id)
+  const write = (withLink: boolean) => (withLink && link !== null ? linkedTestSmsText(link) : testSmsText)
+  const sms = smsFor(test.address, test.id, write, callbackUrls)
+  const delivery = withoutLinks(await sendThrough(gateways, sms, { runtime }))
   const said = 'said' in delivery && typeof delivery.said === 'string' ? delivery.said : null
   const attempts = delivery.attempts.map(({ gateway, outcome, error }) => ({
     gateway,
     outcome,
-    said: error ?? said,
+    said: error ?? (said && hideLinks(said)),
   }))
   if (delivery.outcome !== 'accepted') logger.warn({ test: test.id, attempts }, 'a test SMS was not accepted')
   return await endSmsTest(database.system, test.id, { state: states[delivery.outcome], attempts })
+}
+
+/** Some carriers drop messages with links, so a test without one would prove too little. */
+async function giveTestLink(context: DatabaseContext, id: string): Promise<string | null> {
+  const url = urlForPhones(context)
+  if (url === null) return null
+  const { link, token_hash } = makeLink(url, context.runtime)
+  await saveTestLink(context.database.system, id, token_hash)
+  return link
 }

@@ -116,7 +116,7 @@ function claimPagesWhere(
     left join incidents i on i.customer_id = due.customer_id and i.id = due.incident_id
     where pages.id = due.id
     returning pages.customer_id, pages.id, pages.incident_id, finding_id, pages.kind, step, round, recipient,
-      contact_method_id, channel, address, facts, text, due_at, attempts, doubts, queued_by,
+      contact_method_id, channel, address, facts, text, due_at, attempts, doubts, queued_by, receipts,
       pages.created_at as created_ms,
       (extract(epoch from now() - pages.created_at) * 1000)::float8 as age_ms,
       jsonb_build_object(

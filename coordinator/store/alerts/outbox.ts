@@ -1,6 +1,7 @@
 import { storable } from '../../../common/storable.ts'
 import type { Alert, PageKind } from '../../core/alerts/alert.ts'
 import type { ChannelKind } from '../../core/alerts/channels.ts'
+import { type Receipts, receiptMsMax } from '../../core/alerts/receipts.ts'
 import type { Circumstances } from '../../core/alerts/relevance.ts'
 import type { Sql } from '../db/connection.ts'
 import { isHeard, isToldWith, isToPerson } from './heard.ts'
@@ -49,12 +50,15 @@ export async function acceptPage(
   sql: Sql,
   page: ClaimedPage,
   coordinatorId: string,
-  accepted: { gateway: string; providerId: string | null; text: string },
+  accepted: { gateway: string; providerId: string | null; text: string; givesReceipt?: boolean | undefined },
 ): Promise<boolean> {
+  const { givesReceipt = false } = accepted
   const { count } = await sql`
     update pages set state = 'accepted', accepted_at = clock_timestamp(), gateway = ${accepted.gateway},
       provider_id = ${accepted.providerId}, text = ${accepted.text}, last_error = null, claimed_by = null,
-      claimed_until = null
+      claimed_until = null, delivery = ${givesReceipt ? 'awaited' : null},
+      receipt_due_at = case when receipts <> '{}' then now() when ${givesReceipt}::boolean
+        then clock_timestamp() + ${receiptMsMax} * interval '1 millisecond' end
     where ${isClaimed(sql, page, coordinatorId)}`
   return count > 0
 }
@@ -180,6 +184,8 @@ export type ClaimedPage = NewPage & {
   doubts: number
   /** The gateways that hold it but have no way to send it. */
   queued_by: string[]
+  /** Of earlier attempts. */
+  receipts?: Receipts
   created_ms: number
   age_ms: number
   circumstances: Circumstances

@@ -1,5 +1,7 @@
 /** Pages as people read them. Sending them is in outbox.ts. */
+
 import type { ChannelKind } from '../../core/alerts/channels.ts'
+import type { DeliveryState } from '../../core/alerts/receipts.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 
@@ -17,6 +19,7 @@ export type PageRow = {
   address: string
   text: string
   state: 'pending' | 'sending' | 'accepted' | 'failed' | 'cancelled'
+  delivery: DeliveryState | null
   due_at: number
   accepted_at: number | null
   gateway: string | null
@@ -27,7 +30,7 @@ export type PageRow = {
 
 const columns = (sql: Sql) => sql`
   id, customer_id, incident_id, finding_id, kind, step, round, recipient, contact_method_id, channel, address,
-  text, state, due_at, accepted_at, gateway, provider_id, attempts, last_error`
+  text, state, delivery, due_at, accepted_at, gateway, provider_id, attempts, last_error`
 
 /** Customers do not see pages to the operator, which are about his installation. */
 export async function listPages(

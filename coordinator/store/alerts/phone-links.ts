@@ -1,7 +1,9 @@
 /** Links in pages, and whom they belong to. */
+
 import type { IncidentEventType } from '../../contract/incidents.ts'
 import type { PageKind } from '../../core/alerts/alert.ts'
-import type { Sql } from '../db/connection.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { isHeard } from './heard.ts'
 
 export type PhoneLink = {
   customer_id: string
@@ -25,18 +27,47 @@ export async function insertPhoneLink(
     values (${token_hash}, ${customer_id}, ${page_id})`
 }
 
-/** Null also if the contact is deleted or has another phone by now. */
-export async function findPhoneLink(sql: Sql, tokenHash: string): Promise<PhoneLink | null> {
+export const findPhoneLink = (sql: Sql, tokenHash: string): Promise<PhoneLink | null> =>
+  findRecipient(sql, sql`p.id = (select page_id from phone_links where token_hash = ${tokenHash})`)
+
+/** As for a link: a customer has nothing to acknowledge in the message that their mail is not watched. */
+const isQuestion = (sql: Sql, kinds: readonly PageKind[]) => sql`
+  p.kind = any(${kinds as string[]}::text[]) and (p.kind <> 'unconfirmed' or p.recipient = 'operator')`
+
+export const findAlerted = (
+  sql: Sql,
+  pageId: string,
+  kinds: readonly PageKind[],
+): Promise<PhoneLink | null> => findRecipient(sql, sql`p.id = ${pageId} and ${isQuestion(sql, kinds)}`)
+
+/** Who at one of these addresses was alerted, or may have been, for the open incident with this code. */
+export const findAlertedByCode = (
+  sql: Sql,
+  code: string,
+  addresses: string[],
+  kinds: readonly PageKind[],
+): Promise<PhoneLink | null> =>
+  findRecipient(
+    sql,
+    sql`i.code = ${code} and i.resolved_at is null and p.address = any(${addresses}::text[])
+      and ${isQuestion(sql, kinds)} and (${isHeard(sql)} or p.accepted_at is not null)`,
+  )
+
+/**
+ * Null also if the contact is deleted or has another phone by now. An operator who is also a contact answers
+ * as the contact.
+ */
+async function findRecipient(sql: Sql, ofPage: Part): Promise<PhoneLink | null> {
   const [row] = await sql<PhoneLink[]>`
     select p.customer_id, p.id as page_id, p.incident_id, i.monitor_id, p.kind, p.address,
       coalesce(c.name, 'operator') as who, p.recipient = 'operator' as is_operator
-    from phone_links l
-    join pages p on p.customer_id = l.customer_id and p.id = l.page_id
+    from pages p
     join incidents i on i.customer_id = p.customer_id and i.id = p.incident_id
     left join contact_methods m on m.customer_id = p.customer_id and m.id = p.contact_method_id
       and m.address = p.address
     left join contacts c on c.customer_id = m.customer_id and c.id = m.contact_id
-    where l.token_hash = ${tokenHash} and (p.recipient = 'operator' or c.id is not null)`
+    where ${ofPage} and (p.recipient = 'operator' or c.id is not null)
+    order by is_operator, p.id desc limit 1`
   return row ?? null
 }
 

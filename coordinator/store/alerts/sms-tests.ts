@@ -65,6 +65,22 @@ export async function answerSmsTest(sql: Sql, id: string, arrived: boolean): Pro
   )
 }
 
+/** What a person has reported is kept. */
+export async function noteTestReceipt(sql: Sql, id: string, arrived: boolean): Promise<void> {
+  await sql`update sms_tests set arrived = ${arrived}, answered_at = now() where id = ${id} and arrived is null`
+}
+
+export async function saveTestLink(sql: Sql, id: string, tokenHash: string): Promise<void> {
+  await sql`update sms_tests set token_hash = ${tokenHash} where id = ${id}`
+}
+
+export async function findTestByLink(sql: Sql, tokenHash: string): Promise<SmsTestRow | undefined> {
+  const [row] = await sql<SmsTestRow[]>`
+    select ${columns(sql)} from sms_tests
+    where token_hash = ${tokenHash} and created_at > now() - interval '7 days'`
+  return row
+}
+
 export async function listSmsTests(sql: Sql, whose: Whose, paging: Paging): Promise<SmsTestRow[]> {
   return await sql<SmsTestRow[]>`
     select ${columns(sql)} from sms_tests

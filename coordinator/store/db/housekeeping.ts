@@ -25,6 +25,7 @@ const leftovers = (sql: Sql): Record<string, Part> => ({
     select from pages p join incidents i on i.customer_id = p.customer_id and i.id = p.incident_id
     where p.customer_id = t.customer_id and p.id = t.page_id and i.resolved_at < now() - interval '7 days')`,
   findings: sql`closed_at < now() - interval '90 days'`,
+  sms_replies: sql`received_at < now() - interval '30 days'`,
   test_messages: sql`created_at < now() - interval '2 days'`,
   destination_states: sql`disabled_reason is null and held_until < now()`,
   sessions: sql`expires_at < now()`,

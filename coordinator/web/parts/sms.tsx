@@ -2,7 +2,7 @@
 import type { Page } from '../api/resources.ts'
 import { incidentHref } from '../links.ts'
 import { measured, timeOf } from '../words/time.ts'
-import { pageMark, pageWord } from '../words/verdicts.ts'
+import { deliveryMark, pageMark, pageWord } from '../words/verdicts.ts'
 import { Mark } from './mark.tsx'
 import { Moment } from './time.tsx'
 
@@ -39,8 +39,11 @@ function Sms({ page }: { page: Page }) {
       <p class="sms-foot">
         <Mark mark={pageMark(page.state)} />
         <span>{fate(page)}</span>
+        {page.delivery !== null && <Mark mark={deliveryMark(page.delivery)} />}
       </p>
-      {page.last_error !== null && page.state !== 'accepted' && <p class="sms-fault">{page.last_error}</p>}
+      {page.last_error !== null && (page.state !== 'accepted' || page.delivery === 'failed') && (
+        <p class="sms-fault">{page.last_error}</p>
+      )}
     </li>
   )
 }

@@ -118,7 +118,7 @@ function Timeline({ incident }: { incident: Incident }) {
     incident.cause?.text,
     incident.acknowledged_at,
     incident.resolved_at,
-    ...pagesOf(state, incident.id).map((page) => page.id + page.state),
+    ...pagesOf(state, incident.id).map((page) => page.id + page.state + page.delivery),
   ]
   const [loading, reload] = useLoad(
     async () =>

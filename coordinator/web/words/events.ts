@@ -1,5 +1,7 @@
 /** The events of an incident as sentences. An event that this page does not know is shown as plain facts. */
+
 import type { IncidentEventType } from '../../contract/incidents.ts'
+import { receiptMsMax } from '../../core/alerts/receipts.ts'
 import type { VoteView } from '../../core/judgement/evidence.ts'
 import { asSentence } from '../api/problem.ts'
 import type { IncidentEvent, IncidentVantage, Interval } from '../api/resources.ts'
@@ -42,6 +44,11 @@ const titles: Record<IncidentEventType, (detail: Detail) => Said> = {
   page_accepted: (detail) => `SMS accepted by ${word(detail.gateway) ?? 'the gateway'}`,
   page_failed: () => 'No gateway accepted the SMS',
   page_cancelled: () => 'SMS cancelled',
+  page_delivered: (detail) =>
+    detail.channel === 'voice' ? 'Call answered by a person or voicemail' : 'SMS delivered',
+  page_undelivered: (detail) => (detail.channel === 'voice' ? 'Call failed' : 'SMS not delivered'),
+  page_unanswered: () => 'Call not answered',
+  page_receipt_missing: () => `No delivery receipt within ${howLong(receiptMsMax)}`,
   all_clear_waits: () => 'Tests are passing again; the recovery notification is delayed',
   fails_again: () => 'Tests are failing again',
   acknowledged: (detail) => `Acknowledged${byWhom(detail.by)}`,
@@ -89,6 +96,10 @@ const texts: Partial<Record<IncidentEventType, (detail: Detail) => string | null
   page_accepted: (detail) => toWhom(detail),
   page_failed: (detail) => toWhom(detail),
   page_cancelled: (detail) => toWhom(detail),
+  page_delivered: (detail) => toWhom(detail),
+  page_undelivered: receiptText,
+  page_unanswered: receiptText,
+  page_receipt_missing: receiptText,
 }
 
 export function eventWords(
@@ -118,6 +129,12 @@ function votesOf(votes: unknown): IncidentVantage[] {
     const { probe_id, region, vote: cast, outcome } = vote as unknown as VoteView
     return { probe_id, region, verdict: verdictOfVote[cast] ?? 'no_data', outcome }
   })
+}
+
+function receiptText(detail: Detail): string {
+  const via = detail.channel === 'voice' ? '' : ` via ${word(detail.gateway)}`
+  const said = word(detail.said) === null ? '' : `: ${detail.said}`
+  return `${toWhom(detail)}${via}${said}.${detail.moves_on === true ? ' Trying the next gateway.' : ''}`
 }
 
 function causeText(detail: Detail): string | null {

@@ -153,6 +153,14 @@ const pageStates: Record<Page['state'], Mark> = {
   cancelled: mark('idle', 'dash', 'cancelled', 'No longer needed.'),
 }
 
+const deliveryStates: Record<NonNullable<Page['delivery']>, Mark> = {
+  awaited: mark('idle', 'clock', 'receipt awaited', 'The provider has not reported the delivery yet.'),
+  delivered: mark('good', 'check', 'delivered', 'The provider reports that it reached the phone.'),
+  failed: mark('bad', 'cross', 'not delivered', 'The provider reports that it did not reach the phone.'),
+  unanswered: mark('warn', 'cross', 'not answered', 'Nobody took the call.'),
+  missing: mark('warn', 'dash', 'no receipt', 'No delivery receipt came. It may or may not have arrived.'),
+}
+
 /** What a page is about. `resolved` includes incidents that a person has closed. */
 const pageKinds: Record<PageKind, string> = {
   down: 'Down',
@@ -198,6 +206,8 @@ export const verdictMark = (verdict: VerdictWord, kind: Kind = 'roundtrip'): Mar
 export const outcomeMark = (outcome: Outcome, kind: Kind = 'roundtrip'): Mark =>
   markOf(outcomes[outcome] ?? unknownMark(outcome), kind)
 export const pageMark = (state: Page['state']): Mark => pageStates[state] ?? unknownMark(state)
+export const deliveryMark = (state: NonNullable<Page['delivery']>): Mark =>
+  deliveryStates[state] ?? unknownMark(state)
 export const pageWord = ({ kind }: Pick<Page, 'kind'>): string =>
   pageKinds[kind as PageKind] ?? humanise(kind)
 export const probeMark = (state: Probe['state']): Mark => probeStates[state] ?? unknownMark(state)

@@ -31,7 +31,7 @@ export type Delivery =
 /** Never throws: whatever goes wrong is noted in `attempts`. */
 export async function sendThrough(
   gateways: readonly Gateway[],
-  sms: Sms,
+  message: Sms | ((gateway: Gateway) => Sms),
   { runtime, signal }: { runtime: Runtime; signal?: AbortSignal },
 ): Promise<Delivery> {
   const attempts: Attempt[] = []
@@ -43,6 +43,7 @@ export async function sendThrough(
       attempts.push({ gateway: gateway.name, outcome, durationMs, ...why })
     }
     try {
+      const sms = typeof message === 'function' ? message(gateway) : message
       const acceptance = await gateway.send(signal === undefined ? sms : { ...sms, signal })
       note('accepted')
       return { outcome: 'accepted', gateway: gateway.name, ...storable(acceptance), attempts }

@@ -1,5 +1,6 @@
 /** What every kind of gateway offers, and how its failures are told apart. */
-import type { Callback, CallbackAnswer, Receipt } from '../../http/callback.ts'
+import type { Receipt } from '../../../core/alerts/receipts.ts'
+import type { Callback, CallbackAnswer } from '../../http/callback.ts'
 import type { Acceptance } from '../../http/verdict.ts'
 
 export type Sms = {

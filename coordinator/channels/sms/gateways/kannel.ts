@@ -3,7 +3,8 @@
  * goes out. `3:` it is stored, because every link to an SMS centre is down, and nobody knows for how long.
  */
 
-import { fieldsOf, type Receipt } from '../../http/callback.ts'
+import type { Receipt } from '../../../core/alerts/receipts.ts'
+import { fieldsOf } from '../../http/callback.ts'
 import { canCallBack } from '../../http/reach.ts'
 import { outcomeOf, unreadable, type Verdict } from '../../http/verdict.ts'
 import { httpKind } from './http-kind.ts'

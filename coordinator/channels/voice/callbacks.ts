@@ -1,0 +1,24 @@
+/** What Twilio reports about a call. */
+import type { Receipt } from '../../core/alerts/receipts.ts'
+import type { Callback } from '../http/callback.ts'
+
+/** Follows the URL for the call's status. */
+export const keyPath = '/key'
+
+/** Voicemail also completes a call, so only a key acknowledges. */
+const endings = new Map<unknown, Receipt['delivery']>([
+  ['completed', 'delivered'],
+  ['no-answer', 'unanswered'],
+  ['busy', 'unanswered'],
+  ['failed', 'failed'],
+  ['canceled', 'failed'],
+])
+
+/** Null: the call has not ended. */
+export function readCallStatus({ body }: Callback): Receipt | null {
+  const said = body.get('CallStatus') ?? ''
+  const delivery = endings.get(said)
+  return delivery === undefined ? null : { delivery, said }
+}
+
+export const readKey = ({ body }: Callback): string | null => body.get('Digits')

@@ -1,0 +1,72 @@
+/** What delivery receipts mean for a notification that a provider has accepted. */
+import { minuteMs } from '../../../common/durations.ts'
+import { type GatewayName, isConsole } from '../sms/way.ts'
+import type { ChannelKind } from './channels.ts'
+
+/** `unanswered` is for calls only. */
+export type Receipt = { delivery: 'delivered' | 'failed' | 'unanswered'; said: string }
+/** By the name of the gateway. */
+export type Receipts = Partial<Record<string, Receipt>>
+
+export const deliveryStates = ['awaited', 'delivered', 'failed', 'unanswered', 'missing'] as const
+export type DeliveryState = (typeof deliveryStates)[number]
+
+/** A receipt that comes later still counts. */
+export const receiptMsMax = 5 * minuteMs
+
+export type AcceptedPage = {
+  channel: ChannelKind
+  gateway: string
+  receipts: Receipts
+  queued_by: readonly string[]
+  delivery: DeliveryState | null
+  /** Since the gateway accepted it. */
+  waited_ms: number
+  /** Its incident is acknowledged or over. */
+  is_handled: boolean
+}
+
+export type DeliveryChange = {
+  delivery: Exclude<DeliveryState, 'awaited'>
+  gateway: string
+  said: string | null
+  /** Send it again, through a gateway that has not had it. */
+  movesOn: boolean
+}
+
+/** Null: nothing new. */
+export function evaluateReceipts(
+  page: AcceptedPage,
+  gateways: readonly GatewayName[],
+): DeliveryChange | null {
+  const { receipts, channel, queued_by, is_handled } = page
+  // An earlier attempt with an unknown outcome may be the one that arrived.
+  const gateway =
+    Object.keys(receipts).find((name) => receipts[name]?.delivery === 'delivered') ?? page.gateway
+  const receipt = Object.hasOwn(receipts, gateway) ? receipts[gateway] : undefined
+  if (receipt === undefined) {
+    const isMissing = page.delivery === 'awaited' && page.waited_ms >= receiptMsMax
+    return isMissing ? { delivery: 'missing', gateway, said: null, movesOn: false } : null
+  }
+  if (receipt.delivery === page.delivery) return null
+  const isAnyLeft = untried(gateways, receipts).some(
+    (one) => !isConsole(one) && !queued_by.includes(one.name),
+  )
+  return {
+    ...receipt,
+    gateway,
+    movesOn: receipt.delivery === 'failed' && channel === 'sms' && !is_handled && isAnyLeft,
+  }
+}
+
+/** The gateways for the next attempt: those that have not failed to deliver it, as long as there are any. */
+export function usableGateways<G extends GatewayName>(
+  gateways: readonly G[],
+  receipts: Receipts,
+): readonly G[] {
+  const left = untried(gateways, receipts)
+  return left.every(isConsole) ? gateways : left
+}
+
+const untried = <G extends GatewayName>(gateways: readonly G[], receipts: Receipts): G[] =>
+  gateways.filter(({ name }) => receipts[name]?.delivery !== 'failed')

@@ -1,0 +1,58 @@
+/**
+ * Delivery receipts. One is stored when it comes, and evaluated once its page is accepted: it may overtake the
+ * provider's response to the send.
+ */
+import type { IncidentEventType } from '../../contract/incidents.ts'
+import { type DeliveryChange, evaluateReceipts, type Receipt } from '../../core/alerts/receipts.ts'
+import { addReceipt, changeDelivery, claimDueReceipt, keepWaiting } from '../../store/alerts/receipts.ts'
+import { noteTestReceipt } from '../../store/alerts/sms-tests.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import { transactionOn } from '../../store/flow-store.ts'
+import type { DatabaseContext } from '../context.ts'
+import { logOutcome } from './outgoing.ts'
+
+const events = {
+  delivered: 'page_delivered',
+  failed: 'page_undelivered',
+  unanswered: 'page_unanswered',
+  missing: 'page_receipt_missing',
+} as const satisfies Record<DeliveryChange['delivery'], IncidentEventType>
+
+const saidLengthMax = 100
+
+/** `id`: of a page or of a test SMS. `gateway`: as the page names it. */
+export function takeReceipt(
+  context: DatabaseContext,
+  id: string,
+  gateway: string,
+  receipt: Receipt,
+): Promise<void> {
+  const { delivery, said } = receipt
+  return context.database.system.begin(async (sql) => {
+    if (await addReceipt(sql, id, gateway, { delivery, said: said.slice(0, saidLengthMax) }))
+      await evaluateDue(context, sql, id)
+    else await noteTestReceipt(sql, id, delivery === 'delivered')
+  })
+}
+
+/** For receipts that came early, and those that never come. False if none is due. */
+export const evaluateNextReceipt = (context: DatabaseContext): Promise<boolean> =>
+  context.database.system.begin((sql) => evaluateDue(context, sql))
+
+async function evaluateDue(context: DatabaseContext, sql: Sql, id?: string): Promise<boolean> {
+  const page = await claimDueReceipt(sql, id)
+  if (page === undefined) return false
+  const change = evaluateReceipts(page, context.settings.gateways)
+  if (change === null) {
+    await keepWaiting(sql, page.id)
+    return true
+  }
+  const { delivery, gateway, said, movesOn } = change
+  const tx = { ...context, ...transactionOn(sql) }
+  await changeDelivery(sql, page.id, change)
+  await logOutcome(tx, page, events[delivery], { gateway, said, ...(movesOn && { moves_on: true }) })
+  if (movesOn) await tx.announce('pages')
+  if (delivery === 'failed')
+    context.logger.warn({ page: page.id, gateway, reason: said }, 'a notification was not delivered')
+  return true
+}

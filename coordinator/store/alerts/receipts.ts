@@ -1,0 +1,55 @@
+/** Delivery receipts of notifications. */
+import { storable } from '../../../common/storable.ts'
+import type { PageKind } from '../../core/alerts/alert.ts'
+import {
+  type AcceptedPage,
+  type DeliveryChange,
+  type Receipt,
+  receiptMsMax,
+} from '../../core/alerts/receipts.ts'
+import type { Sql } from '../db/connection.ts'
+
+/** Keeps the first receipt of each gateway, and makes an accepted page due. False: there is no such page. */
+export async function addReceipt(sql: Sql, id: string, gateway: string, receipt: Receipt): Promise<boolean> {
+  const { count } = await sql`
+    update pages set receipts = ${sql.json({ [gateway]: storable(receipt) })}::jsonb || receipts,
+      receipt_due_at = case when state = 'accepted' then now() end
+    where id = ${id}`
+  return count > 0
+}
+
+export type DuePage = AcceptedPage & {
+  id: string
+  customer_id: string | null
+  incident_id: string | null
+  kind: PageKind
+  address: string
+}
+
+/** Locks a page whose receipts are due: the one with `id`, or else the oldest. */
+export async function claimDueReceipt(sql: Sql, id?: string): Promise<DuePage | undefined> {
+  const [page] = await sql<DuePage[]>`
+    select p.id, p.customer_id, p.incident_id, p.kind, channel, address, gateway, receipts, queued_by,
+      delivery, (extract(epoch from now() - accepted_at) * 1000)::float8 as waited_ms,
+      i.acknowledged_at is not null or i.resolved_at is not null as is_handled
+    from pages p
+    left join incidents i on i.customer_id = p.customer_id and i.id = p.incident_id
+    where receipt_due_at <= now() and ${id === undefined ? sql`true` : sql`p.id = ${id}`}
+    order by receipt_due_at limit 1 for no key update of p skip locked`
+  return page
+}
+
+/** After receipts that changed nothing. */
+export async function keepWaiting(sql: Sql, id: string): Promise<void> {
+  await sql`
+    update pages set receipt_due_at = case when delivery = 'awaited'
+      then accepted_at + ${receiptMsMax} * interval '1 millisecond' end
+    where id = ${id}`
+}
+
+export async function changeDelivery(sql: Sql, id: string, change: DeliveryChange): Promise<void> {
+  const { delivery, gateway, said, movesOn } = change
+  const error = delivery === 'failed' ? sql`, last_error = ${`${gateway}: ${said}`}` : sql``
+  const again = movesOn ? sql`, state = 'pending', due_at = now()` : sql``
+  await sql`update pages set delivery = ${delivery}, receipt_due_at = null ${error} ${again} where id = ${id}`
+}
