@@ -1,6 +1,6 @@
 /**
- * Where providers report delivery receipts, replies and pressed keys. They have no API key: the URL has a token,
- * and some sign their requests. Errors have no body, because a provider may send a body on as an SMS.
+ * Where providers report delivery receipts, replies and pressed keys. They have no API key: the URL has a
+ * token, and some sign their requests. Errors have no body, because a provider may send a body on as an SMS.
  */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { callbackPath } from '../../channels/callback-urls.ts'

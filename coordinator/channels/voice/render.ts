@@ -57,8 +57,10 @@ function readingOf(title: string, details: readonly Detail[]): string {
 }
 
 /** Short names of locations, such as `us`, are letters and not words. */
-const sentenceOf = ([label, value]: Detail): string =>
-  `${label}: ${label === 'Failing from' ? value.replace(/\b[a-z]{2}\b/g, (name) => [...name.toUpperCase()].join(' ')) : value}`
+function sentenceOf([label, value]: Detail): string {
+  const letters = (name: string) => [...name.toUpperCase()].join(' ')
+  return `${label}: ${label === 'Failing from' ? value.replace(/\b[a-z]{2}\b/g, letters) : value}`
+}
 
 const spell = (character: string): string =>
   spellingAlphabet.find((word) => word[0] === character) ?? character

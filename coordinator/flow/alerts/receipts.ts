@@ -1,6 +1,6 @@
 /**
- * Delivery receipts. One is stored when it comes, and evaluated once its page is accepted: it may overtake the
- * provider's response to the send.
+ * Delivery receipts. One is stored when it comes, and evaluated once its page is accepted: it may overtake
+ * the provider's response to the send.
  */
 import type { IncidentEventType } from '../../contract/incidents.ts'
 import { type DeliveryChange, evaluateReceipts, type Receipt } from '../../core/alerts/receipts.ts'

@@ -67,7 +67,9 @@ export async function answerSmsTest(sql: Sql, id: string, arrived: boolean): Pro
 
 /** What a person has reported is kept. */
 export async function noteTestReceipt(sql: Sql, id: string, arrived: boolean): Promise<void> {
-  await sql`update sms_tests set arrived = ${arrived}, answered_at = now() where id = ${id} and arrived is null`
+  await sql`
+    update sms_tests set arrived = ${arrived}, answered_at = now()
+    where id = ${id} and arrived is null`
 }
 
 export async function saveTestLink(sql: Sql, id: string, tokenHash: string): Promise<void> {

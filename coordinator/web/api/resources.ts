@@ -25,6 +25,7 @@ import type * as readiness from '../../contract/readiness.ts'
 import type * as responder from '../../contract/responder.ts'
 import type * as results from '../../contract/results.ts'
 import type * as levels from '../../contract/service-levels.ts'
+import type * as smsGateways from '../../contract/sms-gateways.ts'
 import type * as smsTests from '../../contract/sms-tests.ts'
 
 /** For members that the schema leaves open, or that the dashboard reads in another way. */
@@ -78,6 +79,7 @@ export type Outage = Static<typeof incidents.Outage>
 
 export type Finding = Static<typeof findings.Finding>
 
+export type SmsGateway = Static<typeof smsGateways.SmsGateway>
 export type Page = Static<typeof pages.Page>
 export type Contact = Static<typeof contacts.Contact>
 export type EscalationPolicy = Static<typeof policies.Policy>

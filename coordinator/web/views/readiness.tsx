@@ -4,6 +4,7 @@ import type { Readiness, ReadinessItem } from '../api/resources.ts'
 import { monitorHref } from '../links.ts'
 import { CopyBlock } from '../parts/copy.tsx'
 import { StateShape } from '../parts/mark.tsx'
+import { ReplyUrls } from '../parts/reply-urls.tsx'
 import { TestSms } from '../parts/test-sms.tsx'
 import { useLoad, useNow } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
@@ -43,6 +44,7 @@ function Loaded() {
           </span>
         </summary>
         <WellItems items={well} />
+        <ReplyUrls />
       </details>
     )
   }
@@ -61,6 +63,7 @@ function Loaded() {
         <summary>Passed checks ({well.length})</summary>
         <WellItems items={well} />
       </details>
+      <ReplyUrls />
     </section>
   )
 }

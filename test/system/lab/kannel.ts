@@ -4,7 +4,7 @@
  *
  *   sendsms ── smsbox ── bearerbox ── link ── SMS centre (Kannel's own fake, or one that refuses the login)
  */
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Wanted } from './install.ts'
 import type { Host } from './network.ts'
@@ -32,20 +32,29 @@ export class Kannel {
   readonly centre: Program
   readonly #host: Host
   readonly #boxes: Program[]
+  readonly #configure: (replyUrl?: string) => void
+  readonly #keyboard: string
 
   constructor(programs: Programs, host: Host, directory: string, link: Link) {
     mkdirSync(directory, { recursive: true })
     const file = join(directory, 'kannel.conf')
-    writeFileSync(file, configuration(link))
+    this.#configure = (replyUrl) => writeFileSync(file, configuration(link, replyUrl))
+    this.#keyboard = join(directory, 'phones')
+    writeFileSync(this.#keyboard, '')
     this.url = `http://${host.address}:${sendsmsPort}`
     this.#host = host
     const prepare = (name: string, command: string[]) =>
       programs.prepare({ name: `${host.name}-${name}`, at: host, command })
-    this.centre = prepare('centre', link === 'fake' ? fakeCentre : refusingCentre(link.refusesLogin))
+    this.centre = prepare(
+      'centre',
+      link === 'fake' ? fakeCentre(this.#keyboard) : refusingCentre(link.refusesLogin),
+    )
     this.#boxes = ['bearerbox', 'smsbox'].map((box) => prepare(box, [`/usr/sbin/${box}`, '-v', '0', file]))
   }
 
-  async start(): Promise<void> {
+  /** `replyUrl`: where it passes on the SMS that phones send. */
+  async start(replyUrl?: string): Promise<void> {
+    this.#configure(replyUrl)
     const [bearerbox, smsbox] = this.#boxes
     await bearerbox?.start().awaitLog(/Start-up done/)
     smsbox?.start()
@@ -62,6 +71,10 @@ export class Kannel {
     await bearerbox?.awaitLog(/Fakesmsc client connected/)
   }
 
+  sendFromPhone(number: string, text: string): void {
+    appendFileSync(this.#keyboard, `${number} 13013 text ${text}\n`)
+  }
+
   /** Each SMS that the centre received, as Kannel's fake reports it. */
   received(): string[] {
     return [...this.centre.log().matchAll(/Got message \d+: <(.*)>/g)].map((match) => match[1] ?? '')
@@ -69,10 +82,10 @@ export class Kannel {
 }
 
 /** Kannel's fake reads commands from its standard input, and exits if there is none. */
-const fakeCentre = [
+const fakeCentre = (commands: string) => [
   'bash',
   '-c',
-  `exec /usr/lib/kannel/test/fakesmsc -H 127.0.0.1 -r ${smscPort} < <(sleep infinity)`,
+  `exec /usr/lib/kannel/test/fakesmsc -H 127.0.0.1 -r ${smscPort} < <(tail -f ${commands})`,
 ]
 const refusingCentre = (status: number) => [
   process.execPath,
@@ -82,10 +95,10 @@ const refusingCentre = (status: number) => [
 ]
 
 /** A group ends with an empty line. */
-function configuration(link: Link): string {
+function configuration(link: Link, replyUrl?: string): string {
   const smsc =
     link === 'fake'
-      ? `smsc = fake\nport = ${smscPort}\nconnect-allow-ip = 127.0.0.1`
+      ? `smsc = fake\nsmsc-id = fake\nport = ${smscPort}\nconnect-allow-ip = 127.0.0.1`
       : `smsc = smpp\nhost = 127.0.0.1\nport = ${smscPort}\ntransceiver-mode = true\nsystem-type = ""\n` +
         'smsc-username = u\nsmsc-password = wrong'
   return `group = core
@@ -111,8 +124,10 @@ concatenation = true
 
 group = sms-service
 keyword = default
+catch-all = true
 max-messages = 0
-text = ""
+omit-empty = true
+${replyUrl === undefined ? 'text = ""' : `get-url = "${replyUrl}"`}
 
 `
 }

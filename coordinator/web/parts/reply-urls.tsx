@@ -1,0 +1,45 @@
+/** The URL to enter at each SMS provider, so that replies reach us. They are secrets, and load on request. */
+import { useState } from 'preact/hooks'
+import type { SmsGateway } from '../api/resources.ts'
+import { useLoad } from '../state/hooks.ts'
+import { useSession } from '../state/session.tsx'
+import { CopyBlock } from './copy.tsx'
+import { Loaded } from './panel.tsx'
+
+export function ReplyUrls() {
+  const { me } = useSession()
+  const [isOpen, setOpen] = useState(false)
+  if (me.scope !== 'operator') return null
+  return (
+    <details class="disclose" onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+      <summary>URLs for SMS replies</summary>
+      {isOpen && <Urls />}
+    </details>
+  )
+}
+
+function Urls() {
+  const { api } = useSession()
+  const loading = useLoad(async () => (await api.get<{ data: SmsGateway[] }>('/sms-gateways')).data, 'once')
+  return (
+    <Loaded of={loading} what="the SMS gateways">
+      {(gateways) => (
+        <>
+          <p>
+            A reply such as ACK K7QX acknowledges an incident. Enter the gateway’s URL at its provider for
+            incoming SMS, and keep it secret.
+          </p>
+          {gateways.map(({ name, reply_url }) =>
+            reply_url === null ? (
+              <p key={name} class="quiet">
+                {name} cannot pass on replies.
+              </p>
+            ) : (
+              <CopyBlock key={name} text={reply_url} label={`URL for ${name}`} />
+            ),
+          )}
+        </>
+      )}
+    </Loaded>
+  )
+}
