@@ -45,8 +45,8 @@ export const flowMutants: Mutant[] = [
   {
     name: 'every-page-marked',
     file: 'coordinator/flow/alerts/send-sms.ts',
-    find: 'repeated ? markRepeat(page.text) : page.text',
-    replace: 'markRepeat(page.text)',
+    find: 'repeated ? markRepeat(text) : text',
+    replace: 'markRepeat(text)',
     why: 'The mark of a repeat has its cause: it excuses a duplicate.',
     caughtBy: seeds,
   },

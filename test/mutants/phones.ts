@@ -7,8 +7,8 @@ export const phoneMutants: Mutant[] = [
   {
     name: 'link-is-stored',
     file: 'coordinator/flow/alerts/send-sms.ts',
-    find: 'text: textOf(page, repeated),\n      }),',
-    replace: 'text: linked(page, textOf(page, repeated)),\n      }),',
+    find: 'text: textOf(context, page, repeated, links),',
+    replace: 'text: linked(page, textOf(context, page, repeated, links)),',
     why: 'Whoever may read the pages may not answer them.',
     caughtBy: { file: phones, test: 'the link > stands in the SMS and nowhere else' },
   },

@@ -206,6 +206,7 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'GET /v1/readiness',
       'GET /v1/settings',
       'PATCH /v1/settings',
+      'GET /v1/sms-gateways',
       'POST /v1/test-messages',
       'GET /v1/sms-tests',
       'GET /v1/sms-tests/{id}',
