@@ -2,7 +2,7 @@
 
 import { errorMessage } from '../common/errors.ts'
 import { continueCustomerAction } from './flow/access/customer-actions.ts'
-import { startDispatcher } from './flow/alerts/dispatcher.ts'
+import { startDispatcher, startSmsDispatcher } from './flow/alerts/dispatcher.ts'
 import { escalateNext } from './flow/alerts/escalate.ts'
 import { Outgoing } from './flow/alerts/outgoing.ts'
 import { evaluateNextReceipt } from './flow/alerts/receipts.ts'
@@ -21,7 +21,6 @@ import { resumeNext } from './flow/monitors/pause.ts'
 import { surveyNext } from './flow/monitors/surveys.ts'
 import { startWorker, type Worker } from './flow/worker.ts'
 import { repeat, type Stop } from './repeat.ts'
-import { nextPageDue } from './store/alerts/claim.ts'
 import { nextStepDue } from './store/alerts/incident-steps.ts'
 import type { Due } from './store/db/clock.ts'
 import type { Database } from './store/db/database.ts'
@@ -38,8 +37,6 @@ import { nextJudgementDue } from './store/incidents/judging.ts'
 const beatMs = 1_000
 const reviewMs = 10_000
 const tidyMs = 3_600_000
-/** A silent gateway can hold a page for 10 s before the next gateway is tried; other pages must not wait. */
-const pagesAtOnce = 8
 
 /** Tells the other coordinators, and our successor, that we are alive. */
 export async function startHeartbeat(context: DatabaseContext): Promise<Stop> {
@@ -96,7 +93,7 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
     assign: start('assign', 1, () => assignNext(context, turns.assign), nextAssignmentDue),
     judge: start('judge', 2, judgeNext, nextJudgementDue),
     escalate: start('escalate', 1, escalateNext, nextStepDue),
-    pages: start('pages', pagesAtOnce, () => sendNextPage(sms), nextPageDue),
+    pages: startSmsDispatcher(sms),
     channels: startDispatcher(context),
     // Free even while customers' pages hold all the others. It polls, and is woken along with them.
     operatorPages: start(

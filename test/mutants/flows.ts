@@ -53,7 +53,7 @@ export const flowMutants: Mutant[] = [
   {
     name: 'lanes-take-from-each-other',
     file: 'coordinator/flow/alerts/outgoing.ts',
-    find: 'const inHand = [...this.#inHand.keys()]',
+    find: 'const inHand = [...this.#inHand]',
     replace: 'const inHand: string[] = []',
     why: 'What one lane is sending no other lane of its process sends too.',
     caughtBy: seeds,

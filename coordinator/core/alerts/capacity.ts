@@ -1,10 +1,12 @@
 /**
- * How many notifications one coordinator sends at a time on the channels other than SMS, so that a slow
- * destination delays no other.
+ * How many notifications one coordinator sends at a time, so that a slow destination delays no other.
  */
 import { type ChannelKind, isSystem } from './channels.ts'
 
 type InFlight = { channel: ChannelKind; customer_id: string | null; recipient: string; address: string }
+
+/** A silent gateway can hold an SMS for 10 s before the next gateway is tried; others must not wait. */
+export const smsAtOnce = 8
 
 /** These go through the operator's accounts, which limit connections. */
 const perChannelMax: Partial<Record<ChannelKind, number>> = { email: 4, voice: 4 }

@@ -22,24 +22,20 @@ const leaseMs = 120_000
  * lane has just claimed would look like a lost one.
  */
 export class Outgoing {
-  readonly #inHand = new Map<string, PageInHand>()
+  readonly #inHand = new Set<string>()
   #claiming: Promise<unknown> = Promise.resolve()
-
-  get pages(): PageInHand[] {
-    return [...this.#inHand.values()]
-  }
 
   /** Claims the next due page, which is in hand until `letGo`. */
   take(context: FlowContext, lane: Lane): Promise<PageInHand | undefined> {
     const taken = this.#claiming.then(async () => {
-      const inHand = [...this.#inHand.keys()]
+      const inHand = [...this.#inHand]
       const page = await inTransaction(context, async (tx): Promise<PageInHand | undefined> => {
         const [claimed] = await tx.claimDuePages(context.coordinatorId, 1, leaseMs, inHand, lane)
         if (claimed === undefined) return undefined
         const relevance = relevanceOf(claimed, claimed.circumstances)
         return { ...claimed, ...relevance, link: relevance.outdated ? null : await giveLink(tx, claimed) }
       })
-      if (page !== undefined) this.#inHand.set(page.id, page)
+      if (page !== undefined) this.#inHand.add(page.id)
       return page
     })
     this.#claiming = taken.catch(() => {})

@@ -27,15 +27,15 @@ export async function sendNextPage(
   const page = await context.outgoing.take(context, whose)
   if (page === undefined) return false
   try {
-    if (await isPutAside(context, page)) return true
-    await deliver(context, page)
+    await sendSms(context, page)
   } finally {
     context.outgoing.letGo(page)
   }
   return true
 }
 
-async function deliver(context: SendContext, page: PageInHand): Promise<void> {
+export async function sendSms(context: SendContext, page: PageInHand): Promise<void> {
+  if (await isPutAside(context, page)) return
   const gateways = usableGateways(context.settings.gateways, page.receipts ?? {})
   // After doubtful attempts start with another gateway each time, so that one that loses pages does not
   // always come first.

@@ -97,7 +97,8 @@ test('a webhook that was down for a whole incident gets all of it in order; a pe
     providers.methods.webhook,
     providers.methods.slack,
   ])
-  for (const kind of ['webhook', 'slack']) providers.answer(kind, { status: 503, headers: { 'retry-after': '600' } })
+  for (const kind of ['webhook', 'slack'])
+    providers.answer(kind, { status: 503, headers: { 'retry-after': '600' } })
   const incidentId = await monitor.goDown()
   await until(async () => (await pages()).map(({ last_error }) => last_error)).toEqual(['503', '503'])
   await acknowledge(incidentId)
