@@ -13,15 +13,15 @@ type Tested = { outcome: string; response: string }
 describe('alerts by e-mail', () => {
   let mailscout: Mailscout
   const smtp = () => ({
-    host: lab.reference.host.address,
+    host: lab.customer.host.address,
     tls: 'none',
-    from: `alerts@${lab.reference.domain}`,
+    from: `alerts@${lab.customer.domain}`,
   })
   const contactAt = (user: string) =>
     mailscout.api.post<Contact>('/v1/contacts', {
       customer_id: mailscout.parts.customerId,
       name: user,
-      methods: [{ kind: 'email', address: `${user}@${lab.reference.domain}` }],
+      methods: [{ kind: 'email', address: `${user}@${lab.customer.domain}` }],
     })
   const tryOut = ({ id, methods }: Contact) =>
     mailscout.api.post<Tested>('/v1/test-messages', { contact_id: id, method_id: methods[0]?.id })
@@ -32,7 +32,7 @@ describe('alerts by e-mail', () => {
   after(() => mailscout.api.patch('/v1/settings', { smtp: null }))
 
   test("a test shows the server's response", async () => {
-    lab.reference.addUser('tested')
+    lab.customer.addUser('tested')
     const contact = await contactAt('tested')
     assert.match((await tryOut(contact)).response, /^250 2\.0\.0 Ok: queued as/)
     const refused = await tryOut(await contactAt('nobody-here'))
@@ -46,7 +46,7 @@ describe('alerts by e-mail', () => {
   })
 
   test('the alert and the recovery arrive in one thread', async () => {
-    lab.reference.addUser('oncall')
+    lab.customer.addUser('oncall')
     const watched = await mailscout.watch('mailed')
     const { id: policyId } = await mailscout.api.post<{ id: string }>('/v1/escalation-policies', {
       customer_id: mailscout.parts.customerId,
@@ -58,9 +58,9 @@ describe('alerts by e-mail', () => {
     const mail = (word: string) =>
       until(
         `the ${word} message`,
-        () => lab.reference.mails('oncall').find((text) => text.includes(`Subject: ${word}: `)),
+        () => lab.customer.mails('oncall').find((text) => text.includes(`Subject: ${word}: `)),
         {
-          withinMs: 180_000,
+          withinMs: 150_000,
         },
       )
     lab.customer.refuse('550 5.2.1 The mailbox is closed', 'mailed')
