@@ -10,7 +10,7 @@ export const NewTest = Type.With(
       Type.String({
         maxLength: 40,
         expects: 'one of the phone numbers of the contact',
-        description: 'The phone number to test, if the contact has several',
+        description: 'The phone number to test, if the contact or the operator has several',
         examples: ['+61412345678'],
       }),
     ),

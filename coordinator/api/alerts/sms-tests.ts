@@ -194,7 +194,10 @@ async function recipientOf(
         'CONFLICT',
         'The operator has no phone: add one in the settings, or name a contact_id',
       )
-    return { customer_id: null, address: operatorPhone }
+    const own = settings.operator.flatMap(({ address, destination }) =>
+      destination.kind === 'sms' ? [address] : [],
+    )
+    return { customer_id: null, address: phoneAmong(own, body.address ?? operatorPhone, "the operator's") }
   }
   const contact = found(await findContact(sql, identity.customer_id, body.contact_id), 'contact')
   const phones = contact.methods.flatMap(({ kind, address }) => (kind === 'sms' ? [address] : []))
@@ -202,9 +205,12 @@ async function recipientOf(
   if (only === undefined) throw new MailscoutError('CONFLICT', 'This contact has no phone')
   if (body.address === undefined && phones.length === 1)
     return { customer_id: contact.customer_id, address: only }
-  const wanted = body.address?.replaceAll(/[^\d+]/g, '')
-  const address = phones.find((phone) => phone === wanted)
+  return { customer_id: contact.customer_id, address: phoneAmong(phones, body.address, "this contact's") }
+}
+
+function phoneAmong(phones: readonly string[], typed: string | undefined, whose: string): string {
+  const address = phones.find((phone) => phone === typed?.replaceAll(/[^\d+]/g, ''))
   if (address === undefined)
-    throw fieldFault('address', `must be one of this contact's phones: ${phones.join(', ')}`)
-  return { customer_id: contact.customer_id, address }
+    throw fieldFault('address', `must be one of ${whose} phones: ${phones.join(', ')}`)
+  return address
 }

@@ -175,3 +175,13 @@ test("a customer's tests end with the SMS of its service level; the operator's d
   )
   expect((await api.operator('POST', '/v1/sms-tests', { contact_id: second })).status).toBe(201)
 })
+
+test("each of the operator's phones can be tested, and no other number", async () => {
+  const [second, foreign] = [newPhone(), newPhone()]
+  await api.operator('PATCH', '/v1/settings', { operator_destinations: [{ kind: 'sms', address: second }] })
+  expect((await api.operator('POST', '/v1/sms-tests', { address: second })).body.address).toBe(second)
+  expect((await api.operator('POST', '/v1/sms-tests', { address: foreign })).body.errors).toEqual([
+    { field: 'address', message: `must be one of the operator's phones: ${operatorPhone}, ${second}` },
+  ])
+  expect(sent).toEqual([expect.stringContaining(second)])
+})
