@@ -1,5 +1,6 @@
 /** What the two buttons do. Pressed a second time, or after somebody else, they do nothing. */
 import { uuidv7 } from '../../../common/runtime.ts'
+import { channelNames } from '../../core/alerts/channels.ts'
 import { callNext } from '../../flow/alerts/next-call.ts'
 import { logIncidentEvent } from '../../flow/alerts/write-pages.ts'
 import { acknowledge } from '../../flow/incidents/incident.ts'
@@ -26,7 +27,7 @@ export async function carryOut(
   sql: Sql,
   link: PhoneLink,
   answer: Answer,
-  by = 'SMS',
+  by = channelNames[link.channel],
 ): Promise<boolean> {
   const { customer_id, incident_id, who } = link
   const done =

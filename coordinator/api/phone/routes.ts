@@ -1,7 +1,7 @@
 /**
- * The page behind the link in an SMS. Whoever has the link needs no key. Opening it changes nothing, because
- * link scanners open it too. Its buttons are forms, and each answer redirects back to the page, so that
- * loading it again sends nothing again.
+ * The page behind the link in an alert. Whoever has the link needs no key. Opening it changes nothing,
+ * because link scanners open it too. Its buttons are forms, and each answer redirects back to the page, so
+ * that loading it again sends nothing again.
  */
 
 import type { FastifyReply, FastifyRequest } from 'fastify'
@@ -100,11 +100,11 @@ function callerOf({ headers, ip }: FastifyRequest): string {
 
 const unknownLink = renderNotice(
   'This link is not valid',
-  'It may be incomplete or expired. Use the link in the latest SMS, or call and quote the code in the SMS.',
+  'It may be incomplete or expired. Use the link in the latest alert, or call and quote its code.',
 )
 const strangeAnswer = renderNotice(
   'Nothing was changed',
-  'Open the link in the SMS again and press one of the buttons.',
+  'Open the link in the message again and press one of the buttons.',
 )
 
 function showError(error: unknown, request: FastifyRequest, reply: FastifyReply): FastifyReply {

@@ -118,7 +118,7 @@ function holderOf(story: Story): string | null {
   if (incident.acknowledged_at === null) return null
   const by = incident.acknowledged_by ?? ''
   const took = `acknowledged this at ${time(incident.acknowledged_at, story)}. Nobody else will be alerted.`
-  if (by === link.who) return `You ${took} You will get an SMS when it is resolved.`
+  if (by === link.who) return `You ${took} You will be notified when it is resolved.`
   if (byKey.test(by)) return `Someone ${took} This was done on the dashboard.`
   return `${by === 'operator' ? 'The operator' : by} ${took}`
 }

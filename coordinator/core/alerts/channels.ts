@@ -12,6 +12,20 @@ export const channelKinds = [
 ] as const
 export type ChannelKind = (typeof channelKinds)[number]
 
+/** As they stand in a sentence: "sent by …". */
+export const channelNames: Record<ChannelKind, string> = {
+  sms: 'SMS',
+  voice: 'phone call',
+  email: 'e-mail',
+  ntfy: 'ntfy',
+  telegram: 'Telegram',
+  slack: 'Slack',
+  teams: 'Teams',
+  discord: 'Discord',
+  pagerduty: 'PagerDuty',
+  webhook: 'webhook',
+}
+
 /** They cost the operator money, so service levels restrict them. */
 export const paidChannels = ['sms', 'voice'] as const
 export const isPaid = (channel: ChannelKind): boolean => (paidChannels as readonly string[]).includes(channel)

@@ -2,6 +2,7 @@
 
 import type { IncidentEventType } from '../../contract/incidents.ts'
 import type { PageKind } from '../../core/alerts/alert.ts'
+import type { ChannelKind } from '../../core/alerts/channels.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { isHeard } from './heard.ts'
 
@@ -11,7 +12,8 @@ export type PhoneLink = {
   incident_id: string
   monitor_id: string
   kind: PageKind
-  /** The phone that it was sent to. */
+  channel: ChannelKind
+  /** Where it was sent to. */
   address: string
   /** The contact's name, or `operator`. */
   who: string
@@ -59,7 +61,7 @@ export const findAlertedByCode = (
  */
 async function findRecipient(sql: Sql, ofPage: Part): Promise<PhoneLink | null> {
   const [row] = await sql<PhoneLink[]>`
-    select p.customer_id, p.id as page_id, p.incident_id, i.monitor_id, p.kind, p.address,
+    select p.customer_id, p.id as page_id, p.incident_id, i.monitor_id, p.kind, p.channel, p.address,
       coalesce(c.name, 'operator') as who, p.recipient = 'operator' as is_operator
     from pages p
     join incidents i on i.customer_id = p.customer_id and i.id = p.incident_id

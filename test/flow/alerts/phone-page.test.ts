@@ -190,7 +190,7 @@ describe('"I have it"', () => {
       new URL(String(answer.headers.location), `${publicUrl}${link}`).pathname,
     ]).toEqual([303, link])
     expect(await read(link)).toMatch(
-      /You acknowledged this at \d\d:\d\d UTC\. Nobody else will be alerted\. You will get an SMS when it is resolved\./,
+      /You acknowledged this at \d\d:\d\d UTC\. Nobody else will be alerted\. You will be notified when it is resolved\./,
     )
     expect(await shown()).toMatchObject({ acknowledged_by: 'Alice' })
     const { data } = (await api.operator('GET', `/v1/incidents/${incident.id}/events`)).body

@@ -181,7 +181,7 @@ export function pageOperations(store: MemoryStore, tx: Ongoing): PageOperations 
       const page = tx.read(pages, tx.read(phoneLinks, tokenHash) ?? '')
       const incident = tx.read(incidents, page?.incident_id ?? '')
       if (page === undefined || incident === undefined) return null
-      const { id: page_id, customer_id, incident_id, kind, address, recipient } = page
+      const { id: page_id, customer_id, incident_id, kind, channel, address, recipient } = page
       const is_operator = recipient === 'operator'
       const holder = [...store.given.recipients.values()]
         .flat()
@@ -194,6 +194,7 @@ export function pageOperations(store: MemoryStore, tx: Ongoing): PageOperations 
         incident_id,
         monitor_id: incident.monitor_id,
         kind,
+        channel,
         address,
         who,
         is_operator,
