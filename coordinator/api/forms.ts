@@ -3,6 +3,7 @@
 import type { FastifyInstance } from 'fastify'
 import { kinds } from '../../common/wire/assignment.ts'
 import { channels } from '../channels/kinds.ts'
+import { gatewaySchemas } from '../channels/sms/gateways/config.ts'
 import { membersOf } from '../contract/monitor-kinds.ts'
 import { waysOfTls } from '../manage/target-rules.ts'
 
@@ -15,5 +16,6 @@ export function serveForms(app: FastifyInstance): void {
   const targets = Object.fromEntries(
     kinds.map((kind) => [kind, { ...membersOf(kind), tls: waysOfTls[kind] }]),
   )
-  app.get('/forms.json', { schema: { hide: true } }, async () => ({ requests, targets, channels }))
+  const forms = { requests, targets, channels, gateways: gatewaySchemas }
+  app.get('/forms.json', { schema: { hide: true } }, async () => forms)
 }

@@ -82,4 +82,5 @@ export const Session = Type.Object({
     'False if no alert can leave: SMS are only printed, and no other channel is in use',
     true,
   ),
+  has_sms_gateway: field(Truth, 'False if SMS are only printed', true),
 })

@@ -2,11 +2,13 @@
 
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { Type } from 'typebox'
+import { channelsWithoutAccount } from '../../channels/live-settings.ts'
 import { Session } from '../../contract/api-keys.ts'
 import { field, query, Truth } from '../../contract/schemas.ts'
 import { isConsole } from '../../core/sms/way.ts'
 import { hashKey } from '../../manage/api-keys.ts'
 import { deleteSession, insertSession } from '../../store/access/sessions.ts'
+import { hasOtherChannels } from '../../store/alerts/sms-way.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { RateLimited } from '../problem.ts'
 import { TokenBuckets } from '../rate-limit.ts'
@@ -26,11 +28,16 @@ export function registerSession(app: ApiServer, context: ApiContext): void {
   const { authenticator, backing, database, keys, runtime, setup } = context
   const signIns = new TokenBuckets(signInRate)
   const schema = { tags: ['me'], response: { 200: Session } }
-  const show = async (me: Identity | null) => ({
-    me,
-    public_url: setup.publicUrl,
-    phones_ring: !context.settings.gateways.every(isConsole) || (await backing()).has_other_channels,
-  })
+  // Whoever is signed in may have added a method just now. Anonymous requests get the cached value.
+  const hasOthers = async (me: Identity | null) =>
+    me === null
+      ? (await backing()).has_other_channels
+      : await hasOtherChannels(database.system, channelsWithoutAccount(context.settings))
+  const show = async (me: Identity | null) => {
+    const has_sms_gateway = !context.settings.gateways.every(isConsole)
+    const phones_ring = has_sms_gateway || (await hasOthers(me))
+    return { me, public_url: setup.publicUrl, phones_ring, has_sms_gateway }
+  }
 
   const replace = async ({ headers }: FastifyRequest, reply: FastifyReply, token: string, lastsS: number) => {
     const before = readCookie(keys.rootKid, headers)

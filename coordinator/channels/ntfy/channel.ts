@@ -10,11 +10,13 @@ const Published = Type.Object({ id: Type.String() })
 const Refusal = Type.Object({ error: Type.String() })
 
 export const ntfy: Channel = {
-  title: 'ntfy',
+  title: 'Push message (ntfy)',
   fields: {
     address: {
       title: 'Topic URL',
-      description: 'Anybody who knows a public topic can read it, so choose a name that is hard to guess',
+      description:
+        'Subscribe to this topic in the ntfy app. Anybody who knows a public topic can read it, so choose ' +
+        'a name that is hard to guess',
       example: 'https://ntfy.sh/mail-alerts-7f3k9q',
       secret: true,
       read(typed) {

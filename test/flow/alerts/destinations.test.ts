@@ -42,6 +42,13 @@ async function everythingStored(): Promise<string> {
   )
 }
 
+test('the session knows at once that a contact has a working channel', async () => {
+  expect((await ask('GET', '/session')).body).toMatchObject({ phones_ring: false, has_sms_gateway: false })
+  const { body: contact } = await create([providers.methods.ntfy])
+  expect((await ask('GET', '/session')).body).toMatchObject({ phones_ring: true, has_sms_gateway: false })
+  await ask('DELETE', `/v1/contacts/${contact.id}`)
+})
+
 describe('a contact', () => {
   test('shows a signing secret once, stores no secret in the clear, and keeps what is written back', async () => {
     const methods = Object.values(providers.methods)

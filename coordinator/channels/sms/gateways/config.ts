@@ -26,6 +26,18 @@ const pasted = ['name', 'account', 'secret', 'signature_secret', 'sender', 'url'
 const isKind = (kind: unknown): kind is KindName => typeof kind === 'string' && Object.hasOwn(kinds, kind)
 const kindNamed = (name: KindName): Kind => kinds[name]
 
+const fieldsOf = (kind: KindName): TProperties => ({
+  kind: Type.Literal(kind),
+  ...kindNamed(kind).fields,
+  links: Type.Optional(Type.Boolean()),
+  name: Name,
+})
+
+/** All settings of each kind, from which the dashboard generates its form. */
+export const gatewaySchemas = Object.fromEntries(
+  (Object.keys(kinds) as KindName[]).map((kind) => [kind, Type.Object(fieldsOf(kind))]),
+)
+
 /**
  * Throws an Error that lists every fault. Its message completes the sentence "MAILSCOUT_SMS_GATEWAYS …", and
  * quotes no values, because they may be passwords.
@@ -81,8 +93,8 @@ function faultsOf(item: Item): string[] {
     const given = typeof kind === 'string' ? `, not ${JSON.stringify(kind.slice(0, 40))}` : ''
     return [`.kind must be one of ${Object.keys(kinds).join(', ')}${given}`]
   }
-  const { fields, faultsOf } = kindNamed(kind)
-  const all = { name: Name, kind: Type.Literal(kind), links: Type.Optional(Type.Boolean()), ...fields }
+  const { faultsOf } = kindNamed(kind)
+  const all = fieldsOf(kind)
   const found = [...Value.Errors(Type.Object(all, { additionalProperties: false }), item)]
   // An unknown field causes two errors.
   const distinct = found.filter(({ keyword }) => keyword !== 'boolean')
