@@ -179,6 +179,7 @@ function greet(state: TrialState, regions: readonly DemoRegion[]): void {
     Restore it                   ${theSame}${commands.mend}
 
   When two locations confirm an outage, the SMS alert appears here. Ctrl-C stops everything.
+  To get it as a push message too, add an ntfy method under Alerting > Contacts > Night shift.
 `)
 }
 

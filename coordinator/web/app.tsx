@@ -8,7 +8,8 @@ import idleIcon from './icons/idle.svg'
 import unsureIcon from './icons/unsure.svg'
 import warnIcon from './icons/warn.svg'
 import { CurrentPage, Navigation } from './pages.tsx'
-import { Header, NoPhoneNotice, StaleNotice } from './parts/header.tsx'
+import { Header, NoChannelNotice, StaleNotice } from './parts/header.tsx'
+import { NewSecrets } from './parts/new-secrets.tsx'
 import { Waiting } from './parts/panel.tsx'
 import { ThemeContext, useTheme } from './parts/theme.ts'
 import { useEntrance } from './state/entrance.ts'
@@ -28,8 +29,8 @@ export function App() {
     setZone(chosen)
   }
   if (entrance === null) return <FirstLoad sentence={sentence} />
-  const { me, public_url, phones_ring } = entrance
-  const notice = !phones_ring && <NoPhoneNotice />
+  const { me, public_url, phones_ring, has_sms_gateway } = entrance
+  const notice = !phones_ring && <NoChannelNotice me={me} />
   if (me === null)
     return (
       <>
@@ -44,6 +45,7 @@ export function App() {
         me={me}
         publicUrl={public_url}
         phonesRing={phones_ring}
+        hasSmsGateway={has_sms_gateway}
         zone={zone}
         onRead={onRead}
         onRefused={begin}
@@ -77,7 +79,9 @@ function Dashboard({ children, ...opening }: Opening & { children: ComponentChil
       {children}
       <div class="content" ref={content} tabIndex={-1}>
         {state.loaded ? (
-          <CurrentPage key={place} />
+          <NewSecrets>
+            <CurrentPage key={place} />
+          </NewSecrets>
         ) : (
           <FirstLoad sentence={state.link.state === 'lost' ? state.link.sentence : null} />
         )}

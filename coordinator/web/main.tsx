@@ -12,6 +12,7 @@ import './styles/forms.css'
 import './styles/legs.css'
 import './styles/warnings.css'
 import './styles/readiness.css'
+import './styles/destinations.css'
 
 const root = document.getElementById('app')
 if (root !== null) render(<App />, root)

@@ -15,6 +15,7 @@ import { MonitorSettings } from './setup/monitor-settings.tsx'
 import { policies } from './setup/policies.tsx'
 import { probes } from './setup/probes.tsx'
 import { serviceLevels } from './setup/service-levels.tsx'
+import { SettingsPages } from './setup/settings/pages.tsx'
 import { WhoIsWoken } from './setup/who-is-woken.tsx'
 import { useMonitor } from './state/monitors.ts'
 import { useSession } from './state/session.tsx'
@@ -52,6 +53,7 @@ const tabs = Object.entries({
   Alerting: [ofCollection(contacts, everybody), ofCollection(policies, everybody)],
   Customers: [ofCollection(customers, operators), ofCollection(serviceLevels, operators)],
   Settings: [
+    { path: 'settings', title: 'General', isFor: operators, View: SettingsPages },
     ofCollection(probes, operators),
     ofCollection(apiKeys, admins),
     { path: 'audit-log', title: 'Audit log', isFor: admins, View: AuditLog },

@@ -361,7 +361,8 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
   it('shows on the page of a monitor who is paged, and whether an SMS has ever arrived there', async () => {
     const { page } = await open('well', { hash: '#/monitors/01936a00-0002-7000-8000-000000000001' })
     const panel = page.getByRole('region', { name: 'Who is alerted' })
-    await panel.getByText('Night shift +61400000000').waitFor()
+    await panel.getByRole('link', { name: 'Night shift' }).waitFor()
+    await panel.getByText('SMS +61400000000').waitFor()
     await panel.getByText('never tested').waitFor()
     expect(faults).toEqual([])
   })

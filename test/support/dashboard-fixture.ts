@@ -70,7 +70,8 @@ export async function startDashboardFixture(
     for (const [name, value] of Object.entries(securityHeaders)) response.setHeader(name, value)
     if (url.pathname === '/session') {
       if (request.method !== 'GET') signedIn = request.headers.authorization === `Bearer ${key}`
-      const entrance = ok({ me: signedIn ? data.me : null, public_url: url.origin, phones_ring: true })
+      const me = signedIn ? data.me : null
+      const entrance = ok({ me, public_url: url.origin, phones_ring: true, has_sms_gateway: true })
       send(response, request.method === 'POST' && !signedIn ? unknownKey : entrance)
       return
     }

@@ -237,7 +237,10 @@ function newReference(facts: ReadinessFacts): Step[] {
       'Command',
       'MAILSCOUT_RESPONDER_CONFIG=responder.json npm run responder -- sink --listen 0.0.0.0:25',
     ),
-    setting('Register the reference server', 'MAILSCOUT_REFERENCES=scout@reference.example'),
+    setting(
+      'Add the reference server under Settings, or configure it',
+      'MAILSCOUT_REFERENCES=scout@reference.example',
+    ),
   ]
 }
 

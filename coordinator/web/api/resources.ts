@@ -10,6 +10,7 @@ import type * as keys from '../../contract/api-keys.ts'
 import type * as audit from '../../contract/audit-log.ts'
 import type * as contacts from '../../contract/contacts.ts'
 import type * as customers from '../../contract/customers.ts'
+import type * as destinations from '../../contract/destinations.ts'
 import type * as policies from '../../contract/escalation-policies.ts'
 import type { Node } from '../../contract/expectation.ts'
 import type * as findings from '../../contract/findings.ts'
@@ -25,8 +26,10 @@ import type * as readiness from '../../contract/readiness.ts'
 import type * as responder from '../../contract/responder.ts'
 import type * as results from '../../contract/results.ts'
 import type * as levels from '../../contract/service-levels.ts'
+import type * as settings from '../../contract/settings.ts'
 import type * as smsGateways from '../../contract/sms-gateways.ts'
 import type * as smsTests from '../../contract/sms-tests.ts'
+import type * as testMessages from '../../contract/test-messages.ts'
 
 /** For members that the schema leaves open, or that the dashboard reads in another way. */
 type With<T, Members> = Omit<T, keyof Members> & Members
@@ -82,6 +85,10 @@ export type Finding = Static<typeof findings.Finding>
 export type SmsGateway = Static<typeof smsGateways.SmsGateway>
 export type Page = Static<typeof pages.Page>
 export type Contact = Static<typeof contacts.Contact>
+export type Destination = Static<typeof destinations.ShownDestination>
+export type NewTestMessage = Static<typeof testMessages.NewTestMessage>
+export type TestMessage = Static<typeof testMessages.TestMessage>
+export type Settings = Static<typeof settings.Settings>
 export type EscalationPolicy = Static<typeof policies.Policy>
 export type SmsTest = Static<typeof smsTests.SmsTest>
 export type Readiness = Static<typeof readiness.Readiness>
@@ -92,8 +99,18 @@ export type Testable = Static<typeof readiness.Testable>
 /** `enrolment_token` is only in the answer that makes it. */
 export type Probe = probes.Probe & Partial<Static<typeof probes.Enrolling>>
 
+export type FieldOfChannel = {
+  title: string
+  description: string
+  example: string
+  optional?: true
+  secret?: true
+}
+
 /** The answer of /forms.json. */
 export type Forms = {
   requests: Record<string, Node>
   targets: Record<Monitor['kind'], { known: string[]; tls: string[] }>
+  channels: Record<Destination['kind'], { title: string; fields: Record<string, FieldOfChannel> }>
+  gateways: Record<string, Node>
 }

@@ -9,12 +9,19 @@ import { choiceLabel, faultSentence, hintOf, isDuration, labelOf } from './label
 import { count, dateAndTime, duration, type Notation, plain } from './typed.ts'
 import { nodeAt, valueAt } from './values.ts'
 
-type Props = { name: string; label?: string; hint?: string; options?: readonly Option[] }
+/** `node`: the field's schema, where that of the request does not describe it. */
+export type FieldProps = {
+  name: string
+  label?: string
+  hint?: string
+  options?: readonly Option[]
+  node?: Node
+}
 
-function useField({ name, label = labelOf(name), hint, options }: Props) {
+export function useField({ name, label = labelOf(name), hint, options, node: given }: FieldProps) {
   const { schema, values, faults, set } = useForm()
   const id = useId()
-  const whole = nodeAt(schema, name)
+  const whole = given ?? nodeAt(schema, name)
   const node = { ...withoutNull(whole), ...whole }
   const fault = faults.find(({ field }) => field === name)
   return {
@@ -27,7 +34,7 @@ function useField({ name, label = labelOf(name), hint, options }: Props) {
     attributes: { name, 'aria-invalid': fault !== undefined, 'aria-describedby': `${id}-note` },
     note: (
       <p id={`${id}-note`} class={fault ? 'field-fault' : 'field-hint'}>
-        {fault ? faultSentence(fault, label) : (hint ?? hintOf(whole.description))}
+        {fault ? faultSentence(fault, label.replace(' (optional)', '')) : (hint ?? hintOf(whole.description))}
       </p>
     ),
   }
@@ -41,8 +48,14 @@ const optionsOf = (node: Node): readonly Option[] | undefined =>
       ]
     : node.enum?.map((one) => ({ id: String(one), name: choiceLabel(String(one)) }))
 
-/** `none`: what to call the choice of nothing, where there is one. */
-export function Field({ none, ...props }: Props & { none?: string }) {
+type ChoiceProps = {
+  /** What to call the choice of nothing, where there is one. */
+  none?: string
+  /** Instead of setting the field, for a choice that changes others too. */
+  onChoose?: (chosen: string) => void
+}
+
+export function Field({ none, onChoose, ...props }: FieldProps & ChoiceProps) {
   const field = useField(props)
   const { id, label, node, options, value, set, attributes, note } = field
   const choose = (chosen: string) =>
@@ -57,7 +70,7 @@ export function Field({ none, ...props }: Props & { none?: string }) {
           id={id}
           {...attributes}
           value={String(value ?? '')}
-          onChange={(event) => choose(event.currentTarget.value)}
+          onChange={(event) => (onChoose ?? choose)(event.currentTarget.value)}
         >
           <Options options={options} none={none ?? (value === undefined ? 'Choose…' : undefined)} />
         </select>
@@ -107,15 +120,16 @@ function Input({ id, node, value, set, attributes }: ReturnType<typeof useField>
 }
 
 /** Any number of choices. `partly`: there are more than are offered, and those that were chosen stay. */
-export function Choices({ partly = false, ...props }: Props & { partly?: boolean }) {
+export function Choices({ partly = false, ...props }: FieldProps & { partly?: boolean }) {
   const { label, node, options = [], value = [], set, attributes, note } = useField(props)
   const chosen = (value as string[]).filter((one) => partly || options.some(({ id }) => id === one))
   const toggle = (id: string) => {
     const next = chosen.includes(id) ? chosen.filter((one) => one !== id) : [...chosen, id]
     set(next.length === 0 && node.minItems ? undefined : next)
   }
+  // Without a check box, the name tells the form that a fault has its place here.
   return (
-    <fieldset class="field field-wide">
+    <fieldset class="field field-wide" name={options.length === 0 ? props.name : undefined}>
       <legend>{label}</legend>
       <div class="choices">
         {options.map(({ id, name }) => (
@@ -144,19 +158,32 @@ export function Group({ title, children }: { title: string; children: ComponentC
   )
 }
 
-type ListProps = { name: string; one: string; blank: object; children: (name: string) => ComponentChildren }
+type ListProps = {
+  name: string
+  one: string
+  blank: object
+  /** The order matters, so entries can be moved. */
+  ordered?: boolean
+  children: (name: string) => ComponentChildren
+}
 
 /** The same fields for each entry of a list. */
-export function Entries({ name, one, blank, children }: ListProps) {
+export function Entries({ name, one, blank, ordered = false, children }: ListProps) {
   const { node, value = [], set } = useField({ name })
   const entries = value as unknown[]
+  const moveUp = (index: number) => set(entries.toSpliced(index - 1, 2, entries[index], entries[index - 1]))
   return (
     <>
       {entries.map((_, index) => (
         <Group key={index} title={`${labelOf(one)} ${index + 1}`}>
           {children(`${name}.${index}`)}
-          {entries.length > 1 && (
-            <p class="field-wide">
+          {entries.length > (node.minItems ?? 0) && (
+            <p class="field-wide actions">
+              {ordered && index > 0 && (
+                <button type="button" class="button button-small" onClick={() => moveUp(index)}>
+                  Move {one} {index + 1} up
+                </button>
+              )}
               <button
                 type="button"
                 class="button button-small"

@@ -34,6 +34,10 @@ type Props<T> = {
   request: string
   id?: string
   initial: object
+  /** Values to start with that count as changes, unlike `initial`. */
+  draft?: Values
+  /** Finds the faults that the schema cannot. */
+  check?: ((values: Values, forms: Forms) => Fault[]) | undefined
   submit: string
   onDone: (answer: T) => unknown
   /** Further buttons. */
@@ -55,6 +59,8 @@ function Ready<T>({
   request,
   id = '',
   initial,
+  draft,
+  check,
   submit,
   onDone,
   beside,
@@ -63,7 +69,7 @@ function Ready<T>({
   const { api, mayAct } = useSession()
   const schema = forms.requests[request] ?? {}
   const [before, setBefore] = useState(() => settable(schema, initial) as Values)
-  const [values, setValues] = useState(before)
+  const [values, setValues] = useState({ ...before, ...draft })
   const [busy, setBusy] = useState(false)
   const { element, faults, sentence, refuse, mend } = useRefusal()
   // Sent again after an answer was lost, the same values make nothing twice.
@@ -83,7 +89,7 @@ function Ready<T>({
     if (busy) return
     const [method = '', path = ''] = request.replace(':id', id).split(' ')
     const body = method === 'PATCH' ? changes(before, values) : values
-    const found = faultsOf(schema, body)
+    const found = [...faultsOf(schema, body), ...(check?.(body, forms) ?? [])]
     refuse(found)
     if (found.length > 0) return
     setBusy(true)

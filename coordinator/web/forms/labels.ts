@@ -16,6 +16,8 @@ const labels: Record<string, string> = {
   sms_per_day: 'SMS per day',
   monitors_max: 'Monitor limit',
   after_s: 'Delay',
+  remind_after_s: 'Reminder after acknowledgement',
+  channels: 'Paid channels',
   repeat: 'Repeats',
   warnings: 'Send warnings',
   duration_s: 'Duration',
@@ -39,7 +41,7 @@ const labels: Record<string, string> = {
 
 const choices: Record<string, string> = { ...modeNames, ...tlsWords }
 
-/** The other values of enums are abbreviations, like `imap` and `sms`. */
+/** The other values of enums are abbreviations, like `imap`. */
 export const choiceLabel = (value: string): string => choices[value] ?? value.toUpperCase()
 
 export const isDuration = (field: string): boolean => /_s(\.|$)/.test(field)

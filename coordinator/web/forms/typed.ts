@@ -45,3 +45,15 @@ export const dateAndTime: Notation = {
 }
 
 export const plain: Notation = { write: String, read: (text) => text }
+
+export const jsonObject = {
+  write: (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value, null, 2)),
+  read(typed: string): object | string {
+    try {
+      const value: unknown = JSON.parse(typed)
+      return typeof value === 'object' && value !== null && !Array.isArray(value) ? value : typed
+    } catch {
+      return typed
+    }
+  },
+}

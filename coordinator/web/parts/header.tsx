@@ -1,7 +1,8 @@
 /** The bar at the top: whether the page is live, the time, the colours, and the way out. */
 import { roleOf } from '../../core/roles.ts'
+import type { Me } from '../api/resources.ts'
 import type { Theme } from '../browser.ts'
-import { overviewHref } from '../links.ts'
+import { overviewHref, settingsHref } from '../links.ts'
 import { useAction, useNow } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
 import { clockTime, howLong, type Zone, zonedTime, zoneName } from '../words/time.ts'
@@ -105,13 +106,24 @@ export function StaleNotice() {
   )
 }
 
-export function NoPhoneNotice() {
+export function NoChannelNotice({ me }: { me: Me | null }) {
   return (
-    <aside class="stale" aria-label="SMS">
+    <aside class="stale" aria-label="Alert delivery">
       <StateShape shape="alert" />
       <p>
-        <strong>SMS alerts are not being sent.</strong> The coordinator only prints them until the operator
-        configures an SMS gateway.
+        <strong>Alerts are not being sent.</strong> SMS are only printed, and no contact has another channel.
+        {me !== null && me.scope !== 'read' && (
+          <>
+            {' '}
+            <a href="#/contacts">Add push, chat or a webhook to a contact</a>
+            {me.scope === 'operator' && (
+              <>
+                , or <a href={settingsHref('sms-gateways')}>add an SMS gateway</a>
+              </>
+            )}
+            .
+          </>
+        )}
       </p>
     </aside>
   )

@@ -1,6 +1,7 @@
-/** Pages as they look on the phone, and what became of them. */
+/** Notifications on any channel, and what became of them. */
 import type { Page } from '../api/resources.ts'
 import { incidentHref } from '../links.ts'
+import { channelName } from '../words/destinations.ts'
 import { measured, timeOf } from '../words/time.ts'
 import { deliveryMark, pageMark, pageWord } from '../words/verdicts.ts'
 import { Mark } from './mark.tsx'
@@ -27,8 +28,8 @@ function Sms({ page }: { page: Page }) {
           ) : (
             <a href={incidentHref(page.incident_id)}>{pageWord(page)}</a>
           )}
-          {' to '}
-          <span class="num nowrap">{page.address}</span>
+          {` via ${channelName(page.channel)} to `}
+          <span class="sms-address num">{page.address}</span>
         </span>
       </p>
       <p
@@ -51,7 +52,7 @@ function Sms({ page }: { page: Page }) {
 /** Which gateway took it, how fast, and at which attempt. */
 function fate(page: Page): string {
   const parts: string[] = []
-  if (page.gateway !== null)
+  if (page.channel === 'sms' && page.gateway !== null)
     parts.push(page.state === 'accepted' ? `by ${page.gateway}` : `via ${page.gateway}`)
   if (page.accepted_at !== null)
     parts.push(`${measured(Math.max(0, timeOf(page.accepted_at) - timeOf(page.due_at)))} after it was due`)

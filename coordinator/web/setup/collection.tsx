@@ -1,16 +1,17 @@
 /** The three pages of everything that is set up: its list, a new one, and one to change or delete. */
 import type { ComponentChildren, ComponentType } from 'preact'
 import { useRef, useState } from 'preact/hooks'
-import type { Customer } from '../api/resources.ts'
+import type { Customer, Destination } from '../api/resources.ts'
 import { Form } from '../forms/form.tsx'
 import { type Params, withQuery } from '../links.ts'
 import { Confirm } from '../parts/dialog.tsx'
 import { CustomerFilter, TextFilter } from '../parts/filters.tsx'
+import { useShowSecrets } from '../parts/new-secrets.tsx'
 import { Page, PagedList } from '../parts/page.tsx'
 import { Empty, Loaded } from '../parts/panel.tsx'
 import { useLoad, useNow, useSettled } from '../state/hooks.ts'
 import { useAll, useCustomers } from '../state/lists.ts'
-import { useSession } from '../state/session.tsx'
+import { type Session, useSession } from '../state/session.tsx'
 
 type Item = { id: string; name: string | null; customer_id?: string | null }
 export type FieldsProps = { customerId: string | undefined; isNew: boolean }
@@ -26,7 +27,9 @@ export type Collection<T extends Item> = {
   /** How many are listed at once, if fewer than usual. */
   atOnce?: number
   searchable?: true
-  blank: (params: Params, nowMs: number) => object
+  blank: (params: Params, nowMs: number, session: Session) => object
+  /** Saving them may generate secrets, and changes whether alerts can be sent. */
+  destinationsOf?: (item: T) => readonly Destination[]
   Fields: ComponentType<FieldsProps>
   Summary: ComponentType<{ item: T }>
   /** Below the form. Its page is then the one that follows saving. */
@@ -108,7 +111,8 @@ function List<T extends Item>({ of }: Of<T>) {
 }
 
 function New<T extends Item>({ of }: Of<T>) {
-  const { route } = useSession()
+  const session = useSession()
+  const showSecrets = useShowSecrets()
   const now = useNow()
   const href = useHref(of)
   const [created, setCreated] = useState<T | null>(null)
@@ -126,13 +130,21 @@ function New<T extends Item>({ of }: Of<T>) {
         </p>
       </Page>
     )
+  const onDone = (item: T) => {
+    if (of.destinationsOf) {
+      showSecrets(of.destinationsOf(item))
+      session.reload()
+    }
+    if (of.Created) setCreated(item)
+    else location.replace(href(of.Extra && item.id))
+  }
   const form = (customer_id?: string) => (
     <div class="panel" key={customer_id}>
       <Form<T>
         request={`POST /${of.path}`}
-        initial={{ customer_id, ...of.blank(route.params, now) }}
+        initial={{ customer_id, ...of.blank(session.route.params, now, session) }}
         submit={`Add ${of.one}`}
-        onDone={(item) => (of.Created ? setCreated(item) : location.replace(href(of.Extra && item.id)))}
+        onDone={onDone}
         beside={
           <a class="button" href={href()}>
             Cancel
@@ -178,6 +190,7 @@ function ForCustomer({ children }: { children: (customerId: string) => Component
 
 function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
   const { api, reload: reloadAll } = useSession()
+  const showSecrets = useShowSecrets()
   const href = useHref(of)
   const path = `/${of.path}/${encodeURIComponent(id)}`
   const [loading, reload] = useLoad(() => api.get<T>(path), path)
@@ -200,7 +213,8 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
     location.replace(href())
     reloadAll()
   }
-  const onSaved = () => {
+  const onSaved = (changed: T) => {
+    showSecrets(of.destinationsOf?.(changed) ?? [])
     reloadAll()
     if (!of.Extra) return location.assign(href())
     setSaved(true)
@@ -226,7 +240,7 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
       }
     >
       <div class="panel stack" onInput={() => setSaved(false)}>
-        <Form
+        <Form<T>
           key={JSON.stringify(item)}
           request={`PATCH /${of.path}/:id`}
           id={id}

@@ -1,46 +1,60 @@
 import type { Contact, SmsTest } from '../api/resources.ts'
-import { Entries, Field } from '../forms/fields.tsx'
+import { blankDestination, DestinationList } from '../forms/destination-fields.tsx'
+import { Field } from '../forms/fields.tsx'
+import { Methods, testsRead } from '../parts/destinations.tsx'
 import { Loaded, Panel } from '../parts/panel.tsx'
 import { useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
-import { Phones, testsRead } from '../views/escalation.tsx'
+import { channelTitle } from '../words/destinations.ts'
 import type { Collection } from './collection.tsx'
-
-export const blankContact = { methods: [{ kind: 'sms' }] }
 
 export const contacts: Collection<Contact> = {
   path: 'contacts',
   title: 'Contacts',
   one: 'contact',
-  about: 'People who receive alerts. Escalation policies decide who is alerted and when.',
+  about:
+    'People and systems that receive alerts, on all of their methods at once. Escalation policies decide ' +
+    'who is alerted and when.',
   owned: 'always',
-  blank: () => blankContact,
+  blank: (_params, _nowMs, { hasSmsGateway }) => ({ methods: [blankDestination(hasSmsGateway)] }),
+  destinationsOf: ({ methods }) => methods,
   Fields: () => (
     <>
       <Field name="name" />
-      <Entries name="methods" one="phone" blank={{ kind: 'sms' }}>
-        {(phone) => <Field name={`${phone}.address`} label="Phone number" />}
-      </Entries>
+      <DestinationList name="methods" one="method" />
     </>
   ),
-  Summary: ({ item }) => item.methods.map(({ address }) => address).join(', '),
-  Extra({ item }) {
+  Summary: ({ item }) =>
+    item.methods.map(({ id, kind, address, notice, disabled }, index) => (
+      <span key={id}>
+        {index > 0 && ', '}
+        {channelTitle(kind)}
+        {!address.includes('***') && ` ${address}`}
+        {notice && <span class="tone-warn strong"> ({disabled ? 'disabled' : 'needs attention'})</span>}
+      </span>
+    )),
+  Extra({ item, reload }) {
     const { api } = useSession()
-    const tests = useLoad(
+    const [tests, reloadTests] = useLoad(
       () => api.list<SmsTest>(`/sms-tests?customer_id=${item.customer_id}`, testsRead),
       item.id,
     )
+    const onChange = () => {
+      reloadTests()
+      // A test that succeeds enables a disabled method.
+      if (item.methods.some(({ disabled }) => disabled)) reload()
+    }
     return (
-      <Panel title="Test SMS delivery">
-        <Loaded of={tests} what="the test SMS">
-          {({ items }) => <Phones contact={item} tests={items} onChange={tests[1]} />}
+      <Panel title="Test delivery">
+        <Loaded of={[tests, reloadTests]} what="the earlier tests">
+          {({ items }) => <Methods contact={item} tests={items} onChange={onChange} />}
         </Loaded>
       </Panel>
     )
   },
   Loss: () => (
     <p>
-      This deletes the contact and their phone numbers. Notifications already sent are kept with their
+      This deletes the contact and all of its methods. Notifications already sent are kept with their
       incidents. Remove the contact from all escalation policies first.
     </p>
   ),

@@ -1,6 +1,7 @@
 import { useMemo } from 'preact/hooks'
 import { withoutNull } from '../../contract/expectation.ts'
 import type { Customer, ServiceLevel } from '../api/resources.ts'
+import { countryOptions } from '../forms/countries.ts'
 import { Field } from '../forms/fields.tsx'
 import { useForm } from '../forms/form.tsx'
 import { nodeAt } from '../forms/values.ts'
@@ -71,12 +72,7 @@ function Named({ path, what, of }: { path: string; what: string; of: Customer })
 
 export function CustomerFields() {
   const { schema } = useForm()
-  const countries = useMemo(() => {
-    const names = new Intl.DisplayNames('en', { type: 'region' })
-    return (withoutNull(nodeAt(schema, 'country')).enum as string[])
-      .map((id) => ({ id, name: names.of(id) ?? id }))
-      .sort((a, b) => a.name.localeCompare(b.name))
-  }, [schema])
+  const countries = useMemo(() => countryOptions(withoutNull(nodeAt(schema, 'country')).enum), [schema])
   return (
     <>
       <Field name="name" label="Customer name" hint="Use your own name if you monitor your own mail" />

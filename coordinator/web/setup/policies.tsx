@@ -1,3 +1,4 @@
+import { asSentence } from '../api/problem.ts'
 import type { Contact, EscalationPolicy } from '../api/resources.ts'
 import { Choices, Entries, Field } from '../forms/fields.tsx'
 import { withQuery } from '../links.ts'
@@ -16,10 +17,15 @@ export const policies: Collection<EscalationPolicy> = {
   owned: 'always',
   blank: () => ({ steps: [{ after_s: 0 }], repeat: 0, warnings: 'free_channels' }),
   Fields,
-  Summary({ item: { steps, repeat } }) {
+  Summary({ item: { steps, repeat, notice } }) {
     const people = new Set(steps.flatMap(({ contact_ids }) => contact_ids)).size
     const rounds = several(repeat + 1, 'round')
-    return `${several(people, 'contact')} in ${several(steps.length, 'step')}, ${rounds}`
+    return (
+      <>
+        {several(people, 'contact')} in {several(steps.length, 'step')}, {rounds}
+        {notice && <span class="notice-line tone-warn strong">{asSentence(notice)}</span>}
+      </>
+    )
   },
   Loss: () => <p>Its contacts are kept. Assign another policy to any monitors that use it first.</p>,
 }
@@ -29,6 +35,10 @@ function Fields({ customerId }: FieldsProps) {
     <>
       <Field name="name" />
       <Field name="repeat" />
+      <Field
+        name="remind_after_s"
+        hint="If the incident is still open by then, everyone alerted is reminded once. Empty: never."
+      />
       <Field
         name="warnings"
         options={optionsFrom(warningChannelNames)}

@@ -37,7 +37,7 @@ export function Preview({ customerId, beforeS }: { customerId: string; beforeS?:
               </p>
             )}
             <p class="fact-note">
-              Measured from the start of an outage to the SMS, with all locations healthy. Service level “
+              Measured from the start of an outage to the alert, with all locations healthy. Service level “
               {service_level}” allows {several(vantages_max, 'location')}, an interval of{' '}
               {seconds(period_min_s)} or longer, and mode{' '}
               {modes.map((mode) => `“${choiceLabel(mode)}”`).join(' or ')}.

@@ -1,5 +1,7 @@
+import { paidChannels } from '../../core/alerts/channels.ts'
 import type { ServiceLevel } from '../api/resources.ts'
 import { Choices, Field } from '../forms/fields.tsx'
+import { channelTitle } from '../words/destinations.ts'
 import { modeNames } from '../words/kinds.ts'
 import { several } from '../words/numbers.ts'
 import { seconds } from '../words/time.ts'
@@ -28,7 +30,7 @@ export const serviceLevels: Collection<ServiceLevel> = {
       {['name', 'period_min_s', 'vantages', 'quorum', 'mode', 'sms_per_day', 'monitors_max'].map((name) => (
         <Field key={name} name={name} />
       ))}
-      <Choices name="channels" />
+      <Choices name="channels" options={paidChannels.map((id) => ({ id, name: channelTitle(id) }))} />
     </>
   ),
   Summary: ({ item }) =>

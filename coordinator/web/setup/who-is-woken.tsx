@@ -2,15 +2,16 @@
 import { useMemo, useState } from 'preact/hooks'
 import type { Contact, EscalationPolicy, Monitor } from '../api/resources.ts'
 import { browser } from '../browser.ts'
-import { Field } from '../forms/fields.tsx'
+import { blankDestination, DestinationFields } from '../forms/destination-fields.tsx'
+import { Field, Group } from '../forms/fields.tsx'
 import { Form } from '../forms/form.tsx'
 import { monitorHref, withQuery } from '../links.ts'
+import { useShowSecrets } from '../parts/new-secrets.tsx'
 import { ActionFault, Loaded } from '../parts/panel.tsx'
 import { Select } from '../parts/select.tsx'
 import { useAction } from '../state/hooks.ts'
 import { useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
-import { blankContact } from './contacts.tsx'
 import { Step } from './steps.tsx'
 
 export function WhoIsWoken({ monitor }: { monitor: Monitor }) {
@@ -34,7 +35,8 @@ export function WhoIsWoken({ monitor }: { monitor: Monitor }) {
 type Props = { monitor: Monitor; policies: EscalationPolicy[]; contacts: Contact[] }
 
 function Choice({ monitor: { id, customer_id, escalation_policy_id }, policies, contacts }: Props) {
-  const { api, route, dispatch } = useSession()
+  const { api, route, dispatch, hasSmsGateway, reload } = useSession()
+  const showSecrets = useShowSecrets()
   const hasOwnPolicy = (contact: Contact) =>
     policies.some(({ steps }) => steps.flatMap((step) => step.contact_ids).join() === contact.id)
   const options = [
@@ -56,6 +58,10 @@ function Choice({ monitor: { id, customer_id, escalation_policy_id }, policies, 
       (await api.send<EscalationPolicy>('POST', '/escalation-policies', policy, once + contact.id)).id,
     )
   }
+  const onCreated = (contact: Contact) => {
+    showSecrets(contact.methods)
+    return wake(contact).finally(reload)
+  }
   const contact = contacts.find((one) => one.id === chosen)
   const [doing, goOn] = useAction(() => (contact ? wake(contact) : follow(chosen || null)))
   return (
@@ -64,9 +70,16 @@ function Choice({ monitor: { id, customer_id, escalation_policy_id }, policies, 
         <Select label="Send alerts to" options={options} value={chosen} onChange={choose} />
       </div>
       {chosen === 'new' ? (
-        <Form request="POST /contacts" initial={{ customer_id, ...blankContact }} submit="Next" onDone={wake}>
+        <Form
+          request="POST /contacts"
+          initial={{ customer_id, methods: [blankDestination(hasSmsGateway)] }}
+          submit="Next"
+          onDone={onCreated}
+        >
           <Field name="name" label="Contact name" />
-          <Field name="methods.0.address" label="Phone number" />
+          <Group title="How to alert them">
+            <DestinationFields name="methods.0" />
+          </Group>
         </Form>
       ) : (
         <div class="actions">

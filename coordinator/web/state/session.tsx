@@ -20,6 +20,7 @@ export type Opening = {
   me: Me
   publicUrl: string
   phonesRing: boolean
+  hasSmsGateway: boolean
   zone: Zone
   /** With each load: another tab may have signed in, or a gateway have been set. */
   onRead: (entrance: Entrance) => void

@@ -1,6 +1,6 @@
 /** Who did what. */
 import type { AuditLine } from '../api/resources.ts'
-import { monitorHref, withQuery } from '../links.ts'
+import { monitorHref, settingsHref, withQuery } from '../links.ts'
 import { CustomerFilter } from '../parts/filters.tsx'
 import { Page, PagedList } from '../parts/page.tsx'
 import { Moment } from '../parts/time.tsx'
@@ -10,7 +10,7 @@ import { useSession } from '../state/session.tsx'
 export function AuditLog() {
   const path = withQuery('/audit-log', { customer_id: useSession().route.params.customer })
   return (
-    <Page title="Audit log" about="Changes made in the dashboard, through the API or from a phone.">
+    <Page title="Audit log" about="Changes made in the dashboard, through the API or by answering an alert.">
       <div class="filters">
         <CustomerFilter customers={useCustomers()} />
       </div>
@@ -40,15 +40,24 @@ function Line({ at, actor, action, object, object_name, detail }: AuditLine) {
   const [kind = '', id = ''] = object.split(' ')
   const verb = action.split('.')[1] ?? action
   const isWarning = kind === 'finding'
-  const what = `${isWarning ? 'a warning of' : spoken(kind)} ${object_name ?? `…${id.slice(-6)}`}`
+  const isSettings = kind === 'settings'
+  const what = isSettings
+    ? 'the settings'
+    : `${isWarning ? 'a warning of' : spoken(kind)} ${object_name ?? `…${id.slice(-6)}`}`
   const href = isWarning
     ? monitorHref(String(detail.monitor_id))
-    : `#/${kind.replaceAll('_', '-').replace(/cy$/, 'cie')}s/${id}`
+    : isSettings
+      ? settingsHref()
+      : `#/${kind.replaceAll('_', '-').replace(/cy$/, 'cie')}s/${id}`
   return (
     <li>
       <div>
         <strong>{actor}</strong> {irregular[verb] ?? verb.replace(/e?$/, 'ed')}{' '}
-        {verb === 'delete' || kind === 'sms_test' ? what : <a href={href}>{what}</a>}
+        {verb === 'delete' || kind === 'sms_test' || kind === 'test_message' ? (
+          what
+        ) : (
+          <a href={href}>{what}</a>
+        )}
         {Object.keys(detail).length > 0 && (
           <details class="quiet">
             <summary class="small">Details</summary>

@@ -1,17 +1,14 @@
-/** Who is paged for a monitor, in which order, and whether an SMS has ever reached them. */
+/** Who is alerted for a monitor, in which order, and on which channels. */
 import { secondMs } from '../../../common/durations.ts'
+import { asSentence } from '../api/problem.ts'
 import type { Contact, EscalationPolicy, Monitor, SmsTest } from '../api/resources.ts'
-import { Mark } from '../parts/mark.tsx'
+import { Methods, testsRead } from '../parts/destinations.tsx'
 import { Loaded, Panel } from '../parts/panel.tsx'
-import { TestSms } from '../parts/test-sms.tsx'
-import { useLoad, useNow } from '../state/hooks.ts'
+import { useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
-import { awaitsAnswer, phoneMark, stepWords } from '../words/readiness.ts'
+import { stepWords } from '../words/readiness.ts'
 
 type Escalation = { policy: EscalationPolicy; contacts: Map<string, Contact>; tests: SmsTest[] }
-
-/** A phone gets at most three a day, so older ones say little. */
-export const testsRead = 500
 
 export function EscalationPanel({ monitor }: { monitor: Monitor }) {
   const { api } = useSession()
@@ -46,50 +43,23 @@ function Steps({
   onChange: () => void
 }) {
   return (
-    <ol class="paged">
-      {policy.steps.map((step, index) => (
-        <li key={index}>
-          <p class="quiet small">{stepWords(index, step.after_s * secondMs)}</p>
-          {step.contact_ids
-            .flatMap((id) => contacts.get(id) ?? [])
-            .map((contact) => (
-              <Phones key={contact.id} contact={contact} tests={tests} onChange={onChange} />
-            ))}
-        </li>
-      ))}
-    </ol>
-  )
-}
-
-type PhonesProps = { contact: Contact; tests: readonly SmsTest[]; onChange: () => void }
-
-export function Phones({ tests, ...props }: PhonesProps) {
-  return props.contact.methods.map((method) => (
-    <Phone
-      key={method.id}
-      {...props}
-      {...method}
-      tests={tests.filter(({ address }) => address === method.address)}
-    />
-  ))
-}
-
-function Phone({ contact, address, notice, tests, onChange }: PhonesProps & Contact['methods'][number]) {
-  const now = useNow()
-  const [newest] = tests
-  const what = {
-    name: `${contact.name}, ${address}`,
-    request: { contact_id: contact.id, address },
-    unanswered_id: newest !== undefined && awaitsAnswer(newest) ? newest.id : null,
-  }
-  return (
-    <div class="paged-phone">
-      <p>
-        <a href={`#/contacts/${contact.id}`}>{contact.name}</a> <span class="num nowrap">{address}</span>
-      </p>
-      <Mark mark={phoneMark(tests, now)} />
-      {notice && <p class="small tone-warn strong">This number {notice}.</p>}
-      <TestSms what={what} onChange={onChange} />
-    </div>
+    <>
+      {policy.notice && <p class="paged-notice tone-warn strong">{asSentence(policy.notice)}</p>}
+      <ol class="paged">
+        {policy.steps.map((step, index) => (
+          <li key={index}>
+            <p class="quiet small">{stepWords(index, step.after_s * secondMs)}</p>
+            {step.contact_ids
+              .flatMap((id) => contacts.get(id) ?? [])
+              .map((contact) => (
+                <div key={contact.id} class="paged-contact">
+                  <a href={`#/contacts/${contact.id}`}>{contact.name}</a>
+                  <Methods contact={contact} tests={tests} onChange={onChange} />
+                </div>
+              ))}
+          </li>
+        ))}
+      </ol>
+    </>
   )
 }

@@ -1,10 +1,9 @@
-/** What is missing before an outage reaches a phone, for the operator; a single line once all is well. */
+/** What is missing before an outage reaches somebody, for the operator; a single line once all is well. */
 import { useRef } from 'preact/hooks'
 import type { Readiness, ReadinessItem } from '../api/resources.ts'
-import { monitorHref } from '../links.ts'
+import { monitorHref, settingsHref } from '../links.ts'
 import { CopyBlock } from '../parts/copy.tsx'
 import { StateShape } from '../parts/mark.tsx'
-import { ReplyUrls } from '../parts/reply-urls.tsx'
 import { TestSms } from '../parts/test-sms.tsx'
 import { useLoad, useNow } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
@@ -44,7 +43,6 @@ function Loaded() {
           </span>
         </summary>
         <WellItems items={well} />
-        <ReplyUrls />
       </details>
     )
   }
@@ -63,7 +61,6 @@ function Loaded() {
         <summary>Passed checks ({well.length})</summary>
         <WellItems items={well} />
       </details>
-      <ReplyUrls />
     </section>
   )
 }
@@ -87,6 +84,10 @@ const pages: Record<string, { href: string; words: string }> = {
   monitors: { href: '#/monitors/new', words: 'Add a monitor here, or use the commands below' },
   policies: { href: '#/escalation-policies', words: 'Go to escalation policies' },
   contacts: { href: '#/contacts', words: 'Go to contacts' },
+  destinations: { href: '#/contacts', words: 'Go to contacts' },
+  sms_gateways: { href: settingsHref(), words: 'Go to the SMS gateways in Settings' },
+  operator_phone: { href: settingsHref(), words: 'Go to the operator alerts in Settings' },
+  references: { href: settingsHref(), words: 'Go to the reference servers in Settings' },
   sms_per_day: { href: '#/service-levels', words: 'Go to service levels' },
 }
 

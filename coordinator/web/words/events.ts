@@ -5,6 +5,7 @@ import { receiptMsMax } from '../../core/alerts/receipts.ts'
 import type { VoteView } from '../../core/judgement/evidence.ts'
 import { asSentence } from '../api/problem.ts'
 import type { IncidentEvent, IncidentVantage, Interval } from '../api/resources.ts'
+import { channelName } from './destinations.ts'
 import { type Kind, type Said, say } from './kinds.ts'
 import { intervalWords } from './legs.ts'
 import { plainFacts } from './plain-facts.ts'
@@ -41,9 +42,10 @@ const titles: Record<IncidentEventType, (detail: Detail) => Said> = {
     const to = names(detail.to)
     return to === null ? 'Escalation policy changed' : `Escalation policy changed: alerting ${to}`
   },
-  page_accepted: (detail) => `SMS accepted by ${word(detail.gateway) ?? 'the gateway'}`,
-  page_failed: () => 'No gateway accepted the SMS',
-  page_cancelled: () => 'SMS cancelled',
+  page_accepted: (detail) =>
+    byChannel(detail, 'sent') ?? `SMS accepted by ${word(detail.gateway) ?? 'the gateway'}`,
+  page_failed: (detail) => byChannel(detail, 'not sent') ?? 'No gateway accepted the SMS',
+  page_cancelled: (detail) => (word(detail.channel) === null ? 'SMS cancelled' : 'Notification cancelled'),
   page_delivered: (detail) =>
     detail.channel === 'voice' ? 'Call answered by a person or voicemail' : 'SMS delivered',
   page_undelivered: (detail) => (detail.channel === 'voice' ? 'Call failed' : 'SMS not delivered'),
@@ -88,13 +90,13 @@ const texts: Partial<Record<IncidentEventType, (detail: Detail) => string | null
   },
   nobody_to_page: (detail) =>
     detail.recipient === 'operator'
-      ? 'Set MAILSCOUT_OPERATOR_PHONE on the coordinator.'
-      : 'The contacts in this step have no phone number. Add one under Alerting > Contacts.',
+      ? 'The operator has no working destination. Add one under Settings > General.'
+      : 'The contacts in this step have no working destination. Add one under Alerting > Contacts.',
   no_policy: () => 'The monitor has no escalation policy. Edit the monitor to choose one.',
   all_clear_waits: () =>
     'It is sent after at least 30 minutes without failures. Escalation stops unless tests fail again.',
   page_accepted: (detail) => toWhom(detail),
-  page_failed: (detail) => toWhom(detail),
+  page_failed: (detail) => [toWhom(detail), word(detail.error)].filter(Boolean).join(': ') || null,
   page_cancelled: (detail) => toWhom(detail),
   page_delivered: (detail) => toWhom(detail),
   page_undelivered: receiptText,
@@ -163,6 +165,10 @@ const untilText = (detail: Detail): string | null => {
   const when = `${dayOf(until, timeOf(until))} ${zonedTime(until)}`
   return `Maintenance ends ${when}. Alerting starts after that if the incident is still open.`
 }
+
+/** Null for an SMS, whose events have no `channel`. */
+const byChannel = ({ channel }: Detail, verb: string): string | null =>
+  typeof channel === 'string' ? `Notification ${verb} by ${channelName(channel)}` : null
 
 const toWhom = (detail: Detail): string | null => (word(detail.to) === null ? null : `To ${word(detail.to)}`)
 const word = (value: unknown): string | null => (typeof value === 'string' && value !== '' ? value : null)

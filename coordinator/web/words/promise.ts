@@ -17,8 +17,8 @@ export function unpagedMark(
   if (!monitor.detection_bound_lacks.includes('contact')) return null
   return {
     ...warn,
-    word: 'No alerts: no phone number in the escalation policy',
-    meaning: 'Outages only appear in the dashboard. Add a phone number to a contact in the policy.',
+    word: 'No alerts: no working destination in the escalation policy',
+    meaning: 'Outages only appear in the dashboard. Add a working method to a contact in the policy.',
   }
 }
 
@@ -52,10 +52,10 @@ function obstacleTo(monitor: Monitor): string | null {
   return lacks.includes('vantages') ? tooFewVantages(monitor) : null
 }
 
-/** Why no SMS would reach anybody, whatever the vantages find. */
+/** Why no alert would reach anybody, whatever the vantages find. */
 const silences: Partial<Record<Lack, string>> = {
   policy: 'this monitor has no escalation policy',
-  contact: 'no contact in its escalation policy has a phone number',
+  contact: 'no contact in its escalation policy has a working destination',
   gateway: 'no SMS gateway is configured',
   gateway_answer: 'SMS sending is currently failing',
 }

@@ -146,10 +146,10 @@ const outcomes: Record<Outcome, MarkByKind> = {
 }
 
 const pageStates: Record<Page['state'], Mark> = {
-  pending: mark('idle', 'ring', 'queued', 'Not yet submitted to a gateway.'),
-  sending: mark('idle', 'clock', 'sending', 'Being submitted to a gateway.'),
-  accepted: mark('good', 'check', 'accepted', 'Accepted by a gateway.'),
-  failed: mark('bad', 'cross', 'failed', 'No gateway accepted it.'),
+  pending: mark('idle', 'ring', 'queued', 'Not yet submitted to the provider.'),
+  sending: mark('idle', 'clock', 'sending', 'Being submitted to the provider.'),
+  accepted: mark('good', 'check', 'accepted', 'Accepted by the provider.'),
+  failed: mark('bad', 'cross', 'failed', 'It was not accepted, and is not retried.'),
   cancelled: mark('idle', 'dash', 'cancelled', 'No longer needed.'),
 }
 

@@ -365,7 +365,7 @@ describe('a monitor and its parts', () => {
       ['policy', 'gateway'],
       'No alerts: this monitor has no escalation policy, and no SMS gateway is configured.',
     ],
-    [['contact', 'return'], 'No alerts: no contact in its escalation policy has a phone number.'],
+    [['contact', 'return'], 'No alerts: no contact in its escalation policy has a working destination.'],
     [['gateway_answer'], 'No alerts: SMS sending is currently failing.'],
   ] as const)('promises no time where nobody would be told: %s', (lacks, sentence) => {
     const monitor = sampleMonitor({ detection_bound_now_s: null, detection_bound_lacks: [...lacks] })
@@ -378,7 +378,7 @@ describe('a monitor and its parts', () => {
       'No alerts: no escalation policy',
     )
     const unreachable = sampleMonitor({ detection_bound_lacks: ['contact'] })
-    expect(unpagedMark(unreachable)?.word).toBe('No alerts: no phone number in the escalation policy')
+    expect(unpagedMark(unreachable)?.word).toBe('No alerts: no working destination in the escalation policy')
   })
 
   it('promises no time where the probes could not prove their health', () => {

@@ -1,10 +1,10 @@
 /** The URL to enter at each SMS provider, so that replies reach us. They are secrets, and load on request. */
 import { useState } from 'preact/hooks'
-import type { SmsGateway } from '../api/resources.ts'
-import { useLoad } from '../state/hooks.ts'
-import { useSession } from '../state/session.tsx'
-import { CopyBlock } from './copy.tsx'
-import { Loaded } from './panel.tsx'
+import type { SmsGateway } from '../../api/resources.ts'
+import { CopyBlock } from '../../parts/copy.tsx'
+import { Loaded } from '../../parts/panel.tsx'
+import { useLoad } from '../../state/hooks.ts'
+import { useSession } from '../../state/session.tsx'
 
 export function ReplyUrls() {
   const { me } = useSession()
@@ -24,7 +24,7 @@ function Urls() {
   return (
     <Loaded of={loading} what="the SMS gateways">
       {(gateways) => (
-        <>
+        <div class="stack">
           <p>
             A reply such as ACK K7QX acknowledges an incident. Enter the gateway’s URL at its provider for
             incoming SMS, and keep it secret.
@@ -38,7 +38,7 @@ function Urls() {
               <CopyBlock key={name} text={reply_url} label={`URL for ${name}`} />
             ),
           )}
-        </>
+        </div>
       )}
     </Loaded>
   )

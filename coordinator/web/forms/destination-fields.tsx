@@ -1,0 +1,64 @@
+/** The fields of a contact method or an operator's destination. /forms.json says which a channel has. */
+import type { ChannelKind } from '../../core/alerts/channels.ts'
+import type { Destination, FieldOfChannel } from '../api/resources.ts'
+import { useSession } from '../state/session.tsx'
+import { Entries, Field } from './fields.tsx'
+import { useForm } from './form.tsx'
+import { valueAt } from './values.ts'
+
+/** Starts on a channel that works without further setup. */
+export const blankDestination = (hasSmsGateway: boolean): { kind: ChannelKind } => ({
+  kind: hasSmsGateway ? 'sms' : 'ntfy',
+})
+
+/** `one`: what an entry of the list is called. */
+export function DestinationList({ name, one }: { name: string; one: string }) {
+  return (
+    <Entries name={name} one={one} blank={blankDestination(useSession().hasSmsGateway)}>
+      {(entry) => <DestinationFields name={entry} />}
+    </Entries>
+  )
+}
+
+export function DestinationFields({ name }: { name: string }) {
+  const { hasSmsGateway } = useSession()
+  const { forms, values, set } = useForm()
+  const destination = valueAt(values, name) as Partial<Destination> & { kind: ChannelKind }
+  const isPrinted = destination.kind === 'sms' && !hasSmsGateway
+  return (
+    <>
+      <Field
+        name={`${name}.kind`}
+        label="Channel"
+        options={Object.entries(forms.channels).map(([id, { title }]) => ({ id, name: title }))}
+        hint={isPrinted ? 'No SMS is sent until the operator has added an SMS gateway' : ''}
+        // What was entered for one channel must not be sent to another.
+        onChoose={(kind) => set(name, { kind })}
+      />
+      {Object.entries(forms.channels[destination.kind].fields).map(([member, field]) => (
+        <Field
+          key={`${destination.kind} ${member}`}
+          name={`${name}.${member}`}
+          label={field.optional ? `${field.title} (optional)` : field.title}
+          hint={hintFor(field, member, destination)}
+          node={{
+            examples: [field.example],
+            ...(field.secret && member !== 'address' && { verbatim: true }),
+          }}
+        />
+      ))}
+    </>
+  )
+}
+
+function hintFor(
+  { secret, description }: FieldOfChannel,
+  member: string,
+  shown: Partial<Destination>,
+): string {
+  if (!secret || shown.id === undefined) return description
+  const value = valueAt(shown, member)
+  // The API never shows the member `secret` again, not even masked.
+  if (member === 'secret' && value === undefined) return 'Leave it empty to keep the current one'
+  return String(value).includes('***') ? 'Hidden. Leave it as it is to keep it' : description
+}

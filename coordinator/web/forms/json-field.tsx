@@ -1,0 +1,31 @@
+/** A field whose value is a JSON object. Other text stays text, which the form may accept or refuse. */
+import { useState } from 'preact/hooks'
+import { type FieldProps, useField } from './fields.tsx'
+import { jsonObject } from './typed.ts'
+
+export function JsonField(props: FieldProps) {
+  const { id, label, node, value, set, attributes, note } = useField(props)
+  const read = (text: string) => (text.trim() === '' ? undefined : jsonObject.read(text))
+  // What was typed keeps its layout for as long as it means the value.
+  const [typed, setTyped] = useState('')
+  const isTyped = JSON.stringify(read(typed)) === JSON.stringify(value)
+  return (
+    <div class="field field-wide">
+      <label for={id}>{label}</label>
+      <textarea
+        id={id}
+        {...attributes}
+        rows={3}
+        autoCapitalize="off"
+        spellcheck={false}
+        placeholder={node.examples ? `e.g. ${node.examples[0]}` : ''}
+        value={isTyped ? typed : value === undefined ? '' : jsonObject.write(value)}
+        onInput={({ currentTarget }) => {
+          setTyped(currentTarget.value)
+          set(read(currentTarget.value))
+        }}
+      />
+      {note}
+    </div>
+  )
+}

@@ -1,0 +1,46 @@
+/**
+ * Signing secrets that the coordinator has just generated. Only one response has them, so the dialog that
+ * shows them stays open over whichever page follows the form.
+ */
+import { type ComponentChildren, createContext } from 'preact'
+import { useContext, useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import type { Destination } from '../api/resources.ts'
+import { CopyBlock } from './copy.tsx'
+
+type Show = (saved: readonly Destination[]) => void
+
+const ShowContext = createContext<Show>(() => {})
+
+/** Call the result with the destinations of every response that saved some. */
+export const useShowSecrets = (): Show => useContext(ShowContext)
+
+export function NewSecrets({ children }: { children: ComponentChildren }) {
+  const id = useId()
+  const dialog = useRef<HTMLDialogElement>(null)
+  const [saved, show] = useState<readonly Destination[]>([])
+  const signed = saved.filter(({ secret }) => secret)
+  useLayoutEffect(() => dialog.current?.showModal(), [saved])
+  return (
+    <ShowContext value={show}>
+      {children}
+      {signed.length > 0 && (
+        <dialog ref={dialog} class="dialog dialog-wide" aria-labelledby={id} onClose={() => show([])}>
+          <div class="stack">
+            <h2 id={id}>Copy the signing secret now: it is shown only once</h2>
+            {signed.map(({ id, address, secret }, index) => (
+              <div key={id} class="stack">
+                <p>The receiver at {address} needs it to verify that a request comes from Mailscout.</p>
+                <CopyBlock label={index === 0 ? 'secret' : `secret ${index + 1}`} text={secret ?? ''} />
+              </div>
+            ))}
+            <p class="actions">
+              <button type="button" class="button button-primary" onClick={() => dialog.current?.close()}>
+                Done
+              </button>
+            </p>
+          </div>
+        </dialog>
+      )}
+    </ShowContext>
+  )
+}

@@ -1,0 +1,49 @@
+import type { SmsTest } from '../../api/resources.ts'
+import { blankDestination, DestinationList } from '../../forms/destination-fields.tsx'
+import { DestinationRow, testsRead } from '../../parts/destinations.tsx'
+import { Loaded } from '../../parts/panel.tsx'
+import { useLoad } from '../../state/hooks.ts'
+import { useSession } from '../../state/session.tsx'
+import { Locked } from './locked.tsx'
+import type { Section, SummaryProps } from './section.ts'
+
+export const destinations: Section = {
+  path: 'destinations',
+  member: 'operator_destinations',
+  title: 'Operator alerts',
+  about:
+    'Where you are alerted if Mailscout itself has a problem, such as too few healthy probes or a database ' +
+    'outage. Mail outages go to contacts instead.',
+  add: 'Add destination',
+  blank: ({ hasSmsGateway }) => [blankDestination(hasSmsGateway)],
+  Summary,
+  Fields: () => <DestinationList name="operator_destinations" one="destination" />,
+}
+
+function Summary({ settings: { operator_phone: phone, operator_destinations }, reload }: SummaryProps) {
+  const { api } = useSession()
+  const [tests, reloadTests] = useLoad(() => api.list<SmsTest>('/sms-tests', testsRead), '')
+  const onChange = () => {
+    reloadTests()
+    reload()
+  }
+  return (
+    <Loaded of={[tests, reloadTests]} what="the earlier tests">
+      {({ items }) => {
+        const owner = { contact: null, tests: items.filter((test) => test.customer_id === null), onChange }
+        return (
+          <>
+            {phone !== null && (
+              <DestinationRow destination={{ id: '', kind: 'sms', address: phone, notice: null }} {...owner}>
+                <Locked variable="MAILSCOUT_OPERATOR_PHONE" />
+              </DestinationRow>
+            )}
+            {operator_destinations.map((destination) => (
+              <DestinationRow key={destination.id} destination={destination} {...owner} />
+            ))}
+          </>
+        )
+      }}
+    </Loaded>
+  )
+}

@@ -1,0 +1,57 @@
+/** The form of one SMS gateway, generated from the schema of its kind. */
+import type { Node } from '../../../contract/expectation.ts'
+import type { Forms } from '../../api/resources.ts'
+import { Field } from '../../forms/fields.tsx'
+import { useForm } from '../../forms/form.tsx'
+import { JsonField } from '../../forms/json-field.tsx'
+import { type Fault, type Values, valueAt } from '../../forms/values.ts'
+import { gatewayFieldWords, gatewayTitle } from '../../words/gateways.ts'
+
+const takesObject = ({ type, anyOf = [] }: Node): boolean => type === 'object' || anyOf.some(takesObject)
+
+export function GatewayFields({ name }: { name: string }) {
+  const { forms, values, set } = useForm()
+  const kind = String(valueAt(values, `${name}.kind`))
+  const { properties = {}, required = [] } = forms.gateways[kind] ?? {}
+  return (
+    <>
+      <Field
+        name={`${name}.kind`}
+        label="Provider"
+        hint=""
+        node={{}}
+        options={Object.keys(forms.gateways).map((id) => ({ id, name: gatewayTitle(id) }))}
+        // One provider's credentials must not be sent to another.
+        onChoose={(chosen) => set(name, { kind: chosen })}
+      />
+      {Object.entries(properties).map(([member, schema]) => {
+        if (member === 'kind') return null
+        const { label, hint = '', example, none = 'Default' } = gatewayFieldWords(kind, member)
+        const choices = schema.anyOf?.flatMap((one) => ('const' in one ? [one.const] : [])) ?? []
+        const node: Node = {
+          ...(schema.type === 'boolean' && { type: 'boolean' }),
+          ...(choices.length > 0 && { enum: choices }),
+          ...(example !== undefined && { examples: [example] }),
+          ...(member.includes('secret') && { verbatim: true }),
+        }
+        const title = required.includes(member) ? label : `${label} (optional)`
+        const field = { key: `${kind} ${member}`, name: `${name}.${member}`, label: title, hint, node }
+        return takesObject(schema) ? <JsonField {...field} /> : <Field {...field} none={none} />
+      })}
+    </>
+  )
+}
+
+/** The coordinator checks the same, but in the words of a configuration file. */
+export function gatewayFaults(values: Values, forms: Forms): Fault[] {
+  return ((values.sms_gateways ?? []) as Values[]).flatMap((gateway, index) => {
+    const { properties = {}, required = [] } = forms.gateways[String(gateway.kind)] ?? {}
+    return Object.entries(properties).flatMap(([member, { type }]) => {
+      const [field, value] = [`sms_gateways.${index}.${member}`, gateway[member]]
+      if (value === undefined && required.includes(member)) return [{ field, message: 'must not be empty' }]
+      return type === 'object' && typeof value === 'string'
+        ? [{ field, message: 'must be a JSON object' }]
+        : []
+    })
+  })
+}

@@ -1,0 +1,62 @@
+import type { Settings } from '../../api/resources.ts'
+import { Entries } from '../../forms/fields.tsx'
+import { TestSms } from '../../parts/test-sms.tsx'
+import { gatewayTitle } from '../../words/gateways.ts'
+import { GatewayFields, gatewayFaults } from './gateway-fields.tsx'
+import { ReplyUrls } from './reply-urls.tsx'
+import type { Section, SummaryProps } from './section.ts'
+
+const blank = { kind: 'twilio' }
+
+export const smsGateways: Section = {
+  path: 'sms-gateways',
+  member: 'sms_gateways',
+  title: 'SMS gateways',
+  about: 'Needed only for SMS. If a gateway does not accept a message, the next one is tried.',
+  add: 'Add gateway',
+  blank: () => [blank],
+  Summary,
+  Fields: () => (
+    <Entries name="sms_gateways" one="gateway" blank={blank} ordered>
+      {(entry) => <GatewayFields name={entry} />}
+    </Entries>
+  ),
+  check: gatewayFaults,
+}
+
+/** Tests of a gateway go to the operator's first phone. */
+const testPhoneOf = ({ operator_phone, operator_destinations }: Settings): string | undefined =>
+  operator_phone ?? operator_destinations.find(({ kind }) => kind === 'sms')?.address
+
+function Summary({ settings, reload }: SummaryProps) {
+  const phone = testPhoneOf(settings)
+  const gateways = settings.sms_gateways.map(({ name, kind }) => ({ name: String(name), kind: String(kind) }))
+  return (
+    <>
+      {gateways.map(({ name, kind }, index) => (
+        <div key={name} class="destination">
+          <p>
+            <strong>
+              {index + 1}. {gatewayTitle(kind)}
+            </strong>{' '}
+            {name !== kind && name}
+          </p>
+          {phone !== undefined && (
+            <TestSms
+              what={{ name: `${phone} through ${name}`, request: { gateway: name }, unanswered_id: null }}
+              onChange={reload}
+            />
+          )}
+        </div>
+      ))}
+      {gateways.length > 0 && (
+        <p class="small quiet">
+          {phone === undefined
+            ? 'To test a gateway, add your phone number under Operator alerts.'
+            : `Tests go to ${phone}.`}
+        </p>
+      )}
+      {gateways.length > 0 && <ReplyUrls />}
+    </>
+  )
+}

@@ -1,0 +1,79 @@
+import { useMemo, useState } from 'preact/hooks'
+import { countryName, countryOptions } from '../../forms/countries.ts'
+import { Choices, Field } from '../../forms/fields.tsx'
+import { useForm } from '../../forms/form.tsx'
+import { nodeAt, valueAt } from '../../forms/values.ts'
+import { Select } from '../../parts/select.tsx'
+import type { Section } from './section.ts'
+
+export const voice: Section = {
+  path: 'voice',
+  member: 'voice',
+  title: 'Phone calls',
+  about: 'Needed only for alerts by phone call, which are made through your Twilio account.',
+  add: 'Add Twilio account',
+  blank: () => ({}),
+  Summary: ({ settings: { voice } }) =>
+    voice && (
+      <div class="destination">
+        <p>
+          <strong>{voice.sender}</strong> calls numbers in {voice.countries.map(countryName).join(', ')}
+        </p>
+        <p class="small quiet">
+          To test it, send a test to a phone call destination. A customer’s{' '}
+          <a href="#/service-levels">service level</a> must include phone calls.
+        </p>
+      </div>
+    ),
+  Fields: () => (
+    <>
+      <Field name="voice.account" label="Account SID" hint="" />
+      <Field name="voice.secret" label="Auth token" hint="" />
+      <Field name="voice.sender" label="Caller number" />
+      <Field name="voice.url" label="API server (optional)" />
+      <Field
+        name="voice.signature_secret"
+        label="Signature secret (optional)"
+        hint="Only if a webhook rule of the account signs with a shared key"
+      />
+      <Countries />
+    </>
+  ),
+  loss: 'No alerts are sent by phone call until you add another one.',
+}
+
+/** There are too many for check boxes, so only the chosen ones have one. */
+function Countries() {
+  const name = 'voice.countries'
+  const { schema, values, set } = useForm()
+  const all = useMemo(() => countryOptions(nodeAt(schema, name).items?.enum), [schema])
+  const chosen = (valueAt(values, name) ?? []) as string[]
+  // A button adds it: with a keyboard, a menu passes through other countries on the way.
+  const [picked, pick] = useState('')
+  const add = () => {
+    set(name, [...chosen, picked])
+    pick('')
+  }
+  return (
+    <>
+      <div class="field-wide pick">
+        <Select
+          label="Allow calls to"
+          none="Choose…"
+          options={all.filter(({ id }) => !chosen.includes(id))}
+          value={picked}
+          onChange={pick}
+        />
+        <button type="button" class="button" disabled={picked === ''} onClick={add}>
+          Add country
+        </button>
+      </div>
+      <Choices
+        name={name}
+        label="Allowed countries"
+        hint="Calls cost you money, so numbers in other countries are never called"
+        options={countryOptions(chosen)}
+      />
+    </>
+  )
+}

@@ -1,0 +1,74 @@
+/** What SMS providers and their settings are called. One that is missing here keeps its name in the API. */
+import { humanise } from './verdicts.ts'
+
+type FieldWords = { label: string; hint?: string; example?: string; none?: string }
+type Fields = Record<string, Partial<FieldWords>>
+
+const common: Fields = {
+  name: { hint: 'Needed for two gateways of the same provider. Lowercase letters, digits, - and _' },
+  sender: { hint: 'One of your numbers, or a name of up to 11 characters where the country allows it' },
+  url: { label: 'API server', hint: 'Replaces the provider’s own URL' },
+  links: {
+    label: 'Links in messages',
+    hint: 'Choose No if a carrier blocks SMS that contain a link',
+    none: 'Default (yes)',
+  },
+  receipts: {
+    label: 'Delivery receipts',
+    hint: 'By default, they are requested if the provider can reach this installation’s public URL',
+  },
+  signature_secret: { hint: 'Only if the provider signs receipts and replies with a separate secret' },
+}
+
+const login = (account: string, secret: string): Fields => ({
+  account: { label: account },
+  secret: { label: secret },
+})
+
+const kinds: Record<string, { title: string; fields?: Fields }> = {
+  twilio: { title: 'Twilio', fields: login('Account SID', 'Auth token') },
+  vonage: { title: 'Vonage', fields: login('API key', 'API secret') },
+  clickatell: { title: 'Clickatell', fields: { secret: { label: 'API key' } } },
+  messagebird: { title: 'MessageBird', fields: { secret: { label: 'Live access key' } } },
+  bulksms: { title: 'BulkSMS', fields: login('Token ID', 'Token secret') },
+  '46elks': { title: '46elks', fields: login('API username', 'API password') },
+  kannel: {
+    title: 'Kannel',
+    fields: {
+      ...login('Username', 'Password'),
+      url: { label: 'URL of smsbox', hint: 'Default: http://127.0.0.1:13013' },
+    },
+  },
+  smstools: {
+    title: 'SMS Server Tools',
+    fields: { folder: { label: 'Outgoing folder', hint: 'Default: /var/spool/sms/outgoing' } },
+  },
+  http: {
+    title: 'Other HTTP API',
+    fields: {
+      method: { none: 'Default (POST with a body, otherwise GET)' },
+      url: {
+        label: 'URL',
+        hint: 'Here and below, {to} or {digits} stands for the number, and {text} for the message',
+        example: 'https://sms.example/send?to={digits}&text={text}',
+      },
+      headers: { hint: 'A JSON object', example: '{"Authorization": "Bearer …"}' },
+      body: { hint: 'A JSON object, or plain text', example: '{"to": "{to}", "message": "{text}"}' },
+      success: {
+        label: 'Success condition',
+        hint: 'JSON with status codes, a regular expression for the response, or both. Default: any 2xx',
+        example: '{"status": [200], "body": "^OK"}',
+      },
+      provider_id: { label: 'Message ID', hint: 'A regular expression that finds it in the response' },
+    },
+  },
+  console: { title: 'Console (only prints)' },
+}
+
+export const gatewayTitle = (kind: string): string => kinds[kind]?.title ?? kind
+
+export const gatewayFieldWords = (kind: string, member: string): FieldWords => ({
+  label: humanise(member),
+  ...common[member],
+  ...kinds[kind]?.fields?.[member],
+})
