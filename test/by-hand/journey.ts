@@ -3,12 +3,10 @@
  */
 import assert from 'node:assert/strict'
 import { demoRegions } from '../../bin/demo.ts'
-import type { Child } from '../../bin/trial-child.ts'
 import { addMadeUpYear } from '../support/made-up-year.ts'
+import { channelSteps } from './channels.ts'
 import type { Person } from './person.ts'
-import type { Site } from './site.ts'
-
-export type World = { ann: Person; site: Site; another: () => Promise<Person>; mailSystem?: Child }
+import type { Steps } from './world.ts'
 
 async function addKey(ann: Person, name: string, role: string): Promise<string> {
   await ann.press('API keys', 'Add API key')
@@ -43,10 +41,11 @@ async function openEveryPage(person: Person): Promise<string> {
   return found.join('; ')
 }
 
-export const journey: Record<string, (world: World) => Promise<void>> = {
+export const journey: Steps = {
   async 'the link signs in, and a key of her own gives her a name'({ ann, site }) {
     await ann.page.goto(`/#key=${site.key}`)
     await ann.see('No monitors yet')
+    await ann.see('Alerts are not being sent.')
     await ann.look('overview-empty')
     const key = await addKey(ann, 'Ann Lee', 'Operator')
     await ann.look('key-made')
@@ -76,6 +75,20 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
     }
   },
 
+  async 'a reference server is added in the settings, where the environment locks the phone'({ ann, site }) {
+    await ann.press('General')
+    await ann.see('set by MAILSCOUT_OPERATOR_PHONE')
+    await ann.look('settings-empty')
+    await ann.press('Add reference server')
+    await ann.fill({
+      'Test address': 'scout@reference.example',
+      'Host (optional)': '127.0.0.1',
+      'Port (optional)': String(site.ports.reference),
+    })
+    await ann.press('Save')
+    await ann.see('scout@reference.example at 127.0.0.1')
+  },
+
   async 'the first monitor is up within three minutes, two typing errors included'(world) {
     const { ann, site } = world
     const startedMs = performance.now()
@@ -92,11 +105,13 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
     await ann.look('add-monitor-2')
     await ann.fill({ 'Test address': '<scout@Acme.example>' })
     await ann.press('Next')
+    await ann.field('Topic URL').waitFor()
+    await ann.look('add-monitor-3')
+    await ann.choose('Channel', 'SMS')
     await ann.fill({ 'Contact name': 'Night shift', 'Phone number': '04' })
     await ann.press('Next')
     await ann.isRefused('Phone number has too few digits')
     await ann.fill({ 'Phone number': '0491 570 156' })
-    await ann.look('add-monitor-3')
     await ann.press('Next')
     await ann.see('From ap, eu, us: Could not connect to the mail server.')
     await ann.look('add-monitor-4')
@@ -287,7 +302,7 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
     for (const [role, pages, adds] of [
       [
         'Operator, read-only',
-        `${common}; Customers: Customers, Service levels; Settings: Probes, API keys, Audit log`,
+        `${common}; Customers: Customers, Service levels; Settings: General, Probes, API keys, Audit log`,
         0,
       ],
       ['Customer admin', `${common}; Settings: API keys, Audit log`, 1],
@@ -320,10 +335,15 @@ export const journey: Record<string, (world: World) => Promise<void>> = {
     await ann.press('Incidents')
     await ann.page.locator('a.code').press('Enter')
     await ann.see('Incident opened')
+    await ann.press('Overview')
+    await ann.see('No monitors yet')
+  },
+
+  ...channelSteps,
+
+  async 'a probe is retired'({ ann }) {
     await ann.press('Probes', 'eu-1', 'Retire', 'Retire now')
     await ann.see('Add probe')
     await ann.see(/^eu retired/)
-    await ann.press('Overview')
-    await ann.see('No monitors yet')
   },
 }

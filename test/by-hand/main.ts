@@ -1,5 +1,5 @@
 /**
- * The journey through the dashboard. It needs Chromium, and no root.
+ * The journey through the dashboard. It needs Chromium, and no root. One step needs ntfy.
  *
  *   node test/by-hand/main.ts [folder for screenshots]
  */
@@ -8,6 +8,7 @@ import { chromiumPath, launchChromium, noChromium } from '../support/chromium.ts
 import { journey } from './journey.ts'
 import { Person } from './person.ts'
 import { startSite } from './site.ts'
+import { Skipped } from './world.ts'
 
 assert.ok(chromiumPath, noChromium)
 const [shots] = process.argv.slice(2)
@@ -19,8 +20,13 @@ const world = { site, another, ann }
 try {
   for (const [name, step] of Object.entries(journey)) {
     const startedMs = performance.now()
-    await step(world)
-    console.log(`ok ${((performance.now() - startedMs) / 1000).toFixed(1).padStart(5)} s  ${name}`)
+    try {
+      await step(world)
+      console.log(`ok ${((performance.now() - startedMs) / 1000).toFixed(1).padStart(5)} s  ${name}`)
+    } catch (error) {
+      if (!(error instanceof Skipped)) throw error
+      console.log(`SKIPPED     ${name}: ${error.message}`)
+    }
   }
   assert.deepEqual(ann.faults, [])
   if (shots) console.log(`The screenshots are in ${shots}.`)

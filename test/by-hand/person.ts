@@ -12,7 +12,7 @@ const tabs = Object.entries({
   Incidents: ['Incidents', 'Warnings'],
   Alerting: ['Contacts', 'Escalation policies'],
   Customers: ['Customers', 'Service levels'],
-  Settings: ['Probes', 'API keys', 'Audit log'],
+  Settings: ['General', 'Probes', 'API keys', 'Audit log'],
 })
 
 export class Person {
@@ -43,7 +43,8 @@ export class Person {
   see = (text: string | RegExp, timeout = 30_000) =>
     this.page.getByText(text).filter({ visible: true }).first().waitFor({ timeout })
   copy = (name: string) => this.page.getByRole('region', { name, exact: true }).innerText()
-  choose = (name: string, label: string) => this.page.getByRole('combobox', { name }).selectOption({ label })
+  choose = (name: string, label: string) =>
+    this.page.getByRole('combobox', { name }).last().selectOption({ label })
   open = (summary: string) => this.page.locator('summary', { hasText: summary }).press('Enter')
 
   /** Buttons or links, one after the other. A page is reached by way of its tab. */
@@ -69,7 +70,6 @@ export class Person {
   async look(name: string): Promise<void> {
     const { page, faults } = this
     await page.locator('.waiting').first().waitFor({ state: 'detached' })
-    await this.see('SMS alerts are not being sent.')
     for (const [look, [colorScheme, width]] of Object.entries(looks).reverse()) {
       await page.emulateMedia({ colorScheme })
       await page.setViewportSize({ width, height: 800 })

@@ -10,6 +10,8 @@ import { type DemoRegion, responderConfig } from '../../bin/demo.ts'
 import { type Child, startChild } from '../../bin/trial-child.ts'
 import { startCoordinator } from '../bench/coordinator.ts'
 import { freePort } from '../support/free-port.ts'
+import { ntfyPath, startNtfy } from './ntfy.ts'
+import { startReceiver } from './receiver.ts'
 
 export type Site = Awaited<ReturnType<typeof startSite>>
 
@@ -20,7 +22,7 @@ export async function startSite() {
   const coordinator = await startCoordinator({
     PORT: String(ports.web),
     PUBLIC_URL: `http://mailscout.test:${ports.web}`,
-    MAILSCOUT_REFERENCES: `scout@reference.example=127.0.0.1:${ports.reference}`,
+    MAILSCOUT_ALLOW_TARGETS: '127.0.0.0/8',
     MAILSCOUT_OPERATOR_PHONE: '+61400000001',
   })
   const children: Child[] = []
@@ -41,9 +43,13 @@ export async function startSite() {
     })
   }
   await startResponder('reference', routed)
+  const receiver = await startReceiver()
+  const ntfy = ntfyPath === undefined ? undefined : await startNtfy(ntfyPath)
   return {
     ...coordinator,
     ports,
+    receiver,
+    ntfy,
     startResponder,
     startProbe(region: DemoRegion, command: string) {
       const settings = command.replace('mailscout.test', '127.0.0.1').matchAll(/(\w+)=(\S+)/g)
@@ -59,6 +65,8 @@ export async function startSite() {
     async stop() {
       await Promise.all(children.map((child) => child.stop()))
       await coordinator.stop()
+      await ntfy?.stop()
+      receiver.stop()
     },
   }
 }

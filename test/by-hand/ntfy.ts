@@ -1,0 +1,54 @@
+/** A real ntfy server on the loopback, where the machine has the program. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { freePort } from '../support/free-port.ts'
+
+export const ntfyPath: string | undefined = (process.env.PATH ?? '')
+  .split(delimiter)
+  .map((folder) => join(folder, 'ntfy'))
+  .find((path) => existsSync(path))
+
+export const noNtfy = 'ntfy is not on the PATH (conda-forge has it)'
+
+export type Push = { event: string; title: string; message: string; priority: number; click?: string }
+
+export async function startNtfy(path: string) {
+  const address = `127.0.0.1:${await freePort()}`
+  // An empty configuration, so that the machine's own cannot forward messages to ntfy.sh.
+  const server = spawn(path, ['serve', '--config', '/dev/null', '--listen-http', address], {
+    stdio: ['ignore', 'ignore', 'pipe'],
+    env: {},
+  })
+  const ended = once(server, 'exit')
+  const log: string[] = []
+  await new Promise<void>((resolve, reject) => {
+    createInterface(server.stderr).on('line', (line) =>
+      /Listening on/.test(line) ? resolve() : log.push(line),
+    )
+    void ended.then(() => reject(new Error(`ntfy did not start: ${log.join('\n')}`)))
+  })
+  const urlOf = (topic: string) => `http://${address}/${topic}`
+  return {
+    urlOf,
+    /** Subscribes as the app does, and returns the first message, past or future, with such a title. */
+    async pushed(topic: string, title: RegExp): Promise<Push> {
+      const { body } = await fetch(`${urlOf(topic)}/json?since=all`, { signal: AbortSignal.timeout(90_000) })
+      let rest = ''
+      for await (const text of body?.pipeThrough(new TextDecoderStream()) ?? []) {
+        const lines = (rest + text).split('\n')
+        rest = lines.pop() ?? ''
+        const pushes = lines.map((line) => JSON.parse(line) as Push)
+        const found = pushes.find((push) => push.event === 'message' && title.test(push.title))
+        if (found !== undefined) return found
+      }
+      throw new Error(`ntfy ended before a message like ${title}`)
+    },
+    async stop() {
+      server.kill()
+      await ended
+    },
+  }
+}
