@@ -15,7 +15,7 @@ x-coordinator: &coordinator
   environment:
     DATABASE_URL: postgres://mailscout:${POSTGRES_PASSWORD:?write POSTGRES_PASSWORD into .env}@db/mailscout
     PUBLIC_URL: https://${DOMAIN:?write DOMAIN into .env}
-    MAILSCOUT_REFERENCES: ${MAILSCOUT_REFERENCES:?write MAILSCOUT_REFERENCES into .env}
+    MAILSCOUT_REFERENCES: ${MAILSCOUT_REFERENCES:-}
   volumes: ["keys:/data"]
   networks: [default, database]
   healthcheck:

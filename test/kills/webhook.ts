@@ -42,9 +42,10 @@ const order = ['incident.opened', 'incident.acknowledged', 'incident.resolved']
 /** The webhook belongs to the first step, so it is owed what the incident's log says from that step on. */
 export function webhookFaults({ incidents, hooks }: History): string[] {
   const ofIncident = Map.groupBy(hooks, ({ incidentId }) => incidentId)
-  return incidents.flatMap(({ id, code, events, resolvedMs }) => {
+  return incidents.flatMap(({ id, code, kind, events, resolvedMs }) => {
     const pagedAt = events.findIndex(({ type, detail }) => type === 'paged' && detail.step === 0)
-    if (pagedAt < 0) return []
+    // The operator's acknowledgement of an unconfirmed incident is not the customer's business.
+    if (pagedAt < 0 || kind !== 'down') return []
     const isAcknowledged = events.slice(pagedAt).some(({ type }) => type === 'acknowledged')
     const owed = order.filter((_, place) => [true, isAcknowledged, resolvedMs !== null][place])
     const requests = (ofIncident.get(id) ?? []).filter(({ type }) => order.includes(type))
