@@ -22,6 +22,7 @@ import type { Sql } from '../store/db/connection.ts'
 import { deleteSecrets, insertSecret } from '../store/monitors/secrets.ts'
 import { type Actor, audit, type ById, customerOf, readLocked, type Tx } from './actor.ts'
 import {
+  enableChanged,
   type KnownDestination,
   type ReadDestination,
   readDestinations,
@@ -46,6 +47,7 @@ export async function createContact(
   const contact = { id: uuidv7(tx.runtime), customer_id, name, methods }
   await insertContact(tx.sql, contact)
   await saveSecrets(tx, customer_id, methods)
+  await enableChanged(tx.sql, customer_id, methods, [])
   await audit(tx, actor, 'contact.create', contact, { name, methods: methods.map(logged) })
   return await saved(tx, contact, methods)
 }
@@ -58,14 +60,15 @@ export async function changeContact(
   const { sql } = tx
   const before = await lockedContact(sql, actor, id)
   const { customer_id } = before
-  const methods =
-    change.methods && (await readMethods(tx, customer_id, change.methods, await openMethods(tx, before)))
+  const known = change.methods === undefined ? [] : await openMethods(tx, before)
+  const methods = change.methods && (await readMethods(tx, customer_id, change.methods, known))
   // Before the methods change: whoever takes a step locks its incident first, and the methods after it.
   if (methods !== undefined)
     await amendPaging(sql, customer_id, await monitorIdsWithContact(sql, customer_id, id))
   const contact = { ...before, name: change.name ?? before.name, methods: methods ?? before.methods }
   await replaceContact(sql, contact)
   await saveSecrets(tx, customer_id, methods ?? [])
+  await enableChanged(sql, customer_id, methods ?? [], known)
   await audit(tx, actor, 'contact.change', contact, {
     ...change,
     ...(methods && { methods: methods.map(logged) }),

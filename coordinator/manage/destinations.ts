@@ -1,4 +1,5 @@
 /** Reading the destinations of a request: those of a contact, or the operator's. */
+import { isDeepStrictEqual } from 'node:util'
 import type { Static } from 'typebox'
 import { errorMessage } from '../../common/errors.ts'
 import { uuidv7 } from '../../common/runtime.ts'
@@ -10,6 +11,8 @@ import { callFault, numberOf } from '../channels/voice/account.ts'
 import { newSigningSecret } from '../channels/webhook/channel.ts'
 import type { NewDestination } from '../contract/destinations.ts'
 import type { Country } from '../core/sms/phone-numbers.ts'
+import { enableDestination } from '../store/alerts/destinations.ts'
+import type { Sql } from '../store/db/connection.ts'
 import type { ManageContext } from './actor.ts'
 import { type FieldFault, fieldFault, RequestFault } from './faults.ts'
 
@@ -58,6 +61,18 @@ export function readDestinations(
   if (twice >= 0)
     throw fieldFault(`${reading.list}.${twice}.address`, 'is listed twice: every alert would be sent twice')
   return all
+}
+
+/** Whoever corrects a token expects the destination to work again, although its address is the same. */
+export async function enableChanged(
+  sql: Sql,
+  customer_id: string | null,
+  destinations: readonly ReadDestination[],
+  before: readonly KnownDestination[],
+): Promise<void> {
+  for (const { address, destination } of destinations)
+    if (!before.some((known) => isDeepStrictEqual(known.destination, destination)))
+      await enableDestination(sql, { customer_id, address })
 }
 
 function readOne(context: ManageContext, typed: TypedDestination, reading: Reading): ReadDestination {

@@ -14,7 +14,7 @@ import { noSettings, openSettings, type StoredSettings, sealSetting } from '../s
 import { lockSettings, readSettingRows, saveSetting } from '../store/access/settings.ts'
 import { announce } from '../store/db/announce.ts'
 import { type Actor, audit, type Tx } from './actor.ts'
-import { type ReadDestination, readDestinations } from './destinations.ts'
+import { enableChanged, type ReadDestination, readDestinations } from './destinations.ts'
 import { fieldFault, RequestFault } from './faults.ts'
 
 type Change = Static<typeof SettingsChange>
@@ -44,6 +44,7 @@ export async function changeSettings(
       name === 'operator_destinations' ? changed[name]?.map(({ new_secret: _, ...one }) => one) : value
     await saveSetting(tx.sql, sealSetting(tx.secretKeys(), name, stored))
   }
+  await enableChanged(tx.sql, null, changed.operator_destinations ?? [], before.operator_destinations)
   await announce(tx.sql, 'settings')
   await audit(tx, actor, 'settings.change', { id: 'installation' }, { changed: Object.keys(changed) })
   return { ...before, ...changed }

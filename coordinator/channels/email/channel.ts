@@ -7,8 +7,9 @@ import type { Channel, Sent } from '../channel.ts'
 import type { SmtpAccount } from './account.ts'
 import { mailOf } from './render.ts'
 
-/** For each stage. All of them together stay within the claim on a notification. */
-const stageMsMax = 10_000
+const connectMsMax = 10_000
+/** A content filter may take its time after the message. */
+const responseMsMax = 30_000
 
 export function readAddress(typed: string): string {
   const address = readMailbox(typed)
@@ -30,37 +31,50 @@ export const email: Channel = {
   },
   async send({ address }, parcel, { outlets: { smtp } }) {
     if (smtp === null) return { outcome: 'unavailable', said: 'the operator has not set up an SMTP account' }
-    const transport = transportFor(smtp)
+    let isSent = false
+    const transport = transportFor(smtp, () => {
+      isSent = true
+    })
     try {
       const { response, messageId } = await transport.sendMail(mailOf(smtp.from, address, parcel))
       return { outcome: 'accepted', said: response, providerId: messageId }
     } catch (error) {
-      return failureOf(error)
+      return failureOf(error, isSent)
     } finally {
       transport.close()
     }
   },
 }
 
-const transportFor = ({ host, port, tls, user, password }: SmtpAccount) =>
+const transportFor = ({ host, port, tls, user, password }: SmtpAccount, onData: () => void) =>
   createTransport({
     ...{ host, port },
     secure: tls === 'implicit',
     requireTLS: tls === 'starttls',
     ignoreTLS: tls === 'none',
     ...(user === undefined ? {} : { auth: { user, pass: password ?? '' } }),
-    dnsTimeout: stageMsMax,
-    connectionTimeout: stageMsMax,
-    greetingTimeout: stageMsMax,
-    socketTimeout: stageMsMax,
+    dnsTimeout: connectMsMax,
+    connectionTimeout: connectMsMax,
+    greetingTimeout: connectMsMax,
+    socketTimeout: responseMsMax,
+    // Nodemailer's errors do not say how far it got, but its log does.
+    transactionLog: true,
+    logger: watchingFor(/^354\b/, onData),
   })
+
+function watchingFor(response: RegExp, onSeen: () => void) {
+  const ignore = () => {}
+  const debug = (_: unknown, line: unknown) => void (response.test(String(line)) && onSeen())
+  return { level: ignore, trace: ignore, debug, info: ignore, warn: ignore, error: ignore, fatal: ignore }
+}
 
 /**
  * Only an unknown mailbox or a rejected message is final. A rejected login, sender or relay is a fault of the
  * account, which may be corrected during the outage. A repeat has the same Message-ID.
  */
-function failureOf(error: unknown): Sent {
+function failureOf(error: unknown, isSent: boolean): Sent {
   const { responseCode = 0, command, response = '' } = error as Record<string, never>
+  if (isSent && responseCode === 0) return { outcome: 'unknown', said: errorMessage(error) }
   const isFinal = responseCode >= 500 && (command === 'DATA' || /\b5\.1\.[1-3]\b/.test(response))
   return { outcome: isFinal ? 'refused' : 'unavailable', said: errorMessage(error) }
 }

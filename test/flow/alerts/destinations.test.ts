@@ -1,6 +1,8 @@
 /** Contact methods and the operator's settings through the API: secrets, masks, limits and warnings. */
+
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { rotateSecrets } from '../../../coordinator/flow/monitors/secrets.ts'
+import { disableDestination } from '../../../coordinator/store/alerts/destinations.ts'
 import { type Ask, type Json, secretKeysOf, startTestApi, type TestApi } from '../../support/api.ts'
 import {
   botToken,
@@ -117,6 +119,14 @@ describe('a contact', () => {
     ],
   ])('cannot have %j', async (method, fault) => {
     expect(faultOf(await create([method]))).toContain(fault)
+  })
+
+  test('that was disabled stays so when it is written back, and works again with a new token', async () => {
+    const { body: contact } = await create([providers.methods.telegram])
+    await disableDestination(api.admin, { customer_id: contact.customer_id, address: '-100123' }, '401')
+    const [bot] = (await change(contact, contact.methods)).body.methods
+    expect(bot.disabled).toBe(true)
+    expect((await change(contact, [{ ...bot, token: '1:new' }])).body.methods[0].disabled).toBe(false)
   })
 
   test('of another customer cannot be tested, and tests are capped', async () => {

@@ -21,13 +21,13 @@ async function account(options: SMTPServerOptions) {
   const seen = { logins: 0, messages: [] as string[] }
   const server = new SMTPServer({
     ...certificate,
-    ...options,
     disableReverseLookup: true,
     onAuth(login, _, done) {
       seen.logins += 1
       done(login.password === password ? null : new Error(`${login.password} is wrong`), { user: 'alerts' })
     },
     onData: (stream, _, done) => void readText(stream).then((text) => seen.messages.push(text) && done()),
+    ...options,
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => server.close())
@@ -49,7 +49,7 @@ async function account(options: SMTPServerOptions) {
       isCustomers: true,
     })
   }
-  return { seen, send }
+  return { server, seen, send }
 }
 
 const withTls = test.skipIf(certificate === undefined)
@@ -73,4 +73,12 @@ withTls('a wrong password is retried later, and not quoted', async () => {
 withTls('the password is not sent to a server without STARTTLS', async () => {
   const { seen, send } = await account({ disabledCommands: ['STARTTLS'], allowInsecureAuth: true })
   expect([(await send({ tls: 'starttls' })).outcome, seen.logins]).toEqual(['unavailable', 0])
+})
+
+withTls('a connection that breaks after the message leaves the outcome unknown', async () => {
+  const { server, send } = await account({
+    onData: (stream) =>
+      void readText(stream).then(() => server.connections.forEach((one) => void one.close())),
+  })
+  expect(await send({ tls: 'starttls' })).toMatchObject({ outcome: 'unknown' })
 })
