@@ -42,12 +42,19 @@ const tags = {
   operations: 'Health checks and metrics of this coordinator. No API key is needed',
 }
 
+/** Without `servers`, clients send requests to the root of the host, which misses a proxy's path prefix. */
+function serversAt(publicUrl: string) {
+  if (new URL(publicUrl).pathname === '/') return {}
+  return { servers: [{ url: publicUrl }, { url: '/', description: 'Directly, without the reverse proxy' }] }
+}
+
 /** Call it before the routes are added: it collects them. */
-export async function collectReference(app: FastifyInstance, version: string): Promise<void> {
+export async function collectReference(app: FastifyInstance, version: string, publicUrl: string): Promise<void> {
   await app.register(swagger, {
     openapi: {
       openapi: '3.1.0',
       info: { title: 'Mailscout', version, description },
+      ...serversAt(publicUrl),
       tags: Object.entries(tags).map(([name, description]) => ({ name, description })),
       components: {
         securitySchemes: { key: { type: 'http', scheme: 'bearer', description: 'An API key: msk_…' } },
@@ -74,6 +81,14 @@ export async function serveReference(app: FastifyInstance): Promise<void> {
   app.get('/openapi.json', { schema: { hide: true } }, async () => app.swagger())
   await app.register(swaggerUi, {
     routePrefix: '/docs',
+    // The plugin's links and its redirect are absolute paths. Relative ones also work below a proxy's prefix.
+    indexPrefix: '.',
+    uiHooks: {
+      onRequest(request, reply, done) {
+        if (request.routeOptions.url === '/docs/static/index.html') reply.redirect('../')
+        else done()
+      },
+    },
     uiConfig: { docExpansion: 'none', deepLinking: true, validatorUrl: null },
     theme: { title: 'Mailscout API' },
   })

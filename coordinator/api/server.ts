@@ -124,7 +124,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
   addSecurityHeaders(app)
   measure(app, options.registry)
 
-  await collectReference(app, options.version)
+  await collectReference(app, options.version, options.setup.publicUrl)
   serveForms(app)
   registerOperations(app, { ready: () => database.ping(), registry: options.registry })
   await app.register(async (v1) => registerV1(v1.withTypeProvider(), context, options.requestRate), {

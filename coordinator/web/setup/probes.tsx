@@ -77,7 +77,7 @@ function Enrolment({ item }: { item: Probe }) {
   const [typed, setTyped] = useState(item.return_address?.split('@')[1] ?? '')
   const domain = readDomain(typed)
   // Without PUBLIC_URL, where this browser found the coordinator is the better guess.
-  const address = isLocal(publicUrl) ? location.origin : publicUrl
+  const address = isLocal(publicUrl) ? new URL('.', location.href).href.slice(0, -1) : publicUrl
   const isConnected = useLive(item).state === 'connected'
   if (!item.enrolment_token)
     return (
