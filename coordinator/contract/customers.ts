@@ -17,7 +17,16 @@ const settings = {
 }
 const { country, ...required } = settings
 export const NewCustomer = query({ ...required, country: Type.Optional(country) })
-export const CustomerChange = partial(settings)
+export const CustomerChange = partial({
+  ...settings,
+  adjust_monitors: field(
+    Type.Boolean(),
+    "Also adjust the monitors' locations, quorum, intervals and mode to the service level. Settings at the " +
+      "old level's default get the new default; others change only if they exceed the new limits. " +
+      'No monitor is deleted. For customers with up to 500 monitors',
+    true,
+  ),
+})
 export const Customer = Type.Object({
   id: field(CustomerId, 'The id of the customer'),
   ...required,

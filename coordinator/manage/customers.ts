@@ -13,8 +13,9 @@ import { findServiceLevelByName, type ServiceLevelRow } from '../store/access/se
 import type { Sql } from '../store/db/connection.ts'
 import { monitorsBeyond } from '../store/monitors/monitors.ts'
 import { type Actor, audit, type ById, type Tx } from './actor.ts'
+import { adjustMonitors } from './adjust-monitors.ts'
 import { fieldFault, found } from './faults.ts'
-import { lockKnownCustomer } from './known-customer.ts'
+import { levelOf, lockKnownCustomer } from './known-customer.ts'
 import { modesGranted, openPeriodMinS } from './monitor-rules.ts'
 
 export async function createCustomer(
@@ -33,15 +34,27 @@ export async function createCustomer(
 export async function changeCustomer(
   tx: Tx,
   actor: Actor,
-  { id, service_level, ...own }: ById & Static<typeof CustomerChange>,
+  { id, service_level, adjust_monitors, ...own }: ById & Static<typeof CustomerChange>,
 ): Promise<CustomerRow> {
   const level = service_level === undefined ? undefined : await levelNamed(tx.sql, service_level)
-  if (level !== undefined) await refuseOverdrawn(tx.sql, id, level)
+  let monitors_adjusted: number | undefined
+  if (level !== undefined || adjust_monitors) {
+    const customer = await lockKnownCustomer(tx.sql, id)
+    const from = await levelOf(tx.sql, id)
+    const to = level ?? from
+    refuseOverQuota(customer, to)
+    if (adjust_monitors) monitors_adjusted = await adjustMonitors(tx, actor, customer, { from, to })
+    else await refuseMonitorsBeyond(tx.sql, id, to)
+  }
   const row = found(
     await updateCustomer(tx.sql, id, { ...own, ...(level && { service_level_id: level.id }) }),
     'customer',
   )
-  const detail = { ...own, ...(level && { service_level: level.name }) }
+  const detail = {
+    ...own,
+    ...(level && { service_level: level.name }),
+    ...(adjust_monitors && { monitors_adjusted }),
+  }
   await audit(tx, actor, 'customer.change', { id, customer_id: id }, detail)
   return row
 }
@@ -61,9 +74,8 @@ async function levelNamed(sql: Sql, name: string): Promise<ServiceLevelRow> {
   return level
 }
 
-/** Only a person can decide how to change monitors that ask for more than the new level grants. */
-async function refuseOverdrawn(sql: Sql, customerId: string, level: ServiceLevelRow): Promise<void> {
-  const { monitors, service_level } = await lockKnownCustomer(sql, customerId)
+/** Only a person can decide which monitors to delete. */
+function refuseOverQuota({ monitors, service_level }: CustomerRow, level: ServiceLevelRow): void {
   if (level.name !== service_level && level.monitors_max !== null && monitors > level.monitors_max)
     throw new MailscoutError(
       'SERVICE_LEVEL_EXCEEDED',
@@ -71,13 +83,17 @@ async function refuseOverdrawn(sql: Sql, customerId: string, level: ServiceLevel
         'delete some first',
       { field: 'service_level' },
     )
+}
+
+async function refuseMonitorsBeyond(sql: Sql, customerId: string, level: ServiceLevelRow): Promise<void> {
   const granted = { ...level, open_period_min_s: openPeriodMinS(level), modes: modesGranted(level) }
   const beyond = await monitorsBeyond(sql, customerId, granted)
   if (beyond.length === 0) return
   throw new MailscoutError(
     'SERVICE_LEVEL_EXCEEDED',
     `Some monitors exceed the limits of ${level.name} (period_s, open_period_s, vantages, mode): ` +
-      `change or delete ${beyond.join(', ')} first`,
+      `change or delete ${beyond.join(', ')} first, ` +
+      'or adjust the monitors in the same step (adjust_monitors)',
     { field: 'service_level' },
   )
 }

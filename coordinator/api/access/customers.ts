@@ -30,7 +30,9 @@ export function registerCustomers(app: ApiServer, context: ApiContext): void {
   )
   routes.show({ summary: 'Show a customer' }, findCustomer)
   routes.create({ summary: 'Create a customer', body: NewCustomer }, createCustomer)
-  const description = 'A lower service level is rejected while the monitors exceed its limits or its quota.'
+  const description =
+    'A lower service level is rejected while the monitors exceed its quota, or exceed its limits and ' +
+    '`adjust_monitors` is not set.'
   routes.change({ summary: 'Change a customer', description, body: CustomerChange }, changeCustomer)
   routes.remove(
     {

@@ -333,6 +333,16 @@ export async function lockMonitorForChange(
   return monitor
 }
 
+/** Like `lockMonitorForChange`, for all of a customer's monitors. */
+export const lockMonitorsOfCustomer = (
+  sql: Sql,
+  customerId: string,
+): Promise<(MonitorSettings & MonitorKey)[]> =>
+  sql<(MonitorSettings & MonitorKey)[]>`
+    select m.id, m.customer_id, ${settingColumns(sql)} from monitors m
+    where m.customer_id = ${customerId} and deleted_at is null
+    order by m.id for no key update`
+
 /**
  * Writes all settings. `reassign`: what a probe must know has changed, so a new generation of assignments is
  * due. `moved`: mail goes elsewhere now, and what was seen of the old target counts for nothing

@@ -23,7 +23,12 @@ export const customers: Collection<Customer> = {
   owned: 'never',
   searchable: true,
   blank: () => blankCustomer,
-  Fields: CustomerFields,
+  Fields: ({ isNew }) => (
+    <>
+      <CustomerFields />
+      {!isNew && <Field name="adjust_monitors" none="No" options={[{ id: 'true', name: 'Yes' }]} />}
+    </>
+  ),
   Summary: ({ item }) => `Service level “${item.service_level}”, ${monitorWords(item)}`,
   Extra: ({ item, reload }) => (
     <Panel title="Monitors">
