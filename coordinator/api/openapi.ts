@@ -8,7 +8,8 @@ import { ProblemSchema } from '../contract/schemas.ts'
 
 const description = `Send your API key as \`Authorization: Bearer msk_…\`. On this page, use **Authorize**.
 
-- Times are UTC in ISO 8601. Durations are in seconds (\`_s\`) or milliseconds (\`_ms\`).
+- Times are UTC in ISO 8601. Durations are in seconds (\`_s\`) or milliseconds (\`_ms\`). In a request
+  body, a field in seconds also takes text with units, such as \`"1h30"\` or \`"90 min"\`.
 - Lists are sorted newest first. To get the next page, pass \`next_cursor\` as \`cursor\`.
 - Errors are \`application/problem+json\` with a stable \`code\`.
 - A \`POST\` with an \`Idempotency-Key\` can safely be retried for 24 hours. A retry changes nothing and
@@ -49,7 +50,11 @@ function serversAt(publicUrl: string) {
 }
 
 /** Call it before the routes are added: it collects them. */
-export async function collectReference(app: FastifyInstance, version: string, publicUrl: string): Promise<void> {
+export async function collectReference(
+  app: FastifyInstance,
+  version: string,
+  publicUrl: string,
+): Promise<void> {
   await app.register(swagger, {
     openapi: {
       openapi: '3.1.0',

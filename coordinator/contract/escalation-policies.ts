@@ -11,17 +11,15 @@ import {
   PolicyId,
   partial,
   query,
+  Seconds,
   Text,
 } from './schemas.ts'
 
 const Step = query({
-  after_s: Type.Integer({
-    minimum: 0,
-    maximum: 86_400,
-    examples: [300],
-    description:
-      'The delay after the previous step (for the first step, after the incident opens), in seconds',
-  }),
+  after_s: field(
+    Seconds(0, 86_400, 300),
+    'The delay after the previous step (for the first step, after the incident opens), in seconds',
+  ),
   contact_ids: Type.Array(ContactId, {
     minItems: 1,
     maxItems: 20,
@@ -42,14 +40,11 @@ const settings = {
     examples: [2],
     description: 'How many times to repeat all steps if nobody acknowledges the incident',
   }),
-  remind_after_s: Type.Union(
-    [Type.Integer({ minimum: 60, maximum: 604_800, examples: [3600] }), Type.Null()],
-    {
-      description:
-        'If the incident is still open this many seconds after it was acknowledged, everyone who ' +
-        'was alerted gets one reminder; null or left out for none',
-    },
-  ),
+  remind_after_s: Type.Union([Seconds(60, 604_800, 3600), Type.Null()], {
+    description:
+      'If the incident is still open this many seconds after it was acknowledged, everyone who ' +
+      'was alerted gets one reminder; null or left out for none',
+  }),
   warnings: field(
     oneOf(...warningChannels),
     'How the contacts of the first step get warnings, such as an expiring certificate. `free_channels` ' +

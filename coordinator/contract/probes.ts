@@ -15,6 +15,7 @@ import {
   Time,
   Truth,
 } from './schemas.ts'
+import { readAsn } from './typed-numbers.ts'
 
 const ProbeHealth = Type.Object({
   version: field(Text, 'The software version of the probe', '0.2.0'),
@@ -70,7 +71,7 @@ export const Probe = Type.Object({
 })
 export type Probe = Static<typeof Probe>
 
-const Asn = Type.Integer({ minimum: 1, maximum: 4_294_967_295, examples: [64500] })
+const Asn = Type.Integer({ minimum: 1, maximum: 4_294_967_295, examples: [64500], read: readAsn })
 const settings = {
   name: field(Name, 'The name of the probe', 'Virginia'),
   region: Region,

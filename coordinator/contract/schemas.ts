@@ -1,4 +1,5 @@
 import { type Static, type TSchema, Type } from 'typebox'
+import { readDuration } from './typed-numbers.ts'
 
 /**
  * What a schema knows beside JSON Schema, for messages about requests. `expects` completes "must be …, like
@@ -73,7 +74,7 @@ export const Time = Type.String({
 })
 /** `usual`: the example in messages and in the reference. */
 export const Seconds = (minimum: number, maximum: number, usual = minimum) =>
-  Type.Integer({ minimum, maximum, examples: [usual] })
+  Type.Integer({ minimum, maximum, examples: [usual], read: readDuration })
 export const Region = Type.String({
   pattern: '^[a-z0-9][a-z0-9-]{0,30}$',
   expects: 'a region of letters, digits and hyphens',

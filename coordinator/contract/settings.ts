@@ -1,9 +1,10 @@
 import { Type } from 'typebox'
 import { isMailAddress } from '../../common/mail/headers.ts'
-import { mailboxFault, readMailbox, readServer } from '../../common/typed.ts'
+import { mailboxFault, readMailbox } from '../../common/typed.ts'
 import { HostName } from '../../common/wire/schema.ts'
 import { countries } from '../core/sms/phone-numbers.ts'
 import { NewDestination, ShownDestination } from './destinations.ts'
+import { readPastedHost } from './pasted-host.ts'
 import { Detail, field, oneOf, orNull, query } from './schemas.ts'
 
 const secret = (description: string) =>
@@ -21,7 +22,7 @@ const host = (description: string, example: string) =>
   Type.String({
     ...HostName,
     expects: 'a host name or IP address',
-    read: (text: string) => readServer(text).host,
+    read: (text: string) => readPastedHost(text).host,
     description,
     examples: [example],
   })

@@ -1,18 +1,18 @@
 /** Where a monitor's test mail goes: the target of the wire, in every form in which people write it. */
 import { type Static, Type } from 'typebox'
 import { passwordCharsMax } from '../../common/limits.ts'
-import { domainFault, mailboxFault, readMailbox, readServer } from '../../common/typed.ts'
+import { domainFault, mailboxFault, readMailbox } from '../../common/typed.ts'
 import type { MailboxTarget, MonitorTarget } from '../../common/wire/assignment.ts'
 import { HostName, Port, Recipient } from '../../common/wire/schema.ts'
-import { field, oneOf } from './schemas.ts'
+import { includesLogin, readPastedHost } from './pasted-host.ts'
+import { field, oneOf, Seconds } from './schemas.ts'
 
 // A line end would begin another command.
 const withoutControls = '^[^\\u0000-\\u001f\\u007f]*$'
 
 /** From `warn` on it is a notice, from `fail` on the test fails. */
-function limit(description: string, usual: number) {
-  const bound = (meaning: string, example: number) =>
-    Type.Optional(field(Type.Integer({ minimum: 1, maximum: 1e12 }), meaning, example))
+function limit(description: string, usual: number, Amount = Type.Integer({ minimum: 1, maximum: 1e12 })) {
+  const bound = (meaning: string, example: number) => Type.Optional(field(Amount, meaning, example))
   return Type.Optional(
     Type.Object(
       {
@@ -164,7 +164,11 @@ export const Target = Type.Unsafe<ApiTarget>({
       auth: Type.Optional(Login),
       folder: folder('IMAP only: the folder to open after login. Default: INBOX'),
       messages: limit('IMAP and POP3 only: limits on the number of messages in the mailbox', 5000),
-      oldest_s: limit('IMAP only: limits on the age of the oldest message, in seconds', 86_400),
+      oldest_s: limit(
+        'IMAP only: limits on the age of the oldest message, in seconds',
+        86_400,
+        Seconds(1, 1e12),
+      ),
       quota_percent: limit('IMAP only: limits on quota usage, in percent', 95),
       mailbox: Type.Optional(Mailbox),
     },
@@ -187,13 +191,14 @@ function schemePort({ address, port, tls }: TargetRequest, host: string): number
 /** Takes the port from `host:port`. If `port` says another, only the caller can know which is meant. */
 function readTarget(target: TargetRequest): TargetRequest {
   if (typeof target.host !== 'string') return target
-  const { host, port = schemePort(target, target.host) } = readServer(target.host)
+  const { host, port = schemePort(target, target.host) } = readPastedHost(target.host)
   if (port === undefined) return { ...target, host }
   return target.port === undefined || target.port === port ? { ...target, host, port } : target
 }
 
 function hostFault(host: string): string | undefined {
-  const { port } = readServer(host)
+  if (includesLogin(host)) return 'includes a login: enter the user and password in their own fields'
+  const { port } = readPastedHost(host)
   return port === undefined
     ? domainFault(host)
     : `includes port ${port}, which differs from the port field: remove one of them`

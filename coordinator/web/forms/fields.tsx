@@ -6,7 +6,7 @@ import { type Option, Options } from '../parts/select.tsx'
 import { clockTimeUtc, timeOf, zoneName } from '../words/time.ts'
 import { useForm } from './form.tsx'
 import { choiceLabel, faultSentence, hintOf, isDuration, labelOf } from './labels.ts'
-import { count, dateAndTime, duration, type Notation, plain } from './typed.ts'
+import { asn, count, dateAndTime, duration, type Notation, plain } from './typed.ts'
 import { nodeAt, valueAt } from './values.ts'
 
 /** `node`: the field's schema, where that of the request does not describe it. */
@@ -94,7 +94,7 @@ function InUtc({ timeMs }: { timeMs: number }) {
 
 function Input({ id, node, value, set, attributes }: ReturnType<typeof useField>) {
   const isTime = node.format === 'date-time'
-  const number = isDuration(attributes.name) ? duration : count
+  const number = isDuration(attributes.name) ? duration : attributes.name === 'asn' ? asn : count
   const notation: Notation = isTime ? dateAndTime : node.type === 'integer' ? number : plain
   const read = (text: string) => (text.trim() === '' ? undefined : notation.read(text))
   const write = (one: unknown) =>

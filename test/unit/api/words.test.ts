@@ -131,8 +131,8 @@ test.each<[string, unknown, string, string]>([
     'includes port 26, which differs',
   ],
   [
-    'a web address',
-    { target: { address: 'a@x.example', host: 'https://x' } },
+    'a URL of another protocol',
+    { target: { address: 'a@x.example', host: 'ftp://x' } },
     'target.host',
     'like mx.acme.example',
   ],

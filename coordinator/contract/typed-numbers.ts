@@ -1,0 +1,35 @@
+/**
+ * Numbers that people write with letters, for the API and the dashboard's forms alike. Text that cannot be
+ * read is returned as it is, and the schema refuses it.
+ */
+export const unitSeconds = { d: 86_400, h: 3600, min: 60, s: 1 }
+const durationPart =
+  /(\d+(?:[.,]\d{1,2})?)\s*(d(?:ays?)?|h(?:ours?|rs?)?|m(?:in(?:ute)?s?)?|s(?:ec(?:ond)?s?)?)(?![a-z])/g
+
+const plain = (typed: string): string => typed.normalize('NFKC').toLowerCase().trim()
+
+/** In seconds. A number by itself needs its unit: whoever types 20 may mean minutes. */
+export function readDuration(typed: string): number | string {
+  const text = withLastUnit(plain(typed))
+  if (text === '0') return 0
+  if (text === '' || text.replace(durationPart, '').trim() !== '') return typed
+  const lengthOf = (word: string) =>
+    Object.entries(unitSeconds).find(([unit]) => unit[0] === word[0])?.[1] ?? 0
+  const parts = [...text.matchAll(durationPart)].map(
+    ([, count = '', word = '']) => Number(count.replace(',', '.')) * lengthOf(word),
+  )
+  return Math.round(parts.reduce((sum, part) => sum + part, 0))
+}
+
+/** `1h30` is `1h30min`. `1h90` and `1.5h30` are more likely typing errors, and stay without a unit. */
+function withLastUnit(text: string): string {
+  const [, unit, last] = /(?<![\d.,])\d+\s*([dhm])[a-z]*\s*(\d\d?)$/.exec(text) ?? []
+  if (unit === undefined || Number(last) >= (unit === 'd' ? 24 : 60)) return text
+  return text + (unit === 'd' ? 'h' : unit === 'h' ? 'min' : 's')
+}
+
+/** `AS24940`, as whois and hosting providers write it. */
+export function readAsn(typed: string): number | string {
+  const digits = /^asn? ?(\d{1,10})$/.exec(plain(typed))?.[1]
+  return digits === undefined ? typed : Number(digits)
+}
