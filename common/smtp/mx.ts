@@ -1,6 +1,7 @@
 /**
  * Which servers take mail for a domain, in the order in which a mail server would try them (RFC 5321 §5.1).
  */
+import type { SrvRecord } from 'node:dns'
 import { lookup, Resolver } from 'node:dns/promises'
 import { isIP } from 'node:net'
 import { domainToASCII } from 'node:url'
@@ -26,6 +27,8 @@ export type MailResolver = {
   lookup?(host: string): Promise<string[]>
 }
 
+export type SrvResolver = { resolveSrv(name: string): Promise<SrvRecord[]> }
+
 /** RFC 5321 §5.1 asks for at least two addresses. More than these only use up the deadline. */
 export const mailHostsMax = 10
 export const mailAddressesMax = 20
@@ -35,7 +38,7 @@ export const mailAddressesMax = 20
  * `[::1]:5353`); default: the system's.
  * @param timeoutMs for each of two tries.
  */
-export function createResolver(servers?: readonly string[], timeoutMs = 3000): MailResolver {
+export function createResolver(servers?: readonly string[], timeoutMs = 3000): MailResolver & SrvResolver {
   const create = () => new Resolver({ timeout: timeoutMs, tries: 2 })
   const own = servers !== undefined && servers.length > 0
   let resolver = create()
@@ -53,6 +56,7 @@ export function createResolver(servers?: readonly string[], timeoutMs = 3000): M
   }
   return {
     resolveMx: (domain) => asking((asked) => asked.resolveMx(domain)),
+    resolveSrv: (name) => asking((asked) => asked.resolveSrv(name)),
     resolve4: (host) => asking((asked) => asked.resolve4(host)),
     resolve6: (host) => asking((asked) => asked.resolve6(host)),
     ...(own
@@ -62,7 +66,7 @@ export function createResolver(servers?: readonly string[], timeoutMs = 3000): M
 }
 
 /** DNS said that there is none. */
-const isAnswer = (error: unknown): boolean => ['ENOTFOUND', 'ENODATA'].includes(String(codeOf(error)))
+export const isAnswer = (error: unknown): boolean => ['ENOTFOUND', 'ENODATA'].includes(String(codeOf(error)))
 
 /**
  * The hosts that take mail for `domain`, best first, each with its addresses; never empty.
@@ -169,10 +173,11 @@ function checkDomain(domain: string): string {
 }
 
 /** DNS allows any byte in a name. Those that get into TLS and logs are held to a few characters. */
-const isHostName = (name: string): boolean =>
+export const isHostName = (name: string): boolean =>
   name.length <= 253 && /^[a-z0-9_-]{1,63}(?:\.[a-z0-9_-]{1,63})*$/.test(name)
 
-async function mailExchanges(
+/** The MX records as published, whether or not their hosts exist. Throws as `resolveMailHosts` does. */
+export async function mailExchanges(
   domain: string,
   resolver: MailResolver,
 ): Promise<{ exchange: string; priority: number }[]> {

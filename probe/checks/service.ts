@@ -1,0 +1,63 @@
+/**
+ * Checks one service once, outside any monitor. It imports only types from the wire schemas, which take
+ * longer to load than a check takes to run.
+ */
+import type { TlsReport } from '../../common/dialogue/certificate.ts'
+import { type Attempt, DialogueFailure, type StageTime } from '../../common/dialogue/failure.ts'
+import type { ServiceKind, TargetOf } from '../../common/wire/assignment.ts'
+import type { Outcome, ResultDetail } from '../../common/wire/results.ts'
+import { bounded, failureOf, serverAt } from '../trips/failed-attempt.ts'
+import type { Checked, CheckOptions } from './check.ts'
+import type { Measures } from './findings.ts'
+import { checkImap } from './imap.ts'
+import { checkPop3 } from './pop3.ts'
+import { checkSmtp } from './smtp.ts'
+
+/** The kind and the target of a monitor. */
+export type Service = { [K in ServiceKind]: { kind: K; target: TargetOf<K> } }[ServiceKind]
+
+export type ServiceResult = {
+  outcome: Outcome
+  /** Including DNS and every address that was tried. */
+  ms: number
+  stages: readonly StageTime[]
+  detail: ResultDetail
+  attempts: readonly Attempt[]
+  tls?: TlsReport | undefined
+  measures?: Measures | undefined
+  /** Why no address accepted a TCP connection. */
+  noConnection?: 'refused' | 'timeout' | 'no_route' | undefined
+}
+
+/** Never rejects. */
+export async function checkService(service: Service, options: CheckOptions): Promise<ServiceResult> {
+  const startMs = options.runtime.monotonicMs()
+  const result = await run(service, options).then(passed, failed)
+  return { ...result, ms: options.runtime.monotonicMs() - startMs }
+}
+
+function run({ kind, target }: Service, options: CheckOptions): Promise<Checked> {
+  if (kind === 'smtp') return checkSmtp(target, options)
+  return kind === 'imap' ? checkImap(target, options) : checkPop3(target, options)
+}
+
+function passed(checked: Checked): Omit<ServiceResult, 'ms'> {
+  const { stages, attempts, tls, measures, words } = checked
+  const detail = { ...serverAt(checked), server_words: bounded(words) }
+  return { outcome: 'ok', stages, detail, attempts, tls, measures }
+}
+
+function failed(error: unknown): Omit<ServiceResult, 'ms'> {
+  const { outcome, stages, detail } = failureOf(error)
+  if (!(error instanceof DialogueFailure)) return { outcome, stages, detail, attempts: [] }
+  const { attempts, tls } = error
+  return { outcome, stages, detail, attempts, tls, noConnection: whyNoConnection(error) }
+}
+
+function whyNoConnection({ attempts, cause }: DialogueFailure): ServiceResult['noConnection'] {
+  if (!attempts.every(({ outcome }) => /^(connect|not tried):/.test(outcome))) return undefined
+  // A refusal by any address shows that packets get through.
+  if (attempts.some(({ outcome }) => outcome.includes('ECONNREFUSED'))) return 'refused'
+  const code = (cause as NodeJS.ErrnoException | undefined)?.code
+  return code === undefined || code === 'ETIMEDOUT' ? 'timeout' : 'no_route'
+}

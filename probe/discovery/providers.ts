@@ -1,0 +1,64 @@
+/** Recognizes large providers by a domain's MX hosts. */
+import { isWithin } from '../../common/domains.ts'
+import type { Endpoint } from './endpoints.ts'
+
+export type Provider = {
+  name: string
+  /** The domains of its MX hosts. */
+  mx: readonly string[]
+  /** Absent for a filtering service: the mailboxes are elsewhere. No POP3, which few accounts use. */
+  endpoints?: readonly Endpoint[]
+}
+
+const servers = (imap: string, smtp: string, smtpPort: 465 | 587): Endpoint[] => [
+  { role: 'submission', host: smtp, port: smtpPort, tls: smtpPort === 465 ? 'implicit' : 'starttls' },
+  { role: 'imap', host: imap, port: 993, tls: 'implicit' },
+]
+
+const providers: readonly Provider[] = [
+  {
+    name: 'Google',
+    mx: ['google.com', 'googlemail.com'],
+    endpoints: servers('imap.gmail.com', 'smtp.gmail.com', 465),
+  },
+  {
+    name: 'Microsoft 365',
+    mx: ['mail.protection.outlook.com', 'mx.microsoft'],
+    endpoints: servers('outlook.office365.com', 'smtp.office365.com', 587),
+  },
+  {
+    name: 'Outlook.com',
+    mx: ['olc.protection.outlook.com'],
+    endpoints: servers('outlook.office365.com', 'smtp-mail.outlook.com', 587),
+  },
+  {
+    name: 'Yahoo',
+    mx: ['am0.yahoodns.net'],
+    endpoints: servers('imap.mail.yahoo.com', 'smtp.mail.yahoo.com', 465),
+  },
+  {
+    name: 'iCloud',
+    mx: ['mail.icloud.com'],
+    endpoints: servers('imap.mail.me.com', 'smtp.mail.me.com', 587),
+  },
+  {
+    name: 'Fastmail',
+    mx: ['messagingengine.com'],
+    endpoints: servers('imap.fastmail.com', 'smtp.fastmail.com', 465),
+  },
+  { name: 'Zoho', mx: ['zoho.com'], endpoints: servers('imap.zoho.com', 'smtp.zoho.com', 465) },
+  {
+    name: 'mailbox.org',
+    mx: ['mailbox.org'],
+    endpoints: servers('imap.mailbox.org', 'smtp.mailbox.org', 465),
+  },
+  // Its IMAP server is a program on the user's own computer.
+  { name: 'Proton Mail', mx: ['protonmail.ch'], endpoints: [] },
+  { name: 'Proofpoint', mx: ['pphosted.com', 'ppe-hosted.com'] },
+  { name: 'Mimecast', mx: ['mimecast.com'] },
+  { name: 'Barracuda', mx: ['barracudanetworks.com'] },
+]
+
+/** Pass the preferred MX: a backup MX says nothing about where the mailboxes are. */
+export const providerOf = (mxHost: string): Provider | undefined =>
+  providers.find(({ mx }) => isWithin(mxHost, mx))
