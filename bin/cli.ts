@@ -36,6 +36,11 @@ const commands: Record<string, Command> = {
   },
   break: { summary: "stops the demo customer's mail server", ...ofTrial },
   mend: { summary: "restarts the demo customer's mail server", ...ofTrial },
+  check: {
+    usage: 'TARGET',
+    summary: 'checks a mail domain or one service, once; also works as a Nagios plugin',
+    program: 'bin/check.ts',
+  },
   coordinator: {
     summary: 'runs the API, the dashboard, evaluation and alerting',
     help: `  PORT, PUBLIC_URL           listening port (default: 8080) and public URL
@@ -104,6 +109,8 @@ const isHelp = (word: string) => ['--help', '-h', 'help'].includes(word)
 if (name === '--version') console.log(version)
 else if (isHelp(name)) console.log(overview)
 else if (command === undefined) refuse(`unknown command ${name}\n\n${overview}`)
+// Imported, because starting Node a second time would take longer than the check of a nearby server.
+else if (name === 'check') await (await import(join(root, command.program))).check(words)
 // The responder has a help of its own.
 else if (command.data !== undefined && words.some(isHelp)) console.log(helpOf(command))
 else if (command.usage === undefined && words.length > 0)

@@ -6,6 +6,7 @@
  */
 export const prefixedSettings: readonly string[] = [
   'MAILSCOUT_ALLOW_TARGETS',
+  'MAILSCOUT_CHECK_PASSWORD',
   'MAILSCOUT_COORDINATORS',
   'MAILSCOUT_DNS',
   'MAILSCOUT_ENROLMENT_TOKEN',

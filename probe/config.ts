@@ -53,7 +53,7 @@ export function readProbeConfig(environment: Environment): ProbeConfig {
     enrolmentToken: settings.parsed<string | undefined>('MAILSCOUT_ENROLMENT_TOKEN', undefined, parseToken),
     returnAddress: settings.parsed('MAILSCOUT_RETURN_ADDRESS', '', parseReturnAddress),
     inbox: settings.parsed('MAILSCOUT_INBOX', noInbox, parseInbox),
-    dnsServers: settings.parsed('MAILSCOUT_DNS', [], (text) => list(text).map(parseDnsServer)),
+    dnsServers: readDnsServers(settings),
     ntpServers: settings.parsed<ProbeConfig['ntpServers']>('MAILSCOUT_NTP', undefined, parseNtp),
     allowTargets: settings.parsed('MAILSCOUT_ALLOW_TARGETS', [], (text) => list(text).map(parseAllowed)),
     proxies: readProxies(environment),
@@ -70,6 +70,21 @@ export function readProbeConfig(environment: Environment): ProbeConfig {
   settings.finish()
   return config
 }
+
+export type CheckConfig = Pick<ProbeConfig, 'dnsServers' | 'proxies'> & { password: string | undefined }
+
+/** The settings of `mailscout check`, none of which is required. Throws CONFIG_INVALID. */
+export function readCheckConfig(environment: Environment): CheckConfig {
+  const settings = new SettingsReader(environment)
+  const dnsServers = readDnsServers(settings)
+  settings.finish()
+  // Not trimmed, because blanks may be part of a password.
+  const password = environment.MAILSCOUT_CHECK_PASSWORD || undefined
+  return { dnsServers, proxies: readProxies(environment), password }
+}
+
+const readDnsServers = (settings: SettingsReader): string[] =>
+  settings.parsed('MAILSCOUT_DNS', [], (text) => list(text).map(parseDnsServer))
 
 const list = (text: string): string[] => text.split(/[\s,]+/).filter((part) => part !== '')
 

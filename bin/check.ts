@@ -1,0 +1,17 @@
+/** `mailscout check TARGET`: connects the command to this process. */
+import { hostname } from 'node:os'
+import { systemRuntime as runtime } from '../common/runtime.ts'
+import { promptPassword } from '../probe/cli/prompt.ts'
+import { runCheck } from '../probe/cli/run.ts'
+
+/** Time for QUIT or LOGOUT to leave. A server that never hangs up must not delay the exit any longer. */
+const lingerMs = 50
+
+export async function check(words: readonly string[]): Promise<void> {
+  const machine = { runtime, environment: process.env, hostname: hostname(), promptPassword }
+  const { output, exitCode } = await runCheck(words, machine)
+  process.exitCode = exitCode
+  // A reader such as `head -1` may close the pipe early, which must not change the exit status.
+  process.stdout.on('error', () => {})
+  process.stdout.write(`${output}\n`, () => setTimeout(() => process.exit(), lingerMs).unref())
+}

@@ -1,0 +1,47 @@
+/** Reads the command line of `mailscout check`. */
+import { parseArgs } from 'node:util'
+import { isMailAddress } from '../../common/mail/headers.ts'
+import { mailboxFault, readMailbox } from '../../common/typed.ts'
+import { passwordAdvice, UsageError } from './usage.ts'
+
+export type Thresholds = { timeoutMs: number; slowMs: number }
+export type Arguments = Thresholds & { target: string; from: string | undefined }
+
+const options = {
+  json: { type: 'boolean' },
+  timeout: { type: 'string' },
+  slow: { type: 'string' },
+  from: { type: 'string' },
+} as const
+
+export function parseArguments(args: readonly string[]): Arguments {
+  // Not strict, because Node's own messages advise passing an unknown option as the target.
+  const { values, positionals } = parseArgs({ args: [...args], options, strict: false })
+  const unknown = Object.keys(values).find((name) => !Object.hasOwn(options, name))
+  if (unknown !== undefined) {
+    if (/^(p|pass.*)$/.test(unknown)) throw new UsageError(passwordAdvice)
+    const dashes = unknown.length === 1 ? '-' : '--'
+    throw new UsageError(`Unknown option ${dashes}${unknown}. See mailscout check --help.`)
+  }
+  const [target, ...others] = positionals
+  if (target === undefined || others.length > 0)
+    throw new UsageError('Give one target, such as example.com or imaps://mail.example.com. See --help.')
+  return {
+    target,
+    timeoutMs: milliseconds('timeout', values.timeout ?? '10'),
+    slowMs: milliseconds('slow', values.slow ?? '2'),
+    from: values.from === undefined ? undefined : sender(String(values.from)),
+  }
+}
+
+function milliseconds(name: string, value: string | boolean): number {
+  const seconds = Number(String(value).replace(/s$/, ''))
+  if (seconds >= 0.001 && seconds <= 600) return Math.round(seconds * 1000)
+  throw new UsageError(`--${name} must be a number of seconds from 0.001 to 600.`)
+}
+
+function sender(text: string): string {
+  const address = readMailbox(text)
+  if (isMailAddress(address)) return address
+  throw new UsageError(`--from ${mailboxFault(address)}.`)
+}

@@ -1,0 +1,96 @@
+/** Turns the result of one service check into a Nagios status and a plain diagnosis. Pure. */
+import { calendarDay, dayMs } from '../../common/durations.ts'
+import type { Finding, Outcome } from '../../common/wire/results.ts'
+import { findingsOf, type Limits } from '../checks/findings.ts'
+import type { Service, ServiceResult } from '../checks/service.ts'
+
+export type Status = 'OK' | 'WARNING' | 'CRITICAL' | 'UNKNOWN'
+export type Diagnosis = { status: Status; diagnosis: string }
+export type DiagnosisContext = { slowMs: number; nowMs: number }
+
+/** The order of the Nagios plugins: a known problem outranks an unknown one. */
+export const worstOf = (statuses: readonly Status[]): Status =>
+  (['CRITICAL', 'WARNING', 'UNKNOWN'] as const).find((status) => statuses.includes(status)) ?? 'OK'
+
+export const formatMs = (ms: number): string =>
+  ms >= 1000 ? `${(ms / 1000).toFixed(1)} s` : `${ms.toFixed(ms < 10 ? 1 : 0)} ms`
+
+export function diagnose(service: Service, result: ServiceResult, context: DiagnosisContext): Diagnosis {
+  if (result.outcome !== 'ok') {
+    // These two are about this machine, and say nothing about the service.
+    const status = ['blocked', 'not_run'].includes(result.outcome) ? 'UNKNOWN' : 'CRITICAL'
+    return { status, diagnosis: [describeFailure(service, result), ...advice(service, result)].join(' ') }
+  }
+  const problems = [
+    ...findingsOf(result.measures ?? {}, service.target as Limits).map(overLimit),
+    ...warnings(result, context).map((diagnosis): Diagnosis => ({ status: 'WARNING', diagnosis })),
+  ]
+  if (problems.length === 0) return { status: 'OK', diagnosis: describeSuccess(result) }
+  return {
+    status: worstOf(problems.map(({ status }) => status)),
+    diagnosis: problems.map(({ diagnosis }) => diagnosis).join(' '),
+  }
+}
+
+function describeSuccess({ stages, ms, tls }: ServiceResult): string {
+  const passed = (stage: string) => stages.some(({ name }) => name === stage)
+  const what = passed('rcpt') ? 'Accepted the recipient' : passed('auth') ? 'Login succeeded' : 'Answered'
+  return `${what} in ${formatMs(ms)}${tls === undefined ? ', without TLS' : ''}.`
+}
+
+const leads: Partial<Record<Outcome, string>> = {
+  auth: 'The login was rejected.',
+  blocked:
+    "The server rejects this machine's address or name, so the result says nothing about other senders.",
+  deferred: 'The server has a temporary problem.',
+}
+
+function describeFailure({ target: { port } }: Service, result: ServiceResult): string {
+  const { outcome, noConnection, ms, detail } = result
+  if (noConnection === 'refused')
+    return `Connection refused: nothing listens on port ${port}, or a firewall rejects it.`
+  if (noConnection === 'timeout')
+    return `No connection within ${formatMs(ms)}: the host is down, or a firewall drops port ${port}.`
+  const lead = outcome === 'unreachable' ? `Failed at stage ${detail.stage}.` : leads[outcome]
+  return [lead, detail.reason].filter((part) => part !== undefined).join(' ')
+}
+
+function advice({ target }: Service, { detail: { stage, reason = '', server_words }, tls }: ServiceResult) {
+  if (stage === 'tls' && tls?.authorized === false) return ['To check it anyway, add verify_tls=false.']
+  if (stage === 'tls' && target.tls === 'implicit' && /WRONG_VERSION|PACKET_LENGTH/.test(reason))
+    return ['The port seems to begin in plain text: try STARTTLS.']
+  if (stage === 'starttls' && reason.includes('does not offer')) return ['To check it anyway, add tls=none.']
+  if (stage === 'banner' && target.tls !== 'implicit' && !server_words && reason.includes(' within '))
+    return ['If the port expects TLS from the start, add tls=implicit.']
+  return []
+}
+
+function overLimit({ what, value, limit, level }: Finding): Diagnosis {
+  const diagnosis = {
+    messages: `The mailbox has ${value} messages (limit: ${limit}).`,
+    oldest_s: `The oldest message is ${value} s old (limit: ${limit} s).`,
+    quota_percent: `The mailbox is ${value} % full (limit: ${limit} %).`,
+  }[what]
+  return { status: level === 'fail' ? 'CRITICAL' : 'WARNING', diagnosis }
+}
+
+function warnings({ ms, tls, attempts }: ServiceResult, { slowMs, nowMs }: DiagnosisContext): string[] {
+  const found: string[] = []
+  if (tls?.certificate !== undefined) {
+    const { valid_from, valid_until } = tls.certificate
+    // As for monitors. A fixed period would warn about short-lived certificates all the time.
+    const noticeMs = Math.min(21 * dayMs, (valid_until - valid_from) / 4)
+    if (valid_until - nowMs <= noticeMs)
+      found.push(
+        `The certificate ${valid_until > nowMs ? 'expires' : 'expired'} on ${calendarDay(valid_until)}.`,
+      )
+  }
+  // Not for a failed connection: this machine may simply lack IPv4 or IPv6.
+  const earlier = attempts.slice(0, -1).find(({ outcome }) => !/^(connect|not tried):/.test(outcome))
+  if (earlier !== undefined) {
+    const how = tls === undefined ? ', without TLS' : ''
+    found.push(`Only a later attempt worked${how}. ${earlier.address} failed at ${earlier.outcome}`)
+  }
+  if (ms > slowMs) found.push(`Slow: it took ${formatMs(ms)} (limit: ${formatMs(slowMs)}).`)
+  return found
+}

@@ -1,0 +1,77 @@
+/** The report of `mailscout check`. It is also the JSON format of docs/guides/check.md. Pure. */
+import { isoTime } from '../../common/durations.ts'
+import type { Service, ServiceResult } from '../checks/service.ts'
+import type { Discovery } from '../discovery/discover.ts'
+import { isPort25Silent, type Proposal } from '../discovery/proposals.ts'
+import { type DiagnosisContext, diagnose, type Status, worstOf } from './diagnose.ts'
+import { urlOf } from './target.ts'
+
+export type ServiceReport = ReturnType<typeof describe> & Partial<Pick<Proposal, 'role' | 'sources'>>
+
+export type Report = {
+  status: Status
+  summary: string
+  provider?: string | undefined
+  services: ServiceReport[]
+  notes: string[]
+}
+
+export function reportService(service: Service, result: ServiceResult, context: DiagnosisContext): Report {
+  const described = describe(service, result, context)
+  const hint = isPort25Silent([result])
+    ? " If other servers time out too, this machine's hosting provider probably blocks outgoing port 25."
+    : ''
+  return { status: described.status, summary: summaryOf(described) + hint, services: [described], notes: [] }
+}
+
+export function reportDomain(typed: string, discovery: Discovery, context: DiagnosisContext): Report {
+  const { provider, mxProblem, proposals, notes } = discovery
+  const hasWorkingMx = proposals.some(({ role, result }) => role === 'mx' && result.outcome === 'ok')
+  const services = proposals.map((proposal): ServiceReport => {
+    const { role, sources } = proposal
+    const described = describe(proposal, proposal.result, context)
+    // Mail still arrives through another MX, and a guessed name may be one that nobody uses.
+    const isMinor = (role === 'mx' && hasWorkingMx) || sources.includes('guess')
+    const status = isMinor && described.status === 'CRITICAL' ? 'WARNING' : described.status
+    const lead = sources.includes('implicit_mx') ? 'There is no MX record. ' : ''
+    return { ...described, status, diagnosis: lead + described.diagnosis, role, sources }
+  })
+  const status = mxProblem === undefined ? worstOf(services.map((service) => service.status)) : 'CRITICAL'
+  const worst = status === 'OK' ? undefined : services.find((service) => service.status === status)
+  const problem = isPort25Silent(proposals.map(({ result }) => result))
+    ? "Port 25 timed out on every server. This machine's hosting provider probably blocks outgoing port 25."
+    : (mxProblem ?? (worst && summaryOf(worst)))
+  const working = services.filter((service) => service.status === 'OK').length
+  const count = services.length === 0 ? undefined : `${working} of ${services.length} services OK.`
+  const summary = [`${typed}:`, count, problem].filter((part) => part !== undefined).join(' ')
+  return { status, summary, provider, services, notes }
+}
+
+const summaryOf = ({ url, diagnosis }: ServiceReport): string => `${url}: ${diagnosis}`
+
+function describe(service: Service, result: ServiceResult, context: DiagnosisContext) {
+  const { outcome, detail, tls, measures, attempts } = result
+  const certificate = tls?.certificate && {
+    ...tls.certificate,
+    valid_from: isoTime(tls.certificate.valid_from),
+    valid_until: isoTime(tls.certificate.valid_until),
+  }
+  return {
+    url: urlOf(service),
+    kind: service.kind,
+    target: service.target,
+    ...diagnose(service, result, context),
+    outcome,
+    ms: rounded(result.ms),
+    stages: result.stages.map(({ name, ms }) => ({ name, ms: rounded(ms) })),
+    failed_stage: detail.stage,
+    address: detail.address,
+    response: detail.server_words,
+    tls: tls && { protocol: tls.protocol, cipher: tls.cipher, trusted: tls.authorized },
+    certificate,
+    measures,
+    attempts,
+  }
+}
+
+const rounded = (ms: number): number => Math.round(ms * 10) / 10

@@ -1,0 +1,93 @@
+/** `mailscout check`, from its arguments to its output and exit status. */
+import { setMaxListeners } from 'node:events'
+import type { Environment } from '../../common/config.ts'
+import type { Credentials } from '../../common/dialogue/credentials.ts'
+import { printable } from '../../common/dialogue/printable.ts'
+import { errorMessage } from '../../common/errors.ts'
+import type { Runtime } from '../../common/runtime.ts'
+import { checkTarget, createAddressPolicy } from '../../common/smtp/address-policy.ts'
+import { createResolver, isHostName } from '../../common/smtp/mx.ts'
+import { oneLine } from '../../common/typed.ts'
+import { checkService } from '../checks/service.ts'
+import { readCheckConfig } from '../config.ts'
+import { type Arguments, parseArguments } from './arguments.ts'
+import type { Status } from './diagnose.ts'
+import { formatJson, formatText } from './format.ts'
+import { type Report, reportDomain, reportService } from './report.ts'
+import { parseTarget, type ServiceTarget, urlOf } from './target.ts'
+import { help, UsageError } from './usage.ts'
+
+export type Machine = {
+  runtime: Runtime
+  environment: Environment
+  hostname: string
+  promptPassword: (question: string) => Promise<string | undefined>
+}
+
+const exitCodes: Record<Status, number> = { OK: 0, WARNING: 1, CRITICAL: 2, UNKNOWN: 3 }
+
+/** Never rejects: a crash would exit with 1, which Nagios reads as WARNING. */
+export async function runCheck(
+  words: readonly string[],
+  machine: Machine,
+): Promise<{ output: string; exitCode: number }> {
+  if (words.some((word) => ['--help', '-h', 'help'].includes(word))) return { output: help, exitCode: 0 }
+  const finish = (report: Report, args?: Arguments) => ({
+    output: words.includes('--json') ? formatJson(report) : formatText(report, args),
+    exitCode: exitCodes[report.status],
+  })
+  try {
+    const args = parseArguments(words)
+    return finish(await check(args, machine), args)
+  } catch (error) {
+    return finish({ status: 'UNKNOWN', summary: oneLine(errorMessage(error)), services: [], notes: [] })
+  }
+}
+
+async function check(args: Arguments, machine: Machine): Promise<Report> {
+  const { runtime } = machine
+  const target = parseTarget(args.target)
+  const { dnsServers, proxies, password } = readCheckConfig(machine.environment)
+  const hostname = machine.hostname.toLowerCase()
+  // The user could reach any address and port from here anyway. Metadata services stay forbidden.
+  const policy = createAddressPolicy(['0.0.0.0/0', '::/0'])
+  const options = {
+    runtime,
+    resolver: createResolver(dnsServers, Math.min(3000, Math.ceil(args.timeoutMs / 3))),
+    sender: args.from ?? `mailscout@${isHostName(hostname) ? hostname : 'localhost'}`,
+    deadlineMs: args.timeoutMs,
+    signal: new AbortController().signal,
+  }
+  const context = { slowMs: args.slowMs, nowMs: runtime.wallMs() }
+  if ('service' in target) {
+    const login = await loginFor(target, password, machine)
+    const admit = (address: string, port: number) => checkTarget(address, port, policy)
+    const result = await checkService(target.service, { ...options, admit, login })
+    return reportService(target.service, result, context)
+  }
+  // Loaded here, so that the check of one service starts sooner.
+  const { discover } = await import('../discovery/discover.ts')
+  const { createNetwork } = await import('../discovery/network.ts')
+  // Each check listens for the abort, and Node warns about more than ten listeners.
+  setMaxListeners(0, options.signal)
+  const found = await discover(target.subject, createNetwork({ ...options, policy, proxies }))
+  return reportDomain(
+    oneLine(args.target),
+    { ...found, notes: [...found.notes, ...proxies.warnings] },
+    context,
+  )
+}
+
+async function loginFor(
+  { service, user }: ServiceTarget,
+  configured: string | undefined,
+  { promptPassword }: Machine,
+): Promise<Credentials | undefined> {
+  if (user === undefined) return undefined
+  const password =
+    configured ?? (await promptPassword(printable(`Password for ${user} at ${urlOf(service)}: `)))
+  if (!password) throw new UsageError('No password. Set MAILSCOUT_CHECK_PASSWORD, or enter it in a terminal.')
+  // A line break would begin another command.
+  if (/\p{Cc}/u.test(password)) throw new UsageError('The password contains a control character.')
+  return { user, password }
+}

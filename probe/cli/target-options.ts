@@ -1,0 +1,71 @@
+/** Reads a monitor's target options from the query of a service URL. */
+import { isRecipient } from '../../common/mail/headers.ts'
+import { mailboxFault, readMailbox } from '../../common/typed.ts'
+import type { ServiceKind, SmtpTarget } from '../../common/wire/assignment.ts'
+import type { Limits } from '../checks/findings.ts'
+import { UsageError } from './usage.ts'
+
+export type Tls = SmtpTarget['tls']
+export type TargetOptions = Limits & { tls?: Tls; verify_tls?: boolean; address?: string; folder?: string }
+
+const thresholds = (...names: (keyof Limits)[]) => names.flatMap((name) => [`${name}.warn`, `${name}.fail`])
+
+const known: Record<ServiceKind, readonly string[]> = {
+  smtp: ['tls', 'verify_tls', 'address'],
+  imap: ['tls', 'verify_tls', 'folder', ...thresholds('messages', 'oldest_s', 'quota_percent')],
+  pop3: ['tls', 'verify_tls', ...thresholds('messages')],
+}
+
+/** `path`: the URL's path, which is another way to name the folder. */
+export function parseOptions(kind: ServiceKind, query: string, path: string | undefined): TargetOptions {
+  // A + is part of an address here, not a blank.
+  const given = new URLSearchParams(query.replaceAll('+', '%2B'))
+  if (path !== undefined) given.append('folder', path)
+  const options: TargetOptions = {}
+  for (const [typedName, value] of given) {
+    const name = typedName.toLowerCase()
+    if (name === 'user') throw new UsageError(`Put the user before the host: ${kind}://USER@HOST.`)
+    if (!known[kind].includes(name))
+      throw new UsageError(`Unknown option "${typedName}". Options for ${kind}: ${known[kind].join(', ')}.`)
+    if (name === 'tls') options.tls = tlsMode(kind, value)
+    else if (name === 'verify_tls') options.verify_tls = verifies(value)
+    else if (name === 'address') options.address = recipient(value)
+    else if (name === 'folder') options.folder = folder(value)
+    else {
+      const [what, level] = name.split('.') as [keyof Limits, 'warn' | 'fail']
+      options[what] = { ...options[what], [level]: threshold(name, value) }
+    }
+  }
+  return options
+}
+
+function tlsMode(kind: ServiceKind, value: string): Tls {
+  const modes: Tls[] = ['implicit', 'starttls', 'none']
+  if (kind === 'smtp') modes.push('opportunistic', 'required')
+  const name = value.toLowerCase().replace(/^ssl(\/tls)?$/, 'implicit')
+  const mode = modes.find((one) => one === name)
+  if (mode === undefined) throw new UsageError(`tls must be one of ${modes.join(', ')}, not "${value}".`)
+  return mode
+}
+
+function verifies(value: string): boolean {
+  if (/^(true|yes|1)$/i.test(value)) return true
+  if (/^(false|no|0)$/i.test(value)) return false
+  throw new UsageError(`verify_tls must be true or false, not "${value}".`)
+}
+
+function recipient(value: string): string {
+  const address = readMailbox(value)
+  if (isRecipient(address)) return address
+  throw new UsageError(`address ${mailboxFault(address)}.`)
+}
+
+function folder(value: string): string {
+  if (/^\P{Cc}{1,200}$/u.test(value)) return value
+  throw new UsageError('folder must be a name of 1 to 200 characters on one line.')
+}
+
+function threshold(name: string, value: string): number {
+  if (/^[1-9]\d{0,11}$/.test(value)) return Number(value)
+  throw new UsageError(`${name} must be a whole number of at least 1, not "${value}".`)
+}

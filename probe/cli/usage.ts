@@ -1,0 +1,38 @@
+/** The help of `mailscout check`, and the error for a call that cannot be run. */
+
+/** Its message must never quote anything that could be a password. */
+export class UsageError extends Error {}
+
+export const passwordAdvice =
+  'A password on the command line is visible to other users. Set MAILSCOUT_CHECK_PASSWORD, or leave it out ' +
+  'to be prompted.'
+
+export const help = `mailscout check TARGET [OPTIONS]: checks a mail domain or one service, once
+
+Targets:
+
+  example.com, me@example.com    finds the domain's mail servers and checks them all, without a login
+  SCHEME://[USER@]HOST[:PORT]    one service: smtp, smtps, submission, imap, imaps, pop3 or pop3s
+  HOST:PORT                      one service on a standard port
+
+A service takes a monitor's target options in the query, as in 'imap://host:143?tls=none':
+
+  tls                            implicit, starttls or none; for SMTP also opportunistic or required
+  verify_tls                     false accepts any certificate, and allows a login without TLS
+  address                        SMTP: a recipient that the server must accept; no mail is sent
+  folder                         IMAP: the folder to open (default: INBOX)
+  messages.warn, messages.fail   IMAP, POP3: thresholds; for IMAP also oldest_s.… and quota_percent.…
+
+Options:
+
+  --json                         prints the report as JSON
+  --timeout SECONDS              CRITICAL if a service takes longer (default: 10)
+  --slow SECONDS                 WARNING if a service takes longer (default: 2)
+  --from ADDRESS                 the envelope sender, whose domain is also the EHLO name
+
+Settings (environment variables):
+
+  MAILSCOUT_CHECK_PASSWORD       the password of USER (default: prompt)
+  MAILSCOUT_DNS                  IP addresses of name servers (default: the system's)
+
+Exit status: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN or a usage error`
