@@ -358,6 +358,7 @@ export class WatchedMonitor {
       .sql`update incidents set next_step_at = next_step_at - ${by}::interval where monitor_id = ${this.id}`
     await this.sql`update pages set due_at = due_at - ${by}::interval,
         claimed_until = claimed_until - ${by}::interval`
+    await this.sql`update destination_states set held_until = held_until - ${by}::interval`
   }
 
   async #onboard(steps: { after_s: number }[], repeat: number): Promise<void> {

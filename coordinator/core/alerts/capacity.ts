@@ -17,40 +17,39 @@ const allCustomersMax = 2000
 
 /** What may not be claimed now. The operator's notifications are limited only by `destinations`. */
 export type Saturated = {
-  /** `CUSTOMER_ID ADDRESS`, with no id for the operator. */
-  destinations: string[]
+  /** `owner`: the customer, or null for the operator. */
+  destinations: { owner: string | null; address: string }[]
   channels: string[]
   customers: string[]
   allCustomers: boolean
 }
 
+const ownerOf = ({ recipient, customer_id }: InFlight) => (recipient === 'operator' ? null : customer_id)
+
 export function saturatedBy(inFlight: readonly InFlight[]): Saturated {
-  const ofCustomers = inFlight.filter(({ recipient }) => recipient !== 'operator')
+  const ofCustomers = inFlight.filter((page) => ownerOf(page) !== null)
   return {
     destinations: full(
       inFlight,
-      ({ recipient, customer_id, address }) => `${recipient === 'operator' ? '' : customer_id} ${address}`,
+      (page) => `${ownerOf(page)} ${page.address}`,
       ({ channel }) => perDestinationMax(channel),
-    ),
+    ).map((page) => ({ owner: ownerOf(page), address: page.address })),
     channels: full(
       ofCustomers,
       ({ channel }) => channel,
       ({ channel }) => perChannelMax[channel] ?? allCustomersMax,
-    ),
-    customers: full(
-      ofCustomers,
-      ({ customer_id }) => String(customer_id),
-      () => perCustomerMax,
-    ),
+    ).map(({ channel }) => channel),
+    customers: full(ofCustomers, ownerOf, () => perCustomerMax).flatMap((page) => ownerOf(page) ?? []),
     allCustomers: ofCustomers.length >= allCustomersMax,
   }
 }
 
+/** One page of each group that has reached its maximum. */
 const full = (
   pages: readonly InFlight[],
-  keyOf: (page: InFlight) => string,
+  keyOf: (page: InFlight) => string | null,
   maxOf: (page: InFlight) => number,
-): string[] =>
-  [...Map.groupBy(pages, keyOf)].flatMap(([key, same]) =>
-    same.some((page) => same.length >= maxOf(page)) ? [key] : [],
+): InFlight[] =>
+  [...Map.groupBy(pages, keyOf).values()].flatMap((same) =>
+    same.slice(0, 1).filter((page) => same.length >= maxOf(page)),
   )

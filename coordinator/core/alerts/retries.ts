@@ -24,7 +24,12 @@ const retryAfterMsMax = hourMs
 
 export const isDoubtfulForLong = ({ doubts }: Pick<Tried, 'doubts'>): boolean => doubts + 1 >= doubtsMax
 
-export const heldForMs = (retryAfterMs: number): number => Math.min(retryAfterMs, retryAfterMsMax)
+/**
+ * How long nothing is sent to a destination after an attempt has failed. Without the minimum, a dead one with
+ * a large backlog would keep the dispatcher busy.
+ */
+export const heldForMs = (retryAfterMs: number): number =>
+  Math.min(Math.max(retryAfterMs, firstRetryMs), retryAfterMsMax)
 
 /**
  * The pause before the next attempt; null: give up. `inDoubt`: this attempt may have arrived. Nothing that

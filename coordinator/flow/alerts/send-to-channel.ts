@@ -117,7 +117,7 @@ function recordSent(
       return await logOutcome(tx, page, 'page_failed', { error: said })
     }
     const heldMs = heldForMs(retryAfterMs ?? 0)
-    if (heldMs > 0) await holdDestination(sql, key, heldMs)
+    await holdDestination(sql, key, heldMs)
     await tx.postponePage(page, coordinatorId, { delayMs: Math.max(pauseMs, heldMs), error: said, inDoubt })
     await logOutcome(tx, page, null, {})
   })

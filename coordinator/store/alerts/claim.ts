@@ -47,21 +47,25 @@ const laterKinds: PageKind[] = [
 const placeOf = (sql: Sql, table: string) =>
   sql`(coalesce(array_position(${laterKinds}::text[], ${sql(table)}.kind), 0), ${sql(table)}.id)`
 
+/** Stands for the operator's null, so that the backlog of a busy destination is skipped by a hash lookup. */
+const operatorId = '00000000-0000-0000-0000-000000000000'
+
 /** There is room for it, its destination has not asked us to wait, and nothing must reach that one first. */
 function isFree(sql: Sql, { channels, customers, destinations, allCustomers }: Saturated): Part {
-  const owner = sql`case when pages.recipient <> 'operator' then pages.customer_id end`
+  const owner = sql`case recipient when 'operator' then ${operatorId}::uuid else customer_id end`
   const waitsFor = (subject: Part) => sql`exists (
     select from pages earlier
     where ${subject} and earlier.address = pages.address and earlier.state in ('pending', 'sending')
       and ${placeOf(sql, 'earlier')} < ${placeOf(sql, 'pages')})`
   return sql`
-    concat(${owner}, ' ', address) <> all(${destinations}::text[])
+    (address, ${owner}) not in (
+      select address, coalesce(customer_id, ${operatorId}::uuid) from destination_states
+      where held_until > now()
+      union all
+      select address, coalesce(owner, ${operatorId}::uuid)
+      from jsonb_to_recordset(${sql.json(destinations)}) as busy (address text, owner uuid))
     and (recipient = 'operator' or not ${allCustomers}::boolean
       and channel <> all(${channels}::text[]) and customer_id <> all(${customers}::uuid[]))
-    and not exists (
-      select from destination_states d
-      where d.address = pages.address and d.customer_id is not distinct from ${owner}
-        and d.held_until > now())
     and not ${waitsFor(sql`earlier.incident_id = pages.incident_id`)}
     and not ${waitsFor(sql`earlier.finding_id = pages.finding_id`)}`
 }

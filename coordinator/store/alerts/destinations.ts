@@ -21,7 +21,8 @@ export async function holdDestination(sql: Sql, key: DestinationKey, forMs: numb
   await sql`
     insert into destination_states (customer_id, address, held_until)
     values (${key.customer_id}, ${key.address}, now() + ${forMs} * interval '1 millisecond')
-    on conflict (address, customer_id) do update set held_until = excluded.held_until`
+    on conflict (address, customer_id) do update
+    set held_until = greatest(destination_states.held_until, excluded.held_until)`
 }
 
 /** False if it was disabled already. */

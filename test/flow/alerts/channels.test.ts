@@ -141,6 +141,21 @@ test('destinations that hang delay no other', async () => {
   ])
 })
 
+test("a dead destination's backlog is not worked through before another destination's alert", async () => {
+  const { monitor, contact, retryNow } = await story([providers.methods.webhook, providers.methods.ntfy])
+  const backlog = 300
+  providers.answer('webhook', ...Array.from({ length: backlog }, () => ({ status: 503 })))
+  await api.admin`
+    insert into pages (customer_id, id, kind, step, round, recipient, channel, address, facts, text, due_at)
+    select ${monitor.customerId}, gen_random_uuid(), 'warning', 0, 0, 'x', 'webhook',
+      ${contact.methods[0].address}, '{"type":"test"}', '', now() + interval '1 hour'
+    from generate_series(1, ${backlog})`
+  await retryNow()
+  await monitor.goDown()
+  await until(() => providers.of('ntfy')).toHaveLength(1)
+  expect(providers.of('webhook').length).toBeLessThan(backlog / 3)
+})
+
 test('Retry-After holds everything for that destination, and only for it', async () => {
   const { slack, discord } = providers.methods
   const { monitor, pages, retryNow } = await story([slack, discord], {

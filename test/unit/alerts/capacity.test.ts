@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest'
+import { saturatedBy } from '../../../coordinator/core/alerts/capacity.ts'
+import type { ChannelKind } from '../../../coordinator/core/alerts/channels.ts'
+
+const sending = (count: number, channel: ChannelKind, given: { address?: string; recipient?: string } = {}) =>
+  Array.from({ length: count }, (_, index) => ({
+    ...{ channel, customer_id: 'acme', recipient: 'method', address: `address ${index}` },
+    ...given,
+  }))
+
+test('a chat takes one message at a time, and a webhook eight', () => {
+  const busy = (count: number, channel: ChannelKind) =>
+    saturatedBy(sending(count, channel, { address: 'a' })).destinations
+  const full = [{ owner: 'acme', address: 'a' }]
+  expect([busy(1, 'slack'), busy(7, 'webhook'), busy(8, 'webhook')]).toEqual([full, [], full])
+})
+
+test("one customer cannot take all connections, and the operator's count for nobody", () => {
+  const customers = (count: number, recipient = 'method') =>
+    saturatedBy(sending(count, 'webhook', { recipient })).customers
+  expect([customers(199), customers(200), customers(200, 'operator')]).toEqual([[], ['acme'], []])
+})
+
+test('the SMTP account is used four times at once', () => {
+  expect([3, 4].map((count) => saturatedBy(sending(count, 'email')).channels)).toEqual([[], ['email']])
+})
