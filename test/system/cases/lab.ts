@@ -1,6 +1,6 @@
 /**
  * Proves the lab itself: what the other cases take for granted is tested with real mail and without
- * Mailscout.
+ * Mailscout. It needs the ports of probes and coordinator, so cases that start Mailscout must sort after it.
  */
 import assert from 'node:assert/strict'
 import { existsSync, readFileSync } from 'node:fs'
