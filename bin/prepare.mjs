@@ -4,12 +4,15 @@ import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { basename } from 'node:path'
 
-const { npm_command, npm_config_global, npm_config_install_links } = process.env
+const { npm_command, npm_config_global, npm_config_location } = process.env
 const isFromGit = basename(process.cwd()).startsWith('git-clone')
 
-// npm would link the command to its temporary clone, delete that, and report success.
-if (isFromGit && npm_config_global === 'true' && npm_config_install_links !== 'true') {
-  console.error('mailscout: to install from a git URL, run: npm install -g --install-links ADDRESS')
+// To prepare its clone, npm runs a second install that inherits --global. The two then write into the same
+// folder, and the result is ENOTEMPTY, or a reported success with a broken command.
+if (isFromGit && (npm_config_global === 'true' || npm_config_location === 'global')) {
+  console.error(`mailscout: npm cannot install this package globally from a Git URL. Pack it first:
+  npm pack git+URL
+  npm install -g mailscout-${process.env.npm_package_version ?? 'VERSION'}.tgz`)
   process.exit(1)
 }
 

@@ -1,6 +1,7 @@
 /** The packed package, far from its checkout: installed, started, backed up, restored and moved. */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
+import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { before, describe, test } from 'node:test'
 import { promisify } from 'node:util'
@@ -16,27 +17,16 @@ moved: round trips from three regions
 the result from before the backup: 1
 `
 
+const checkout = join(import.meta.dirname, '../../..')
 let box: Box
+let packed: string
 
+/** The documented two steps. Packing a Git URL would be slower, and miss uncommitted changes. */
 async function installPackage(): Promise<void> {
   box = new Box(useLab(), 'package')
   const npm = (cwd: string, ...words: string[]) => promisify(execFile)('npm', words, { cwd })
-  const { stdout } = await npm(
-    join(import.meta.dirname, '../../..'),
-    'pack',
-    '--silent',
-    '--pack-destination',
-    box.folder,
-  )
-  await npm(
-    box.folder,
-    'install',
-    '-g',
-    '--ignore-scripts',
-    '--prefer-offline',
-    '--prefix=prefix',
-    stdout.trim(),
-  )
+  packed = (await npm(checkout, 'pack', '--silent', '--pack-destination', box.folder)).stdout.trim()
+  await npm(box.folder, 'install', '-g', '--ignore-scripts', '--prefer-offline', '--prefix=prefix', packed)
 }
 
 const ofNewOperator = `probes connected: 2
@@ -67,6 +57,13 @@ FAULT database
 
 describe('the package', () => {
   before(installPackage)
+
+  test('the guide names the packed file, and installing it brings Node', () => {
+    const guide = readFileSync(join(checkout, 'docs/getting-started/install.md'), 'utf8')
+    assert.ok(guide.includes(`npm install -g ${packed}`), `the guide does not install ${packed}`)
+    const cwd = join(box.folder, 'prefix/lib/node_modules/mailscout/node_modules')
+    assert.equal(globSync('node-linux-*/bin/node', { cwd }).length, 1)
+  })
 
   test('an ordinary user runs what root has installed without scripts, and loses no history', async () => {
     assert.equal(await box.run('installed-package.sh', {}), expected)
