@@ -2,6 +2,7 @@
  * Certificates of the servers that a monitor meets, and when somebody must be told to renew one. One that
  * clients refuse fails the test; here is what comes before that.
  */
+import { noticeFromMs } from '../../common/certificate-warning.ts'
 import { calendarDay, dayMs } from '../../common/durations.ts'
 import type { Certificate, Outcome, ResultDetail } from '../../common/wire/results.ts'
 import type { CheckedRoute } from './mail-routes.ts'
@@ -26,10 +27,6 @@ export type SeenCertificate = Certificate &
 export const urgencies = ['normal', 'high', 'highest'] as const
 export type Urgency = (typeof urgencies)[number]
 
-/** Whoever renews by hand needs about that long. */
-const noticeMsMax = 21 * dayMs
-/** Those that are renewed by themselves are due by then, however short they live. */
-const noticeShare = 1 / 4
 const highMs = 3 * dayMs
 const highestMs = dayMs
 
@@ -66,10 +63,6 @@ export function certificatesOf(meetings: readonly Meeting[]): SeenCertificate[] 
 
 const firstOf = <T>(items: readonly T[], keyOf: (item: T) => string): T[] =>
   [...Map.groupBy(items, keyOf).values()].flatMap((alike) => alike.slice(0, 1))
-
-/** From when on somebody is told that it ends. */
-export const noticeFromMs = ({ valid_from, valid_until }: Certificate): number =>
-  valid_until - Math.min(noticeMsMax, (valid_until - valid_from) * noticeShare)
 
 /**
  * Where the test fails by it, that is an outage and no notice. Whoever takes a self-signed one does not ask

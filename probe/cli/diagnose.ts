@@ -1,5 +1,6 @@
 /** Turns the result of one service check into a Nagios status and a plain diagnosis. Pure. */
-import { calendarDay, dayMs } from '../../common/durations.ts'
+import { noticeFromMs } from '../../common/certificate-warning.ts'
+import { calendarDay } from '../../common/durations.ts'
 import type { Finding, Outcome } from '../../common/wire/results.ts'
 import { findingsOf, type Limits } from '../checks/findings.ts'
 import type { Service, ServiceResult } from '../checks/service.ts'
@@ -77,10 +78,8 @@ function overLimit({ what, value, limit, level }: Finding): Diagnosis {
 function warnings({ ms, tls, attempts }: ServiceResult, { slowMs, nowMs }: DiagnosisContext): string[] {
   const found: string[] = []
   if (tls?.certificate !== undefined) {
-    const { valid_from, valid_until } = tls.certificate
-    // As for monitors. A fixed period would warn about short-lived certificates all the time.
-    const noticeMs = Math.min(21 * dayMs, (valid_until - valid_from) / 4)
-    if (valid_until - nowMs <= noticeMs)
+    const { valid_until } = tls.certificate
+    if (noticeFromMs(tls.certificate) <= nowMs)
       found.push(
         `The certificate ${valid_until > nowMs ? 'expires' : 'expired'} on ${calendarDay(valid_until)}.`,
       )

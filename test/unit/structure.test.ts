@@ -124,9 +124,9 @@ test('common/mail is pure: it imports nothing but itself, common/errors and node
 
 test('the core decides without I/O: it imports itself, plain parts of common, a hash, and the numbering plans', () => {
   const allowed = (target: string) =>
-    /^(coordinator\/core\/|common\/(domains|durations|limits|timetable|errors)\.ts|common\/wire\/(assignment|knows|results)\.ts)/.test(
-      target,
-    ) ||
+    target.startsWith('coordinator/core/') ||
+    /^common\/(certificate-warning|domains|durations|limits|timetable|errors)\.ts/.test(target) ||
+    /^common\/wire\/(assignment|knows|results)\.ts/.test(target) ||
     // Tables and functions of them: it reads no file, clock or network.
     target.startsWith('libphonenumber-js/') ||
     target === 'node:crypto'

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
+import { noticeFromMs } from '../../../common/certificate-warning.ts'
 import { dayMs } from '../../../common/durations.ts'
 import {
   certificatesOf,
   expiryNotice,
   type Meeting,
   needsNotice,
-  noticeFromMs,
   urgencyOf,
 } from '../../../coordinator/core/certificates.ts'
 

@@ -1,11 +1,11 @@
 /** A certificate expires soon. It is one finding, however many servers present it. */
+import { noticeFromMs } from '../../../../common/certificate-warning.ts'
 import { dayMs } from '../../../../common/durations.ts'
 import type { Certificate } from '../../../../common/wire/results.ts'
 import {
   expiryNotice,
   expiryStepsMs,
   needsNotice,
-  noticeFromMs,
   type SeenCertificate,
   urgencyOf,
 } from '../../certificates.ts'
