@@ -1,19 +1,14 @@
 /** A phone call through the operator's Twilio account. */
-import { Type } from 'typebox'
 import type { Channel, Parcel, Sent, Way } from '../channel.ts'
 import { post, type Reading } from '../http/post.ts'
 import { canCallBack } from '../http/reach.ts'
-import { basicLogin, formRequest } from '../http/request.ts'
+import { Created, Refusal, twilioRequest, urlDefault } from '../http/twilio-api.ts'
 import { parsed, unreadable } from '../http/verdict.ts'
 import { phoneNumber } from '../sms/channel.ts'
 import { callFault, numberOf, type VoiceAccount } from './account.ts'
 import { keyPath } from './callbacks.ts'
 import { twimlOf } from './render.ts'
 
-const urlDefault = 'https://api.twilio.com'
-
-const Call = Type.Object({ sid: Type.String(), status: Type.String() })
-const Refusal = Type.Object({ code: Type.Number(), message: Type.String() })
 /** Twilio rejects the whole call if it does not like the URL for its status. */
 const invalidCallback = /^400 21609 /
 
@@ -47,15 +42,10 @@ function call(
   receiptUrl: string | null,
   way: Way,
 ): Promise<Sent> {
-  const { account, secret, sender, url = urlDefault } = twilio
   const keyUrl = receiptUrl === null || parcel.link === null ? null : receiptUrl + keyPath
   const status = receiptUrl === null ? {} : { StatusCallback: receiptUrl }
-  const request = formRequest(
-    `${url}/2010-04-01/Accounts/${encodeURIComponent(account)}/Calls.json`,
-    { To: to, From: sender, Twiml: twimlOf(parcel, keyUrl), ...status },
-    basicLogin(account, secret),
-  )
-  return post('twilio', request, { ...way, isCustomers: false }, read)
+  const fields = { To: to, From: twilio.sender, Twiml: twimlOf(parcel, keyUrl), ...status }
+  return post('twilio', twilioRequest(twilio, 'Calls', fields), { ...way, isCustomers: false }, read)
 }
 
 const read: Reading = (answer) => {
@@ -64,7 +54,7 @@ const read: Reading = (answer) => {
     const refusal = parsed(Refusal, answer)
     return refusal && { said: `${status} ${refusal.code} ${refusal.message}` }
   }
-  const started = parsed(Call, answer)
+  const started = parsed(Created, answer)
   if (started === undefined) return { outcome: 'unknown', said: `${status} ${unreadable.note}` }
   return { said: `${status} ${started.status}`, providerId: started.sid }
 }

@@ -2,20 +2,15 @@
 import { Type } from 'typebox'
 import { fieldsOf } from '../../http/callback.ts'
 import { canCallBack } from '../../http/reach.ts'
-import { basicLogin, formRequest } from '../../http/request.ts'
+import { Created, Refusal, twilioRequest, urlDefault } from '../../http/twilio-api.ts'
 import { isSignedByTwilio } from '../../http/twilio-signature.ts'
 import { outcomeOf, parsed, unreadable } from '../../http/verdict.ts'
 import { httpKind } from './http-kind.ts'
 import { Account, BaseUrl, Receipts, Secret, Sender, senderDefault } from './kind.ts'
 import { plusNumber } from './numbers.ts'
 
-const Message = Type.Object({ sid: Type.String(), status: Type.String() })
-const Refusal = Type.Object({ code: Type.Number(), message: Type.String() })
-
 /** Twilio may accept the request although the message has already failed. */
 const lost: readonly string[] = ['failed', 'undelivered', 'canceled']
-
-const urlDefault = 'https://api.twilio.com'
 
 export const twilio = httpKind({
   fields: {
@@ -26,12 +21,11 @@ export const twilio = httpKind({
     receipts: Receipts,
     signature_secret: Type.Optional(Secret),
   },
-  request({ account, secret, sender = senderDefault, url = urlDefault }, { to, text, receiptUrl }) {
-    const address = `${url}/2010-04-01/Accounts/${encodeURIComponent(account)}/Messages.json`
+  request({ sender = senderDefault, ...login }, { to, text, receiptUrl }) {
     const isService = /^MG[0-9a-f]{32}$/i.test(sender)
     const from = isService ? { MessagingServiceSid: sender } : { From: plusNumber(sender) }
     const receipt = receiptUrl === undefined ? {} : { StatusCallback: receiptUrl }
-    return formRequest(address, { To: to, ...from, Body: text, ...receipt }, basicLogin(account, secret))
+    return twilioRequest(login, 'Messages', { To: to, ...from, Body: text, ...receipt })
   },
   read(answer) {
     const outcome = outcomeOf(answer.status)
@@ -39,7 +33,7 @@ export const twilio = httpKind({
       const refusal = parsed(Refusal, answer)
       return { outcome, words: refusal && `${refusal.code} ${refusal.message}` }
     }
-    const message = parsed(Message, answer)
+    const message = parsed(Created, answer)
     if (message === undefined) return unreadable
     const { sid: providerId, status } = message
     return lost.includes(status) ? { outcome: 'refused' } : { outcome, providerId, words: status }
