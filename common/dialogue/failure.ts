@@ -63,6 +63,8 @@ export function noLoginMethod(offered: readonly string[]): Fault {
 /** One try at one address, as a person reads it in a list of what was tried. */
 export type Attempt = { host: string; address: string; port: number; outcome: string }
 
+export const neverConnected = ({ outcome }: Attempt): boolean => /^(connect|not tried):/.test(outcome)
+
 type Details = {
   reply?: Words | undefined
   stages?: readonly StageTime[]

@@ -3,7 +3,12 @@
  * longer to load than a check takes to run.
  */
 import type { TlsReport } from '../../common/dialogue/certificate.ts'
-import { type Attempt, DialogueFailure, type StageTime } from '../../common/dialogue/failure.ts'
+import {
+  type Attempt,
+  DialogueFailure,
+  neverConnected,
+  type StageTime,
+} from '../../common/dialogue/failure.ts'
 import type { ServiceKind, TargetOf } from '../../common/wire/assignment.ts'
 import type { Outcome, ResultDetail } from '../../common/wire/results.ts'
 import { bounded, failureOf, serverAt } from '../trips/failed-attempt.ts'
@@ -55,7 +60,7 @@ function failed(error: unknown): Omit<ServiceResult, 'ms'> {
 }
 
 function whyNoConnection({ attempts, cause }: DialogueFailure): ServiceResult['noConnection'] {
-  if (!attempts.every(({ outcome }) => /^(connect|not tried):/.test(outcome))) return undefined
+  if (!attempts.every(neverConnected)) return undefined
   // A refusal by any address shows that packets get through.
   if (attempts.some(({ outcome }) => outcome.includes('ECONNREFUSED'))) return 'refused'
   const code = (cause as NodeJS.ErrnoException | undefined)?.code

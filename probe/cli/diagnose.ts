@@ -1,5 +1,6 @@
 /** Turns the result of one service check into a Nagios status and a plain diagnosis. Pure. */
 import { noticeFromMs } from '../../common/certificate-warning.ts'
+import { neverConnected } from '../../common/dialogue/failure.ts'
 import { calendarDay } from '../../common/durations.ts'
 import type { Finding, Outcome } from '../../common/wire/results.ts'
 import { findingsOf, type Limits } from '../checks/findings.ts'
@@ -85,7 +86,7 @@ function warnings({ ms, tls, attempts }: ServiceResult, { slowMs, nowMs }: Diagn
       )
   }
   // Not for a failed connection: this machine may simply lack IPv4 or IPv6.
-  const earlier = attempts.slice(0, -1).find(({ outcome }) => !/^(connect|not tried):/.test(outcome))
+  const earlier = attempts.slice(0, -1).find((attempt) => !neverConnected(attempt))
   if (earlier !== undefined) {
     const how = tls === undefined ? ', without TLS' : ''
     found.push(`Only a later attempt worked${how}. ${earlier.address} failed at ${earlier.outcome}`)
