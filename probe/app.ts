@@ -5,26 +5,23 @@
  *
  * It stops in an order that loses nothing: no more mail in, no more tests, the last results out.
  */
+import { createHash } from 'node:crypto'
 import { join } from 'node:path'
 import { errorMessage, isMailscoutError, MailscoutError } from '../common/errors.ts'
 import type { Logger } from '../common/log.ts'
-import { domainOf } from '../common/mail/headers.ts'
 import { type Runtime, sleep } from '../common/runtime.ts'
+import { isReturnAddress, noReturnDomain } from '../common/wire/abilities.ts'
 import type { Health } from '../common/wire/results.ts'
 import type { ProbeConfig } from './config.ts'
-import { certificateIn } from './inbox/certificate.ts'
-import { createImapInbox } from './inbox/imap.ts'
-import type { Inbox, OnMail } from './inbox/inbox.ts'
-import { createAccessTokens } from './inbox/oauth.ts'
-import { selfSigned } from './inbox/self-signed.ts'
-import { createSmtpInbox } from './inbox/smtp.ts'
+import { createInbox } from './inbox/create-inbox.ts'
+import type { Inbox } from './inbox/inbox.ts'
 import { type Coordination, createCoordination } from './link/coordination.ts'
 import { enrol } from './link/enrol.ts'
 import { type Identity, loadIdentity, loadProbeKey } from './link/identity.ts'
 import { serveLocalStatus } from './local-status.ts'
 import { readStatus } from './status.ts'
 import { startStatusServer } from './status-server.ts'
-import { openStore, type Store } from './store.ts'
+import { openStore } from './store.ts'
 import { createTester, type Tester } from './trips/tester.ts'
 import { version } from './version.ts'
 
@@ -110,15 +107,17 @@ export async function startProbe(options: ProbeOptions): Promise<RunningProbe> {
 
 /** Loads our identity from disk, or enrols with the token. Once there is an identity the token is ignored. */
 async function identify({ config, runtime, logger, signal }: ProbeOptions): Promise<Identity> {
-  const { dataDir, returnAddress, coordinators, enrolmentToken: token } = config
+  const { dataDir, coordinators, enrolmentToken: token } = config
   const keyPair = loadProbeKey(dataDir)
+  const returnAddress = config.returnAddress ?? placeholderAddress(keyPair.kid)
   const identity = loadIdentity(dataDir, keyPair)
   if (identity !== undefined) {
     if (identity.returnAddress === returnAddress) return identity
     throw new MailscoutError(
       'CONFIG_INVALID',
-      `MAILSCOUT_RETURN_ADDRESS is ${returnAddress}, but this probe was enrolled with ` +
-        `${identity.returnAddress}: change it back, or create a new probe and start it with its own DATA_DIR`,
+      `MAILSCOUT_RETURN_ADDRESS is ${config.returnAddress ?? 'missing'}, but this probe was enrolled with ` +
+        `${isReturnAddress(identity.returnAddress) ? identity.returnAddress : 'none'}: change it back, or ` +
+        'create a new probe and start it with its own DATA_DIR',
     )
   }
   if (token === undefined) {
@@ -145,22 +144,9 @@ async function identify({ config, runtime, logger, signal }: ProbeOptions): Prom
   return enrolled
 }
 
-function createInbox({ config, runtime, logger }: ProbeOptions, store: Store, onMail: OnMail): Inbox {
-  const { inbox, returnAddress, proxies } = config
-  const parts = { onMail, runtime, logger }
-  if (inbox.kind === 'smtp') {
-    const { host, port, tls } = inbox
-    const certificate = tls === undefined ? selfSigned(domainOf(returnAddress), runtime) : certificateIn(tls)
-    return createSmtpInbox({ host, port, returnAddress, tls: certificate, ...parts })
-  }
-  const { kind: _, oauth, ...account } = inbox
-  if (oauth === undefined) return createImapInbox({ ...account, ...parts })
-  return createImapInbox({
-    ...account,
-    ...parts,
-    accessTokens: createAccessTokens({ client: oauth, store, runtime, proxies }),
-  })
-}
+/** In a domain of its own, because probes that share a return domain count as one location. */
+const placeholderAddress = (keyId: string): string =>
+  `probe@${createHash('sha256').update(keyId).digest('hex').slice(0, 16)}.${noReturnDomain}`
 
 async function openInbox(inbox: Inbox): Promise<void> {
   try {
@@ -181,5 +167,6 @@ function healthOf(tester: Tester, inbox: Inbox, coordination: Coordination): Hea
     inbox_detail: detail.slice(0, 200),
     spool_depth: coordination.spool.depth(),
     ...tester.health(),
+    abilities: tester.abilities(),
   }
 }

@@ -9,15 +9,18 @@ import { type Network, parseNetwork } from '../common/smtp/address-policy.ts'
 import { mailboxFault, readMailbox } from '../common/typed.ts'
 import { readEnrolmentToken } from '../common/wire/enrolment-token.ts'
 import { type InboxConfig, parseInbox } from './inbox/setting.ts'
+import { parseRelay, type RelayConfig } from './relay/setting.ts'
 
 export type ProbeConfig = {
   /** Where to dial, in order of preference. */
   coordinators: readonly string[]
   /** Needed at the first start only. */
   enrolmentToken: string | undefined
-  /** Also the envelope sender of every test mail. */
-  returnAddress: string
-  inbox: InboxConfig
+  /** Also the envelope sender of every test mail. Without it and an inbox, only service checks are run. */
+  returnAddress: string | undefined
+  inbox: InboxConfig | undefined
+  /** Undefined: test messages go straight to the mail servers. */
+  relay: RelayConfig | undefined
   /** `ADDRESS` or `ADDRESS:PORT` as node:dns takes them; empty means the system's. */
   dnsServers: readonly string[]
   /** Empty means that the clock is not checked, undefined by the time servers of this machine. */
@@ -35,24 +38,14 @@ export type ProbeConfig = {
 /** Throws CONFIG_INVALID naming every fault. */
 export function readProbeConfig(environment: Environment): ProbeConfig {
   const settings = new SettingsReader(environment)
-  const noInbox: InboxConfig = { kind: 'smtp', host: '', port: 25 }
   settings.required(
     'MAILSCOUT_COORDINATORS',
     'the address of the coordinator, such as wss://mailscout.example/probe',
   )
-  settings.required(
-    'MAILSCOUT_RETURN_ADDRESS',
-    'the address that replies are sent to, such as rt@eu.probe.example',
-  )
-  settings.required(
-    'MAILSCOUT_INBOX',
-    'smtp://0.0.0.0:25 for the built-in SMTP listener, or imaps://user:password@host/INBOX',
-  )
   const config: ProbeConfig = {
     coordinators: settings.parsed('MAILSCOUT_COORDINATORS', [], (text) => list(text).map(parseCoordinator)),
     enrolmentToken: settings.parsed<string | undefined>('MAILSCOUT_ENROLMENT_TOKEN', undefined, parseToken),
-    returnAddress: settings.parsed('MAILSCOUT_RETURN_ADDRESS', '', parseReturnAddress),
-    inbox: settings.parsed('MAILSCOUT_INBOX', noInbox, parseInbox),
+    ...readMailSettings(settings),
     dnsServers: readDnsServers(settings),
     ntpServers: settings.parsed<ProbeConfig['ntpServers']>('MAILSCOUT_NTP', undefined, parseNtp),
     allowTargets: settings.parsed('MAILSCOUT_ALLOW_TARGETS', [], (text) => list(text).map(parseAllowed)),
@@ -69,6 +62,28 @@ export function readProbeConfig(environment: Environment): ProbeConfig {
   }
   settings.finish()
   return config
+}
+
+/** All three may be left out, but none of them is of any use without a return address and an inbox. */
+function readMailSettings(settings: SettingsReader): Pick<ProbeConfig, 'returnAddress' | 'inbox' | 'relay'> {
+  const inbox = settings.parsed('MAILSCOUT_INBOX', undefined, parseInbox)
+  const login = inbox?.kind === 'imap' && isMailAddress(inbox.user) ? inbox.user : undefined
+  const returnAddress = settings.parsed('MAILSCOUT_RETURN_ADDRESS', login, parseReturnAddress)
+  const account = settings.parsed('MAILSCOUT_RELAY', undefined, parseRelay)
+  const perHour = settings.integer('MAILSCOUT_RELAY_PER_HOUR', 60, { min: 3, max: 1_000_000 })
+  const names = ['MAILSCOUT_RETURN_ADDRESS', 'MAILSCOUT_INBOX', 'MAILSCOUT_RELAY']
+  if (names.some((name) => settings.text(name) !== undefined)) {
+    if (login === undefined)
+      settings.required(
+        'MAILSCOUT_RETURN_ADDRESS',
+        'the address that replies are sent to, such as rt@eu.probe.example',
+      )
+    settings.required(
+      'MAILSCOUT_INBOX',
+      'smtp://0.0.0.0:25 for the built-in SMTP listener, or imaps://user:password@host/INBOX',
+    )
+  }
+  return { returnAddress, inbox, relay: account && { ...account, perHour } }
 }
 
 export type CheckConfig = Pick<ProbeConfig, 'dnsServers' | 'proxies'> & { password: string | undefined }

@@ -20,9 +20,11 @@ export function readStatus({ identity, coordination, tester, inbox, runtime }: P
   const ordersHold = orders.validUntilMs > nowMs
   const { ok, detail } = inbox.state()
   const trouble = coordination.trouble()
+  const { relay_problem: relayProblem } = tester.abilities()
   const reasons = [
     trouble === undefined ? undefined : `the coordinator: ${trouble}`,
     ok ? undefined : `the inbox: ${detail}`,
+    relayProblem ?? undefined,
     ordersHold ? undefined : 'no assignments: the probe is waiting for its coordinator',
     identity.certificateEndsMs() > nowMs
       ? undefined

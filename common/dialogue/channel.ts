@@ -124,6 +124,10 @@ export class Channel<Reply> {
     })
   }
 
+  get localAddress(): string | undefined {
+    return this.#socket?.localAddress
+  }
+
   /** What TLS agreed on, also where its certificate was refused. */
   get tls(): TlsReport | undefined {
     return this.#tls

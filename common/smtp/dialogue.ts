@@ -31,8 +31,10 @@ import {
 export type TlsMode = 'opportunistic' | 'required' | 'implicit' | 'never'
 
 export type SessionOptions = TalkOptions & {
-  /** The name that we give in EHLO. */
-  heloName: string
+  /**
+   * The name that we give in EHLO. Undefined: our own address, as RFC 5321 §4.1.4 asks of a nameless client.
+   */
+  heloName: string | undefined
   tls: TlsMode
   /** False: any certificate will do, and a password may travel in plain text. */
   verify?: boolean | undefined
@@ -40,13 +42,15 @@ export type SessionOptions = TalkOptions & {
   auth?: Credentials | undefined
 }
 
+const addressLiteral = (ip = '127.0.0.1'): string => (ip.includes(':') ? `[IPv6:${ip}]` : `[${ip}]`)
+
 export class SmtpDialogue {
   readonly talk: Talk<SmtpReply>
   readonly #options: SessionOptions
 
   /** @throws MailscoutError ADDRESS_INVALID or CONFIG_INVALID. */
   constructor(options: SessionOptions) {
-    checkHeloName(options.heloName)
+    if (options.heloName !== undefined) checkHeloName(options.heloName)
     checkCredentials(options)
     this.#options = options
     const clean = options.auth && redactor(options.auth)
@@ -149,7 +153,7 @@ export class SmtpDialogue {
 
   /** EHLO, and HELO for a server that does not know it (RFC 5321 §3.2). */
   async #hello(): Promise<Capabilities> {
-    const name = this.#options.heloName
+    const name = this.#options.heloName ?? addressLiteral(this.talk.channel.localAddress)
     const reply = await this.#ask(`EHLO ${name}`)
     if (reply.code < 500) return parseCapabilities(this.#mustBe(2, reply))
     const helo = await this.#answer(2, `HELO ${name}`)

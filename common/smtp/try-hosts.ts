@@ -18,7 +18,11 @@ export type HostsOptions = {
   admit?: ((address: string, port: number) => TargetVerdict) | undefined
   /** Remembers between mails which servers fail at TLS; read only where TLS is opportunistic. */
   brokenTls?: BrokenTls | undefined
+  /** Told of each connection to port 25 that came about or timed out. */
+  notePort25?: NotePort25 | undefined
 }
+
+export type NotePort25 = (address: string, what: 'answered' | 'timed_out') => void
 
 /** One address to try. `tls` is `never` where plain text takes the place of broken TLS. */
 export type Route = { host: string; address: string; tls: TlsMode }
@@ -51,6 +55,7 @@ export async function tryHosts<T>(
   attempt: (turn: Turn) => Promise<T>,
 ): Promise<Tried<T>> {
   const { runtime, port } = options
+  const notePort25 = port === 25 ? options.notePort25 : undefined
   const endMs = runtime.monotonicMs() + options.deadlineMs
   const routes: (Route & { isSecondTry?: boolean })[] = hosts.flatMap(({ host, addresses }) =>
     addresses.map(({ address }) => ({ host, address, tls: firstTls(address, options) })),
@@ -70,10 +75,13 @@ export async function tryHosts<T>(
     try {
       const result = await attempt({ host, address, tls, ...timesFor(tls, leftMs, routes.length) })
       attempts.push({ host, address, port, outcome: 'accepted' })
+      notePort25?.(address, 'answered')
       return { ...result, host, address, port, attempts }
     } catch (error) {
       if (!(error instanceof DialogueFailure)) throw error
       attempts.push({ host, address, port, outcome: `${error.stage}: ${error.message}` })
+      if (error.stage !== 'connect') notePort25?.(address, 'answered')
+      else if (timedOut(error)) notePort25?.(address, 'timed_out')
       for (const stage of error.reached) reached.add(stage)
       if (options.tls === 'opportunistic' && isAboutTls(route, error)) {
         const inPlainText = tls === 'never'
@@ -109,6 +117,11 @@ function timesFor(tls: TlsMode, leftMs: number, others: number): Omit<Turn, keyo
     handshakeMs: tls === 'opportunistic' ? Math.min(handshakeMsMax, leftMs / 2) : undefined,
   }
 }
+
+/** Not an attempt that we cut short: one that waited less than a second shows nothing. */
+const timedOut = ({ cause, stages }: DialogueFailure): boolean =>
+  [undefined, 'ETIMEDOUT'].includes((cause as NodeJS.ErrnoException | undefined)?.code) &&
+  (stages.at(-1)?.ms ?? 0) >= shareMsMin * 0.9
 
 const firstTls = (address: string, { tls, port, brokenTls }: HostsOptions): TlsMode =>
   tls === 'opportunistic' && brokenTls?.has(address, port) ? 'never' : tls

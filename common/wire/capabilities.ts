@@ -9,10 +9,8 @@ export const capabilities = [
   'login_backoff',
   // `customer_id` in an assignment and in a job.
   'fair_share',
-  // `abilities` in a health report, and `relay` in a result's detail.
+  // `abilities` in a health report, `relay` and `direction` in a result's detail, `submission` in a target.
   'abilities',
-  // `submission` in the target of a mailbox monitor, and `direction` in a result's detail.
-  'outgoing',
   // The coordinator may ask a probe to discover the services of a domain.
   'discovery',
 ] as const

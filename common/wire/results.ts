@@ -115,6 +115,8 @@ export const ResultDetail = strict({
   login_skipped: Type.Optional(literals('backoff', 'delay')),
   /** The least time between two logins, as the server announces it. Capability `login_backoff`. */
   login_delay_s: Type.Optional(Type.Integer({ minimum: 1, maximum: 86_400 })),
+  /** The relay that took the test message. `server_words` are then its words. Capability `abilities`. */
+  relay: Type.Optional(HostName),
 })
 export type ResultDetail = Static<typeof ResultDetail>
 
@@ -221,6 +223,19 @@ export const ControlTrip = strict({
 })
 export type ControlTrip = Static<typeof ControlTrip>
 
+/** What a probe can do. abilities.ts says which tests follow from it. */
+export const Abilities = strict({
+  /** It has a return address and an inbox. */
+  return_mail: Type.Boolean(),
+  /** The host through which it submits test messages. */
+  relay: nullable(HostName),
+  /** What went wrong at the last use of the relay. */
+  relay_problem: nullable(Type.String({ maxLength: 300 })),
+  /** Whether it gets out on port 25. */
+  port_25: literals('open', 'blocked', 'unknown'),
+})
+export type Abilities = Static<typeof Abilities>
+
 export const Health = strict({
   version: Type.String({ maxLength: 40 }),
   inbox_ok: Type.Boolean(),
@@ -229,5 +244,7 @@ export const Health = strict({
   tests_running: Type.Integer({ minimum: 0 }),
   clock_offset_ms: nullable(Type.Number({ minimum: -1e12, maximum: 1e12 })),
   clock_error_ms: nullable(Type.Number({ minimum: 0, maximum: 1e12 })),
+  /** Capability `abilities`. */
+  abilities: Type.Optional(Abilities),
 })
 export type Health = Static<typeof Health>

@@ -2,6 +2,7 @@
 
 import type { Static } from 'typebox'
 import { isoTime } from '../../common/durations.ts'
+import { isReturnAddress } from '../../common/wire/abilities.ts'
 import { numberOf } from '../channels/voice/account.ts'
 import type { Page } from '../contract/pages.ts'
 import type { Probe } from '../contract/probes.ts'
@@ -61,9 +62,11 @@ export const showProbe = (row: ProbeRow): Probe => ({
   region: row.region,
   asn: row.asn,
   provider: row.provider,
-  return_address: row.return_address,
+  return_address:
+    row.return_address !== null && isReturnAddress(row.return_address) ? row.return_address : null,
   state: stateOf(row),
   health: row.health,
+  abilities: row.health?.abilities ?? null,
   clock_offset_ms: row.clock_offset_ms,
   fails_widely: failsWidely(row),
   last_seen_at: isoOrNull(row.last_seen_at),

@@ -31,19 +31,34 @@ const ProbeHealth = Type.Object({
   clock_error_ms: field(orNull(Num), 'The maximum error of that correction; null if unknown', 12.5),
 })
 
+const ProbeAbilities = Type.Object({
+  return_mail: field(Truth, 'Whether it has a return address. Without one it runs service checks only', true),
+  relay: field(
+    orNull(Text),
+    'The host through which it sends test messages; null if it sends directly',
+    null,
+  ),
+  relay_problem: field(orNull(Text), 'What went wrong at the last use of the relay; null if nothing', null),
+  port_25: field(
+    oneOf('open', 'blocked', 'unknown'),
+    'Whether it can connect to port 25. `blocked`: several servers timed out, and none answered for a day',
+    'open',
+  ),
+})
+
 export const Probe = Type.Object({
   id: ProbeId,
   name: field(Text, 'The name of the probe', 'Virginia'),
   region: field(
     Text,
-    'The region of the probe. Probes that share a region or a network count as one independent location',
+    'The region of the probe. Probes that share a region, a network or a relay count as one location',
     'us-east-1',
   ),
   asn: field(orNull(Int), 'The AS number of its network; null if unknown', 64500),
   provider: field(orNull(Text), 'The hosting provider; null if unknown', 'Example Cloud'),
   return_address: field(
     orNull(Text),
-    'The address that replies to its test messages go to; null until it has enrolled',
+    'The address that replies to its test messages go to; null until it has enrolled, or if it has none',
     'rt@us.probe.example',
   ),
   state: field(
@@ -53,6 +68,9 @@ export const Probe = Type.Object({
   ),
   health: Type.Union([ProbeHealth, Type.Null()], {
     description: 'Its latest health report; null if there is none yet',
+  }),
+  abilities: Type.Union([ProbeAbilities, Type.Null()], {
+    description: 'What it can do, which decides the tests that it gets; null if it has not reported that',
   }),
   clock_offset_ms: field(
     orNull(Num),

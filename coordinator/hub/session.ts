@@ -6,10 +6,11 @@ import { type Capabilities, sharedCapabilities } from '../../common/wire/capabil
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { knowsMembersOf02 } from '../../common/wire/knows.ts'
 import { open } from '../../common/wire/seal.ts'
+import { takeHealthReport } from '../flow/fleet/health-report.ts'
 import { withClockKnown } from '../flow/fleet/ingest.ts'
 import { ingestOrSetAside } from '../flow/fleet/set-aside.ts'
 import { announce } from '../store/db/announce.ts'
-import { openSession, saveHealth } from '../store/fleet/probe-link.ts'
+import { openSession } from '../store/fleet/probe-link.ts'
 import { saveJobProgress } from '../store/monitors/job-progress.ts'
 import { version as ownVersion } from '../version.ts'
 import type { HubContext, LinkContext, Session } from './context.ts'
@@ -120,6 +121,6 @@ async function receiveBatch(
     throw new MailscoutError('DOCUMENT_REPLAYED', 'The signed batch is not the one that the frame names')
   const batch = await withClockKnown(context.database.system, body, issuedAtMs)
   const refused = await ingestOrSetAside(context, probe, batch)
-  await saveHealth(context.database.system, probe.id, batch.health)
+  await takeHealthReport(context.database.system, probe.id, batch.health)
   session.socket.sendFrame({ v: wireVersion, type: 'ack', batch_id: frame.id, refused })
 }

@@ -5,7 +5,7 @@ import type { Runtime } from '../../common/runtime.ts'
 import type { TargetVerdict } from '../../common/smtp/address-policy.ts'
 import { type MailResolver, resolveHost } from '../../common/smtp/mx.ts'
 import { atHosts } from '../../common/smtp/submit.ts'
-import type { Tried, Turn } from '../../common/smtp/try-hosts.ts'
+import type { NotePort25, Tried, Turn } from '../../common/smtp/try-hosts.ts'
 import type { ServiceKind, TargetOf } from '../../common/wire/assignment.ts'
 import type { Measures } from './findings.ts'
 
@@ -22,6 +22,7 @@ export type CheckOptions = {
   login: Credentials | undefined
   /** If given, a POP3 server is asked for its LOGIN-DELAY. Called with 0 if it has none. */
   onLoginDelay?: (seconds: number) => void
+  notePort25?: NotePort25 | undefined
 }
 
 export type Checked = Tried<

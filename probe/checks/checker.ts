@@ -5,6 +5,7 @@ import { formatDuration } from '../../common/durations.ts'
 import { instantNow, type Runtime, randomFraction, sleep } from '../../common/runtime.ts'
 import { type AddressPolicy, checkTarget } from '../../common/smtp/address-policy.ts'
 import type { MailResolver } from '../../common/smtp/mx.ts'
+import type { NotePort25 } from '../../common/smtp/try-hosts.ts'
 import { isOfKind, type TestPlan } from '../../common/wire/assignment.ts'
 import type { Finding } from '../../common/wire/results.ts'
 import type { Identity } from '../link/identity.ts'
@@ -23,6 +24,7 @@ export type CheckerOptions = {
   identity: Pick<Identity, 'returnAddress'>
   resolver: MailResolver
   policy: AddressPolicy
+  notePort25?: NotePort25
   /** The password of a login, for which it waits so long (link/secrets.ts). Rejects with a reason. */
   passwordOf: (secret: string, waitMs: number) => Promise<string>
 }
@@ -50,14 +52,15 @@ const lockedCode = /\[IN-?USE\]/i
 export const loginDelayCode = /\[LOGIN-DELAY\]/i
 const anyCode = /\[[\w/-]+\]/
 
-export function createChecker({ runtime, identity, resolver, policy, passwordOf }: CheckerOptions): Checker {
+export function createChecker(options: CheckerOptions): Checker {
+  const { runtime, identity, resolver, policy, passwordOf, notePort25 } = options
   const [logins, turns] = [new Logins(runtime), new MailboxTurns(runtime)]
 
   const attempt = async (plan: TestPlan, endMs: number, signal: AbortSignal, login?: Credentials) => {
     const begunAt = instantNow(runtime)
     const asksDelay = login !== undefined && logins.delayS(plan) === undefined
     const checked = await ask(plan, {
-      ...{ runtime, resolver, signal, login, sender: identity.returnAddress },
+      ...{ runtime, resolver, signal, login, notePort25, sender: identity.returnAddress },
       admit: (address, port) => checkTarget(address, port, policy),
       deadlineMs: endMs - begunAt.monotonicMs,
       ...(asksDelay ? { onLoginDelay: (seconds: number) => logins.noteDelay(plan, seconds) } : {}),

@@ -6,6 +6,7 @@ import { encodeBody } from '../../common/smtp/commands.ts'
 import { SmtpDialogue, type TlsMode } from '../../common/smtp/dialogue.ts'
 import { resolveHost, resolveMailHosts, smtpPort } from '../../common/smtp/mx.ts'
 import { atHosts } from '../../common/smtp/submit.ts'
+import { isReturnAddress } from '../../common/wire/abilities.ts'
 import type { SmtpTarget } from '../../common/wire/assignment.ts'
 import type { Check } from './check.ts'
 
@@ -18,7 +19,8 @@ export const checkSmtp: Check<'smtp'> = (target, { login, sender, ...options }) 
     host === undefined
       ? await resolveMailHosts(domainOf(address ?? ''), resolver, runtime)
       : [await resolveHost(host, resolver)]
-  const session = { ...options, heloName: domainOf(sender), auth: login, verify: verifiesSmtp(target) }
+  const [from, heloName] = isReturnAddress(sender) ? [sender, domainOf(sender)] : ['', undefined]
+  const session = { ...options, heloName, auth: login, verify: verifiesSmtp(target) }
   return atHosts({ ...options, port, tls: tlsModes[target.tls] }, findHosts, async (turn) => {
     const dialogue = new SmtpDialogue({ ...session, port, ...turn })
     const { talk } = dialogue
@@ -26,7 +28,7 @@ export const checkSmtp: Check<'smtp'> = (target, { login, sender, ...options }) 
       const { greeting, capabilities } = await dialogue.open()
       let words = greeting
       if (address !== undefined) {
-        const envelope = { from: sender, to: address }
+        const envelope = { from, to: address }
         await dialogue.mailFrom(envelope, noMail, capabilities)
         words = await dialogue.rcptTo(envelope, capabilities)
       }

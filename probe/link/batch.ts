@@ -1,10 +1,11 @@
 /** From the rows of the spool to the body of a batch. Pure. */
 import { isMailscoutError } from '../../common/errors.ts'
-import type { Capabilities } from '../../common/wire/capabilities.ts'
+import { type Capabilities, type Capability, capabilities } from '../../common/wire/capabilities.ts'
 import type { ResultBatch } from '../../common/wire/documents.ts'
 import { knowsMembersOf02 } from '../../common/wire/knows.ts'
 import {
   ControlTrip,
+  type Health,
   LateReturn,
   Overdue,
   type ResultDetail,
@@ -53,14 +54,26 @@ export function understoodBy(
   body: SortedRecords['body'],
 ): SortedRecords['body'] {
   const known = knowsMembersOf02(version) ? body : asOf01(body)
-  if (capabilities.includes('login_backoff')) return known
-  return { ...known, results: known.results.map(withoutLoginDetail) }
+  return { ...known, results: known.results.map((result) => withDetailFor(capabilities, result)) }
 }
 
-function withoutLoginDetail(result: TestResult): TestResult {
-  const { login_skipped: _, login_delay_s: __, ...detail } = result.detail
-  return { ...result, detail }
+const detailOfCapability: Partial<Record<Capability, readonly (keyof ResultDetail)[]>> = {
+  login_backoff: ['login_skipped', 'login_delay_s'],
+  abilities: ['relay'],
 }
+
+export function withDetailFor<T extends { detail: ResultDetail }>(shared: Capabilities, report: T): T {
+  const unknown = capabilities.flatMap((name) =>
+    shared.includes(name) ? [] : (detailOfCapability[name] ?? []),
+  )
+  if (unknown.length === 0) return report
+  const detail = { ...report.detail }
+  for (const name of unknown) delete detail[name]
+  return { ...report, detail }
+}
+
+export const healthFor = ({ capabilities }: Receiver, { abilities, ...health }: Health): Health =>
+  abilities !== undefined && capabilities.includes('abilities') ? { ...health, abilities } : health
 
 const asOf01 = ({ results, controls, routes, ...body }: SortedRecords['body']): SortedRecords['body'] => ({
   ...body,

@@ -14,6 +14,7 @@ import { knowsMembersOf02 } from '../../common/wire/knows.ts'
 import type { Health, Progress } from '../../common/wire/results.ts'
 import type { Store } from '../store.ts'
 import { OrderBook, type Orders } from './assignments.ts'
+import { withDetailFor } from './batch.ts'
 import { createCoordinatorKeys } from './coordinator-keys.ts'
 import { createFrameHandler } from './handle-frames.ts'
 import type { Identity } from './identity.ts'
@@ -105,6 +106,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     logger,
   })
   let hearsProgress = false
+  let shared: Capabilities = []
   const closed = (): void => {
     hearsProgress = false
     reporter.closed()
@@ -113,6 +115,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
   }
   const opened = (coordinatorVersion: string | undefined, capabilities: Capabilities): void => {
     hearsProgress = knowsMembersOf02(coordinatorVersion)
+    shared = capabilities
     reporter.opened(coordinatorVersion, capabilities)
     secrets.opened(coordinatorVersion)
   }
@@ -123,7 +126,8 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     spool,
     orders,
     passwordOf: (secret, waitMs) => secrets.passwordOf(secret, waitMs),
-    tellProgress(job_id, progress) {
+    tellProgress(job_id, given) {
+      const progress = withDetailFor(shared, given)
       if (hearsProgress) link.send({ v: wireVersion, type: 'job_progress', job_id, progress })
     },
     start(given) {

@@ -14,7 +14,7 @@ import type { Capabilities } from '../../common/wire/capabilities.ts'
 import { type CoordinatorFrame, type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import type { Health } from '../../common/wire/results.ts'
 import { seal } from '../../common/wire/seal.ts'
-import { type Receiver, sortRecords, understoodBy } from './batch.ts'
+import { healthFor, type Receiver, sortRecords, understoodBy } from './batch.ts'
 import type { Identity } from './identity.ts'
 import type { Spool } from './spool.ts'
 
@@ -154,7 +154,7 @@ export class Reporter {
     const id = uuidv7(runtime)
     const batch = await seal(
       'result_batch',
-      { boot_id: runtime.bootId, health: health(), ...understoodBy(session, body) },
+      { boot_id: runtime.bootId, health: healthFor(session, health()), ...understoodBy(session, body) },
       {
         key: identity.keyPair,
         issuer: identity.probeId,

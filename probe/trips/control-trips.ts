@@ -11,7 +11,7 @@ import type { Reference } from '../../common/wire/assignment.ts'
  * The longest timeout of a control trip. It gets at most half of the test's own, so that a trip sent together
  * with the test ends first.
  */
-const timeoutMsMax = 60_000
+export const controlMsMax = 60_000
 /** Older turns serve no test: none lasts this long without asking again. */
 const rememberedMs = 15 * 60_000
 const togetherMax = 2
@@ -51,7 +51,7 @@ export class ControlTurns {
    */
   request(sinceMs: number, testTimeoutMs: number): void {
     if (this.#turns.some((turn) => turn.startedMs >= sinceMs)) return
-    this.#wantedTimeoutMs = Math.max(this.#wantedTimeoutMs ?? 0, Math.min(timeoutMsMax, testTimeoutMs / 2))
+    this.#wantedTimeoutMs = Math.max(this.#wantedTimeoutMs ?? 0, Math.min(controlMsMax, testTimeoutMs / 2))
   }
 
   /**
@@ -60,7 +60,7 @@ export class ControlTurns {
    */
   next(nowMs: number): ControlTurn | undefined {
     const timeoutMs =
-      this.#wantedTimeoutMs ?? (this.#idle && nowMs >= this.#nextIdleMs() ? timeoutMsMax : null)
+      this.#wantedTimeoutMs ?? (this.#idle && nowMs >= this.#nextIdleMs() ? controlMsMax : null)
     const count = this.#references.length
     if (timeoutMs === null || count === 0 || nowMs < this.#freeAtMs) return undefined
     const inTurn = [...this.#references.slice(this.#next), ...this.#references.slice(0, this.#next)]

@@ -1,8 +1,8 @@
 /** One attempt at the test of any kind: a mail that is sent, or a service that is checked. */
 import { type CheckerOptions, type CheckOutcome, createChecker } from '../checks/checker.ts'
 import { createMailboxes, type LookOutcome, type MailboxesOptions } from '../checks/mailbox.ts'
-import type { Instant } from './round-trip-state.ts'
-import { createMailer, type MailerOptions, type SendingOutcome } from './send-mail.ts'
+import type { Instant, SendingOutcome } from './round-trip-state.ts'
+import { createMailer, type MailerOptions } from './send-mail.ts'
 import { isMailboxOrder, isMailOrder, type MailboxOrder, type TripOrder } from './trip-order.ts'
 
 export type AttemptOutcome = SendingOutcome | CheckOutcome

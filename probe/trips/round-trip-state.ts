@@ -17,6 +17,8 @@ export type Course = {
   kind: 'test' | 'check' | 'control' | 'route'
   /** Nobody returns the mail: it is back once it was found in its mailbox. */
   inMailbox?: true
+  /** The message goes through a relay, so a failure may be the relay's (relayed-failure.ts). */
+  relayed?: true
 }
 
 /** A dialogue that ended in acceptance, or broke off after the final dot: the mail must not go out again. */
@@ -44,6 +46,8 @@ export type Failure = {
   reached?: Reach[]
 }
 
+export type SendingOutcome = { kind: 'sent'; sent: Sent } | { kind: 'failed'; failure: Failure }
+
 /** A mail of ours that came back. `at` is when it had arrived, or when the mailbox announced it. */
 export type Back = { at: Instant; stampAtMs: number | null; detail: ResultDetail }
 
@@ -51,7 +55,7 @@ export type Ending = { outcome: Outcome; finishedAt: Instant; hard: boolean; det
 
 export type RoundTrip = {
   readonly course: Course
-  readonly phase: 'sending' | 'waiting' | 'out' | 'over'
+  readonly phase: 'sending' | 'waiting' | 'out' | 'held' | 'over'
   readonly startedAt: Instant
   readonly attempts: number
   /** Monotonic; null if no further attempt fits into the time. */
@@ -66,6 +70,10 @@ export type RoundTrip = {
   readonly told: { readonly slow: boolean; readonly control: boolean }
   /** Set if the probe was restarted meanwhile. After a reboot neither clock goes on as before. */
   readonly resumed?: 'same_boot' | 'new_boot'
+  /** Of a relayed test: what became of the control messages sent since its start. */
+  readonly controls?: { readonly lost: boolean; readonly newestReturnedMs: number | null }
+  /** A relayed failure that waits for its control message. */
+  readonly held?: Ending
   readonly ending: Ending | null
 }
 
@@ -80,6 +88,8 @@ export type TripEvent =
   | { kind: 'echo'; back: Back }
   | { kind: 'bounce'; blocked: boolean; detail: ResultDetail }
   | { kind: 'delayed'; detail: ResultDetail }
+  /** A control message through the relay has ended. `startedMs` is monotonic. */
+  | { kind: 'control_ended'; startedMs: number; returned: boolean }
   | { kind: 'timer' }
   /** The process was started again. */
   | { kind: 'resume'; sameBoot: boolean }
@@ -104,6 +114,7 @@ export type TripReason =
   | 'mark_passed'
   | 'returned_while_sending'
   | 'echo_held'
+  | 'failure_held'
   | 'delay_noted'
   | 'resumed'
   | 'ended'

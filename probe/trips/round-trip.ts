@@ -1,11 +1,14 @@
 /**
- * One round trip, pure: begin ─► sending ⇄ waiting ─► out ─► over. Timers, ends of dialogues and mails come
- * in as events. What is to be done goes out as effects. The state is plain data, which the journal keeps.
+ * One round trip, pure: begin ─► sending ⇄ waiting ─► out ─► (held ─►) over. Timers, ends of dialogues and
+ * mails come in as events. What is to be done goes out as effects. The state is plain data, which the journal
+ * keeps.
  *
  * The round-trip time runs from the start of the first attempt to the arrival of the returned mail, on the
  * monotonic clock. A server that first puts us off is therefore slow, and the stages say where the time went.
  */
+
 import { isFailure } from '../../common/wire/results.ts'
+import { confirmedEnding, controlSinceMs, holdEndOf, unconfirmed, withControl } from './relayed-failure.ts'
 import { retryOffsetsMs } from './retry.ts'
 import {
   budgetMs,
@@ -49,13 +52,17 @@ export function begin(course: Course, now: Instant): Step {
   }
   const { effects, ...first } = atMarks(state, [], now)
   // Sent together with the test, so that a gap in our own inbox loses both. At the slow mark it may be over.
-  const control = course.kind === 'test' ? [{ kind: 'control_trip' as const, sinceMs: now.monotonicMs }] : []
+  const hasControl = course.kind === 'test' && !course.relayed
+  const control = hasControl ? [{ kind: 'control_trip' as const, sinceMs: now.monotonicMs }] : []
   return { ...first, effects: [...effects, ...control], reason: 'begun' }
 }
 
 export function step(state: RoundTrip, event: TripEvent, now: Instant): Step {
   if (state.phase === 'over') return { state, effects: [], reason: 'nothing_to_do' }
+  if (state.held !== undefined) return whileHeld(state, state.held, event, now)
   if (event.kind === 'resume') return resume(state, event.sameBoot, now)
+  if (event.kind === 'control_ended')
+    return { state: withControl(state, event), effects: [], reason: 'nothing_to_do' }
   if (now.monotonicMs >= deadlineOf(state) && !arrivedInTime(state, event))
     return endAtDeadline(remembering(state, event), now)
   switch (event.kind) {
@@ -101,6 +108,7 @@ export function step(state: RoundTrip, event: TripEvent, now: Instant): Step {
 /** When `step` wants a timer event, monotonic; null once it is over. */
 export function nextWakeAt(state: RoundTrip): number | null {
   if (state.phase === 'over') return null
+  if (state.held !== undefined) return holdEndOf(state.held)
   const deadline = deadlineOf(state)
   if (state.back !== null) return Math.min(deadline, state.back.at.monotonicMs + answerWaitMs)
   const marks = [
@@ -265,6 +273,30 @@ function endReturned(state: RoundTrip, back: Back, now: Instant): Step {
 
 function end(state: RoundTrip, how: Omit<Ending, 'finishedAt'>, now: Instant): Step {
   const ending: Ending = { ...how, finishedAt: now, detail: { ...how.detail, attempts: state.attempts } }
+  const confirmed = confirmedEnding(state, ending)
+  if (confirmed !== undefined) return report(state, confirmed)
+  return {
+    state: { ...state, phase: 'held', retryAtMs: null, held: ending },
+    effects: [{ kind: 'control_trip', sinceMs: controlSinceMs(state, ending) }],
+    reason: 'failure_held',
+  }
+}
+
+function whileHeld(before: RoundTrip, held: Ending, event: TripEvent, now: Instant): Step {
+  const ending = { ...held, finishedAt: now }
+  if (event.kind === 'resume') {
+    const resumed = event.sameBoot ? 'same_boot' : 'new_boot'
+    return report({ ...before, resumed }, unconfirmed(before, ending))
+  }
+  // A reply that arrives with the control message was most likely stuck in the same place.
+  if (event.kind === 'returned' || now.monotonicMs >= holdEndOf(held))
+    return report(before, unconfirmed(before, ending))
+  const state = event.kind === 'control_ended' ? withControl(before, event) : before
+  const confirmed = confirmedEnding(state, ending)
+  return confirmed === undefined ? { state, effects: [], reason: 'nothing_to_do' } : report(state, confirmed)
+}
+
+function report(state: RoundTrip, ending: Ending): Step {
   const effects: TripEffect[] = [{ kind: 'report_result', ending }]
   if (asksForProof(state.course) && isFailure(ending.outcome)) {
     effects.push({ kind: 'control_trip', sinceMs: state.startedAt.monotonicMs })

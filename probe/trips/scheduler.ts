@@ -2,6 +2,7 @@
  * Starts every test at its time: slots, re-tests and control trips when they are due, jobs when they arrive.
  * One timer wakes all of it. What is due is decided in `timetable`, `retest` and `control-trips`.
  */
+
 import { hourMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
@@ -13,6 +14,7 @@ import type { Journal } from './journal.ts'
 import { isStale } from './retest.ts'
 import type { Sequences } from './retest-sequences.ts'
 import type { Instant } from './round-trip-state.ts'
+import type { Routing } from './routing.ts'
 import { Timetable } from './timetable.ts'
 import { sequenceOrder, slotOrder, type TestOrder } from './trip-order.ts'
 import type { Trips } from './trips.ts'
@@ -24,6 +26,7 @@ export type SchedulerOptions = {
   trips: Trips
   sequences: Sequences
   controls: ControlTurns
+  routing: Routing
   /** Tests under way at once, shared fairly among customers. Any beyond that are reported as not run. */
   testsMax: number
   logger: Pick<Logger, 'error'>
@@ -116,10 +119,11 @@ export class Scheduler {
   }
 
   #takeOrders(): void {
-    const { orders, controls, runtime } = this.#options
+    const { orders, controls, routing, runtime } = this.#options
     const { assignments, references } = orders.current()
     this.#timetable.replace(assignments, runtime.wallMs())
-    controls.setReferences(references, { idle: assignments.length === 0 })
+    const idle = routing.controlsWhenIdle && assignments.length === 0
+    controls.setReferences(routing.references(references), { idle })
     this.#work()
   }
 
@@ -159,7 +163,7 @@ export class Scheduler {
   }
 
   #startControlTrips(): void {
-    const { controls, trips } = this.#options
+    const { controls, trips, routing } = this.#options
     const { monotonicMs } = this.#now()
     for (let turn = controls.next(monotonicMs); turn !== undefined; turn = controls.next(monotonicMs)) {
       const { references, timeoutMs } = turn
@@ -168,7 +172,7 @@ export class Scheduler {
       controls.started(ids, turn, monotonicMs)
       for (const order of orders) {
         try {
-          trips.begin({ kind: 'control', ...order, timeoutMs })
+          trips.begin(routing.control({ kind: 'control', ...order, timeoutMs }))
         } catch (error) {
           this.#logUnwritten(error)
           controls.ended(order.id, false)
@@ -179,11 +183,12 @@ export class Scheduler {
 
   /** Throws what the store throws. */
   #begin(
-    order: TestOrder,
+    given: TestOrder,
     options: { refusal?: string | undefined; alongside?: (afterCommit: AfterCommit) => void },
   ): void {
     if (!this.#running) return
-    const refusal = options.refusal ?? this.#findPlace(order)
+    const { order, refusal: unrouted } = this.#options.routing.test(given, this.#now().monotonicMs)
+    const refusal = options.refusal ?? unrouted ?? this.#findPlace(order)
     if (!this.#options.trips.begin(order, { ...options, refusal })) return
     if (refusal === undefined) this.#started += 1
     else this.#refused += 1

@@ -2,6 +2,7 @@
  * One attempt to send the mail of a trip: mail ─► route ─► dialogue ─► outcome. All attempts send the same
  * mail: token, Message-ID and date come from the trip, and Ed25519 signs the same words in the same way.
  */
+
 import { DialogueFailure, formatWords } from '../../common/dialogue/failure.ts'
 import { domainOf } from '../../common/mail/headers.ts'
 import { buildTestMail } from '../../common/mail/test-mail.ts'
@@ -12,13 +13,13 @@ import { BrokenTls } from '../../common/smtp/broken-tls.ts'
 import type { TlsMode } from '../../common/smtp/dialogue.ts'
 import { type AddressFamily, type MailResolver, smtpPort } from '../../common/smtp/mx.ts'
 import { type Delivered, submitByMx, submitMail } from '../../common/smtp/submit.ts'
+import type { NotePort25 } from '../../common/smtp/try-hosts.ts'
 import type { Target } from '../../common/wire/assignment.ts'
 import type { Identity } from '../link/identity.ts'
+import type { Relay } from '../relay/relay.ts'
 import { bounded, detailOf, failureOf, reachOf, serverAt } from './failed-attempt.ts'
-import type { Failure, Instant, Sent } from './round-trip-state.ts'
-import { isMailboxOrder, type MailOrder, targetOf, tokenWindow } from './trip-order.ts'
-
-export type SendingOutcome = { kind: 'sent'; sent: Sent } | { kind: 'failed'; failure: Failure }
+import type { Instant, SendingOutcome, Sent } from './round-trip-state.ts'
+import { isMailboxOrder, isRelayed, type MailOrder, targetOf, tokenWindow } from './trip-order.ts'
 
 export type Mailer = {
   /** Never rejects. Ends after `budgetMs`, or soon after `signal` is aborted. */
@@ -34,18 +35,25 @@ export type MailerOptions = {
   identity: Pick<Identity, 'probeId' | 'keyPair' | 'returnAddress' | 'certificate'>
   resolver: MailResolver
   policy: AddressPolicy
+  relay?: Pick<Relay, 'send'> | undefined
+  notePort25?: NotePort25
 }
 
 /** The highest attempt that a token can name. The faster rhythm of an open incident may count further. */
 const tokenAttemptMax = 99
 
 export function createMailer(options: MailerOptions): Mailer {
-  const { runtime } = options
+  const { runtime, identity, relay } = options
   const parts = { ...options, brokenTls: new BrokenTls(runtime) }
   return {
     async send(order, startedAt, how) {
       const begunAt = instantNow(runtime)
       try {
+        if (relay !== undefined && isRelayed(order)) {
+          const envelope = { from: identity.returnAddress, to: targetOf(order).address }
+          const text = testMail(identity, order, startedAt)
+          return await relay.send({ ...envelope, text, envelopeId: envelopeId(order.id) }, how)
+        }
         return { kind: 'sent', sent: sentOf(await deliver(parts, order, startedAt, how), begunAt) }
       } catch (error) {
         return outcomeOf(error, begunAt, instantNow(runtime))
@@ -55,7 +63,7 @@ export function createMailer(options: MailerOptions): Mailer {
 }
 
 async function deliver(
-  { runtime, identity, resolver, policy, brokenTls }: MailerOptions & { brokenTls: BrokenTls },
+  { runtime, identity, resolver, policy, brokenTls, notePort25 }: MailerOptions & { brokenTls: BrokenTls },
   order: MailOrder,
   startedAt: Instant,
   { budgetMs, signal }: { budgetMs: number; signal: AbortSignal },
@@ -65,6 +73,7 @@ async function deliver(
     runtime,
     resolver,
     brokenTls,
+    notePort25,
     admit: (candidate: string, candidatePort: number) => checkTarget(candidate, candidatePort, policy),
     heloName: domainOf(identity.returnAddress),
     // One real and stable envelope sender: greylisting keys on it.

@@ -6,40 +6,36 @@
  */
 
 import type { Logger } from '../../common/log.ts'
-import { instantNow, type Runtime, uuidv7 } from '../../common/runtime.ts'
-import { createAddressPolicy } from '../../common/smtp/address-policy.ts'
-import { createResolver } from '../../common/smtp/mx.ts'
+import { instantNow, uuidv7 } from '../../common/runtime.ts'
+import type { NotePort25 } from '../../common/smtp/try-hosts.ts'
+import { isReturnAddress } from '../../common/wire/abilities.ts'
 import type { Job } from '../../common/wire/assignment.ts'
-import { type Health, isFailure } from '../../common/wire/results.ts'
-import type { CheckerOptions } from '../checks/checker.ts'
+import { type Abilities, type Health, isFailure } from '../../common/wire/results.ts'
 import { type Clock, createClock } from '../clock.ts'
 import type { ProbeConfig } from '../config.ts'
 import type { OnMail } from '../inbox/inbox.ts'
 import type { Orders } from '../link/assignments.ts'
-import type { Identity } from '../link/identity.ts'
 import type { Spool } from '../link/spool.ts'
 import { machineTimeServers } from '../machine-time-servers.ts'
-import type { AfterCommit, Store } from '../store.ts'
+import type { AfterCommit } from '../store.ts'
 import { ControlTurns } from './control-trips.ts'
-import { type Courier, createCourier } from './courier.ts'
+import type { Courier } from './courier.ts'
 import { followJobs, type TellProgress } from './job-progress.ts'
 import { createJournal } from './journal.ts'
+import { type MailAccess, type MailAccessOptions, mailAccess } from './mail-access.ts'
 import { createMatcher, type MailFate } from './match-mail.ts'
 import { Sequences } from './retest-sequences.ts'
 import { testRoutes } from './route-tests.ts'
+import { createRouting } from './routing.ts'
 import { Scheduler, type SchedulerCounts } from './scheduler.ts'
-import { createSurvey, type Survey } from './survey.ts'
-import { jobOrder, type Trip } from './trip-order.ts'
+import type { Survey } from './survey.ts'
+import { isRelayed, jobOrder, type Trip } from './trip-order.ts'
 import { Trips } from './trips.ts'
 
-export type TesterOptions = {
-  runtime: Runtime
-  config: Pick<ProbeConfig, 'dnsServers' | 'ntpServers' | 'allowTargets'>
-  identity: Pick<Identity, 'probeId' | 'keyPair' | 'returnAddress' | 'rootX' | 'certificate'>
-  store: Store
+export type TesterOptions = MailAccessOptions & {
+  config: Pick<ProbeConfig, 'ntpServers'>
   spool: Pick<Spool, 'put'>
   orders: Orders
-  passwordOf: CheckerOptions['passwordOf']
   logger: Logger
   tellProgress?: TellProgress
   /** Carries the mails; by default SMTP to the target's mail servers. */
@@ -61,6 +57,7 @@ const stopMsMax = 5000
 
 export class Tester {
   readonly #options: TesterOptions
+  readonly #access: MailAccess
   readonly #sequences: Sequences
   readonly #controls = new ControlTurns()
   readonly #clock: Clock
@@ -76,7 +73,9 @@ export class Tester {
   constructor(options: TesterOptions) {
     const { runtime, config, identity, store, spool, orders, logger } = options
     const { testsMax = testsMaxDefault, tellProgress: tell } = options
-    const { courier, survey } = { ...mailAccess(options), ...options }
+    this.#access = mailAccess(options)
+    const { courier, survey } = { ...this.#access, ...options }
+    const routing = createRouting(identity.returnAddress, config.relay)
     const journal = createJournal({ store, bootId: runtime.bootId })
     const onRecord = (isRoutine = false) => {
       for (const callback of this.#listeners) callback(isRoutine)
@@ -93,7 +92,10 @@ export class Tester {
       courier,
       clock: () => this.#clock.reading(),
       onEnd: (trip, afterCommit) => this.#ended(trip, afterCommit),
-      onControlWanted: (sinceMs, testTimeoutMs) => this.#controls.request(sinceMs, testTimeoutMs),
+      onControlWanted: (sinceMs, testTimeoutMs, trip) => {
+        if (routing.grantsControl(trip, orders.current().references, runtime.monotonicMs()))
+          this.#controls.request(sinceMs, testTimeoutMs)
+      },
       onRecord,
       onChange: () => this.#scheduler.sleep(),
       logger,
@@ -106,6 +108,7 @@ export class Tester {
       trips,
       sequences,
       controls,
+      routing,
       testsMax,
       logger,
     })
@@ -149,6 +152,7 @@ export class Tester {
     this.#scheduler.stop()
     this.#clock.stop()
     this.#progress?.stop()
+    this.#access.port25.stop()
     await this.#trips.stop(stopMsMax)
   }
 
@@ -188,6 +192,19 @@ export class Tester {
     }
   }
 
+  abilities(): Abilities {
+    const { identity, config } = this.#options
+    return {
+      return_mail: isReturnAddress(identity.returnAddress),
+      relay: config.relay?.host ?? null,
+      relay_problem: this.#access.relay?.problem() ?? null,
+      port_25: this.#access.port25.state(),
+    }
+  }
+
+  /** For other parts of the probe that connect to port 25. */
+  readonly notePort25: NotePort25 = (address, what) => this.#access.port25.note(address, what)
+
   counts(): TesterCounts {
     return { ...this.#scheduler.counts(), mails: this.#mails }
   }
@@ -196,6 +213,7 @@ export class Tester {
   #ended({ order, state }: Trip, afterCommit: AfterCommit): void {
     const { ending, startedAt } = state
     if (order.kind === 'control') afterCommit(() => this.#controls.ended(order.id, state.back !== null))
+    if (isRelayed(order)) afterCommit(() => this.#relayedEnded({ order, state }))
     if (ending === null || order.kind === 'control') return
     const { id, plan } = order
     const level = isFailure(ending.outcome) ? 'info' : 'debug'
@@ -209,19 +227,13 @@ export class Tester {
       this.#sequences.testEnded(test, plan, afterCommit)
     }
   }
+
+  #relayedEnded({ order, state }: Trip): void {
+    const returned = state.back !== null
+    if (returned || order.kind === 'control') this.#access.relay?.noteDelivery(returned)
+    if (order.kind === 'control')
+      this.#trips.tellRelayed({ kind: 'control_ended', startedMs: state.startedAt.monotonicMs, returned })
+  }
 }
 
 export const createTester = (options: TesterOptions): Tester => new Tester(options)
-
-/** How mails leave, and how the routes of a target are found: both through one resolver. */
-function mailAccess({ runtime, identity, config, passwordOf }: TesterOptions): {
-  courier: Courier
-  survey: Survey
-} {
-  const policy = createAddressPolicy(config.allowTargets.map(({ address, prefix }) => `${address}/${prefix}`))
-  const resolver = createResolver(config.dnsServers)
-  return {
-    courier: createCourier({ runtime, identity, resolver, policy, passwordOf }),
-    survey: createSurvey({ runtime, resolver }),
-  }
-}

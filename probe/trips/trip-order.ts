@@ -31,9 +31,17 @@ export type TestOrder = {
   slot: { assignmentId: string; number: number; atMs: number } | null
   /** It logs in even during the back-off after a failed login. */
   forcesLogin?: true
+  /** The host that its message is submitted to, instead of the target's mail servers. */
+  relay?: string
 }
 
-export type ControlOrder = { kind: 'control'; id: string; reference: Reference; timeoutMs: number }
+export type ControlOrder = {
+  kind: 'control'
+  id: string
+  reference: Reference
+  timeoutMs: number
+  relay?: string
+}
 
 /** A mail over one route to the target, without fallback. It never votes, and no further test follows. */
 export type RouteOrder = {
@@ -124,13 +132,23 @@ export function targetOf(order: MailOrder): Target {
 
 export function courseOf(order: TripOrder): Course {
   if (order.kind === 'control') {
-    return { timeoutMs: order.timeoutMs, slowMs: order.timeoutMs, acceptEcho: false, kind: 'control' }
+    // Through a relay it goes to our own address, where no responder is.
+    const acceptEcho = order.relay !== undefined
+    return { timeoutMs: order.timeoutMs, slowMs: order.timeoutMs, acceptEcho, kind: 'control' }
   }
   const { timeout_s, slow_s, accept_echo } = order.plan
   const kind = isMailOrder(order) ? order.kind : 'check'
   const times = { timeoutMs: timeout_s * 1000, slowMs: slow_s * 1000 }
-  return { ...times, acceptEcho: accept_echo, kind, ...(isMailboxOrder(order) ? { inMailbox: true } : {}) }
+  return {
+    ...times,
+    acceptEcho: accept_echo,
+    kind,
+    ...(isMailboxOrder(order) ? { inMailbox: true } : {}),
+    ...(isRelayed(order) ? { relayed: true } : {}),
+  }
 }
+
+export const isRelayed = (order: TripOrder): boolean => order.kind !== 'route' && order.relay !== undefined
 
 /** From when until when the token of a mail is valid, in seconds since 1970. */
 export function tokenWindow(order: TripOrder, startedAt: Instant): { iat: number; exp: number } {

@@ -37,7 +37,7 @@ export type TripsOptions = {
   clock: () => ClockReading | null
   /** Called in the transaction that ends a trip, to write down what follows from it. */
   onEnd: (trip: Trip, afterCommit: AfterCommit) => void
-  onControlWanted: (sinceMs: number, testTimeoutMs: number) => void
+  onControlWanted: (sinceMs: number, testTimeoutMs: number, trip: Trip) => void
   /** Something new is in the spool. `isRoutine`: nobody is waiting for it. */
   onRecord: (isRoutine: boolean) => void
   /** `nextWakeAt` may have changed. */
@@ -171,6 +171,12 @@ export class Trips {
     this.#options.onChange()
   }
 
+  /** Applies an event to every relayed test. */
+  tellRelayed(event: TripEvent): void {
+    for (const { order, state } of [...this.#trips.values()])
+      if (state.course.relayed) this.dispatch(order.id, event)
+  }
+
   /** Gives a timer event to every trip whose time has come. */
   wake(nowMs: number): void {
     for (let id = this.#queue.popDue(nowMs); id !== undefined; id = this.#queue.popDue(nowMs)) {
@@ -224,7 +230,7 @@ export class Trips {
       if (effect.kind === 'send') this.#send(trip, effect.attempt, effect.budgetMs)
       if (effect.kind === 'look') this.#look(trip, effect.budgetMs)
       if (effect.kind === 'control_trip')
-        this.#options.onControlWanted(effect.sinceMs, trip.state.course.timeoutMs)
+        this.#options.onControlWanted(effect.sinceMs, trip.state.course.timeoutMs, trip)
     }
   }
 

@@ -10,8 +10,7 @@ import type { AfterCommit } from '../../probe/store.ts'
 import { ControlTurns } from '../../probe/trips/control-trips.ts'
 import { isStale } from '../../probe/trips/retest.ts'
 import { Sequences } from '../../probe/trips/retest-sequences.ts'
-import type { Instant } from '../../probe/trips/round-trip-state.ts'
-import type { SendingOutcome } from '../../probe/trips/send-mail.ts'
+import type { Instant, SendingOutcome } from '../../probe/trips/round-trip-state.ts'
 import { Timetable } from '../../probe/trips/timetable.ts'
 import {
   jobOrder,

@@ -434,6 +434,7 @@ function probes(count: number, nowMs: number): Probe[] {
     provider: 'Example Cloud',
     return_address: `rt@${regions[place]}.probe.example`,
     state: place === 6 ? ('lost' as const) : ('connected' as const),
+    abilities: null,
     health: {
       version: '0.1.0',
       inbox_ok: place !== 5,

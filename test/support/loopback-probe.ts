@@ -42,6 +42,7 @@ export function loopbackProbe() {
   return {
     runtime,
     identity,
+    inboxPort: () => inboxPort,
     /** Every record that was made, in order. */
     spooled: (): SpooledRecord[] => spool.next({ afterSeq: 0, rowsMax: 1000, bytesMax: 1e9 }),
     /** Resolves with the next record that is made. */

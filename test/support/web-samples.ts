@@ -138,6 +138,7 @@ export const sampleProbe = (given: Partial<Probe> = {}): Probe => ({
   return_address: 'rt@eu.probe.example',
   state: 'connected',
   health: null,
+  abilities: null,
   clock_offset_ms: 2,
   fails_widely: false,
   created_at: at(86_400),

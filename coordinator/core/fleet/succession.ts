@@ -2,13 +2,20 @@
  * Which assignments of a monitor begin and end. Successors start before predecessors end: two may test at
  * once for a while, but there is never a gap.
  */
+
 import { firstSlotFrom } from '../../../common/timetable.ts'
+import { ableToRun, type Skills } from '../../../common/wire/abilities.ts'
 import type { Assignment, TestPlan } from '../../../common/wire/assignment.ts'
 import { knowsPlan } from '../../../common/wire/knows.ts'
 import type { FailureDomain } from '../judgement/failure-domain.ts'
 import { fillPositions, type Holder, phaseMs } from './placement.ts'
 
-export type ProbeCandidate = { probe_id: string; version: string; healthy: boolean } & FailureDomain
+export type ProbeCandidate = {
+  probe_id: string
+  version: string
+  healthy: boolean
+  abilities?: Skills | null
+} & FailureDomain
 
 /** An assignment without an end. */
 export type StandingAssignment = {
@@ -87,9 +94,10 @@ function chooseHolders(
   standing: readonly StandingAssignment[],
   probes: readonly ProbeCandidate[],
 ): Holder[] {
-  const candidates = probes
-    .filter(({ version }) => knowsPlan(version, plan))
-    .map(({ probe_id, healthy, version: _, ...domain }) => ({ probe_id, healthy, domain }))
+  const knowing = probes.filter(({ version }) => knowsPlan(version, plan))
+  const candidates = ableToRun(knowing, plan).map(
+    ({ probe_id, healthy, version: _, abilities: __, ...domain }) => ({ probe_id, healthy, domain }),
+  )
   const holders = standing.map(({ probe_id, phase_ms, period_s }) => ({
     probe_id,
     position: Math.round((phase_ms * vantages) / (period_s * 1000)),

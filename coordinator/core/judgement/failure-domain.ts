@@ -1,17 +1,21 @@
 /**
- * What two vantages may share. Vantages that share a region, a network (ASN) or a return-mail domain fail
- * together for reasons that are not the customer's, so they are one witness. There is no relay to share: a
- * probe hands its mail to the customer's server itself.
+ * What two vantages may share. Vantages that share a region, a network (ASN), a return-mail domain or a relay
+ * fail together for reasons that are not the customer's, so they are one witness.
  */
 
 export type FailureDomain = {
   region: string
   asn: number | null
   return_domain: string
+  /** The host through which the probe submits its test messages, if any. */
+  relay?: string | null
 }
 
 export const shareFate = (a: FailureDomain, b: FailureDomain): boolean =>
-  a.region === b.region || (a.asn !== null && a.asn === b.asn) || a.return_domain === b.return_domain
+  a.region === b.region ||
+  (a.asn !== null && a.asn === b.asn) ||
+  a.return_domain === b.return_domain ||
+  (a.relay != null && a.relay === b.relay)
 
 /**
  * Groups vantages into witnesses. A vantage that shares something with one member belongs to the whole group.

@@ -119,7 +119,9 @@ const unlessProven = (
   backing: Backing,
   isWaived: boolean,
 ): PromisedVantage =>
-  (isWaived || canProveItself(vantage.trips, domain, backing)) && !failsWidely(vantage)
+  // A probe with a relay brings its own proof: a control message to itself.
+  (isWaived || vantage.domain.relay != null || canProveItself(vantage.trips, domain, backing)) &&
+  !failsWidely(vantage)
     ? vantage
     : { ...vantage, lost: true }
 

@@ -1,8 +1,10 @@
 /** Probes, certificates and jobs as the probe link reads and writes them. */
+
 import type { JobCause, TestPlan } from '../../../common/wire/assignment.ts'
 import type { Health } from '../../../common/wire/results.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofTarget, planColumns } from '../monitors/monitors.ts'
+import { relayOf } from './probes.ts'
 
 export type LinkedProbe = {
   id: string
@@ -92,11 +94,19 @@ export async function touchSessions(
   return new Set(rows.map(({ id }) => id))
 }
 
-export async function saveHealth(sql: Sql, probeId: string, health: Health): Promise<void> {
-  await sql`
-    update probes set health = ${sql.json(health)}, clock_offset_ms = ${health.clock_offset_ms},
+/** Returns whether the probe can now run other tests than before, or shares a relay with other probes. */
+export async function saveHealth(sql: Sql, probeId: string, health: Health): Promise<boolean> {
+  const skills = sql`jsonb_strip_nulls(jsonb_build_object(
+    'service_only', nullif(p.health#>>'{abilities,return_mail}' = 'false', false),
+    'blocked', nullif(p.health#>>'{abilities,port_25}' = 'blocked', false),
+    'relay', ${relayOf(sql)}))`
+  const [row] = await sql<{ changed: boolean }[]>`
+    with before as (select ${skills} as skills from probes p where id = ${probeId})
+    update probes p set health = ${sql.json(health)}, clock_offset_ms = ${health.clock_offset_ms},
       version = ${health.version}, last_seen_at = now()
-    where id = ${probeId}`
+    where id = ${probeId}
+    returning ${skills} <> (select skills from before) as changed`
+  return row?.changed === true
 }
 
 /** Stores the clock error of a probe whose session was refused because of it. */

@@ -1,4 +1,5 @@
 /** Probes as the operator creates, sees and retires them. Enrolment and sessions are in probe-link.ts. */
+import { noReturnDomain } from '../../../common/wire/abilities.ts'
 import type { Health } from '../../../common/wire/results.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { olderThan, only, type Paging } from '../db/listing.ts'
@@ -28,6 +29,10 @@ export const isLost = (sql: Sql): Part => sql`coalesce(p.last_seen_at < now() - 
 
 /** The probe was heard within the silence that the link allows; null: never. */
 export const isConnected = (sql: Sql): Part => sql`last_seen_at > now() - interval '45 seconds'`
+
+/** The `Skills` of `probes p`; null if it reports none. */
+export const skillsOf = (sql: Sql): Part => sql`((p.health->'abilities') - 'relay_problem')`
+export const relayOf = (sql: Sql): Part => sql`p.health#>>'{abilities,relay}'`
 
 const columns = (sql: Sql) => sql`
   id, name, region, asn, provider, return_address, enrolled_at, retired_at,
@@ -103,7 +108,10 @@ export async function retireProbe(sql: Sql, id: string): Promise<ProbeRow> {
   return only(rows)
 }
 
-/** The probe's region or network has changed, or it is retired: its monitors may need other vantages. */
+/**
+ * The probe's region, network or abilities have changed, or it is retired: its monitors may need other
+ * vantages.
+ */
 export async function reassignMonitorsOf(sql: Sql, probeId: string): Promise<void> {
   await sql`
     update monitors set assign_at = now()
@@ -116,7 +124,7 @@ export async function reassignMonitorsOf(sql: Sql, probeId: string): Promise<voi
 export async function returnDomains(sql: Sql): Promise<string[]> {
   const rows = await sql<{ domain: string }[]>`
     select distinct lower(split_part(return_address, '@', 2)) as domain from probes
-    where return_address is not null and retired_at is null
+    where return_address not like ${`%.${noReturnDomain}`} and retired_at is null
     order by domain`
   return rows.map((row) => row.domain)
 }

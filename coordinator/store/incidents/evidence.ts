@@ -1,6 +1,7 @@
 /**
  * What a judgement reads: the tests of the monitor's vantages, and what proves the health of their probes.
  */
+import { canRun, type Skills } from '../../../common/wire/abilities.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import { knowsPlan } from '../../../common/wire/knows.ts'
 import { type OwnTest, seemsOwnFault, withoutOlderTroubles } from '../../core/fleet/probe-health.ts'
@@ -12,7 +13,7 @@ import type { FailureDomain } from '../../core/judgement/failure-domain.ts'
 import { type TestFact, verdictOf } from '../../core/judgement/verdict.ts'
 import { clockLacks } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { isConnected, isLost } from '../fleet/probes.ts'
+import { isConnected, isLost, relayOf, skillsOf } from '../fleet/probes.ts'
 import { readProbeRecords } from '../fleet/proofs.ts'
 import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
 import { ofTarget } from '../monitors/monitors.ts'
@@ -25,6 +26,7 @@ type VantageRow = {
   region: string
   asn: number | null
   return_domain: string
+  relay: string | null
   planned: boolean
   lost: boolean
   assigned_ms: number
@@ -64,6 +66,7 @@ export async function loadEvidence(
     ({
       asn,
       return_domain,
+      relay,
       counts_by_customer: counts,
       rejected_by,
       inbox_ok: _,
@@ -74,7 +77,7 @@ export async function loadEvidence(
       ...(rejected_by > 0
         ? { rejected_by: countFor(monitor.customer_id, rejected_by, counts.rejected_by) }
         : {}),
-      domain: { region: row.region, asn, return_domain },
+      domain: { region: row.region, asn, return_domain, ...(relay === null ? {} : { relay }) },
       tests: testsOf(row.probe_id),
       overdue: overdue
         .filter((late) => late.probe_id === row.probe_id)
@@ -121,7 +124,7 @@ function loadVantages(
   const periodMs = sql`((a.plan->>'period_s')::int * 1000)`
   return sql<VantageRow[]>`
     select p.id as probe_id, p.region, p.asn, split_part(p.return_address, '@', 2) as return_domain,
-      a.id is not null as planned, ${isLost(sql)} as lost,
+      ${relayOf(sql)} as relay, a.id is not null as planned, ${isLost(sql)} as lost,
       -- Where a new assignment is due, it counts as given now: no test was made by it yet.
       case when a.generation >= m.generation then a.assigned_at else now() end as assigned_ms,
       case when slot.number >= a.first_slot
@@ -259,17 +262,21 @@ async function loadPool(
   probeIds: string[],
 ): Promise<Evidence['pool']> {
   const rows = await sql<
-    ({ probe_id: string; version: string } & Pick<TestPlan, 'kind' | 'target'> & FailureDomain)[]
+    ({ probe_id: string; version: string; abilities: Skills | null } & Pick<TestPlan, 'kind' | 'target'> &
+      FailureDomain)[]
   >`
-    select p.id as probe_id, version, m.kind, m.target,
-      region, asn, split_part(return_address, '@', 2) as return_domain
+    select p.id as probe_id, version, m.kind, m.target, ${skillsOf(sql)} as abilities,
+      ${relayOf(sql)} as relay, region, asn, split_part(return_address, '@', 2) as return_domain
     from probes p join monitors m on m.customer_id = ${customer_id} and m.id = ${monitor_id}
     where retired_at is null and ${isConnected(sql)}
       and (health->>'inbox_ok')::boolean and not p.id = any(${probeIds}::uuid[])
     order by (health->>'tests_running')::int nulls last, p.id limit 20`
   return rows
-    .filter((probe) => knowsPlan(probe.version, probe))
-    .map(({ probe_id, region, asn, return_domain }) => ({ probe_id, domain: { region, asn, return_domain } }))
+    .filter((probe) => knowsPlan(probe.version, probe) && canRun(probe.abilities, probe) === 'yes')
+    .map(({ probe_id, region, asn, return_domain, relay }) => ({
+      probe_id,
+      domain: { region, asn, return_domain, ...(relay ? { relay } : {}) },
+    }))
 }
 
 async function observingSince(sql: Sql): Promise<number> {

@@ -18,7 +18,7 @@ import { databaseNowMs } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import { closeFindings, observedFindings } from '../findings/findings.ts'
-import { isLost } from '../fleet/probes.ts'
+import { isLost, relayOf } from '../fleet/probes.ts'
 import { type HealthRecord, readProbeRecords } from '../fleet/proofs.ts'
 import { failedStage, isBackedOff } from '../history/results.ts'
 import { type Recovery, readRecovery } from '../incidents/customer-told.ts'
@@ -192,6 +192,7 @@ async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise
   if (monitors.length === 0) return []
   const rows = await sql<StandingColumns[]>`
     select a.monitor_id, a.probe_id, a.phase_ms, p.name as probe_name, p.region, p.asn,
+      ${relayOf(sql)} as relay,
       split_part(p.return_address, '@', 2) as return_domain, p.retired_at is not null
       or ${isLost(sql)} as lost, p.clock_offset_ms, p.return_address_since as address_since_ms,
       p.contradicted, p.monitors_held, r.id, r.cause, r.attempt, r.first_test_id, r.started_at as started_ms,
@@ -263,6 +264,7 @@ function standingOf(
     region,
     asn,
     return_domain,
+    relay,
     phase_ms,
     clock_offset_ms,
     lost,
@@ -284,7 +286,7 @@ function standingOf(
     probe_id,
     probe_name,
     region,
-    domain: { region, asn, return_domain },
+    domain: { region, asn, return_domain, ...(relay ? { relay } : {}) },
     phase_ms,
     clock_offset_ms,
     lost,

@@ -2,7 +2,7 @@
 import type { Decision } from '../../core/judgement/evidence.ts'
 import { nextSurveyMs, type SurveyCase } from '../../core/surveys.ts'
 import type { Sql } from '../db/connection.ts'
-import { isLost } from '../fleet/probes.ts'
+import { isLost, relayOf } from '../fleet/probes.ts'
 
 type Named = { customer_id: string; monitor_id: string }
 export type DueSurvey = Named & SurveyCase & { now_ms: number }
@@ -28,7 +28,10 @@ export async function claimDueSurveys(sql: Sql): Promise<DueSurvey[]> {
         from assignments a
         join probes p on p.id = a.probe_id
         where a.customer_id = due.customer_id and a.monitor_id = due.monitor_id and a.last_slot is null
-          and a.withdrawn_at is null and p.retired_at is null) as vantages
+          and a.withdrawn_at is null and p.retired_at is null
+          -- A survey is never relayed, and a probe with a relay usually has it for lack of port 25.
+          and (${relayOf(sql)} is null or p.health#>>'{abilities,port_25}' = 'open')
+          and p.health#>>'{abilities,port_25}' is distinct from 'blocked') as vantages
     from due
     join monitor_states s on s.customer_id = due.customer_id and s.monitor_id = due.monitor_id`
   return rows.map(({ vantages, ...row }) => ({ ...row, vantages: vantages ?? [] }))

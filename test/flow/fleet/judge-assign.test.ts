@@ -2,9 +2,12 @@
  * Which probes test the monitor, as probes are added or lost and the monitor changes. Overlaps are allowed,
  * gaps are not.
  */
+
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { slotStartMs } from '../../../common/timetable.ts'
+import type { Abilities } from '../../../common/wire/results.ts'
 import { assignNext, reviewAssignments } from '../../../coordinator/flow/fleet/assign.ts'
+import { takeHealthReport } from '../../../coordinator/flow/fleet/health-report.ts'
 import { deleteMonitor } from '../../../coordinator/store/monitors/monitors.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import { recordingLogger } from '../../support/probe-parts.ts'
@@ -93,6 +96,45 @@ describe('a mailbox at an IP address', () => {
     await own.admin`update probes set version = '0.1.0' where id = ${monitor.probe('eu').id}`
     await assign()
     expect((await standing()).map(({ region }) => region).sort()).toEqual(['ap', 'us'])
+  })
+})
+
+describe('what a probe can do', () => {
+  const report = (region: string, abilities: Partial<Abilities>) =>
+    takeHealthReport(own.admin, monitor.probe(region).id, {
+      ...{ version: '0.3.0', inbox_ok: true, inbox_detail: '', spool_depth: 0, tests_running: 0 },
+      ...{ clock_offset_ms: null, clock_error_ms: null },
+      abilities: { return_mail: true, relay: null, relay_problem: null, port_25: 'unknown', ...abilities },
+    })
+  const regions = async () => {
+    await assign()
+    return (await standing()).map(({ region }) => region).sort()
+  }
+  beforeEach(async () => {
+    await unassigned(['eu', 'us', 'ap'], 3)
+    await own.admin`update monitors set target = '{"address": "scout@acme.example"}' where id = ${monitor.id}`
+  })
+
+  test('takes a round trip from it when it has no return address or no port 25, and gives it back', async () => {
+    expect(await regions()).toEqual(['ap', 'eu', 'us'])
+    await report('eu', { return_mail: false })
+    await report('us', { port_25: 'blocked' })
+    expect(await regions()).toEqual(['ap'])
+    await report('us', { port_25: 'blocked', relay: 'relay.example' })
+    expect(await regions()).toEqual(['ap', 'us'])
+  })
+
+  test('leaves no monitor unwatched because port 25 seems blocked everywhere', async () => {
+    for (const region of ['eu', 'us']) await report(region, { port_25: 'blocked' })
+    await report('ap', { return_mail: false })
+    expect(await regions()).toEqual(['eu', 'us'])
+  })
+
+  test('makes one location of probes that share a relay', async () => {
+    await own.admin`update monitors set vantages = 2 where id = ${monitor.id}`
+    const [first = '', second = ''] = await regions()
+    for (const region of [first, second]) await report(region, { relay: 'relay.example' })
+    expect((await regions()).filter((region) => region === first || region === second)).toHaveLength(1)
   })
 })
 

@@ -20,7 +20,7 @@ const faultOf = (environment: Record<string, string | undefined>): string => {
 }
 
 describe("the probe's configuration", () => {
-  it('needs three settings and has a default for every other', () => {
+  it('has a default for most settings', () => {
     expect(read()).toEqual({
       coordinators: ['wss://a.example/probe', 'ws://127.0.0.1:8080/probe'],
       enrolmentToken: undefined,
@@ -34,6 +34,41 @@ describe("the probe's configuration", () => {
       logLevel: 'info',
       status: undefined,
     })
+  })
+
+  const withoutMail = { MAILSCOUT_RETURN_ADDRESS: undefined, MAILSCOUT_INBOX: undefined }
+
+  it('needs no return address for service checks, but does for a relay', () => {
+    expect(read(withoutMail)).toMatchObject({ returnAddress: undefined, inbox: undefined })
+    expect(faultOf({ ...sound, ...withoutMail, MAILSCOUT_RELAY: 'smtps://a:b@relay.example' })).toMatch(
+      /MAILSCOUT_RETURN_ADDRESS .*MAILSCOUT_INBOX /s,
+    )
+  })
+
+  it("takes the mailbox's user name as the return address, if it is an address", () => {
+    const config = read({ ...withoutMail, MAILSCOUT_INBOX: 'imaps://ann@mail.example:pw@imap.mail.example' })
+    expect(config.returnAddress).toBe('ann@mail.example')
+  })
+
+  it.each([
+    ['smtps://ann@mail.example:p@ss w@Relay.Example./', 465, 'implicit', 'ann@mail.example', 'p@ss w'],
+    [' SMTP://ann%40mail.example:a%2Fb+c@relay.example ', 587, 'starttls', 'ann@mail.example', 'a/b+c'],
+    ['smtp://ann:pw@relay.example:2525', 2525, 'starttls', 'ann', 'pw'],
+  ])('reads the relay %s', (MAILSCOUT_RELAY, port, tls, user, password) => {
+    const login = { user, password }
+    expect(read({ MAILSCOUT_RELAY }).relay).toEqual({ host: 'relay.example', port, tls, login, perHour: 60 })
+  })
+
+  it.each([
+    ['smtps://ann:12/hunter2@relay.example', 'percent-encoded'],
+    ['smtps://ann:hunter2#@relay.example', 'percent-encoded'],
+    ['imaps://ann:hunter2@relay.example', 'must be smtps://'],
+    ['smtps://hunter2@relay.example', 'the user or the password is missing'],
+    ['smtps://ann:hunter2@relay.example:587', 'must start with smtp:// for port 587'],
+  ])('refuses the relay %s without repeating the password', (MAILSCOUT_RELAY, cause) => {
+    const fault = faultOf({ ...sound, MAILSCOUT_RELAY })
+    expect(fault).toContain(cause)
+    expect(fault).not.toContain('hunter2')
   })
 
   it('reports every fault at once', () => {

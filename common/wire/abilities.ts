@@ -1,0 +1,41 @@
+/** Which tests a probe can run. It imports no schema, because `mailscout check` loads it. */
+import type { Target, TestPlan } from './assignment.ts'
+import type { Abilities } from './results.ts'
+
+/**
+ * Enrollment and the probe certificate need an address. A probe that receives no mail enrolls with one in
+ * this domain, which cannot exist (RFC 2606).
+ */
+export const noReturnDomain = 'no-return.invalid'
+
+export const isReturnAddress = (address: string): boolean => !address.endsWith(`.${noReturnDomain}`)
+
+/** A relay chooses the server and the port itself. */
+export const isRelayable = ({ host, port = 25 }: Pick<Target, 'host' | 'port'>): boolean =>
+  host === undefined && port === 25
+
+export type Skills = Pick<Abilities, 'return_mail' | 'relay' | 'port_25'>
+type Plan = Pick<TestPlan, 'kind' | 'target'>
+
+/**
+ * `unlikely`: the test needs port 25, which seems to be blocked. `skills` is null for a probe that reports
+ * none, as no probe before 0.3 does.
+ */
+export function canRun(skills: Skills | null, { kind, target }: Plan): 'yes' | 'unlikely' | 'no' {
+  if (skills === null) return 'yes'
+  const sendsMail = kind === 'roundtrip' || kind === 'mailbox'
+  if (sendsMail && !skills.return_mail) return 'no'
+  if (sendsMail && skills.relay !== null && isRelayable(target)) return 'yes'
+  return skills.port_25 === 'blocked' && (target.port ?? 25) === 25 ? 'unlikely' : 'yes'
+}
+
+/**
+ * The probes that can run the test. A blocked port is only a guess, so probes that seem to have one are still
+ * used where there is no other: a wrong guess must not leave a monitor unwatched.
+ */
+export function ableToRun<T extends { abilities?: Skills | null }>(probes: readonly T[], plan: Plan): T[] {
+  const those = (answer: string) =>
+    probes.filter(({ abilities = null }) => canRun(abilities, plan) === answer)
+  const able = those('yes')
+  return able.length > 0 ? able : those('unlikely')
+}

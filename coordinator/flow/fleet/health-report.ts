@@ -1,0 +1,16 @@
+/** Stores what a probe reports about itself. */
+import type { Health } from '../../../common/wire/results.ts'
+import { announce } from '../../store/db/announce.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import { saveHealth } from '../../store/fleet/probe-link.ts'
+import { reassignMonitorsOf } from '../../store/fleet/probes.ts'
+
+/**
+ * If its abilities have changed, its monitors are placed anew. Those that lack a location follow by review.
+ */
+export async function takeHealthReport(sql: Sql, probeId: string, health: Health): Promise<void> {
+  if (!(await saveHealth(sql, probeId, health))) return
+  await reassignMonitorsOf(sql, probeId)
+  await announce(sql, 'assign')
+  await announce(sql, 'live', { kind: 'probe', customer_id: null, id: probeId })
+}

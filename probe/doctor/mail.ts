@@ -1,0 +1,98 @@
+/** Whether mail can leave this probe and reach it. It asks servers as far as RCPT, and sends nothing. */
+import { join } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
+import { decodeJwt } from 'jose'
+import { answerMsMax, examine } from '../../common/doctor/examine.ts'
+import { type Finding, fault, remark } from '../../common/doctor/finding.ts'
+import type { Runtime } from '../../common/runtime.ts'
+import { checkTarget, createAddressPolicy } from '../../common/smtp/address-policy.ts'
+import { createResolver, smtpPort } from '../../common/smtp/mx.ts'
+import { noReturnDomain } from '../../common/wire/abilities.ts'
+import type { Reference } from '../../common/wire/assignment.ts'
+import type { Manifest } from '../../common/wire/documents.ts'
+import { checkSmtp } from '../checks/smtp.ts'
+import type { ProbeConfig } from '../config.ts'
+import { port25Of, readPort25 } from '../port-25.ts'
+import type { RelayAccount } from '../relay/setting.ts'
+import { submitToRelay } from '../relay/submit.ts'
+
+const blocked = 'port 25: connections time out everywhere, so the hosting provider probably blocks it'
+const useRelay =
+  'Ask the provider to open outbound port 25, or send test messages through an outside mail account: ' +
+  'MAILSCOUT_RELAY=smtps://user:password@host'
+
+/** `others`: addresses that should take our mail. */
+export async function examineMail(
+  config: ProbeConfig,
+  runtime: Runtime,
+  others: string[],
+): Promise<Finding[]> {
+  const { returnAddress, relay, inbox, allowTargets, dnsServers, dataDir } = config
+  const policy = createAddressPolicy(allowTargets.map(({ address, prefix }) => `${address}/${prefix}`))
+  const seen = new Set<string>()
+  const ask = (what: string, to: Reference, advice: string) =>
+    examine(`${what} ${to.address}`, advice, async () => {
+      const { words } = await checkSmtp(
+        { port: smtpPort, ...to, tls: 'opportunistic' },
+        {
+          ...{ runtime, login: undefined, resolver: createResolver(dnsServers) },
+          ...{ deadlineMs: answerMsMax, signal: AbortSignal.timeout(2 * answerMsMax) },
+          sender: returnAddress ?? `probe@doctor.${noReturnDomain}`,
+          admit: (address, port) => checkTarget(address, port, policy),
+          // The probe's own inbox answers even where nothing gets out.
+          notePort25: (_, how) => (to.address === returnAddress && inbox?.kind === 'smtp') || seen.add(how),
+        },
+      )
+      return words
+    })
+  const wayOut = 'If other machines can reach it, ask your provider to open outbound port 25.'
+  const wayIn = 'Its MX record must point to that probe or its mailbox, with inbound port 25 open.'
+  const sendsDirectly = returnAddress !== undefined && relay === undefined
+  const references = sendsDirectly ? (fromStore(dataDir, readReferences) ?? []) : []
+  const inboxes = sendsDirectly ? [returnAddress, ...others] : others
+  const findings = await Promise.all([
+    ...references.map((reference) => ask('outbound SMTP to', reference, wayOut)),
+    ...inboxes.map((address) => ask('inbox', { address }, wayIn)),
+    ...(relay === undefined ? [] : [examineRelay(relay, runtime)]),
+  ])
+  const known = fromStore(dataDir, (database) => port25Of(readPort25(database), runtime.wallMs()))
+  if (!seen.has('answered') && (seen.has('timed_out') || known === 'blocked'))
+    findings.push(
+      relay === undefined
+        ? (sendsDirectly ? fault : remark)(blocked, useRelay)
+        : remark(blocked, 'Round trips use the relay. Checks of port 25 need another location.'),
+    )
+  if (!sendsDirectly) return findings
+  if (references.length + others.length === 0)
+    findings.push(
+      remark(
+        'outbound SMTP: not tested (no reference server)',
+        "Set the coordinator's MAILSCOUT_REFERENCES.",
+      ),
+    )
+  const elsewhere = `On another probe: mailscout doctor probe ${returnAddress}`
+  return [...findings, remark("this probe's inbox was only tested from this machine", elsewhere)]
+}
+
+const examineRelay = (relay: RelayAccount, runtime: Runtime): Promise<Finding> =>
+  examine(`relay ${relay.host}`, 'Check MAILSCOUT_RELAY. Many providers need an app password.', async () => {
+    const how = { runtime, budgetMs: answerMsMax, signal: new AbortController().signal }
+    const { ok, words } = await submitToRelay(relay, undefined, how)
+    if (!ok) throw new Error(words)
+    return relay.login === undefined ? 'answers' : 'accepts the login'
+  })
+
+function readReferences(database: DatabaseSync): Reference[] {
+  const jws = database.prepare('SELECT jws FROM order_manifest').get()?.jws
+  return decodeJwt<{ body: Manifest }>(String(jws)).body.references
+}
+
+/** Undefined if the probe has not stored it yet. */
+function fromStore<T>(dataDir: string, read: (database: DatabaseSync) => T): T | undefined {
+  try {
+    using database = new DatabaseSync(join(dataDir, 'probe.sqlite'), { readOnly: true })
+    return read(database)
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,102 @@
+/** Sends test messages through the relay, and says whose fault it is if the relay does not take one. */
+import { minuteMs } from '../../common/durations.ts'
+import { instantNow, type Runtime } from '../../common/runtime.ts'
+import type { Failure, SendingOutcome } from '../trips/round-trip-state.ts'
+import type { RelayAccount } from './setting.ts'
+import { type RelayMessage, type Submission, submitToRelay } from './submit.ts'
+
+type How = { budgetMs: number; signal: AbortSignal }
+type Rejection = Extract<Submission, { ok: false }>
+
+/** Microsoft 365 allows no more. */
+const sessionsMax = 3
+/** Providers lock accounts that fail to log in too often. */
+const pauseAfterRejectedLoginMs = 5 * minuteMs
+
+export class Relay {
+  readonly #account: RelayAccount
+  readonly #runtime: Runtime
+  /** The end of the last session in each lane. */
+  readonly #lanes: Promise<unknown>[] = Array.from({ length: sessionsMax }, () => Promise.resolve())
+  #sessions = 0
+  #rejectedLogin: { rejection: Rejection; untilMs: number } | undefined
+  #problem: string | null = null
+  #isControlLost = false
+
+  constructor(account: RelayAccount, runtime: Runtime) {
+    this.#account = account
+    this.#runtime = runtime
+  }
+
+  /** What is wrong with the relay or the mailbox behind it, for the operator; null if nothing is known. */
+  problem(): string | null {
+    const lost = `A control message through ${this.#account.host} did not reach the probe's inbox.`
+    return this.#problem ?? (this.#isControlLost ? lost : null)
+  }
+
+  /** A relayed message has reached the inbox, or a control message has not. */
+  noteDelivery(arrived: boolean): void {
+    this.#isControlLost = !arrived
+  }
+
+  /** Never rejects. */
+  async send(message: RelayMessage, how: How): Promise<SendingOutcome> {
+    const startedAt = instantNow(this.#runtime)
+    const lane = this.#sessions++ % sessionsMax
+    const endMs = startedAt.monotonicMs + how.budgetMs
+    const session = Promise.resolve(this.#lanes[lane]).then(() => this.#submit(message, endMs, how.signal))
+    this.#lanes[lane] = session
+    const submission = await session
+    const { host: relay } = this.#account
+    if (submission.ok) {
+      this.#problem = null
+      const { at, stages, words } = submission
+      const detail = { relay, server_words: words }
+      const reached = ['lookup', 'ehlo', 'verified_tls'] as const
+      return { kind: 'sent', sent: { startedAt, at, stages, detail, reached: [...reached] } }
+    }
+    const failure = failureOf(submission, relay)
+    if (failure.outcome === 'not_run' && !how.signal.aborted)
+      this.#problem = failure.detail.reason?.slice(0, 300) ?? null
+    return { kind: 'failed', failure }
+  }
+
+  async #submit(message: RelayMessage, endMs: number, signal: AbortSignal): Promise<Submission> {
+    const runtime = this.#runtime
+    const nowMs = runtime.monotonicMs()
+    if (this.#rejectedLogin !== undefined && nowMs < this.#rejectedLogin.untilMs)
+      return { ...this.#rejectedLogin.rejection, stages: [] }
+    if (nowMs >= endMs || signal.aborted)
+      return { ok: false, stages: [], stage: 'relay_connect', words: 'Other messages kept it busy' }
+    const submission = await submitToRelay(this.#account, message, {
+      runtime,
+      budgetMs: endMs - nowMs,
+      signal,
+    })
+    if (!submission.ok && submission.stage === 'relay_login' && (submission.code ?? 0) >= 500)
+      this.#rejectedLogin = { rejection: submission, untilMs: nowMs + pauseAfterRejectedLoginMs }
+    return submission
+  }
+}
+
+/** RFC 3463: no such mailbox, no such domain, a null MX. Anything else is between the relay and us. */
+const aboutRecipient = /^\d{3}[ -][45]\.1\.(1|2|10)\b/
+
+/**
+ * Never tried again within the test: the wait would make the customer's mail look slow. Pure.
+ */
+export function failureOf({ stages, stage, command, code = 0, words }: Rejection, relay: string): Failure {
+  if (command === 'RCPT TO' && aboutRecipient.test(words)) {
+    const reason = `The relay ${relay} rejected the recipient.`
+    const detail = { relay, stage: 'rcpt', reason, server_words: words }
+    return { outcome: code >= 500 ? 'refused' : 'dns', permanent: true, stages, detail }
+  }
+  const reason = `The probe's relay ${relay} ${whatFailed[stage] ?? 'failed'}: ${words}`
+  return { outcome: 'not_run', permanent: true, stages, detail: { relay, stage, reason } }
+}
+
+const whatFailed: Record<string, string> = {
+  relay_connect: 'cannot be reached',
+  relay_login: 'did not accept the login',
+  relay_accept: 'did not accept the message',
+}

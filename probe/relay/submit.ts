@@ -1,0 +1,88 @@
+/** One SMTP session with the relay, by nodemailer. */
+import SMTPConnection from 'nodemailer/lib/smtp-connection'
+import { redactor } from '../../common/dialogue/credentials.ts'
+import { printable } from '../../common/dialogue/printable.ts'
+import { errorMessage } from '../../common/errors.ts'
+import { type Instant, instantNow, type Runtime } from '../../common/runtime.ts'
+import type { Stage } from '../../common/wire/results.ts'
+import type { RelayAccount } from './setting.ts'
+
+export type RelayMessage = { from: string; to: string; text: string; envelopeId?: string }
+
+export type Submission = { stages: Stage[]; words: string } & (
+  | { ok: true; at: Instant }
+  /** `command`: the one that the relay rejected, as nodemailer names it. */
+  | { ok: false; stage: string; command?: string | undefined; code?: number | undefined }
+)
+
+export type SubmitHow = { runtime: Runtime; budgetMs: number; signal: AbortSignal }
+
+const connectMsMax = 20_000
+
+/** Without a message it only logs in. Never rejects. */
+export async function submitToRelay(
+  account: RelayAccount,
+  message: RelayMessage | undefined,
+  { runtime, budgetMs, signal }: SubmitHow,
+): Promise<Submission> {
+  const { login } = account
+  const connection = new SMTPConnection(connectionOptions(account))
+  const broken = Promise.withResolvers<never>()
+  connection.on('error', broken.reject)
+  connection.on('end', () => broken.reject(new Error('The relay closed the connection')))
+  const giveUp = () => broken.reject(new Error('The relay did not answer in time'))
+  const cancel = runtime.setTimer(budgetMs, giveUp)
+  signal.addEventListener('abort', giveUp)
+  const clean = (text: string) => printable(login === undefined ? text : redactor(login)(text)).slice(0, 250)
+  const stages: Stage[] = []
+  const during = async <T>(name: string, work: (done: (error?: Error | null, value?: T) => void) => void) => {
+    const beganMs = runtime.monotonicMs()
+    const working = new Promise<T | undefined>((resolve, reject) =>
+      work((error, value) => (error ? reject(error) : resolve(value))),
+    )
+    return await Promise.race([working, broken.promise]).finally(() =>
+      stages.push({ name, ms: runtime.monotonicMs() - beganMs }),
+    )
+  }
+  try {
+    await during('relay_connect', (done) => connection.connect(done))
+    if (login !== undefined)
+      await during('relay_login', (done) =>
+        connection.login({ user: login.user, pass: login.password }, done),
+      )
+    const accepted =
+      message &&
+      (await during<{ response: string }>('relay_accept', (done) =>
+        connection.send(envelopeOf(message), message.text, done),
+      ))
+    connection.quit()
+    return { ok: true, at: instantNow(runtime), stages, words: clean(accepted?.response ?? '') }
+  } catch (error) {
+    connection.close()
+    const { command, responseCode: code, response } = error as Record<string, never>
+    const stage = stages.at(-1)?.name ?? 'relay_connect'
+    return { ok: false, stages, stage, command, code, words: clean(response ?? errorMessage(error)) }
+  } finally {
+    cancel()
+    signal.removeEventListener('abort', giveUp)
+  }
+}
+
+const connectionOptions = ({ host, port, tls, ca }: RelayAccount) => ({
+  host,
+  port,
+  secure: tls === 'implicit',
+  requireTLS: tls === 'starttls',
+  tls: { rejectUnauthorized: true, ...(ca === undefined ? {} : { ca }) },
+  dnsTimeout: connectMsMax,
+  connectionTimeout: connectMsMax,
+  greetingTimeout: connectMsMax,
+  // Also ends a session whose QUIT is never answered.
+  socketTimeout: 3 * connectMsMax,
+})
+
+const envelopeOf = ({ from, to, envelopeId }: RelayMessage) => ({
+  from,
+  to,
+  ...(envelopeId === undefined ? {} : { dsn: { envid: envelopeId, notify: ['FAILURE', 'DELAY'] } }),
+})

@@ -1,0 +1,59 @@
+/** How a probe reaches mail servers: one resolver, one address policy, its relay, and port 25. */
+
+import type { Runtime } from '../../common/runtime.ts'
+import { checkTarget, createAddressPolicy } from '../../common/smtp/address-policy.ts'
+import { createResolver, smtpPort } from '../../common/smtp/mx.ts'
+import type { CheckerOptions } from '../checks/checker.ts'
+import { checkService } from '../checks/service.ts'
+import type { ProbeConfig } from '../config.ts'
+import type { Identity } from '../link/identity.ts'
+import { Port25 } from '../port-25.ts'
+import { Relay } from '../relay/relay.ts'
+import type { Store } from '../store.ts'
+import { type Courier, createCourier } from './courier.ts'
+import { createSurvey, type Survey } from './survey.ts'
+
+export type MailAccessOptions = {
+  runtime: Runtime
+  config: Pick<ProbeConfig, 'dnsServers' | 'allowTargets'> & Partial<Pick<ProbeConfig, 'relay'>>
+  identity: Pick<Identity, 'probeId' | 'keyPair' | 'returnAddress' | 'rootX' | 'certificate'>
+  store: Store
+  passwordOf: CheckerOptions['passwordOf']
+}
+
+export type MailAccess = { courier: Courier; survey: Survey; port25: Port25; relay: Relay | undefined }
+
+export function mailAccess({ runtime, identity, config, store, passwordOf }: MailAccessOptions): MailAccess {
+  const policy = createAddressPolicy(config.allowTargets.map(({ address, prefix }) => `${address}/${prefix}`))
+  const resolver = createResolver(config.dnsServers)
+  const relay = config.relay && new Relay(config.relay, runtime)
+  const port25: Port25 = new Port25({
+    runtime,
+    store,
+    async retry(host, signal) {
+      await checkService(
+        { kind: 'smtp', target: { host, port: smtpPort, tls: 'none' } },
+        {
+          ...{ runtime, resolver, signal, sender: identity.returnAddress, login: undefined },
+          admit: (address, port) => checkTarget(address, port, policy),
+          deadlineMs: 20_000,
+          notePort25: port25.note,
+        },
+      )
+    },
+  })
+  return {
+    courier: createCourier({
+      runtime,
+      identity,
+      resolver,
+      policy,
+      passwordOf,
+      relay,
+      notePort25: port25.note,
+    }),
+    survey: createSurvey({ runtime, resolver }),
+    port25,
+    relay,
+  }
+}

@@ -1,0 +1,153 @@
+/** Test messages through a relay that wants TLS and a login, over real sockets. */
+import { once } from 'node:events'
+import type { AddressInfo } from 'node:net'
+import { buffer } from 'node:stream/consumers'
+import { SMTPServer } from 'smtp-server'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { systemRuntime } from '../../../common/runtime.ts'
+import { sendMail } from '../../../common/smtp/client.ts'
+import type { TestPlan } from '../../../common/wire/assignment.ts'
+import { TestResult } from '../../../common/wire/results.ts'
+import { checker } from '../../../common/wire/schema.ts'
+import type { RelayConfig } from '../../../probe/relay/setting.ts'
+import { makeCertificate } from '../../support/certificate.ts'
+import { loopbackProbe } from '../../support/loopback-probe.ts'
+import { testPlan, uuidOf } from '../../support/plans.ts'
+import { returnAddress } from '../../support/probe-parts.ts'
+
+const certificate = makeCertificate('localhost')
+const checkResult = checker(TestResult, 'RESULT_MALFORMED')
+const rejection = (responseCode: number, words: string) => Object.assign(new Error(words), { responseCode })
+
+async function world(changes: Partial<RelayConfig> = {}) {
+  const probe = loopbackProbe()
+  const customer = await probe.mailServer()
+  const relay = { forwards: true, logins: 0, recipients: [] as string[], rejectsWith: null as Error | null }
+  const server = new SMTPServer({
+    ...certificate,
+    secure: changes.tls !== 'starttls',
+    disableReverseLookup: true,
+    closeTimeout: 1,
+    onAuth({ password }, _session, done) {
+      relay.logins += 1
+      if (password === 'app password') done(null, { user: 'probe' })
+      else done(rejection(535, `5.7.8 ${password} is wrong`))
+    },
+    onRcptTo: ({ address }, _session, done) => done(address === returnAddress ? null : relay.rejectsWith),
+    async onData(stream, { envelope }, done) {
+      const [message, to = ''] = [await buffer(stream), envelope.rcptTo[0]?.address]
+      relay.recipients.push(to)
+      done()
+      if (!relay.forwards) return
+      await sendMail({
+        ...{ address: '127.0.0.1', host: 'next', heloName: 'relay.example', tls: 'never', message },
+        port: to === returnAddress ? probe.inboxPort() : customer.port,
+        envelope: { from: returnAddress, to },
+        deadlineMs: 5000,
+        runtime: systemRuntime,
+      }).catch(() => {})
+    },
+  })
+  server.on('error', () => {})
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const { port } = server.server.address() as AddressInfo
+  const close = () => new Promise<void>((resolve) => server.close(resolve))
+  onTestFinished(close)
+  const login = { user: returnAddress, password: 'app password' }
+  const account = { host: '127.0.0.1', port, tls: 'implicit', login, ca: certificate?.cert ?? '' } as const
+  const tester = await probe.start({
+    config: {
+      ...{ dnsServers: ['127.0.0.1:1'], ntpServers: [] },
+      allowTargets: [{ address: '127.0.0.0', prefix: 8, family: 'ipv4' }],
+      relay: { ...account, perHour: 60, ...changes },
+    },
+    orders: {
+      current: () => ({ assignments: [], references: [], validUntilMs: Number.MAX_SAFE_INTEGER }),
+      onChange: () => () => {},
+    },
+  })
+  let jobs = 0
+  /** Runs one test to its result. */
+  const run = async (plan: Partial<TestPlan> = {}, customer_id = uuidOf(1)) => {
+    const id = uuidOf(100 + jobs++)
+    const target = { address: 'scout@customer.example' }
+    tester.startJob({ id, cause: 'confirm', customer_id, plan: testPlan({ target, ...plan }) })
+    for (;;) {
+      const found = probe.spooled().find(({ kind, json }) => kind === 'result' && json.includes(id))
+      if (found !== undefined) return checkResult(JSON.parse(found.json))
+      await probe.nextRecord()
+    }
+  }
+  return { customer, relay, tester, run, close }
+}
+
+const short = { timeout_s: 30, slow_s: 5 }
+
+describe.skipIf(certificate === undefined)('a probe with a relay', () => {
+  test.each(['implicit', 'starttls'] as const)('makes a round trip with one message (%s)', async (tls) => {
+    const { run, relay } = await world({ tls })
+    const { outcome, detail, stages } = await run()
+    expect({ outcome, relay: detail.relay, mx: detail.mx }).toEqual({ outcome: 'ok', relay: '127.0.0.1' })
+    expect(stages.map(({ name }) => name)).toEqual(['relay_connect', 'relay_login', 'relay_accept', 'return'])
+    expect(relay.recipients).toEqual(['scout@customer.example'])
+  })
+
+  test('reports a bounce once a control message has got through', async () => {
+    const { run, relay, customer } = await world()
+    customer.mode = 'bounce'
+    expect(await run()).toMatchObject({ outcome: 'bounced', detail: { relay: '127.0.0.1' } })
+    expect(relay.recipients).toEqual(['scout@customer.example', returnAddress])
+  })
+
+  test('reports a lost message only if the control messages are not lost too', async () => {
+    const [working, stuck] = [await world(), await world()]
+    working.customer.mode = 'swallow'
+    stuck.relay.forwards = false
+    expect(await Promise.all([working.run(short), stuck.run(short)])).toMatchObject([
+      { outcome: 'timeout' },
+      { outcome: 'not_run', detail: { reason: expect.stringContaining('no control message arrived') } },
+    ])
+    expect(working.tester.abilities().relay_problem).toBeNull()
+    expect(stuck.tester.abilities().relay_problem).toContain('did not reach')
+  })
+
+  test('does not blame the customer for a relay that is down or over its quota', async () => {
+    const { run, relay, tester, close } = await world()
+    relay.rejectsWith = rejection(550, '5.4.5 Daily user sending limit exceeded')
+    expect(await run()).toMatchObject({ outcome: 'not_run' })
+    expect(tester.abilities().relay_problem).toContain('sending limit')
+    relay.rejectsWith = rejection(550, '5.1.2 Domain not found')
+    expect(await run()).toMatchObject({ outcome: 'refused' })
+    await close()
+    expect((await run()).detail.reason).toContain('cannot be reached')
+  })
+
+  test('tries a wrong password once, and does not repeat it in the result', async () => {
+    const { run, relay } = await world({ login: { user: 'probe', password: 'hunter22' } })
+    const results = [await run(), await run()]
+    expect(results).toMatchObject([{ outcome: 'not_run' }, { outcome: 'not_run' }])
+    expect(JSON.stringify(results)).not.toContain('hunter22')
+    expect(relay.logins).toBe(1)
+  })
+
+  test('sends no password to a relay whose certificate it does not trust', async () => {
+    const { run, relay } = await world({ ca: makeCertificate('other')?.cert ?? '' })
+    expect((await run()).detail.reason).toContain('certificate')
+    expect(relay.logins).toBe(0)
+  })
+
+  test('goes straight to a target with a fixed host', async () => {
+    const { run, relay, customer } = await world()
+    const target = { address: 'scout@customer.example', host: '127.0.0.1', port: customer.port }
+    expect(await run({ target })).toMatchObject({ outcome: 'ok', detail: { mx: '127.0.0.1' } })
+    expect(relay.recipients).toEqual([])
+  })
+
+  test('stops at the limit of one customer, and goes on for the others', async () => {
+    const { run, relay } = await world({ perHour: 3 })
+    const results = [await run(), await run(), await run(), await run(), await run({}, uuidOf(2))]
+    expect(results.map(({ outcome }) => outcome)).toEqual(['ok', 'ok', 'ok', 'not_run', 'ok'])
+    expect(results[3]?.detail.reason).toContain('MAILSCOUT_RELAY_PER_HOUR')
+    expect(relay.recipients).toHaveLength(4)
+  })
+})
