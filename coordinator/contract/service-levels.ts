@@ -8,13 +8,16 @@ const settings = {
     minimum: 1,
     maximum: 50,
     examples: [3],
-    description: 'The maximum and default number of locations per monitor',
+    description:
+      'The maximum number of locations per monitor. It is also the default, unless the quorum is 1',
   }),
   quorum: Type.Integer({
     minimum: 1,
     maximum: 50,
     examples: [2],
-    description: 'The default number of locations that must see a failure before a monitor is down',
+    description:
+      'The default number of locations that must see a failure before a monitor is down. With 1, ' +
+      'monitors start with one location',
   }),
   period_min_s: field(Seconds(1, 86_400, 300), 'The shortest interval a monitor may use, in seconds'),
   mode: field(Mode, 'The fastest mode that a monitor may use. Slower modes are also allowed'),

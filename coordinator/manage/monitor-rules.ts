@@ -35,7 +35,9 @@ type Timing = Omit<MonitorSettings, 'name' | 'target'>
 export function completeTiming(request: Partial<Timing> & Pick<Timing, 'kind'>, level: ServiceLevel): Timing {
   const usual = usualTimes(request.kind)
   const period_s = request.period_s ?? Math.max(usual.period_s, level.period_min_s)
-  const vantages = request.vantages ?? level.vantages
+  // A level with a quorum of 1 starts monitors with one location, and leaves room for more.
+  const isSingle = level.quorum === 1 && (request.quorum ?? 1) === 1
+  const vantages = request.vantages ?? (isSingle ? 1 : level.vantages)
   return {
     ...monitorDefaults,
     ...usual,

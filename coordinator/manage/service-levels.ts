@@ -49,6 +49,4 @@ export async function removeServiceLevel(tx: Tx, actor: Actor, { id }: ById): Pr
 function checkLevel(level: ServiceLevel): void {
   if (level.quorum > level.vantages)
     throw fieldFault('quorum', `must be at most vantages (${level.vantages})`)
-  if (level.vantages >= 2 && level.quorum < 2)
-    throw fieldFault('quorum', 'must be at least 2 when there are several locations')
 }
