@@ -27,6 +27,19 @@ const databaseUrl =
   '  DATABASE_URL               postgres://user:password@host/database (default: embedded database)'
 
 const commands: Record<string, Command> = {
+  serve: {
+    summary: 'runs an installation on one host: dashboard, database and a built-in probe',
+    help: `  PORT, HOST                 where to listen (default: port 8080 on all addresses)
+  PUBLIC_URL                 public URL (default: confirmed in the browser)
+${databaseUrl}`,
+    program: 'bin/serve.ts',
+    data: 'coordinator',
+  },
+  'sign-in': {
+    summary: 'prints a single-use link that signs you in to the dashboard',
+    help: databaseUrl,
+    ...ofCoordinator,
+  },
   start: {
     summary: 'runs a local demo: a coordinator, three probes and a demo customer',
     help: `  PORT                       dashboard port (default: 8080)
@@ -95,7 +108,7 @@ mailscout doctor probe ADDRESS …  also tests other probes' inboxes from here`,
   },
 }
 
-const overview = `mailscout ${version}: monitors e-mail from several locations and alerts by SMS
+const overview = `mailscout ${version}: monitors e-mail and alerts you when it stops working
 
 ${Object.entries(commands)
   .map(([name, { usage = '', summary }]) => `  ${`${name} ${usage}`.padEnd(17)}${summary}`)

@@ -12,5 +12,17 @@ export async function runningTrial(pidFile: string): Promise<number | undefined>
 
 /** What a person types: in a checkout, or where the package is installed. */
 export const commands = import.meta.filename.endsWith('.js')
-  ? { start: 'mailscout start', break: 'mailscout break', mend: 'mailscout mend' }
-  : { start: 'npm start', break: 'npm run trial:break', mend: 'npm run trial:mend' }
+  ? {
+      start: 'mailscout start',
+      break: 'mailscout break',
+      mend: 'mailscout mend',
+      serve: 'mailscout serve',
+      signIn: 'mailscout sign-in',
+    }
+  : {
+      start: 'npm start',
+      break: 'npm run trial:break',
+      mend: 'npm run trial:mend',
+      serve: 'npm run serve',
+      signIn: 'npm run sign-in',
+    }

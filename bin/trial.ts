@@ -180,6 +180,8 @@ function greet(state: TrialState, regions: readonly DemoRegion[]): void {
 
   When two locations confirm an outage, the SMS alert appears here. Ctrl-C stops everything.
   To get it as a push message too, add an ntfy method under Alerting > Contacts > Night shift.
+
+  To monitor your own mail, stop the demo and run: ${commands.serve}
 `)
 }
 

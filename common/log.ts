@@ -1,5 +1,5 @@
 /** Structured logs, one JSON object a line. The redaction is a second guard: no secret should get here. */
-import { type Logger, type LoggerOptions, pino } from 'pino'
+import { type DestinationStream, type Logger, type LoggerOptions, pino } from 'pino'
 
 export type { Logger } from 'pino'
 
@@ -9,7 +9,14 @@ process.stdout.on('error', () => {})
 /** Decides whether a line is written. */
 export type LogFilter = NonNullable<NonNullable<LoggerOptions['hooks']>['logMethod']>
 
-export function createLogger(part: string, level: string, filter?: LogFilter): Logger {
+export function createLogger(
+  part: string,
+  level: string,
+  filter?: LogFilter,
+  // Not pino's own writer: once nobody reads, it tries for ever to write its last lines, and the process
+  // never ends.
+  destination: DestinationStream = process.stdout,
+): Logger {
   return pino(
     {
       base: { part },
@@ -29,9 +36,7 @@ export function createLogger(part: string, level: string, filter?: LogFilter): L
         ],
       },
     },
-    // Not pino's own writer: once nobody reads, it tries for ever to write its last lines, and the process
-    // never ends.
-    process.stdout,
+    destination,
   )
 }
 

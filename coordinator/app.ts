@@ -2,7 +2,7 @@
  * The composition root: starts the parts of one coordinator in order, and stops them in reverse.
  *
  *   watchdog ─► keys ─► database ─► settings ─► heartbeat ─► operator's key, service levels ─► workers
- *   ─► API ─► probe link
+ *   ─► API ─► probe link ─► built-in probe
  */
 
 import { hostname } from 'node:os'
@@ -13,15 +13,21 @@ import { type Runtime, sleep, uuidv7 } from '../common/runtime.ts'
 import { ensureOperatorKey } from './api/access/auth.ts'
 import { ensureServiceLevels } from './api/access/presets.ts'
 import { buildServer } from './api/server.ts'
+import type { ProbeHost } from './built-in/host.ts'
+import { BuiltInProbe } from './built-in/supervisor.ts'
 import { CallbackUrls } from './channels/callback-urls.ts'
 import { createGateways, defaultGateways } from './channels/sms/gateways/config.ts'
 import type { CoordinatorConfig } from './config.ts'
 import { type Problem, stalledWorker } from './core/self-monitoring.ts'
 import type { DatabaseContext } from './flow/context.ts'
 import { readReadiness, tellReadiness } from './flow/fleet/readiness.ts'
+import type { Setup } from './flow/monitors/backing.ts'
 import { tellUnreadableSecrets } from './flow/monitors/secrets.ts'
 import { startHub } from './hub/server.ts'
 import { type CoordinatorKeys, loadCoordinatorKeys } from './keys.ts'
+import type { ManageContext } from './manage/actor.ts'
+import { setUpFirstStart } from './manage/first-start.ts'
+import { createSignInLink } from './manage/sign-in-links.ts'
 import { createMetrics } from './metrics.ts'
 import type { Stop } from './repeat.ts'
 import { type ReadSecretKeys, secretKeysFrom } from './secret-keys.ts'
@@ -29,6 +35,7 @@ import { GatewayReach } from './self-monitoring/gateway-reach.ts'
 import { startWatchdog } from './self-monitoring/watchdog.ts'
 import { followSettings } from './settings/follow.ts'
 import { InstallationSettings } from './settings/installation-settings.ts'
+import { hasOperatorSignedIn } from './store/access/sign-in-links.ts'
 import type { DatabaseAddress } from './store/db/connection.ts'
 import { type Database, openDatabase } from './store/db/database.ts'
 import { isDatabaseAway, problemOf } from './store/db/faults.ts'
@@ -40,6 +47,9 @@ import { startHeartbeat, startWorkers } from './workers.ts'
 export type RunningCoordinator = {
   /** Finishes what is under way and closes everything. */
   stop: Stop
+  /** The token of a sign-in link; null if none was made. */
+  signInToken: string | null
+  publicUrl: string
 }
 
 export type CoordinatorOptions = {
@@ -50,6 +60,8 @@ export type CoordinatorOptions = {
   write: (text: string) => void
   /** Called when the coordinator cannot go on. */
   onFatal: (error: Error) => void
+  /** For `mailscout serve`. `isWatched`: a person reads the output, which is then not a lasting log. */
+  oneHost?: { probe: ProbeHost; isWatched: boolean }
 }
 
 const startPauseMs = 500
@@ -84,7 +96,12 @@ export async function startCoordinator(options: CoordinatorOptions): Promise<Run
       findProblem = () => ({ kind: problemOf(error), since_ms: startedMs })
     })
     findProblem = started.findProblem
-    return { stop: async () => void (await Promise.all([watchdog.stop(), started.stop()])) }
+    const { signInToken, publicUrl } = started
+    return {
+      signInToken,
+      publicUrl,
+      stop: async () => void (await Promise.all([watchdog.stop(), started.stop()])),
+    }
   } catch (error) {
     // If the port or the data are taken, another coordinator is most likely doing the work.
     if (isMailscoutError(error, 'CONFLICT')) await watchdog.stop()
@@ -103,6 +120,8 @@ function createSettings(
       sms_gateways: config.gateways === defaultGateways ? null : config.gateways,
       references: config.references.length === 0 ? null : config.references,
       operator_phone: config.operatorPhone,
+      public_url: config.hasPublicUrl ? config.publicUrl : null,
+      destination_networks: config.allowTargets,
     },
     network,
     logger,
@@ -152,10 +171,13 @@ async function startOnce(options: CoordinatorOptions, settings: InstallationSett
     const keys = loadCoordinatorKeys(config.dataDir, runtime)
     const secretKeys = secretKeysFrom(config, runtime)
     const database = await openCoordinatorDatabase(options, stops, { waitMs: databaseWaitMs })
-    const callbackUrls = new CallbackUrls(config.publicUrl, keys.callbackKey)
+    const publicUrl = () => settings.publicUrl ?? config.publicUrl
+    const callbackUrls = new CallbackUrls(publicUrl, keys.callbackKey)
     const context = { ...createContext(options, database, settings), callbackUrls }
     stops.push(await followSettings(settings, context))
     stops.push(await startHeartbeat(context))
+    const managing = { ...context, keys, secretKeys, settings }
+    const signInToken = await setUpOneHost(managing, options)
     await ensureBasics(context, options)
     await tellUnreadableSecrets(context, secretKeys)
     const workers = await startWorkers({
@@ -164,12 +186,14 @@ async function startOnce(options: CoordinatorOptions, settings: InstallationSett
       retentionDays: config.retentionDays,
     })
     stops.push(workers.stop)
-    await serve(context, { config, keys, secretKeys, settings }, stops)
+    const builtIn = options.oneHost && new BuiltInProbe(options.oneHost.probe, managing)
+    await serve(context, { config, keys, secretKeys, settings, publicUrl, builtIn }, stops)
+    if (builtIn) stops.push(builtIn.start())
     const findProblem = (): Problem | null => {
       const [kind, nowMs] = [database.problem(), runtime.monotonicMs()]
       return kind === null ? stalledWorker(workers.progress(), nowMs) : { kind, since_ms: nowMs }
     }
-    return { stop, findProblem }
+    return { stop, findProblem, signInToken, publicUrl: publicUrl() }
   } catch (error) {
     await stop()
     throw error
@@ -221,22 +245,45 @@ async function ensureBasics(context: DatabaseContext, { config, write }: Coordin
   await ensureServiceLevels(context)
 }
 
+/**
+ * Returns the token of a sign-in link, whose key spares the installation a printed one. Once somebody has
+ * signed in, no link goes into a log: whoever can read that is not therefore an operator.
+ */
+async function setUpOneHost(context: ManageContext, { oneHost }: CoordinatorOptions): Promise<string | null> {
+  if (oneHost === undefined) return null
+  return await context.database.system.begin(async (sql) => {
+    await setUpFirstStart({ ...context, sql })
+    const isWanted = oneHost.isWatched || !(await hasOperatorSignedIn(sql))
+    return isWanted ? await createSignInLink(sql, context.runtime) : null
+  })
+}
+
 type Serving = {
   config: CoordinatorConfig
   keys: CoordinatorKeys
   secretKeys: ReadSecretKeys
   settings: InstallationSettings
+  publicUrl: () => string
+  builtIn: BuiltInProbe | undefined
 }
 
 /** Opens the port that the API, the dashboard and the probe link share. */
 async function serve(
   context: DatabaseContext,
-  { config, keys, secretKeys, settings }: Serving,
+  { config, keys, secretKeys, settings, publicUrl, builtIn }: Serving,
   stops: Stop[],
 ): Promise<void> {
   // Field by field: the other settings hold secrets, and API answers are made of this.
-  const { publicUrl, returnDomains, trial, unread } = config
-  const setup = { publicUrl, returnDomains, trial, unread }
+  const { returnDomains, trial, unread } = config
+  const setup: Setup = {
+    get publicUrl() {
+      return publicUrl()
+    },
+    returnDomains,
+    trial,
+    unread,
+    ...(builtIn && { builtIn }),
+  }
   const readiness = { ...context, setup, secretKeys, rootKey: keys.rootX }
   const metrics = createMetrics(context.database, () => readReadiness(readiness))
   const built = join(import.meta.dirname, '../dist')
@@ -259,9 +306,11 @@ async function serve(
     throw new MailscoutError('CONFLICT', `PORT ${config.port} cannot be used: ${errorMessage(error)}`)
   })
   context.logger.info(
-    { port: config.port, url: publicUrl, version, root_key: keys.rootX },
+    { port: config.port, url: publicUrl(), version, root_key: keys.rootX },
     'coordinator ready',
   )
+  // `mailscout serve` leads to the dashboard, which has the list.
+  if (builtIn) return
   const stopTelling = tellReadiness(readiness)
   stops.push(async () => stopTelling())
 }

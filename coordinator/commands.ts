@@ -4,6 +4,7 @@ import { MailscoutError } from '../common/errors.ts'
 import type { CoordinatorOptions } from './app.ts'
 import { backUp, move, restore } from './backup/commands.ts'
 import { runRotation } from './rotate-secrets.ts'
+import { printSignInLink } from './sign-in.ts'
 
 type Command = (options: CoordinatorOptions) => Promise<void>
 
@@ -16,8 +17,9 @@ export function readCommand(words: readonly string[]): Command | undefined {
   if (name === 'restore' && hasFile) return (options) => restore(options, resolve(file))
   if (name === 'move' && words.length === 1) return move
   if (name === 'rotate-secrets' && words.length === 1) return runRotation
+  if (name === 'sign-in' && words.length === 1) return printSignInLink
   throw new MailscoutError(
     'CONFIG_INVALID',
-    `Unknown command ${words.join(' ')}. Use rotate-secrets, backup FILE, restore FILE or move`,
+    `Unknown command ${words.join(' ')}. Use sign-in, rotate-secrets, backup FILE, restore FILE or move`,
   )
 }

@@ -10,6 +10,7 @@ import type { Reference } from '../common/wire/assignment.ts'
 import { directNetwork, type Network } from './channels/http/network.ts'
 import { defaultGateways, type GatewaySettings, parseGateways } from './channels/sms/gateways/config.ts'
 import { readPhone } from './core/sms/phone-numbers.ts'
+import { parsePublicUrl } from './settings/public-url.ts'
 
 export type CoordinatorConfig = {
   port: number
@@ -22,6 +23,8 @@ export type CoordinatorConfig = {
   programPath: string
   /** Without a trailing slash. */
   publicUrl: string
+  /** False: `publicUrl` is the default, and a stored one replaces it. */
+  hasPublicUrl: boolean
   operatorKey: string | null
   /** They encrypt the passwords of monitors (secret-keys.ts). Null: a file holds them. */
   secretKeys: [string, ...string[]] | null
@@ -31,6 +34,8 @@ export type CoordinatorConfig = {
   returnDomains: string[]
   gateways: GatewaySettings[]
   network: Network
+  /** The networks of `network.targets`; null: the stored ones apply. */
+  allowTargets: string[] | null
   operatorPhone: string | null
   operatorWaitMs: number
   /** Requested every minute while alerts could be sent. A secret: whoever has it can fake the heartbeat. */
@@ -56,6 +61,7 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
     databaseUrl: settings.parsed('DATABASE_URL', null, parseDatabaseUrl),
     programPath: environment.PATH ?? '',
     publicUrl: settings.parsed('PUBLIC_URL', `http://localhost:${port}`, parsePublicUrl),
+    hasPublicUrl: settings.text('PUBLIC_URL') !== undefined,
     operatorKey: settings.parsed(
       'MAILSCOUT_OPERATOR_KEY',
       null,
@@ -75,6 +81,7 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
       proxies: readProxies(environment),
       targets: settings.parsed('MAILSCOUT_ALLOW_TARGETS', directNetwork.targets, parseAllowedTargets),
     },
+    allowTargets: settings.parsed<string[] | null>('MAILSCOUT_ALLOW_TARGETS', null, words),
     operatorPhone: settings.parsed('MAILSCOUT_OPERATOR_PHONE', null, parsePhone),
     operatorWaitMs: settings.integer('MAILSCOUT_OPERATOR_WAIT_S', 600, { min: 0, max: 3600 }) * 1000,
     heartbeatUrl: settings.parsed('MAILSCOUT_HEARTBEAT_URL', null, parseHeartbeatUrl),
@@ -101,12 +108,6 @@ function parseRetention(text: string): number {
   throw new Error(`must be 14 days or more, or forever, not ${JSON.stringify(text)}`)
 }
 
-function parsePublicUrl(text: string): string {
-  if (URL.canParse(text) && /^https?:$/.test(new URL(text).protocol))
-    return new URL(text).href.replace(/\/+$/, '')
-  throw new Error(`must be an http:// or https:// address, not ${JSON.stringify(text)}`)
-}
-
 function parseHeartbeatUrl(text: string): URL {
   if (URL.canParse(text) && /^https?:$/.test(new URL(text).protocol)) return new URL(text)
   throw new Error('must be an http:// or https:// address')
@@ -129,7 +130,8 @@ const parsePhone = (text: string): string => (/^\+[1-9]\d{6,14}$/.test(text) ? t
 
 const listed = (text: string): string[] => text.split(/[,;]/).filter((item) => item.trim() !== '')
 
-const parseAllowedTargets = (text: string) => createAddressPolicy(text.match(/[^\s,]+/g) ?? [])
+const words = (text: string): string[] => [...(text.match(/[^\s,]+/g) ?? [])]
+const parseAllowedTargets = (text: string) => createAddressPolicy(words(text))
 
 function parseReturnDomains(text: string): string[] {
   const domains = listed(text).map((item) => readServer(item.replace(/^.*@/, '')).host)

@@ -50,16 +50,11 @@ function serversAt(publicUrl: string) {
 }
 
 /** Call it before the routes are added: it collects them. */
-export async function collectReference(
-  app: FastifyInstance,
-  version: string,
-  publicUrl: string,
-): Promise<void> {
+export async function collectReference(app: FastifyInstance, version: string): Promise<void> {
   await app.register(swagger, {
     openapi: {
       openapi: '3.1.0',
       info: { title: 'Mailscout', version, description },
-      ...serversAt(publicUrl),
       tags: Object.entries(tags).map(([name, description]) => ({ name, description })),
       components: {
         securitySchemes: { key: { type: 'http', scheme: 'bearer', description: 'An API key: msk_…' } },
@@ -82,8 +77,12 @@ export async function collectReference(
 }
 
 /** Call it after the routes are added. */
-export async function serveReference(app: FastifyInstance): Promise<void> {
-  app.get('/openapi.json', { schema: { hide: true } }, async () => app.swagger())
+export async function serveReference(
+  app: FastifyInstance,
+  setup: { readonly publicUrl: string },
+): Promise<void> {
+  const withServers = (document: object) => ({ ...document, ...serversAt(setup.publicUrl) })
+  app.get('/openapi.json', { schema: { hide: true } }, async () => withServers(app.swagger()))
   await app.register(swaggerUi, {
     routePrefix: '/docs',
     // The plugin's links and its redirect are absolute paths. Relative ones also work below a proxy's prefix.
@@ -94,6 +93,8 @@ export async function serveReference(app: FastifyInstance): Promise<void> {
         else done()
       },
     },
+    transformSpecification: withServers,
+    transformSpecificationClone: false,
     uiConfig: { docExpansion: 'none', deepLinking: true, validatorUrl: null },
     theme: { title: 'Mailscout API' },
   })

@@ -42,6 +42,7 @@ import { withConnectionShares } from './connection-share.ts'
 import type { ApiContext, ApiServer } from './context.ts'
 import { serveDashboard } from './dashboard.ts'
 import { registerFindings } from './findings/findings.ts'
+import { registerMailAccount } from './fleet/mail-account.ts'
 import { registerOperations } from './fleet/operations.ts'
 import { registerProbes } from './fleet/probes.ts'
 import { registerReadiness } from './fleet/readiness.ts'
@@ -124,7 +125,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
   addSecurityHeaders(app)
   measure(app, options.registry)
 
-  await collectReference(app, options.version, options.setup.publicUrl)
+  await collectReference(app, options.version)
   serveForms(app)
   registerOperations(app, { ready: () => database.ping(), registry: options.registry })
   await app.register(async (v1) => registerV1(v1.withTypeProvider(), context, options.requestRate), {
@@ -134,7 +135,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
   registerResponderFiles(app, context)
   registerPhonePages(app, context)
   registerCallbacks(app, context)
-  await serveReference(app)
+  await serveReference(app, options.setup)
   await serveDashboard(app, options.webRoot)
   // Open event streams would keep the server from closing.
   app.addHook('preClose', () => live.close())
@@ -174,6 +175,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerSmsGateways(app, context)
   registerTestMessages(app, context)
   registerSettings(app, context)
+  registerMailAccount(app, context)
   registerReadiness(app, context)
   registerAuditLog(app, context)
   registerStream(app, context)

@@ -27,11 +27,7 @@ const waitMs = 5000
 export async function backUp(options: BackupOptions, path: string): Promise<void> {
   const { config, write } = options
   const keys = installedKeys(config.dataDir)
-  const from = (address: DatabaseAddress) => save(options, address, keys, path)
-  await atDatabase(options, from).catch(async (error: unknown) => {
-    if (!isMailscoutError(error, 'CONFLICT')) throw error
-    await from(await runningConnection({ ...options, ...config }))
-  })
+  await atInstalledDatabase(options, (address) => save(options, address, keys, path))
   write(`${path} contains the database and the keys. Keep it secret: it gives full access.\n`)
   if ((config.secretKeys ?? config.secretKeyFile) !== null)
     write('The password encryption key comes from a setting and is not included: back it up separately.\n')
@@ -77,6 +73,13 @@ type Work = (address: DatabaseAddress) => Promise<void>
 
 const atDatabase = (options: BackupOptions, work: Work): Promise<void> =>
   options.config.databaseUrl === null ? atEmbedded(options, work) : work(options.config.databaseUrl)
+
+/** Whether or not a coordinator is running. */
+export const atInstalledDatabase = (options: BackupOptions, work: Work): Promise<void> =>
+  atDatabase(options, work).catch(async (error: unknown) => {
+    if (!isMailscoutError(error, 'CONFLICT')) throw error
+    await work(await runningConnection({ ...options, ...options.config }))
+  })
 
 async function atEmbedded(options: BackupOptions, work: Work): Promise<void> {
   const embedded = await startEmbeddedPostgres({ ...options, ...options.config })

@@ -13,12 +13,16 @@ const tokenLength = 16
 export const voiceSource = '(voice)'
 
 export class CallbackUrls {
-  readonly publicUrl: string
+  readonly #publicUrl: () => string
   readonly #key: Uint8Array
 
-  constructor(publicUrl: string, key: Uint8Array) {
-    this.publicUrl = publicUrl
+  constructor(publicUrl: () => string, key: Uint8Array) {
+    this.#publicUrl = publicUrl
     this.#key = key
+  }
+
+  get publicUrl(): string {
+    return this.#publicUrl()
   }
 
   /** `source`: the name of a gateway, or `voiceSource`. `id`: of the notification or the test. */

@@ -13,6 +13,8 @@ export type LiveSettings = Outlets & {
   /** Who is told of our own trouble. If nobody is, it is only logged. */
   readonly operator: readonly OperatorDestination[]
   readonly references: readonly Reference[]
+  /** Null: none is set. */
+  readonly publicUrl: string | null
   /** Calls `listener` after each change. Returns how to stop that. */
   subscribe(listener: () => void): () => void
 }

@@ -83,4 +83,6 @@ export const Session = Type.Object({
     true,
   ),
   has_sms_gateway: field(Truth, 'False if SMS are only printed', true),
+  first_run: field(Truth, 'True if the operator has yet to confirm the public URL and networks', false),
+  has_one_customer: field(Truth, 'True for an operator while there is exactly one customer', false),
 })

@@ -1,5 +1,5 @@
 import { Type } from 'typebox'
-import { ContactId, field, Id, Int, oneOf, orNull, Text } from './schemas.ts'
+import { ContactId, field, Id, Int, oneOf, orNull, Text, Truth } from './schemas.ts'
 
 const Status = oneOf('ok', 'warning', 'failing')
 
@@ -48,6 +48,7 @@ export const Item = Type.Object({
       'also fails',
     'failing',
   ),
+  suggestion: field(Truth, 'True if the status is `ok`, but the steps would improve the set-up', false),
   title: field(Text, 'What is checked', 'SMS gateways'),
   finding: field(Text, 'What was found', 'No gateway is set that reaches phones.'),
   consequence: field(

@@ -1,45 +1,9 @@
 import { Type } from 'typebox'
-import { isMailAddress } from '../../common/mail/headers.ts'
-import { mailboxFault, readMailbox } from '../../common/typed.ts'
-import { HostName } from '../../common/wire/schema.ts'
 import { countries } from '../core/sms/phone-numbers.ts'
 import { NewDestination, ShownDestination } from './destinations.ts'
-import { readPastedHost } from './pasted-host.ts'
+import { MailAccount } from './mail-account.ts'
 import { Detail, field, oneOf, orNull, query } from './schemas.ts'
-
-const secret = (description: string) =>
-  Type.String({
-    minLength: 1,
-    maxLength: 1000,
-    verbatim: true,
-    expects: 'text of 1 to 1,000 characters',
-    description: `${description}. Responses show a mask, and sending the mask back keeps it`,
-    examples: ['********'],
-  })
-const line = (description: string, example: string) =>
-  Type.String({ minLength: 1, maxLength: 320, expects: 'one line of text', description, examples: [example] })
-const host = (description: string, example: string) =>
-  Type.String({
-    ...HostName,
-    expects: 'a host name or IP address',
-    read: (text: string) => readPastedHost(text).host,
-    description,
-    examples: [example],
-  })
-const mailbox = (description: string, example: string) =>
-  Type.Refine(
-    Type.String({
-      maxLength: 320,
-      expects: 'a mail address',
-      read: readMailbox,
-      fault: mailboxFault,
-      description,
-      examples: [example],
-    }),
-    isMailAddress,
-  )
-const port = (description: string, example: number) =>
-  Type.Integer({ minimum: 1, maximum: 65_535, description, examples: [example] })
+import { host, line, mailbox, port, secret } from './setting-fields.ts'
 
 export const Smtp = query({
   host: host('The SMTP server', 'smtp.example.org'),
@@ -76,7 +40,36 @@ const Reference = query({
   port: Type.Optional(port('Its port', 25)),
 })
 
+const networks = (description: string) =>
+  Type.Array(
+    Type.String({
+      minLength: 1,
+      maxLength: 50,
+      expects: 'a network or an IP address',
+      examples: ['192.168.1.0/24'],
+    }),
+    { maxItems: 100, description },
+  )
+
 const settings = {
+  public_url: Type.Union(
+    [
+      Type.String({
+        minLength: 1,
+        maxLength: 300,
+        expects: 'a URL',
+        examples: ['https://mailscout.example'],
+      }),
+      Type.Null(),
+    ],
+    { description: 'The address of this installation, for links in alerts and for probes; null if not set' },
+  ),
+  monitored_networks: networks(
+    'The private networks in which the built-in probe may test mail servers. Alerts cannot be sent there',
+  ),
+  destination_networks: networks(
+    "The private networks that the webhooks and ntfy servers of all customers' contacts may be in",
+  ),
   sms_gateways: Type.Array(
     Type.With(Detail, { examples: [{ kind: 'kannel', account: 'scout', secret: '********' }] }),
     {
@@ -97,7 +90,27 @@ const settings = {
 }
 const destinations = 'Where the operator is alerted, in addition to `operator_phone`'
 const Variable = Type.String({ expects: 'what the response has' })
-const fromEnvironment = {
+const lock = (what: string) =>
+  Type.Optional(field(orNull(Variable), `The variable that sets ${what}; null if none does`, null))
+const readOnly = {
+  mail_account: Type.Union([MailAccount, Type.Null()], {
+    description: "The built-in probe's mail account; null for none. Read-only: see `/settings/mail-account`",
+  }),
+  built_in_probe: Type.Union(
+    [
+      Type.Object({
+        id: field(Variable, 'Its id among the probes', '00000000-0000-7000-8000-000000000003'),
+        state: field(
+          oneOf('starting', 'running', 'failed', 'retired', 'elsewhere'),
+          'Its status. `elsewhere`: another coordinator on the same database runs it',
+          'running',
+        ),
+        problem: field(orNull(Variable), 'Why it has failed; null if it has not', null),
+      }),
+      Type.Null(),
+    ],
+    { description: 'The probe of `mailscout serve`; null under any other command. Read-only' },
+  ),
   operator_phone: field(
     orNull(Variable),
     '`MAILSCOUT_OPERATOR_PHONE`; null if it is not set. Read-only',
@@ -107,6 +120,9 @@ const fromEnvironment = {
     {
       sms_gateways: field(orNull(Variable), 'The variable that sets the gateways; null if none does', null),
       references: field(orNull(Variable), 'The variable that sets the references; null if none does', null),
+      public_url: lock('the public URL'),
+      destination_networks: lock('the networks for destinations'),
+      mail_account: lock("the built-in probe's mail"),
     },
     { description: 'What the environment sets, and can only be changed there. Read-only' },
   ),
@@ -115,7 +131,7 @@ const fromEnvironment = {
 export const Settings = Type.Object({
   ...settings,
   operator_destinations: Type.Array(ShownDestination, { description: destinations }),
-  ...fromEnvironment,
+  ...readOnly,
 })
 
 export const SettingsChange = Type.With(
@@ -124,7 +140,7 @@ export const SettingsChange = Type.With(
       Type.Object({
         ...settings,
         operator_destinations: Type.Array(NewDestination, { maxItems: 10, description: destinations }),
-        ...fromEnvironment,
+        ...readOnly,
       }),
     ).properties,
   ),

@@ -14,7 +14,7 @@ type Surroundings = {
   settings: LiveSettings
   /** How long the operator has an outage that nobody can confirm to himself, before its customer is told. */
   operatorWaitMs: number
-  /** The base of acknowledge links; null: there are none. */
+  /** The base of acknowledge links while the settings have no public URL; null: there are none. */
   publicUrl: string | null
   /** Without them no provider is asked to report back. */
   callbackUrls?: CallbackUrls

@@ -29,6 +29,9 @@ export type Actor = {
   name: string
 }
 
+/** Mailscout itself. The audit log shows no key for it. */
+export const systemActor: Actor = { key_id: '', scope: 'operator', customer_id: null, name: 'Mailscout' }
+
 export type ById = { id: string }
 
 /** For whom something is created: an operator names the customer, a customer's key implies it. */
@@ -50,7 +53,7 @@ export function audit(
   detail: object = {},
 ): Promise<void> {
   const object = `${action.split('.')[0]} ${id}`
-  const line = { id: uuidv7(runtime), customer_id, actor: name, api_key_id: key_id, action, object }
+  const line = { id: uuidv7(runtime), customer_id, actor: name, api_key_id: key_id || null, action, object }
   return insertAudit(sql, { ...line, detail: { ...detail } })
 }
 

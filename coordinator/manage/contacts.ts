@@ -30,6 +30,7 @@ import {
 } from './destinations.ts'
 import { fieldFault, found } from './faults.ts'
 import { levelOf } from './known-customer.ts'
+import { followOwnContact } from './own-contact.ts'
 
 /** With the signing secrets that were generated just now. */
 export type SavedContact = Omit<ContactRow, 'methods'> & {
@@ -48,6 +49,7 @@ export async function createContact(
   await insertContact(tx.sql, contact)
   await saveSecrets(tx, customer_id, methods)
   await enableChanged(tx.sql, customer_id, methods, [])
+  await followOwnContact(tx, actor, contact, methods)
   await audit(tx, actor, 'contact.create', contact, { name, methods: methods.map(logged) })
   return await saved(tx, contact, methods)
 }
@@ -69,6 +71,7 @@ export async function changeContact(
   await replaceContact(sql, contact)
   await saveSecrets(tx, customer_id, methods ?? [])
   await enableChanged(sql, customer_id, methods ?? [], known)
+  if (methods !== undefined) await followOwnContact(tx, actor, contact, methods)
   await audit(tx, actor, 'contact.change', contact, {
     ...change,
     ...(methods && { methods: methods.map(logged) }),
@@ -85,6 +88,7 @@ export async function removeContact(tx: Tx, actor: Actor, { id }: ById): Promise
       `The contact is used by ${policies.join(', ')}: remove it there first`,
     )
   await deleteContact(tx.sql, contact.customer_id, id)
+  await followOwnContact(tx, actor, contact, [])
   await audit(tx, actor, 'contact.delete', contact)
 }
 

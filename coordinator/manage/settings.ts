@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Static } from 'typebox'
 import { errorMessage } from '../../common/errors.ts'
+import { parseNetwork } from '../../common/smtp/address-policy.ts'
 import type { SmtpAccount } from '../channels/email/account.ts'
 import { readServerUrl } from '../channels/fields.ts'
 import { type GatewaySettings, readGateways } from '../channels/sms/gateways/config.ts'
@@ -10,6 +11,7 @@ import type { SettingsChange, Smtp, Voice } from '../contract/settings.ts'
 import { readPhone } from '../core/sms/phone-numbers.ts'
 import type { FromEnvironment } from '../settings/installation-settings.ts'
 import { withMasks, withoutMasks } from '../settings/masks.ts'
+import { readPublicUrl } from '../settings/public-url.ts'
 import { noSettings, openSettings, type StoredSettings, sealSetting } from '../settings/stored.ts'
 import { lockSettings, readSettingRows, saveSetting } from '../store/access/settings.ts'
 import { announce } from '../store/db/announce.ts'
@@ -23,7 +25,12 @@ export type SavedSettings = Omit<StoredSettings, 'operator_destinations'> & {
   operator_destinations: ReadDestination[]
 }
 
-export const variables = { sms_gateways: 'MAILSCOUT_SMS_GATEWAYS', references: 'MAILSCOUT_REFERENCES' }
+export const variables = {
+  sms_gateways: 'MAILSCOUT_SMS_GATEWAYS',
+  references: 'MAILSCOUT_REFERENCES',
+  public_url: 'PUBLIC_URL',
+  destination_networks: 'MAILSCOUT_ALLOW_TARGETS',
+}
 
 export const readStored = async ({ sql, secretKeys }: Tx): Promise<StoredSettings> => ({
   ...noSettings,
@@ -44,6 +51,8 @@ export async function changeSettings(
       name === 'operator_destinations' ? changed[name]?.map(({ new_secret: _, ...one }) => one) : value
     await saveSetting(tx.sql, sealSetting(tx.secretKeys(), name, stored))
   }
+  if (changed.operator_destinations && before.operator_contact_id !== null)
+    await saveSetting(tx.sql, sealSetting(tx.secretKeys(), 'operator_contact_id', 'none'))
   await enableChanged(tx.sql, null, changed.operator_destinations ?? [], before.operator_destinations)
   await announce(tx.sql, 'settings')
   await audit(tx, actor, 'settings.change', { id: 'installation' }, { changed: Object.keys(changed) })
@@ -53,10 +62,11 @@ export async function changeSettings(
 /** A client may send back what it read, but not change what the environment sets. */
 function withoutLocked(change: Change, environment: FromEnvironment): Change {
   const rest = { ...change }
-  for (const name of ['sms_gateways', 'references'] as const) {
+  for (const name of Object.keys(variables) as (keyof typeof variables)[]) {
     const locked = environment[name]
     if (locked === null || change[name] === undefined) continue
-    if (!isDeepStrictEqual(change[name], locked.map(withMasks)))
+    const shown = name === 'sms_gateways' ? environment.sms_gateways?.map(withMasks) : locked
+    if (!isDeepStrictEqual(change[name], shown))
       throw fieldFault(
         name,
         `is set by ${variables[name]}: change it there, or remove that variable`,
@@ -69,8 +79,12 @@ function withoutLocked(change: Change, environment: FromEnvironment): Change {
 
 function readChange(tx: Tx, change: Change, before: StoredSettings): Partial<SavedSettings> {
   const { sms_gateways, smtp, voice, references, operator_destinations: destinations } = change
+  const { public_url: url, monitored_networks: monitored, destination_networks: allowed } = change
   const reading = { list: 'operator_destinations', country: null, isCustomers: false }
   return {
+    ...(url !== undefined && { public_url: url && readField('public_url', () => readPublicUrl(url)) }),
+    ...(monitored && { monitored_networks: readNetworks('monitored_networks', monitored) }),
+    ...(allowed && { destination_networks: readNetworks('destination_networks', allowed) }),
     ...(sms_gateways && { sms_gateways: readSmsGateways(sms_gateways, before.sms_gateways) }),
     ...(smtp !== undefined && { smtp: smtp && readSmtp(unmasked('smtp', smtp, before.smtp)) }),
     ...(voice !== undefined && { voice: voice && readVoice(unmasked('voice', voice, before.voice)) }),
@@ -82,6 +96,23 @@ function readChange(tx: Tx, change: Change, before: StoredSettings): Partial<Sav
       }),
     }),
   }
+}
+
+function readField(field: string, reader: () => string): string {
+  try {
+    return reader()
+  } catch (error) {
+    throw fieldFault(field, errorMessage(error))
+  }
+}
+
+function readNetworks(field: string, typed: readonly string[]): string[] {
+  const wrong = typed.find((text) => parseNetwork(text) === undefined || text.includes('%'))
+  if (wrong === undefined) return [...new Set(typed.map((text) => text.toLowerCase()))]
+  throw fieldFault(
+    field,
+    `must be IP addresses or networks like 192.168.1.0/24, not ${JSON.stringify(wrong)}`,
+  )
 }
 
 function unmasked<E extends object>(path: string, typed: E, stored: object | null | undefined): E {
@@ -121,16 +152,9 @@ function readSmtp(typed: Static<typeof Smtp>): SmtpAccount {
 }
 
 function readVoice({ sender, url, ...typed }: Static<typeof Voice>): VoiceAccount {
-  const read = (name: string, reader: () => string): string => {
-    try {
-      return reader()
-    } catch (error) {
-      throw fieldFault(`voice.${name}`, errorMessage(error))
-    }
-  }
   return {
     ...typed,
-    sender: read('sender', () => readPhone(sender)),
-    ...(url !== undefined && { url: read('url', () => readServerUrl(url)) }),
+    sender: readField('voice.sender', () => readPhone(sender)),
+    ...(url !== undefined && { url: readField('voice.url', () => readServerUrl(url)) }),
   }
 }

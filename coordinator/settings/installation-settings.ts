@@ -1,6 +1,7 @@
 /** The settings in force: what the environment sets, and otherwise what is stored. */
 import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
+import { createAddressPolicy } from '../../common/smtp/address-policy.ts'
 import type { Reference } from '../../common/wire/assignment.ts'
 import type { Network } from '../channels/http/network.ts'
 import type { LiveSettings, OperatorDestination } from '../channels/live-settings.ts'
@@ -10,6 +11,7 @@ import type { ReadSecretKeys } from '../secret-keys.ts'
 import { readSettingRows, type SettingRow } from '../store/access/settings.ts'
 import type { Sql } from '../store/db/connection.ts'
 import { readCache, textOfRows, writeCache } from './cache-file.ts'
+import type { MailAccount } from './mail-account.ts'
 import { noSettings, openSettings, type StoredSettings } from './stored.ts'
 
 /** Null: the variable is not set. */
@@ -17,6 +19,9 @@ export type FromEnvironment = {
   sms_gateways: GatewaySettings[] | null
   references: Reference[] | null
   operator_phone: string | null
+  public_url: string | null
+  /** MAILSCOUT_ALLOW_TARGETS, which `network` has as its policy. */
+  destination_networks: string[] | null
 }
 
 type Options = {
@@ -30,7 +35,7 @@ type Options = {
 
 export class InstallationSettings implements LiveSettings {
   readonly environment: FromEnvironment
-  readonly network: Network
+  #network: Network
   readonly #options: Options
   readonly #listeners = new Set<() => void>()
   #stored: StoredSettings = noSettings
@@ -43,7 +48,7 @@ export class InstallationSettings implements LiveSettings {
   constructor(options: Options) {
     this.#options = options
     this.environment = options.environment
-    this.network = options.network
+    this.#network = options.network
     this.#gateways = this.#createGateways()
     const rows = readCache(options.cacheFile)
     this.#cached = textOfRows(rows)
@@ -52,6 +57,28 @@ export class InstallationSettings implements LiveSettings {
 
   get gateways(): readonly Gateway[] {
     return this.#gateways
+  }
+
+  get network(): Network {
+    return this.#network
+  }
+
+  get publicUrl(): string | null {
+    return this.environment.public_url ?? this.#stored.public_url
+  }
+
+  get mailAccount(): MailAccount | null {
+    return this.#stored.mail_account
+  }
+
+  /** The built-in probe reads MAILSCOUT_ALLOW_TARGETS like any other, so the two add up. */
+  get probeNetworks(): readonly string[] {
+    return [...(this.environment.destination_networks ?? []), ...(this.#stored.monitored_networks ?? [])]
+  }
+
+  /** Whether the operator has answered the questions of the first-run screen, there or by API. */
+  get isConfirmed(): boolean {
+    return this.#stored.public_url !== null || this.#stored.monitored_networks !== null
   }
 
   get smtp() {
@@ -107,6 +134,8 @@ export class InstallationSettings implements LiveSettings {
       return
     }
     this.#gateways = this.#createGateways()
+    if (this.environment.destination_networks === null)
+      this.#network = this.#networkWith(this.#stored.destination_networks)
     for (const listener of this.#listeners) listener()
   }
 
@@ -120,6 +149,11 @@ export class InstallationSettings implements LiveSettings {
       const reason = errorMessage(error)
       this.#options.logger.warn({ reason }, 'a start without the database will not know the latest settings')
     }
+  }
+
+  #networkWith(allowed: readonly string[]): Network {
+    const { network } = this.#options
+    return allowed.length === 0 ? network : { ...network, targets: createAddressPolicy(allowed) }
   }
 
   #createGateways(): readonly Gateway[] {

@@ -9,6 +9,7 @@ import type { ShownDestination } from '../channels/stored-destination.ts'
 import type { VoiceAccount } from '../channels/voice/account.ts'
 import type { SecretKeys } from '../secret-keys.ts'
 import type { SettingRow } from '../store/access/settings.ts'
+import type { MailAccount } from './mail-account.ts'
 
 export type StoredDestination = ShownDestination & { id: string; destination: Destination }
 
@@ -18,6 +19,13 @@ export type StoredSettings = {
   voice: VoiceAccount | null
   references: Reference[]
   operator_destinations: StoredDestination[]
+  /** The contact whose methods the operator's destinations are a copy of. `none`: the operator chose them. */
+  operator_contact_id: string | null
+  public_url: string | null
+  /** Null until the operator has been asked. */
+  monitored_networks: string[] | null
+  destination_networks: string[]
+  mail_account: MailAccount | null
 }
 
 export const noSettings: StoredSettings = {
@@ -26,6 +34,11 @@ export const noSettings: StoredSettings = {
   voice: null,
   references: [],
   operator_destinations: [],
+  operator_contact_id: null,
+  public_url: null,
+  monitored_networks: null,
+  destination_networks: [],
+  mail_account: null,
 }
 
 /** Binds a box to its name, as a password is bound to its customer. */

@@ -29,7 +29,7 @@ export function App() {
     setZone(chosen)
   }
   if (entrance === null) return <FirstLoad sentence={sentence} />
-  const { me, public_url, phones_ring, has_sms_gateway } = entrance
+  const { me, public_url, phones_ring, has_sms_gateway, first_run, has_one_customer } = entrance
   const notice = !phones_ring && <NoChannelNotice me={me} />
   if (me === null)
     return (
@@ -46,13 +46,15 @@ export function App() {
         publicUrl={public_url}
         phonesRing={phones_ring}
         hasSmsGateway={has_sms_gateway}
+        isFirstRun={first_run}
+        hasOneCustomer={has_one_customer}
         zone={zone}
         onRead={onRead}
         onRefused={begin}
       >
         <Header theme={theme} onTheme={choose} onZone={chooseZone} onSignOut={signOut} />
-        <Navigation />
-        {notice}
+        {!first_run && <Navigation />}
+        {!first_run && notice}
         <StaleNotice />
       </Dashboard>
     </ThemeContext>

@@ -5,7 +5,7 @@ export type Params = Record<string, string | undefined>
 export type Route = { collection: string; id: string; action: string; params: Params }
 
 export function parseRoute(hash: string): Route {
-  const [, path = '', query] = /^#(?!key=)\/?([^?]*)(.*)/.exec(hash) ?? []
+  const [, path = '', query] = /^#(?!key=|link=)\/?([^?]*)(.*)/.exec(hash) ?? []
   const [collection = '', id = '', action = ''] = path.split('/').map(decode)
   return { collection, id, action, params: Object.fromEntries(given([...new URLSearchParams(query)])) }
 }
@@ -29,6 +29,9 @@ export function keyFromHash(hash: string): string | undefined {
   const key = found?.[1] === undefined ? '' : decode(found[1]).trim()
   return key === '' ? undefined : key
 }
+
+/** The token from `#link=…`, as `mailscout serve` prints it. */
+export const linkFromHash = (hash: string): string | undefined => /^#link=([\w-]{1,100})/.exec(hash)?.[1]
 
 function decode(text: string): string {
   try {

@@ -9,6 +9,7 @@ import { type Collection, CollectionPages } from './setup/collection.tsx'
 import { contacts } from './setup/contacts.tsx'
 import { customers } from './setup/customers.tsx'
 import { FirstMail } from './setup/first-mail.tsx'
+import { FirstRun } from './setup/first-run.tsx'
 import { mailSystems } from './setup/mail-systems.tsx'
 import { maintenanceWindows } from './setup/maintenance-windows.tsx'
 import { MonitorSettings } from './setup/monitor-settings.tsx'
@@ -40,32 +41,40 @@ const ofCollection = <T extends { id: string; name: string | null }>(
   View: () => <CollectionPages of={of} />,
 })
 
-const tabs = Object.entries({
-  Monitors: [
-    { path: '', title: 'Overview', isFor: everybody, View: Overview },
-    ofCollection(mailSystems, everybody),
-    ofCollection(maintenanceWindows, everybody),
-  ],
-  Incidents: [
-    { path: 'incidents', title: 'Incidents', isFor: everybody, View: IncidentList },
-    { path: 'warnings', title: 'Warnings', isFor: everybody, View: WarningList },
-  ],
-  Alerting: [ofCollection(contacts, everybody), ofCollection(policies, everybody)],
-  Customers: [ofCollection(customers, operators), ofCollection(serviceLevels, operators)],
-  Settings: [
-    { path: 'settings', title: 'General', isFor: operators, View: SettingsPages },
-    ofCollection(probes, operators),
-    ofCollection(apiKeys, admins),
-    { path: 'audit-log', title: 'Audit log', isFor: admins, View: AuditLog },
-  ],
-})
-const sections = tabs.flatMap(([, pages]) => pages)
+const ofCustomers = [ofCollection(customers, operators), ofCollection(serviceLevels, operators)]
+
+/** With only one customer, its pages move to the end of the settings, where a provider adds the second. */
+const tabsFor = (hasOneCustomer: boolean) =>
+  Object.entries({
+    Monitors: [
+      { path: '', title: 'Overview', isFor: everybody, View: Overview },
+      ofCollection(mailSystems, everybody),
+      ofCollection(maintenanceWindows, everybody),
+    ],
+    Incidents: [
+      { path: 'incidents', title: 'Incidents', isFor: everybody, View: IncidentList },
+      { path: 'warnings', title: 'Warnings', isFor: everybody, View: WarningList },
+    ],
+    Alerting: [ofCollection(contacts, everybody), ofCollection(policies, everybody)],
+    Customers: hasOneCustomer ? [] : ofCustomers,
+    Settings: [
+      { path: 'settings', title: 'General', isFor: operators, View: SettingsPages },
+      ofCollection(probes, operators),
+      ofCollection(apiKeys, admins),
+      { path: 'audit-log', title: 'Audit log', isFor: admins, View: AuditLog },
+      ...(hasOneCustomer ? ofCustomers : []),
+    ],
+  })
+const sections = tabsFor(false).flatMap(([, pages]) => pages)
 
 /** A tab leads to the first of its pages that the key may open, and is left out if there is none. */
 export function Navigation() {
-  const { me, route } = useSession()
+  const { me, route, hasOneCustomer } = useSession()
   const here = route.collection === 'monitors' ? '' : route.collection
-  const offered = tabs.map(([name, pages]) => ({ name, pages: pages.filter(({ isFor }) => isFor(me)) }))
+  const offered = tabsFor(hasOneCustomer).map(([name, pages]) => ({
+    name,
+    pages: pages.filter(({ isFor }) => isFor(me)),
+  }))
   const current = offered.find(({ pages }) => pages.some(({ path }) => path === here))
   return (
     <>
@@ -97,8 +106,9 @@ export function Navigation() {
 }
 
 export function CurrentPage() {
-  const { me, route } = useSession()
+  const { me, route, isFirstRun } = useSession()
   const { collection, id, action } = route
+  if (isFirstRun) return <FirstRun />
   if (collection === 'monitors' && id === '') return <Overview />
   if (collection === 'monitors') return id === 'new' ? <AddMonitor /> : <OfMonitor id={id} action={action} />
   if (collection === 'incidents' && id !== '') return <IncidentDetail id={id} />

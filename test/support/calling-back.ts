@@ -5,7 +5,7 @@ import { publicUrl } from './phone-links.ts'
 import type { CallbackRequest } from './provider-callbacks.ts'
 import { WatchedMonitor } from './watched-monitor.ts'
 
-export const callbackUrls = new CallbackUrls(publicUrl, Buffer.from('key of the tests'))
+export const callbackUrls = new CallbackUrls(() => publicUrl, Buffer.from('key of the tests'))
 
 export const callBack = ({ app }: TestApi, { url, ...request }: CallbackRequest) =>
   app.inject({ ...request, url: url.slice(publicUrl.length) })

@@ -32,7 +32,13 @@ export function testSettings({
   network = directNetwork,
 }: Given = {}): InstallationSettings {
   return new InstallationSettings({
-    environment: { sms_gateways: null, references, operator_phone: operatorPhone },
+    environment: {
+      sms_gateways: null,
+      references,
+      operator_phone: operatorPhone,
+      public_url: null,
+      destination_networks: null,
+    },
     network,
     secretKeys: testKeys,
     logger: silentLogger,

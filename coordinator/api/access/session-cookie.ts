@@ -24,6 +24,6 @@ export function requireOwnOrigin(headers: IncomingHttpHeaders, publicUrl: string
   if (site === undefined ? own.includes(origin) : site === 'same-origin') return
   throw new MailscoutError(
     'FORBIDDEN',
-    'A session can only make changes from the dashboard. Behind a proxy, set PUBLIC_URL to its address',
+    'A session can only make changes from the dashboard. Behind a proxy, set the public URL to its address',
   )
 }

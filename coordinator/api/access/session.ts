@@ -2,12 +2,17 @@
 
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { Type } from 'typebox'
+import { MailscoutError } from '../../../common/errors.ts'
 import { channelsWithoutAccount } from '../../channels/live-settings.ts'
 import { Session } from '../../contract/api-keys.ts'
 import { field, query, Truth } from '../../contract/schemas.ts'
+import { signInKeyId } from '../../core/built-in.ts'
 import { isConsole } from '../../core/sms/way.ts'
 import { hashKey } from '../../manage/api-keys.ts'
+import { findKeysInForce } from '../../store/access/api-keys.ts'
+import { hasOneCustomer } from '../../store/access/customers.ts'
 import { deleteSession, insertSession } from '../../store/access/sessions.ts'
+import { takeSignInLink } from '../../store/access/sign-in-links.ts'
 import { hasOtherChannels } from '../../store/alerts/sms-way.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { RateLimited } from '../problem.ts'
@@ -22,6 +27,14 @@ const signInRate = { burst: 200, perSecond: 2 }
 
 const NewSession = query({
   keep: Type.Optional(field(Truth, 'Stay signed in for 30 days instead of 12 hours', false)),
+  link: Type.Optional(
+    Type.String({
+      maxLength: 100,
+      expects: 'the token of a sign-in link',
+      description: 'Instead of a key: the token of a link from `mailscout sign-in`',
+      examples: ['Zq3vKx7pWn2rT5bYd8LmC1sHf4JgA6eU'],
+    }),
+  ),
 })
 
 export function registerSession(app: ApiServer, context: ApiContext): void {
@@ -36,7 +49,20 @@ export function registerSession(app: ApiServer, context: ApiContext): void {
   const show = async (me: Identity | null) => {
     const has_sms_gateway = !context.settings.gateways.every(isConsole)
     const phones_ring = has_sms_gateway || (await hasOthers(me))
-    return { me, public_url: setup.publicUrl, phones_ring, has_sms_gateway }
+    const first_run = me?.scope === 'operator' && setup.builtIn !== undefined && !context.settings.isConfirmed
+    const has_one_customer = me?.customer_id === null && (await hasOneCustomer(database.system))
+    return { me, public_url: setup.publicUrl, phones_ring, has_sms_gateway, first_run, has_one_customer }
+  }
+
+  const ofLink = async (token: string): Promise<Identity> => {
+    const isTaken = await takeSignInLink(database.system, hashKey(token))
+    const [key] = isTaken ? await findKeysInForce(database.system, [signInKeyId]) : []
+    if (key === undefined)
+      throw new MailscoutError(
+        'UNAUTHENTICATED',
+        'This sign-in link has been used or has expired. Run "mailscout sign-in" on the server for a new one',
+      )
+    return { key_id: key.id, scope: key.scope, customer_id: null, name: key.name ?? '', bySession: true }
   }
 
   const replace = async ({ headers }: FastifyRequest, reply: FastifyReply, token: string, lastsS: number) => {
@@ -66,7 +92,9 @@ export function registerSession(app: ApiServer, context: ApiContext): void {
     },
     async (request, reply) => {
       // By the key alone: a session cannot prolong itself.
-      const me = await authenticator.authenticate({ authorization: request.headers.authorization })
+      const { link } = request.body
+      const { authorization } = request.headers
+      const me = await (link === undefined ? authenticator.authenticate({ authorization }) : ofLink(link))
       const allowed = signIns.take(me.customer_id ?? me.key_id, runtime.monotonicMs())
       if (!allowed.taken) throw new RateLimited('Too many sign-ins', allowed.retryAfterS)
       const token = Buffer.from(runtime.randomBytes(32)).toString('base64url')

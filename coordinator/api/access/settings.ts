@@ -1,6 +1,7 @@
 /** The settings that the operator can change without a restart. */
 import type { Static } from 'typebox'
 import { Settings, SettingsChange } from '../../contract/settings.ts'
+import { builtInProbeId } from '../../core/built-in.ts'
 import type { Tx } from '../../manage/actor.ts'
 import { changeSettings, readStored, type SavedSettings, variables } from '../../manage/settings.ts'
 import { withMasks } from '../../settings/masks.ts'
@@ -16,9 +17,15 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
 
   async function show({ sql }: Tx, stored: SavedSettings): Promise<Static<typeof Settings>> {
     const [{ smtp, voice }, { environment }] = [stored, settings]
+    const { builtIn } = context.setup
     const disabled = await disabledOfOperator(sql)
     const outlets = { gateways: settings.gateways, network: settings.network, smtp, voice }
     return {
+      public_url: environment.public_url ?? stored.public_url,
+      monitored_networks: stored.monitored_networks ?? [],
+      destination_networks: environment.destination_networks ?? stored.destination_networks,
+      mail_account: stored.mail_account && withMasks(stored.mail_account),
+      built_in_probe: builtIn === undefined ? null : { id: builtInProbeId, ...builtIn.status },
       sms_gateways: (environment.sms_gateways ?? stored.sms_gateways).map(withMasks),
       smtp: smtp && withMasks(smtp),
       voice: voice && (withMasks(voice) as Static<typeof Settings>['voice']),
@@ -30,6 +37,9 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
       locked: {
         sms_gateways: environment.sms_gateways && variables.sms_gateways,
         references: environment.references && variables.references,
+        public_url: environment.public_url && variables.public_url,
+        destination_networks: environment.destination_networks && variables.destination_networks,
+        mail_account: builtIn?.host.mailVariable ?? null,
       },
     }
   }

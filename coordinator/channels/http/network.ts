@@ -11,7 +11,7 @@ import {
 
 export type Network = {
   readonly proxies: Proxies
-  /** The coordinator's MAILSCOUT_ALLOW_TARGETS. */
+  /** The coordinator's MAILSCOUT_ALLOW_TARGETS, or the stored networks for destinations. */
   readonly targets: AddressPolicy
   /** They resolve the host names of customers. By default those of the system. */
   readonly nameServers?: readonly string[]
@@ -25,7 +25,8 @@ export function addressFault(address: string, port: number, { targets }: Network
   if (found.kind === 'allowed') return null
   if (found.kind === 'forbidden')
     return `${address} is ${found.name}, which MAILSCOUT_ALLOW_TARGETS cannot allow`
-  const remedy = "the operator can allow it with the coordinator's MAILSCOUT_ALLOW_TARGETS"
+  const remedy =
+    'the operator can allow it under Settings > Private networks for alerts, or with MAILSCOUT_ALLOW_TARGETS'
   if (found.kind === 'private') return `${address} is not a public address (${found.name}); ${remedy}`
   // Self-hosted services use any port, but HTTP sent to a mail server would get the coordinator blocklisted.
   return mailPorts.has(port) ? `port ${port} is a mail port; ${remedy}` : null

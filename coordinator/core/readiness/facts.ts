@@ -1,5 +1,6 @@
 /** The facts that the readiness list is made from. */
 import type { ChannelKind } from '../alerts/channels.ts'
+import type { BuiltInStatus } from '../built-in.ts'
 import type { TripToReference } from '../promise/promise.ts'
 import type { GatewayName, StuckPages, TestOfWay } from '../sms/way.ts'
 import type { Named, Some } from './item.ts'
@@ -8,7 +9,10 @@ import type { Named, Some } from './item.ts'
 export type ProbeFact = Named & {
   region: string
   asn: number | null
+  /** Null: it has no return address, or has not enrolled. */
   return_domain: string | null
+  /** Null: it has reported none. */
+  abilities: { relay: string | null; relay_problem: string | null; port_25: string } | null
   state: 'pending' | 'connected' | 'lost'
   inbox_ok: boolean
   inbox_detail: string
@@ -26,6 +30,8 @@ export type ReadinessFacts = {
   now_ms: number
   public_url: string
   trial: boolean
+  /** Null: this coordinator has no built-in probe. */
+  built_in: BuiltInStatus | null
   unread: readonly { name: string; meant: string | null }[]
   gateways: readonly GatewayName[]
   references: readonly { address: string; domain: string }[]
@@ -51,6 +57,8 @@ export type ReadinessFacts = {
   monitors: {
     count: number
     quorum_max: number
+    /** Those that send test messages. */
+    sending: number
     unpaged: Some<Named & { customer: string; policy_id: string | null }>
   }
   /** Monitors that have waited for their first passed test for more than a day. */

@@ -25,6 +25,8 @@ export type Testable = {
 export type ReadinessItem = {
   id: string
   status: Status
+  /** Nothing is wrong, but the steps would improve the set-up. */
+  suggestion: boolean
   title: string
   /** What was found. If the status is not ok, it says what is wrong. */
   finding: string
@@ -45,6 +47,7 @@ export const item = (
 ): ReadinessItem => ({
   id,
   status,
+  suggestion: false,
   title,
   finding,
   consequence: null,
@@ -53,6 +56,14 @@ export const item = (
   testable: [],
   ...more,
 })
+
+/** For a supported set-up that could be better. */
+export const suggestion = (
+  id: string,
+  title: string,
+  finding: string,
+  more: Parameters<typeof item>[4],
+): ReadinessItem => ({ ...item(id, title, 'ok', finding, more), suggestion: true })
 
 export const step = (text: string, label: string | null = null, code: string | null = null): Step => ({
   text,

@@ -1,30 +1,46 @@
 /** Probes and references: whether an outage is seen, and believed. */
 import { formatDuration, minuteMs, secondMs } from '../../../common/durations.ts'
+import { builtInProbeId } from '../built-in.ts'
 import { type FailureDomain, shareFate, witnesses } from '../judgement/failure-domain.ts'
 import { canProveItself, provingDomainsMin } from '../promise/promise.ts'
 import { call, probeCommand, probeRecords, setting, withKey } from './commands.ts'
 import type { ProbeFact, ReadinessFacts } from './facts.ts'
-import { ago, item, listed, plural, type ReadinessItem, type Status, type Step, some, step } from './item.ts'
+import {
+  ago,
+  item,
+  listed,
+  plural,
+  type ReadinessItem,
+  type Status,
+  type Step,
+  some,
+  step,
+  suggestion,
+} from './item.ts'
 import { domainsToPin } from './return-domains.ts'
 
 const shown = 5
-const names = (probes: readonly ProbeFact[]): string =>
+export const names = (probes: readonly ProbeFact[]): string =>
   some(
     probes.slice(0, shown).map(({ name }) => name),
     probes.length,
   )
-const concerning = (probes: readonly ProbeFact[]) => ({
+export const concerning = (probes: readonly ProbeFact[]) => ({
   count: probes.length,
   first: probes.slice(0, shown).map(({ id, name }) => ({ kind: 'probe' as const, id, name })),
 })
 
-const connected = ({ probes }: ReadinessFacts): ProbeFact[] =>
+export const connected = ({ probes }: ReadinessFacts): ProbeFact[] =>
   probes.filter(({ state }) => state === 'connected')
+const receiving = (facts: ReadinessFacts): ProbeFact[] =>
+  connected(facts).filter(({ return_domain }) => return_domain !== null)
 const domainOf = ({ region, asn, return_domain, id }: ProbeFact): FailureDomain => ({
   region,
   asn,
   return_domain: return_domain ?? id,
 })
+
+const oneWorks = 'One location is enough, and a second makes alerts more reliable.'
 
 export function independentProbes(facts: ReadinessFacts): ReadinessItem {
   const there = connected(facts)
@@ -39,6 +55,13 @@ export function independentProbes(facts: ReadinessFacts): ReadinessItem {
       `${plural(there.length, 'probe')} connected: ${names(there)}.`,
     )
   const missing = wanted - groups
+  if (groups === 1 && facts.monitors.quorum_max <= 1)
+    return suggestion('independent_probes', title, `${probesFinding(facts, there, groups)} ${oneWorks}`, {
+      consequence:
+        "With one location, a second test confirms a failure, and a fault in the probe's own network " +
+        'may be reported as an outage.',
+      steps: [...returnOf(facts), ...newProbe(facts, missing)],
+    })
   return item('independent_probes', title, 'failing', probesFinding(facts, there, groups), {
     consequence:
       `An outage cannot be confirmed: that needs ${wanted} independent locations. If all connected ` +
@@ -63,7 +86,9 @@ function sharing(a: ProbeFact, b: ProbeFact): string[] {
   const what = [
     a.region === b.region ? `the region ${a.region}` : null,
     a.asn !== null && a.asn === b.asn ? `the network AS${a.asn}` : null,
-    a.return_domain === b.return_domain ? `the return domain ${a.return_domain}` : null,
+    a.return_domain !== null && a.return_domain === b.return_domain
+      ? `the return domain ${a.return_domain}`
+      : null,
   ].filter((one) => one !== null)
   return [`${a.name} and ${b.name} share ${listed(what)}`]
 }
@@ -129,8 +154,8 @@ export function references(facts: ReadinessFacts): ReadinessItem {
   if (facts.references.length === 0) {
     const many = facts.watched_domains >= provingDomainsMin
     // With a quorum of one, two failed tests count without a proof (core/judgement/waived-proof.ts).
-    if (!many && facts.monitors.quorum_max === 1)
-      return item('references', title, 'warning', 'None is configured.', {
+    if (facts.monitors.quorum_max === 1 ? !many : facts.monitors.count === 0 && facts.built_in !== null)
+      return suggestion('references', title, 'None is configured. With one location it is optional.', {
         consequence: "A fault in a probe's own network may be reported as an outage.",
         steps: newReference(facts),
       })
@@ -142,7 +167,7 @@ export function references(facts: ReadinessFacts): ReadinessItem {
       steps: newReference(facts),
     })
   }
-  const there = connected(facts)
+  const there = receiving(facts)
   if (there.length === 0)
     return item('references', title, 'warning', 'No probe is connected to test them.', {
       consequence: effect,
@@ -223,7 +248,10 @@ function lastReturns({ references, now_ms }: ReadinessFacts, there: readonly Pro
 }
 
 function newReference(facts: ReadinessFacts): Step[] {
-  const first = "Connect the probes first: a reference server's configuration must list their return domains."
+  const first =
+    facts.built_in === null
+      ? "Connect the probes first: a reference server's configuration must list their return domains."
+      : "Add a mail account under Settings first: a reference server's configuration must list its domain."
   if (facts.return_domains.length === 0 && facts.probes.every(({ return_domain }) => return_domain === null))
     return [step(first)]
   return [
@@ -265,9 +293,10 @@ function responderFile({ root_key, probes, references: [reference], ...named }: 
 }
 
 export function inboxes(facts: ReadinessFacts): ReadinessItem {
-  const failing = connected(facts).filter(({ inbox_ok }) => !inbox_ok)
+  const failing = receiving(facts).filter(({ inbox_ok }) => !inbox_ok)
   const title = 'Probe inboxes'
   if (connected(facts).length === 0) return item('inboxes', title, 'ok', 'No probe is connected.')
+  if (receiving(facts).length === 0) return item('inboxes', title, 'ok', 'No connected probe has an inbox.')
   if (failing.length === 0) return item('inboxes', title, 'ok', 'Every connected probe can receive mail.')
   const why = failing
     .slice(0, shown)
@@ -275,6 +304,9 @@ export function inboxes(facts: ReadinessFacts): ReadinessItem {
   return item('inboxes', title, 'failing', `Cannot receive mail: ${some(why, failing.length)}.`, {
     consequence: 'They do not see replies, so their results do not count.',
     steps: [
+      ...(failing.some(({ id }) => id === builtInProbeId)
+        ? [step('For the built-in probe, test the account under Settings > Mail account.')]
+        : []),
       step(
         "Check the probe's MAILSCOUT_INBOX. An SMTP listener needs a free port; an IMAP mailbox needs " +
           'the right password and free space.',

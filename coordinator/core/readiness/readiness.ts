@@ -3,9 +3,11 @@
  * operator works through it. An item that is not green says what is wrong, what that means for an outage, and
  * what to do.
  */
+import { builtInProbe } from './built-in-probe.ts'
 import { destinations } from './destinations.ts'
 import type { ReadinessFacts } from './facts.ts'
 import type { ReadinessItem, Status } from './item.ts'
+import { outgoingMail } from './outgoing-mail.ts'
 import { pendingMonitors } from './pending-monitors.ts'
 import { clocks, inboxes, independentProbes, references } from './probes.ts'
 import { rejectedProbes } from './rejected-probes.ts'
@@ -15,10 +17,12 @@ import { contacts, operatorPhone, silentPolicies, smsGateways, smsPerDay } from 
 
 export type Readiness = { status: Status; items: ReadinessItem[] }
 
-const items: readonly ((facts: ReadinessFacts) => ReadinessItem)[] = [
+const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   settingNames,
   publicAddress,
+  builtInProbe,
   independentProbes,
+  outgoingMail,
   references,
   returnDomains,
   smsGateways,
@@ -36,7 +40,7 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem)[] = [
 ]
 
 export function judgeReadiness(facts: ReadinessFacts): Readiness {
-  const judged = items.map((judge) => judge(facts))
+  const judged = items.flatMap((judge) => judge(facts) ?? [])
   const worst = (['failing', 'warning'] as const).find((status) =>
     judged.some((item) => item.status === status),
   )

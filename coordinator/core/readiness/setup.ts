@@ -1,7 +1,7 @@
 /** Settings, the public address, and whether anything is watched for anybody. */
 
 import { smsWay } from '../sms/way.ts'
-import { call, isLocal, setting, withKey } from './commands.ts'
+import { call, isLocal, withKey } from './commands.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { item, plural, type ReadinessItem, type Step, some, step } from './item.ts'
 
@@ -34,11 +34,11 @@ export function settingNames({ unread }: ReadinessFacts): ReadinessItem {
 export function publicAddress(facts: ReadinessFacts): ReadinessItem {
   const { public_url: url } = facts
   const title = 'Public URL'
-  if (!isLocal(url)) return item('public_url', title, 'ok', `PUBLIC_URL is ${url}.`)
+  if (!isLocal(url)) return item('public_url', title, 'ok', `The public URL is ${url}.`)
   if (smsWay(facts, [], null) === 'terminal')
     return item('public_url', title, 'ok', `${url}: everything runs on this machine (demo).`)
   const port = new URL(url).port || '80'
-  return item('public_url', title, 'warning', `PUBLIC_URL is ${url}, which only works on this machine.`, {
+  return item('public_url', title, 'warning', `The public URL is ${url}, which only works on this machine.`, {
     consequence: 'Links in alerts do not work, and remote probes cannot connect.',
     steps: [
       step(
@@ -46,7 +46,11 @@ export function publicAddress(facts: ReadinessFacts): ReadinessItem {
         'Caddyfile',
         `mailscout.example {\n  respond /metrics 404\n  reverse_proxy 127.0.0.1:${port}\n}`,
       ),
-      setting('Set the public URL', 'PUBLIC_URL=https://mailscout.example'),
+      step(
+        "Set the public URL under Settings, or in the coordinator's environment:",
+        'Setting',
+        'PUBLIC_URL=https://mailscout.example',
+      ),
     ],
   })
 }

@@ -29,6 +29,8 @@ export function smsGateways(facts: ReadinessFacts): ReadinessItem {
     const hasOthers = others || facts.operator_others.some(({ works }) => works)
     if (hasOthers && !sms && facts.operator_phone === null)
       return item('sms_gateways', title, 'ok', 'None is needed: all alerts go through other channels.')
+    if (facts.built_in !== null && isUnused(facts) && facts.operator_phone === null)
+      return item('sms_gateways', title, 'ok', 'None is needed for alerts by push, chat or webhook.')
     const finding = "None is configured: SMS are only printed in the coordinator's output."
     return item('sms_gateways', title, others ? 'warning' : 'failing', finding, {
       consequence: others ? 'Contacts who have only SMS get no alerts.' : 'No alert can reach a phone.',
@@ -123,6 +125,8 @@ export function operatorPhone(facts: ReadinessFacts): ReadinessItem {
     'MAILSCOUT_OPERATOR_PHONE=+61412345678',
   )
   const consequence = 'Nobody is alerted if too few probes are healthy or Mailscout itself fails.'
+  if (phone === null && facts.built_in !== null && facts.monitors.count === 0)
+    return item('operator_phone', title, 'ok', 'There is nothing to alert about yet.')
   if (phone === null)
     return item('operator_phone', title, 'failing', 'The operator has no working destination.', {
       consequence,

@@ -15,16 +15,22 @@ export const linkedKinds: readonly PageKind[] = ['down', 'unconfirmed', 'fleet',
 const isQuestion = ({ kind, recipient }: ClaimedPage): boolean =>
   linkedKinds.includes(kind) && (kind !== 'unconfirmed' || recipient === 'operator')
 
-type Linking = { publicUrl: string | null; settings: { gateways: readonly { kind: string }[] } }
+type Linking = {
+  publicUrl: string | null
+  settings: { publicUrl?: string | null; gateways: readonly { kind: string }[] }
+}
+
+const baseOfLinks = ({ publicUrl, settings }: Linking): string | null => settings.publicUrl ?? publicUrl
 
 const thisMachine = /^(localhost|.+\.localhost|127(\.\d+){3}|\[::1\])$/
 
 /**
  * No phone can open an address of this machine, so it is used only if every SMS is read in a terminal here.
  */
-export function urlForPhones({ publicUrl, settings }: Linking): string | null {
+export function urlForPhones(context: Linking): string | null {
+  const publicUrl = baseOfLinks(context)
   if (publicUrl === null) return null
-  const isReadHere = settings.gateways.every(({ kind }) => kind === 'console')
+  const isReadHere = context.settings.gateways.every(({ kind }) => kind === 'console')
   return thisMachine.test(new URL(publicUrl).hostname) && !isReadHere ? null : publicUrl
 }
 
@@ -50,7 +56,7 @@ export function linkRoom(context: Linking): number {
 
 /** Runs in the transaction that claims the page, so that every link that is sent is stored. */
 export async function giveLink(tx: Transaction, page: ClaimedPage): Promise<string | null> {
-  const url = page.channel === 'sms' ? urlForPhones(tx) : tx.publicUrl
+  const url = page.channel === 'sms' ? urlForPhones(tx) : baseOfLinks(tx)
   if (url === null || page.customer_id === null || !isQuestion(page)) return null
   const { link, token_hash } = makeLink(url, tx.runtime)
   await tx.insertPhoneLink({ token_hash, customer_id: page.customer_id, page_id: page.id })

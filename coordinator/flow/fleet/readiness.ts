@@ -111,6 +111,7 @@ async function readFacts({
     password_fault: passwordFault?.message ?? null,
     public_url: setup.publicUrl,
     trial: setup.trial,
+    built_in: setup.builtIn?.status ?? null,
     unread: setup.unread,
     gateways: settings.gateways,
     references: settings.references.map(({ address }) => ({ address, domain: domainOf(address) })),

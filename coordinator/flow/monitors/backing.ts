@@ -5,7 +5,9 @@
 
 import type { Runtime } from '../../../common/runtime.ts'
 import type { UnreadSetting } from '../../../common/setting-names.ts'
+import type { ProbeHost } from '../../built-in/host.ts'
 import { channelsWithoutAccount, type LiveSettings, operatorPhoneOf } from '../../channels/live-settings.ts'
+import type { BuiltInStatus } from '../../core/built-in.ts'
 import type { Backing } from '../../core/promise/promise.ts'
 import { smsWay } from '../../core/sms/way.ts'
 import {
@@ -18,7 +20,10 @@ import type { Database } from '../../store/db/database.ts'
 
 /** The settings of the environment that decide whether anybody is told of an outage. */
 export type Setup = {
-  publicUrl: string
+  /** It may change: read it when it is needed. */
+  readonly publicUrl: string
+  /** Only under `mailscout serve`. */
+  builtIn?: { readonly status: BuiltInStatus; readonly host: ProbeHost }
   /** Where test mails return to, named before the probes are there. */
   returnDomains: readonly string[]
   /** Somebody is watching the terminal, so an SMS printed there has arrived. */

@@ -107,3 +107,12 @@ export async function countMonitors(sql: Sql, id: string): Promise<number> {
   >`select monitors from monitor_counts where customer_id = ${id}`
   return row?.monitors ?? 0
 }
+
+/** Deleted ones count too. */
+export async function hasCustomers(sql: Sql): Promise<boolean> {
+  return (await sql`select from customers limit 1`).length > 0
+}
+
+export async function hasOneCustomer(sql: Sql): Promise<boolean> {
+  return (await sql`select from customers where deleted_at is null limit 2`).length === 1
+}

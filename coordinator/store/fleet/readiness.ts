@@ -4,6 +4,7 @@
  */
 
 import { domainOf } from '../../../common/mail/headers.ts'
+import { isReturnAddress } from '../../../common/wire/abilities.ts'
 import type { Health, Outcome } from '../../../common/wire/results.ts'
 import { cameBack } from '../../core/fleet/probe-health.ts'
 import type { OtherMethod } from '../../core/readiness/destinations.ts'
@@ -26,7 +27,7 @@ const someOf = <T extends { total: number }>(rows: readonly T[]): Some<Omit<T, '
 })
 
 export async function readProbeFacts(sql: Sql): Promise<ProbeFact[]> {
-  type Row = Omit<ProbeFact, 'trips' | 'returned_ms' | 'inbox_ok' | 'inbox_detail'> & {
+  type Row = Omit<ProbeFact, 'trips' | 'returned_ms' | 'inbox_ok' | 'inbox_detail' | 'abilities'> & {
     health: Health | null
     trips: { reference: string; outcome: Outcome }[]
     returned_ms: Record<string, number>
@@ -52,6 +53,8 @@ export async function readProbeFacts(sql: Sql): Promise<ProbeFact[]> {
     order by p.region, p.name`
   return rows.map(({ health, trips, ...row }) => ({
     ...row,
+    return_domain: row.return_domain !== null && isReturnAddress(row.return_domain) ? row.return_domain : null,
+    abilities: health?.abilities ?? null,
     inbox_ok: health?.inbox_ok ?? true,
     inbox_detail: health?.inbox_detail ?? '',
     trips: trips.map((trip) => ({
@@ -63,9 +66,11 @@ export async function readProbeFacts(sql: Sql): Promise<ProbeFact[]> {
 }
 
 export async function readMonitorFacts(sql: Sql): Promise<ReadinessFacts['monitors']> {
-  const { count, quorum_max } = only(
-    await sql<{ count: number; quorum_max: number }[]>`
-      select ${monitorsOf(sql, null)} as count, coalesce(max(quorum), 0)::int as quorum_max from monitors
+  const { count, quorum_max, sending } = only(
+    await sql<{ count: number; quorum_max: number; sending: number }[]>`
+      select ${monitorsOf(sql, null)} as count, coalesce(max(quorum), 0)::int as quorum_max,
+        (count(*) filter (where kind in ('roundtrip', 'mailbox')))::int as sending
+      from monitors
       where deleted_at is null`,
   )
   const unpaged = await sql<
@@ -79,7 +84,7 @@ export async function readMonitorFacts(sql: Sql): Promise<ReadinessFacts['monito
     join customers c on c.id = m.customer_id
     where m.deleted_at is null and m.escalation_policy_id is null
     order by m.id desc limit ${namedMax}`
-  return { count, quorum_max, unpaged: someOf(unpaged) }
+  return { count, quorum_max, sending, unpaged: someOf(unpaged) }
 }
 
 /** A paused monitor is not expected to pass. */

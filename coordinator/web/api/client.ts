@@ -19,8 +19,12 @@ export type Api = {
   post<T>(path: string, body?: unknown): Promise<T>
   /** `once`: a POST that is repeated with it has no second effect. */
   send<T>(method: string, path: string, body?: unknown, once?: string): Promise<T>
+  /** For a request that waits for other servers. */
+  sendSlow<T>(method: string, path: string, body: unknown): Promise<T>
   entrance(): Promise<Entrance>
   signIn(key: string, keep: boolean): Promise<Entrance>
+  /** With the token of a single-use link. */
+  signInByLink(link: string): Promise<Entrance>
   signOut(): Promise<Entrance>
   forms(): Promise<Forms>
   /**
@@ -38,6 +42,7 @@ export type Api = {
 /** The API allows no more in one page of a list. */
 const pageItemsMax = 500
 const answerMsMax = 20_000
+const slowAnswerMsMax = 180_000
 const ofJson = { 'content-type': 'application/json' }
 const unanswered = 'The coordinator did not respond. Check your connection and try again'
 const refusal = (detail: string) => new ApiError(readProblem(401, { detail }))
@@ -58,43 +63,55 @@ export function createApi(options: ApiOptions): Api {
     return response
   }
 
-  const json = async <T>(path: string, init: RequestInit): Promise<T> => {
-    const response = await call(path, { ...init, signal: AbortSignal.timeout(answerMsMax) })
+  const json = async <T>(path: string, init: RequestInit, waitMs = answerMsMax): Promise<T> => {
+    const response = await call(path, { ...init, signal: AbortSignal.timeout(waitMs) })
     if (response.status === 204) return undefined as T
     return (await response.json().catch(() => {
       throw new ApiError(readProblem(0, null))
     })) as T
   }
 
-  const send = <T>(method: string, path: string, body?: unknown, once = options.randomId()) =>
-    json<T>(`/v1${path}`, {
-      method,
-      headers: { ...ofJson, 'idempotency-key': once },
-      body: JSON.stringify(body),
-    }).catch((error: ApiError) => {
+  const send = <T>(
+    method: string,
+    path: string,
+    body?: unknown,
+    once = options.randomId(),
+    waitMs?: number,
+  ) =>
+    json<T>(
+      `/v1${path}`,
+      {
+        method,
+        headers: { ...ofJson, 'idempotency-key': once },
+        body: JSON.stringify(body),
+      },
+      waitMs,
+    ).catch((error: ApiError) => {
       // Unlike a read, a change is not repeated by the page itself.
       throw error.status === 0 ? new ApiError(readProblem(0, { detail: unanswered })) : error
     })
+  const openSession = async (headers: Record<string, string>, body: object): Promise<Entrance> => {
+    await json('/session', { method: 'POST', headers: { ...ofJson, ...headers }, body: JSON.stringify(body) })
+    const entrance = await json<Entrance>('/session', {})
+    if (entrance.me === null)
+      throw refusal('Your browser blocked the session cookie. Allow cookies for this site')
+    return entrance
+  }
   let forms: Forms | undefined
 
   return {
     get: (path) => json(`/v1${path}`, {}),
     post: (path, body = {}) => send('POST', path, body),
     send,
+    sendSlow: (method, path, body) => send(method, path, body, undefined, slowAnswerMsMax),
     entrance: () => json('/session', {}),
     async signIn(key, keep) {
       // Fetch would throw as if the network were down.
       if (/[^ -\xff]/.test(key)) throw refusal('This is not a valid API key')
-      await json('/session', {
-        method: 'POST',
-        headers: { ...ofJson, authorization: `Bearer ${key}` },
-        body: JSON.stringify({ keep }),
-      })
-      const entrance = await json<Entrance>('/session', {})
-      if (entrance.me === null)
-        throw refusal('Your browser blocked the session cookie. Allow cookies for this site')
-      return entrance
+      return await openSession({ authorization: `Bearer ${key}` }, { keep })
     },
+    // For long, because its user has no key to enter again.
+    signInByLink: (link) => openSession({}, { link, keep: true }),
     signOut: () => json('/session', { method: 'DELETE' }),
     async forms() {
       forms ??= await json<Forms>('/forms.json', {})

@@ -17,6 +17,7 @@ import type * as findings from '../../contract/findings.ts'
 import type * as history from '../../contract/history.ts'
 import type * as incidents from '../../contract/incidents.ts'
 import type * as legs from '../../contract/legs.ts'
+import type * as mailAccount from '../../contract/mail-account.ts'
 import type * as systems from '../../contract/mail-systems.ts'
 import type * as windows from '../../contract/maintenance-windows.ts'
 import type * as monitors from '../../contract/monitors.ts'
@@ -88,6 +89,8 @@ export type Contact = Static<typeof contacts.Contact>
 export type Destination = Static<typeof destinations.ShownDestination>
 export type NewTestMessage = Static<typeof testMessages.NewTestMessage>
 export type TestMessage = Static<typeof testMessages.TestMessage>
+export type AccountTest = Static<typeof mailAccount.AccountTest>
+export type MailProvider = Static<typeof mailAccount.Provider>
 export type Settings = Static<typeof settings.Settings>
 export type EscalationPolicy = Static<typeof policies.Policy>
 export type SmsTest = Static<typeof smsTests.SmsTest>

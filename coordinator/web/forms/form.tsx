@@ -38,6 +38,8 @@ type Props<T> = {
   draft?: Values
   /** Finds the faults that the schema cannot. */
   check?: ((values: Values, forms: Forms) => Fault[]) | undefined
+  /** Instead of making the request at once. */
+  send?: (body: Values) => Promise<T>
   submit: string
   onDone: (answer: T) => unknown
   /** Further buttons. */
@@ -61,6 +63,7 @@ function Ready<T>({
   initial,
   draft,
   check,
+  send: sendInstead,
   submit,
   onDone,
   beside,
@@ -94,7 +97,7 @@ function Ready<T>({
     if (found.length > 0) return
     setBusy(true)
     try {
-      await onDone(await api.send<T>(method, path, body, once))
+      await onDone(await (sendInstead?.(body) ?? api.send<T>(method, path, body, once)))
     } catch (error) {
       // A message that is the whole refusal is a sentence of its own.
       const ofFields =

@@ -1,3 +1,4 @@
+import { useEffect } from 'preact/hooks'
 import { roleOf, roles } from '../../core/roles.ts'
 import type { ApiKey } from '../api/resources.ts'
 import { Field } from '../forms/fields.tsx'
@@ -62,12 +63,17 @@ export const apiKeys: Collection<ApiKey> = {
 
 function Role() {
   const { values, set } = useForm()
-  const isOperator = useSession().me.customer_id === null
+  const { me, hasOneCustomer } = useSession()
+  const isOperator = me.customer_id === null
   const customers = useCustomers()
+  const only = hasOneCustomer ? customers[0]?.id : undefined
+  useEffect(() => {
+    if (only !== undefined && values.customer_id === undefined) set('customer_id', only)
+  }, [only])
   const choose = (chosen: string) => {
     const role = roles.find(({ name }) => name === chosen)
     set('scope', role?.scope)
-    set('customer_id', role?.hasCustomer ? (values.customer_id ?? undefined) : null)
+    set('customer_id', role?.hasCustomer ? (values.customer_id ?? only) : null)
   }
   const offered = roles.filter(({ hasCustomer }) => isOperator || hasCustomer)
   return (
@@ -78,7 +84,7 @@ function Role() {
         value={roleOf(values as ApiKey)}
         onChange={choose}
       />
-      {isOperator && values.customer_id !== null && (
+      {isOperator && !hasOneCustomer && values.customer_id !== null && (
         <Field
           name="customer_id"
           label="Customer"

@@ -131,10 +131,9 @@ function New<T extends Item>({ of }: Of<T>) {
       </Page>
     )
   const onDone = (item: T) => {
-    if (of.destinationsOf) {
-      showSecrets(of.destinationsOf(item))
-      session.reload()
-    }
+    if (of.destinationsOf) showSecrets(of.destinationsOf(item))
+    // A second customer changes the navigation.
+    if (of.destinationsOf || of.path === 'customers') session.reload()
     if (of.Created) setCreated(item)
     else location.replace(href(of.Extra && item.id))
   }
@@ -206,7 +205,7 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
       </Page>
     )
   const item = loading.value
-  const owner = customers.find((customer) => customer.id === item.customer_id)
+  const owner = customers.length > 1 && customers.find((customer) => customer.id === item.customer_id)
   const { verb, isDone } = of.deletion ?? { verb: 'Delete' }
   const remove = async () => {
     await api.send('DELETE', path)

@@ -6,6 +6,7 @@ import { Loaded } from '../parts/panel.tsx'
 import { optionsFrom, Select } from '../parts/select.tsx'
 import { useNow } from '../state/hooks.ts'
 import { useAll } from '../state/lists.ts'
+import { useSession } from '../state/session.tsx'
 import { dayNames, nextWords, scheduleWords } from '../words/maintenance.ts'
 import { several } from '../words/numbers.ts'
 import type { Collection, FieldsProps } from './collection.tsx'
@@ -39,6 +40,7 @@ function comingHour(nowMs: number) {
 const monitorsMax = 500
 
 function Fields({ customerId }: FieldsProps) {
+  const whose = useSession().hasOneCustomer ? '' : 'of this customer’s '
   const { values, set, drop } = useForm()
   const now = useNow()
   const choose = (how: string) => {
@@ -76,7 +78,7 @@ function Fields({ customerId }: FieldsProps) {
             name="monitor_ids"
             options={monitors}
             partly={monitors.length === monitorsMax}
-            hint="Leave empty to cover all of this customer’s monitors, including new ones"
+            hint={`Leave empty to cover all ${whose}monitors, including new ones`}
           />
         )}
       </Loaded>

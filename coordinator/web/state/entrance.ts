@@ -5,7 +5,7 @@ import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
 import { ApiError, errorSentence } from '../api/problem.ts'
 import type { Entrance } from '../api/resources.ts'
 import { browser } from '../browser.ts'
-import { keyFromHash, overviewHref } from '../links.ts'
+import { keyFromHash, linkFromHash, overviewHref } from '../links.ts'
 import { createBrowserApi } from './session.tsx'
 
 const retryMs = 3000
@@ -15,6 +15,7 @@ export function useEntrance() {
   const [sentence, setSentence] = useState<string | null>(null)
   /** The key of a link stays in memory, so that a screen on the wall outlasts its session. */
   const linked = useRef<string | undefined>(undefined)
+  const singleUse = useRef<string | undefined>(undefined)
   const [round, setRound] = useState(0)
   const acts = useMemo(() => {
     const api = createBrowserApi()
@@ -23,12 +24,18 @@ export function useEntrance() {
       setSentence(why)
       setRound((count) => count + 1)
     }
+    const open = (): Promise<Entrance> => {
+      if (singleUse.current !== undefined) return api.signInByLink(singleUse.current)
+      return linked.current === undefined ? api.entrance() : api.signIn(linked.current, false)
+    }
     const begin = async (why: string | null = null): Promise<void> => {
       try {
-        enter(await (linked.current === undefined ? api.entrance() : api.signIn(linked.current, false)), why)
+        enter(await open(), why)
+        singleUse.current = undefined
       } catch (error) {
-        const isRefused = error instanceof ApiError && error.status === 401 && linked.current !== undefined
-        if (isRefused) linked.current = undefined
+        const hasLink = (singleUse.current ?? linked.current) !== undefined
+        const isRefused = error instanceof ApiError && error.status === 401 && hasLink
+        if (isRefused) linked.current = singleUse.current = undefined
         setSentence(errorSentence(error))
         browser.setTimer(isRefused ? 0 : retryMs, () => void begin(isRefused ? errorSentence(error) : why))
       }
@@ -46,8 +53,9 @@ export function useEntrance() {
   useEffect(() => {
     /** Takes a key out of the address, so that nobody bookmarks it or reads it over a shoulder. */
     const takeKey = () => {
-      const key = keyFromHash(location.hash)
-      if (key === undefined) return false
+      const [key, link] = [keyFromHash(location.hash), linkFromHash(location.hash)]
+      if (key === undefined && link === undefined) return false
+      singleUse.current = link
       linked.current = key
       location.replace(overviewHref)
       return true

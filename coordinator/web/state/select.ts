@@ -67,8 +67,17 @@ export const listedMonitors = ({ monitors, listed }: State): Monitor[] =>
   ).slice(0, listed.ids.size + troubledShownMax)
 
 /** Customers' names are shown only if there may be several customers. */
-export const showsCustomers = (me: Me, { monitors, listed }: State): boolean =>
+export const showsCustomers = ({
+  me,
+  hasOneCustomer,
+  state: { monitors, listed },
+}: {
+  me: Me
+  hasOneCustomer: boolean
+  state: State
+}): boolean =>
   me.customer_id === null &&
+  !hasOneCustomer &&
   (listed.next !== null || new Set([...monitors.values()].map(({ customer_id }) => customer_id)).size > 1)
 
 const calm: readonly string[] = ['maintenance', 'pending', 'paused', 'up']

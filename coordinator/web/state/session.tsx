@@ -21,6 +21,9 @@ export type Opening = {
   publicUrl: string
   phonesRing: boolean
   hasSmsGateway: boolean
+  isFirstRun: boolean
+  /** Customers and service levels then stay out of the way. */
+  hasOneCustomer: boolean
   zone: Zone
   /** With each load: another tab may have signed in, or a gateway have been set. */
   onRead: (entrance: Entrance) => void

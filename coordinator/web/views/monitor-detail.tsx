@@ -94,7 +94,7 @@ function UnpagedNotice({ monitor }: { monitor: Monitor }) {
 }
 
 function MonitorHead({ monitor }: { monitor: Monitor }) {
-  const { state, me } = useSession()
+  const session = useSession()
   const now = useNow()
   const mark = standingMark(standingOf(monitor), monitor.kind)
   return (
@@ -104,7 +104,7 @@ function MonitorHead({ monitor }: { monitor: Monitor }) {
         <p class="address">
           {monitor.kind !== 'roundtrip' && <span class="kind">{monitor.kind.toUpperCase()}</span>}
           {targetName(monitor)}
-          {showsCustomers(me, state) && <span class="customer"> · {monitor.customer_name}</span>}
+          {showsCustomers(session) && <span class="customer"> · {monitor.customer_name}</span>}
         </p>
         <AvailabilityLine monitor={monitor} />
       </div>

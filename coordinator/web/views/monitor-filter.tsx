@@ -7,10 +7,9 @@ import { useSession } from '../state/session.tsx'
 import { amount } from '../words/numbers.ts'
 import { type Standing, standingMark } from '../words/verdicts.ts'
 
-const searched = 'Name, address, customer, code'
-
 export function MonitorSearch() {
-  const { query, setParams } = useSession()
+  const { query, setParams, hasOneCustomer } = useSession()
+  const searched = hasOneCustomer ? 'Name, address, code' : 'Name, address, customer, code'
   return (
     <label class="search">
       <span class="hidden">Search monitors: {searched.toLowerCase()}</span>

@@ -27,7 +27,8 @@ import { MonitorFilter, MonitorSearch } from './monitor-filter.tsx'
 const searchFrom = 8
 
 export function MonitorList() {
-  const { state, query, me, mayAct } = useSession()
+  const session = useSession()
+  const { state, query, mayAct } = session
   const customers = useCustomers()
   const asked = isAsked(query)
   const list = useMonitorList(query)
@@ -60,7 +61,7 @@ export function MonitorList() {
       {asked && <Searched list={list} />}
       {monitors.length > 0 && (
         <ul class="monitors">
-          {showsCustomers(me, state) ? (
+          {showsCustomers(session) ? (
             <ByCustomer monitors={monitors} />
           ) : (
             <BySystem monitors={monitors} />

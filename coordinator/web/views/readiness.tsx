@@ -1,5 +1,6 @@
 /** What is missing before an outage reaches somebody, for the operator; a single line once all is well. */
 import { useRef } from 'preact/hooks'
+import { builtInProbeId } from '../../core/built-in.ts'
 import type { Readiness, ReadinessItem } from '../api/resources.ts'
 import { monitorHref, settingsHref } from '../links.ts'
 import { CopyBlock } from '../parts/copy.tsx'
@@ -7,7 +8,7 @@ import { StateShape } from '../parts/mark.tsx'
 import { TestSms } from '../parts/test-sms.tsx'
 import { useLoad, useNow } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
-import { readinessHeadline, readinessMark } from '../words/readiness.ts'
+import { readinessHeadline, readinessMark, suggestionMark } from '../words/readiness.ts'
 
 /** So that a fault that is fixed elsewhere disappears here without a click. */
 const reloadMs = 15_000
@@ -30,7 +31,8 @@ function Loaded() {
   const { status, items } = known.current
   const mark = readinessMark(status)
   const open = items.filter((item) => item.status !== 'ok')
-  const well = items.filter((item) => item.status === 'ok')
+  const well = items.filter((item) => item.status === 'ok' && !item.suggestion)
+  const suggestions = <Suggestions items={items.filter((item) => item.suggestion)} onChange={reload} />
   if (open.length === 0) {
     return (
       <details class="ready ready-calm">
@@ -42,6 +44,7 @@ function Loaded() {
               : 'Ready for a demo: SMS are printed in the terminal'}
           </span>
         </summary>
+        {suggestions}
         <WellItems items={well} />
       </details>
     )
@@ -57,11 +60,23 @@ function Loaded() {
           <OpenItem key={item.id} item={item} onChange={reload} />
         ))}
       </ul>
+      {suggestions}
       <details class="disclose">
         <summary>Passed checks ({well.length})</summary>
         <WellItems items={well} />
       </details>
     </section>
+  )
+}
+
+function Suggestions({ items, onChange }: { items: readonly ReadinessItem[]; onChange: () => void }) {
+  if (items.length === 0) return null
+  return (
+    <ul class="ready-items" aria-label="Suggestions">
+      {items.map((item) => (
+        <OpenItem key={item.id} item={item} onChange={onChange} />
+      ))}
+    </ul>
   )
 }
 
@@ -82,6 +97,7 @@ function WellItems({ items }: { items: readonly ReadinessItem[] }) {
 const pages: Record<string, { href: string; words: string }> = {
   independent_probes: { href: '#/probes/new', words: 'Add a probe here, or use the commands below' },
   monitors: { href: '#/monitors/new', words: 'Add a monitor here, or use the commands below' },
+  public_url: { href: settingsHref('public-url'), words: 'Go to the public URL in Settings' },
   policies: { href: '#/escalation-policies', words: 'Go to escalation policies' },
   contacts: { href: '#/contacts', words: 'Go to contacts' },
   destinations: { href: '#/contacts', words: 'Go to contacts' },
@@ -92,8 +108,12 @@ const pages: Record<string, { href: string; words: string }> = {
 }
 
 function OpenItem({ item, onChange }: { item: ReadinessItem; onChange: () => void }) {
-  const mark = readinessMark(item.status)
-  const page = pages[item.id]
+  const mark = item.suggestion ? suggestionMark : readinessMark(item.status)
+  const page =
+    item.concerns.first.some(({ id }) => id === builtInProbeId) &&
+    ['outgoing_mail', 'inboxes'].includes(item.id)
+      ? { href: settingsHref('mail-account'), words: 'Go to the mail account' }
+      : pages[item.id]
   const monitors = item.concerns.first.filter(({ kind }) => kind === 'monitor')
   return (
     <li>

@@ -60,8 +60,8 @@ export function SignIn({
           {busy ? 'Checking…' : 'Sign in'}
         </button>
         <p class="quiet small" id="key-help">
-          The operator’s API key was printed when the coordinator first started. Other users get theirs from
-          the operator.
+          No key? Run <code>mailscout sign-in</code> on the server for a link that signs you in, or ask the
+          operator for a key.
         </p>
       </form>
     </main>

@@ -18,7 +18,7 @@ function toneOf({ state, muted, urgency }: Finding) {
 
 /** `named`: with the name of its monitor. */
 export function WarningRow({ finding, named = false }: { finding: Finding; named?: boolean }) {
-  const { me, state } = useSession()
+  const session = useSession()
   return (
     <li class={`warning-row tone-${toneOf(finding)}`}>
       <StateShape shape={finding.state === 'open' ? 'alert' : 'check'} />
@@ -26,7 +26,7 @@ export function WarningRow({ finding, named = false }: { finding: Finding; named
         {named && (
           <h3>
             <a href={monitorHref(finding.monitor_id)}>{finding.monitor_name}</a>{' '}
-            {showsCustomers(me, state) && <span class="quiet small">{finding.customer_name}</span>}
+            {showsCustomers(session) && <span class="quiet small">{finding.customer_name}</span>}
           </h3>
         )}
         <p>{asSentence(finding.text)}</p>

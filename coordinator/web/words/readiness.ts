@@ -16,12 +16,16 @@ const marks: Record<ReadinessStatus, Mark> = {
   failing: { tone: 'bad', shape: 'cross', word: 'Problem', meaning: 'Alerts may not be delivered.' },
 }
 
+export const suggestionMark: Mark = { tone: 'idle', shape: 'ring', word: 'Suggestion', meaning: '' }
+
 /** A status that only a newer coordinator knows is at least worth a look. */
 export const readinessMark = (status: ReadinessStatus): Mark => marks[status] ?? marks.warning
 
 export function readinessHeadline({ status, items }: Readiness): string {
   const failing = items.filter((item) => item.status === 'failing').length
   const others = items.filter((item) => item.status !== 'ok').length - failing
+  const suggested = items.filter((item) => item.suggestion).length
+  if (status === 'ok' && suggested > 0) return `Ready, with ${several(suggested, 'suggestion')}`
   if (status === 'ok') return 'Ready to send alerts'
   if (failing === 0) return `Ready, with ${several(others, 'warning')}`
   return `Not ready: ${several(failing, 'problem')} could prevent alerts`

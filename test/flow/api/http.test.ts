@@ -153,6 +153,10 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
   expect(documented.sort()).toEqual(
     [
       'GET /healthz',
+      'PUT /v1/settings/mail-account',
+      'DELETE /v1/settings/mail-account',
+      'POST /v1/settings/mail-account/test',
+      'GET /v1/settings/mail-account/provider',
       'GET /metrics',
       'GET /readyz',
       'GET /session',

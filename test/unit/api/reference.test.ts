@@ -31,7 +31,7 @@ type Operation = {
 
 const app = Fastify() as unknown as ApiServer
 app.setValidatorCompiler(validatorCompiler)
-await collectReference(app, '0.0.0-test', 'https://mailscout.example')
+await collectReference(app, '0.0.0-test')
 registerOperations(app, {} as Parameters<typeof registerOperations>[1])
 registerResponderFiles(app, { responderPath: '' })
 await app.register(async (v1) => registerResources(v1.withTypeProvider(), {} as ApiContext), {

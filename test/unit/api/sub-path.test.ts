@@ -5,8 +5,8 @@ import { collectReference, serveReference } from '../../../coordinator/api/opena
 
 async function referenceAt(publicUrl: string) {
   const app = Fastify()
-  await collectReference(app, '0.0.0-test', publicUrl)
-  await serveReference(app)
+  await collectReference(app, '0.0.0-test')
+  await serveReference(app, { publicUrl })
   return app
 }
 

@@ -160,7 +160,7 @@ describe('the readiness list', () => {
     ],
     [
       'monitors without a policy',
-      { monitors: { count: 9, quorum_max: 2, unpaged: { count: 7, first: [named] } } },
+      { monitors: { count: 9, quorum_max: 2, sending: 1, unpaged: { count: 7, first: [named] } } },
       'monitors',
       'warning',
       'Without an escalation policy: Head office and 6 more.',

@@ -10,13 +10,25 @@ import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { destinations } from './destinations.tsx'
 import { Locked } from './locked.tsx'
+import { MailAccountPage, MailAccountPanel, mailAccountPath } from './mail-account.tsx'
+import { destinationNetworks, monitoredNetworks } from './networks.tsx'
+import { publicUrl } from './public-url.tsx'
 import { references } from './references.tsx'
 import type { Section, SummaryProps } from './section.ts'
 import { smsGateways } from './sms-gateways.tsx'
 import { smtp } from './smtp.tsx'
 import { voice } from './voice.tsx'
 
-const sections = [destinations, smsGateways, smtp, voice, references]
+const sections = [
+  monitoredNetworks,
+  publicUrl,
+  destinations,
+  smsGateways,
+  smtp,
+  voice,
+  destinationNetworks,
+  references,
+]
 
 const lockOf = ({ member }: Section, { locked }: Settings): string | null =>
   (locked as Record<string, string | null>)[member] ?? null
@@ -30,14 +42,23 @@ export function SettingsPages() {
   const edited = sections.find(({ path }) => path === route.id)
   if (edited !== undefined && loading.state === 'ready' && lockOf(edited, loading.value) === null)
     return <Edit section={edited} settings={loading.value} />
+  if (route.id === mailAccountPath && loading.state === 'ready') {
+    const { built_in_probe, locked } = loading.value
+    if (built_in_probe !== null && !locked.mail_account) return <MailAccountPage settings={loading.value} />
+  }
   return (
     <Page title="Settings" about="Changes apply at once on all coordinators, without a restart.">
       <Loaded of={[loading, reload]} what="the settings">
-        {(settings) =>
-          sections.map((section) => (
-            <Shown key={section.path} section={section} settings={settings} reload={reload} />
-          ))
-        }
+        {(settings) => (
+          <>
+            {settings.built_in_probe && <MailAccountPanel settings={settings} />}
+            {sections
+              .filter(({ needsBuiltIn }) => !needsBuiltIn || settings.built_in_probe)
+              .map((section) => (
+                <Shown key={section.path} section={section} settings={settings} reload={reload} />
+              ))}
+          </>
+        )}
       </Loaded>
     </Page>
   )

@@ -9,12 +9,14 @@ export type SummaryProps = { settings: Settings; reload: () => void }
 export type Section = {
   /** Its form is at `#/settings/PATH`. */
   path: string
-  member: Exclude<keyof Settings, 'operator_phone' | 'locked'>
+  member: Exclude<keyof Settings, 'operator_phone' | 'locked' | 'mail_account' | 'built_in_probe'>
   title: string
   about: string
   /** The button while nothing is set, and what the form then starts with. */
   add: string
-  blank: (session: Session) => object
+  blank: (session: Session) => object | string
+  /** Only `mailscout serve` has it. */
+  needsBuiltIn?: true
   Summary: ComponentType<SummaryProps>
   Fields: ComponentType
   /** For what the request's schema leaves open. */

@@ -1,0 +1,27 @@
+/**
+ * `mailscout serve`: an installation on one host. It is a coordinator in the usual DATA_DIR, with a probe in
+ * a thread of the same process.
+ */
+
+import { systemRuntime } from '../common/runtime.ts'
+import { startCoordinator } from '../coordinator/app.ts'
+import { readCoordinatorConfig } from '../coordinator/config.ts'
+import { outageInOneLine } from '../coordinator/outage-log.ts'
+import { runProcess } from '../coordinator/process.ts'
+import { greeting } from './serve/greeting.ts'
+import { createProbeHost } from './serve/probe-host.ts'
+import { terminalLogger } from './serve/terminal-log.ts'
+
+await runProcess({ isCommand: false }, async (prepare) => {
+  const environment = { ...process.env, LOG_LEVEL: process.env.LOG_LEVEL?.trim() || 'warn' }
+  const config = readCoordinatorConfig(environment)
+  const probe = createProbeHost(config, environment)
+  const options = prepare(config, terminalLogger('', config.logLevel, outageInOneLine(systemRuntime)))
+  options.write('Starting Mailscout …\n')
+  const running = await startCoordinator({
+    ...options,
+    oneHost: { probe, isWatched: process.stdout.isTTY === true },
+  })
+  options.write(greeting(config, running))
+  return running
+})

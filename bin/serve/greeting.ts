@@ -1,0 +1,34 @@
+/** What `mailscout serve` prints once it is ready. */
+import type { RunningCoordinator } from '../../coordinator/app.ts'
+import type { CoordinatorConfig } from '../../coordinator/config.ts'
+import { isLocal } from '../../coordinator/core/readiness/commands.ts'
+import { signInLinkTerms, signInUrl } from '../../coordinator/manage/sign-in-links.ts'
+import { commands } from '../trial-process.ts'
+
+export function greeting(
+  { port, dataDir }: CoordinatorConfig,
+  { publicUrl, signInToken }: RunningCoordinator,
+): string {
+  const entrance =
+    signInToken === null ? `Dashboard   ${publicUrl}` : `Sign in     ${signInUrl(publicUrl, signInToken)}`
+  const notes = [
+    signInToken === null
+      ? `To sign in, run "${commands.signIn}".`
+      : `The link ${signInLinkTerms}. For a new one, run "${commands.signIn}".`,
+    ...(isLocal(publicUrl)
+      ? [
+          "From another computer, replace localhost with this host's name, or open a tunnel first:",
+          `ssh -L ${port}:localhost:${port} USER@HOST`,
+        ]
+      : []),
+  ]
+  return `
+  Mailscout is running.
+
+    ${entrance}
+    Data        ${dataDir}
+
+  ${notes.join('\n  ')}
+
+`
+}

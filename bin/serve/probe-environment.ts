@@ -1,0 +1,44 @@
+/** The built-in probe's settings, written as any other probe gets them. They never leave this process. */
+import { isIPv6 } from 'node:net'
+import { join } from 'node:path'
+import type { Environment } from '../../common/config.ts'
+import type { ProbePlan } from '../../coordinator/built-in/host.ts'
+import type { CoordinatorConfig } from '../../coordinator/config.ts'
+import type { MailAccount } from '../../coordinator/settings/mail-account.ts'
+
+type Place = Pick<CoordinatorConfig, 'host' | 'port' | 'dataDir'>
+
+const mailVariables = ['MAILSCOUT_INBOX', 'MAILSCOUT_RELAY', 'MAILSCOUT_RETURN_ADDRESS']
+
+/** One of them is enough to lock the stored account: half of each would make no sense. */
+export const mailVariableOf = (environment: Environment): string | null =>
+  mailVariables.find((name) => environment[name]?.trim()) ?? null
+
+export const probeFolder = ({ dataDir }: Place): string => join(dataDir, 'probe')
+
+export function probeEnvironment(place: Place, given: Environment, plan: ProbePlan): Environment {
+  const host = { '0.0.0.0': '127.0.0.1', '::': '::1' }[place.host] ?? place.host
+  return {
+    ...given,
+    ...(plan.account !== null && mailVariableOf(given) === null && accountVariables(plan.account)),
+    DATA_DIR: probeFolder(place),
+    // It is the coordinator's.
+    PORT: undefined,
+    MAILSCOUT_COORDINATORS: `ws://${inUrl(host)}:${place.port}/probe`,
+    MAILSCOUT_ENROLMENT_TOKEN: undefined,
+    MAILSCOUT_ALLOW_TARGETS: plan.networks.join(','),
+  }
+}
+
+function accountVariables({ address, user, password, smtp, imap }: MailAccount): Environment {
+  const login = `${encodeURIComponent(user)}:${encodeURIComponent(password)}`
+  const url = (protocol: string, { host, port, tls }: MailAccount['smtp']) =>
+    `${protocol}${tls === 'implicit' ? 's' : ''}://${login}@${inUrl(host)}:${port}`
+  return {
+    MAILSCOUT_RETURN_ADDRESS: address,
+    MAILSCOUT_INBOX: `${url('imap', imap)}/INBOX`,
+    MAILSCOUT_RELAY: url('smtp', smtp),
+  }
+}
+
+const inUrl = (host: string): string => (isIPv6(host) ? `[${host}]` : host)

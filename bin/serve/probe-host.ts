@@ -1,0 +1,108 @@
+/** Joins the two parts: what the coordinator asks of its built-in probe, done with the probe's code. */
+import { rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { Worker } from 'node:worker_threads'
+import type { Environment } from '../../common/config.ts'
+import { errorMessage } from '../../common/errors.ts'
+import { domainOf } from '../../common/mail/headers.ts'
+import { createResolver } from '../../common/smtp/mx.ts'
+import { isReturnAddress } from '../../common/wire/abilities.ts'
+import type {
+  AccountTest,
+  KnownProvider,
+  ProbeHost,
+  ProbePlan,
+  ProbeRun,
+} from '../../coordinator/built-in/host.ts'
+import type { CoordinatorConfig } from '../../coordinator/config.ts'
+import { readProbeConfig } from '../../probe/config.ts'
+import { providerOf } from '../../probe/discovery/providers.ts'
+import { type Identity, loadIdentity, loadProbeKey } from '../../probe/link/identity.ts'
+import { mailVariableOf, probeEnvironment, probeFolder } from './probe-environment.ts'
+import type { Task } from './probe-thread.ts'
+
+/** As long as a probe takes to stop by itself. */
+const stopMsMax = 10_000
+
+/** Throws CONFIG_INVALID for faults in the probe's variables, so that they show at the start. */
+export function createProbeHost(config: CoordinatorConfig, given: Environment): ProbeHost {
+  const folder = probeFolder(config)
+  const environmentOf = (plan: ProbePlan) => probeEnvironment(config, given, plan)
+  const { dnsServers } = readProbeConfig(environmentOf({ account: null, networks: [] }))
+  return {
+    mailVariable: mailVariableOf(given),
+    isEnrolled(plan, { rootX, probeX }) {
+      const identity = identityIn(folder)
+      const { returnAddress } = readProbeConfig(environmentOf(plan))
+      if (identity?.rootX !== rootX || identity.keyPair.x !== probeX) return false
+      return returnAddress === (isReturnAddress(identity.returnAddress) ? identity.returnAddress : undefined)
+    },
+    start(plan, enrollment) {
+      if (enrollment !== null) {
+        // Results that are still queued are kept, unless they are of another installation.
+        const isOurs = identityIn(folder)?.rootX === enrollment.rootX
+        rmSync(isOurs ? join(folder, 'identity.json') : folder, { recursive: true, force: true })
+      }
+      return runProbe({ ...environmentOf(plan), MAILSCOUT_ENROLMENT_TOKEN: enrollment?.token })
+    },
+    testAccount: (account) => testAccount(environmentOf({ account, networks: [] })),
+    findProvider: (address) => findProvider(domainOf(address), dnsServers),
+  }
+}
+
+/** A damaged identity is as good as none: the probe enrolls again. */
+function identityIn(folder: string): Identity | undefined {
+  try {
+    return loadIdentity(folder, loadProbeKey(folder))
+  } catch {
+    return undefined
+  }
+}
+
+function startThread(task: Task): { worker: Worker; ended: Promise<string> } {
+  const worker = new Worker(join(import.meta.dirname, './probe-thread.ts'), {
+    workerData: task,
+    // V8 would size it for a machine of its own.
+    resourceLimits: { maxYoungGenerationSizeMb: 8 },
+  })
+  let reason = 'it ended unexpectedly'
+  worker.on('error', (error) => {
+    reason = errorMessage(error)
+  })
+  return { worker, ended: new Promise((resolve) => worker.once('exit', () => resolve(reason))) }
+}
+
+function runProbe(environment: Environment): ProbeRun {
+  const { worker, ended } = startThread({ work: 'run', environment })
+  return {
+    ready: new Promise((resolve) => worker.once('message', () => resolve())),
+    ended,
+    async stop() {
+      worker.postMessage('stop')
+      const timer = setTimeout(() => void worker.terminate(), stopMsMax)
+      await ended
+      clearTimeout(timer)
+    },
+  }
+}
+
+function testAccount(environment: Environment): Promise<AccountTest> {
+  const { worker, ended } = startThread({ work: 'test', environment })
+  return Promise.race([
+    new Promise<AccountTest>((resolve) => worker.once('message', resolve)),
+    ended.then((detail): AccountTest => ({ ok: false, steps: [{ name: 'mailbox', ok: false, detail }] })),
+  ]).finally(() => void worker.terminate())
+}
+
+async function findProvider(domain: string, dnsServers: readonly string[]): Promise<KnownProvider | null> {
+  const records = await createResolver(dnsServers)
+    .resolveMx(domain)
+    .catch(() => [])
+  const [preferred] = records.toSorted((a, b) => a.priority - b.priority)
+  const provider = preferred && providerOf(preferred.exchange.toLowerCase())
+  const [smtp, imap] = (['submission', 'imap'] as const).map((role) => {
+    const { host, port, tls } = provider?.endpoints?.find((one) => one.role === role) ?? {}
+    return host && port && (tls === 'implicit' || tls === 'starttls') ? { host, port, tls } : undefined
+  })
+  return provider && smtp && imap ? { provider: provider.name, smtp, imap } : null
+}

@@ -1,0 +1,12 @@
+/** What `mailscout serve` creates by itself. The ids are fixed, so that renaming loses track of nothing. */
+
+/** The operator key that sign-in links stand for. Its secret is never shown. */
+export const signInKeyId = '00000000-0000-7000-8000-000000000002'
+export const builtInProbeId = '00000000-0000-7000-8000-000000000003'
+/** The customer for the operator's own mail. */
+export const ownCustomerId = '00000000-0000-7000-8000-000000000004'
+
+/** `elsewhere`: another `mailscout serve` on the same database runs the probe. */
+export type BuiltInState = 'starting' | 'running' | 'failed' | 'retired' | 'elsewhere'
+/** `problem`: why it has failed. */
+export type BuiltInStatus = { state: BuiltInState; problem: string | null }

@@ -1,0 +1,20 @@
+/** The probe of `mailscout serve`. Under other commands the list has no such item. */
+import type { ReadinessFacts } from './facts.ts'
+import { item, type ReadinessItem, step } from './item.ts'
+
+const findings = {
+  starting: 'It is starting.',
+  running: 'It is running.',
+  retired: 'It was retired and is not started again. Only other probes run tests.',
+  elsewhere: 'Another coordinator on this database runs it.',
+}
+
+export function builtInProbe({ built_in: status }: ReadinessFacts): ReadinessItem | null {
+  if (status === null) return null
+  const title = 'Built-in probe'
+  if (status.state !== 'failed') return item('built_in_probe', title, 'ok', findings[status.state])
+  return item('built_in_probe', title, 'failing', `It has stopped: ${status.problem}`, {
+    consequence: 'No tests run from this host.',
+    steps: [step('Remove the cause. The probe is restarted at least once a minute.')],
+  })
+}

@@ -1,0 +1,80 @@
+/** Whether the probes can send test messages, and whether the built-in one runs at all. */
+import { builtInProbeId } from '../built-in.ts'
+import type { ProbeFact, ReadinessFacts } from './facts.ts'
+import { item, type ReadinessItem, type Step, some, step, suggestion } from './item.ts'
+import { concerning, connected, names } from './probes.ts'
+
+const id = 'outgoing_mail'
+const title = 'Test messages'
+
+export function outgoingMail(facts: ReadinessFacts): ReadinessItem {
+  const there = connected(facts)
+  if (there.length === 0) return item(id, title, 'ok', 'No probe is connected.')
+  const failing = there.filter(({ abilities }) => abilities?.relay_problem)
+  if (failing.length > 0) return failingRelays(failing, there)
+  const blocked = there.filter(
+    ({ abilities }) => abilities?.port_25 === 'blocked' && abilities.relay === null,
+  )
+  const unable = there.filter(({ return_domain }) => return_domain === null)
+  const isNeeded = facts.monitors.sending > 0
+  if (blocked.length > 0) {
+    const finding = `Port 25 times out from ${names(blocked)}: the hosting provider probably blocks it.`
+    const more = {
+      consequence: 'Round trips and mailbox checks cannot run from there. Checks on other ports can.',
+      steps: [...relaySteps(blocked), step('Or ask the hosting provider to open outbound port 25.')],
+      concerns: concerning(blocked),
+    }
+    if (!isNeeded) return suggestion(id, title, finding, more)
+    const hasOthers = there.some((probe) => !blocked.includes(probe) && !unable.includes(probe))
+    return item(id, title, hasOthers ? 'warning' : 'failing', finding, more)
+  }
+  if (unable.length === 0) return item(id, title, 'ok', 'Every connected probe can send test messages.')
+  const finding = `Without a mail account or return address, ${names(unable)} can run service checks only.`
+  const more = { steps: relaySteps(unable), concerns: concerning(unable) }
+  return isNeeded && unable.length === there.length
+    ? item(id, title, 'failing', finding, {
+        ...more,
+        consequence: 'Round trips and mailbox checks do not run.',
+      })
+    : suggestion(id, title, finding, {
+        ...more,
+        consequence: 'Only a test message shows that mail really arrives.',
+      })
+}
+
+function failingRelays(failing: readonly ProbeFact[], there: readonly ProbeFact[]): ReadinessItem {
+  const why = failing.slice(0, 5).map(({ name, abilities }) => `${name} (${abilities?.relay_problem})`)
+  const hasOthers = there.some((probe) => !failing.includes(probe) && probe.return_domain !== null)
+  return item(
+    id,
+    title,
+    hasOthers ? 'warning' : 'failing',
+    `The relay fails for ${some(why, failing.length)}.`,
+    {
+      consequence: 'Their round trips and mailbox checks do not count, so an outage may be missed.',
+      steps: [
+        ...(failing.some(isBuiltIn) ? [step('Test the account under Settings > Mail account.')] : []),
+        ...(failing.every(isBuiltIn) ? [] : [step('Run "mailscout doctor probe" on the probe\'s host.')]),
+        step("Check the account's password and sending limits at its provider."),
+      ],
+      concerns: concerning(failing),
+    },
+  )
+}
+
+const isBuiltIn = ({ id }: ProbeFact): boolean => id === builtInProbeId
+
+function relaySteps(probes: readonly ProbeFact[]): Step[] {
+  const remote = probes.filter((probe) => !isBuiltIn(probe))
+  const ofBuiltIn = step('Enter an account at any mail provider under Settings > Mail account.')
+  const ofRemote = step(
+    `Let ${names(remote)} send through an account at any mail provider, with these settings:`,
+    'Setting',
+    [
+      'MAILSCOUT_RELAY=smtps://USER:PASSWORD@smtp.example.net',
+      'MAILSCOUT_INBOX=imaps://USER:PASSWORD@imap.example.net/INBOX',
+      'MAILSCOUT_RETURN_ADDRESS=scout@example.net',
+    ].join('\n'),
+  )
+  return [...(probes.some(isBuiltIn) ? [ofBuiltIn] : []), ...(remote.length > 0 ? [ofRemote] : [])]
+}

@@ -1,0 +1,10 @@
+/** An account at an outside provider. The built-in probe sends test messages and receives replies by it. */
+export type MailServer = { host: string; port: number; tls: 'implicit' | 'starttls' }
+
+export type MailAccount = {
+  address: string
+  user: string
+  password: string
+  smtp: MailServer
+  imap: MailServer
+}

@@ -1,0 +1,35 @@
+import { isLocal } from '../../../core/readiness/commands.ts'
+import { Field } from '../../forms/fields.tsx'
+import { useForm } from '../../forms/form.tsx'
+import type { Section } from './section.ts'
+
+/** Where this browser found the dashboard. */
+export const browserUrl = (): string => new URL('.', location.href).href.slice(0, -1)
+
+export const publicUrl: Section = {
+  path: 'public-url',
+  member: 'public_url',
+  title: 'Public URL',
+  about: 'The address of this installation. Links in alerts, responder downloads and remote probes use it.',
+  add: 'Set public URL',
+  blank: browserUrl,
+  Summary: ({ settings: { public_url } }) => public_url && <p class="destination strong">{public_url}</p>,
+  Fields: PublicUrlField,
+}
+
+export function PublicUrlField() {
+  const url = String(useForm().values.public_url ?? '')
+  return (
+    <div class="field-wide">
+      <Field name="public_url" label="Public URL" hint={hintFor(url)} />
+    </div>
+  )
+}
+
+function hintFor(url: string): string {
+  if (!url.startsWith('http') || !URL.canParse(url)) return 'Links in alerts lead here'
+  if (isLocal(url)) return 'Links in alerts lead here, so they will not open on your phone. Alerts still work'
+  return url.startsWith('https:')
+    ? 'Links in alerts lead here'
+    : 'Links in alerts lead here. Without HTTPS, the passwords that you enter cross the network unencrypted'
+}
