@@ -34,10 +34,11 @@ export const connected = ({ probes }: ReadinessFacts): ProbeFact[] =>
   probes.filter(({ state }) => state === 'connected')
 const receiving = (facts: ReadinessFacts): ProbeFact[] =>
   connected(facts).filter(({ return_domain }) => return_domain !== null)
-const domainOf = ({ region, asn, return_domain, id }: ProbeFact): FailureDomain => ({
+const domainOf = ({ region, asn, return_domain, id, abilities }: ProbeFact): FailureDomain => ({
   region,
   asn,
   return_domain: return_domain ?? id,
+  relay: abilities?.relay ?? null,
 })
 
 const oneWorks = 'One location is enough, and a second makes alerts more reliable.'
@@ -89,6 +90,7 @@ function sharing(a: ProbeFact, b: ProbeFact): string[] {
     a.return_domain !== null && a.return_domain === b.return_domain
       ? `the return domain ${a.return_domain}`
       : null,
+    a.abilities?.relay && a.abilities.relay === b.abilities?.relay ? `the relay ${a.abilities.relay}` : null,
   ].filter((one) => one !== null)
   return [`${a.name} and ${b.name} share ${listed(what)}`]
 }

@@ -53,7 +53,8 @@ export async function readProbeFacts(sql: Sql): Promise<ProbeFact[]> {
     order by p.region, p.name`
   return rows.map(({ health, trips, ...row }) => ({
     ...row,
-    return_domain: row.return_domain !== null && isReturnAddress(row.return_domain) ? row.return_domain : null,
+    return_domain:
+      row.return_domain !== null && isReturnAddress(row.return_domain) ? row.return_domain : null,
     abilities: health?.abilities ?? null,
     inbox_ok: health?.inbox_ok ?? true,
     inbox_detail: health?.inbox_detail ?? '',
