@@ -1,0 +1,118 @@
+/** One installation of `mailscout serve`, from its first start on. Each test builds on the one before. */
+import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { builtInProbeId, ownCustomerId as customer_id } from '../../../coordinator/core/built-in.ts'
+import type { Json } from '../../support/api.ts'
+import { makeCertificate } from '../../support/certificate.ts'
+import { whyNoDovecot } from '../../support/dovecot.ts'
+import { mailProvider } from '../../support/mail-provider.ts'
+import { pop3Server } from '../../support/pop3-server.ts'
+import { type Served, startServe } from '../../support/served.ts'
+
+const certificate = makeCertificate('localhost')
+const folder = mkdtempSync(join(tmpdir(), 'mailscout-serve-'))
+const settings = { DATA_DIR: join(folder, 'data'), NODE_EXTRA_CA_CERTS: join(folder, 'ca.pem') }
+const probeFolder = join(settings.DATA_DIR, 'probe')
+let served: Served
+
+const get = async (path: string): Promise<Json> => (await served.ask('GET', `/v1${path}`)).body
+const eventually = (path: string) => expect.poll(() => get(path), { timeout: 20_000, interval: 50 })
+const ofProbe = `/probes/${builtInProbeId}`
+
+beforeAll(async () => {
+  writeFileSync(settings.NODE_EXTRA_CA_CERTS, certificate?.cert ?? '')
+  // As root, the database runs as another user.
+  chmodSync(folder, 0o755)
+  served = await startServe(settings)
+})
+afterAll(async () => {
+  await served.stop()
+  rmSync(folder, { recursive: true, force: true })
+})
+
+test('prints a link that signs in once, and neither a key nor JSON', async () => {
+  expect(served.output()).not.toMatch(/msk_|\{"/)
+  expect((await served.signIn()).body).toMatchObject({
+    me: { scope: 'operator' },
+    first_run: true,
+    has_one_customer: true,
+  })
+  expect((await served.signIn()).body.detail).toContain('mailscout sign-in')
+})
+
+test('its probe enrolls by itself, and readiness is not failing', async () => {
+  await eventually(ofProbe).toMatchObject({ state: 'connected', return_address: null })
+  const { items } = await get('/readiness')
+  const ids = (isOne: (item: Json) => boolean) => items.filter(isOne).map(({ id }: Json) => id)
+  expect(ids(({ status }) => status === 'failing')).toEqual([])
+  expect(ids(({ suggestion }) => suggestion)).toEqual(['independent_probes', 'outgoing_mail', 'references'])
+})
+
+test('a network that is allowed for monitors stays closed to webhooks', async () => {
+  const change = { public_url: 'Scout.example/#/settings', monitored_networks: ['127.0.0.0/8'] }
+  await served.ask('PATCH', '/v1/settings', change)
+  expect((await served.ask('GET', '/session')).body).toMatchObject({
+    public_url: 'https://scout.example',
+    first_run: false,
+  })
+  await using server = await pop3Server()
+  const target = { host: '127.0.0.1', port: server.port, tls: 'none' }
+  const { body } = await served.ask('POST', '/v1/monitors', {
+    customer_id,
+    name: 'POP',
+    kind: 'pop3',
+    target,
+  })
+  expect(body).toMatchObject({ vantages: 1, quorum: 1 })
+  await eventually(`/monitors/${body.id}`).toMatchObject({ decision: 'up' })
+  const raised = await served.ask('PATCH', `/v1/monitors/${body.id}`, { vantages: 3, quorum: 2 })
+  expect(raised.status).toBe(200)
+
+  const contact = { customer_id, name: 'Me', methods: [{ kind: 'ntfy', address: 'http://127.0.0.1:1/mail' }] }
+  expect((await served.ask('POST', '/v1/contacts', contact)).body.detail).toContain(
+    'Private networks for alerts',
+  )
+  await served.ask('PATCH', '/v1/settings', { destination_networks: ['127.0.0.1'] })
+  expect((await served.ask('POST', '/v1/contacts', contact)).status).toBe(201)
+})
+
+test.skipIf(certificate === undefined || whyNoDovecot())(
+  'a mail account is saved only if it works, and the probe keeps its id',
+  async () => {
+    const provider = await mailProvider(certificate ?? { key: '', cert: '' })
+    onTestFinished(provider.close)
+    const account = provider.account('scout@provider.example')
+    const put = (change: object) => served.ask('PUT', '/v1/settings/mail-account', { ...account, ...change })
+    expect((await put({ password: 'wrong' })).body.errors).toMatchObject([{ field: 'imap' }])
+    expect((await get('/settings')).mail_account).toBeNull()
+
+    expect((await put({})).body).toMatchObject({ ok: true, steps: { length: 3 } })
+    await eventually(ofProbe).toMatchObject({ state: 'connected', return_address: account.address })
+    const { password: mask } = (await get('/settings')).mail_account
+    expect(mask).not.toBe(account.password)
+    const elsewhere = await put({ password: mask, smtp: { host: 'localhost:1' } })
+    expect(elsewhere.body.errors).toMatchObject([{ field: 'password' }])
+    for (const name of readdirSync(probeFolder).filter((one) => statSync(join(probeFolder, one)).isFile()))
+      expect(readFileSync(join(probeFolder, name), 'latin1')).not.toContain(`:${account.password}@`)
+    expect((await served.ask('DELETE', '/v1/settings/mail-account')).status).toBe(204)
+  },
+)
+
+test('a restart logs no link, and replaces a lost probe folder', async () => {
+  expect(await served.stop()).toBe(0)
+  rmSync(probeFolder, { recursive: true })
+  served = await startServe({ ...settings, PUBLIC_URL: 'https://other.example' })
+  expect(served.output()).not.toContain('#link=')
+  const printed = await served.command('sign-in')
+  expect(printed).toContain('https://other.example/#link=')
+  await served.signIn(printed)
+  await eventually('/settings').toMatchObject({
+    public_url: 'https://other.example',
+    locked: { public_url: 'PUBLIC_URL' },
+    built_in_probe: { state: 'running' },
+  })
+  await eventually('/probes').toMatchObject({ data: [{ id: builtInProbeId, state: 'connected' }] })
+  expect((await get('/customers')).data).toHaveLength(1)
+})
