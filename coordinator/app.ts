@@ -235,6 +235,7 @@ const createContext = (
   coordinatorId: uuidv7(runtime),
   settings,
   operatorWaitMs: config.operatorWaitMs,
+  returnDomains: config.returnDomains,
   publicUrl: config.publicUrl,
 })
 

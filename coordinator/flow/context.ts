@@ -18,6 +18,8 @@ type Surroundings = {
   publicUrl: string | null
   /** Without them no provider is asked to report back. */
   callbackUrls?: CallbackUrls
+  /** MAILSCOUT_RETURN_DOMAINS: responders are given these before any probe has them. */
+  returnDomains?: readonly string[]
 }
 
 export type FlowContext = Surroundings & {

@@ -47,6 +47,7 @@ const situations: Record<VoteView['reason'], (situation: Situation) => Situation
   sender_blocked: ended({ outcome: 'blocked' }),
   never_passed_greylisting: (situation) =>
     known({ passed_ms: null })(ended({ outcome: 'deferred' })(situation)),
+  responder_not_updated: ended({ maybe_ignored: true }),
   fails_widely: known({ contradicted: 3, monitors_held: 3 }),
   awaiting_proof: unproven,
   probe_unproven: (situation) => unproven(ended({ started_ms: ago(700), finished_ms: ago(60) })(situation)),

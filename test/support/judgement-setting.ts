@@ -47,6 +47,8 @@ export type Setting = {
   contradicted?: (region: string, at: number) => { contradicted: number; monitors_held: number }
   /** Many other mail systems reject the probe as a sender. */
   listed?: (region: string, at: number) => boolean
+  /** The responder was installed before the probe was added. */
+  isNew?: (region: string) => boolean
   /** No reference mail system is configured. */
   withoutReferences?: boolean
   /** Probes that stand by. */

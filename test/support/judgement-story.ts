@@ -76,6 +76,7 @@ export class Story {
       contradicted: () => ({ contradicted: 0, monitors_held: 1 }),
       retired: () => false,
       listed: () => false,
+      isNew: () => false,
       withoutReferences: false,
       pool: [],
       watched: true,
@@ -139,6 +140,7 @@ export class Story {
           lost: isLost(probe),
           ...this.#setting.contradicted(probe.region, this.second()),
           rejected_by: this.#setting.listed(probe.region, this.second()) ? 3 : 0,
+          ...(this.#setting.isNew(probe.region) && probe.passedMs === null && { unanswered: true as const }),
         })),
       pool: this.#probes
         .filter((probe) => !probe.planned && !isLost(probe) && !substitutes.includes(probe.region))

@@ -18,6 +18,7 @@ type Scene = {
   unproven: Stretch[]
   contradicted: Stretch[]
   listed: Stretch[]
+  new: Stretch[]
   retired: Stretch[]
   dead: Stretch[]
   cut: Stretch[]
@@ -42,6 +43,7 @@ export function playTranscript({ steps }: Transcript): {
     unproven: [],
     contradicted: [],
     listed: [],
+    new: [],
     retired: [],
     dead: [],
     cut: [],
@@ -111,10 +113,11 @@ const directives: Record<string, (scene: Scene, line: Line) => string[] | undefi
    * `probe unproven in=eu from=15:00`: its control trips are lost. `probe contradicted`: it fails for three
    * more mail systems, from which mail of other regions returns. `probe dead`: it does nothing. `probe
    * retired`: it is no longer a vantage. `probe listed`: three more mail systems reject it as a sender.
+   * `probe new`: the responder is not known to answer it, until one of its messages returns.
    */
   probe(scene, line) {
     check(line, null, stretchOptions)
-    scene[oneOf(line, line.words[0], ['unproven', 'contradicted', 'listed', 'dead', 'retired'])].push(
+    scene[oneOf(line, line.words[0], ['unproven', 'contradicted', 'listed', 'new', 'dead', 'retired'])].push(
       stretchOf(line),
     )
     return undefined
@@ -174,6 +177,7 @@ function begun(scene: Scene): Story {
     proves: (region, at) => !isIn(scene.unproven, region, at),
     alive: (region, at) => !isIn([...scene.dead, ...scene.retired], region, at),
     listed: (region, at) => isIn(scene.listed, region, at),
+    isNew: (region) => isIn(scene.new, region, 0),
     retired: (region, at) => isIn(scene.retired, region, at),
     contradicted: (region, at) => ({
       contradicted: isIn(scene.contradicted, region, at) ? 3 : 0,

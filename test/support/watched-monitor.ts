@@ -123,6 +123,8 @@ export class WatchedMonitor {
     for (const probe of probes ?? []) world.#probes.set(probe.region, probe)
     for (const region of regions)
       await world.#assign(probes === undefined ? await world.addProbe(region) : world.probe(region))
+    // Its responder was installed when these probes were there.
+    await world.sql`update monitors set created_at = clock_timestamp() where id = ${world.id}`
     if (watched) {
       const state: MonitorState = {
         ...initialMonitorState(Date.now()),

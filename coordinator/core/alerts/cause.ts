@@ -68,6 +68,7 @@ const whyNotCounted: Partial<Record<VoteView['reason'], string>> = {
   awaiting_proof: 'probe not verified',
   fails_widely: 'probe may be faulty',
   never_passed_greylisting: 'probe may be greylisted',
+  responder_not_updated: 'responder may not know probe',
 }
 
 /** Causes are stored, so an open incident may still have the wording of an earlier version. */

@@ -13,6 +13,7 @@ const saysNothing: ReadonlySet<VoteView['reason']> = new Set([
   'not_run',
   'sender_blocked',
   'never_passed_greylisting',
+  'responder_not_updated',
   'fails_widely',
 ])
 

@@ -40,6 +40,8 @@ export type VantageEvidence = {
   connected_ms: number | null
   passed_ms: number | null
   address_since_ms: number | null
+  /** The responder is not known to answer its return domain (unanswered.ts). */
+  unanswered?: true
   rejections_fail?: readonly Span[]
   contradicted: number
   rejected_by?: number

@@ -54,6 +54,8 @@ export function judgeIncident(state: MonitorState, incident: OpenIncident, momen
  */
 function staysAway(vote: CastVote, { rules, evidence, nowMs }: Moment): boolean {
   if (vote.reason === 'sender_blocked' || vote.reason === 'never_passed_greylisting') return true
+  // Its messages would go on being lost after the outage.
+  if (vote.vantage.unanswered) return true
   const { tests, assigned_ms } = vote.vantage
   const heardMs = Math.max(tests[0]?.finished_ms ?? 0, assigned_ms, evidence.observing_since_ms)
   return isAbsent(vote) && nowMs > heardMs + staleAfterMs(rules)

@@ -30,6 +30,7 @@ import { openSuspicion } from './question.ts'
 import { withRejections } from './rejections.ts'
 import { judgeStanding } from './standing.ts'
 import { judgeSuspicion, turn } from './suspicion.ts'
+import { withUnanswered } from './unanswered.ts'
 import { isPass } from './verdict.ts'
 import { withProofWaived } from './waived-proof.ts'
 
@@ -71,7 +72,8 @@ export function judge(
   if (isPaused(state)) return { state, effects: [], wake_ms: null, votes: [] }
   const real = withoutSkippedLogins({ rules, evidence, nowMs })
   const { blocked, effects } = findBlocked(state.blocked, real)
-  const seen = withRejections({ ...state, blocked }, withProofWaived({ rules, evidence: real, nowMs }))
+  const waived = withProofWaived({ rules, evidence: real, nowMs })
+  const seen = withUnanswered(withRejections({ ...state, blocked }, waived), nowMs)
   const [first, ...others] = judgeInTurns(state, rules, seen, nowMs)
   const judgement = others.reduce(
     (before, next) => ({

@@ -16,6 +16,7 @@ export type VerdictReason =
   | 'probe_unproven'
   | 'fails_widely'
   | 'never_passed_greylisting'
+  | 'responder_not_updated'
   | 'sender_blocked'
   | 'not_run'
   | 'no_test_yet'
@@ -45,6 +46,8 @@ export type TestFact = {
   reported_ms?: number
   /** It counts without a proof, because none can be had (waived-proof.ts). */
   proof_waived?: true
+  /** It got no reply, and the responder may not know the probe's return domain (unanswered.ts). */
+  maybe_ignored?: true
   /** These three are explained in logins.ts. */
   login_skipped?: 'backoff' | 'delay' | null
   login_delay_s?: number | null
@@ -96,6 +99,7 @@ export function verdictOf(
     return { verdict: 'abstain', reason: 'sender_blocked' }
   if (test.outcome === 'deferred' && test.stage !== 'auth' && !isKnownThere(test.started_ms, context))
     return { verdict: 'abstain', reason: 'never_passed_greylisting' }
+  if (test.maybe_ignored) return { verdict: 'abstain', reason: 'responder_not_updated' }
   if (failsWidely(context)) return { verdict: 'abstain', reason: 'fails_widely' }
   if (isProven(test) || test.proof_waived) return { verdict: 'fail', reason: 'failed' }
   if (nowMs < test.finished_ms + proofWaitMs) return { verdict: 'waiting', reason: 'awaiting_proof' }

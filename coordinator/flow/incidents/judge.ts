@@ -45,7 +45,10 @@ export async function judgeNext(context: FlowContext): Promise<boolean> {
 }
 
 export async function judgeMonitor(tx: Transaction, monitor: ClaimedMonitor): Promise<Judgement> {
-  const evidence = await tx.loadEvidence(monitor, { withoutReferences: tx.settings.references.length === 0 })
+  const evidence = await tx.loadEvidence(monitor, {
+    withoutReferences: tx.settings.references.length === 0,
+    returnDomains: tx.returnDomains ?? [],
+  })
   const judgement = judge(monitor.state, monitor.rules, evidence, monitor.now_ms)
   const incidentId = await carryOut(tx, monitor, judgement)
   await noteReturn(tx, monitor, incidentId, judgement.state)

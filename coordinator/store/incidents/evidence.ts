@@ -20,6 +20,7 @@ import { ofTarget } from '../monitors/monitors.ts'
 import { backlogKeys } from './backlog-tests.ts'
 import { isTold, listNotices } from './customer-told.ts'
 import type { ClaimedMonitor } from './judging.ts'
+import { readUnanswered } from './unanswered.ts'
 
 type VantageRow = {
   probe_id: string
@@ -44,7 +45,7 @@ type VantageRow = {
 export async function loadEvidence(
   sql: Sql,
   monitor: ClaimedMonitor,
-  { withoutReferences = false } = {},
+  { withoutReferences = false, returnDomains = [] as readonly string[] } = {},
 ): Promise<Evidence> {
   const { state } = monitor
   const substitutes = Object.values(state.suspicion?.substitutes ?? {})
@@ -59,9 +60,12 @@ export async function loadEvidence(
   const overdue = await loadOverdue(sql, monitor)
   const testsOf = (probeId: string) =>
     tests.filter(({ probe_id }) => probe_id === probeId).map(({ probe_id: _, ...test }): TestFact => test)
-  const passes = rows.some((row) => testsOf(row.probe_id).some((test) => maySayNothing(test, row)))
-    ? await loadPasses(sql, monitor, probeIds)
-    : new Map<string, number>()
+  const unanswered = tests.some(({ outcome }) => outcome === 'timeout')
+    ? await readUnanswered(sql, monitor, probeIds, returnDomains)
+    : []
+  const needsPasses = (row: VantageRow) =>
+    unanswered.includes(row.probe_id) || testsOf(row.probe_id).some((test) => maySayNothing(test, row))
+  const passes = rows.some(needsPasses) ? await loadPasses(sql, monitor, probeIds) : new Map<string, number>()
   const vantages = rows.map(
     ({
       asn,
@@ -83,6 +87,7 @@ export async function loadEvidence(
         .filter((late) => late.probe_id === row.probe_id)
         .map(({ test_id, started_ms }) => ({ test_id, started_ms })),
       passed_ms: passes.get(row.probe_id) ?? null,
+      ...(unanswered.includes(row.probe_id) && { unanswered: true }),
     }),
   )
   const isAloneAndRejected = vantages.length === 1 && vantages[0]?.tests[0]?.outcome === 'blocked'

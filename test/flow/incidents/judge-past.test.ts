@@ -175,6 +175,7 @@ describe('more than one outage in one absence', () => {
 describe('the record of what was over before we heard of it', () => {
   test('has it end when the customer is told it did, though one region fails on by itself', async () => {
     const monitor = await WatchedMonitor.create(own)
+    await monitor.report('eu', [{ outcome: 'ok', agoS: 8 * 3600, cause: 'open' }])
     await monitor.report('ap', spooled(monitor, 'xxxxxx...............', 13))
     await monitor.report('us', spooled(monitor, 'xxxxxx...............', 6), {
       controls: controlsOf(monitor),

@@ -1,0 +1,61 @@
+/** Whether the responder of a round trip is known to answer a probe (core/judgement/unanswered.ts). */
+import type { Part, Sql } from '../db/connection.ts'
+import { isPassed } from '../history/results.ts'
+
+const domainOf = (sql: Sql, probe: string): Part =>
+  sql`lower(split_part(${sql(probe)}.return_address, '@', 2))`
+
+/** As `isWithin` in common/domains.ts, by which responders decide. */
+const isWithin = (sql: Sql, domain: Part, parent: Part): Part =>
+  sql`right('.' || ${domain}, length(${parent}) + 1) = '.' || ${parent}`
+
+/** The `results r` of the current target of `monitors m`, from this probe at its current return address. */
+const isResultOf = (sql: Sql, probe: string): Part => sql`
+  r.customer_id = m.customer_id and r.monitor_id = m.id and r.probe_id = ${sql(probe)}.id
+  and coalesce(r.generation, 1) >= m.target_generation
+  and r.started_at >= coalesce(${sql(probe)}.return_address_since, '-infinity')`
+
+/** When the probe's newest passing test of `monitors m` began; null: none is known. */
+export const lastPassOf = (sql: Sql, probe: string): Part => sql`(
+  select r.started_at from results r
+  where ${isResultOf(sql, probe)} and ${isPassed(sql, 'r')}
+  order by r.started_at desc limit 1)`
+
+/**
+ * For `monitors m` and `probes p`. A responder is known to answer a return domain once it has replied to that
+ * domain or to one above it. Until then it is trusted to know the domains that its instructions listed: the
+ * `named` ones, and those of the probes that were there when the monitor was created. That trust ends when
+ * it replies to others after a message of the probe got no reply.
+ */
+export function isUnanswered(sql: Sql, named: readonly string[]): Part {
+  const isAbove = isWithin(sql, domainOf(sql, 'p'), domainOf(sql, 'q'))
+  const isBelowParent = isWithin(sql, domainOf(sql, 'p'), sql`parent`)
+  const wasListed = sql`(
+    exists (select from unnest(${[...named]}::text[]) parent where ${isBelowParent})
+    or exists (
+      select from probes q
+      where ${isAbove} and greatest(q.enrolled_at, q.return_address_since) <= m.created_at
+        and coalesce(q.retired_at > m.created_at, true)))`
+  const firstLost = sql`(
+    select r.started_at from results r
+    where ${isResultOf(sql, 'p')} and r.outcome = 'timeout' order by r.started_at limit 1)`
+  return sql`case
+    when m.kind <> 'roundtrip' then false
+    when exists (select from probes q where ${isAbove} and ${lastPassOf(sql, 'q')} is not null) then false
+    when not ${wasListed} then true
+    else exists (select from probes q where ${lastPassOf(sql, 'q')} >= ${firstLost}) end`
+}
+
+/** Those of the probes that the monitor's responder is not known to answer. */
+export async function readUnanswered(
+  sql: Sql,
+  { customer_id, monitor_id }: { customer_id: string; monitor_id: string },
+  probeIds: readonly string[],
+  named: readonly string[],
+): Promise<string[]> {
+  const rows = await sql<{ id: string }[]>`
+    select p.id from monitors m, probes p
+    where m.customer_id = ${customer_id} and m.id = ${monitor_id} and p.id = any(${[...probeIds]}::uuid[])
+      and ${isUnanswered(sql, named)}`
+  return rows.map(({ id }) => id)
+}
