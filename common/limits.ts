@@ -35,6 +35,8 @@ export const linkSilenceMsMax = 45_000
 export const lateMailMsMax = dayMs
 /** The most routes that a survey tests: five mail servers with both address families. */
 export const routesMax = 10
+/** Each discovery opens some 30 connections. The coordinator asks for no more, and the probe runs no more. */
+export const discoveriesPerProbeMax = 8
 /** The text of a mail server's reply kept as evidence; RFC 5321 §4.5.3.1.5 allows 512 octets a line. */
 export const serverWordsMax = 1000
 

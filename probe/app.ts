@@ -13,6 +13,7 @@ import { type Runtime, sleep } from '../common/runtime.ts'
 import { isReturnAddress, noReturnDomain } from '../common/wire/abilities.ts'
 import type { Health } from '../common/wire/results.ts'
 import type { ProbeConfig } from './config.ts'
+import { runDiscovery } from './discovery/discoverer.ts'
 import { createInbox } from './inbox/create-inbox.ts'
 import type { Inbox } from './inbox/inbox.ts'
 import { type Coordination, createCoordination } from './link/coordination.ts'
@@ -79,6 +80,13 @@ export async function startProbe(options: ProbeOptions): Promise<RunningProbe> {
   coordination.start({
     health: () => healthOf(tester, inbox, coordination),
     onJob: (job, startBeforeMs) => tester.startJob(job, startBeforeMs),
+    discover: (request, signal) =>
+      runDiscovery(request, signal, {
+        runtime,
+        config,
+        sender: identity.returnAddress,
+        notePort25: tester.notePort25,
+      }),
   })
   const parts = { identity, coordination, tester, inbox, runtime }
   const status = config.status && (await startStatusServer(config.status, () => readStatus(parts)))

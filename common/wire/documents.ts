@@ -4,6 +4,7 @@
 import { type Static, Type } from 'typebox'
 import { assignmentsPerPageMax, resultsPerBatchMax, secretsPerFrameMax } from '../limits.ts'
 import { Assignment, Job, Reference } from './assignment.ts'
+import { DiscoveryReport, DiscoveryRequest } from './discovery.ts'
 import { BootId, ControlTrip, Health, LateReturn, Overdue, RouteTest, TestResult } from './results.ts'
 import { Base64Url, MailAddress, Nonce, PublicKeyX, strict, Thumbprint, TimeMs, Uuid } from './schema.ts'
 
@@ -76,6 +77,8 @@ export const documents = {
   job: { typ: 'mailscout-job+jwt', schema: Job },
   secrets_request: { typ: 'mailscout-secrets-request+jwt', schema: SecretsRequest },
   secrets: { typ: 'mailscout-secrets+jwt', schema: Secrets },
+  discovery_request: { typ: 'mailscout-discovery-request+jwt', schema: DiscoveryRequest },
+  discovery_report: { typ: 'mailscout-discovery-report+jwt', schema: DiscoveryReport },
   result_batch: { typ: 'mailscout-results+jwt', schema: ResultBatch },
 } as const
 

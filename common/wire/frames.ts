@@ -17,6 +17,8 @@
  *   job_taken, job_progress       ──►
  *   want_secrets                  ──►
  *                                 ◄──    secrets
+ *                                 ◄──    discover
+ *   discovered                    ──►
  *   either side: error
  */
 
@@ -68,6 +70,8 @@ export const probeFrames = {
   /** This and the next only to coordinators that know them (knows.ts). */
   job_progress: frame('job_progress', { job_id: Uuid, progress: Progress }),
   want_secrets: frame('want_secrets', { request: CompactJws }),
+  /** Answers `discover`. */
+  discovered: frame('discovered', { report: CompactJws }),
   error: errorFrame,
 } as const
 
@@ -101,6 +105,8 @@ export const coordinatorFrames = {
   job: frame('job', { job: CompactJws }),
   /** Answers `want_secrets`. */
   secrets: frame('secrets', { secrets: CompactJws }),
+  /** Only to probes with the capability `discovery`. */
+  discover: frame('discover', { request: CompactJws }),
   certificate: frame('certificate', { certificate: ProbeCertificate }),
   error: errorFrame,
 } as const

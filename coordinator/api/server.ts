@@ -56,6 +56,7 @@ import { registerIncidents } from './incidents/incidents.ts'
 import { startLive } from './incidents/live.ts'
 import { liveReaders } from './incidents/live-readers.ts'
 import { registerStream } from './incidents/stream.ts'
+import { registerDiscoveries } from './monitors/discoveries.ts'
 import { registerJobProgress } from './monitors/job-progress.ts'
 import { registerMailSystems } from './monitors/mail-systems.ts'
 import { registerMaintenanceWindows } from './monitors/maintenance-windows.ts'
@@ -157,6 +158,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerEscalationPolicies(app, context)
   registerMonitors(app, context)
   registerMonitorPreview(app, context)
+  registerDiscoveries(app, context)
   registerPauses(app, context)
   registerMailSystems(app, context)
   registerMonitorMetrics(app, context)

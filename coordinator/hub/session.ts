@@ -14,6 +14,7 @@ import { openSession } from '../store/fleet/probe-link.ts'
 import { saveJobProgress } from '../store/monitors/job-progress.ts'
 import { version as ownVersion } from '../version.ts'
 import type { HubContext, LinkContext, Session } from './context.ts'
+import { receiveDiscovery, sendDiscoveries } from './discoveries.ts'
 import { type Challenged, challenge, checkProof, currentCertificate, enrol, signedBy } from './handshake.ts'
 import { noteJobTaken, sendJobs, sendPages } from './orders.ts'
 import { sendSecrets } from './secrets.ts'
@@ -49,7 +50,8 @@ export async function receive(
       connection,
     )
     connection.opened(connection.session)
-    return await sendJobs(context, connection.session)
+    await sendJobs(context, connection.session)
+    return await sendDiscoveries(context, connection.session)
   }
   throw new MailscoutError('FRAME_UNEXPECTED', `A frame ${frame.type} must follow hello, challenge and prove`)
 }
@@ -72,7 +74,7 @@ async function welcome(
     takenUntilMore: Number.POSITIVE_INFINITY,
   }
   const certificate = await database.system.begin(async (sql) => {
-    await openSession(sql, probe.id, { id: session.id, coordinatorId, version })
+    await openSession(sql, probe.id, { id: session.id, coordinatorId, version, capabilities })
     await announce(sql, 'live', { kind: 'probe', customer_id: null, id: probe.id })
     await announce(sql, 'probe', { probe_id: probe.id })
     return await currentCertificate(context, sql, probe)
@@ -90,6 +92,8 @@ async function receiveReport(context: LinkContext, session: Session, frame: Prob
       return await sendPages(session, frame.hashes)
     case 'want_secrets':
       return await sendSecrets(context, session, frame)
+    case 'discovered':
+      return await receiveDiscovery(context, session, frame)
     case 'job_taken':
       return await noteJobTaken(context, session, frame.job_id)
     case 'job_progress':

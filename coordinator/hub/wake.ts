@@ -5,6 +5,7 @@ import type { Channels, Spots } from '../store/db/announce.ts'
 import { findProbe } from '../store/fleet/probe-link.ts'
 import { closeCodes } from './close-codes.ts'
 import type { HubContext, Session } from './context.ts'
+import { sendDiscoveries } from './discoveries.ts'
 import { sendJobs, sendManifest } from './orders.ts'
 
 /** Returns how to stop it. */
@@ -19,25 +20,26 @@ export async function wakeSessions(
   const fail = (error: unknown) => logger.error({ err: error }, `probe link: ${errorMessage(error)}`)
 
   const onProbeChanged = async (payload: string) => {
-    const { probe_id, orders } = JSON.parse(payload) as Channels['probe']
+    const { probe_id, orders, discoveries } = JSON.parse(payload) as Channels['probe']
     const session = sessions.get(probe_id)
     // Another coordinator may hold its session.
     if (session === undefined) return
     if (orders !== undefined) stale.set(session, joined(stale.get(session) ?? [], orders))
-    await wake(session)
+    await wake(session, discoveries)
   }
-  const wake = async (session: Session) => {
+  const wake = async (session: Session, withDiscoveries = false) => {
     // The probe was retired, or its key was taken away so that it can enrol again.
     if ((await findProbe(database.system, session.probe.id))?.key_id !== session.probe.key_id)
       return session.socket.close(closeCodes.policy, 'PROBE_UNKNOWN')
     await sendJobs(context, session)
+    if (withDiscoveries) await sendDiscoveries(context, session)
     await updateManifest(session)
   }
   // Notifications may have been missed before the connection that listens was made.
   const onListening = () => {
     for (const session of sessions.values()) {
       stale.set(session, 'all')
-      wake(session).catch(fail)
+      wake(session, true).catch(fail)
     }
   }
   const unlisten = await database.listen(

@@ -9,19 +9,32 @@ import { checkService } from '../checks/service.ts'
 import type { HttpGet } from './autoconfig.ts'
 import type { DiscoveryNetwork } from './discover.ts'
 
-export type NetworkOptions = Pick<CheckOptions, 'runtime' | 'sender' | 'deadlineMs' | 'signal'> &
-  Pick<DiscoveryNetwork, 'resolver'> & { policy: AddressPolicy; proxies: Proxies }
+export type NetworkOptions = Pick<
+  CheckOptions,
+  'runtime' | 'sender' | 'deadlineMs' | 'signal' | 'notePort25'
+> &
+  Pick<DiscoveryNetwork, 'resolver'> & {
+    policy: AddressPolicy
+    proxies: Proxies
+    /** Called for each address of a mail server that the policy refuses as private. */
+    onPrivate?: (host: string, address: string) => void
+  }
 
 const requestMsMax = 5000
 /** Real autoconfig files have a few kilobytes. */
 const bodyBytesMax = 64 * 1024
 
 export function createNetwork(options: NetworkOptions): DiscoveryNetwork {
-  const admit = (address: string, port: number) => checkTarget(address, port, options.policy)
+  const { policy, onPrivate } = options
+  const admitFor = (host: string) => (address: string, port: number) => {
+    if (classifyAddress(address, policy).kind === 'private') onPrivate?.(host, address)
+    return checkTarget(address, port, policy)
+  }
   return {
     resolver: options.resolver,
     get: (url) => get(url, options),
-    check: (service) => checkService(service, { ...options, admit, login: undefined }),
+    check: (service) =>
+      checkService(service, { ...options, admit: admitFor(service.target.host ?? ''), login: undefined }),
   }
 }
 

@@ -1,7 +1,7 @@
 /**
  * Everything between the probe and its coordinators, put together: orders and jobs come in, records go out.
  *
- *   link ─► frames ─► orders, jobs, secrets          spool ─► reporter ─► link
+ *   link ─► frames ─► orders, jobs, secrets, discoveries          spool ─► reporter ─► link
  */
 
 import type { Proxies } from '../../common/http/proxies.ts'
@@ -16,6 +16,7 @@ import type { Store } from '../store.ts'
 import { OrderBook, type Orders } from './assignments.ts'
 import { withDetailFor } from './batch.ts'
 import { createCoordinatorKeys } from './coordinator-keys.ts'
+import { type Discover, Discoveries } from './discoveries.ts'
 import { createFrameHandler } from './handle-frames.ts'
 import type { Identity } from './identity.ts'
 import { createJobs } from './jobs.ts'
@@ -29,6 +30,7 @@ type Parts = {
   health: () => Health
   /** Called once a job, after it has been recorded; it must start before `startBeforeMs` (UTC). */
   onJob: (job: Job, startBeforeMs: number) => void
+  discover: Discover
 }
 
 export type Coordination = {
@@ -94,6 +96,15 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     send: (request) => link.send(request),
     logger,
   })
+  const discoveries = new Discoveries({
+    runtime,
+    identity,
+    keys,
+    discover: (request, signal) => started().discover(request, signal),
+    // By the time a discovery ends, the session may be one with an older coordinator.
+    send: (report) => shared.includes('discovery') && link.send(report),
+    logger,
+  })
   const frame = createFrameHandler({
     runtime,
     identity,
@@ -101,6 +112,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     jobs,
     reporter,
     secrets,
+    discoveries,
     onJob: (job, startBeforeMs) => started().onJob(job, startBeforeMs),
     send: (answer) => link.send(answer),
     logger,
@@ -143,6 +155,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     stop() {
       link.stop()
       orders.stop()
+      discoveries.stop()
     },
   }
 }

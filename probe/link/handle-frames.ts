@@ -5,6 +5,7 @@ import type { Runtime } from '../../common/runtime.ts'
 import type { Job } from '../../common/wire/assignment.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import type { OrderBook } from './assignments.ts'
+import type { Discoveries } from './discoveries.ts'
 import type { Identity } from './identity.ts'
 import type { Jobs } from './jobs.ts'
 import type { Reporter } from './report-results.ts'
@@ -21,6 +22,7 @@ export type FrameHandlerOptions = {
   jobs: Jobs
   reporter: Reporter
   secrets: Secrets
+  discoveries: Discoveries
   onJob: (job: Job, startBeforeMs: number) => void
   send: (frame: ProbeFrame) => void
   logger: Logger
@@ -28,7 +30,7 @@ export type FrameHandlerOptions = {
 
 /** If it throws a coded error, the coordinator is sent an error frame. */
 export function createFrameHandler(options: FrameHandlerOptions): (frame: Delivery) => Promise<void> {
-  const { runtime, identity, orders, jobs, reporter, secrets, onJob, send, logger } = options
+  const { runtime, identity, orders, jobs, reporter, secrets, discoveries, onJob, send, logger } = options
 
   const renew = (certificate: string): void => {
     if (identity.renew(certificate))
@@ -71,6 +73,8 @@ export function createFrameHandler(options: FrameHandlerOptions): (frame: Delive
         return await takeJob(frame.job)
       case 'secrets':
         return await secrets.accept(frame.secrets)
+      case 'discover':
+        return await discoveries.accept(frame.request)
       case 'ack':
         return reporter.acknowledged(frame)
       case 'error':

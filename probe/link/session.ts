@@ -18,7 +18,7 @@ export type SessionState = { phase: 'greeting'; nonce: string } | { phase: 'prov
 
 export type Delivery = Extract<
   CoordinatorFrame,
-  { type: 'welcome' | 'manifest' | 'page' | 'ack' | 'job' | 'secrets' | 'certificate' | 'error' }
+  { type: 'welcome' | 'manifest' | 'page' | 'ack' | 'job' | 'secrets' | 'discover' | 'certificate' | 'error' }
 >
 
 export type Step = {
@@ -99,7 +99,9 @@ async function checkProof(
 }
 
 function isOrder(frame: CoordinatorFrame): frame is Exclude<Delivery, { type: 'welcome' }> {
-  return ['manifest', 'page', 'ack', 'job', 'secrets', 'certificate', 'error'].includes(frame.type)
+  return ['manifest', 'page', 'ack', 'job', 'secrets', 'discover', 'certificate', 'error'].includes(
+    frame.type,
+  )
 }
 
 /** An unknown code, from a newer coordinator, counts as a lost link. */

@@ -34,7 +34,7 @@ export async function addProbe(
   const { x, kid } = createKeyPair()
   await insertProbe(sql, { id, name, region, asn: null, provider: null })
   await saveEnrolment(sql, { id, x, kid, returnAddress: `rt@${region}.probe.example`, version: '1.0.0' })
-  await openSession(sql, id, { id: newId(), coordinatorId: newId(), version: '1.0.0' })
+  await openSession(sql, id, { id: newId(), coordinatorId: newId(), version: '1.0.0', capabilities: [] })
   return { id, region }
 }
 

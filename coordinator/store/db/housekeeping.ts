@@ -4,6 +4,7 @@
  */
 
 import { purgeIdempotencyKeys } from '../access/idempotency.ts'
+import { isExpiredDiscovery } from '../monitors/discoveries.ts'
 import { purgeJunk } from '../monitors/junk-returns.ts'
 import type { Part, Sql } from './connection.ts'
 
@@ -28,6 +29,7 @@ const leftovers = (sql: Sql): Record<string, Part> => ({
   sms_replies: sql`received_at < now() - interval '30 days'`,
   test_messages: sql`created_at < now() - interval '2 days'`,
   destination_states: sql`disabled_reason is null and held_until < now()`,
+  discoveries: isExpiredDiscovery(sql),
   sessions: sql`expires_at < now()`,
   coordinators: sql`seen_at < now() - interval '1 hour'`,
   probe_certificates: sql`not_after < now() - interval '1 day'`,

@@ -1,6 +1,7 @@
 /** Probes, certificates and jobs as the probe link reads and writes them. */
 
 import type { JobCause, TestPlan } from '../../../common/wire/assignment.ts'
+import type { Capabilities } from '../../../common/wire/capabilities.ts'
 import type { Health } from '../../../common/wire/results.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofTarget, planColumns } from '../monitors/monitors.ts'
@@ -73,11 +74,12 @@ export async function saveCertificate(
 export async function openSession(
   sql: Sql,
   probeId: string,
-  session: { id: string; coordinatorId: string; version: string },
+  session: { id: string; coordinatorId: string; version: string; capabilities: Capabilities },
 ): Promise<void> {
   await sql`
     update probes set session_id = ${session.id}, coordinator_id = ${session.coordinatorId},
-      version = ${session.version}, connected_at = now(), last_seen_at = now()
+      version = ${session.version}, capabilities = ${[...session.capabilities]}::text[],
+      connected_at = now(), last_seen_at = now()
     where id = ${probeId}`
 }
 

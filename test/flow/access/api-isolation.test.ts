@@ -38,7 +38,9 @@ async function populate(name: string, code: string, probe: { id: string; region:
   const incident = await addIncident(api.admin, monitor, probe.id, code)
   const smsTest = (await ask('POST', '/v1/sms-tests', { contact_id: contact.id })).body
   const finding = await addFinding(api.admin, monitor)
+  const discovery = (await ask('POST', '/v1/discoveries', { subject: `${name}.example` })).body
   const ids = {
+    discoveries: discovery.id,
     findings: finding,
     customers: id,
     contacts: contact.id,
@@ -57,6 +59,7 @@ async function populate(name: string, code: string, probe: { id: string; region:
 beforeAll(async () => {
   api = await startTestApi()
   const probe = await addProbe(api.admin, 'eu')
+  await api.admin`update probes set capabilities = '{discovery}'`
   acme = await populate('acmemark', 'ACM2', probe)
   other = await populate('othermark', 'OTH7', probe)
 })

@@ -63,9 +63,9 @@ describe('a monitor whose mail goes elsewhere', () => {
     expect(await monitor.state()).toMatchObject({ decision: 'pending', state: { suspicion: null } })
     await askAgain()
     await answer({ eu: back })
-    // What the others lost before is shown, but raises no suspicion.
+    // What the others lost before raises no suspicion: the responder has not answered them yet.
     expect(await monitor.state()).toMatchObject({
-      decision: 'partial',
+      decision: 'up',
       state: { watched: true, suspicion: null },
     })
     expect(await monitor.pages()).toEqual([])
@@ -230,7 +230,12 @@ describe('a mail that is deferred until the deadline', () => {
       returnAddress,
       version: '1.0.0',
     })
-    await openSession(monitor.sql, id, { id: newId(), coordinatorId: newId(), version: '1.0.0' })
+    await openSession(monitor.sql, id, {
+      id: newId(),
+      coordinatorId: newId(),
+      version: '1.0.0',
+      capabilities: [],
+    })
     await askAgain()
     await answer({ eu: deferred })
     expect(await verdictOfEu()).toMatchObject({ verdict })

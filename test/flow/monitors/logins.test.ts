@@ -211,7 +211,7 @@ test('a probe gets no password that its orders do not name', async () => {
   })
   const store = openStore(':memory:')
   const curious = await createCoordination({ ...common, identity, store })
-  curious.start({ health: () => healthy, onJob: () => {} })
+  curious.start({ health: () => healthy, onJob: () => {}, discover: () => Promise.reject() })
   await expect(curious.passwordOf(await secretOf(), 30_000)).rejects.toMatchObject({
     code: 'NOT_READY',
     message: 'The password of this login has been replaced or deleted.',

@@ -69,7 +69,11 @@ async function startProbe(coordinators = [coordinator.url]) {
   })
   opened.push({ coordination, store })
   const jobs: Job[] = []
-  coordination.start({ health: () => healthy, onJob: (job) => jobs.push(job) })
+  coordination.start({
+    health: () => healthy,
+    onJob: (job) => jobs.push(job),
+    discover: () => Promise.reject(),
+  })
   runtime.advance(0)
   const put = (n: number): void => {
     coordination.spool.put({ kind: 'result', id: uuidOf(n), body: resultOf(n) })

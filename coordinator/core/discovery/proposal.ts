@@ -1,0 +1,25 @@
+/** What a discovery proposes, as plain data. */
+import type { Kind } from '../../../common/wire/assignment.ts'
+import type { DiscoveredService } from '../../../common/wire/discovery.ts'
+
+export const proposalRoles = ['mx', 'submission', 'imap', 'pop3', 'roundtrip', 'mailbox'] as const
+export const proposalStatuses = ['ok', 'untrusted', 'failed', 'private', 'untested', 'unavailable'] as const
+export const adviceCodes = [
+  'no_mx',
+  'port_25_blocked',
+  'private_address',
+  'no_return_mail',
+  'source_unusable',
+] as const
+
+export type Proposal = {
+  role: (typeof proposalRoles)[number]
+  monitor: { name: string; kind: Kind; target: object }
+  recommended: boolean
+  status: (typeof proposalStatuses)[number]
+  detail: string
+  sources: DiscoveredService['sources']
+  logins: { field: string; host: string; port: number; verified: boolean }[]
+}
+
+export type Advice = { code: (typeof adviceCodes)[number]; text: string }

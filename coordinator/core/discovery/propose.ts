@@ -1,0 +1,178 @@
+/** Turns a probe's discovery report into monitors to choose from, and advice on what limits them. */
+import type { DiscoveredService, DiscoveryReport } from '../../../common/wire/discovery.ts'
+import { inUnicode } from '../international-domains.ts'
+import type { Advice, Proposal } from './proposal.ts'
+
+/** What a probe in service can do. */
+export type FleetProbe = { id: string; returns_mail: boolean; has_relay: boolean; port_25_blocked: boolean }
+
+export type Discovered = { subject: string; probe_id: string; report: DiscoveryReport }
+
+export function propose(
+  { subject, probe_id, report }: Discovered,
+  probes: readonly FleetProbe[],
+): { proposals: Proposal[]; advice: Advice[] } {
+  const isBlocked = seemsBlocked(report, probes.find(({ id }) => id === probe_id)?.port_25_blocked ?? false)
+  const fleet = probes.map((probe) =>
+    probe.id === probe_id ? { ...probe, port_25_blocked: isBlocked } : probe,
+  )
+  const services = report.services.map((service) => proposeService(service, report.services, isBlocked))
+  const messages = report.mx_problem === undefined ? proposeMessages(subject, report.services) : []
+  const obstacle = whyNoMessages(fleet)
+  const unavailable = obstacle && { status: 'unavailable' as const, detail: obstacle }
+  return {
+    proposals: [...services, ...messages.map((proposal) => ({ ...proposal, ...unavailable }))],
+    advice: advise(report, fleet, isBlocked),
+  }
+}
+
+/** One MX that is down is no sign of a blocked port, unless other ports work and no MX answers. */
+function seemsBlocked({ services }: DiscoveryReport, isKnownBlocked: boolean): boolean {
+  const mx = services.filter(({ role }) => role === 'mx')
+  if (mx.some(answers)) return false
+  const allTimedOut = mx.length > 0 && mx.every(({ state }) => state === 'timeout')
+  return isKnownBlocked || (allTimedOut && services.some(answers))
+}
+
+const answers = ({ state }: DiscoveredService): boolean => state === 'ok' || state === 'untrusted'
+
+const titles = { mx: 'MX', submission: 'Submission', imap: 'IMAP', pop3: 'POP3' }
+const nameLengthMax = 120
+
+/** A host name may be longer than a monitor's name. */
+const nameOf = (title: string, what: string): string =>
+  [...`${title} ${inUnicode(what)}`].slice(0, nameLengthMax).join('')
+
+function proposeService(
+  service: DiscoveredService,
+  all: readonly DiscoveredService[],
+  isBlocked: boolean,
+): Proposal {
+  const { role, host, port, state, sources } = service
+  const hasTwin = all.some((other) => other.role === role && other.host === host && other.port !== port)
+  return {
+    role,
+    monitor: {
+      name: nameOf(titles[role], hasTwin ? `${host}:${port}` : host),
+      kind: role === 'mx' || role === 'submission' ? 'smtp' : role,
+      target: serverOf(service),
+    },
+    recommended: state === 'ok' && (role === 'mx' || isFirstChoice(service, all)),
+    status: state === 'timeout' || state === 'refused' ? 'failed' : state,
+    detail: describe(service, isBlocked),
+    sources,
+    logins: takesPassword(service) ? [loginAt('target.auth', service)] : [],
+  }
+}
+
+const serverOf = ({ host, port, tls, state }: DiscoveredService) => ({
+  host,
+  port,
+  tls,
+  ...(state === 'untrusted' && { verify_tls: false }),
+})
+
+const takesPassword = ({ role, tls }: DiscoveredService): boolean =>
+  role !== 'mx' && (tls === 'implicit' || tls === 'starttls')
+
+const loginAt = (field: string, { host, port, state }: DiscoveredService) => ({
+  field,
+  host,
+  port,
+  verified: state !== 'untrusted',
+})
+
+/** The best server that answers, among those of the first of these roles that has one. */
+function bestOf(all: readonly DiscoveredService[], ...roles: DiscoveredService['role'][]) {
+  const rank = (service: DiscoveredService) =>
+    (service.state === 'ok' ? 0 : 2) + Number(!takesPassword(service))
+  return roles
+    .flatMap((role) => all.filter((service) => service.role === role && answers(service)))
+    .toSorted((a, b) => rank(a) - rank(b))[0]
+}
+
+/** One check for sending and one for reading are enough: the other ports lead to the same server. */
+const isFirstChoice = (service: DiscoveredService, all: readonly DiscoveredService[]): boolean =>
+  service === bestOf(all, 'submission') || service === bestOf(all, 'imap', 'pop3')
+
+function describe({ state, port, ms, reason = '' }: DiscoveredService, isBlocked: boolean): string {
+  switch (state) {
+    case 'ok':
+      return `Answered in ${Math.round(ms)} ms.`
+    case 'untrusted':
+      return `Its certificate is not trusted, so this monitor would not verify it. ${reason}`.trim()
+    case 'timeout':
+      return port === 25 && isBlocked
+        ? 'Timed out: port 25 seems to be blocked for the probe.'
+        : `Timed out: the host is down, or a firewall drops port ${port}.`
+    case 'refused':
+      return `Connection refused: nothing listens on port ${port}, or a firewall rejects it.`
+    case 'private':
+      return 'Not tried, because its address is private.'
+    case 'failed':
+      return reason || 'The check failed.'
+  }
+}
+
+/** Neither is recommended: no message is sent to an address that nobody chose. */
+function proposeMessages(subject: string, services: readonly DiscoveredService[]): Proposal[] {
+  const domain = subject.slice(subject.lastIndexOf('@') + 1)
+  const untested = { recommended: false, status: 'untested' as const }
+  const roundTrip: Proposal = {
+    ...untested,
+    role: 'roundtrip',
+    monitor: {
+      name: nameOf('Round trip', domain),
+      kind: 'roundtrip',
+      target: { address: `scout@${domain}` },
+    },
+    detail: 'Sends a test message and waits for the reply. Needs the responder on the mail server.',
+    sources: [],
+    logins: [],
+  }
+  const reader = bestOf(services.filter(takesPassword), 'imap', 'pop3')
+  if (reader === undefined || !subject.includes('@')) return [roundTrip]
+  const mailbox = { protocol: reader.role, ...serverOf(reader), auth: { user: subject } }
+  const delivery: Proposal = {
+    ...untested,
+    role: 'mailbox',
+    monitor: { name: nameOf('Delivery to', subject), kind: 'mailbox', target: { address: subject, mailbox } },
+    detail: 'Sends a test message, finds it in the mailbox and deletes it. Needs the password.',
+    sources: reader.sources,
+    logins: [loginAt('target.mailbox.auth', reader)],
+  }
+  return [roundTrip, delivery]
+}
+
+function whyNoMessages(fleet: readonly FleetProbe[]): string | undefined {
+  const receiving = fleet.filter(({ returns_mail }) => returns_mail)
+  if (receiving.length === 0) return 'No probe has a mail account or an inbox for test messages yet.'
+  if (receiving.some(({ has_relay, port_25_blocked }) => has_relay || !port_25_blocked)) return undefined
+  return 'No probe can send test messages: port 25 seems to be blocked, and none has a relay.'
+}
+
+function advise(report: DiscoveryReport, fleet: readonly FleetProbe[], isBlocked: boolean): Advice[] {
+  const { mx_problem, private_addresses: closed, notes } = report
+  const advice: Advice[] = []
+  if (mx_problem !== undefined) advice.push({ code: 'no_mx', text: mx_problem })
+  if (isBlocked) {
+    const remedy = fleet.some(({ has_relay }) => has_relay)
+      ? 'Test messages are sent through the relay instead.'
+      : 'To test delivery anyway, let the probe send through an outside mail account as its relay.'
+    const cause = "The probe's hosting provider probably blocks port 25, so it cannot check MX servers."
+    advice.push({ code: 'port_25_blocked', text: `${cause} ${remedy}` })
+  }
+  if (closed.length > 0)
+    advice.push({
+      code: 'private_address',
+      text:
+        `The probe may not connect to private addresses (${closed.join(', ')}). The operator can allow the ` +
+        "network: in the settings for the built-in probe, or in another probe's MAILSCOUT_ALLOW_TARGETS.",
+    })
+  if (!fleet.some(({ returns_mail }) => returns_mail))
+    advice.push({
+      code: 'no_return_mail',
+      text: 'Round trips and mailbox checks need a probe with a mail account or an inbox of its own.',
+    })
+  return [...advice, ...notes.map((text): Advice => ({ code: 'source_unusable', text }))]
+}

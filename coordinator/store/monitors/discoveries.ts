@@ -1,0 +1,88 @@
+/** Discoveries: asked for through the API, sent by the coordinator that holds the probe's session. */
+import {
+  type DiscoveryReport,
+  type DiscoveryRequest,
+  discoveryMsMax,
+} from '../../../common/wire/discovery.ts'
+import type { CustomerLoad, Discoverer } from '../../core/discovery/admission.ts'
+import type { FleetProbe } from '../../core/discovery/propose.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { ofCustomer, only, type Whose } from '../db/listing.ts'
+import { isConnected } from '../fleet/probes.ts'
+
+export type DiscoveryRow = {
+  id: string
+  customer_id: string | null
+  probe_id: string
+  subject: string
+  created_at: number
+  expires_at: number
+  is_running: boolean
+  report: DiscoveryReport | null
+}
+
+const isRunning = (sql: Sql): Part => sql`(report is null and answer_by > now())`
+const expiry = (sql: Sql): Part => sql`created_at + interval '24 hours'`
+export const isExpiredDiscovery = (sql: Sql): Part => sql`${expiry(sql)} < now()`
+
+const columns = (sql: Sql): Part => sql`
+  id, customer_id, probe_id, subject, created_at, ${expiry(sql)} as expires_at,
+  ${isRunning(sql)} as is_running, report`
+
+/** The lock is held until the transaction ends, so that requests are counted one after the other. */
+export async function lockDiscoveryLoad(
+  sql: Sql,
+  customerId: string | null,
+): Promise<{ load: CustomerLoad; probes: Discoverer[] }> {
+  await sql`select pg_advisory_xact_lock(hashtext('discoveries'))`
+  const isCustomers = customerId === null ? sql`customer_id is null` : sql`customer_id = ${customerId}`
+  const load = await sql<CustomerLoad[]>`
+    select count(*) filter (where ${isRunning(sql)})::int as running, count(*)::int as last_hour
+    from discoveries where ${isCustomers} and created_at > now() - interval '1 hour'`
+  const probes = await sql<Discoverer[]>`
+    select id, coalesce(health->'abilities'->>'port_25' = 'blocked', false) as port_25_blocked,
+      (select count(*)::int from discoveries where probe_id = p.id and ${isRunning(sql)}) as running
+    from probes p
+    where retired_at is null and ${isConnected(sql)} and 'discovery' = any(capabilities)
+    order by last_seen_at desc`
+  return { load: only(load), probes }
+}
+
+export async function insertDiscovery(
+  sql: Sql,
+  { id, customer_id, probe_id, subject }: Pick<DiscoveryRow, 'id' | 'customer_id' | 'probe_id' | 'subject'>,
+): Promise<DiscoveryRow> {
+  return only(
+    await sql<DiscoveryRow[]>`
+      insert into discoveries (id, customer_id, probe_id, subject, answer_by)
+      values (${id}, ${customer_id}, ${probe_id}, ${subject},
+        now() + ${discoveryMsMax} * interval '1 millisecond')
+      returning ${columns(sql)}`,
+  )
+}
+
+export async function findDiscovery(sql: Sql, whose: Whose, id: string): Promise<DiscoveryRow | undefined> {
+  const [row] = await sql<DiscoveryRow[]>`
+    select ${columns(sql)} from discoveries
+    where id = ${id} and ${ofCustomer(sql, whose)} and not ${isExpiredDiscovery(sql)}`
+  return row
+}
+
+export const readDiscoveriesToSend = (sql: Sql, probeId: string) =>
+  sql<(DiscoveryRequest & { answer_by: number })[]>`
+    select id, subject, answer_by from discoveries where probe_id = ${probeId} and ${isRunning(sql)}`
+
+/** Only the first report counts, in time, and from the probe that was asked. */
+export async function saveDiscoveryReport(sql: Sql, probeId: string, report: DiscoveryReport): Promise<void> {
+  await sql`
+    update discoveries set report = ${sql.json(report)}
+    where id = ${report.id} and probe_id = ${probeId} and ${isRunning(sql)}`
+}
+
+/** A probe that reports no abilities is an older one, which has an inbox and sends on port 25. */
+export const readFleetAbilities = (sql: Sql): Promise<FleetProbe[]> =>
+  sql<FleetProbe[]>`
+    select id, coalesce((health->'abilities'->>'return_mail')::boolean, true) as returns_mail,
+      health->'abilities'->>'relay' is not null as has_relay,
+      coalesce(health->'abilities'->>'port_25' = 'blocked', false) as port_25_blocked
+    from probes where enrolled_at is not null and retired_at is null`

@@ -1,0 +1,44 @@
+/** Runs the discoveries that a coordinator asks for, under this probe's address policy. */
+import { setMaxListeners } from 'node:events'
+import type { Runtime } from '../../common/runtime.ts'
+import { createAddressPolicy } from '../../common/smtp/address-policy.ts'
+import { createResolver } from '../../common/smtp/mx.ts'
+import type { NotePort25 } from '../../common/smtp/try-hosts.ts'
+import type { DiscoveryReport, DiscoveryRequest } from '../../common/wire/discovery.ts'
+import type { ProbeConfig } from '../config.ts'
+import { discover } from './discover.ts'
+import { createNetwork } from './network.ts'
+import { reportOf } from './report.ts'
+
+export type DiscovererOptions = {
+  runtime: Runtime
+  config: Pick<ProbeConfig, 'dnsServers' | 'allowTargets' | 'proxies'>
+  /** The address whose domain the probe greets SMTP servers with. */
+  sender: string
+  notePort25: NotePort25
+}
+
+/** A person is waiting, and a port that drops packets takes all of this time. */
+const checkMsMax = 8000
+
+export async function runDiscovery(
+  { id, subject }: DiscoveryRequest,
+  signal: AbortSignal,
+  { runtime, config, sender, notePort25 }: DiscovererOptions,
+): Promise<DiscoveryReport> {
+  // Each check listens for the abort, and Node warns about more than ten listeners.
+  setMaxListeners(0, signal)
+  const privateHosts = new Map<string, string>()
+  const network = createNetwork({
+    runtime,
+    sender,
+    signal,
+    notePort25,
+    deadlineMs: checkMsMax,
+    resolver: createResolver(config.dnsServers, 2000),
+    policy: createAddressPolicy(config.allowTargets.map(({ address, prefix }) => `${address}/${prefix}`)),
+    proxies: config.proxies,
+    onPrivate: (host, address) => privateHosts.set(host, address),
+  })
+  return reportOf(id, await discover(subject, network), privateHosts)
+}

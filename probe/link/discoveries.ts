@@ -1,0 +1,87 @@
+/**
+ * Discovery requests: verified, run a few at a time, and answered. Nothing is kept on disk, because the
+ * coordinator repeats an unanswered request in the next session, and a discovery changes nothing.
+ */
+import { errorMessage } from '../../common/errors.ts'
+import { discoveriesPerProbeMax } from '../../common/limits.ts'
+import type { Logger } from '../../common/log.ts'
+import type { Runtime } from '../../common/runtime.ts'
+import { type DiscoveryReport, type DiscoveryRequest, discoveryMsMax } from '../../common/wire/discovery.ts'
+import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
+import { open, seal } from '../../common/wire/seal.ts'
+import type { CoordinatorKeys } from './coordinator-keys.ts'
+import type { Identity } from './identity.ts'
+
+export type Discover = (request: DiscoveryRequest, signal: AbortSignal) => Promise<DiscoveryReport>
+
+export type DiscoveriesOptions = {
+  runtime: Runtime
+  identity: Pick<Identity, 'probeId' | 'installation' | 'keyPair'>
+  keys: Pick<CoordinatorKeys, 'trustedAt'>
+  discover: Discover
+  send: (frame: ProbeFrame) => void
+  logger: Logger
+}
+
+export class Discoveries {
+  readonly #options: DiscoveriesOptions
+  readonly #running = new Map<string, AbortController>()
+
+  constructor(options: DiscoveriesOptions) {
+    this.#options = options
+  }
+
+  /** Resolves once the discovery has started. Throws a coded error for a request that is not authentic. */
+  async accept(jws: string): Promise<void> {
+    const { runtime, identity, keys, logger } = this.#options
+    const nowMs = runtime.wallMs()
+    const { body: request } = await open('discovery_request', jws, {
+      trustedKey: keys.trustedAt(nowMs),
+      issuer: identity.installation,
+      audience: identity.probeId,
+      nowMs,
+    })
+    const { id } = request
+    if (this.#running.has(id)) return
+    if (this.#running.size >= discoveriesPerProbeMax)
+      return await this.#answer(refused(id, 'The probe is busy with other discoveries. Try again shortly.'))
+    this.#run(request).catch((error: unknown) => logger.error({ err: error }, 'a discovery was not reported'))
+  }
+
+  stop(): void {
+    for (const running of this.#running.values()) running.abort()
+  }
+
+  async #run(request: DiscoveryRequest): Promise<void> {
+    const { runtime, discover } = this.#options
+    const running = new AbortController()
+    this.#running.set(request.id, running)
+    const cancel = runtime.setTimer(discoveryMsMax, () => running.abort())
+    const report = await discover(request, running.signal).catch((error: unknown) =>
+      refused(request.id, `The discovery failed: ${errorMessage(error).slice(0, 200)}`),
+    )
+    cancel()
+    this.#running.delete(request.id)
+    // Checks that were cut off would look like servers that are down.
+    if (!running.signal.aborted) await this.#answer(report)
+  }
+
+  async #answer(body: DiscoveryReport): Promise<void> {
+    const { runtime, identity, send } = this.#options
+    const report = await seal('discovery_report', body, {
+      key: identity.keyPair,
+      issuer: identity.probeId,
+      audience: identity.installation,
+      issuedAtMs: runtime.wallMs(),
+    })
+    send({ v: wireVersion, type: 'discovered', report })
+  }
+}
+
+const refused = (id: string, refusal: string): DiscoveryReport => ({
+  id,
+  refusal,
+  services: [],
+  private_addresses: [],
+  notes: [],
+})

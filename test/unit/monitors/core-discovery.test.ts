@@ -1,0 +1,101 @@
+import { domainToASCII } from 'node:url'
+import { expect, test } from 'vitest'
+import type { DiscoveredService } from '../../../common/wire/discovery.ts'
+import { admitDiscovery, perCustomerHourMax } from '../../../coordinator/core/discovery/admission.ts'
+import { type FleetProbe, propose } from '../../../coordinator/core/discovery/propose.ts'
+import { inUnicode } from '../../../coordinator/core/international-domains.ts'
+
+const ports = {
+  25: 'mx',
+  465: 'submission',
+  587: 'submission',
+  993: 'imap',
+  143: 'imap',
+  995: 'pop3',
+} as const
+type States = Partial<Record<keyof typeof ports, DiscoveredService['state']>>
+
+function proposed(states: States, probe: Partial<FleetProbe> = {}) {
+  const services = Object.entries(states).map(
+    ([port, state]): DiscoveredService => ({
+      ...{ role: ports[Number(port) as keyof typeof ports], host: 'mail.acme.example', port: Number(port) },
+      ...{ tls: port === '25' ? 'opportunistic' : 'implicit', sources: ['srv'], state, ms: 1 },
+    }),
+  )
+  const { proposals, advice } = propose(
+    {
+      subject: 'ann@acme.example',
+      probe_id: 'eu',
+      report: { id: '', services, private_addresses: [], notes: [] },
+    },
+    [{ id: 'eu', returns_mail: true, has_relay: false, port_25_blocked: false, ...probe }],
+  )
+  return {
+    ticked: proposals.flatMap(({ recommended, monitor }) =>
+      recommended ? (monitor.target as DiscoveredService).port : [],
+    ),
+    roundTrip: proposals.find(({ role }) => role === 'roundtrip')?.status,
+    advice: advice.map(({ code }) => code),
+  }
+}
+
+test.each<[string, States, Partial<FleetProbe>, number[], string, string[]]>([
+  [
+    'one check for each role',
+    { 25: 'ok', 465: 'ok', 587: 'ok', 993: 'ok', 995: 'ok' },
+    {},
+    [25, 465, 993],
+    'untested',
+    [],
+  ],
+  ['POP3 where IMAP fails', { 993: 'refused', 995: 'ok' }, {}, [995], 'untested', []],
+  ['no untrusted certificate', { 993: 'untrusted' }, {}, [], 'untested', []],
+  ['only port 25 times out', { 25: 'timeout', 993: 'ok' }, {}, [993], 'unavailable', ['port_25_blocked']],
+  [
+    'the same with a relay',
+    { 25: 'timeout', 993: 'ok' },
+    { has_relay: true },
+    [993],
+    'untested',
+    ['port_25_blocked'],
+  ],
+  ['the whole host times out', { 25: 'timeout', 993: 'timeout' }, {}, [], 'untested', []],
+  [
+    'the probe knows of the block',
+    { 25: 'timeout' },
+    { port_25_blocked: true },
+    [],
+    'unavailable',
+    ['port_25_blocked'],
+  ],
+  ['the block is over', { 25: 'ok' }, { port_25_blocked: true }, [25], 'untested', []],
+  ['no return address', { 25: 'ok' }, { returns_mail: false }, [25], 'unavailable', ['no_return_mail']],
+])('proposals: %s', (_, states, probe, ticked, roundTrip, advice) => {
+  expect(proposed(states, probe)).toEqual({ ticked, roundTrip, advice })
+})
+
+test('a discovery goes to a free probe, preferably with port 25, and only so many in an hour', () => {
+  const idle = { running: 0, last_hour: 0 }
+  const full = { id: 'full', running: 8, port_25_blocked: false }
+  const blocked = { id: 'blocked', running: 0, port_25_blocked: true }
+  expect(admitDiscovery(idle, [blocked, { ...full, id: 'open', running: 7 }])).toEqual({ probe_id: 'open' })
+  expect(admitDiscovery(idle, [full, blocked])).toEqual({ probe_id: 'blocked' })
+  expect(admitDiscovery(idle, [full])).toHaveProperty('refusal')
+  expect(admitDiscovery({ ...idle, last_hour: perCustomerHourMax }, [blocked])).toHaveProperty('refusal')
+})
+
+test.each([
+  'bücher.example',
+  'mail.größe-zählt.example',
+  '例え.テスト',
+  'почта.рф',
+  'مثال.example',
+  'हिन्दी.example',
+])('%s is shown as typed', (domain) =>
+  expect(inUnicode(`xn--a@${domainToASCII(domain)}`)).toBe(`xn--a@${domain}`),
+)
+
+test.each(['xn--', 'xn--acme-', 'xn--a', 'xn--99999999999999999999a', 'xn--bcher-kv', '2001:db8::1'])(
+  '%s is no international name, and stays',
+  (name) => expect(inUnicode(name)).toBe(name),
+)
