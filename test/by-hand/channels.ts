@@ -13,7 +13,7 @@ export const channelSteps: Steps = {
     const { ann, site, mailSystem } = world
     const { ntfy } = site
     if (ntfy === undefined) throw new Skipped(noNtfy)
-    await ann.press('Overview', 'Add monitor')
+    await ann.press('Overview', 'Add monitor', 'Add a single monitor by hand')
     await ann.fill({ 'Customer name': 'Solo' })
     await ann.choose('Service level', 'quick: 3 locations, interval ≥ 5 s')
     await ann.press('Next')

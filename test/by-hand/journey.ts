@@ -92,7 +92,7 @@ export const journey: Steps = {
   async 'the first monitor is up within three minutes, two typing errors included'(world) {
     const { ann, site } = world
     const startedMs = performance.now()
-    await ann.press('Overview', 'Add monitor')
+    await ann.press('Overview', 'Add monitor', 'Add a single monitor by hand')
     await ann.choose('Mail server software', 'Other (SMTP)')
     await ann.fill({ 'Customer name': 'Acme' })
     await ann.choose('Country', 'Australia')
@@ -240,7 +240,7 @@ export const journey: Steps = {
     await ann.fill({ Name: 'Head office' })
     await ann.press('Add mail system')
     await ann.see('no monitors')
-    await ann.press('Overview', 'Add monitor')
+    await ann.press('Overview', 'Add monitor', 'Add a single monitor by hand')
     await ann.choose('Monitor type', 'IMAP service check')
     await ann.press('Next')
     await ann.fill({

@@ -11,6 +11,7 @@ import type * as audit from '../../contract/audit-log.ts'
 import type * as contacts from '../../contract/contacts.ts'
 import type * as customers from '../../contract/customers.ts'
 import type * as destinations from '../../contract/destinations.ts'
+import type * as discoveries from '../../contract/discoveries.ts'
 import type * as policies from '../../contract/escalation-policies.ts'
 import type { Node } from '../../contract/expectation.ts'
 import type * as findings from '../../contract/findings.ts'
@@ -61,6 +62,8 @@ export type Counts = Omit<Static<typeof monitors.Counts>, 'decisions'>
 export type MonitorPreview = Static<typeof monitors.Preview>
 export type MailSystem = Static<typeof systems.MailSystem>
 export type MaintenanceWindow = Static<typeof windows.MaintenanceWindow>
+export type Discovery = discoveries.Discovery
+export type Proposal = Discovery['proposals'][number]
 export type ResponderGuide = Static<typeof responder.Guide>
 
 export type Result = With<Static<typeof results.Result>, { detail: ResultDetail }>

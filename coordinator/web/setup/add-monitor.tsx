@@ -1,15 +1,19 @@
-/** The first two steps of "Add monitor". What is chosen stands in the address, and so outlasts a reload. */
-import type { Customer, Monitor } from '../api/resources.ts'
+/**
+ * "Add monitor" starts from a domain (discovery/), or with the first two steps by hand, which are here. What
+ * is chosen stands in the address, and so outlasts a reload.
+ */
+import type { Monitor } from '../api/resources.ts'
 import { Field } from '../forms/fields.tsx'
 import { Form } from '../forms/form.tsx'
 import { monitorHref, withQuery } from '../links.ts'
-import { Loaded } from '../parts/panel.tsx'
 import { optionsFrom, Select } from '../parts/select.tsx'
-import { useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 import { SystemSelect } from '../views/responder-guide.tsx'
 import type { Kind } from '../words/kinds.ts'
-import { blankCustomer, CustomerFields } from './customers.tsx'
+import { ChooseCustomer } from './choose-customer.tsx'
+import { Choose } from './discovery/choose.tsx'
+import { Created } from './discovery/created.tsx'
+import { Domain } from './discovery/domain.tsx'
 import { Preview } from './preview.tsx'
 import { Step } from './steps.tsx'
 import { TargetFields } from './target-fields.tsx'
@@ -25,15 +29,17 @@ const kinds: Record<Kind, string> = {
 export function AddMonitor() {
   const { action, params } = useSession().route
   const kind = (Object.keys(kinds).find((one) => one === params.kind) ?? 'roundtrip') as Kind
-  return action === 'address' && params.customer ? (
-    <Address kind={kind} customerId={params.customer} />
-  ) : (
-    <System kind={kind} />
-  )
+  if (action === 'choose' && params.discovery)
+    return <Choose key={params.discovery} discoveryId={params.discovery} />
+  if (action === 'created' && params.monitors) return <Created ids={params.monitors.split(',')} />
+  if (action === 'address' && params.customer) return <Address kind={kind} customerId={params.customer} />
+  return action === 'single' ? <System kind={kind} /> : <Domain />
 }
 
 function System({ kind }: { kind: Kind }) {
-  const { setParams } = useSession()
+  const { route, setParams } = useSession()
+  const goOn = (customer: string) =>
+    location.assign(withQuery('#/monitors/new/address', { ...route.params, customer }))
   return (
     <Step at="Type">
       <div class="panel stack">
@@ -46,51 +52,17 @@ function System({ kind }: { kind: Kind }) {
           />
           {kind === 'roundtrip' && <SystemSelect />}
         </div>
-        <Loaded of={useAll<Customer>('/customers')} what="the customers">
-          {(customers) => <Whose customers={customers} />}
-        </Loaded>
+        <ChooseCustomer onAdded={goOn}>
+          {(customer) => (
+            <p>
+              <button type="button" class="button button-primary" onClick={() => goOn(customer)}>
+                Next
+              </button>
+            </p>
+          )}
+        </ChooseCustomer>
       </div>
     </Step>
-  )
-}
-
-function Whose({ customers }: { customers: readonly Customer[] }) {
-  const { me, route, setParams } = useSession()
-  const chosen = route.params.customer ?? (customers.length > 1 ? undefined : (customers[0]?.id ?? 'new'))
-  const goOn = (customer: string | undefined) => {
-    setParams({ customer })
-    location.assign(withQuery('#/monitors/new/address', { ...route.params, customer }))
-  }
-  return (
-    <>
-      {me.customer_id === null && customers.length > 0 && (
-        <div class="fields">
-          <Select
-            label="Customer"
-            none={chosen ? undefined : 'Choose…'}
-            options={[{ id: 'new', name: 'New customer' }, ...customers]}
-            value={chosen}
-            onChange={(customer) => setParams({ customer })}
-          />
-        </div>
-      )}
-      {chosen === 'new' ? (
-        <Form<Customer>
-          request="POST /customers"
-          initial={blankCustomer}
-          submit="Next"
-          onDone={({ id }) => goOn(id)}
-        >
-          <CustomerFields />
-        </Form>
-      ) : (
-        <p>
-          <button type="button" class="button button-primary" disabled={!chosen} onClick={() => goOn(chosen)}>
-            Next
-          </button>
-        </p>
-      )}
-    </>
   )
 }
 
@@ -112,7 +84,7 @@ function Address({ kind, customerId }: { kind: Kind; customerId: string }) {
             location.replace(withQuery(`${monitorHref(id)}/woken`, { system: params.system }))
           }
           beside={
-            <a class="button" href={withQuery('#/monitors/new', params)}>
+            <a class="button" href={withQuery('#/monitors/new/single', params)}>
               Back
             </a>
           }

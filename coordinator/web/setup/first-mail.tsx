@@ -38,7 +38,7 @@ export function FirstMail({ monitor }: { monitor: Monitor }) {
   )
 }
 
-function Remedies({ monitor }: { monitor: Monitor }) {
+export function Remedies({ monitor }: { monitor: Monitor }) {
   const { me, route } = useSession()
   return (
     <>
@@ -58,7 +58,7 @@ function Remedies({ monitor }: { monitor: Monitor }) {
 /** No event tells how far a test is. */
 const askMs = 2000
 
-function Reasons({ monitor }: { monitor: Monitor }) {
+export function Reasons({ monitor }: { monitor: Monitor }) {
   const { api } = useSession()
   const fetchMonitor = useFetchMonitor(monitor.id)
   const path = `/monitors/${monitor.id}`

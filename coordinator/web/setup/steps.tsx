@@ -1,15 +1,18 @@
-/** The frame of the four steps of "Add monitor", and the box that says what is being waited for. */
+/** The frame of the steps of "Add monitor", and the box that says what is being waited for. */
 import type { ComponentChildren } from 'preact'
 import { StateShape } from '../parts/mark.tsx'
 import { Page } from '../parts/page.tsx'
 
-const steps = ['Type', 'Target', 'Alerting', 'First test'] as const
+const byHand = ['Type', 'Target', 'Alerting', 'First test'] as const
+const fromDomain = ['Domain', 'Monitors', 'First tests'] as const
+type StepName = (typeof byHand)[number] | (typeof fromDomain)[number]
 
-export function Step({ at, children }: { at: (typeof steps)[number]; children: ComponentChildren }) {
+export function Step({ at, children }: { at: StepName; children: ComponentChildren }) {
+  const isByHand = byHand.some((step) => step === at)
   return (
-    <Page title="Add monitor">
+    <Page title={isByHand ? 'Add monitor' : 'Add monitors'}>
       <ol class="stepper">
-        {steps.map((step) => (
+        {(isByHand ? byHand : fromDomain).map((step) => (
           <li key={step} aria-current={step === at ? 'step' : undefined}>
             {step}
           </li>

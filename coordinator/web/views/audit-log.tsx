@@ -53,7 +53,7 @@ function Line({ at, actor, action, object, object_name, detail }: AuditLine) {
     <li>
       <div>
         <strong>{actor}</strong> {irregular[verb] ?? verb.replace(/e?$/, 'ed')}{' '}
-        {verb === 'delete' || kind === 'sms_test' || kind === 'test_message' ? (
+        {verb === 'delete' || ['sms_test', 'test_message', 'discovery'].includes(kind) ? (
           what
         ) : (
           <a href={href}>{what}</a>

@@ -2,6 +2,7 @@
  * A mail must come back, a service must be well. Where one sentence cannot say both, the two stand side by
  * side, in the table that they belong to.
  */
+import { inUnicode } from '../../core/international-domains.ts'
 import type { Monitor } from '../api/resources.ts'
 
 export type Kind = Monitor['kind']
@@ -32,9 +33,10 @@ export const modeNames: Record<Monitor['mode'], string> = {
 
 /** Whom the tests ask: an address, `mail.acme.example:993`, or `MX of acme.example`. */
 export function targetName({ kind, target }: Pick<Monitor, 'kind' | 'target'>): string {
-  const { address, host, port } = target
-  if (!isService(kind)) return address ?? ''
-  if (!host) return `MX of ${address?.split('@').at(-1)}${port === smtpPort ? '' : `, port ${port}`}`
+  const { port } = target
+  const [address, host] = [inUnicode(target.address ?? ''), inUnicode(target.host ?? '')]
+  if (!isService(kind)) return address
+  if (!host) return `MX of ${address.split('@').at(-1)}${port === smtpPort ? '' : `, port ${port}`}`
   return `${host.includes(':') ? `[${host}]` : host}:${port}`
 }
 

@@ -1,0 +1,55 @@
+/** Whom new monitors are for. With exactly one customer, there is nothing to ask. */
+import type { ComponentChildren } from 'preact'
+import type { Customer } from '../api/resources.ts'
+import { Form } from '../forms/form.tsx'
+import { Loaded } from '../parts/panel.tsx'
+import { Select } from '../parts/select.tsx'
+import { useAll } from '../state/lists.ts'
+import { useSession } from '../state/session.tsx'
+import { blankCustomer, CustomerFields } from './customers.tsx'
+
+type Props = {
+  /** Called for a customer that was added here. */
+  onAdded?: (customerId: string) => void
+  children: (customerId: string) => ComponentChildren
+}
+
+export function ChooseCustomer({ onAdded, children }: Props) {
+  const { route, setParams } = useSession()
+  const [loading, reload] = useAll<Customer>('/customers')
+  const added = ({ id }: Customer) => {
+    setParams({ customer: id })
+    if (onAdded) onAdded(id)
+    else reload()
+  }
+  return (
+    <Loaded of={[loading, reload]} what="the choices">
+      {(customers) => {
+        const chosen =
+          route.params.customer ?? (customers.length > 1 ? undefined : (customers[0]?.id ?? 'new'))
+        return (
+          <>
+            {customers.length > 1 && (
+              <div class="fields">
+                <Select
+                  label="Customer"
+                  none={chosen ? undefined : 'Choose…'}
+                  options={[{ id: 'new', name: 'New customer' }, ...customers]}
+                  value={chosen}
+                  onChange={(customer) => setParams({ customer })}
+                />
+              </div>
+            )}
+            {chosen === 'new' ? (
+              <Form<Customer> request="POST /customers" initial={blankCustomer} submit="Next" onDone={added}>
+                <CustomerFields />
+              </Form>
+            ) : (
+              chosen && children(chosen)
+            )}
+          </>
+        )
+      }}
+    </Loaded>
+  )
+}

@@ -1,0 +1,68 @@
+/** The last step: the new monitors wait for their first passing test, and a round trip for its responder. */
+import { monitorHref, overviewHref } from '../../links.ts'
+import { Mark } from '../../parts/mark.tsx'
+import { Panel } from '../../parts/panel.tsx'
+import { useMonitor } from '../../state/monitors.ts'
+import { useSession } from '../../state/session.tsx'
+import { Guide } from '../../views/responder-guide.tsx'
+import { decisionMark } from '../../words/verdicts.ts'
+import { Reasons, Remedies } from '../first-mail.tsx'
+import { Progress, Step } from '../steps.tsx'
+
+export function Created({ ids }: { ids: readonly string[] }) {
+  const { monitors } = useSession().state
+  const isWaiting = (id: string) => (monitors.get(id)?.decision ?? 'pending') === 'pending'
+  const done = !ids.some(isWaiting)
+  const roundTrips = ids.filter(isWaiting).flatMap((id) => {
+    const monitor = monitors.get(id)
+    // The steps name the probes' domains.
+    return monitor?.kind === 'roundtrip' && monitor.verdicts.length > 0 ? [id] : []
+  })
+  return (
+    <Step at="First tests">
+      <Progress done={done} title={done ? 'All first tests passed' : 'Waiting for the first tests…'}>
+        <p>
+          {done
+            ? 'These monitors now alert when they fail.'
+            : 'A monitor starts alerting once a test has passed. You can leave this page.'}
+        </p>
+        <p class="actions">
+          <a class={done ? 'button button-primary' : 'button'} href={overviewHref}>
+            Go to overview
+          </a>
+        </p>
+      </Progress>
+      <Panel title="New monitors">
+        <ul class="rows">
+          {ids.map((id) => (
+            <Row key={id} id={id} />
+          ))}
+        </ul>
+      </Panel>
+      {roundTrips.map((id) => (
+        <Panel key={id} title="Install the responder">
+          <Guide monitorId={id} />
+        </Panel>
+      ))}
+    </Step>
+  )
+}
+
+function Row({ id }: { id: string }) {
+  const { monitor } = useMonitor(id)
+  if (monitor === undefined) return null
+  return (
+    <li>
+      <a href={monitorHref(id)}>{monitor.name}</a>
+      <Mark mark={decisionMark(monitor.decision, monitor.kind)} />
+      {monitor.decision === 'pending' && (
+        <div class="stack row-detail">
+          <Reasons monitor={monitor} />
+          <div class="actions">
+            <Remedies monitor={monitor} />
+          </div>
+        </div>
+      )}
+    </li>
+  )
+}

@@ -1,0 +1,36 @@
+/** The first step of adding monitors: a domain or an address to start from. */
+import type { Discovery } from '../../api/resources.ts'
+import { Field } from '../../forms/fields.tsx'
+import { Form } from '../../forms/form.tsx'
+import { withQuery } from '../../links.ts'
+import { useSession } from '../../state/session.tsx'
+import { Step } from '../steps.tsx'
+
+export function Domain() {
+  const { customer } = useSession().route.params
+  return (
+    <Step at="Domain">
+      <div class="panel">
+        <Form<Discovery>
+          request="POST /discoveries"
+          initial={{}}
+          submit="Find services"
+          onDone={({ id }) =>
+            location.assign(withQuery('#/monitors/new/choose', { discovery: id, customer }))
+          }
+          beside={
+            <a class="button" href={withQuery('#/monitors/new/single', { customer })}>
+              Add a single monitor by hand
+            </a>
+          }
+        >
+          <Field
+            name="subject"
+            label="Domain or address"
+            hint="A probe finds the mail servers. With an address, delivery to it can be tested too"
+          />
+        </Form>
+      </div>
+    </Step>
+  )
+}
