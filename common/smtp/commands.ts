@@ -9,7 +9,7 @@ export type Envelope = {
 }
 
 /** Delivery status notifications (RFC 3461); asked for only where the server offers DSN. */
-export type DsnRequest = { envid: string; notify: readonly ('FAILURE' | 'DELAY' | 'SUCCESS')[] }
+export type DsnRequest = { envid: string; notify: readonly ('FAILURE' | 'DELAY' | 'SUCCESS' | 'NEVER')[] }
 
 const carriageReturn = 0x0d
 const lineFeed = 0x0a

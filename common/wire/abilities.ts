@@ -22,7 +22,7 @@ type Plan = Pick<TestPlan, 'kind' | 'target'>
  * none, as no probe before 0.3 does.
  */
 export function canRun(skills: Skills | null, { kind, target }: Plan): 'yes' | 'unlikely' | 'no' {
-  if (skills === null) return 'yes'
+  if (skills === null) return 'submission' in target ? 'no' : 'yes'
   const sendsMail = kind === 'roundtrip' || kind === 'mailbox'
   if (sendsMail && !skills.return_mail) return 'no'
   if (sendsMail && skills.relay !== null && isRelayable(target)) return 'yes'

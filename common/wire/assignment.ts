@@ -68,7 +68,16 @@ export type Pop3Target = Static<typeof Pop3Target>
 /** Where the test mail must be found. Only IMAP has folders. */
 export const Mailbox = strict({ ...mailboxAccess, protocol: literals('imap', 'pop3'), auth: Login, folder })
 export type Mailbox = Static<typeof Mailbox>
-export const MailboxTarget = strict({ ...Target.properties, mailbox: Mailbox })
+/**
+ * The customer's server that sends a message to the probe, with the mailbox's login. Capability `abilities`.
+ */
+export const Submission = strict({ host: HostName, port: Port, tls: mailboxAccess.tls, verify_tls })
+export type Submission = Static<typeof Submission>
+export const MailboxTarget = strict({
+  ...Target.properties,
+  mailbox: Mailbox,
+  submission: Type.Optional(Submission),
+})
 export type MailboxTarget = Static<typeof MailboxTarget>
 
 /** What each kind of monitor tests: a mail that must come back or arrive, or a service that must be well. */

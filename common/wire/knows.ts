@@ -24,4 +24,6 @@ export const knowsCapabilities = (version: string | undefined): boolean => isFro
 
 /** Whether a probe of this version can carry out the plan. */
 export const knowsPlan = (version: string | undefined, plan: Pick<TestPlan, 'kind' | 'target'>): boolean =>
-  isFrom(version, [0, 2]) || (isOfKind(plan, 'roundtrip') && !isAddressLiteral(plan.target.address))
+  'submission' in plan.target
+    ? knowsCapabilities(version)
+    : isFrom(version, [0, 2]) || (isOfKind(plan, 'roundtrip') && !isAddressLiteral(plan.target.address))

@@ -117,6 +117,8 @@ export const ResultDetail = strict({
   login_delay_s: Type.Optional(Type.Integer({ minimum: 1, maximum: 86_400 })),
   /** The relay that took the test message. `server_words` are then its words. Capability `abilities`. */
   relay: Type.Optional(HostName),
+  /** Of a mailbox test in both directions: the one that failed or was slow. Capability `abilities`. */
+  direction: Type.Optional(literals('incoming', 'outgoing', 'both')),
 })
 export type ResultDetail = Static<typeof ResultDetail>
 

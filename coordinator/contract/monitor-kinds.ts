@@ -26,9 +26,18 @@ const ports: Record<ServiceKind, Record<string, number>> = {
 /** The target with the port and the TLS that its protocol has by default. */
 export function completeTarget(kind: Kind, target: MonitorTarget): MonitorTarget {
   if (!sendsMail(kind)) return withPort(kind, target) as MonitorTarget
-  const { mailbox } = target as Partial<MailboxTarget>
+  const { mailbox, submission } = target as Partial<MailboxTarget>
   if (mailbox === undefined) return target
-  return { ...target, mailbox: withPort(mailbox.protocol, mailbox) } as MonitorTarget
+  return {
+    ...target,
+    mailbox: withPort(mailbox.protocol, mailbox),
+    ...(submission && { submission: withSubmissionPort(submission) }),
+  } as MonitorTarget
+}
+
+function withSubmissionPort<T extends { port?: number; tls?: string }>(submission: T): T {
+  const { tls = submission.port === 465 ? 'implicit' : 'starttls' } = submission
+  return { ...submission, tls, port: submission.port ?? (tls === 'implicit' ? 465 : 587) }
 }
 
 function withPort<T extends { port?: number; tls?: string }>(kind: ServiceKind, target: T): T {

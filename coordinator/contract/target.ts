@@ -117,6 +117,30 @@ const Mailbox = Type.Unsafe<WithPassword<MailboxTarget['mailbox']>>({
   read: readTarget,
 })
 
+const Submission = Type.Unsafe<NonNullable<MailboxTarget['submission']>>({
+  ...Type.Object(
+    {
+      host: host('The server through which the user of the mailbox sends mail', 'smtp.acme.example'),
+      port: Type.Optional(port(587)),
+      tls: Type.Optional(
+        field(
+          { ...oneOf('implicit', 'starttls', 'none'), read: readTls },
+          'The TLS mode. Default: `implicit` on port 465, otherwise `starttls`',
+          'starttls',
+        ),
+      ),
+      verify_tls: Type.Optional(
+        field(Type.Boolean(), 'Require a valid, trusted certificate. On by default', true),
+      ),
+    },
+    { additionalProperties: false },
+  ),
+  description:
+    "Mailbox checks only: also test outgoing mail. The probe logs in here with the mailbox's user and " +
+    'password, and sends a message to its own return address',
+  read: readTarget,
+})
+
 /** Every member of every kind. `membersOf` in monitor-kinds.ts says which belong to which. */
 export const Target = Type.Unsafe<ApiTarget>({
   ...Type.Object(
@@ -171,6 +195,7 @@ export const Target = Type.Unsafe<ApiTarget>({
       ),
       quota_percent: limit('IMAP only: limits on quota usage, in percent', 95),
       mailbox: Type.Optional(Mailbox),
+      submission: Type.Optional(Submission),
     },
     { additionalProperties: false },
   ),

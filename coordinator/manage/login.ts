@@ -2,7 +2,7 @@
  * The password of a monitor's login: taken out of a request, stored encrypted, and shown to nobody. The
  * target itself only names it.
  */
-import { accessOf, type Kind, type MonitorTarget } from '../../common/wire/assignment.ts'
+import { type Access, accessOf, type Kind, type MonitorTarget } from '../../common/wire/assignment.ts'
 import { completeTarget } from '../contract/monitor-kinds.ts'
 import type { ApiTarget } from '../contract/target.ts'
 import type { FieldFault } from './faults.ts'
@@ -33,8 +33,10 @@ export function takeTarget(
   const id = newId()
   if (password !== undefined) return { target: withSecret(id), secret: { id, password }, faults: [] }
   const held = before && accessOf(before).auth
-  const staysThere = held?.user === user && before !== undefined && serverOf(before) === serverOf(target)
-  if (staysThere && safetyOf(target) >= safetyOf(before))
+  const known = before === undefined ? [] : serversOf(before)
+  const servers = serversOf(target)
+  const staysThere = held?.user === user && servers.every(({ name }, index) => name === known[index]?.name)
+  if (staysThere && servers.every(({ safety }, index) => safety >= (known[index]?.safety ?? 0)))
     return { target: withSecret(held.secret), faults: [] }
   const message =
     held === undefined
@@ -59,19 +61,21 @@ function withLogin(target: MonitorTarget | ApiTarget, auth: object | undefined):
   return auth === undefined ? rest : { ...rest, auth }
 }
 
+/** The servers that get the password. One without a host is found by the domain of the address. */
+function serversOf(target: MonitorTarget): { name: string; safety: number }[] {
+  const domain = 'address' in target ? target.address?.split('@')[1] : undefined
+  const submission = 'submission' in target && target.submission ? [target.submission] : []
+  return [accessOf(target), ...submission].map((access) => ({
+    name: `${access.host ?? `MX of ${domain}`} ${access.port}`.toLowerCase(),
+    safety: safetyOf(access),
+  }))
+}
+
 /**
  * How well a password is kept from others on its way: 2 by a certificate, 1 by any certificate, 0 perhaps not
  * at all.
  */
-function safetyOf(target: MonitorTarget): number {
-  const { tls, verify_tls } = accessOf(target)
+function safetyOf({ tls, verify_tls }: Access): number {
   if (verify_tls !== false) return 2
   return tls === 'none' || tls === 'opportunistic' ? 0 : 1
-}
-
-/** Without a host it is found by the domain of the address. */
-function serverOf(target: MonitorTarget): string {
-  const { host, port } = accessOf(target)
-  const domain = 'address' in target ? target.address?.split('@')[1] : undefined
-  return `${host ?? `MX of ${domain}`} ${port}`.toLowerCase()
 }

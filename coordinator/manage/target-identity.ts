@@ -11,12 +11,13 @@ type Place = Partial<Record<'address' | 'host' | 'folder' | 'protocol', string>>
   port?: number
   auth?: { user: string }
   mailbox?: Place
+  submission?: Place
 }
 
 const smtpPort = 25
 
 function destination(target: MonitorTarget | Place): unknown[] {
-  const { address, host, port, protocol, folder, auth, mailbox } = target as Place
+  const { address, host, port, protocol, folder, auth, mailbox, submission } = target as Place
   const server = host === undefined ? undefined : readServer(host)
   return [
     address && canonicalAddress(address),
@@ -26,6 +27,7 @@ function destination(target: MonitorTarget | Place): unknown[] {
     // The folder is opened only after a login.
     auth && [canonicalAddress(auth.user), canonicalFolder(folder)],
     mailbox && destination(mailbox),
+    submission && destination(submission),
   ]
 }
 

@@ -10,10 +10,14 @@ import type { FieldFault } from './faults.ts'
 
 const members: Record<string, Node> = nodeOf(Target).properties ?? {}
 
+const inPlainText =
+  'would send the password in plain text: use implicit or starttls, or allow it by setting ' +
+  'verify_tls to false'
+
 export function targetFaults({ kind, target }: Pick<MonitorSettings, 'kind' | 'target'>): FieldFault[] {
   const { required, known } = membersOf(kind)
   const given = target as Record<string, unknown> &
-    Partial<Pick<MailboxTarget, 'address' | 'host' | 'mailbox'>>
+    Partial<Pick<MailboxTarget, 'address' | 'host' | 'mailbox' | 'submission'>>
   const faults = [
     ...required
       .filter((name) => given[name] === undefined)
@@ -39,12 +43,9 @@ export function targetFaults({ kind, target }: Pick<MonitorSettings, 'kind' | 't
   const tls = tlsFault(kind, target)
   if (tls !== undefined) faults.push({ field: 'target.tls', message: tls })
   else if (tellsPassword(target))
-    faults.push({
-      field: 'mailbox' in target ? 'target.mailbox.tls' : 'target.tls',
-      message:
-        'would send the password in plain text: use implicit or starttls, or allow it by setting ' +
-        'verify_tls to false',
-    })
+    faults.push({ field: 'mailbox' in target ? 'target.mailbox.tls' : 'target.tls', message: inPlainText })
+  if (given.submission?.tls === 'none' && given.submission.verify_tls !== false)
+    faults.push({ field: 'target.submission.tls', message: inPlainText })
   const address = given.address === undefined ? undefined : addressFault(given.address, given.host)
   return address === undefined ? faults : [...faults, { field: 'target.address', message: address }]
 }

@@ -1,6 +1,8 @@
 /** Tells our test mails from the mail of others in a mailbox. Pure. */
+
 import { lateMailMsMax } from '../../common/limits.ts'
 import { readReturnedMail } from '../../common/mail/inbound-mail.ts'
+import { recipientHash } from '../../common/mail/token.ts'
 
 /** `left_over`: of a test of ours that has ended and could not delete it. */
 export type Claim = 'wanted' | 'left_over' | 'not_ours'
@@ -18,6 +20,8 @@ export function claimOf(
   const mail = readReturnedMail(raw, { rootKeysX: [trusted.rootX], probeX: trusted.probeX })
   // With its token and without a stamp it is the very mail that we sent.
   if (mail.kind !== 'echo') return 'not_ours'
+  // A copy of the outgoing message, as some servers keep for the sender, shows nothing about incoming mail.
+  if (mail.token.rcpt === recipientHash(mail.token.ret)) return 'left_over'
   if (mail.token.tid === testId) return 'wanted'
   const deadlineMs = mail.token.exp * 1000 - lateMailMsMax
   return nowMs > deadlineMs ? 'left_over' : 'not_ours'

@@ -59,7 +59,7 @@ export function understoodBy(
 
 const detailOfCapability: Partial<Record<Capability, readonly (keyof ResultDetail)[]>> = {
   login_backoff: ['login_skipped', 'login_delay_s'],
-  abilities: ['relay'],
+  abilities: ['relay', 'direction'],
 }
 
 export function withDetailFor<T extends { detail: ResultDetail }>(shared: Capabilities, report: T): T {

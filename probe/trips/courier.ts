@@ -1,6 +1,9 @@
 /** One attempt at the test of any kind: a mail that is sent, or a service that is checked. */
+
+import type { Runtime } from '../../common/runtime.ts'
 import { type CheckerOptions, type CheckOutcome, createChecker } from '../checks/checker.ts'
 import { createMailboxes, type LookOutcome, type MailboxesOptions } from '../checks/mailbox.ts'
+import { createOutgoing } from '../checks/outgoing.ts'
 import type { Instant, SendingOutcome } from './round-trip-state.ts'
 import { createMailer, type MailerOptions } from './send-mail.ts'
 import { isMailboxOrder, isMailOrder, type MailboxOrder, type TripOrder } from './trip-order.ts'
@@ -15,8 +18,8 @@ export type Courier = {
     how: { budgetMs: number; signal: AbortSignal },
   ): PromiseLike<AttemptOutcome>
   /**
-   * Looks for the mail of a test in its mailbox until it is there; undefined: it was not there in time. Never
-   * rejects, and ends as `send` does.
+   * Looks for the mail of a test in its mailbox until it is there, and sends the outgoing one if the monitor
+   * has one; undefined: it was not there in time. Never rejects, and ends as `send` does.
    */
   look(
     order: MailboxOrder,
@@ -33,6 +36,27 @@ export function createCourier(options: MailerOptions & CheckerOptions & Mailboxe
         return checker.check(order.plan, { ...how, startedAt, forced: order.forcesLogin === true })
       return (isMailboxOrder(order) ? mailboxes : mailer).send(order, startedAt, how)
     },
-    look: mailboxes.look,
+    look: lookAndSubmit(options.runtime, mailboxes.look, createOutgoing(options)),
   }
 }
+
+/** After the outgoing direction has failed, this long is left to find the incoming message and delete it. */
+const tidyMsMax = 20_000
+
+const lookAndSubmit =
+  (runtime: Runtime, look: Courier['look'], submit: ReturnType<typeof createOutgoing>): Courier['look'] =>
+  async (order, how) => {
+    const { submission } = order.plan.target
+    if (submission === undefined) return await look(order, how)
+    const givenUp = new AbortController()
+    const looking = look(order, { ...how, signal: AbortSignal.any([how.signal, givenUp.signal]) })
+    const submitted = await submit(order, submission, how)
+    if ('accepted' in submitted) {
+      const outcome = await looking
+      return outcome?.kind === 'returned' ? { ...outcome, outgoing: submitted.accepted } : outcome
+    }
+    const cancel = runtime.setTimer(Math.min(tidyMsMax, how.budgetMs / 4), () => givenUp.abort())
+    await looking
+    cancel()
+    return { kind: 'unread', failure: submitted.failure }
+  }

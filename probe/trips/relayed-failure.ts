@@ -42,7 +42,9 @@ export function confirmedEnding(state: RoundTrip, ending: Ending): Ending | unde
   if (needsControl && lost) return unconfirmed(state, ending)
   if (needsControl && (newestReturnedMs === null || newestReturnedMs < controlSinceMs(state, ending)))
     return undefined
-  return relay === undefined ? ending : { ...ending, detail: { ...detail, relay } }
+  return relay === undefined || detail.direction === 'outgoing'
+    ? ending
+    : { ...ending, detail: { ...detail, relay } }
 }
 
 export const unconfirmed = (state: RoundTrip, ending: Ending): Ending =>
@@ -59,6 +61,7 @@ const notRun = (ending: Ending, relay: string | undefined, why: string): Ending 
   detail: {
     ...ending.detail,
     ...(relay === undefined ? {} : { relay }),
+    stage: 'relay_delivery',
     reason: `The test message did not get through, but the probe's relay ${why}.`,
   },
 })

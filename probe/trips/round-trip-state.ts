@@ -17,6 +17,8 @@ export type Course = {
   kind: 'test' | 'check' | 'control' | 'route'
   /** Nobody returns the mail: it is back once it was found in its mailbox. */
   inMailbox?: true
+  /** A second message goes from the customer to the probe, where it arrives as an echo (directions.ts). */
+  bothWays?: true
   /** The message goes through a relay, so a failure may be the relay's (relayed-failure.ts). */
   relayed?: true
 }
@@ -70,6 +72,8 @@ export type RoundTrip = {
   readonly told: { readonly slow: boolean; readonly control: boolean }
   /** Set if the probe was restarted meanwhile. After a reboot neither clock goes on as before. */
   readonly resumed?: 'same_boot' | 'new_boot'
+  /** Of a test in both directions: the incoming message is in its mailbox. */
+  readonly found?: { readonly back: Back; readonly outgoing: ResultDetail }
   /** Of a relayed test: what became of the control messages sent since its start. */
   readonly controls?: { readonly lost: boolean; readonly newestReturnedMs: number | null }
   /** A relayed failure that waits for its control message. */
@@ -82,8 +86,9 @@ export type TripEvent =
   | { kind: 'failed'; attempt: number; failure: Failure }
   /** The service is well: a check is over with its one dialogue. */
   | { kind: 'checked'; attempt: number; sent: Sent }
-  | { kind: 'returned'; back: Back }
-  /** The mailbox cannot be read, so nobody knows whether the mail is there. */
+  /** `outgoing`: what the submission server said as it accepted the message for the other direction. */
+  | { kind: 'returned'; back: Back; outgoing?: ResultDetail }
+  /** The mailbox cannot be read, so nobody knows whether the mail is there; or the submission has failed. */
   | { kind: 'unread'; failure: Failure }
   | { kind: 'echo'; back: Back }
   | { kind: 'bounce'; blocked: boolean; detail: ResultDetail }
@@ -114,6 +119,7 @@ export type TripReason =
   | 'mark_passed'
   | 'returned_while_sending'
   | 'echo_held'
+  | 'one_direction_done'
   | 'failure_held'
   | 'delay_noted'
   | 'resumed'

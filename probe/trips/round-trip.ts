@@ -8,6 +8,7 @@
  */
 
 import { isFailure } from '../../common/wire/results.ts'
+import { bothArrived, withDirection } from './directions.ts'
 import { confirmedEnding, controlSinceMs, holdEndOf, unconfirmed, withControl } from './relayed-failure.ts'
 import { retryOffsetsMs } from './retry.ts'
 import {
@@ -79,11 +80,13 @@ export function step(state: RoundTrip, event: TripEvent, now: Instant): Step {
         ? answered(state, event.sent, now)
         : goOn(state, 'nothing_to_do', now)
     case 'returned':
-      return returned(state, event.back, now)
+      if (!state.course.bothWays) return returned(state, event.back, now)
+      return arrived({ ...state, found: { back: event.back, outgoing: event.outgoing ?? {} } }, now)
     case 'unread':
       // There was no time to look: what the server said as it put the mail off says more.
       return wasTakenTooLate(state) ? goOn(state, 'nothing_to_do', now) : endFailed(state, event.failure, now)
     case 'echo':
+      if (state.course.bothWays) return arrived({ ...state, echo: state.echo ?? event.back }, now)
       if (state.course.acceptEcho) return returned(state, event.back, now)
       return goOn({ ...state, echo: state.echo ?? event.back }, 'echo_held', now)
     case 'bounce':
@@ -174,6 +177,11 @@ function returned(state: RoundTrip, back: Back, now: Instant): Step {
   return state.phase === 'sending' ? goOn(next, 'returned_while_sending', now) : endReturned(next, back, now)
 }
 
+function arrived(state: RoundTrip, now: Instant): Step {
+  const back = bothArrived(state)
+  return back === null ? goOn(state, 'one_direction_done', now) : returned(state, back, now)
+}
+
 function timer(state: RoundTrip, now: Instant): Step {
   const { back } = state
   if (back !== null && now.monotonicMs >= back.at.monotonicMs + answerWaitMs)
@@ -239,7 +247,7 @@ const lastWord = (state: RoundTrip, failure: Failure): Failure =>
 
 function endAtDeadline(state: RoundTrip, now: Instant): Step {
   if (state.back !== null) return endReturned(state, state.back, now)
-  if (state.echo !== null) {
+  if (state.echo !== null && !state.course.bothWays) {
     const reason = "The test message came back without the responder's timestamp."
     return end(state, { outcome: 'echo', hard: false, detail: { ...state.echo.detail, reason } }, now)
   }
@@ -272,7 +280,11 @@ function endReturned(state: RoundTrip, back: Back, now: Instant): Step {
 }
 
 function end(state: RoundTrip, how: Omit<Ending, 'finishedAt'>, now: Instant): Step {
-  const ending: Ending = { ...how, finishedAt: now, detail: { ...how.detail, attempts: state.attempts } }
+  const ending = withDirection(state, {
+    ...how,
+    finishedAt: now,
+    detail: { ...how.detail, attempts: state.attempts },
+  })
   const confirmed = confirmedEnding(state, ending)
   if (confirmed !== undefined) return report(state, confirmed)
   return {
@@ -289,7 +301,7 @@ function whileHeld(before: RoundTrip, held: Ending, event: TripEvent, now: Insta
     return report({ ...before, resumed }, unconfirmed(before, ending))
   }
   // A reply that arrives with the control message was most likely stuck in the same place.
-  if (event.kind === 'returned' || now.monotonicMs >= holdEndOf(held))
+  if (event.kind === (before.course.bothWays ? 'echo' : 'returned') || now.monotonicMs >= holdEndOf(held))
     return report(before, unconfirmed(before, ending))
   const state = event.kind === 'control_ended' ? withControl(before, event) : before
   const confirmed = confirmedEnding(state, ending)

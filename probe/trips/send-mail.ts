@@ -5,8 +5,7 @@
 
 import { DialogueFailure, formatWords } from '../../common/dialogue/failure.ts'
 import { domainOf } from '../../common/mail/headers.ts'
-import { buildTestMail } from '../../common/mail/test-mail.ts'
-import { envelopeId, mintToken, recipientHash, testMessageId } from '../../common/mail/token.ts'
+import { envelopeId } from '../../common/mail/token.ts'
 import { instantNow, type Runtime } from '../../common/runtime.ts'
 import { type AddressPolicy, checkTarget } from '../../common/smtp/address-policy.ts'
 import { BrokenTls } from '../../common/smtp/broken-tls.ts'
@@ -15,11 +14,11 @@ import { type AddressFamily, type MailResolver, smtpPort } from '../../common/sm
 import { type Delivered, submitByMx, submitMail } from '../../common/smtp/submit.ts'
 import type { NotePort25 } from '../../common/smtp/try-hosts.ts'
 import type { Target } from '../../common/wire/assignment.ts'
-import type { Identity } from '../link/identity.ts'
 import type { Relay } from '../relay/relay.ts'
 import { bounded, detailOf, failureOf, reachOf, serverAt } from './failed-attempt.ts'
 import type { Instant, SendingOutcome, Sent } from './round-trip-state.ts'
-import { isMailboxOrder, isRelayed, type MailOrder, targetOf, tokenWindow } from './trip-order.ts'
+import { type Sender, testMessage } from './test-message.ts'
+import { isRelayed, type MailOrder, targetOf } from './trip-order.ts'
 
 export type Mailer = {
   /** Never rejects. Ends after `budgetMs`, or soon after `signal` is aborted. */
@@ -32,15 +31,12 @@ export type Mailer = {
 
 export type MailerOptions = {
   runtime: Runtime
-  identity: Pick<Identity, 'probeId' | 'keyPair' | 'returnAddress' | 'certificate'>
+  identity: Sender
   resolver: MailResolver
   policy: AddressPolicy
   relay?: Pick<Relay, 'send'> | undefined
   notePort25?: NotePort25
 }
-
-/** The highest attempt that a token can name. The faster rhythm of an open incident may count further. */
-const tokenAttemptMax = 99
 
 export function createMailer(options: MailerOptions): Mailer {
   const { runtime, identity, relay } = options
@@ -51,7 +47,7 @@ export function createMailer(options: MailerOptions): Mailer {
       try {
         if (relay !== undefined && isRelayed(order)) {
           const envelope = { from: identity.returnAddress, to: targetOf(order).address }
-          const text = testMail(identity, order, startedAt)
+          const text = testMessage(identity, order, startedAt)
           return await relay.send({ ...envelope, text, envelopeId: envelopeId(order.id) }, how)
         }
         return { kind: 'sent', sent: sentOf(await deliver(parts, order, startedAt, how), begunAt) }
@@ -79,7 +75,7 @@ async function deliver(
     // One real and stable envelope sender: greylisting keys on it.
     envelope: { from: identity.returnAddress, to: address },
     dsn: { envid: envelopeId(order.id), notify: ['FAILURE', 'DELAY'] },
-    message: Buffer.from(testMail(identity, order, startedAt)),
+    message: Buffer.from(testMessage(identity, order, startedAt)),
     deadlineMs: budgetMs,
     port,
     tls: tlsModeOf(tls),
@@ -98,35 +94,6 @@ function familyOf(order: MailOrder): AddressFamily | undefined {
 
 const tlsModeOf = (tls: Target['tls']): TlsMode =>
   tls === 'required' || tls === 'never' ? tls : 'opportunistic'
-
-function testMail(identity: MailerOptions['identity'], order: MailOrder, startedAt: Instant): string {
-  const { address } = targetOf(order)
-  const { returnAddress } = identity
-  const messageId = testMessageId(order.id, returnAddress)
-  const token = mintToken({
-    certificate: identity.certificate(),
-    probeKey: identity.keyPair.privateKey,
-    claims: {
-      tid: order.id,
-      mon: order.kind === 'control' ? 'control' : order.plan.monitor_id,
-      prb: identity.probeId,
-      rcpt: recipientHash(address),
-      ret: returnAddress,
-      mid: messageId,
-      att: order.kind === 'test' ? Math.min(order.attempt, tokenAttemptMax) : 1,
-      ...tokenWindow(order, startedAt),
-    },
-  })
-  return buildTestMail({
-    token,
-    from: returnAddress,
-    to: address,
-    messageId,
-    dateMs: startedAt.wallMs,
-    tid: order.id,
-    inMailbox: isMailboxOrder(order),
-  })
-}
 
 function sentOf(delivered: Delivered, begunAt: Instant): Sent {
   const routeMs = delivered.startedAtMonotonicMs - begunAt.monotonicMs

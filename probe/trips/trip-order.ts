@@ -144,6 +144,7 @@ export function courseOf(order: TripOrder): Course {
     acceptEcho: accept_echo,
     kind,
     ...(isMailboxOrder(order) ? { inMailbox: true } : {}),
+    ...('submission' in order.plan.target ? { bothWays: true } : {}),
     ...(isRelayed(order) ? { relayed: true } : {}),
   }
 }

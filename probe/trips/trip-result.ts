@@ -4,7 +4,7 @@ import type { ControlTrip, LateReturn, Overdue, RouteTest, TestResult } from '..
 import type { ClockReading } from '../clock.ts'
 import type { SpoolRecord } from '../link/spool.ts'
 import { rttMs } from './round-trip.ts'
-import type { Instant, RoundTrip } from './round-trip-state.ts'
+import type { Back, Instant, RoundTrip } from './round-trip-state.ts'
 import type { ControlOrder, RouteOrder, TestOrder, Trip } from './trip-order.ts'
 
 /** The record of a trip that is over. */
@@ -91,7 +91,9 @@ export function controlTripOf(order: ControlOrder, state: RoundTrip, bootId: str
 }
 
 /** How far the attempt that got the mail out has come, or else the last attempt. */
-function reachedBy({ sent, failure }: RoundTrip): Pick<TestResult, 'reached'> {
+function reachedBy({ sent, failure, ending }: RoundTrip): Pick<TestResult, 'reached'> {
+  // The result then names the port of the submission server, which that attempt did not use.
+  if (ending?.detail.direction === 'outgoing') return {}
   const reached = sent?.reached ?? failure?.reached
   return reached === undefined ? {} : { reached }
 }
@@ -156,7 +158,11 @@ function stagesOf(state: RoundTrip): TestResult['stages'] {
   const wait = state.attempts > 1 ? [{ name: 'wait', ms: waitMs }] : []
   const isMail = state.course.kind !== 'check'
   const name = state.course.inMailbox ? 'delivery' : 'return'
-  const way = back === null || !isMail ? [] : [{ name, ms: back.at.monotonicMs - sent.at.monotonicMs }]
+  const until = (name: string, end: Back | null | undefined) =>
+    end && isMail ? [{ name, ms: end.at.monotonicMs - sent.at.monotonicMs }] : []
+  const way = state.course.bothWays
+    ? [...until(name, state.found?.back), ...until('outgoing', state.echo)]
+    : until(name, back)
   return rounded([...wait, ...sent.stages, ...way])
 }
 

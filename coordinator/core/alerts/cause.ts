@@ -35,16 +35,22 @@ export function describeCause(
     const test = evidence.get(vote.test_id ?? '') ?? { outcome: vote.outcome, detail: {}, late: null }
     return [{ vote, outcome: vote.outcome, test, diagnosis: asVoted(vote, diagnose(test)) }]
   })
-  const best = told.find(({ diagnosis }) => diagnosis?.evidence !== 'nothing') ?? told[0]
+  const best =
+    told.find(({ diagnosis }) => diagnosis?.evidence !== 'nothing' && diagnosis?.evidence !== 'relayed') ??
+    told[0]
   if (best === undefined) return { outcome: 'no_data', place: null, text: silenceText(passing) }
   const { vote, outcome, test, diagnosis } = best
   if (diagnosis === null) return { outcome, place: null, text: 'mail returns' }
-  const seen = sentence(diagnosis, test, timeoutS)
+  const { direction } = test.detail
+  const seen =
+    (direction === undefined ? '' : directionWords[direction]) + sentence(diagnosis, test, timeoutS)
   if (vote.vote !== 'abstain' && vote.reason !== 'awaiting_proof')
     return { outcome, place: diagnosis.place, text: seen }
   const why = diagnosis.place === 'our_side' ? undefined : whyNotCounted[vote.reason]
   return { outcome, place: 'our_side', text: why === undefined ? seen : `${why}: ${seen}` }
 }
+
+const directionWords = { incoming: 'incoming: ', outgoing: 'outgoing: ', both: 'both directions: ' }
 
 /** A refusal by policy speaks against the server only if it refuses every region. */
 const asVoted = ({ vote }: VoteView, diagnosis: Diagnosis | null): Diagnosis | null =>
@@ -89,16 +95,19 @@ function sentence(
   { service, detail, late }: TestEvidence,
   timeoutS: number,
 ): string {
+  const isOutgoing = detail.direction === 'outgoing'
   const inMailbox = service === 'mailbox'
   // A mail that is looked for in its mailbox may be refused before it gets there.
-  const what = inMailbox && detail.port === undefined ? 'mail' : (service ?? 'mail')
+  const what = inMailbox && (detail.port === undefined || isOutgoing) ? 'mail' : (service ?? 'mail')
   const said = words === null ? '' : `: ${words}`
   // The words of a bounce are not those of the first server.
   const by = detail.mx === undefined || detail.dsn_words !== undefined ? '' : ` (${detail.mx})`
-  const notBack = `not ${inMailbox ? 'found' : 'back'} in ${formatDuration(timeoutS * 1000)}`
+  const awaited = isOutgoing ? 'received' : inMailbox ? 'found' : 'back'
+  const notBack = `not ${awaited} in ${formatDuration(timeoutS * 1000)}`
   const after = late === null ? '' : `, after ${formatDuration(late.rtt_ms)}`
   switch (evidence) {
     case 'not_run':
+      if (detail.stage?.startsWith('relay_')) return `our relay failed (${detail.relay})`
       return 'our probe could not run the test'
     case 'blocked':
       return `our probe is blocked${said}${by}`
@@ -135,6 +144,8 @@ function sentence(
       return `mail delayed${said}`
     case 'unanswered':
       return `no response to DATA, mail ${notBack}${by}`
+    case 'relayed':
+      return `mail ${notBack} (sent via ${detail.relay})`
     case 'nothing':
       return `mail accepted, ${notBack}${said}${by}`
   }

@@ -52,17 +52,19 @@ export type EvidenceKind =
   | 'bounced'
   | 'delayed'
   | 'unanswered'
+  | 'relayed'
   | 'nothing'
 
 /**
  * `words`: what a mail server said about the failure. If the mail has come back, what the first server said
  * when it took the mail does not count.
  */
-export type Diagnosis = { evidence: EvidenceKind; place: Place; words: string | null }
+export type Diagnosis = { evidence: EvidenceKind; place: Place | null; words: string | null }
 
 type Rule = {
   evidence: EvidenceKind
-  place: Place
+  /** Null: the evidence does not show it. */
+  place: Place | null
   /** The evidence in words. */
   means: string
   holds: (test: TestEvidence) => boolean
@@ -170,6 +172,12 @@ export const rules: readonly Rule[] = [
     holds: ({ detail }) => detail.stage === 'accept',
   },
   {
+    evidence: 'relayed',
+    place: null,
+    means: 'a relay accepted the message and nothing came back: the relay does not say how far it got',
+    holds: ({ outcome, detail }) => outcome === 'timeout' && detail.relay !== undefined,
+  },
+  {
     evidence: 'nothing',
     place: 'accepted_then_lost',
     means:
@@ -189,7 +197,9 @@ export function diagnose(test: TestEvidence): Diagnosis | null {
   return {
     evidence: rule.evidence,
     place: rule.place,
-    words: dsn_words ?? (cameBack ? null : (server_words?.replace(codedStatus, '') ?? null)),
+    words:
+      dsn_words ??
+      (cameBack || rule.evidence === 'relayed' ? null : (server_words?.replace(codedStatus, '') ?? null)),
   }
 }
 

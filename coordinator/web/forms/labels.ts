@@ -35,6 +35,7 @@ const labels: Record<string, string> = {
   tls: 'TLS',
   asn: 'Network (ASN)',
   auth: 'Login',
+  submission: 'Outgoing server (optional)',
   warn: 'Warn at',
   fail: 'Fail at',
 }

@@ -15,7 +15,7 @@ const addressHints: Partial<Record<Kind, string>> = {
 export function TargetFields({ kind }: { kind: Kind }) {
   const { forms, values } = useForm()
   const { known, tls } = forms.targets[kind]
-  const first = isService(kind) ? ['host', 'auth'] : ['address', 'mailbox']
+  const first = isService(kind) ? ['host', 'auth'] : ['address', 'mailbox', 'submission']
   const rest = known.filter((name) => !first.includes(name))
   const [open, setOpen] = useState(rest.some((name) => valueAt(values, `target.${name}`) !== undefined))
   const member = (name: string) => {

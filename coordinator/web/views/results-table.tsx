@@ -7,7 +7,7 @@ import { Moment } from '../parts/time.tsx'
 import { useSession } from '../state/session.tsx'
 import { type Kind, labels, say } from '../words/kinds.ts'
 import { placeBeside, placeMeaning } from '../words/places.ts'
-import { causeWord, explanation, stageWord } from '../words/results.ts'
+import { causeWord, explanation, relayNote, stageWord } from '../words/results.ts'
 import { measured } from '../words/time.ts'
 import { outcomeMark } from '../words/verdicts.ts'
 
@@ -20,6 +20,7 @@ export function ResultsTable({ monitor }: { monitor: Monitor }) {
   const all = state.results.get(monitor.id) ?? []
   const wanted = failedOnly ? all.filter((result) => outcomeMark(result.outcome).tone !== 'good') : all
   const results = wanted.slice(-rows).reverse()
+  const note = relayNote(results)
   const tools = (
     <label class="check">
       <input
@@ -56,6 +57,7 @@ export function ResultsTable({ monitor }: { monitor: Monitor }) {
           </tbody>
         </table>
       )}
+      {note !== null && <p class="quiet small">{note}</p>}
       {wanted.length > rows && (
         <button type="button" class="button button-wide" onClick={() => setRows(rows + rowsStep)}>
           Show more

@@ -77,12 +77,17 @@ function certificateFact(
 }
 
 /** Where the mail must arrive that nobody returns. */
-function mailboxFacts({ target: { mailbox } }: Monitor): Fact[] {
+function mailboxFacts({ target: { mailbox, submission } }: Monitor): Fact[] {
   if (mailbox === undefined) return []
   const { protocol } = mailbox
   const note = `${protocol.toUpperCase()}, ${tlsNote(mailbox)}`
   const value = targetName({ kind: protocol, target: mailbox })
-  return [{ term: 'Mailbox', value, note }, ...loginFacts(mailbox)]
+  const outgoing = submission && {
+    term: 'Outgoing server',
+    value: targetName({ kind: 'smtp', target: submission }),
+    note: `${tlsNote(submission)}; sends a message to the probe`,
+  }
+  return [{ term: 'Mailbox', value, note }, ...loginFacts(mailbox), ...(outgoing ? [outgoing] : [])]
 }
 
 const loginFacts = ({ auth, folder }: Pick<Monitor['target'], 'auth' | 'folder'>): Fact[] =>

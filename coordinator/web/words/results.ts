@@ -21,19 +21,42 @@ export function lateWords(result: Explained): string | null {
     : `The reply arrived late, after ${howLong(tookMs)}.`
 }
 
+const directionWords: Record<string, string> = {
+  incoming: 'Incoming: ',
+  outgoing: 'Outgoing: ',
+  both: 'Both directions: ',
+}
+
 /** What the mail server said, or whatever else explains an outcome; null if there is nothing to explain. */
 export function explanation(result: Explained): string | null {
   const { detail, outcome } = result
   if (detail.mailbox_wait_ms !== undefined)
     return `Includes about ${howLong(detail.mailbox_wait_ms)} waiting for the mailbox agent to poll.`
   if (outcomeMark(outcome).tone === 'good') return null
+  if (detail.relay !== undefined && outcome === 'not_run') return detail.reason ?? null
   // The server has only greeted: what it holds is too much.
   if (outcome === 'over_limit' && detail.reason) return detail.reason
-  const said = detail.server_words ?? detail.dsn_words ?? detail.reason ?? null
+  const said = relayWords(detail) ?? detail.server_words ?? detail.dsn_words ?? detail.reason ?? null
   const where = detail.mx ?? detail.address ?? null
   const words = said === null || where === null ? said : `${said.replace(/\.$/, '')} (${where})`
   const parts = [words, loginWords(result), lateWords(result)].filter((part) => part !== null)
-  return parts.length === 0 ? null : parts.join('. ')
+  return parts.length === 0 ? null : (directionWords[detail.direction ?? ''] ?? '') + parts.join('. ')
+}
+
+/** That the relay has accepted a message explains nothing. */
+const relayWords = ({ relay, stage, dsn_words }: Explained['detail']): string | undefined =>
+  relay === undefined || stage !== undefined
+    ? undefined
+    : (dsn_words ?? `Sent through ${relay}, which does not say how far the message got`)
+
+/** What cannot be seen in results that went through a relay; null if none of these did. */
+export function relayNote(results: readonly Explained[]): string | null {
+  const relays = new Set(results.flatMap(({ detail }) => detail.relay ?? []))
+  if (relays.size === 0) return null
+  return (
+    `Test messages go through ${[...relays].join(' and ')}. Times include the relay's queue. ` +
+    'The responses, TLS and certificate of your mail server are not visible, nor which MX took the message.'
+  )
 }
 
 /** When a refused login is tried again, after what the server said of it. */

@@ -99,6 +99,30 @@ describe('a password', () => {
     expect(await storedPasswords(body.id)).toEqual([password])
   })
 
+  test('of a mailbox goes to no submission server that its owner has not named', async () => {
+    const target = (login: object, submission?: object) => ({
+      address: 'scout@acme.example',
+      mailbox: { protocol: 'imap', host: 'imap.acme.example', auth: login },
+      submission,
+    })
+    const own = { host: 'smtps://SMTP.acme.example' }
+    const { body } = await create(target(auth, own), { kind: 'mailbox' })
+    expect(body.target.submission).toEqual({ host: 'smtp.acme.example', port: 465, tls: 'implicit' })
+    const faults = async (submission?: object) =>
+      (await change(body.id, target({ user: 'scout' }, submission))).body.errors?.map(
+        ({ field }: { field: string }) => field,
+      )
+    const needsPassword = ['target.mailbox.auth.password']
+    expect(await faults({ host: 'smtp.thief.example', port: 465 })).toEqual(needsPassword)
+    expect(await faults({ ...own, verify_tls: false })).toEqual(needsPassword)
+    expect(await faults({ host: 'smtp.acme.example', tls: 'none' })).toContain('target.submission.tls')
+    expect([await faults(own), await faults(), await faults(own)]).toEqual([
+      undefined,
+      undefined,
+      needsPassword,
+    ])
+  })
+
   test('without a host is bound to the domain of the address', async () => {
     const target = { address: 'info@acme.example', port: 587 }
     const { body } = await create({ ...target, auth }, { kind: 'smtp' })

@@ -1,4 +1,5 @@
 /** A test mail that is sent to an address and found in its mailbox, over real sockets. */
+
 import { ImapFlow } from 'imapflow'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { instantNow, systemRuntime } from '../../../common/runtime.ts'
@@ -18,8 +19,9 @@ import { Installation } from '../../support/installation.ts'
 import { loopbackProbe } from '../../support/loopback-probe.ts'
 import { testPlan, uuidOf } from '../../support/plans.ts'
 import { pop3Server } from '../../support/pop3-server.ts'
-import { enrolledIdentity, temporaryDirectory } from '../../support/probe-parts.ts'
+import { enrolledIdentity, returnAddress, temporaryDirectory } from '../../support/probe-parts.ts'
 import { acceptingScript, type Step, scriptServer } from '../../support/smtp-script-server.ts'
+import { submissionServer } from '../../support/submission-server.ts'
 
 const certificate = makeCertificate('localhost')
 const obstacle = whyNoDovecot() ?? (certificate === undefined ? 'there is no openssl command' : undefined)
@@ -268,6 +270,56 @@ describe.skipIf(obstacle !== undefined)('a mail that must arrive in its mailbox'
     const { text, token } = tokenFor(identity, testId, sentMs)
     return `Subject: Mailscout test\r\nMessage-ID: ${token.mid}\r\nX-Mailscout-Token: ${text}\r\n\r\n\r\n`
   }
+
+  describe('and one that must leave through the submission server', () => {
+    /** A test in both directions, whose submission server forwards to the probe or does not. */
+    async function bothWays({ forwards = true, password = dovecot.password } = {}) {
+      const { probe, server, target, ...rest } = await world('imap')
+      const submitting = await submissionServer({
+        password,
+        portFor: () => (forwards ? probe.inboxPort() : null),
+      })
+      const submission = { host: '127.0.0.1', port: submitting.port, tls: 'none' } as const
+      const run = (times = {}) => rest.run({ target: { ...target, submission }, ...times })
+      return { ...rest, server, submitting, run }
+    }
+
+    test('passes when both have arrived', async () => {
+      const { run, result, submitting, mails } = await bothWays()
+      run()
+      const { outcome, stages } = await result()
+      expect(outcome).toBe('ok')
+      expect(stages.slice(-2).map(({ name }) => name)).toEqual(['delivery', 'outgoing'])
+      expect(submitting.envelopes).toEqual([{ from: address, to: returnAddress }])
+      expect(await mails()).toEqual([])
+    })
+
+    test('names the direction in which the message is lost', async () => {
+      const [incoming, outgoing, both] = [
+        await bothWays(),
+        await bothWays({ forwards: false }),
+        await bothWays({ forwards: false }),
+      ]
+      incoming.server.mode = both.server.mode = 'swallow'
+      for (const { run } of [incoming, outgoing, both]) run({ timeout_s: 60, slow_s: 30 })
+      const results = await Promise.all([incoming, outgoing, both].map(({ result }) => result()))
+      expect(results.map(({ outcome, detail }) => `${outcome} ${detail.direction}`)).toEqual([
+        'timeout incoming',
+        'timeout outgoing',
+        'timeout both',
+      ])
+    })
+
+    test('reports a rejected login as outgoing, and still deletes the incoming message', async () => {
+      const { run, result, submitting, mails } = await bothWays({ password: 'another' })
+      run()
+      expect(await result()).toMatchObject({
+        outcome: 'auth',
+        detail: { direction: 'outgoing', port: submitting.port },
+      })
+      expect(await mails()).toEqual([])
+    })
+  })
 
   describe.each(['imap', 'pop3'] as const)('read by %s', (protocol) => {
     const may = test.skipIf(protocol === 'pop3' && !hasPop3())

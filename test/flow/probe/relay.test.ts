@@ -1,11 +1,6 @@
 /** Test messages through a relay that wants TLS and a login, over real sockets. */
-import { once } from 'node:events'
-import type { AddressInfo } from 'node:net'
-import { buffer } from 'node:stream/consumers'
-import { SMTPServer } from 'smtp-server'
-import { describe, expect, onTestFinished, test } from 'vitest'
-import { systemRuntime } from '../../../common/runtime.ts'
-import { sendMail } from '../../../common/smtp/client.ts'
+
+import { describe, expect, test } from 'vitest'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import { TestResult } from '../../../common/wire/results.ts'
 import { checker } from '../../../common/wire/schema.ts'
@@ -14,45 +9,23 @@ import { makeCertificate } from '../../support/certificate.ts'
 import { loopbackProbe } from '../../support/loopback-probe.ts'
 import { testPlan, uuidOf } from '../../support/plans.ts'
 import { returnAddress } from '../../support/probe-parts.ts'
+import { submissionServer } from '../../support/submission-server.ts'
 
 const certificate = makeCertificate('localhost')
 const checkResult = checker(TestResult, 'RESULT_MALFORMED')
-const rejection = (responseCode: number, words: string) => Object.assign(new Error(words), { responseCode })
 
 async function world(changes: Partial<RelayConfig> = {}) {
   const probe = loopbackProbe()
   const customer = await probe.mailServer()
-  const relay = { forwards: true, logins: 0, recipients: [] as string[], rejectsWith: null as Error | null }
-  const server = new SMTPServer({
+  const trouble = { isStuck: false, rejection: undefined as string | undefined }
+  const { port, envelopes, logins, close } = await submissionServer({
     ...certificate,
     secure: changes.tls !== 'starttls',
-    disableReverseLookup: true,
-    closeTimeout: 1,
-    onAuth({ password }, _session, done) {
-      relay.logins += 1
-      if (password === 'app password') done(null, { user: 'probe' })
-      else done(rejection(535, `5.7.8 ${password} is wrong`))
-    },
-    onRcptTo: ({ address }, _session, done) => done(address === returnAddress ? null : relay.rejectsWith),
-    async onData(stream, { envelope }, done) {
-      const [message, to = ''] = [await buffer(stream), envelope.rcptTo[0]?.address]
-      relay.recipients.push(to)
-      done()
-      if (!relay.forwards) return
-      await sendMail({
-        ...{ address: '127.0.0.1', host: 'next', heloName: 'relay.example', tls: 'never', message },
-        port: to === returnAddress ? probe.inboxPort() : customer.port,
-        envelope: { from: returnAddress, to },
-        deadlineMs: 5000,
-        runtime: systemRuntime,
-      }).catch(() => {})
-    },
+    password: 'app password',
+    portFor: (to) => (trouble.isStuck ? null : to === returnAddress ? probe.inboxPort() : customer.port),
+    rejection: (to) => (to === returnAddress ? undefined : trouble.rejection),
   })
-  server.on('error', () => {})
-  await once(server.listen(0, '127.0.0.1'), 'listening')
-  const { port } = server.server.address() as AddressInfo
-  const close = () => new Promise<void>((resolve) => server.close(resolve))
-  onTestFinished(close)
+  const relay = { trouble, logins, recipients: () => envelopes.map(({ to }) => to) }
   const login = { user: returnAddress, password: 'app password' }
   const account = { host: '127.0.0.1', port, tls: 'implicit', login, ca: certificate?.cert ?? '' } as const
   const tester = await probe.start({
@@ -89,20 +62,20 @@ describe.skipIf(certificate === undefined)('a probe with a relay', () => {
     const { outcome, detail, stages } = await run()
     expect({ outcome, relay: detail.relay, mx: detail.mx }).toEqual({ outcome: 'ok', relay: '127.0.0.1' })
     expect(stages.map(({ name }) => name)).toEqual(['relay_connect', 'relay_login', 'relay_accept', 'return'])
-    expect(relay.recipients).toEqual(['scout@customer.example'])
+    expect(relay.recipients()).toEqual(['scout@customer.example'])
   })
 
   test('reports a bounce once a control message has got through', async () => {
     const { run, relay, customer } = await world()
     customer.mode = 'bounce'
     expect(await run()).toMatchObject({ outcome: 'bounced', detail: { relay: '127.0.0.1' } })
-    expect(relay.recipients).toEqual(['scout@customer.example', returnAddress])
+    expect(relay.recipients()).toEqual(['scout@customer.example', returnAddress])
   })
 
   test('reports a lost message only if the control messages are not lost too', async () => {
     const [working, stuck] = [await world(), await world()]
     working.customer.mode = 'swallow'
-    stuck.relay.forwards = false
+    stuck.relay.trouble.isStuck = true
     expect(await Promise.all([working.run(short), stuck.run(short)])).toMatchObject([
       { outcome: 'timeout' },
       { outcome: 'not_run', detail: { reason: expect.stringContaining('no control message arrived') } },
@@ -113,10 +86,10 @@ describe.skipIf(certificate === undefined)('a probe with a relay', () => {
 
   test('does not blame the customer for a relay that is down or over its quota', async () => {
     const { run, relay, tester, close } = await world()
-    relay.rejectsWith = rejection(550, '5.4.5 Daily user sending limit exceeded')
+    relay.trouble.rejection = '550 5.4.5 Daily user sending limit exceeded'
     expect(await run()).toMatchObject({ outcome: 'not_run' })
     expect(tester.abilities().relay_problem).toContain('sending limit')
-    relay.rejectsWith = rejection(550, '5.1.2 Domain not found')
+    relay.trouble.rejection = '550 5.1.2 Domain not found'
     expect(await run()).toMatchObject({ outcome: 'refused' })
     await close()
     expect((await run()).detail.reason).toContain('cannot be reached')
@@ -127,20 +100,20 @@ describe.skipIf(certificate === undefined)('a probe with a relay', () => {
     const results = [await run(), await run()]
     expect(results).toMatchObject([{ outcome: 'not_run' }, { outcome: 'not_run' }])
     expect(JSON.stringify(results)).not.toContain('hunter22')
-    expect(relay.logins).toBe(1)
+    expect(relay.logins()).toBe(1)
   })
 
   test('sends no password to a relay whose certificate it does not trust', async () => {
     const { run, relay } = await world({ ca: makeCertificate('other')?.cert ?? '' })
     expect((await run()).detail.reason).toContain('certificate')
-    expect(relay.logins).toBe(0)
+    expect(relay.logins()).toBe(0)
   })
 
   test('goes straight to a target with a fixed host', async () => {
     const { run, relay, customer } = await world()
     const target = { address: 'scout@customer.example', host: '127.0.0.1', port: customer.port }
     expect(await run({ target })).toMatchObject({ outcome: 'ok', detail: { mx: '127.0.0.1' } })
-    expect(relay.recipients).toEqual([])
+    expect(relay.recipients()).toEqual([])
   })
 
   test('stops at the limit of one customer, and goes on for the others', async () => {
@@ -148,6 +121,6 @@ describe.skipIf(certificate === undefined)('a probe with a relay', () => {
     const results = [await run(), await run(), await run(), await run(), await run({}, uuidOf(2))]
     expect(results.map(({ outcome }) => outcome)).toEqual(['ok', 'ok', 'ok', 'not_run', 'ok'])
     expect(results[3]?.detail.reason).toContain('MAILSCOUT_RELAY_PER_HOUR')
-    expect(relay.recipients).toHaveLength(4)
+    expect(relay.recipients()).toHaveLength(4)
   })
 })

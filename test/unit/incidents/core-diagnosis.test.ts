@@ -26,7 +26,35 @@ const span = (min: number, max: number) => ({ min, max })
 const late = { rtt_ms: 840_000, legs: null }
 
 /** The result, the place it points to, and what the incident says. */
-const cases: [string, EvidenceKind, Place, Partial<TestEvidence>, string][] = [
+const cases: [string, EvidenceKind, Place | null, Partial<TestEvidence>, string][] = [
+  [
+    'lost behind a relay',
+    'relayed',
+    null,
+    { detail: { relay: 'smtp.relay.example', server_words: '250 Ok: queued' } },
+    'mail not back in 10 min (sent via smtp.relay.example)',
+  ],
+  [
+    'a relay that is down',
+    'not_run',
+    'our_side',
+    { outcome: 'not_run', detail: { relay: 'smtp.relay.example', stage: 'relay_connect' } },
+    'our relay failed (smtp.relay.example)',
+  ],
+  [
+    'outgoing mail is lost',
+    'nothing',
+    'accepted_then_lost',
+    { service: 'mailbox', detail: { direction: 'outgoing', mx: 'smtp.acme.example' } },
+    'outgoing: mail accepted, not received in 10 min (smtp.acme.example)',
+  ],
+  [
+    'incoming mail is rejected',
+    'refused',
+    'refused',
+    { service: 'mailbox', outcome: 'refused', detail: { direction: 'incoming', server_words: '550 No' } },
+    'incoming: mail rejected: 550 No',
+  ],
   [
     'the probe could not run it',
     'not_run',
@@ -318,7 +346,7 @@ describe('where did it die', () => {
     expect(new Set(cases.map(([, evidence]) => evidence))).toEqual(
       new Set(rules.map(({ evidence }) => evidence)),
     )
-    expect(new Set(rules.map(({ place }) => place))).toEqual(new Set(places))
+    expect(new Set(rules.map(({ place }) => place))).toEqual(new Set([...places, null]))
   })
 
   it('stands in docs/internals/evaluation-rules.md as it stands in the code', () => {
@@ -331,7 +359,7 @@ describe('where did it die', () => {
       means,
       place,
     }))
-    expect(rows).toEqual(rules.map(({ means, place }) => ({ means, place })))
+    expect(rows).toEqual(rules.map(({ means, place }) => ({ means, place: String(place) })))
   })
 })
 

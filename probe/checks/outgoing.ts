@@ -1,0 +1,75 @@
+/**
+ * The outgoing direction of a mailbox test: the customer's submission server sends a message to the probe.
+ */
+
+import { formatWords } from '../../common/dialogue/failure.ts'
+import { domainOf, isMailAddress } from '../../common/mail/headers.ts'
+import { envelopeId } from '../../common/mail/token.ts'
+import { checkTarget } from '../../common/smtp/address-policy.ts'
+import { submitMail } from '../../common/smtp/submit.ts'
+import type { Submission } from '../../common/wire/assignment.ts'
+import type { ResultDetail } from '../../common/wire/results.ts'
+import { bounded, failureOf, serverAt } from '../trips/failed-attempt.ts'
+import type { Failure, Instant } from '../trips/round-trip-state.ts'
+import { type Sender, testMessage } from '../trips/test-message.ts'
+import type { MailboxOrder } from '../trips/trip-order.ts'
+import { type CheckerOptions, passwordMsMax } from './checker.ts'
+import { Logins } from './logins.ts'
+
+export type Submitted = { accepted: ResultDetail } | { failure: Failure }
+type How = { budgetMs: number; signal: AbortSignal; startedAt: Instant }
+
+const sessionMsMax = 60_000
+const tlsModes = { implicit: 'implicit', starttls: 'required', none: 'never' } as const
+const afterLogin: readonly (string | undefined)[] = ['mail', 'rcpt', 'data', 'accept']
+
+export function createOutgoing({
+  runtime,
+  identity,
+  resolver,
+  policy,
+  passwordOf,
+}: CheckerOptions & { identity: Sender }) {
+  // Apart from the mailbox's logins, whose success would end the back-off at every test.
+  const logins = new Logins(runtime)
+
+  /** One attempt. Never rejects. */
+  return async (order: MailboxOrder, submission: Submission, how: How): Promise<Submitted> => {
+    const { plan } = order
+    const { host, port, tls, verify_tls } = submission
+    const failed = (failure: Failure): Submitted => ({
+      failure: { ...failure, detail: { ...failure.detail, port, direction: 'outgoing' } },
+    })
+    const skipped = logins.skipReason(plan, { forced: order.forcesLogin === true })
+    if (skipped !== undefined)
+      return failed({ outcome: 'not_run', permanent: true, stages: [], detail: skipped })
+    const { user, secret } = plan.target.mailbox.auth
+    // Submission servers let a user send under the own address, but not always under an alias.
+    const from = isMailAddress(user) ? user : plan.target.address
+    try {
+      const delivered = await logins.trying(plan, async () =>
+        submitMail({
+          ...{ runtime, resolver, host, port, signal: how.signal },
+          admit: (address, at) => checkTarget(address, at, policy),
+          tls: tlsModes[tls],
+          verify: verify_tls,
+          auth: { user, password: await passwordOf(secret, passwordMsMax) },
+          heloName: domainOf(identity.returnAddress),
+          envelope: { from, to: identity.returnAddress },
+          // Bounces would pile up in the customer's mailbox.
+          dsn: { envid: envelopeId(order.id), notify: ['NEVER'] },
+          message: Buffer.from(testMessage(identity, order, how.startedAt, from)),
+          deadlineMs: Math.min(sessionMsMax, how.budgetMs / 2),
+        }),
+      )
+      logins.succeeded(plan)
+      return { accepted: { server_words: bounded(formatWords(delivered.reply)), ...serverAt(delivered) } }
+    } catch (error) {
+      const failure = failureOf(error)
+      logins.failed(plan, failure.outcome, how.startedAt.monotonicMs)
+      // After the login, a rejection by policy is about the customer's user, not about the probe's address.
+      const isUsers = failure.outcome === 'blocked' && afterLogin.includes(failure.detail.stage)
+      return failed(isUsers ? { ...failure, outcome: failure.permanent ? 'refused' : 'deferred' } : failure)
+    }
+  }
+}

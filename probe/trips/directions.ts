@@ -1,0 +1,31 @@
+/**
+ * A mailbox test in both directions. The two messages travel at the same time, so that each has the whole
+ * timeout: the incoming one is `found` in the mailbox, and the outgoing one reaches the probe as an `echo`.
+ * Pure.
+ */
+import { isFailure } from '../../common/wire/results.ts'
+import type { Back, Ending, RoundTrip } from './round-trip-state.ts'
+
+/** The later of the two arrivals; null while one is missing. */
+export function bothArrived({ found, echo }: RoundTrip): Back | null {
+  if (found === undefined || echo === null) return null
+  return echo.at.monotonicMs > found.back.at.monotonicMs ? { ...found.back, at: echo.at } : found.back
+}
+
+/** The ending with the direction that is to blame. */
+export function withDirection(state: RoundTrip, ending: Ending): Ending {
+  const { course, found, echo, back } = state
+  const { outcome, detail } = ending
+  if (!course.bothWays || detail.direction !== undefined) return ending
+  const blaming = (direction: 'incoming' | 'outgoing' | 'both') => ({
+    ...ending,
+    detail: { ...detail, direction },
+  })
+  if (outcome === 'slow') return blaming(back?.at === echo?.at ? 'outgoing' : 'incoming')
+  // With a port it is the mailbox that cannot be read, which says nothing about either direction.
+  if (!(isFailure(outcome) || outcome === 'blocked') || detail.port !== undefined) return ending
+  if (outcome !== 'timeout') return blaming('incoming')
+  if (found === undefined) return blaming(echo === null ? 'both' : 'incoming')
+  const reason = 'The submission server accepted the message, but it did not reach the probe in time.'
+  return { ...ending, detail: { ...found.outgoing, reason, direction: 'outgoing' } }
+}

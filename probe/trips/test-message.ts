@@ -1,0 +1,41 @@
+/** The message of a test, with its signed token. */
+import { buildTestMail } from '../../common/mail/test-mail.ts'
+import { mintToken, recipientHash, testMessageId } from '../../common/mail/token.ts'
+import type { Identity } from '../link/identity.ts'
+import type { Instant } from './round-trip-state.ts'
+import { isMailboxOrder, type MailOrder, targetOf, tokenWindow } from './trip-order.ts'
+
+export type Sender = Pick<Identity, 'probeId' | 'keyPair' | 'returnAddress' | 'certificate'>
+
+/** The highest attempt that a token can name. The faster rhythm of an open incident may count further. */
+const tokenAttemptMax = 99
+
+/** `outgoingFrom`: for the opposite direction, from this address of the customer to the probe. */
+export function testMessage(
+  identity: Sender,
+  order: MailOrder,
+  startedAt: Instant,
+  outgoingFrom?: string,
+): string {
+  const { returnAddress } = identity
+  const isOutgoing = outgoingFrom !== undefined
+  const [from, to] = isOutgoing ? [outgoingFrom, returnAddress] : [returnAddress, targetOf(order).address]
+  // Servers drop a second message with the same Message-ID, and both directions may be at one provider.
+  const messageId = testMessageId(isOutgoing ? `${order.id}.out` : order.id, from)
+  const token = mintToken({
+    certificate: identity.certificate(),
+    probeKey: identity.keyPair.privateKey,
+    claims: {
+      tid: order.id,
+      mon: order.kind === 'control' ? 'control' : order.plan.monitor_id,
+      prb: identity.probeId,
+      rcpt: recipientHash(to),
+      ret: returnAddress,
+      mid: messageId,
+      att: order.kind === 'test' ? Math.min(order.attempt, tokenAttemptMax) : 1,
+      ...tokenWindow(order, startedAt),
+    },
+  })
+  const inMailbox = isMailboxOrder(order) || to === returnAddress
+  return buildTestMail({ token, from, to, messageId, dateMs: startedAt.wallMs, tid: order.id, inMailbox })
+}
