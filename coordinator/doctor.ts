@@ -10,13 +10,15 @@ import { silentLogger as logger } from '../common/log.ts'
 import type { Runtime } from '../common/runtime.ts'
 import type { CoordinatorConfig } from './config.ts'
 import type { Readiness } from './core/readiness/readiness.ts'
+import { addSignInLink } from './manage/sign-in-links.ts'
 import { asAdministrator } from './store/db/database.ts'
-import { examineDatabase } from './store/db/examine.ts'
+import { actAsOwner, examineDatabase } from './store/db/examine.ts'
 import { runningConnection } from './store/embedded/embedded.ts'
 
 export async function examineCoordinator(config: CoordinatorConfig, runtime: Runtime): Promise<Finding[]> {
-  const { dataDir, host, port, publicUrl } = config
+  const { dataDir, host, port } = config
   const local = `http://${isIPv6(host) ? `[${host}]` : host.replace(/^0\.0\.0\.0$/, '127.0.0.1')}:${port}`
+  const publicUrl = config.hasPublicUrl ? config.publicUrl : ((await storedUrl(local)) ?? config.publicUrl)
   const reach = (what: string, url: string, advice: string, proxies = noProxies) =>
     examine(`${what} ${url}`, advice, () =>
       reachCoordinator(`${url.replace(/^http/, 'ws')}/probe`, proxies).then(() => 'answers'),
@@ -32,10 +34,10 @@ export async function examineCoordinator(config: CoordinatorConfig, runtime: Run
     reach(
       'public address',
       publicUrl,
-      'Check PUBLIC_URL, its DNS record and certificate, and that the proxy forwards WebSockets.',
+      'Check the public URL, its DNS record and certificate, and that the proxy forwards WebSockets.',
       config.network.proxies,
     ),
-    readiness(local, config.operatorKey),
+    readiness(local, config, runtime),
   ])
   return findings.flat()
 }
@@ -58,12 +60,44 @@ async function databaseAndClock({ databaseUrl, dataDir }: CoordinatorConfig, run
   return [database, ...clock]
 }
 
+const ask = (url: string, request: RequestInit = {}): Promise<Response | undefined> =>
+  fetch(url, { ...request, signal: AbortSignal.timeout(answerMsMax) }).catch(() => undefined)
+
+async function storedUrl(url: string): Promise<string | undefined> {
+  const session = await (await ask(`${url}/session`))?.json().catch(() => undefined)
+  return (session as { public_url?: string } | undefined)?.public_url
+}
+
+/** The operator of `mailscout serve` has no key, so the doctor signs in by a link, and out again. */
+async function askSignedIn(url: string, path: string, config: CoordinatorConfig, runtime: Runtime) {
+  const address =
+    config.databaseUrl ?? (await runningConnection({ dataDir: config.dataDir, logger, runtime }))
+  const link = await asAdministrator({ address, logger, runtime, waitMs: 0 }, (pool) =>
+    pool.begin(async (sql) => {
+      await actAsOwner(sql)
+      return await addSignInLink(sql, runtime)
+    }),
+  )
+  const json = { 'content-type': 'application/json' }
+  const session = await ask(`${url}/session`, {
+    method: 'POST',
+    headers: json,
+    body: JSON.stringify({ link }),
+  })
+  const headers = { cookie: session?.headers.getSetCookie()[0]?.split(';')[0] ?? '', origin: url }
+  const answer = await ask(url + path, { headers })
+  await ask(`${url}/session`, { method: 'DELETE', headers })
+  return answer
+}
+
 const kinds = { ok: 'ok', warning: 'note', failing: 'fault' } as const
 
 /** It tells of the probes, their clocks and inboxes, the references and the way to the phones. */
-async function readiness(url: string, key: string | null): Promise<Finding[]> {
-  const request = { headers: { authorization: `Bearer ${key}` }, signal: AbortSignal.timeout(answerMsMax) }
-  const answer = await fetch(`${url}/v1/readiness`, request).catch(() => undefined)
+async function readiness(url: string, config: CoordinatorConfig, runtime: Runtime): Promise<Finding[]> {
+  const path = '/v1/readiness'
+  const answer = await (config.operatorKey === null
+    ? askSignedIn(url, path, config, runtime).catch(() => undefined)
+    : ask(url + path, { headers: { authorization: `Bearer ${config.operatorKey}` } }))
   if (!answer?.ok)
     return [
       remark(
@@ -72,10 +106,10 @@ async function readiness(url: string, key: string | null): Promise<Finding[]> {
       ),
     ]
   const { items } = (await answer.json()) as Readiness
-  return items.map(({ status, title, finding, steps }) => ({
-    kind: kinds[status],
+  return items.map(({ status, suggestion, title, finding, steps }) => ({
+    kind: suggestion ? 'note' : kinds[status],
     found: `${title}: ${finding}`,
-    ...(status !== 'ok' &&
+    ...((status !== 'ok' || suggestion) &&
       steps.length > 0 && {
         advice: steps
           .flatMap(({ text, code }) => [text, code ?? []])

@@ -1,17 +1,23 @@
 /** Whoever can run commands on the coordinator's host can sign in, with no key to keep or to lose. */
 import type { Runtime } from '../../common/runtime.ts'
-import { putSignInKey, putSignInLink } from '../store/access/sign-in-links.ts'
+import { deleteSignInLinks, insertSignInLink, putSignInKey } from '../store/access/sign-in-links.ts'
 import type { Sql } from '../store/db/connection.ts'
 import { hashKey, makeApiKey } from './api-keys.ts'
 
 const lastsS = 3600
 export const signInLinkTerms = 'works once, within an hour'
 
-/** Returns the link's token. */
+/** Returns the link's token. Earlier links stop working. */
 export async function createSignInLink(sql: Sql, runtime: Runtime): Promise<string> {
-  const token = Buffer.from(runtime.randomBytes(24)).toString('base64url')
   await putSignInKey(sql, 'Administrator', makeApiKey(runtime).secret_hash)
-  await putSignInLink(sql, hashKey(token), lastsS)
+  await deleteSignInLinks(sql)
+  return await addSignInLink(sql, runtime)
+}
+
+/** It works only where a link has been created before, and its key is not revoked. */
+export async function addSignInLink(sql: Sql, runtime: Runtime): Promise<string> {
+  const token = Buffer.from(runtime.randomBytes(24)).toString('base64url')
+  await insertSignInLink(sql, hashKey(token), lastsS)
   return token
 }
 

@@ -11,9 +11,11 @@ export async function putSignInKey(sql: Sql, name: string, secretHash: string): 
     where k.revoked_at is not null`
 }
 
-/** It replaces all earlier links. */
-export async function putSignInLink(sql: Sql, tokenHash: string, lastsS: number): Promise<void> {
+export async function deleteSignInLinks(sql: Sql): Promise<void> {
   await sql`delete from sign_in_links`
+}
+
+export async function insertSignInLink(sql: Sql, tokenHash: string, lastsS: number): Promise<void> {
   await sql`
     insert into sign_in_links (token_hash, expires_at)
     values (${tokenHash}, now() + ${lastsS} * interval '1 second')`

@@ -19,3 +19,8 @@ export async function examineDatabase(sql: Sql): Promise<Facts & { migrationsDue
       pg_size_pretty(pg_database_size(current_database())) as size, clock_timestamp() as now_ms`
   return { ...only(facts), migrationsDue: known.length - recorded.length }
 }
+
+/** For the rest of the transaction, so that an administrator's connection may write our tables. */
+export async function actAsOwner(sql: Sql): Promise<void> {
+  await sql`set local role ${sql(ownerRole)}`
+}
