@@ -17,12 +17,10 @@ export const commands = import.meta.filename.endsWith('.js')
       break: 'mailscout break',
       mend: 'mailscout mend',
       serve: 'mailscout serve',
-      signIn: 'mailscout sign-in',
     }
   : {
       start: 'npm start',
       break: 'npm run trial:break',
       mend: 'npm run trial:mend',
       serve: 'npm run serve',
-      signIn: 'npm run sign-in',
     }

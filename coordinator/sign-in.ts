@@ -14,13 +14,15 @@ import { openDatabase } from './store/db/database.ts'
 const waitMs = 5000
 
 export async function printSignInLink(options: CoordinatorOptions): Promise<void> {
-  const { config, runtime, logger, write } = options
+  const { config, runtime, write } = options
+  // The link is all that a person wants to see.
+  const logger = options.logger.child({}, { level: 'error' })
   if (!existsSync(join(config.dataDir, 'keys/coordinator.pem')))
     throw new MailscoutError(
       'NOT_FOUND',
       `There is no installation in ${config.dataDir}: run this as the service's user, with its DATA_DIR.`,
     )
-  await atInstalledDatabase(options, async (address) => {
+  await atInstalledDatabase({ ...options, logger }, async (address) => {
     const database = await openDatabase({ address, logger, runtime, waitMs })
     try {
       const stored = openSettings(secretKeysFrom(config, runtime)(), await readSettingRows(database.system))

@@ -3,7 +3,8 @@ import type { RunningCoordinator } from '../../coordinator/app.ts'
 import type { CoordinatorConfig } from '../../coordinator/config.ts'
 import { isLocal } from '../../coordinator/core/readiness/commands.ts'
 import { signInLinkTerms, signInUrl } from '../../coordinator/manage/sign-in-links.ts'
-import { commands } from '../trial-process.ts'
+
+const command = process.env.npm_lifecycle_event === 'serve' ? 'npm run sign-in' : 'mailscout sign-in'
 
 export function greeting(
   { port, dataDir }: CoordinatorConfig,
@@ -13,8 +14,8 @@ export function greeting(
     signInToken === null ? `Dashboard   ${publicUrl}` : `Sign in     ${signInUrl(publicUrl, signInToken)}`
   const notes = [
     signInToken === null
-      ? `To sign in, run "${commands.signIn}".`
-      : `The link ${signInLinkTerms}. For a new one, run "${commands.signIn}".`,
+      ? `To sign in, run "${command}".`
+      : `The link ${signInLinkTerms}. For a new one, run "${command}".`,
     ...(isLocal(publicUrl)
       ? [
           "From another computer, replace localhost with this host's name, or open a tunnel first:",

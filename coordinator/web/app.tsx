@@ -13,7 +13,7 @@ import { NewSecrets } from './parts/new-secrets.tsx'
 import { Waiting } from './parts/panel.tsx'
 import { ThemeContext, useTheme } from './parts/theme.ts'
 import { useEntrance } from './state/entrance.ts'
-import { type Opening, type Session, SessionProvider, useLiveSession } from './state/session.tsx'
+import { type Opening, type Session, SessionProvider, useLiveSession, useSession } from './state/session.tsx'
 import { SignIn } from './views/sign-in.tsx'
 import { statusSentence, tabTitle } from './words/headline.ts'
 import { showTimesIn, type Zone } from './words/time.ts'
@@ -54,7 +54,7 @@ export function App() {
       >
         <Header theme={theme} onTheme={choose} onZone={chooseZone} onSignOut={signOut} />
         {!first_run && <Navigation />}
-        {!first_run && notice}
+        {notice && <UnlessNew>{notice}</UnlessNew>}
         <StaleNotice />
       </Dashboard>
     </ThemeContext>
@@ -93,6 +93,12 @@ function Dashboard({ children, ...opening }: Opening & { children: ComponentChil
       </div>
     </SessionProvider>
   )
+}
+
+/** Somebody who is setting up their own first monitor is asked for a channel on the way. */
+function UnlessNew({ children }: { children: ComponentChildren }) {
+  const { state, isFirstRun, hasOneCustomer } = useSession()
+  return isFirstRun || (hasOneCustomer && state.counts.monitors === 0) ? null : children
 }
 
 function FirstLoad({ sentence }: { sentence: string | null }) {

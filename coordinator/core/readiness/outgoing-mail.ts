@@ -29,7 +29,7 @@ export function outgoingMail(facts: ReadinessFacts): ReadinessItem {
     return item(id, title, hasOthers ? 'warning' : 'failing', finding, more)
   }
   if (unable.length === 0) return item(id, title, 'ok', 'Every connected probe can send test messages.')
-  const finding = `Without a mail account or return address, ${names(unable)} can run service checks only.`
+  const finding = `Probes without a mail account or return address run service checks only: ${names(unable)}.`
   const more = { steps: relaySteps(unable), concerns: concerning(unable) }
   return isNeeded && unable.length === there.length
     ? item(id, title, 'failing', finding, {

@@ -1,4 +1,3 @@
-import { useEffect } from 'preact/hooks'
 import { roleOf, roles } from '../../core/roles.ts'
 import type { ApiKey } from '../api/resources.ts'
 import { Field } from '../forms/fields.tsx'
@@ -17,7 +16,10 @@ export const apiKeys: Collection<ApiKey> = {
   one: 'API key',
   about: 'Keys give access to the dashboard and the API. Create one per person or program.',
   owned: 'maybe',
-  blank: ({ customer }) => ({ scope: 'read', customer_id: customer }),
+  blank: ({ customer }, _nowMs, { hasOneCustomer }) => ({
+    scope: 'read',
+    customer_id: hasOneCustomer ? null : customer,
+  }),
   Fields: ({ isNew }) => (
     <>
       <Field name="name" />
@@ -67,9 +69,6 @@ function Role() {
   const isOperator = me.customer_id === null
   const customers = useCustomers()
   const only = hasOneCustomer ? customers[0]?.id : undefined
-  useEffect(() => {
-    if (only !== undefined && values.customer_id === undefined) set('customer_id', only)
-  }, [only])
   const choose = (chosen: string) => {
     const role = roles.find(({ name }) => name === chosen)
     set('scope', role?.scope)

@@ -196,7 +196,7 @@ function useProvider(): string | null {
   return hostsOf(filled) === hostsOf(form.values) ? (filled?.provider ?? null) : null
 }
 
-const stepNames = { mailbox: 'IMAP login', relay: 'SMTP login', delivery: 'Test message' }
+const stepNames = { mailbox: 'IMAP', relay: 'SMTP', delivery: 'Delivery' }
 
 function Steps({ test: { ok, steps } }: { test: AccountTest }) {
   return (
