@@ -11,6 +11,7 @@ import { benchOrders } from './orders.ts'
 import { benchProbeCpu } from './probe-cpu.ts'
 import { print, type Row } from './report.ts'
 import { benchResponderCpu } from './responder-cpu.ts'
+import { benchServeMemory } from './serve-memory.ts'
 import { serviceBenches } from './services.ts'
 
 /** Its rows, or the reason why they cannot be measured here. */
@@ -22,6 +23,7 @@ const benches: Record<string, Bench> = {
   orders: benchOrders,
   growth: benchGrowth,
   'probe-connection-memory': benchConnectionMemory,
+  'serve-memory': benchServeMemory,
   ingest: benchIngest,
   'dashboard-queries': benchDashboardQueries,
   'decision-to-gateway': benchDecisionToGateway,

@@ -1,7 +1,7 @@
 /** An outside mail account: Dovecot, and a submission server that delivers to its mailboxes. */
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
-import { chownSync, renameSync, statSync, writeFileSync } from 'node:fs'
+import { chownSync, existsSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
@@ -21,8 +21,10 @@ export async function mailProvider(certificate: TestCertificate) {
       password === dovecot.password ? done(null, { user: username }) : done(new Error('Wrong password')),
     async onData(stream, { envelope }, done) {
       const maildir = join(dovecot.mailDirectory, envelope.rcptTo[0]?.address ?? '')
+      const message = await buffer(stream)
+      if (!existsSync(join(maildir, 'new'))) return done(new Error('No such mailbox'))
       const [name, { uid, gid }] = [randomUUID(), statSync(maildir)]
-      writeFileSync(join(maildir, 'tmp', name), await buffer(stream))
+      writeFileSync(join(maildir, 'tmp', name), message)
       chownSync(join(maildir, 'tmp', name), uid, gid)
       renameSync(join(maildir, 'tmp', name), join(maildir, 'new', name))
       done()

@@ -1,0 +1,119 @@
+/**
+ * `serve-memory`: the memory of `mailscout serve` from the built package with 20 monitors, beside an empty
+ * Node. It is the proportional set size (PSS) of Node and all PostgreSQL processes, which counts the pages
+ * that they share once.
+ */
+import { execFileSync, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { chmodSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
+import { ownCustomerId as customer_id } from '../../coordinator/core/built-in.ts'
+import { makeCertificate } from '../support/certificate.ts'
+import { whyNoDovecot } from '../support/dovecot.ts'
+import { mailProvider } from '../support/mail-provider.ts'
+import { type Served, startServe } from '../support/served.ts'
+import type { Row } from './report.ts'
+
+const root = join(import.meta.dirname, '../..')
+const [periodS, runS, sampleS] = [10, 180, 5]
+const goalMb = 400
+
+/** The process and its descendants. */
+const family = (pid: number): number[] => [
+  pid,
+  ...globSync(`/proc/${pid}/task/*/children`)
+    .flatMap((path) => readOrNothing(path).match(/\d+/g) ?? [])
+    .flatMap((child) => family(Number(child))),
+]
+
+/** A process may end while it is being read. */
+function readOrNothing(path: string): string {
+  try {
+    return readFileSync(path, 'utf8')
+  } catch {
+    return ''
+  }
+}
+
+const pssMb = (pid: number): number =>
+  (Number(/^Pss: +(\d+)/m.exec(readOrNothing(`/proc/${pid}/smaps_rollup`))?.[1] ?? 0) * 1024) / 1e6
+
+async function emptyNodeMb(): Promise<number> {
+  const child = spawn(process.execPath, ['-e', 'console.log(); process.stdin.resume()'])
+  await once(child.stdout, 'data')
+  const mb = pssMb(child.pid ?? 0)
+  child.kill()
+  return mb
+}
+
+async function addMonitors(served: Served, provider: Awaited<ReturnType<typeof mailProvider>>) {
+  const must = async (method: string, path: string, body: object) => {
+    const answer = await served.ask(method, `/v1${path}`, body)
+    if (answer.status >= 300) throw new Error(`${path}: ${answer.body.detail}`)
+  }
+  const { smtp, imap, password } = provider.account('')
+  await must('PATCH', '/settings', { monitored_networks: ['127.0.0.1'] })
+  await must('PUT', '/settings/mail-account', provider.account('scout@provider.example'))
+  for (let n = 0; n < 20; n++) {
+    const address = `user${n % 8}@customer.example`
+    const mailbox = { ...imap, tls: 'implicit', user: address, password }
+    const what =
+      n < 8
+        ? { kind: 'imap', target: mailbox }
+        : n < 16
+          ? { kind: 'mailbox', target: { address, mailbox: { ...mailbox, protocol: 'imap' } } }
+          : { kind: 'smtp', target: { ...smtp, tls: 'starttls' } }
+    await must('POST', '/monitors', { customer_id, name: `Monitor ${n}`, period_s: periodS, ...what })
+  }
+}
+
+export async function benchServeMemory(): Promise<Row | string> {
+  const certificate = makeCertificate('localhost')
+  if (certificate === undefined || whyNoDovecot()) return whyNoDovecot() ?? 'openssl is not installed'
+  execFileSync(process.execPath, [join(root, 'bin/build-package.ts')], { stdio: 'ignore' })
+  const floor = await emptyNodeMb()
+  const folder = mkdtempSync(join(tmpdir(), 'mailscout-bench-'))
+  chmodSync(folder, 0o755)
+  const settings = {
+    DATA_DIR: join(folder, 'data'),
+    NODE_EXTRA_CA_CERTS: join(folder, 'ca.pem'),
+    MAILSCOUT_RELAY_PER_HOUR: '100000',
+  }
+  writeFileSync(settings.NODE_EXTRA_CA_CERTS, certificate.cert)
+  const provider = await mailProvider(certificate)
+  const served = await startServe(settings, join(root, 'dist/lib/bin/cli.js'))
+  try {
+    await served.signIn()
+    await addMonitors(served, provider)
+    const samples: { node: number; all: number }[] = []
+    while (samples.length < runS / sampleS) {
+      await pause(sampleS * 1000)
+      await served.ask('GET', '/v1/monitors')
+      const all = family(served.pid).reduce((sum, pid) => sum + pssMb(pid), 0)
+      samples.push({ node: pssMb(served.pid), all })
+    }
+    const { body } = await served.ask('GET', '/v1/monitors')
+    const up = body.data.filter(({ decision }: { decision: string }) => decision === 'up').length
+    if (up < 20) throw new Error(`only ${up} monitors are up:\n${served.output()}`)
+    const ours = Math.max(...samples.map(({ all }) => all))
+    const show = ({ node, all }: (typeof samples)[number]) => `${Math.round(all)} (${Math.round(node)})`
+    console.error(`serve-memory: MB in all (in Node): ${samples.map(show).join(', ')}`)
+    const goal = `${goalMb} MB at the peak`
+    return {
+      row: 'serve-memory',
+      ours,
+      floor,
+      ratio: ours / floor,
+      goal,
+      met: ours <= goalMb,
+      unit: 'MB',
+      runs: 1,
+    }
+  } finally {
+    await served.stop()
+    await provider.close()
+    rmSync(folder, { recursive: true, force: true })
+  }
+}
