@@ -95,3 +95,15 @@ export function parseHostPort(text: string, portDefault?: number): { host: strin
   if (isHost && port !== undefined && port >= 1 && port <= 65_535) return { host, port }
   throw new Error(`must be HOST:PORT, like mx.acme.example:25, not ${JSON.stringify(text)}`)
 }
+
+/** `ADDRESS` or `ADDRESS:PORT` as node:dns takes them; empty means the system's. */
+export const readDnsServers = (settings: SettingsReader): string[] =>
+  settings.parsed('MAILSCOUT_DNS', [], (text) => (text.match(/[^\s,]+/g) ?? []).map(parseDnsServer))
+
+function parseDnsServer(text: string): string {
+  if (isIP(text) !== 0) return text
+  const { host, port } = parseHostPort(text, 53)
+  if (isIP(host) === 0)
+    throw new Error(`must be IP addresses, optionally with a port (default 53), not ${JSON.stringify(text)}`)
+  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
+}

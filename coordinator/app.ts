@@ -275,12 +275,13 @@ async function serve(
   stops: Stop[],
 ): Promise<void> {
   // Field by field: the other settings hold secrets, and API answers are made of this.
-  const { returnDomains, trial, unread } = config
+  const { returnDomains, dnsServers, trial, unread } = config
   const setup: Setup = {
     get publicUrl() {
       return publicUrl()
     },
     returnDomains,
+    dnsServers,
     trial,
     unread,
     ...(builtIn && { builtIn }),

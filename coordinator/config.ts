@@ -1,6 +1,13 @@
 /** The coordinator's settings: read once, with all faults reported together. */
 import { resolve } from 'node:path'
-import { type Environment, logLevels, parseHost, parseHostPort, SettingsReader } from '../common/config.ts'
+import {
+  type Environment,
+  logLevels,
+  parseHost,
+  parseHostPort,
+  readDnsServers,
+  SettingsReader,
+} from '../common/config.ts'
 import { readProxies } from '../common/http/proxies.ts'
 import { isMailAddress, isPinnableDomain } from '../common/mail/headers.ts'
 import { type UnreadSetting, unreadSettings } from '../common/setting-names.ts'
@@ -32,6 +39,8 @@ export type CoordinatorConfig = {
   secretKeyFile: string | null
   references: Reference[]
   returnDomains: string[]
+  /** For the check of a probe's DNS records; empty means the system's. */
+  dnsServers: string[]
   gateways: GatewaySettings[]
   network: Network
   /** The networks of `network.targets`; null: the stored ones apply. */
@@ -76,6 +85,7 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
     secretKeyFile: settings.verbatim('MAILSCOUT_SECRET_KEY_FILE') ?? null,
     references: settings.parsed('MAILSCOUT_REFERENCES', [], parseReferences),
     returnDomains: settings.parsed('MAILSCOUT_RETURN_DOMAINS', [], parseReturnDomains),
+    dnsServers: readDnsServers(settings),
     gateways: settings.parsed('MAILSCOUT_SMS_GATEWAYS', defaultGateways, parseGateways),
     network: {
       proxies: readProxies(environment),

@@ -1,7 +1,14 @@
 /** The probe's settings: one value from the environment, with all faults reported at once. */
 
 import { isIP } from 'node:net'
-import { type Environment, logLevels, parseHost, parseHostPort, SettingsReader } from '../common/config.ts'
+import {
+  type Environment,
+  logLevels,
+  parseHost,
+  parseHostPort,
+  readDnsServers,
+  SettingsReader,
+} from '../common/config.ts'
 import { errorMessage } from '../common/errors.ts'
 import { type Proxies, readProxies } from '../common/http/proxies.ts'
 import { isMailAddress } from '../common/mail/headers.ts'
@@ -98,9 +105,6 @@ export function readCheckConfig(environment: Environment): CheckConfig {
   return { dnsServers, proxies: readProxies(environment), password }
 }
 
-const readDnsServers = (settings: SettingsReader): string[] =>
-  settings.parsed('MAILSCOUT_DNS', [], (text) => list(text).map(parseDnsServer))
-
 const list = (text: string): string[] => text.split(/[\s,]+/).filter((part) => part !== '')
 
 function parseCoordinator(text: string): string {
@@ -135,14 +139,6 @@ function parseReturnAddress(text: string): string {
 function parseUrl(text: string, fault: string): URL {
   if (!URL.canParse(text)) throw new Error(fault)
   return new URL(text)
-}
-
-function parseDnsServer(text: string): string {
-  if (isIP(text) !== 0) return text
-  const { host, port } = parseHostPort(text, 53)
-  if (isIP(host) === 0)
-    throw new Error(`must be IP addresses, optionally with a port (default 53), not ${JSON.stringify(text)}`)
-  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 }
 
 function parseNtp(text: string): { host: string; port: number }[] {

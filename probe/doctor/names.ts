@@ -5,7 +5,7 @@ import { networkInterfaces } from 'node:os'
 import { examine } from '../../common/doctor/examine.ts'
 import { type Finding, fault, passed, remark } from '../../common/doctor/finding.ts'
 import { checkTarget, createAddressPolicy } from '../../common/smtp/address-policy.ts'
-import { checkSpf, type SpfRecords } from './spf.ts'
+import { checkSpf, type SpfRecords } from '../../common/smtp/spf.ts'
 
 export async function examineNames(domain: string, servers: readonly string[]): Promise<Finding[]> {
   const resolver = new Resolver({ timeout: 3000, tries: 1 })

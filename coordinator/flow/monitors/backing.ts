@@ -26,6 +26,8 @@ export type Setup = {
   builtIn?: { readonly status: BuiltInStatus; readonly host: ProbeHost }
   /** Where test mails return to, named before the probes are there. */
   returnDomains: readonly string[]
+  /** MAILSCOUT_DNS; without any, the system's are asked. */
+  dnsServers?: readonly string[]
   /** Somebody is watching the terminal, so an SMS printed there has arrived. */
   trial: boolean
   unread: readonly UnreadSetting[]

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { checkSpf } from '../../../probe/doctor/spf.ts'
+import { checkSpf } from '../../../common/smtp/spf.ts'
 
 test.each([
   ['v=spf1 a -all', '192.0.2.1', 'pass'],
