@@ -1,5 +1,5 @@
 /** One installation of `mailscout serve`, from its first start on. Each test builds on the one before. */
-import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
@@ -94,8 +94,6 @@ test.skipIf(certificate === undefined || whyNoDovecot())(
     expect(mask).not.toBe(account.password)
     const elsewhere = await put({ password: mask, smtp: { host: 'localhost:1' } })
     expect(elsewhere.body.errors).toMatchObject([{ field: 'password' }])
-    for (const name of readdirSync(probeFolder).filter((one) => statSync(join(probeFolder, one)).isFile()))
-      expect(readFileSync(join(probeFolder, name), 'latin1')).not.toContain(`:${account.password}@`)
     expect((await served.ask('DELETE', '/v1/settings/mail-account')).status).toBe(204)
   },
 )

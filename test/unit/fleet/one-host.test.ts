@@ -1,0 +1,101 @@
+/** The decisions behind `mailscout serve`: what people type, the probe's settings, and readiness. */
+import { describe, expect, test } from 'vitest'
+import { probeEnvironment } from '../../../bin/serve/probe-environment.ts'
+import { plainLine } from '../../../bin/serve/terminal-log.ts'
+import { builtInProbeId } from '../../../coordinator/core/built-in.ts'
+import type { ProbeFact, ReadinessFacts } from '../../../coordinator/core/readiness/facts.ts'
+import { judgeReadiness } from '../../../coordinator/core/readiness/readiness.ts'
+import { readMailAccount } from '../../../coordinator/manage/mail-account.ts'
+import { readPublicUrl } from '../../../coordinator/settings/public-url.ts'
+import { readProbeConfig } from '../../../probe/config.ts'
+import { probeFact, readyFacts } from '../../support/readiness-samples.ts'
+
+test.each([
+  ['Scout.Example', 'https://scout.example'],
+  ['http://192.0.2.1:8080/#/settings', 'http://192.0.2.1:8080'],
+  ['https://host.example/scout/index.html?x=1', 'https://host.example/scout'],
+])('the public URL %s is %s', (typed, stored) => expect(readPublicUrl(typed)).toBe(stored))
+
+test.each(['ftp://host.example', 'https://me:secret@host.example', 'two words'])('%s is refused', (typed) =>
+  expect(() => readPublicUrl(typed)).toThrow(/^must /),
+)
+
+describe('the mail account', () => {
+  const typed = {
+    address: 'scout@mail.example',
+    password: ` p@ss/w:o?r#d%ü"' `,
+    smtp: { host: 'smtp.mail.example' },
+    imap: { host: '2001:db8::1' },
+  }
+  const account = readMailAccount(typed, null)
+  const place = { host: '0.0.0.0', port: 8080, dataDir: '/data' }
+  const configWith = (given: Record<string, string>) =>
+    readProbeConfig(probeEnvironment(place, given, { account, networks: [] }))
+
+  test('reaches the probe with any password, and with the usual ports', () => {
+    const login = { user: typed.address, password: typed.password }
+    expect(configWith({ PORT: '8080' })).toMatchObject({
+      coordinators: ['ws://127.0.0.1:8080/probe'],
+      status: undefined,
+      inbox: { host: '2001:db8::1', port: 993, secure: true, ...login },
+      relay: { port: 587, tls: 'starttls', login },
+    })
+  })
+
+  test('gives way to the environment as a whole', () => {
+    const given = { MAILSCOUT_INBOX: 'smtp://0.0.0.0:25', MAILSCOUT_RETURN_ADDRESS: 'rt@probe.example' }
+    expect(configWith(given)).toMatchObject({ inbox: { kind: 'smtp' }, relay: undefined })
+  })
+
+  test('takes its encryption from the port, and refuses a mix-up', () => {
+    const smtp = { ...typed.smtp, port: 465 }
+    expect(readMailAccount({ ...typed, smtp }, null).smtp.tls).toBe('implicit')
+    expect(() => readMailAccount({ ...typed, smtp: { ...smtp, tls: 'starttls' } }, null)).toThrow('smtp.tls')
+  })
+
+  test('keeps a masked password for the same hosts only', () => {
+    const masked = { ...typed, password: '********' }
+    expect(readMailAccount(masked, account).password).toBe(typed.password)
+    expect(() => readMailAccount({ ...masked, imap: { host: 'other.example' } }, account)).toThrow('again')
+  })
+})
+
+describe('readiness with one probe', () => {
+  const able = { relay: null, relay_problem: null, port_25: 'unknown' }
+  const judged = (probe: Partial<ProbeFact>, sending: number, more: Partial<ReadinessFacts> = {}) =>
+    judgeReadiness({
+      ...readyFacts,
+      built_in: { state: 'running', problem: null },
+      references: [],
+      probes: [probeFact('local', { id: builtInProbeId, abilities: able, ...probe })],
+      monitors: { ...readyFacts.monitors, quorum_max: 1, sending },
+      ...more,
+    })
+  const blocked = { ...able, port_25: 'blocked' }
+  const relayed = { ...blocked, relay: 'smtp.mail.example' }
+
+  test.each([
+    ['no return address', { return_domain: null }, 0, 'ok', 'service checks only'],
+    ['no return address', { return_domain: null }, 1, 'failing', 'service checks only'],
+    ['port 25 blocked', { abilities: blocked }, 0, 'ok', 'hosting provider probably blocks it'],
+    ['port 25 blocked', { abilities: blocked }, 1, 'failing', 'hosting provider probably blocks it'],
+    ['a relay', { abilities: relayed }, 1, 'ok', 'can send test messages'],
+    ['a failing relay', { abilities: { ...relayed, relay_problem: '535 no' } }, 1, 'failing', '535 no'],
+  ])('%s, %#', (_, probe, sending, status, finding) => {
+    const readiness = judged(probe, sending)
+    expect(readiness.status).toBe(status)
+    expect(readiness.items.find(({ id }) => id === 'outgoing_mail')?.finding).toContain(finding)
+  })
+
+  test('one probe is too few for a quorum of two', () => {
+    const { items } = judged({}, 1, { monitors: readyFacts.monitors })
+    expect(items.find(({ id }) => id === 'independent_probes')?.status).toBe('failing')
+  })
+})
+
+test('a line of the terminal log is one line, whatever a server said', () => {
+  const entry = { time: '2026-11-23T03:26:14.123Z', level: 'warn', part: 'probe', msg: '535\r\nno' }
+  expect(plainLine({ ...entry, err: { message: 'closed' } })).toBe(
+    '2026-11-23T03:26:14Z warn  probe: 535 no: closed\n',
+  )
+})
