@@ -53,7 +53,8 @@ const Login = Type.Object({
 const Proposal = Type.Object({
   role: field(
     oneOf(...proposalRoles),
-    'What it tests. `mx`: a server that receives mail. `submission`: one that users send through',
+    'What it tests. `mx`: a server that receives mail. `submission`: one that users send through. ' +
+      '`two_way`: a mailbox check that also tests outgoing mail',
     'imap',
   ),
   monitor: Type.Object(

@@ -2,7 +2,7 @@
 import type { Kind } from '../../../common/wire/assignment.ts'
 import type { DiscoveredService } from '../../../common/wire/discovery.ts'
 
-export const proposalRoles = ['mx', 'submission', 'imap', 'pop3', 'roundtrip', 'mailbox'] as const
+export const proposalRoles = ['mx', 'submission', 'imap', 'pop3', 'roundtrip', 'mailbox', 'two_way'] as const
 export const proposalStatuses = ['ok', 'untrusted', 'failed', 'private', 'untested', 'unavailable'] as const
 export const adviceCodes = [
   'no_mx',

@@ -114,7 +114,7 @@ function describe({ state, port, ms, reason = '' }: DiscoveredService, isBlocked
   }
 }
 
-/** Neither is recommended: no message is sent to an address that nobody chose. */
+/** None is recommended: no message is sent to an address that nobody chose. */
 function proposeMessages(subject: string, services: readonly DiscoveredService[]): Proposal[] {
   const domain = subject.slice(subject.lastIndexOf('@') + 1)
   const untested = { recommended: false, status: 'untested' as const }
@@ -141,7 +141,20 @@ function proposeMessages(subject: string, services: readonly DiscoveredService[]
     sources: reader.sources,
     logins: [loginAt('target.mailbox.auth', reader)],
   }
-  return [roundTrip, delivery]
+  const sender = bestOf(services.filter(takesPassword), 'submission')
+  if (sender === undefined) return [roundTrip, delivery]
+  const twoWay: Proposal = {
+    ...delivery,
+    role: 'two_way',
+    monitor: {
+      name: nameOf('Mail to and from', subject),
+      kind: 'mailbox',
+      target: { address: subject, mailbox, submission: serverOf(sender) },
+    },
+    detail: 'Tests delivery in the same way, and also sends a message from the account. Needs the password.',
+    logins: [...delivery.logins, loginAt('target.mailbox.auth', sender)],
+  }
+  return [roundTrip, delivery, twoWay]
 }
 
 function whyNoMessages(fleet: readonly FleetProbe[]): string | undefined {

@@ -37,14 +37,18 @@ export function Choose({ discoveryId }: { discoveryId: string }) {
     },
     ended === discoveryId ? 'ended' : String(second),
   )
+  const { customer } = route.params
+  const subject = loading[0].state === 'ready' ? inUnicode(loading[0].value.subject) : undefined
   return (
     <Step at="Monitors">
       <Loaded of={loading} what="the proposals">
         {(discovery) => <Outcome discovery={discovery} />}
       </Loaded>
       <p class="actions">
-        <a href={withQuery('#/monitors/new', { customer: route.params.customer })}>Try another domain</a>
-        <a href={withQuery('#/monitors/new/single', { customer: route.params.customer })}>
+        <a class="button" href={withQuery('#/monitors/new', { customer, subject })}>
+          Search again
+        </a>
+        <a class="button" href={withQuery('#/monitors/new/single', { customer })}>
           Add a single monitor by hand
         </a>
       </p>
@@ -156,7 +160,7 @@ function Login({ selection, onType }: { selection: Selection; onType: (typed: Pa
       <legend>Login (optional)</legend>
       <TextInput
         label="User name"
-        hint="Best an account that is used only for monitoring"
+        hint="Preferably an account used only for monitoring"
         value={selection.user}
         onInput={(user) => onType({ user })}
       />

@@ -7,13 +7,13 @@ import { useSession } from '../../state/session.tsx'
 import { Step } from '../steps.tsx'
 
 export function Domain() {
-  const { customer } = useSession().route.params
+  const { customer, subject } = useSession().route.params
   return (
     <Step at="Domain">
       <div class="panel">
         <Form<Discovery>
           request="POST /discoveries"
-          initial={{}}
+          initial={{ subject }}
           submit="Find services"
           onDone={({ id }) =>
             location.assign(withQuery('#/monitors/new/choose', { discovery: id, customer }))

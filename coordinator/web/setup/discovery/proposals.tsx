@@ -1,26 +1,36 @@
 /** A discovery's proposals as check boxes, and its advice with links to the settings that help. */
 import { useId } from 'preact/hooks'
+import { builtInProbeId } from '../../../core/built-in.ts'
 import type { Discovery, Proposal } from '../../api/resources.ts'
 import { settingsHref } from '../../links.ts'
 import { useSession } from '../../state/session.tsx'
 import { tlsWords } from '../../words/kinds.ts'
+import { mailAccountPath } from '../settings/mail-account.tsx'
+import { monitoredNetworks } from '../settings/networks.tsx'
 
-const mailAccount = { href: settingsHref('mail-account'), words: 'Set up the mail account' }
-const remedies: Partial<Record<Discovery['advice'][number]['code'], { href: string; words: string }>> = {
-  port_25_blocked: mailAccount,
-  no_return_mail: mailAccount,
-  private_address: { href: settingsHref('monitored-networks'), words: 'Allow private networks' },
+type Remedy = { href: string; words: string }
+
+/** The settings pages are for the built-in probe. Any other gets its settings when it is started. */
+function remedyFor(code: Discovery['advice'][number]['code'], hasBuiltIn: boolean): Remedy | undefined {
+  if (code === 'port_25_blocked' || code === 'no_return_mail')
+    return hasBuiltIn
+      ? { href: settingsHref(mailAccountPath), words: 'Set up the mail account' }
+      : { href: '#/probes/new', words: 'Add a probe with a relay' }
+  if (code === 'private_address' && hasBuiltIn)
+    return { href: settingsHref(monitoredNetworks.path), words: 'Allow private networks' }
+  return undefined
 }
 
 export function AdviceList({ discovery }: { discovery: Discovery }) {
-  const { me } = useSession()
+  const { me, state } = useSession()
+  const hasBuiltIn = (state.probes?.get(builtInProbeId)?.state ?? 'retired') !== 'retired'
   const minor = discovery.advice.filter(({ code }) => code === 'source_unusable')
   return (
     <>
       {discovery.advice
         .filter((advice) => !minor.includes(advice))
         .map(({ code, text }) => {
-          const remedy = me.scope === 'operator' && remedies[code]
+          const remedy = me.scope === 'operator' && remedyFor(code, hasBuiltIn)
           return (
             <p key={code} class="notice tone-warn discovered">
               <span>

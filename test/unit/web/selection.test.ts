@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest'
+import type { DiscoveredService } from '../../../common/wire/discovery.ts'
+import { propose } from '../../../coordinator/core/discovery/propose.ts'
+import type { Proposal } from '../../../coordinator/web/api/resources.ts'
+import { faultOf, monitorsOf, passwordHosts } from '../../../coordinator/web/setup/discovery/selection.ts'
+
+const answered = { tls: 'implicit', sources: [], state: 'ok', ms: 1 } satisfies Partial<DiscoveredService>
+const services: DiscoveredService[] = [
+  { ...answered, role: 'submission', host: 'xn--bcher-kva.example', port: 465, state: 'untrusted' },
+  { ...answered, role: 'imap', host: 'imap.acme.example', port: 993 },
+  { ...answered, role: 'pop3', host: 'plain.acme.example', port: 110, tls: 'none' },
+]
+const report = { id: '', services, private_addresses: [], notes: [] }
+const { proposals } = propose({ subject: 'ann@acme.example', probe_id: '', report }, [])
+const tick = (...roles: string[]) => proposals.filter(({ role }) => roles.includes(role)) as Proposal[]
+const typed = { user: 'ann', password: 'secret', testAddress: 'echo@acme.example' }
+
+test('the password goes only into monitors whose servers are listed beside it', () => {
+  const ticked = tick('pop3', 'roundtrip', 'two_way')
+  expect(passwordHosts(ticked)).toEqual([
+    'imap.acme.example, port 993',
+    'bücher.example (xn--bcher-kva.example), port 465, certificate not verified',
+  ])
+  const [pop3, roundTrip, twoWay] = monitorsOf({ ...typed, ticked }).map(({ target }) => target)
+  expect(pop3).toEqual({ host: 'plain.acme.example', port: 110, tls: 'none' })
+  expect(roundTrip).toEqual({ address: 'echo@acme.example' })
+  expect(twoWay).toMatchObject({
+    mailbox: { auth: { user: 'ann', password: 'secret' } },
+    submission: { port: 465 },
+  })
+})
+
+test('only a mailbox check needs the password', () => {
+  const without = { ...typed, password: '' }
+  expect(faultOf({ ...without, ticked: tick('imap') })).toBeUndefined()
+  expect(monitorsOf({ ...without, ticked: tick('imap') })[0]?.target).not.toHaveProperty('auth')
+  expect(faultOf({ ...without, ticked: tick('mailbox') })).toMatch(/Enter the password/)
+})
