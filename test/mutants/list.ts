@@ -6,6 +6,7 @@ import { flowMutants } from './flows.ts'
 import { boundMutants, incidentMutants, suspicionMutants } from './judgement.ts'
 import { legsMutants } from './legs.ts'
 import type { Mutant } from './mutant.ts'
+import { newLocationMutants } from './new-locations.ts'
 import { commitMutants, pagingMutants, unconfirmedMutants } from './paging.ts'
 import { phoneMutants } from './phones.ts'
 import { probeMutants } from './probe.ts'
@@ -28,4 +29,5 @@ export const mutants: Mutant[] = [
   ...probeMutants,
   ...routeMutants,
   ...legsMutants,
+  ...newLocationMutants,
 ]

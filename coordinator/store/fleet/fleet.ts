@@ -7,6 +7,7 @@ import type { ProbeFailure } from '../../core/judgement/contradiction.ts'
 import { clockLacks } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { isPassed } from '../history/results.ts'
+import { isIgnoredNewcomer } from '../incidents/unanswered.ts'
 import { ofTarget, targetDomain } from '../monitors/monitors.ts'
 
 /**
@@ -95,9 +96,9 @@ export async function loadFailures(sql: Sql, windowMs: number): Promise<FailureO
         as others
     from probes q
     cross join lateral (
-      select * from probe_failures
+      select * from probe_failures f
       where probe_id = q.id and started_at > now() - ${windowMs} * interval '1 millisecond'
-        and outcome is distinct from 'blocked'
+        and outcome is distinct from 'blocked' and ${isIgnoredNewcomer(sql, 'q')} is not true
       order by started_at desc limit ${failuresMax}) f
     where q.retired_at is null`
 }

@@ -10,7 +10,7 @@ const isWithin = (sql: Sql, domain: Part, parent: Part): Part =>
   sql`right('.' || ${domain}, length(${parent}) + 1) = '.' || ${parent}`
 
 /** The `results r` of the current target of `monitors m`, from this probe at its current return address. */
-const isResultOf = (sql: Sql, probe: string): Part => sql`
+export const isResultOf = (sql: Sql, probe: string): Part => sql`
   r.customer_id = m.customer_id and r.monitor_id = m.id and r.probe_id = ${sql(probe)}.id
   and coalesce(r.generation, 1) >= m.target_generation
   and r.started_at >= coalesce(${sql(probe)}.return_address_since, '-infinity')`
@@ -43,8 +43,19 @@ export function isUnanswered(sql: Sql, named: readonly string[]): Part {
     when m.kind <> 'roundtrip' then false
     when exists (select from probes q where ${isAbove} and ${lastPassOf(sql, 'q')} is not null) then false
     when not ${wasListed} then true
+    when ${firstLost} is null then false
     else exists (select from probes q where ${lastPassOf(sql, 'q')} >= ${firstLost}) end`
 }
+
+/**
+ * The `probe_failures f` of this probe is a message without a reply, to a responder that is older than the
+ * probe and has never answered it. That says nothing against the probe.
+ */
+export const isIgnoredNewcomer = (sql: Sql, probe: string): Part => sql`(f.outcome = 'timeout' and exists (
+  select from monitors m
+  where m.customer_id = f.customer_id and m.id = f.monitor_id and m.kind = 'roundtrip'
+    and m.created_at < greatest(${sql(probe)}.enrolled_at, ${sql(probe)}.return_address_since)
+    and ${lastPassOf(sql, probe)} is null))`
 
 /** Those of the probes that the monitor's responder is not known to answer. */
 export async function readUnanswered(
