@@ -44,8 +44,10 @@ import { serveDashboard } from './dashboard.ts'
 import { registerFindings } from './findings/findings.ts'
 import { registerMailAccount } from './fleet/mail-account.ts'
 import { registerOperations } from './fleet/operations.ts'
+import { registerProbeRecords } from './fleet/probe-records.ts'
 import { registerProbes } from './fleet/probes.ts'
 import { registerReadiness } from './fleet/readiness.ts'
+import { registerRollout } from './fleet/rollout.ts'
 import { serveForms } from './forms.ts'
 import { registerAvailability } from './history/availability.ts'
 import { registerHistory } from './history/history.ts'
@@ -173,6 +175,8 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerPages(app, context)
   registerMaintenanceWindows(app, context)
   registerProbes(app, context)
+  registerProbeRecords(app, context)
+  registerRollout(app, context)
   registerSmsTests(app, context)
   registerSmsGateways(app, context)
   registerTestMessages(app, context)

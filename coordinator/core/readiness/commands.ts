@@ -22,13 +22,23 @@ export const setting = (text: string, ...lines: string[]): Step =>
 /** The probe link has the same address as everything else. */
 export const probeLink = (publicUrl: string): string => `${publicUrl.replace(/^http/, 'ws')}/probe`
 
-/** `host`: the domain to which its test mails come back. */
-export const probeCommand = (publicUrl: string, token: string, host: string, program: string): string =>
+/** The settings of a probe that receives its replies on port 25 of `host`. */
+export const ownInbox = (host: string): Record<string, string> => ({
+  MAILSCOUT_RETURN_ADDRESS: `rt@${host}`,
+  MAILSCOUT_INBOX: 'smtp://0.0.0.0:25',
+})
+
+/** The values of `settings` must need no quotes. */
+export const probeCommand = (
+  publicUrl: string,
+  token: string,
+  settings: Record<string, string>,
+  program: string,
+): string =>
   [
     `MAILSCOUT_COORDINATORS=${probeLink(publicUrl)}`,
     `MAILSCOUT_ENROLMENT_TOKEN=${token}`,
-    `MAILSCOUT_RETURN_ADDRESS=rt@${host}`,
-    'MAILSCOUT_INBOX=smtp://0.0.0.0:25',
+    ...Object.entries(settings).map(([name, value]) => `${name}=${value}`),
     program,
   ].join(' \\\n')
 

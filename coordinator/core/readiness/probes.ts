@@ -3,7 +3,7 @@ import { formatDuration, minuteMs, secondMs } from '../../../common/durations.ts
 import { builtInProbeId } from '../built-in.ts'
 import { type FailureDomain, shareFate, witnesses } from '../judgement/failure-domain.ts'
 import { canProveItself, provingDomainsMin } from '../promise/promise.ts'
-import { call, probeCommand, probeRecords, setting, withKey } from './commands.ts'
+import { call, ownInbox, probeCommand, probeRecords, setting, withKey } from './commands.ts'
 import type { ProbeFact, ReadinessFacts } from './facts.ts'
 import {
   ago,
@@ -140,7 +140,7 @@ function newProbe({ probes, public_url }: ReadinessFacts, missing: number): Step
     step(
       'Start the probe there as a user who can bind port 25. That port must be open inbound and outbound:',
       'Command',
-      probeCommand(public_url, '…', host, 'npm run probe'),
+      probeCommand(public_url, '…', ownInbox(host), 'npm run probe'),
     ),
   ]
 }

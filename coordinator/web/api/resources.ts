@@ -23,10 +23,12 @@ import type * as systems from '../../contract/mail-systems.ts'
 import type * as windows from '../../contract/maintenance-windows.ts'
 import type * as monitors from '../../contract/monitors.ts'
 import type * as pages from '../../contract/pages.ts'
+import type * as probeRecords from '../../contract/probe-records.ts'
 import type * as probes from '../../contract/probes.ts'
 import type * as readiness from '../../contract/readiness.ts'
 import type * as responder from '../../contract/responder.ts'
 import type * as results from '../../contract/results.ts'
+import type * as rollout from '../../contract/rollout.ts'
 import type * as levels from '../../contract/service-levels.ts'
 import type * as settings from '../../contract/settings.ts'
 import type * as smsGateways from '../../contract/sms-gateways.ts'
@@ -104,6 +106,9 @@ export type Testable = Static<typeof readiness.Testable>
 
 /** `enrolment_token` is only in the answer that makes it. */
 export type Probe = probes.Probe & Partial<Static<typeof probes.Enrolling>>
+
+export type ProbeRecords = Static<typeof probeRecords.ProbeRecords>
+export type Rollout = Static<typeof rollout.Rollout>
 
 export type FieldOfChannel = {
   title: string

@@ -34,6 +34,7 @@ export type Collection<T extends Item> = {
   Summary: ComponentType<{ item: T }>
   /** Below the form. Its page is then the one that follows saving. */
   Extra?: ComponentType<{ item: T; reload: () => void }>
+  BelowList?: ComponentType
   /** For a secret that is shown once. */
   Created?: ComponentType<{ item: T }>
   /** Where it is not "Delete". */
@@ -106,6 +107,7 @@ function List<T extends Item>({ of }: Of<T>) {
       >
         {rows}
       </PagedList>
+      {of.BelowList && <of.BelowList />}
     </Page>
   )
 }

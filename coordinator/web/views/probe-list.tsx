@@ -5,7 +5,7 @@ import { Empty, Panel } from '../parts/panel.tsx'
 import { Age } from '../parts/time.tsx'
 import { probesInOrder } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
-import { clockWords, healthWords } from '../words/probe-health.ts'
+import { abilityWords, clockWords, healthWords } from '../words/probe-health.ts'
 import { probeMark } from '../words/verdicts.ts'
 
 export function ProbeList() {
@@ -61,8 +61,15 @@ export function ProbeFacts({ probe }: { probe: Probe }) {
       }
     : healthWords(probe)
   const clock = clockWords(probe)
+  const abilities = abilityWords(probe)
   return (
     <dl class="probe-facts">
+      {probe.abilities !== null && (
+        <div class="field-wide">
+          <dt>Runs</dt>
+          <dd class={abilities.tone === 'good' ? '' : `tone-${abilities.tone} strong`}>{abilities.text}</dd>
+        </div>
+      )}
       <div>
         <dt>Last seen</dt>
         <dd>

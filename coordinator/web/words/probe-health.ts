@@ -45,3 +45,20 @@ export function clockWords(probe: Pick<Probe, 'state' | 'clock_offset_ms'>): { t
     return { tone: 'bad', text: `${text}: cannot connect until the clock is corrected` }
   return { tone: Math.abs(clock_offset_ms) > clockOffsetMsMax ? 'warn' : 'good', text }
 }
+
+/** Which tests it can run. A probe that reports no abilities is an older one, which runs them all. */
+export function abilityWords({ abilities }: Pick<Probe, 'abilities'>): { tone: Tone; text: string } {
+  if (abilities === null) return { tone: 'good', text: 'all tests' }
+  const { return_mail, relay, relay_problem, port_25 } = abilities
+  const tests = !return_mail
+    ? 'service checks only'
+    : relay
+      ? `all tests, sends through ${relay}`
+      : 'all tests'
+  const port = { open: ', port 25 open', blocked: ', port 25 seems blocked', unknown: '' }[port_25]
+  if (relay_problem !== null) return { tone: 'bad', text: `${tests}. ${relay_problem}` }
+  const cannotSend = return_mail && relay === null && port_25 === 'blocked'
+  return cannotSend
+    ? { tone: 'warn', text: `service checks only${port}` }
+    : { tone: 'good', text: tests + port }
+}

@@ -96,7 +96,9 @@ test('the same reads show each customer its own', async () => {
   for (const { url, collection } of await reads()) {
     // What shows no name and no id; another customer's is refused above.
     if (
-      ['probes', 'readiness', 'service-levels', 'settings', 'sms-gateways', 'me'].includes(collection) ||
+      ['probes', 'readiness', 'rollout', 'service-levels', 'settings', 'sms-gateways', 'me'].includes(
+        collection,
+      ) ||
       /\/(availability|counts|history|preview|progress)$/.test(url)
     )
       continue

@@ -1,0 +1,46 @@
+import { isIP, SocketAddress } from 'node:net'
+import { domainOf } from '../../../common/mail/headers.ts'
+import { ProbeRecords, RecordsQuery } from '../../contract/probe-records.ts'
+import { ById } from '../../contract/schemas.ts'
+import { checkRecords } from '../../core/fleet/probe-records.ts'
+import { lookUpRecords } from '../../flow/fleet/probe-records.ts'
+import { fieldFault, found } from '../../manage/faults.ts'
+import { findProbe } from '../../store/fleet/probes.ts'
+import type { ApiContext, ApiServer } from '../context.ts'
+import { showProbe } from '../views.ts'
+
+export function registerProbeRecords(app: ApiServer, context: ApiContext): void {
+  app.get(
+    '/probes/:id/dns',
+    {
+      config: { needs: 'operator' },
+      schema: {
+        tags: ['probes'],
+        summary: "Check a probe's DNS records",
+        description: 'For a probe that sends and receives on port 25. The coordinator looks them up.',
+        params: ById,
+        querystring: RecordsQuery,
+        response: { 200: ProbeRecords },
+      },
+    },
+    async ({ params, query }) => {
+      const probe = showProbe(found(await findProbe(context.database.system, params.id), 'probe'))
+      if (query.domain === undefined && probe.state === 'pending')
+        throw fieldFault('domain', 'is required until the probe has enrolled')
+      const own =
+        probe.return_address === null || probe.abilities?.relay ? null : domainOf(probe.return_address)
+      const domain = query.domain ?? own?.toLowerCase() ?? null
+      if (domain === null) return { domain, records: [] }
+      const address = query.address === undefined ? undefined : asDnsWritesIt(query.address)
+      return {
+        domain,
+        records: checkRecords(await lookUpRecords(domain, address, context.setup.dnsServers ?? [])),
+      }
+    },
+  )
+}
+
+function asDnsWritesIt(address: string): string {
+  if (isIP(address) === 0) throw fieldFault('address', 'must be an IP address, like 192.0.2.21')
+  return new SocketAddress({ address, family: isIP(address) === 6 ? 'ipv6' : 'ipv4' }).address
+}

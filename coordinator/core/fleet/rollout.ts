@@ -1,0 +1,62 @@
+/** What a monitor still needs before it can use the locations that were added after it. */
+import { canRun, type Skills } from '../../../common/wire/abilities.ts'
+import type { TestPlan } from '../../../common/wire/assignment.ts'
+import { knowsPlan } from '../../../common/wire/knows.ts'
+import { type FailureDomain, witnesses } from '../judgement/failure-domain.ts'
+
+/** A connected probe, and what it has to do with one monitor. */
+export type RolloutLocation = FailureDomain & {
+  probe_id: string
+  name: string
+  version: string
+  abilities: Skills | null
+  /** A test of the monitor has passed from there. */
+  passed: boolean
+  /** The responder is not known to answer it (core/judgement/unanswered.ts). */
+  unanswered: boolean
+  /** Of its newest test of the monitor. */
+  last_outcome: string | null
+}
+
+export type RolloutMonitor = Pick<TestPlan, 'kind' | 'target'> & {
+  quorum: number
+  /** What its service level allows. */
+  vantages_max: number
+  locations: readonly RolloutLocation[]
+}
+
+export type RolloutStep = {
+  /** The return domains to add to its responder. */
+  missing_domains: string[]
+  /** The locations from which a test has yet to pass. */
+  waiting_for: RolloutLocation[]
+  /** With how many locations it can have a quorum of two now; null: it cannot, or has one. */
+  vantages: number | null
+}
+
+export const rolloutQuorum = 2
+/** One more than the quorum, so that an outage is still confirmed while a probe is offline. */
+const vantagesWanted = 3
+
+/**
+ * A quorum is offered only after tests have passed from two independent locations. A firewall or a private
+ * address could keep the new ones out, and the monitor would then never confirm an outage.
+ */
+export function nextStep(monitor: RolloutMonitor): RolloutStep {
+  const able = monitor.locations.filter(
+    ({ version, abilities }) => knowsPlan(version, monitor) && canRun(abilities, monitor) === 'yes',
+  )
+  const unanswered = able.filter((location) => location.unanswered)
+  const missing_domains = [...new Set(unanswered.map(({ return_domain }) => return_domain))].sort()
+  const couldGrow = monitor.quorum < rolloutQuorum && monitor.vantages_max >= rolloutQuorum && isQuorum(able)
+  if (!couldGrow) return { missing_domains, waiting_for: unanswered, vantages: null }
+  const isReady = unanswered.length === 0 && isQuorum(able.filter(({ passed }) => passed))
+  return {
+    missing_domains,
+    waiting_for: able.filter(({ passed }) => !passed),
+    vantages: isReady ? Math.min(vantagesWanted, monitor.vantages_max, able.length) : null,
+  }
+}
+
+const isQuorum = (locations: readonly RolloutLocation[]): boolean =>
+  new Set(witnesses(locations)).size >= rolloutQuorum

@@ -1,0 +1,58 @@
+/** Asks DNS about the records of a probe (core/fleet/probe-records.ts). It connects to no host in them. */
+import { Resolver } from 'node:dns/promises'
+import { isIPv6 } from 'node:net'
+import { ipv6Groups } from '../../../common/smtp/address-policy.ts'
+import { isAnswer, mailHostsMax } from '../../../common/smtp/mx.ts'
+import { checkSpf, type SpfRecords } from '../../../common/smtp/spf.ts'
+import type { Answers } from '../../core/fleet/probe-records.ts'
+
+/** A chain of slow lookups must end before the request does. */
+const lookupsMsMax = 12_000
+
+/** `given`: the probe's IP address, if it is known. Never rejects. */
+export async function lookUpRecords(
+  domain: string,
+  given: string | undefined,
+  servers: readonly string[],
+): Promise<Answers> {
+  const resolver = new Resolver({ timeout: 2000, tries: 1 })
+  if (servers.length > 0) resolver.setServers(servers)
+  const deadline = AbortSignal.timeout(lookupsMsMax)
+  /** Empty where DNS has no such record. Rejects where it does not answer. */
+  const ask = async <T>(lookUp: () => Promise<T[]>): Promise<T[]> => {
+    deadline.throwIfAborted()
+    return await lookUp().catch((error: unknown) => (isAnswer(error) ? [] : Promise.reject(error)))
+  }
+  const dns: SpfRecords = {
+    texts: async (name) => (await ask(() => resolver.resolveTxt(name))).map((parts) => parts.join('')),
+    exchangers: async (name) => (await ask(() => resolver.resolveMx(name))).map(({ exchange }) => exchange),
+    addresses: async (name) =>
+      (await Promise.all([ask(() => resolver.resolve4(name)), ask(() => resolver.resolve6(name))])).flat(),
+  }
+  const withAddresses = (hosts: string[]) =>
+    Promise.all(
+      hosts
+        .slice(0, mailHostsMax)
+        .map(async (host) => ({ host, addresses: host === '' ? [] : await dns.addresses(host) })),
+    )
+  const orNull = <T>(answer: Promise<T>) => answer.catch(() => null)
+
+  const addresses = await orNull(dns.addresses(domain))
+  const address = given ?? addresses?.[0] ?? null
+  const [exchangers, spf, pointers] = await Promise.all([
+    orNull(dns.exchangers(domain).then(withAddresses)),
+    // Any address shows whether there is a valid record.
+    orNull(checkSpf(domain, address ?? '0.0.0.0', dns)),
+    address === null
+      ? null
+      : orNull(ask(() => resolver.resolvePtr(reverseName(address))).then(withAddresses)),
+  ])
+  return { domain, address, addresses, exchangers, spf, pointers }
+}
+
+/** `Resolver.reverse` also reads this machine's hosts file, which mail servers elsewhere do not have. */
+function reverseName(address: string): string {
+  if (!isIPv6(address)) return `${address.split('.').reverse().join('.')}.in-addr.arpa`
+  const digits = ipv6Groups(address).flatMap((group) => [...group.toString(16).padStart(4, '0')])
+  return `${digits.reverse().join('.')}.ip6.arpa`
+}

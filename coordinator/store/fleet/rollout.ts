@@ -1,0 +1,42 @@
+/** Monitors that may not be using all locations yet, with what each connected probe has seen of them. */
+import type { RolloutMonitor } from '../../core/fleet/rollout.ts'
+import type { Sql } from '../db/connection.ts'
+import { isResultOf, isUnanswered, lastPassOf } from '../incidents/unanswered.ts'
+import { isConnected, relayOf, skillsOf } from './probes.ts'
+
+export type RolloutRow = RolloutMonitor & { id: string; customer_id: string; name: string }
+
+export type RolloutScope = {
+  limit: number
+  /** Only monitors with a smaller id. */
+  before?: string | undefined
+  customer_id?: string | undefined
+  monitor_ids?: readonly string[] | undefined
+}
+
+/** Newest first. A pending monitor is left out: its responder has yet to be installed at all. */
+export function readRollout(sql: Sql, scope: RolloutScope, named: readonly string[]): Promise<RolloutRow[]> {
+  const { limit, before, customer_id, monitor_ids } = scope
+  return sql<RolloutRow[]>`
+    select m.id, m.customer_id, m.name, m.kind, m.target, m.quorum, m.vantages_max, coalesce((
+      select json_agg(location order by name) from (
+        select p.id as probe_id, p.name, p.version, p.region, p.asn, ${relayOf(sql)} as relay,
+          lower(split_part(p.return_address, '@', 2)) as return_domain, ${skillsOf(sql)} as abilities,
+          ${lastPassOf(sql, 'p')} is not null as passed, ${isUnanswered(sql, named)} as unanswered, (
+            select r.outcome from results r where ${isResultOf(sql, 'p')}
+            order by r.started_at desc limit 1) as last_outcome
+        from probes p where p.retired_at is null and p.health is not null and ${isConnected(sql)}
+      ) location), '[]') as locations
+    from (
+      select m.*, l.vantages as vantages_max from monitors m
+      join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
+      join customers c on c.id = m.customer_id
+      join service_levels l on l.id = c.service_level_id
+      where m.deleted_at is null and m.pause is null and s.decision <> 'pending'
+        and (m.kind = 'roundtrip' or m.quorum = 1 and l.vantages > 1)
+        ${before === undefined ? sql`` : sql`and m.id < ${before}`}
+        ${customer_id === undefined ? sql`` : sql`and m.customer_id = ${customer_id}`}
+        ${monitor_ids === undefined ? sql`` : sql`and m.id = any(${[...monitor_ids]}::uuid[])`}
+      order by m.id desc limit ${limit}) m
+    order by m.id desc`
+}

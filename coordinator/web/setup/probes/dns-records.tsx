@@ -1,0 +1,70 @@
+/** The DNS records that a probe with its own inbox needs, each with what DNS answers now. */
+import { useState } from 'preact/hooks'
+import type { ProbeRecords } from '../../api/resources.ts'
+import { withQuery } from '../../links.ts'
+import { Mark } from '../../parts/mark.tsx'
+import { Loaded, Panel } from '../../parts/panel.tsx'
+import { TextInput } from '../../parts/text-input.tsx'
+import { useLoad, useSettled } from '../../state/hooks.ts'
+import { useSession } from '../../state/session.tsx'
+import type { Mark as MarkWords } from '../../words/verdicts.ts'
+
+const marks: Record<ProbeRecords['records'][number]['status'], MarkWords> = {
+  ok: { word: 'OK', tone: 'good', shape: 'check', meaning: '' },
+  missing: { word: 'Missing', tone: 'warn', shape: 'alert', meaning: '' },
+  wrong: { word: 'Wrong', tone: 'bad', shape: 'cross', meaning: '' },
+  unknown: { word: 'Not checked', tone: 'idle', shape: 'question', meaning: '' },
+}
+
+const isAddress = (text: string): boolean =>
+  /^((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(?!$)|$)){4}$/.test(text) ||
+  (/^[\da-f.:]+$/i.test(text) && URL.canParse(`http://[${text}]`))
+
+export function DnsRecords({ probeId, domain }: { probeId: string; domain: string }) {
+  const { api } = useSession()
+  const [typed, setTyped] = useState('')
+  const address = typed.trim()
+  const query = { domain, address: isAddress(address) ? address : undefined }
+  const path = useSettled(withQuery(`/probes/${probeId}/dns`, query), 500)
+  const [checks, setChecks] = useState(0)
+  const key = `${path} ${checks}`
+  const loading = useLoad(async () => ({ key, ...(await api.get<ProbeRecords>(path)) }), key)
+  const isChecking = loading[0].state === 'ready' && loading[0].value.key !== key
+  return (
+    <Panel
+      title="DNS records"
+      tools={
+        <button type="button" class="button" aria-disabled={isChecking} onClick={() => setChecks(checks + 1)}>
+          {isChecking ? 'Checking…' : 'Check again'}
+        </button>
+      }
+    >
+      <div class="stack">
+        <div class="fields">
+          <TextInput
+            label="IP address of the probe (optional)"
+            hint="Without it, the records are checked against the domain’s own address"
+            fault={address === '' || isAddress(address) ? undefined : 'Enter an address like 192.0.2.21.'}
+            value={typed}
+            onInput={setTyped}
+          />
+        </div>
+        <Loaded of={loading} what="the DNS records">
+          {({ records }) => (
+            <ul class="rows" aria-live="polite">
+              {records.map(({ type, name, value, status, detail }) => (
+                <li key={type}>
+                  <code>
+                    {name} {type} {value}
+                  </code>
+                  <Mark mark={marks[status]} />
+                  <p class="small quiet row-detail">{detail}</p>
+                </li>
+              ))}
+            </ul>
+          )}
+        </Loaded>
+      </div>
+    </Panel>
+  )
+}

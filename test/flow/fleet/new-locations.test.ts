@@ -1,0 +1,147 @@
+/** An installation with one location gains more: what counts meanwhile, and the steps to a quorum of two. */
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { assignNext } from '../../../coordinator/flow/fleet/assign.ts'
+import { loadFailures } from '../../../coordinator/store/fleet/fleet.ts'
+import { readUnanswered } from '../../../coordinator/store/incidents/unanswered.ts'
+import { type Json, startTestApi, type TestApi, testSetup } from '../../support/api.ts'
+import { dnsServer } from '../../support/dns-server.ts'
+import { WatchedMonitor } from '../../support/watched-monitor.ts'
+
+let api: TestApi
+let dns: Awaited<ReturnType<typeof dnsServer>>
+let monitor: WatchedMonitor
+
+beforeAll(async () => {
+  dns = await dnsServer({})
+  api = await startTestApi({ setup: testSetup({ dnsServers: [dns.address] }) })
+})
+afterAll(() => api.stop().finally(dns.close))
+beforeEach(async () => {
+  await api.admin`update probes set retired_at = now() - interval '1 day'`
+  await api.admin`update monitors set deleted_at = now(), assign_at = null`
+  monitor = await WatchedMonitor.create(api, { regions: ['eu'] })
+  await api.admin`update service_levels set vantages = 3, period_min_s = 60`
+  await monitor.report('eu', [{ outcome: 'ok', agoS: 1500, cause: 'open' }])
+})
+
+const lost = (agoS: number) => ({ outcome: 'timeout', agoS, cause: 'open' }) as const
+const shown = async () => (await api.operator('GET', `/v1/monitors/${monitor.id}`)).body
+const steps = async () => (await api.operator('GET', '/v1/rollout')).body.data
+const take = async (step: string) =>
+  (await api.operator('POST', `/v1/rollout/${step}`, { monitor_ids: [monitor.id] })).body.monitor_ids
+const assign = async () => {
+  while (await assignNext(monitor.context)) {}
+}
+
+test('lost messages of two new locations count only once the working one fails too', async () => {
+  for (const region of ['us', 'ap']) await monitor.addProbe(region)
+  await api.operator('PATCH', `/v1/monitors/${monitor.id}`, { vantages: 3, quorum: 2, mode: 'fast' })
+  await assign()
+  await take('tests')
+  for (const region of ['us', 'ap']) await monitor.report(region, [{ ...lost(1400), ...(await monitor.job(region)) }])
+  await monitor.judge()
+  expect(await shown()).toMatchObject({
+    decision: 'up',
+    verdicts: [{ reason: 'responder_not_updated' }, { verdict: 'pass' }, { reason: 'responder_not_updated' }],
+  })
+  expect(await loadFailures(monitor.sql, 3600_000)).toEqual([])
+
+  await monitor.report('eu', [lost(700)])
+  await monitor.judge()
+  await monitor.report('us', [{ ...lost(650), ...(await monitor.job('us')) }])
+  await monitor.judge()
+  expect(await monitor.incidents()).toMatchObject([{ kind: 'down', since_at: monitor.startMs - 700_000 }])
+})
+
+describe('the responder is known to answer', () => {
+  const isKnown = async (region: string, named: string[] = []) => {
+    const key = { customer_id: monitor.customerId, monitor_id: monitor.id }
+    return (await readUnanswered(monitor.sql, key, [monitor.probe(region).id], named)).length === 0
+  }
+
+  test.each([
+    ['eu.probe.example', true],
+    ['Second.EU.probe.example', true],
+    ['neu.probe.example', false],
+  ])('a replacement at %s: %s', async (domain, expected) => {
+    const { id } = await monitor.addProbe('next')
+    await api.admin`update probes set return_address = ${`rt@${domain}`} where id = ${id}`
+    await api.admin`update probes set retired_at = now() - interval '1 day' where id <> ${id}`
+    expect(await isKnown('next')).toBe(expected)
+  })
+
+  test('a substitute that was there before the monitor', async () => {
+    const { id } = await monitor.addProbe('us')
+    await api.admin`update probes set enrolled_at = now() - interval '1 day' where id = ${id}`
+    expect(await isKnown('us')).toBe(true)
+  })
+
+  test('a domain that was named in advance, until only the others get replies', async () => {
+    await monitor.addProbe('us')
+    await take('tests')
+    await monitor.report('us', [{ ...lost(700), ...(await monitor.job('us')) }])
+    expect(await isKnown('us', ['probe.example'])).toBe(true)
+    await monitor.report('eu', [{ outcome: 'ok', agoS: 50, cause: 'open' }])
+    expect(await isKnown('us', ['probe.example'])).toBe(false)
+  })
+})
+
+test('from the responder to update, by a test from each location, to a quorum with the same history', async () => {
+  expect(await steps()).toEqual([])
+  for (const region of ['us', 'ap']) await monitor.addProbe(region)
+  const missing_domains = ['ap.probe.example', 'us.probe.example']
+  expect(await steps()).toMatchObject([
+    { address: 'scout@customer.example', missing_domains, vantages: null },
+  ])
+  expect(await take('quorum')).toEqual([])
+
+  expect(await take('tests')).toEqual([monitor.id])
+  await monitor.report('us', [{ outcome: 'ok', agoS: 20, ...(await monitor.job('us')) }])
+  await monitor.report('ap', [{ ...lost(600), ...(await monitor.job('ap')) }])
+  await monitor.judge()
+  expect(await steps()).toMatchObject([
+    { missing_domains: ['ap.probe.example'], waiting_for: [{ last_outcome: 'timeout' }], vantages: null },
+  ])
+
+  await take('tests')
+  await monitor.report('ap', [{ outcome: 'ok', agoS: 10, ...(await monitor.job('ap')) }])
+  expect(await steps()).toMatchObject([{ missing_domains: [], waiting_for: [], vantages: 3 }])
+  expect(await take('quorum')).toEqual([monitor.id])
+  await assign()
+  await monitor.judge()
+  const { decision, quorum, verdicts } = await shown()
+  expect([decision, quorum, verdicts.map(({ region }: Json) => region)]).toEqual([
+    'up',
+    2,
+    ['ap', 'eu', 'us'],
+  ])
+  expect((await api.operator('GET', `/v1/monitors/${monitor.id}/results`)).body.data).toHaveLength(4)
+  expect([await steps(), await monitor.incidents()]).toEqual([[], []])
+})
+
+test.each([
+  ['in the same region', "region = 'eu'", 1],
+  ['without a return address', `health = '{"abilities": {"return_mail": false, "relay": null}}'`, 0],
+])('a probe %s brings no quorum', async (_, change, responders) => {
+  const { id } = await monitor.addProbe('us')
+  await api.admin`update probes set ${api.admin.unsafe(change)} where id = ${id}`
+  expect(await steps()).toHaveLength(responders)
+  if ((await take('tests')).length > 0)
+    await monitor.report('us', [{ outcome: 'ok', agoS: 20, ...(await monitor.job('us')) }])
+  expect([await steps(), await take('quorum')]).toEqual([[], []])
+})
+
+test("a probe's DNS records are checked at the configured name server", async () => {
+  const path = `/v1/probes/${monitor.probe('eu').id}/dns`
+  const statuses = async (query = '') =>
+    (await api.operator('GET', path + query)).body.records.map(({ status }: Json) => status).join(' ')
+  expect(await statuses()).toBe('missing missing missing unknown')
+  const host = 'eu.probe.example'
+  dns.zone[host] = { A: ['127.0.0.21'], MX: [host], TXT: ['v=spf1 a -all'] }
+  dns.zone['21.0.0.127.in-addr.arpa'] = { PTR: [host] }
+  expect(await statuses()).toBe('ok ok ok ok')
+  expect(await statuses('?domain=EU.probe.example.&address=127.0.0.22')).toBe('wrong wrong wrong missing')
+  expect((await api.operator('GET', `${path}?address=1.2.3`)).status).toBe(400)
+  const { ask } = await api.customer('Acme')
+  expect([(await ask('GET', path)).status, (await ask('GET', '/v1/rollout')).status]).toEqual([403, 403])
+})
