@@ -31,7 +31,7 @@ COPY --from=build /embedded-postgres node_modules/@embedded-postgres
 RUN cd node_modules/@embedded-postgres/linux-* && node scripts/hydrate-symlinks.js
 USER node
 VOLUME /data
-CMD ["node", "bin/serve.ts"]
+CMD ["node", "bin/cli.ts", "serve"]
 
 FROM parts
 USER node

@@ -12,6 +12,8 @@ type Command = {
   named?: true
   /** Its folder below the home of all data. */
   data?: string
+  /** Node is tuned to use little memory, at some cost in speed. */
+  frugal?: true
 }
 
 const [name = '--help', ...words] = process.argv.slice(2)
@@ -33,6 +35,7 @@ const commands: Record<string, Command> = {
   PUBLIC_URL                 public URL (default: confirmed in the browser)
 ${databaseUrl}`,
     program: 'bin/serve.ts',
+    frugal: true,
     data: 'coordinator',
   },
   'sign-in': {
@@ -131,8 +134,14 @@ else if (command.usage === undefined && words.length > 0)
 else become(command)
 
 function become(command: Command): void {
-  const environment = { ...process.env, DATA_DIR: process.env.DATA_DIR || dataDirOf(command) }
-  const line = [process.execPath, join(root, command.program), ...(command.named ? [name] : []), ...words]
+  const environment = {
+    // Otherwise glibc keeps freed memory apart for each thread.
+    ...(command.frugal && { MALLOC_ARENA_MAX: '2' }),
+    ...process.env,
+    DATA_DIR: process.env.DATA_DIR || dataDirOf(command),
+  }
+  const node = [process.execPath, ...(command.frugal ? ['--max-semi-space-size=2'] : [])]
+  const line = [...node, join(root, command.program), ...(command.named ? [name] : []), ...words]
   // The same process, so that the signals of a service manager reach the program itself.
   if (process.execve === undefined) refuse('this command needs Linux or macOS')
   else process.execve(process.execPath, line, environment)

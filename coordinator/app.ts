@@ -201,7 +201,7 @@ async function startOnce(options: CoordinatorOptions, settings: InstallationSett
 }
 
 export async function openCoordinatorDatabase(
-  { config, runtime, logger, onFatal }: CoordinatorOptions,
+  { config, runtime, logger, onFatal, oneHost }: CoordinatorOptions,
   stops: Stop[],
   patience: { waitMs?: number } = {},
 ): Promise<Database> {
@@ -216,6 +216,8 @@ export async function openCoordinatorDatabase(
     programPath: config.programPath,
     logger,
     runtime,
+    // The default of 128 MB fills up with time, and is too much for a host with 1 GB.
+    ...(oneHost && { settings: { shared_buffers: '32MB' } }),
     onUnexpectedExit: () =>
       onFatal(new Error('The embedded PostgreSQL has stopped. Its data is safe: restart the coordinator.')),
   })

@@ -60,11 +60,7 @@ function identityIn(folder: string): Identity | undefined {
 }
 
 function startThread(task: Task): { worker: Worker; ended: Promise<string> } {
-  const worker = new Worker(join(import.meta.dirname, './probe-thread.ts'), {
-    workerData: task,
-    // V8 would size it for a machine of its own.
-    resourceLimits: { maxYoungGenerationSizeMb: 8 },
-  })
+  const worker = new Worker(join(import.meta.dirname, './probe-thread.ts'), { workerData: task })
   let reason = 'it ended unexpectedly'
   worker.on('error', (error) => {
     reason = errorMessage(error)

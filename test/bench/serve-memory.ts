@@ -58,7 +58,7 @@ async function addMonitors(served: Served, provider: Awaited<ReturnType<typeof m
   await must('PUT', '/settings/mail-account', provider.account('scout@provider.example'))
   for (let n = 0; n < 20; n++) {
     const address = `user${n % 8}@customer.example`
-    const mailbox = { ...imap, tls: 'implicit', user: address, password }
+    const mailbox = { ...imap, tls: 'implicit', auth: { user: address, password } }
     const what =
       n < 8
         ? { kind: 'imap', target: mailbox }
