@@ -5,6 +5,7 @@ import assert from 'node:assert/strict'
 import { demoRegions } from '../../bin/demo.ts'
 import { addMadeUpYear } from '../support/made-up-year.ts'
 import { channelSteps } from './channels.ts'
+import { discoverySteps } from './discovery.ts'
 import type { Person } from './person.ts'
 import type { Steps } from './world.ts'
 
@@ -12,11 +13,6 @@ async function addKey(ann: Person, name: string, role: string): Promise<string> 
   await ann.press('API keys', 'Add API key')
   await ann.fill({ Name: name })
   await ann.choose('Role', role)
-  if (role.startsWith('Customer')) {
-    await ann.press('Add API key')
-    await ann.isRefused('Customer is required')
-    await ann.choose('Customer', 'Acme')
-  }
   await ann.press('Add API key')
   return await ann.copy('key')
 }
@@ -265,6 +261,8 @@ export const journey: Steps = {
     await ann.see('No matching monitors.')
   },
 
+  ...discoverySteps,
+
   async 'every list, and every form of it'({ ann }) {
     for (const title of [
       'Maintenance',
@@ -302,7 +300,7 @@ export const journey: Steps = {
     for (const [role, pages, adds] of [
       [
         'Operator, read-only',
-        `${common}; Customers: Customers, Service levels; Settings: General, Probes, API keys, Audit log`,
+        `${common}; Settings: General, Probes, API keys, Audit log, Customers, Service levels`,
         0,
       ],
       ['Customer admin', `${common}; Settings: API keys, Audit log`, 1],

@@ -51,8 +51,11 @@ export class Person {
   async press(...names: string[]): Promise<void> {
     for (const name of names) {
       const [tab, pages] = tabs.find(([, pages]) => pages.includes(name)) ?? []
-      if (tab) await this.#activate(tab)
-      if (name !== pages?.[0]) await this.#activate(name)
+      const main = this.page.getByRole('navigation', { name: 'Main' })
+      // With only one customer, the pages of that tab are among the settings.
+      const isMoved = tab === 'Customers' && (await main.getByRole('link', { name: tab }).count()) === 0
+      if (tab) await this.#activate(isMoved ? 'Settings' : tab)
+      if (isMoved || name !== pages?.[0]) await this.#activate(name)
     }
   }
 

@@ -9,6 +9,7 @@ import { buildWeb } from '../../bin/build-web.ts'
 import { type DemoRegion, responderConfig } from '../../bin/demo.ts'
 import { type Child, startChild } from '../../bin/trial-child.ts'
 import { startCoordinator } from '../bench/coordinator.ts'
+import { dnsServer } from '../support/dns-server.ts'
 import { freePort } from '../support/free-port.ts'
 import { ntfyPath, startNtfy } from './ntfy.ts'
 import { startReceiver } from './receiver.ts'
@@ -19,7 +20,9 @@ export async function startSite() {
   await Promise.all([buildWeb(), buildResponder()])
   const ports = { web: 0, eu: 0, us: 0, ap: 0, reference: 0, customer: 0 }
   for (const name of Object.keys(ports)) Object.assign(ports, { [name]: await freePort() })
+  const dns = await dnsServer({})
   const coordinator = await startCoordinator({
+    MAILSCOUT_DNS: dns.address,
     PORT: String(ports.web),
     PUBLIC_URL: `http://mailscout.test:${ports.web}`,
     MAILSCOUT_ALLOW_TARGETS: '127.0.0.0/8',
@@ -48,6 +51,7 @@ export async function startSite() {
   return {
     ...coordinator,
     ports,
+    dns,
     receiver,
     ntfy,
     startResponder,
@@ -59,6 +63,7 @@ export async function startSite() {
         PORT: '',
         MAILSCOUT_INBOX: `smtp://127.0.0.1:${ports[region]}`,
         MAILSCOUT_ALLOW_TARGETS: '127.0.0.0/8',
+        MAILSCOUT_DNS: dns.address,
         MAILSCOUT_NTP: 'off',
       })
     },
@@ -67,6 +72,7 @@ export async function startSite() {
       await coordinator.stop()
       await ntfy?.stop()
       receiver.stop()
+      dns.close()
     },
   }
 }

@@ -15,10 +15,11 @@ type Props = {
 }
 
 export function ChooseCustomer({ onAdded, children }: Props) {
-  const { route, setParams } = useSession()
+  const { route, setParams, reload: reloadAll } = useSession()
   const [loading, reload] = useAll<Customer>('/customers')
   const added = ({ id }: Customer) => {
     setParams({ customer: id })
+    reloadAll()
     if (onAdded) onAdded(id)
     else reload()
   }

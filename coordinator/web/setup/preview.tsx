@@ -6,15 +6,12 @@ import { faultsOf, settable } from '../forms/values.ts'
 import { type Params, withQuery } from '../links.ts'
 import { Loaded } from '../parts/panel.tsx'
 import { useLoad, useSettled } from '../state/hooks.ts'
-import { useCustomers } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 import { several } from '../words/numbers.ts'
 import { seconds } from '../words/time.ts'
 
 export function Preview({ customerId, beforeS }: { customerId: string; beforeS?: number }) {
-  const { api, me } = useSession()
-  // Somebody who monitors only their own mail has no need to know of service levels.
-  const showsLevel = useCustomers().length > 1 || me.customer_id !== null
+  const { api, hasOneCustomer } = useSession()
   const { forms, values } = useForm()
   const schema = forms.requests['GET /monitors/preview'] ?? {}
   const asked = settable(schema, { ...values, customer_id: customerId })
@@ -41,7 +38,7 @@ export function Preview({ customerId, beforeS }: { customerId: string; beforeS?:
             )}
             <p class="fact-note">
               Measured from the start of an outage to the alert, with all locations healthy.
-              {showsLevel &&
+              {!hasOneCustomer &&
                 ` Service level “${service_level}” allows ${several(vantages_max, 'location')}, ` +
                   `an interval of ${seconds(period_min_s)} or longer, and mode ` +
                   `${modes.map((mode) => `“${choiceLabel(mode)}”`).join(' or ')}.`}

@@ -1,0 +1,68 @@
+/** Steps of the journey: monitors from a domain, and a location that is added later. */
+import assert from 'node:assert/strict'
+import { createSecureContext } from 'node:tls'
+import { systemRuntime } from '../../common/runtime.ts'
+import { selfSigned } from '../../probe/inbox/self-signed.ts'
+import { freePort } from '../support/free-port.ts'
+import { addProbe } from '../support/records.ts'
+import { scriptServer } from '../support/smtp-script-server.ts'
+import type { Steps } from './world.ts'
+
+const domain = 'xn--bcher-kva.example'
+const host = `mail.${domain}`
+
+export const discoverySteps: Steps = {
+  async 'an address leads to monitors, which later get a quorum of two'({ ann, site }) {
+    const tls = createSecureContext(selfSigned(host, systemRuntime))
+    await using server = await scriptServer([
+      { tls },
+      { say: '220 ready' },
+      { expect: /^EHLO/, say: '250 hello' },
+    ])
+    Object.assign(site.dns.zone, {
+      [domain]: { MX: [`gone.${domain}`] },
+      [host]: { A: ['127.0.0.1'] },
+      [`_submissions._tcp.${domain}`]: { SRV: [[host, server.port]] },
+      [`_imaps._tcp.${domain}`]: { SRV: [[host, await freePort()]] },
+      [`_pop3s._tcp.${domain}`]: { SRV: [[host, await freePort()]] },
+    })
+    await ann.press('Overview', 'Add monitor')
+    await ann.fill({ 'Domain or address': 'bücher' })
+    await ann.press('Find services')
+    await ann.isRefused('Domain or address must be a domain or a mail address')
+    await ann.fill({ 'Domain or address': 'anna@Bücher.example' })
+    await ann.press('Find services')
+    await ann.see('Its certificate is not trusted')
+    await ann.field('Submission mail.bücher.example').press('Space')
+    await ann.see(`mail.bücher.example (${host}), port ${server.port}, certificate not verified`)
+    await ann.look('discovery')
+    await ann.press('Create monitors')
+    await ann.see('All first tests passed')
+    await ann.look('discovery-created')
+    assert.ok(!server.received.some((line) => line.startsWith('AUTH')))
+
+    await ann.press('Submission mail.bücher.example', 'Edit monitor')
+    await ann.fill({ Locations: '1', Quorum: '1' })
+    await ann.press('Save')
+    await ann.see('Configuration')
+    await ann.press('Probes')
+    await ann.see('Ready for a quorum of two')
+    await ann.press('Use a quorum of two')
+    await ann.see('Quorum of two set for 1 monitor.')
+    await ann.press('Overview', 'Submission mail.bücher.example', 'Edit monitor', 'Delete', 'Delete now')
+    await ann.see('Acme mail is up')
+  },
+
+  async 'a later location lists the responder that must learn its domain'({ ann, site }) {
+    const { id } = await addProbe(site.admin, 'sa', 'sa-1')
+    await site.admin`update probes set health = (select health from probes where name = 'eu-1') where id = ${id}`
+    await ann.press('Probes')
+    await ann.see('needs sa.probe.example')
+    assert.match(await ann.copy('responder setting'), /^"return_domains": \[.*"sa.probe.example"/)
+    await ann.look('probes-rollout')
+    await ann.press('sa-1')
+    await ann.see('There is no MX record.')
+    await ann.press('Retire', 'Retire now')
+    await ann.see('Add probe')
+  },
+}
