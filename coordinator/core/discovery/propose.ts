@@ -36,6 +36,8 @@ function seemsBlocked({ services }: DiscoveryReport, isKnownBlocked: boolean): b
 
 const answers = ({ state }: DiscoveredService): boolean => state === 'ok' || state === 'untrusted'
 
+const withUnicodeNames = (sentence: string): string => sentence.replace(/\bxn--[a-z0-9-]+/g, inUnicode)
+
 const titles = { mx: 'MX', submission: 'Submission', imap: 'IMAP', pop3: 'POP3' }
 const nameLengthMax = 120
 
@@ -59,7 +61,7 @@ function proposeService(
     },
     recommended: state === 'ok' && (role === 'mx' || isFirstChoice(service, all)),
     status: state === 'timeout' || state === 'refused' ? 'failed' : state,
-    detail: describe(service, isBlocked),
+    detail: withUnicodeNames(describe(service, isBlocked)),
     sources,
     logins: takesPassword(service) ? [loginAt('target.auth', service)] : [],
   }
@@ -167,7 +169,7 @@ function whyNoMessages(fleet: readonly FleetProbe[]): string | undefined {
 function advise(report: DiscoveryReport, fleet: readonly FleetProbe[], isBlocked: boolean): Advice[] {
   const { mx_problem, private_addresses: closed, notes } = report
   const advice: Advice[] = []
-  if (mx_problem !== undefined) advice.push({ code: 'no_mx', text: mx_problem })
+  if (mx_problem !== undefined) advice.push({ code: 'no_mx', text: withUnicodeNames(mx_problem) })
   if (isBlocked) {
     const remedy = fleet.some(({ has_relay }) => has_relay)
       ? 'Test messages are sent through the relay instead.'
