@@ -18,7 +18,7 @@ export function greeting(
       : `The link ${signInLinkTerms}. For a new one, run "${command}".`,
     ...(isLocal(publicUrl)
       ? [
-          "From another computer, replace localhost with this host's name, or open a tunnel first:",
+          "From another computer, use this host's name in the address, or open a tunnel first:",
           `ssh -L ${port}:localhost:${port} USER@HOST`,
         ]
       : []),

@@ -25,6 +25,8 @@ export function probeEnvironment(place: Place, given: Environment, plan: ProbePl
     // It is the coordinator's.
     PORT: undefined,
     MAILSCOUT_COORDINATORS: `ws://${inUrl(host)}:${place.port}/probe`,
+    // The link stays on this host, whichever of its addresses HOST names.
+    no_proxy: `${given.no_proxy?.trim() || given.NO_PROXY || ''},${host}`,
     MAILSCOUT_ENROLMENT_TOKEN: undefined,
     MAILSCOUT_ALLOW_TARGETS: plan.networks.join(','),
   }

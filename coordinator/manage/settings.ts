@@ -45,13 +45,19 @@ export async function changeSettings(
 ): Promise<SavedSettings> {
   await lockSettings(tx.sql)
   const before = await readStored(tx)
+  const shown = before.mail_account && withMasks(before.mail_account)
+  if (change.mail_account !== undefined && !isDeepStrictEqual(change.mail_account, shown))
+    throw fieldFault('mail_account', 'must be tested first: use PUT or DELETE /v1/settings/mail-account')
   const changed = readChange(tx, withoutLocked(change, environment), before)
   for (const [name, value] of Object.entries(changed)) {
     const stored =
       name === 'operator_destinations' ? changed[name]?.map(({ new_secret: _, ...one }) => one) : value
     await saveSetting(tx.sql, sealSetting(tx.secretKeys(), name, stored))
   }
-  if (changed.operator_destinations && before.operator_contact_id !== null)
+  const [was, is] = [before, { ...before, ...changed }].map((one) =>
+    one.operator_destinations.map(({ destination }) => destination),
+  )
+  if (before.operator_contact_id !== null && !isDeepStrictEqual(was, is))
     await saveSetting(tx.sql, sealSetting(tx.secretKeys(), 'operator_contact_id', 'none'))
   await enableChanged(tx.sql, null, changed.operator_destinations ?? [], before.operator_destinations)
   await announce(tx.sql, 'settings')

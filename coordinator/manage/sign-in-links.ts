@@ -16,7 +16,8 @@ export async function createSignInLink(sql: Sql, runtime: Runtime): Promise<stri
 
 /** It works only where a link has been created before, and its key is not revoked. */
 export async function addSignInLink(sql: Sql, runtime: Runtime): Promise<string> {
-  const token = Buffer.from(runtime.randomBytes(24)).toString('base64url')
+  // Not base64url: terminals cut a dash off the end of a link.
+  const token = Buffer.from(runtime.randomBytes(16)).toString('hex')
   await insertSignInLink(sql, hashKey(token), lastsS)
   return token
 }

@@ -32,7 +32,7 @@ const NewSession = query({
       maxLength: 100,
       expects: 'the token of a sign-in link',
       description: 'Instead of a key: the token of a link from `mailscout sign-in`',
-      examples: ['Zq3vKx7pWn2rT5bYd8LmC1sHf4JgA6eU'],
+      examples: ['9f2c41d07be85a36c1f04d92e7a8b503'],
     }),
   ),
 })

@@ -79,6 +79,12 @@ test("operator alerts follow the operator's first contact, until others are chos
   const path = `/v1/contacts/${(await add('b.example')).body.id}`
   await add('c.example')
   expect(await hosts()).toEqual(['b.example'])
+  const writtenBack = await api.operator(
+    'PATCH',
+    '/v1/settings',
+    (await api.operator('GET', '/v1/settings')).body,
+  )
+  expect(writtenBack.status).toBe(200)
   await api.operator('PATCH', path, { methods: methods('d.example') })
   expect(await hosts()).toEqual(['d.example'])
 

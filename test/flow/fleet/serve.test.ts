@@ -92,6 +92,8 @@ test.skipIf(certificate === undefined || whyNoDovecot())(
     await eventually(ofProbe).toMatchObject({ state: 'connected', return_address: account.address })
     const { password: mask } = (await get('/settings')).mail_account
     expect(mask).not.toBe(account.password)
+    expect((await served.ask('PATCH', '/v1/settings', await get('/settings'))).status).toBe(200)
+    expect((await served.ask('PATCH', '/v1/settings', { mail_account: account })).status).toBe(400)
     const elsewhere = await put({ password: mask, smtp: { host: 'localhost:1' } })
     expect(elsewhere.body.errors).toMatchObject([{ field: 'password' }])
     expect((await served.ask('DELETE', '/v1/settings/mail-account')).status).toBe(204)
