@@ -1,3 +1,4 @@
+import { useLayoutEffect } from 'preact/hooks'
 import { roleOf, roles } from '../../core/roles.ts'
 import type { ApiKey } from '../api/resources.ts'
 import { Field } from '../forms/fields.tsx'
@@ -16,10 +17,7 @@ export const apiKeys: Collection<ApiKey> = {
   one: 'API key',
   about: 'Keys give access to the dashboard and the API. Create one per person or program.',
   owned: 'maybe',
-  blank: ({ customer }, _nowMs, { hasOneCustomer }) => ({
-    scope: 'read',
-    customer_id: hasOneCustomer ? null : customer,
-  }),
+  blank: ({ customer }) => ({ scope: 'read', customer_id: customer }),
   Fields: ({ isNew }) => (
     <>
       <Field name="name" />
@@ -69,6 +67,10 @@ function Role() {
   const isOperator = me.customer_id === null
   const customers = useCustomers()
   const only = hasOneCustomer ? customers[0]?.id : undefined
+  // With no customer to choose, a new key starts as the operator's read-only one.
+  useLayoutEffect(() => {
+    if (hasOneCustomer && values.customer_id === undefined) set('customer_id', null)
+  }, [hasOneCustomer])
   const choose = (chosen: string) => {
     const role = roles.find(({ name }) => name === chosen)
     set('scope', role?.scope)
