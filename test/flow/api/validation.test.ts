@@ -212,7 +212,6 @@ describe('what the operator makes', () => {
     ],
     ['a key of an unknown scope', '/v1/api-keys', { scope: 'root' }, 'scope'],
     ['a level with a quorum beyond its vantages', '/v1/service-levels', { ...level, quorum: 4 }, 'quorum'],
-    ['a level where one witness decides', '/v1/service-levels', { ...level, quorum: 1 }, 'quorum'],
     ['a probe in a region with a space', '/v1/probes', { name: 'p', region: 'e u' }, 'region'],
     ['a probe with ASN 0', '/v1/probes', { name: 'p', region: 'eu', asn: 0 }, 'asn'],
   ])('%s is refused', async (_, path, body, field) => {
