@@ -60,9 +60,10 @@ export async function loadEvidence(
   const overdue = await loadOverdue(sql, monitor)
   const testsOf = (probeId: string) =>
     tests.filter(({ probe_id }) => probe_id === probeId).map(({ probe_id: _, ...test }): TestFact => test)
-  const unanswered = tests.some(({ outcome }) => outcome === 'timeout')
-    ? await readUnanswered(sql, monitor, probeIds, returnDomains)
+  const locations = tests.some(({ outcome }) => outcome === 'timeout')
+    ? probeIds.map((probe_id) => ({ monitor_id: monitor.monitor_id, probe_id }))
     : []
+  const unanswered = (await readUnanswered(sql, locations, returnDomains)).map(({ probe_id }) => probe_id)
   const needsPasses = (row: VantageRow) =>
     unanswered.includes(row.probe_id) || testsOf(row.probe_id).some((test) => maySayNothing(test, row))
   const passes = rows.some(needsPasses) ? await loadPasses(sql, monitor, probeIds) : new Map<string, number>()

@@ -57,16 +57,20 @@ export const isIgnoredNewcomer = (sql: Sql, probe: string): Part => sql`(f.outco
     and m.created_at < greatest(${sql(probe)}.enrolled_at, ${sql(probe)}.return_address_since)
     and ${lastPassOf(sql, probe)} is null))`
 
-/** Those of the probes that the monitor's responder is not known to answer. */
-export async function readUnanswered(
+type Location = { monitor_id: string; probe_id: string }
+
+/** Those of the locations that their monitor's responder is not known to answer. */
+export async function readUnanswered<T extends Location>(
   sql: Sql,
-  { customer_id, monitor_id }: { customer_id: string; monitor_id: string },
-  probeIds: readonly string[],
+  locations: readonly T[],
   named: readonly string[],
-): Promise<string[]> {
-  const rows = await sql<{ id: string }[]>`
-    select p.id from monitors m, probes p
-    where m.customer_id = ${customer_id} and m.id = ${monitor_id} and p.id = any(${[...probeIds]}::uuid[])
-      and ${isUnanswered(sql, named)}`
-  return rows.map(({ id }) => id)
+): Promise<T[]> {
+  if (locations.length === 0) return []
+  const rows = await sql<{ place: number }[]>`
+    select l.place::int from unnest(${locations.map(({ monitor_id }) => monitor_id)}::uuid[],
+      ${locations.map(({ probe_id }) => probe_id)}::uuid[]) with ordinality as l (monitor_id, probe_id, place)
+    join monitors m on m.id = l.monitor_id
+    join probes p on p.id = l.probe_id
+    where ${isUnanswered(sql, named)}`
+  return rows.flatMap(({ place }) => locations[place - 1] ?? [])
 }

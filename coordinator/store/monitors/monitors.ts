@@ -22,7 +22,7 @@ import { isLost, relayOf } from '../fleet/probes.ts'
 import { type HealthRecord, readProbeRecords } from '../fleet/proofs.ts'
 import { failedStage, isBackedOff } from '../history/results.ts'
 import { type Recovery, readRecovery } from '../incidents/customer-told.ts'
-import { isUnanswered } from '../incidents/unanswered.ts'
+import { readUnanswered } from '../incidents/unanswered.ts'
 import { routesOfMonitors } from './mail-routes.ts'
 import { readMaintained, windowsOfMonitors } from './maintenance.ts'
 import { findWorstFirst, type MonitorFilter, matches, type WorstPlace } from './monitor-search.ts'
@@ -86,7 +86,6 @@ type StandingColumns = Omit<StandingTest, 'test' | 'domain' | 'trips'> &
     monitor_id: string
     counts_by_customer: CountsByCustomer
     skipped_until_ms: number | null
-    unanswered: boolean | null
   } & (ToldTest | { [K in keyof ToldTest]: null })
 const isTold = <T extends { id: string | null }>(row: T): row is Extract<T, { id: string }> => row.id !== null
 
@@ -209,8 +208,7 @@ async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise
         select b.started_at from results b where b.customer_id = m.customer_id and b.monitor_id = m.id
           and b.probe_id = p.id
           and ${ofTarget(sql, sql`b`, sql`m.target_generation`)} and b.outcome in ('ok', 'slow')
-        order by b.started_at desc limit 1) end as passed_ms,
-      case when r.outcome = 'timeout' then ${isUnanswered(sql, [])} end as unanswered
+        order by b.started_at desc limit 1) end as passed_ms
     from unnest(${monitors.map((row) => row.customer_id)}::uuid[],
       ${monitors.map((row) => row.id)}::uuid[]) as wanted (customer_id, id)
     join monitors m on m.customer_id = wanted.customer_id and m.id = wanted.id
@@ -225,6 +223,11 @@ async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise
     order by p.region, p.id`
   const byMonitor = Map.groupBy(rows, (row) => row.monitor_id)
   const recordOf = await readProbeRecords(sql, rows.filter(isTold))
+  // Until the first reply, and in an outage, all locations lose their messages alike.
+  const lostAlone = monitors
+    .filter(({ decision }) => decision !== 'pending' && decision !== 'down')
+    .flatMap(({ id }) => byMonitor.get(id)?.filter(({ outcome }) => outcome === 'timeout') ?? [])
+  const ignored = new Set(await readUnanswered(sql, lostAlone, []))
   const windows = await windowsOfMonitors(sql, monitors)
   const findings = await observedFindings(
     sql,
@@ -249,7 +252,7 @@ async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise
     routes: routes.get(monitor.id) ?? [],
     steps: monitor.escalation_policy_id === null ? null : (steps.get(monitor.escalation_policy_id) ?? []),
     standing: (byMonitor.get(monitor.id) ?? []).map((row) => ({
-      ...standingOf(row, monitor, recordOf),
+      ...standingOf(row, monitor, recordOf, ignored.has(row)),
       trips: trips.get(row.probe_id) ?? [],
     })),
   }))
@@ -257,8 +260,9 @@ async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise
 
 function standingOf(
   row: StandingColumns,
-  { target, customer_id, decision }: Pick<BareMonitor, 'target' | 'customer_id' | 'decision'>,
+  { target, customer_id }: Pick<BareMonitor, 'target' | 'customer_id'>,
   recordOf: (probeId: string) => HealthRecord,
+  mayBeIgnored: boolean,
 ): Omit<StandingTest, 'trips'> {
   const {
     monitor_id: _,
@@ -282,7 +286,6 @@ function standingOf(
     counts_by_customer,
     monitors_held,
     skipped_until_ms,
-    unanswered,
     ...told
   } = rest
   const contradicted = countFor(customer_id, all, counts_by_customer.contradicted)
@@ -306,10 +309,7 @@ function standingOf(
     login_skipped: detail?.login_skipped ?? null,
     ...(skipped_until_ms ? { skipped_until_ms } : {}),
   }
-  // Until the first reply, and in an outage, all locations lose their messages alike.
-  const ignored = unanswered &&
-    decision !== 'pending' &&
-    decision !== 'down' && { maybe_ignored: true as const }
+  const ignored = mayBeIgnored && { maybe_ignored: true as const }
   return { ...standing, test: { ...test, ...health, ...login, ...ignored } }
 }
 

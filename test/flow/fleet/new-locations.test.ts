@@ -38,7 +38,8 @@ test('lost messages of two new locations count only once the working one fails t
   await api.operator('PATCH', `/v1/monitors/${monitor.id}`, { vantages: 3, quorum: 2, mode: 'fast' })
   await assign()
   await take('tests')
-  for (const region of ['us', 'ap']) await monitor.report(region, [{ ...lost(1400), ...(await monitor.job(region)) }])
+  for (const region of ['us', 'ap'])
+    await monitor.report(region, [{ ...lost(1400), ...(await monitor.job(region)) }])
   await monitor.judge()
   expect(await shown()).toMatchObject({
     decision: 'up',
@@ -55,8 +56,8 @@ test('lost messages of two new locations count only once the working one fails t
 
 describe('the responder is known to answer', () => {
   const isKnown = async (region: string, named: string[] = []) => {
-    const key = { customer_id: monitor.customerId, monitor_id: monitor.id }
-    return (await readUnanswered(monitor.sql, key, [monitor.probe(region).id], named)).length === 0
+    const key = { monitor_id: monitor.id, probe_id: monitor.probe(region).id }
+    return (await readUnanswered(monitor.sql, [key], named)).length === 0
   }
 
   test.each([
