@@ -26,10 +26,12 @@ export class Person {
     this.#shots = shots
   }
 
-  /** `shots`: the folder for screenshots, if any are wanted. */
-  static async at(browser: Browser, port: number, shots?: string): Promise<Person> {
-    // Not localhost, which browsers trust like https: plain http is the harder case for cookies.
-    const baseURL = `http://mailscout.test:${port}`
+  /**
+   * `shots`: the folder for screenshots, if any are wanted. The host is not localhost, which browsers trust like
+   * https: plain http is the harder case for cookies.
+   */
+  static async at(browser: Browser, port: number, shots?: string, host = 'mailscout.test'): Promise<Person> {
+    const baseURL = `http://${host}:${port}`
     const page = await browser.newPage({ baseURL, timezoneId: 'Australia/Sydney', reducedMotion: 'reduce' })
     const person = new Person(page, shots)
     page.on('pageerror', (error) => person.faults.push(error.message))

@@ -1,12 +1,12 @@
 /** The packed package, far from its checkout: installed, started, backed up, restored and moved. */
+
 import assert from 'node:assert/strict'
-import { execFile } from 'node:child_process'
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { before, describe, test } from 'node:test'
-import { promisify } from 'node:util'
 import { Box } from '../lab/box.ts'
 import { useLab } from '../lab/current.ts'
+import { checkout, installPackage } from '../lab/package.ts'
 
 const expected = `installed: round trips from three regions
 PORT=8081 mailscout start
@@ -17,17 +17,8 @@ moved: round trips from three regions
 the result from before the backup: 1
 `
 
-const checkout = join(import.meta.dirname, '../../..')
 let box: Box
 let packed: string
-
-/** The documented two steps. Packing a Git URL would be slower, and miss uncommitted changes. */
-async function installPackage(): Promise<void> {
-  box = new Box(useLab(), 'package')
-  const npm = (cwd: string, ...words: string[]) => promisify(execFile)('npm', words, { cwd })
-  packed = (await npm(checkout, 'pack', '--silent', '--pack-destination', box.folder)).stdout.trim()
-  await npm(box.folder, 'install', '-g', '--ignore-scripts', '--prefer-offline', '--prefix=prefix', packed)
-}
 
 const ofNewOperator = `probes connected: 2
 ok disk
@@ -56,7 +47,10 @@ FAULT database
 `
 
 describe('the package', () => {
-  before(installPackage)
+  before(async () => {
+    box = new Box(useLab(), 'package')
+    packed = await installPackage(useLab(), box.folder)
+  })
 
   test('the guide names the packed file, and installing it brings Node', () => {
     const guide = readFileSync(join(checkout, 'docs/getting-started/install.md'), 'utf8')

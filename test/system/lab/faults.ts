@@ -22,6 +22,11 @@ export class Faults {
     return this.#add([`ip daddr ${host.address} meta l4proto { tcp, udp } th dport ${port} drop`])
   }
 
+  /** Nothing from this host reaches this port anywhere, as at most hosting providers for port 25. */
+  dropOutbound(host: Addressed, port: number): Undo {
+    return this.#add([`ip saddr ${host.address} tcp dport ${port} drop`])
+  }
+
   /**
    * Longer packets from this port are lost, as behind a tunnel that is narrower than it says. A mail server
    * that can send 60 bytes takes connections and never greets; with 500 bytes it greets and hangs in TLS.

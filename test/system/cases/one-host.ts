@@ -1,0 +1,234 @@
+/** From the installed package to three locations, as the README tells it: one command, then the browser. */
+import assert from 'node:assert/strict'
+import { after, before, describe, test } from 'node:test'
+import { noNtfy, ntfyPath } from '../../by-hand/ntfy.ts'
+import { chromiumPath, noChromium } from '../../support/chromium.ts'
+import type { Monitor, Result } from '../lab/api.ts'
+import { useLab } from '../lab/current.ts'
+import { monitorHost, type OneHostWorld, passwords, startOneHostWorld } from '../lab/one-host.ts'
+import { never, until } from '../lab/until.ts'
+
+const lab = useLab()
+const skip = chromiumPath === undefined ? noChromium : ntfyPath === undefined && noNtfy
+const patiently = { withinMs: 120_000, everyMs: 500 }
+
+const names = {
+  submission: 'Submission mail.own.test',
+  imap: 'IMAP mail.own.test',
+  roundTrip: 'Round trip own.test',
+  delivery: 'Delivery to anna@own.test',
+}
+/** Short times that keep the order of the defaults: a service check fails long before a message is missed. */
+const serviceTimes = {
+  Interval: '5 s',
+  Timeout: '4 s',
+  'Latency threshold': '3 s',
+  'Interval during an incident': '5 s',
+}
+const mailTimes = {
+  Interval: '25 s',
+  Timeout: '14 s',
+  'Latency threshold': '8 s',
+  'Interval during an incident': '25 s',
+}
+
+describe('one host without port 25', { skip }, () => {
+  let world: OneHostWorld
+  before(async () => {
+    world = await startOneHostWorld(lab, { chromium: chromiumPath ?? '', ntfy: ntfyPath ?? '' })
+  })
+  after(() => world?.stop())
+
+  /** Only to observe: every change is made in the dashboard. */
+  const list = <T>(path: string) =>
+    world.anna.page.evaluate<T[]>(
+      `fetch('/v1/${path}').then((answer) => answer.json()).then(({ data }) => data)`,
+    )
+  const monitors = () => list<Monitor & { vantages: number; quorum: number }>('monitors')
+  const monitor = async (name: string) =>
+    (await monitors()).find((one) => one.name === name) ?? assert.fail(name)
+  const results = async (name: string) =>
+    list<Result & { detail: { relay?: string } }>(`monitors/${(await monitor(name)).id}/results?limit=200`)
+  const allAre = (decision: string, wanted = Object.values(names)) =>
+    until(
+      `${wanted.join(', ')} to be ${decision}`,
+      async () =>
+        (await monitors()).filter((one) => wanted.includes(one.name) && one.decision === decision).length ===
+        wanted.length,
+      patiently,
+    )
+  const titles = async (pattern: RegExp) =>
+    (await world.pushes()).map(({ title }) => title).filter((title) => pattern.test(title))
+  const tick = (name: string) => world.anna.page.getByRole('checkbox', { name }).check()
+
+  /** What install.sh would do, which cannot run on a lab host: it writes below /usr/local. */
+  function installResponder(config: object): void {
+    const { own, responder } = world
+    const file = own.writeFor(
+      'scout',
+      'responder.json',
+      JSON.stringify({ ...config, state_dir: own.home('scout') }),
+      0o644,
+    )
+    own.setForward('scout', `"|env MAILSCOUT_RESPONDER_CONFIG=${file} ${lab.userNode} ${responder}"`)
+  }
+  let responderConfig: object
+
+  test('one command and three fields give service checks that pass', async () => {
+    const { anna } = world
+    const serve = world.run(world.rented, 'mailscout serve')
+    const [link] = await serve.awaitLog(/http:\/\/localhost:8080\S+/, 90_000)
+    await anna.page.goto(link.replace('localhost', monitorHost))
+    // The lab has only private addresses.
+    await anna.fill({ 'Private networks to monitor (optional)': '10.77.0.0/16' })
+    await anna.look('first-run')
+    await anna.press('Continue')
+    await anna.see('Domain or address')
+    await anna.press('General', 'Add networks for alerts')
+    await anna.fill({ 'Addresses or networks': world.pushAddress })
+    await anna.press('Save')
+    await anna.see(world.pushAddress)
+
+    await anna.press('Overview', 'Add monitor')
+    await anna.fill({ 'Domain or address': 'anna@own.test' })
+    await anna.press('Find services')
+    await anna.see('hosting provider probably blocks port 25')
+    await anna.fill({ Password: passwords.anna, 'Topic URL': world.topicUrl })
+    await anna.look('proposals')
+    await anna.press('Create monitors')
+    await anna.see('All first tests passed')
+    assert.deepEqual((await monitors()).map(({ name }) => name).sort(), [names.imap, names.submission])
+  })
+
+  test('with an outside account, a round trip and both directions of a mailbox pass', async () => {
+    const { anna, own } = world
+    own.addUser('scout')
+    await anna.press('General', 'Add mail account')
+    const servers = { 'SMTP server': 'mail.provider.test', 'IMAP server': 'mail.provider.test' }
+    await anna.fill({ 'E-mail address': 'probe@provider.test', Password: 'wrong', ...servers })
+    await anna.press('Test and save')
+    await anna.see('The test failed, and nothing was saved.')
+    await anna.fill({ Password: passwords.probe })
+    await anna.press('Test and save')
+    await anna.see('The account works and is saved.', 60_000)
+    await anna.look('mail-account')
+
+    await anna.press('Add monitor')
+    await anna.fill({ 'Domain or address': 'anna@own.test' })
+    await anna.press('Find services')
+    await tick(names.roundTrip)
+    await tick(names.delivery)
+    await anna.fill({ Password: passwords.anna })
+    await anna.look('proposals-with-account')
+    await anna.press('Create monitors')
+    responderConfig = JSON.parse(await anna.copy('/etc/mailscout/responder.json'))
+    installResponder(responderConfig)
+    await anna.look('first-tests')
+
+    for (const [role, name] of Object.entries(names)) {
+      await anna.press('Overview')
+      await anna.page.goto(`/#/monitors/${(await monitor(name)).id}`)
+      await anna.press('Edit monitor')
+      const times = role === 'imap' || role === 'submission' ? serviceTimes : mailTimes
+      await anna.fill({ ...times, 'Re-test delay': '2 s', 'Alert delay after a rejection': '3 s' })
+      await anna.press('Save')
+      await anna.see('Configuration')
+    }
+    await allAre('up')
+    await anna.see('Test messages go through mail.provider.test')
+    await anna.look('mailbox-monitor')
+    const passed = async (name: string) => (await results(name)).find(({ outcome }) => outcome === 'ok')
+    assert.equal((await passed(names.roundTrip))?.detail.relay, 'mail.provider.test')
+    assert.equal((await passed(names.delivery))?.stages.at(-1)?.name, 'outgoing')
+    await anna.press('Overview')
+    await anna.look('overview')
+  })
+
+  test('stopping the relay gives no DOWN', async () => {
+    const { anna, provider } = world
+    await provider.stop()
+    const notRun = async (name: string) =>
+      (await results(name)).filter(({ outcome }) => outcome === 'not_run').length
+    await until(
+      'two tests of each kind not to run',
+      async () => Math.min(await notRun(names.roundTrip), await notRun(names.delivery)) >= 2,
+      patiently,
+    )
+    await anna.press('Probes')
+    await anna.look('relay-down')
+    await provider.start()
+    await until(
+      'the round trip to pass again',
+      async () => (await results(names.roundTrip))[0]?.outcome === 'ok',
+      patiently,
+    )
+    await allAre('up')
+    assert.deepEqual(await titles(/DOWN/), [])
+  })
+
+  test("stopping the customer's Postfix gives one DOWN, and starting it one UP", async () => {
+    const { anna, own, provider } = world
+    await own.stop()
+    await allAre('down', [names.submission, names.roundTrip, names.delivery])
+    await never('a second DOWN', async () => (await titles(/DOWN/)).length > 1, 3000)
+    assert.equal((await titles(/^DOWN/)).length, 1)
+    await anna.press('Overview')
+    await anna.look('outage')
+    await own.start()
+    await provider.flush()
+    await allAre('up')
+    await until('the UP', async () => (await titles(/^UP/)).length > 0, patiently)
+  })
+
+  test('two more probes do not outvote the first, and then make a quorum that keeps the history', async () => {
+    const { anna, remotes } = world
+    const oldest = (await results(names.roundTrip)).at(-1)?.id
+    for (const { host, domain } of remotes) {
+      await anna.press('Probes', 'Add probe')
+      await anna.fill({ Name: host.name, Region: host.name })
+      await anna.press('Add probe')
+      await anna.fill({ 'Probe domain': domain, 'Private networks (optional)': '10.77.0.0/16' })
+      world.run(host, await anna.copy('command'))
+      await anna.page.getByRole('heading', { name: 'Connected', exact: true }).waitFor({ timeout: 60_000 })
+    }
+    await anna.see('Responders to update')
+    await anna.press('Test from the new locations')
+    const fromNew = async (outcome: string) =>
+      new Set(
+        (await results(names.roundTrip))
+          .filter((one) => one.outcome === outcome && one.region !== 'local')
+          .map(({ region }) => region),
+      ).size === 2
+    await until('both new locations to lose a message', () => fromNew('timeout'), patiently)
+    await anna.look('new-locations')
+    assert.equal((await monitor(names.roundTrip)).decision, 'up')
+
+    installResponder({ ...responderConfig, ...JSON.parse(`{${await anna.copy('responder setting')}}`) })
+    await anna.press('Test from the new locations')
+    await anna.page
+      .getByText('Not passed from every location yet')
+      .waitFor({ state: 'detached', timeout: 90_000 })
+    await anna.look('quorum-offer')
+    await anna.press('Use a quorum of two')
+    await anna.see('Quorum of two set for 4 monitors.')
+    await until(
+      'all monitors to pass from three locations',
+      async () =>
+        (await monitors()).every(
+          ({ quorum, verdicts }) =>
+            quorum === 2 && verdicts.filter(({ verdict }) => verdict === 'pass').length === 3,
+        ),
+      patiently,
+    )
+    assert.ok((await results(names.roundTrip)).some(({ id }) => id === oldest))
+    await anna.press('Overview')
+    await anna.look('three-locations')
+    const alerts = (await world.pushes()).map(({ title }) => title)
+    assert.deepEqual(
+      alerts.map((title) => title.split(':')[0]),
+      ['DOWN', 'UP'],
+      alerts.join('\n'),
+    )
+    assert.deepEqual(anna.faults, [])
+  })
+})
