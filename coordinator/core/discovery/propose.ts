@@ -184,7 +184,8 @@ function advise(report: DiscoveryReport, fleet: readonly FleetProbe[], isBlocked
         `The probe may not connect to private addresses (${closed.join(', ')}). The operator can allow the ` +
         "network: in the settings for the built-in probe, or in another probe's MAILSCOUT_ALLOW_TARGETS.",
     })
-  if (!fleet.some(({ returns_mail }) => returns_mail))
+  // The advice about port 25 has offered the same account already.
+  if (!isBlocked && !fleet.some(({ returns_mail }) => returns_mail))
     advice.push({
       code: 'no_return_mail',
       text: 'Round trips and mailbox checks need a probe with a mail account or an inbox of its own.',

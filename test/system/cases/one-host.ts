@@ -16,7 +16,7 @@ const names = {
   submission: 'Submission mail.own.test',
   imap: 'IMAP mail.own.test',
   roundTrip: 'Round trip own.test',
-  delivery: 'Delivery to anna@own.test',
+  delivery: 'Mail to and from anna@own.test',
 }
 /** Short times that keep the order of the defaults: a service check fails long before a message is missed. */
 const serviceTimes = {
@@ -38,6 +38,18 @@ describe('one host without port 25', { skip }, () => {
     world = await startOneHostWorld(lab, { chromium: chromiumPath ?? '', ntfy: ntfyPath ?? '' })
   })
   after(() => world?.stop())
+
+  let hasFailed = false
+  /** Each step builds on the one before, so nothing is waited for after a failure. */
+  const step = (name: string, work: () => Promise<void>) =>
+    test(name, async () => {
+      assert.ok(!hasFailed, 'an earlier step has failed')
+      await work().catch(async (error: unknown) => {
+        hasFailed = true
+        await world.anna.look('failure')
+        throw new Error(`${name}; pushed: ${await titles(/./)}`, { cause: error })
+      })
+    })
 
   /** Only to observe: every change is made in the dashboard. */
   const list = <T>(path: string) =>
@@ -74,7 +86,7 @@ describe('one host without port 25', { skip }, () => {
   }
   let responderConfig: object
 
-  test('one command and three fields give service checks that pass', async () => {
+  step('one command and three fields give service checks that pass', async () => {
     const { anna } = world
     const serve = world.run(world.rented, 'mailscout serve')
     const [link] = await serve.awaitLog(/http:\/\/localhost:8080\S+/, 90_000)
@@ -100,7 +112,7 @@ describe('one host without port 25', { skip }, () => {
     assert.deepEqual((await monitors()).map(({ name }) => name).sort(), [names.imap, names.submission])
   })
 
-  test('with an outside account, a round trip and both directions of a mailbox pass', async () => {
+  step('with an outside account, a round trip and both directions of a mailbox pass', async () => {
     const { anna, own } = world
     own.addUser('scout')
     await anna.press('General', 'Add mail account')
@@ -124,9 +136,10 @@ describe('one host without port 25', { skip }, () => {
     responderConfig = JSON.parse(await anna.copy('/etc/mailscout/responder.json'))
     installResponder(responderConfig)
     await anna.look('first-tests')
+    await anna.press('Test now')
+    await anna.see('All first tests passed')
 
     for (const [role, name] of Object.entries(names)) {
-      await anna.press('Overview')
       await anna.page.goto(`/#/monitors/${(await monitor(name)).id}`)
       await anna.press('Edit monitor')
       const times = role === 'imap' || role === 'submission' ? serviceTimes : mailTimes
@@ -144,7 +157,7 @@ describe('one host without port 25', { skip }, () => {
     await anna.look('overview')
   })
 
-  test('stopping the relay gives no DOWN', async () => {
+  step('stopping the relay gives no DOWN', async () => {
     const { anna, provider } = world
     await provider.stop()
     const notRun = async (name: string) =>
@@ -166,7 +179,7 @@ describe('one host without port 25', { skip }, () => {
     assert.deepEqual(await titles(/DOWN/), [])
   })
 
-  test("stopping the customer's Postfix gives one DOWN, and starting it one UP", async () => {
+  step("stopping the customer's Postfix gives one DOWN, and starting it one UP", async () => {
     const { anna, own, provider } = world
     await own.stop()
     await allAre('down', [names.submission, names.roundTrip, names.delivery])
@@ -180,55 +193,58 @@ describe('one host without port 25', { skip }, () => {
     await until('the UP', async () => (await titles(/^UP/)).length > 0, patiently)
   })
 
-  test('two more probes do not outvote the first, and then make a quorum that keeps the history', async () => {
-    const { anna, remotes } = world
-    const oldest = (await results(names.roundTrip)).at(-1)?.id
-    for (const { host, domain } of remotes) {
-      await anna.press('Probes', 'Add probe')
-      await anna.fill({ Name: host.name, Region: host.name })
-      await anna.press('Add probe')
-      await anna.fill({ 'Probe domain': domain, 'Private networks (optional)': '10.77.0.0/16' })
-      world.run(host, await anna.copy('command'))
-      await anna.page.getByRole('heading', { name: 'Connected', exact: true }).waitFor({ timeout: 60_000 })
-    }
-    await anna.see('Responders to update')
-    await anna.press('Test from the new locations')
-    const fromNew = async (outcome: string) =>
-      new Set(
-        (await results(names.roundTrip))
-          .filter((one) => one.outcome === outcome && one.region !== 'local')
-          .map(({ region }) => region),
-      ).size === 2
-    await until('both new locations to lose a message', () => fromNew('timeout'), patiently)
-    await anna.look('new-locations')
-    assert.equal((await monitor(names.roundTrip)).decision, 'up')
+  step(
+    'two more probes do not outvote the first, and then make a quorum that keeps the history',
+    async () => {
+      const { anna, remotes } = world
+      const oldest = (await results(names.roundTrip)).at(-1)?.id
+      for (const { host, domain } of remotes) {
+        await anna.press('Probes', 'Add probe')
+        await anna.fill({ Name: host.name, Region: host.name })
+        await anna.press('Add probe')
+        await anna.fill({ 'Probe domain': domain, 'Private networks (optional)': '10.77.0.0/16' })
+        world.run(host, await anna.copy('command'))
+        await anna.page.getByRole('heading', { name: 'Connected', exact: true }).waitFor({ timeout: 60_000 })
+      }
+      await anna.see('Responders to update')
+      await anna.press('Test from the new locations')
+      const fromNew = async (outcome: string) =>
+        new Set(
+          (await results(names.roundTrip))
+            .filter((one) => one.outcome === outcome && one.region !== 'local')
+            .map(({ region }) => region),
+        ).size === 2
+      await until('both new locations to lose a message', () => fromNew('timeout'), patiently)
+      await anna.look('new-locations')
+      assert.equal((await monitor(names.roundTrip)).decision, 'up')
 
-    installResponder({ ...responderConfig, ...JSON.parse(`{${await anna.copy('responder setting')}}`) })
-    await anna.press('Test from the new locations')
-    await anna.page
-      .getByText('Not passed from every location yet')
-      .waitFor({ state: 'detached', timeout: 90_000 })
-    await anna.look('quorum-offer')
-    await anna.press('Use a quorum of two')
-    await anna.see('Quorum of two set for 4 monitors.')
-    await until(
-      'all monitors to pass from three locations',
-      async () =>
-        (await monitors()).every(
-          ({ quorum, verdicts }) =>
-            quorum === 2 && verdicts.filter(({ verdict }) => verdict === 'pass').length === 3,
-        ),
-      patiently,
-    )
-    assert.ok((await results(names.roundTrip)).some(({ id }) => id === oldest))
-    await anna.press('Overview')
-    await anna.look('three-locations')
-    const alerts = (await world.pushes()).map(({ title }) => title)
-    assert.deepEqual(
-      alerts.map((title) => title.split(':')[0]),
-      ['DOWN', 'UP'],
-      alerts.join('\n'),
-    )
-    assert.deepEqual(anna.faults, [])
-  })
+      installResponder({ ...responderConfig, ...JSON.parse(`{${await anna.copy('responder setting')}}`) })
+      await anna.press('Test from the new locations')
+      await anna.page
+        .getByText('Not passed from every location yet')
+        .waitFor({ state: 'detached', timeout: 90_000 })
+      await anna.look('quorum-offer')
+      await anna.press('Use a quorum of two')
+      await anna.see('Quorum of two set for 4 monitors.')
+      await until(
+        'all monitors to pass from three locations',
+        async () =>
+          (await monitors()).every(
+            ({ quorum, verdicts }) =>
+              quorum === 2 && verdicts.filter(({ verdict }) => verdict === 'pass').length === 3,
+          ),
+        patiently,
+      )
+      assert.ok((await results(names.roundTrip)).some(({ id }) => id === oldest))
+      await anna.press('Overview')
+      await anna.look('three-locations')
+      const alerts = (await world.pushes()).map(({ title }) => title)
+      assert.deepEqual(
+        alerts.map((title) => title.split(':')[0]),
+        ['DOWN', 'UP'],
+        alerts.join('\n'),
+      )
+      assert.deepEqual(anna.faults, [])
+    },
+  )
 })
