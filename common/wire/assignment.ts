@@ -1,6 +1,16 @@
 /** What a probe is told to test: standing assignments, one-off jobs, and where its control trips go. */
+
 import { type Static, Type } from 'typebox'
+import { caCharsMax } from '../limits.ts'
 import { HostName, literals, MailAddress, nullable, Port, Recipient, strict, TimeMs, Uuid } from './schema.ts'
+
+/** How to make TLS with a server that needs more than the defaults. Capability `connect_options`. */
+const tlsOptions = {
+  /** Authorities to trust besides the public ones (PEM). */
+  ca: Type.Optional(Type.String({ minLength: 1, maxLength: caCharsMax })),
+  /** Also accept TLS 1.0 and 1.1, and short keys. */
+  legacy_tls: Type.Optional(Type.Boolean()),
+}
 
 export const Target = strict({
   address: Recipient,
@@ -9,13 +19,28 @@ export const Target = strict({
   port: Type.Optional(Port),
   /** `opportunistic` (the default) encrypts if offered; `required` also verifies the certificate. */
   tls: Type.Optional(literals('opportunistic', 'required', 'never')),
+  ...tlsOptions,
 })
 export type Target = Static<typeof Target>
+
+const OAuthText = Type.String({ minLength: 1, maxLength: 500 })
+export const OAuthGrant = strict({
+  grant: literals('client_credentials', 'refresh_token', 'service_account'),
+  token_url: OAuthText,
+  client_id: OAuthText,
+  scope: Type.Optional(OAuthText),
+})
+export type OAuthGrant = Static<typeof OAuthGrant>
 
 /** Whom to log in as. The password travels by itself, and is named by its secret. */
 export const Login = strict({
   user: Type.String({ minLength: 1, maxLength: 320 }),
   secret: Uuid,
+  /**
+   * The probe then gets access tokens in the place of a password. This says where the coordinator fetches
+   * them, and holds no secret. Capability `connect_options`.
+   */
+  oauth: Type.Optional(OAuthGrant),
 })
 export type Login = Static<typeof Login>
 
@@ -33,6 +58,7 @@ export const SmtpTarget = strict({
   /** As between mail servers: `opportunistic` encrypts if offered. */
   tls: literals('implicit', 'starttls', 'none', 'opportunistic', 'required'),
   verify_tls,
+  ...tlsOptions,
   auth: Type.Optional(Login),
 })
 export type SmtpTarget = Static<typeof SmtpTarget>
@@ -49,6 +75,7 @@ const mailboxAccess = {
   port: Port,
   tls: literals('implicit', 'starttls', 'none'),
   verify_tls,
+  ...tlsOptions,
   auth: Type.Optional(Login),
 }
 /** Left out: INBOX. */
@@ -71,7 +98,13 @@ export type Mailbox = Static<typeof Mailbox>
 /**
  * The customer's server that sends a message to the probe, with the mailbox's login. Capability `abilities`.
  */
-export const Submission = strict({ host: HostName, port: Port, tls: mailboxAccess.tls, verify_tls })
+export const Submission = strict({
+  host: HostName,
+  port: Port,
+  tls: mailboxAccess.tls,
+  verify_tls,
+  ...tlsOptions,
+})
 export type Submission = Static<typeof Submission>
 export const MailboxTarget = strict({
   ...Target.properties,
@@ -118,7 +151,9 @@ export const TestPlan = Type.Unsafe<TestPlan>(
 )
 
 /** What of a target takes a login: the mailbox that is read, or the service itself. */
-export type Access = Partial<Pick<SmtpTarget, 'host' | 'port' | 'tls' | 'verify_tls' | 'auth'>>
+export type Access = Partial<
+  Pick<SmtpTarget, 'host' | 'port' | 'tls' | 'verify_tls' | 'ca' | 'legacy_tls' | 'auth'>
+>
 export const accessOf = (target: MonitorTarget): Access =>
   ('mailbox' in target ? target.mailbox : target) as Access
 
