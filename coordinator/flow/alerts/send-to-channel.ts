@@ -7,6 +7,7 @@ import { channels, sendTo } from '../../channels/kinds.ts'
 import { perDayMax } from '../../core/alerts/channels.ts'
 import { describeAlert, wholeText } from '../../core/alerts/message.ts'
 import { heldForMs, retryInMs } from '../../core/alerts/retries.ts'
+import { ownCustomerId } from '../../core/built-in.ts'
 import type { ReadSecretKeys } from '../../secret-keys.ts'
 import {
   type DestinationKey,
@@ -48,7 +49,8 @@ function parcelOf(page: PageInHand, { customer_name, monitor_id, escalated }: Se
       : { id: customer_id, name: customer_name }
   return {
     ...{ id, created_ms, alert, customer, link, escalated },
-    message: describeAlert(alert, customer?.name ?? null),
+    // Somebody who monitors their own mail has never heard of this customer.
+    message: describeAlert(alert, customer_id === ownCustomerId ? null : (customer?.name ?? null)),
     incident: incident_id === null || monitor_id === null ? null : { id: incident_id, monitor_id },
   }
 }

@@ -17,7 +17,7 @@ export const probes: Collection<Probe> = {
   path: 'probes',
   title: 'Probes',
   one: 'probe',
-  about: 'Probes run the tests. To confirm an outage you need two, in different regions and networks.',
+  about: 'Probes run the tests. Two in different regions and networks can confirm each other’s failures.',
   owned: 'never',
   blank: () => ({}),
   Fields: () => ['name', 'region', 'provider', 'asn'].map((name) => <Field key={name} name={name} />),

@@ -22,7 +22,7 @@ const titles: Record<IncidentEventType, (detail: Detail) => Said> = {
     if (detail.flapping !== true) return 'Incident opened'
     return 'Incident opened: the monitor is flapping'
   },
-  confirmed: () => 'Outage confirmed by a quorum of locations',
+  confirmed: () => 'Outage confirmed',
   witnessed: () => 'A quorum of locations is failing, but their self-checks have not passed',
   passes_again: () => 'Tests no longer fail from a quorum of locations',
   returned_late: (detail) =>

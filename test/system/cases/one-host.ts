@@ -185,6 +185,7 @@ describe('one host without port 25', { skip }, () => {
     await allAre('down', [names.submission, names.roundTrip, names.delivery])
     await never('a second DOWN', async () => (await titles(/DOWN/)).length > 1, 3000)
     assert.equal((await titles(/^DOWN/)).length, 1)
+    assert.doesNotMatch((await world.pushes())[0]?.message ?? '', /Customer/)
     await anna.press('Overview')
     await anna.look('outage')
     await own.start()
