@@ -1,0 +1,22 @@
+/** Where Microsoft 365 and Google give out access tokens for mailboxes, and what to ask them for. */
+
+export const microsoft = {
+  /** `tenant`: the directory's ID, or one of its domains. */
+  tokenUrl: (tenant: string): string =>
+    `https://login.microsoftonline.com/${encodeURIComponent(tenant)}/oauth2/v2.0/token`,
+  /** Both ask for whatever has been granted to the application, which may be IMAP, POP3 and SMTP. */
+  scope: (hasRefreshToken: boolean): string =>
+    hasRefreshToken ? 'https://outlook.office.com/.default offline_access' : 'https://outlook.office365.com/.default',
+}
+
+export const google = {
+  hosts: /(^|\.)(gmail|googlemail)\.com$/i,
+  tokenUrl: 'https://oauth2.googleapis.com/token',
+  scope: 'https://mail.google.com/',
+}
+
+/** The tenant in a URL that `microsoft.tokenUrl` has made. */
+export function tenantOf(tokenUrl: string): string | undefined {
+  const tenant = /^https:\/\/login\.microsoftonline\.com\/([\w.-]+)\/oauth2\/v2\.0\/token$/.exec(tokenUrl)
+  return tenant?.[1]
+}
