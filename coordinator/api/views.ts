@@ -10,6 +10,8 @@ import type { Place, Result } from '../contract/results.ts'
 import { diagnose } from '../core/alerts/diagnosis.ts'
 import { failsWidely } from '../core/judgement/verdict.ts'
 import type { Legs } from '../core/legs.ts'
+import { probeExcesses, probeVolume } from '../core/quotas/probe-quota.ts'
+import { quotaWarnings } from '../core/setting-warnings.ts'
 import type { PageRow } from '../store/alerts/pages.ts'
 import type { ProbeRow } from '../store/fleet/probes.ts'
 import type { ResultRow } from '../store/history/results.ts'
@@ -69,7 +71,20 @@ export const showProbe = (row: ProbeRow): Probe => ({
   abilities: row.health?.abilities ?? null,
   clock_offset_ms: row.clock_offset_ms,
   fails_widely: failsWidely(row),
+  ...showQuotas(row),
   last_seen_at: isoOrNull(row.last_seen_at),
   version: row.version,
   created_at: isoTime(row.created_at),
 })
+
+function showQuotas({ health, ...row }: ProbeRow): Pick<Probe, 'messages_per_day' | 'warnings'> {
+  const probe = {
+    ...row,
+    relay: health?.abilities?.relay ?? null,
+    inbox_detail: health?.inbox_detail ?? null,
+  }
+  return {
+    messages_per_day: probeVolume(probe),
+    warnings: quotaWarnings('probe_quota', probeExcesses(probe)),
+  }
+}

@@ -66,7 +66,7 @@ const Proposal = Type.Object({
     oneOf(...proposalStatuses),
     'What the probe found. `untrusted`: it answers with a certificate that is not trusted. `private`: the ' +
       'probe may not connect to its address. `untested`: it needs a password or a responder. ' +
-      '`unavailable`: no probe can run it',
+      '`unavailable`: no probe can run it, or it needs an OAuth login',
     'ok',
   ),
   detail: field(Text, 'The same as a sentence', 'Answered in 48 ms.'),

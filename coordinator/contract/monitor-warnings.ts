@@ -2,6 +2,7 @@ import { Type } from 'typebox'
 import { outcomes } from '../../common/wire/results.ts'
 import { urgencies } from '../core/certificates.ts'
 import { findingKinds } from '../core/findings/kinds.ts'
+import { settingWarningCodes } from '../core/setting-warnings.ts'
 import { at, field, Int, oneOf, orNull, ProbeId, Text, Time } from './schemas.ts'
 
 export const Notice = Type.Object({
@@ -65,3 +66,30 @@ export const Certificate = Type.Object({
     null,
   ),
 })
+
+export const SettingWarning = Type.Object({
+  code: field(
+    oneOf(...settingWarningCodes),
+    "`mailbox_quota`: the customer's mailbox exceeds a limit of its provider. `probe_quota`: a probe's " +
+      'relay or return mailbox does. `legacy_tls`: outdated TLS is accepted. More may be added',
+    'mailbox_quota',
+  ),
+  text: field(
+    Text,
+    'The problem and what to do',
+    'Google lets a free Gmail account send 500 messages a day, but the mailbox has to send 864 a day. An ' +
+      'interval of 10 min or longer fits.',
+  ),
+  period_s: field(orNull(Int), 'The shortest interval that avoids it, in seconds; null if none does', 600),
+})
+
+export const MessagesPerDay = Type.Object(
+  {
+    received: field(Int, 'Test messages, including those of per-MX checks', 216),
+    sent: field(Int, 'Replies, or the messages of the outgoing direction', 216),
+  },
+  {
+    description:
+      "What the customer's mailbox handles in a day without incidents. Both are 0 for a service check",
+  },
+)

@@ -2,7 +2,7 @@ import { type Static, Type } from 'typebox'
 import { standings } from '../core/monitor-standing.ts'
 import { type Lack, lacks } from '../core/promise/lacks.ts'
 import { monitorSettings } from './monitor-settings.ts'
-import { Certificate, Notice, Route } from './monitor-warnings.ts'
+import { Certificate, MessagesPerDay, Notice, Route, SettingWarning } from './monitor-warnings.ts'
 import {
   at,
   CustomerId,
@@ -113,6 +113,11 @@ export const Monitor = Type.Object({
       'server. `GET /v1/findings` has their ids and history',
     examples: [[]],
   }),
+  messages_per_day: MessagesPerDay,
+  warnings: Type.Array(SettingWarning, {
+    description: 'Warnings about its settings. They are not sent to anybody',
+    examples: [[]],
+  }),
   routes: Type.Array(Route, {
     description:
       'The per-MX checks of a round trip whose target has several MX hosts or IP versions. Every hour, one ' +
@@ -209,6 +214,11 @@ export const Counts = Type.Object({
 export const Preview = Type.Object({
   detection_bound_s: field(orNull(Num), 'The maximum time to alert; null if there are `errors`', 1660),
   errors: field(ProblemSchema.properties.errors, 'Why these settings would be rejected', []),
+  messages_per_day: MessagesPerDay,
+  warnings: Type.Array(SettingWarning, {
+    description: 'What to consider before saving. Only operators get `probe_quota`',
+    examples: [[]],
+  }),
   service_level: LevelName,
   period_min_s: field(Int, 'The shortest interval that the service level allows, in seconds', 300),
   vantages_max: field(Int, 'The maximum number of locations that the service level allows', 3),

@@ -1,4 +1,5 @@
 import { type Static, Type } from 'typebox'
+import { SettingWarning } from './monitor-warnings.ts'
 import {
   at,
   field,
@@ -83,6 +84,17 @@ export const Probe = Type.Object({
       'count',
     false,
   ),
+  messages_per_day: Type.Object(
+    {
+      relay: field(orNull(Int), 'Sent through its relay; null if it has none', 216),
+      return_mailbox: field(orNull(Int), 'Received in its return mailbox; null if it has none', 216),
+    },
+    { description: 'The messages that its scheduled tests cause in a day without incidents' },
+  ),
+  warnings: Type.Array(SettingWarning, {
+    description: "The limits of the relay's or the return mailbox's provider that those exceed",
+    examples: [[]],
+  }),
   last_seen_at: field(orNull(Time), 'When it last made contact; null if never', at('16:12:30.201')),
   version: field(orNull(Text), 'Its software version; null if it has never connected', '0.2.0'),
   created_at: field(Time, 'When it was created', '2026-10-02T09:15:20.434Z'),

@@ -264,6 +264,8 @@ function monitor({ index, name, address, decision, customer = 1 }: MonitorSpec):
     mail_system_name: null,
     certificates: [],
     detection_bound_lacks: [],
+    messages_per_day: { received: 216, sent: 216 },
+    warnings: [],
     detection_bound_s: 1660,
     detection_bound_now_s: decision === 'pending' ? null : 1660,
   }
@@ -446,6 +448,8 @@ function probes(count: number, nowMs: number): Probe[] {
     },
     clock_offset_ms: [2.4, -11, 0.2, 37, -1840, 5, null, 12][place] ?? null,
     fails_widely: false,
+    messages_per_day: { relay: null, return_mailbox: null },
+    warnings: [],
     created_at: iso(nowMs - 30 * 24 * 60 * minuteMs),
     last_seen_at: iso(nowMs - (place === 6 ? 41 * minuteMs : (4 + place * 3) * secondMs)),
     version: '0.1.0',

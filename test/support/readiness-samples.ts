@@ -23,6 +23,8 @@ export const bareFacts: ReadinessFacts = {
   root_key: 'ohZhHIXk1zH-bTPtwbNQorzHXuCckhArfJtNlxfGBuc',
   return_domains: [],
   unanswered: { count: 0, first: [] },
+  busy_mailboxes: [],
+  loaded_probes: [],
   long_pending: { count: 0, first: [] },
   operator_phone: null,
   operator_tests: [],

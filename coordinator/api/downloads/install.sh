@@ -29,6 +29,7 @@ sh install.sh --uninstall [--dry-run]
   --system           postfix, exim, sendmail or opensmtpd, if detection picks the wrong one;
                      sieve, procmail or maildrop, if that delivers the mail
   --node             the path of Node.js, if it is not found; "none" for the sh version (needs OpenSSL 3)
+  --envelope-from    the envelope sender of replies, where the null sender is rejected
   --keep-copies      keep a copy of each test message in the mailbox
   --wait SECONDS     wait for the first test message and report the result
   --dry-run          show what would be done without changing anything
@@ -45,7 +46,7 @@ has() { command -v "$1" >/dev/null 2>&1; }
 lower() { tr '[:upper:]' '[:lower:]'; }
 
 address='' root_keys='' return_domains='' from='' given_program='' sha256='' system='' node='' wait_s=0
-keep_copies=no dry_run=no uninstall=no
+envelope_from='' keep_copies=no dry_run=no uninstall=no
 while [ $# -gt 0 ]; do
   case $1 in
     --keep-copies) keep_copies=yes ;;
@@ -63,6 +64,7 @@ while [ $# -gt 0 ]; do
         --sha256) sha256=$2 ;;
         --system) system=$2 ;;
         --node) node=$2 ;;
+        --envelope-from) envelope_from=$(say "$2" | lower) ;;
         --wait) wait_s=$2 ;;
         *) fail "unknown option $1; see --help" ;;
       esac
@@ -516,7 +518,7 @@ settings() { [ ! -f "$config" ] || LC_ALL=C tr -d '\000\r' <"$config" | LC_ALL=C
 # The settings that are there, with ours added. A trial under another folder must not remember in /var/lib.
 merged_config() {
   settings | awk -v keys="$root_keys" -v domains="$return_domains" -v address="$address" \
-    -v state="${prefix:+$state}" '
+    -v state="${prefix:+$state}" -v sender="$envelope_from" '
     function add(name, value) {
       if (!index(text, "\"" name "\"")) sub(/[{]/, "{\n  \"" name "\": " value (text ~ /:/ ? "," : ""), text)
     }
@@ -536,7 +538,11 @@ merged_config() {
       if (text !~ /^[ \t\n]*[{].*[}][ \t\n]*$/) exit 1
       if (state != "") add("state_dir", "\"" state "\"")
       # Settings without any address mean all whose mail comes here.
-      if (NR == 0 || text ~ /"addresses"[ \t\n:]*[[][ \t\n]*"/) extend("addresses", address)
+      if (NR == 0 || sender != "" || text ~ /"addresses"[ \t\n:]*[[][ \t\n]*"/) extend("addresses", address)
+      if (sender != "") {
+        add("envelope_from", "\"\"")
+        sub(/"envelope_from"[ \t\n:]*"[^"]*"/, "\"envelope_from\": \"" sender "\"", text)
+      }
       extend("return_domains", domains)
       extend("root_keys", keys)
       printf "%s", text
@@ -660,6 +666,13 @@ case $name in
   root | [!a-z0-9_]* | *[!a-z0-9._-]*)
     fail "use another test address: $address cannot belong to a regular user"
     ;;
+esac
+case $envelope_from in
+  '') ;;
+  "$address") fail '--envelope-from must not be the test address: use a mailbox that somebody reads' ;;
+  *[!a-z0-9._+@-]* | *@*@*) fail "--envelope-from takes a plain mail address, not $envelope_from" ;;
+  ?*@?*) ;;
+  *) fail "--envelope-from takes a mail address, not $envelope_from" ;;
 esac
 case $wait_s in *[!0-9]*) fail "--wait takes seconds: $wait_s" ;; esac
 

@@ -13,6 +13,8 @@ export type GuideInput = {
   sha256: string | undefined
   /** The same of its form for sh. */
   shSha256?: string | undefined
+  /** Whether a probe reads its replies from a mailbox at Google. */
+  repliesToGoogle?: boolean
 }
 
 export type Guide = {
@@ -26,6 +28,23 @@ export type Guide = {
 export const configPath = '/etc/mailscout/responder.json'
 export const programPath = '/usr/local/bin/mailscout-responder'
 export const lastStep = 'Press "Test now". The monitor stays "pending" until the first reply arrives.'
+
+/**
+ * For the null sender, SPF is checked against the server's HELO name, and many servers add no DKIM signature.
+ * Gmail needs one of the two. `how`: how this kind of installation is given the sender.
+ */
+export function senderSteps(
+  { address, repliesToGoogle }: GuideInput,
+  how = (sender: string) => `add "envelope_from": "${sender}" to responder.json`,
+): string[] {
+  if (!repliesToGoogle) return []
+  const sender = address.replace(/^.*@/, /^postmaster@/i.test(address) ? 'bounces@' : 'postmaster@')
+  return [
+    'Replies go to a mailbox at Google, which can reject them (550 5.7.26) because they come from the null ' +
+      `sender. Unless your server signs such mail with DKIM, ${how(sender)}. Use an address that somebody ` +
+      "reads, and check that its domain's SPF record covers your server.",
+  ]
+}
 
 /** `more`: settings that a way of delivery needs beside those that all need. */
 export const configFile = ({ config }: GuideInput, more: object = {}): GuideFile => ({

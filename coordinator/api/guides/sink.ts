@@ -7,6 +7,7 @@ import {
   type GuideInput,
   lastStep,
   programSource,
+  senderSteps,
   unitFile,
   writing,
 } from './guide.ts'
@@ -31,6 +32,7 @@ export function sinkGuide(input: GuideInput): Guide {
         `smtp:[127.0.0.1]:${port}`,
       'Replies are sent through port 25 on the same host. To use another server, change "submit" in ' +
         `${configPath} and restart the service.`,
+      ...senderSteps(input),
       lastStep,
     ],
   }

@@ -8,6 +8,7 @@ import {
   programPath,
   programSource,
   quoted,
+  senderSteps,
 } from './guide.ts'
 
 const remarks = {
@@ -47,6 +48,7 @@ export function pipeGuide(system: PipeSystem, input: GuideInput): Guide {
         `copy both files to it and use --program ${programName} instead of --from.`,
       remarks[system],
       'Replies are sent through the local sendmail program, like other outgoing mail.',
+      ...senderSteps(input, (sender) => `run ${scriptName} with --envelope-from ${quoted(sender)}`),
       lastStep,
     ],
   }

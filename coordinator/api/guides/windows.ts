@@ -1,6 +1,14 @@
 /** Mail servers on Windows: IMail runs the responder itself; old Exchange servers leave mails in a folder. */
 import { eventSinkName, eventSinkScriptName, programName } from '../monitors/responder-files.ts'
-import { configFile, type Guide, type GuideFile, type GuideInput, lastStep, programSource } from './guide.ts'
+import {
+  configFile,
+  type Guide,
+  type GuideFile,
+  type GuideInput,
+  lastStep,
+  programSource,
+  senderSteps,
+} from './guide.ts'
 
 /** Without blanks, so that no path needs quotes. */
 const folder = 'C:\\Mailscout'
@@ -29,6 +37,7 @@ export function imailGuide(input: GuideInput): Guide {
       'IMail appends the name of the message file. Replies are sent through IMail, so it must relay ' +
         'mail from 127.0.0.1.',
       `If no reply arrives, see ${journalPath} for the reason.`,
+      ...senderSteps(input),
       lastStep,
     ],
   }
@@ -54,6 +63,7 @@ export function eventSinkGuide(input: GuideInput): Guide {
       'Run there, as an administrator:\nschtasks /create /tn Mailscout /sc minute /ru SYSTEM /tr ' +
         `"${responder} drop-folder \\\\EXCHANGE\\mailscout"`,
       `If no reply arrives, see ${journalPath} for the reason.`,
+      ...senderSteps(input),
       lastStep,
     ],
   }

@@ -1,9 +1,14 @@
 /** What settings would mean, before anybody saves them. */
 
+import { Type } from 'typebox'
+import { readMailbox } from '../../../common/typed.ts'
 import { monitorSettings } from '../../contract/monitor-settings.ts'
 import { Preview } from '../../contract/monitors.ts'
-import { NewOwner, partial, query } from '../../contract/schemas.ts'
+import { readPastedHost } from '../../contract/pasted-host.ts'
+import { field, MonitorId, NewOwner, partial, query, Truth } from '../../contract/schemas.ts'
 import { contractS, reachOf } from '../../core/promise/promise.ts'
+import { legacyTlsWarning } from '../../core/setting-warnings.ts'
+import { previewWarnings } from '../../flow/monitors/preview-warnings.ts'
 import { customerOf } from '../../manage/actor.ts'
 import { levelOf } from '../../manage/known-customer.ts'
 import { beyondLevel, completeTiming, modesGranted, timingFaults } from '../../manage/monitor-rules.ts'
@@ -11,30 +16,60 @@ import { stepsOfPolicies } from '../../store/monitors/promises.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 
 const { name: _, target: __, accept_echo: ___, mail_system_id: ____, ...timing } = monitorSettings
-const PreviewQuery = query({ customer_id: NewOwner, ...partial(timing).properties })
+
+/** Any text will do, because a form asks while somebody is still typing. */
+const typed = (description: string, example: string, read: (text: string) => string) =>
+  Type.String({ maxLength: 320, expects: 'at most 320 characters', description, examples: [example], read })
+const host = (description: string, example: string) =>
+  typed(description, example, (text) => readPastedHost(text).host)
+
+const ofTarget = {
+  monitor_id: field(MonitorId, 'The monitor that is being changed, so that it is not counted twice'),
+  address: typed('`target.address`', 'scout@acme.example', readMailbox),
+  host: host('`target.host`', 'mx.acme.example'),
+  mailbox_host: host('`target.mailbox.host`', 'imap.acme.example'),
+  submission_host: host('`target.submission.host`', 'smtp.acme.example'),
+  legacy_tls: field(Truth, 'Whether `legacy_tls` is set anywhere in the target', false),
+}
+const PreviewQuery = query({ customer_id: NewOwner, ...partial({ ...timing, ...ofTarget }).properties })
+
 export function registerMonitorPreview(app: ApiServer, context: ApiContext): void {
   const schema = {
     tags: ['monitors'],
-    summary: 'Preview the maximum time to alert for monitor settings',
+    summary: 'Preview the maximum time to alert, message volume and warnings for monitor settings',
     description: 'Nothing is saved. Omitted settings use their defaults.',
     querystring: PreviewQuery,
     response: { 200: Preview },
   }
-  app.get('/monitors/preview', { config: { needs: 'read' }, schema }, async (request) => {
-    const customer_id = customerOf(request.identity, request.query.customer_id)
-    return read(context, customer_id, async (sql) => {
+  app.get('/monitors/preview', { config: { needs: 'read' }, schema }, async ({ identity, query }) => {
+    const customer_id = customerOf(identity, query.customer_id)
+    const { level, monitor, steps } = await read(context, customer_id, async (sql) => {
       const level = await levelOf(sql, customer_id)
-      const monitor = completeTiming({ kind: 'roundtrip', ...request.query }, level)
-      const errors = [...timingFaults(monitor), ...beyondLevel(monitor, level)]
+      const monitor = completeTiming({ kind: 'roundtrip', ...query }, level)
       const [steps = null] = (await stepsOfPolicies(sql, [{ ...monitor, customer_id }])).values()
-      return {
-        detection_bound_s: errors.length > 0 ? null : contractS(monitor, reachOf(steps)),
-        errors,
-        service_level: level.name,
-        period_min_s: level.period_min_s,
-        vantages_max: level.vantages,
-        modes: modesGranted(level),
-      }
+      return { level, monitor, steps }
     })
+    const errors = [...timingFaults(monitor), ...beyondLevel(monitor, level)]
+    const target = {
+      address: query.address,
+      host: query.host || undefined,
+      mailbox: { host: query.mailbox_host },
+      submission: query.submission_host ? { host: query.submission_host } : undefined,
+    }
+    const { messages_per_day, warnings } = await previewWarnings(
+      context,
+      { ...monitor, customer_id, id: query.monitor_id ?? null, target },
+      { seesProbes: identity.customer_id === null },
+    )
+    return {
+      detection_bound_s: errors.length > 0 ? null : contractS(monitor, reachOf(steps)),
+      errors,
+      messages_per_day,
+      warnings: [...warnings, ...(query.legacy_tls ? [legacyTlsWarning] : [])],
+      service_level: level.name,
+      period_min_s: level.period_min_s,
+      vantages_max: level.vantages,
+      modes: modesGranted(level),
+    }
   })
 }

@@ -13,6 +13,9 @@ import {
   promise,
   reachOf,
 } from '../../core/promise/promise.ts'
+import { mailboxExcess, mailboxUseOf } from '../../core/quotas/monitor-quota.ts'
+import { volumeOf } from '../../core/quotas/volume.ts'
+import { allowsLegacyTls, legacyTlsWarning, quotaWarnings } from '../../core/setting-warnings.ts'
 import { showTarget } from '../../manage/login.ts'
 import type { MonitorRow, StandingTest } from '../../store/monitors/monitors.ts'
 import { showNotices } from '../findings/finding-view.ts'
@@ -55,6 +58,8 @@ export function showMonitor(
   }
   const situation = { now_ms, mail_arrives: isMailArriving(decision) }
   const promised = promise(watched, vantages.map(promisedVantage), reachOf(steps), backing)
+  const mx = [...routes.map(({ mx }) => mx), ...standing.flatMap(({ detail }) => detail?.mx ?? [])]
+  const use = mailboxUseOf(row, { mx, routes: routes.length })
   return {
     ...row,
     target: showTarget(row.target),
@@ -72,6 +77,11 @@ export function showMonitor(
     decision_since: isoTime(decision_since),
     verdicts: vantages.map(showVerdict),
     notices: findings.flatMap((finding) => showNotices(finding, situation)),
+    messages_per_day: volumeOf(use),
+    warnings: [
+      ...quotaWarnings('mailbox_quota', [mailboxExcess(use)]),
+      ...(allowsLegacyTls(row.target) ? [legacyTlsWarning] : []),
+    ],
     routes: routes.map((route) => showRoute(route, now_ms)),
     certificates: showCertificates({ target: row.target, standing, routes }),
     detection_bound_s: promised.contract_s,

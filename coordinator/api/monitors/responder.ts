@@ -3,9 +3,10 @@ import { MailscoutError } from '../../../common/errors.ts'
 import { isOfKind } from '../../../common/wire/assignment.ts'
 import { Guide, System } from '../../contract/responder.ts'
 import { ById, field, query } from '../../contract/schemas.ts'
+import { receivesAtGoogle } from '../../core/quotas/probe-quota.ts'
 import { domainsToPin } from '../../core/readiness/return-domains.ts'
 import { knownMonitor } from '../../manage/monitors.ts'
-import { returnDomains } from '../../store/fleet/probes.ts'
+import { listLoadedProbes, returnDomains } from '../../store/fleet/probes.ts'
 import { targetAddresses } from '../../store/monitors/monitors.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 import { readDownload, shProgramPath } from './responder-files.ts'
@@ -50,6 +51,7 @@ export function registerResponder(app: ApiServer, context: ApiContext): void {
       return responderGuide(request.query.system ?? 'postfix', {
         address,
         config,
+        repliesToGoogle: (await listLoadedProbes(context.database.system)).some(receivesAtGoogle),
         from: `${context.setup.publicUrl}/responder`,
         sha256: program?.sha256.toString('hex'),
         shSha256: (await readDownload(shProgramPath))?.sha256.toString('hex'),

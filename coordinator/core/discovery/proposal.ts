@@ -9,6 +9,8 @@ export const adviceCodes = [
   'port_25_blocked',
   'private_address',
   'no_return_mail',
+  'oauth_required',
+  'app_password',
   'source_unusable',
 ] as const
 

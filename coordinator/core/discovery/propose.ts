@@ -1,6 +1,8 @@
 /** Turns a probe's discovery report into monitors to choose from, and advice on what limits them. */
+
 import type { DiscoveredService, DiscoveryReport } from '../../../common/wire/discovery.ts'
 import { inUnicode } from '../international-domains.ts'
+import { isAtGoogle, isAtMicrosoft } from '../quotas/providers.ts'
 import type { Advice, Proposal } from './proposal.ts'
 
 /** What a probe in service can do. */
@@ -63,7 +65,7 @@ function proposeService(
     status: state === 'timeout' || state === 'refused' ? 'failed' : state,
     detail: withUnicodeNames(describe(service, isBlocked)),
     sources,
-    logins: takesPassword(service) ? [loginAt('target.auth', service)] : [],
+    logins: takesPassword(service) && !needsOAuth(service) ? [loginAt('target.auth', service)] : [],
   }
 }
 
@@ -76,6 +78,13 @@ const serverOf = ({ host, port, tls, state }: DiscoveredService) => ({
 
 const takesPassword = ({ role, tls }: DiscoveredService): boolean =>
   role !== 'mx' && (tls === 'implicit' || tls === 'starttls')
+
+/** By the host, because a domain whose MX is Microsoft's may still keep mailboxes on its own server. */
+const needsOAuth = ({ role, host }: DiscoveredService): boolean =>
+  role !== 'mx' && isAtMicrosoft({ address: '', hosts: [host] })
+
+const needsAppPassword = ({ role, host }: DiscoveredService): boolean =>
+  role !== 'mx' && isAtGoogle({ address: '', hosts: [host] })
 
 const loginAt = (field: string, { host, port, state }: DiscoveredService) => ({
   field,
@@ -143,8 +152,12 @@ function proposeMessages(subject: string, services: readonly DiscoveredService[]
     sources: reader.sources,
     logins: [loginAt('target.mailbox.auth', reader)],
   }
+  if (needsOAuth(reader)) {
+    const detail = 'Needs an OAuth login, so add this monitor by hand.'
+    return [roundTrip, { ...delivery, status: 'unavailable', detail, logins: [] }]
+  }
   const sender = bestOf(services.filter(takesPassword), 'submission')
-  if (sender === undefined) return [roundTrip, delivery]
+  if (sender === undefined || needsOAuth(sender)) return [roundTrip, delivery]
   const twoWay: Proposal = {
     ...delivery,
     role: 'two_way',
@@ -189,6 +202,20 @@ function advise(report: DiscoveryReport, fleet: readonly FleetProbe[], isBlocked
     advice.push({
       code: 'no_return_mail',
       text: 'Round trips and mailbox checks need a probe with a mail account or an inbox of its own.',
+    })
+  if (report.services.some(needsOAuth))
+    advice.push({
+      code: 'oauth_required',
+      text:
+        'At Microsoft, IMAP and POP3 logins need OAuth: a password does not work. The checks proposed here ' +
+        'stop before the login.',
+    })
+  if (report.services.some(needsAppPassword))
+    advice.push({
+      code: 'app_password',
+      text:
+        'At Google, IMAP and POP3 logins need OAuth or an app password: ' +
+        "the account's password does not work.",
     })
   return [...advice, ...notes.map((text): Advice => ({ code: 'source_unusable', text }))]
 }

@@ -1,7 +1,10 @@
 /** The facts that the readiness list is made from. */
+
 import type { ChannelKind } from '../alerts/channels.ts'
 import type { BuiltInStatus } from '../built-in.ts'
 import type { TripToReference } from '../promise/promise.ts'
+import type { MailboxUse } from '../quotas/monitor-quota.ts'
+import type { LoadedProbe } from '../quotas/probe-quota.ts'
 import type { GatewayName, StuckPages, TestOfWay } from '../sms/way.ts'
 import type { Named, Some } from './item.ts'
 
@@ -63,6 +66,9 @@ export type ReadinessFacts = {
   }
   /** Monitors that have waited for their first passed test for more than a day. */
   long_pending: Some<Named & { customer: string }>
+  /** The monitors of accounts that may be over a limit of their provider. */
+  busy_mailboxes: readonly (Named & MailboxUse)[]
+  loaded_probes: readonly (Named & LoadedProbe)[]
   /** Why stored passwords cannot be read; null: all can. */
   password_fault: string | null
   /** The newest customer and what belongs to it, for the next command. */

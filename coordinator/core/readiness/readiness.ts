@@ -3,6 +3,7 @@
  * operator works through it. An item that is not green says what is wrong, what that means for an outage, and
  * what to do.
  */
+
 import { builtInProbe } from './built-in-probe.ts'
 import { destinations } from './destinations.ts'
 import type { ReadinessFacts } from './facts.ts'
@@ -10,6 +11,7 @@ import type { ReadinessItem, Status } from './item.ts'
 import { outgoingMail } from './outgoing-mail.ts'
 import { pendingMonitors } from './pending-monitors.ts'
 import { clocks, inboxes, independentProbes, references } from './probes.ts'
+import { providerLimits } from './quotas.ts'
 import { rejectedProbes } from './rejected-probes.ts'
 import { returnDomains } from './return-domains.ts'
 import { monitors, passwords, publicAddress, settingNames } from './setup.ts'
@@ -36,6 +38,7 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   inboxes,
   rejectedProbes,
   clocks,
+  providerLimits,
   smsPerDay,
 ]
 

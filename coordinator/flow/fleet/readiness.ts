@@ -17,6 +17,7 @@ import { listOverdrafts } from '../../store/alerts/sms-allowance.ts'
 import { countedDomains, listOperatorTests, readStuckPages } from '../../store/alerts/sms-way.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Database } from '../../store/db/database.ts'
+import { listLoadedProbes } from '../../store/fleet/probes.ts'
 import {
   listOtherMethods,
   listPhones,
@@ -30,6 +31,7 @@ import {
   readNewest,
   readProbeFacts,
 } from '../../store/fleet/readiness.ts'
+import { listBusyMailboxes } from '../../store/monitors/volumes.ts'
 import type { Setup } from '../monitors/backing.ts'
 import { faultOfSecrets } from '../monitors/secrets.ts'
 
@@ -104,6 +106,7 @@ async function readFacts({
       readStuckPages(sql),
       countedDomains(sql),
     ])
+  const [busy_mailboxes, loaded_probes] = await Promise.all([listBusyMailboxes(sql), listLoadedProbes(sql)])
   const outside = probesOutside(probes, setup.returnDomains).map(({ id }) => id)
   return {
     ...{ now_ms, probes, monitors, newest, overdrafts, operator_tests, stuck, watched_domains, ...phones },
@@ -117,6 +120,8 @@ async function readFacts({
     references: settings.references.map(({ address }) => ({ address, domain: domainOf(address) })),
     root_key: rootKey,
     return_domains: setup.returnDomains,
+    busy_mailboxes,
+    loaded_probes,
     long_pending: await nameLongPending(sql),
     unanswered: await nameMonitorsOf(sql, outside),
     operator_phone:

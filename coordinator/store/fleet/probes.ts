@@ -1,6 +1,7 @@
 /** Probes as the operator creates, sees and retires them. Enrolment and sessions are in probe-link.ts. */
 import { noReturnDomain } from '../../../common/wire/abilities.ts'
 import type { Health } from '../../../common/wire/results.ts'
+import type { LoadedProbe, ProbeLoad } from '../../core/quotas/probe-quota.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { olderThan, only, type Paging } from '../db/listing.ts'
 
@@ -22,6 +23,7 @@ export type ProbeRow = {
   last_seen_at: number | null
   version: string | null
   created_at: number
+  load: ProbeLoad | null
 }
 
 /** `probes p` has been silent for more than a minute. */
@@ -34,10 +36,47 @@ export const isConnected = (sql: Sql): Part => sql`last_seen_at > now() - interv
 export const skillsOf = (sql: Sql): Part => sql`((p.health->'abilities') - 'relay_problem')`
 export const relayOf = (sql: Sql): Part => sql`p.health#>>'{abilities,relay}'`
 
+/**
+ * The `ProbeLoad` of `probes`, without that of one monitor. Only a probe that uses somebody's account is
+ * counted: one with its own mail server may hold a hundred thousand monitors.
+ */
+const loadOf = (sql: Sql, exceptMonitorId: string | null = null): Part => sql`
+  case when probes.health#>>'{abilities,relay}' is not null or probes.health->>'inbox_detail' like 'reading %'
+  then (
+    select jsonb_build_object(
+      'relay', jsonb_build_object(
+        'per_day', coalesce(sum(per_day) filter (where is_relayed), 0),
+        'monitors', count(*) filter (where is_relayed)),
+      'return_mailbox', jsonb_build_object(
+        'per_day', coalesce(sum(per_day) filter (where is_answered), 0),
+        'monitors', count(*) filter (where is_answered)))
+    from (
+      select round(86400 / (plan->>'period_s')::numeric, 6) as per_day,
+        plan#>>'{target,host}' is null and coalesce(plan#>>'{target,port}', '25') = '25' as is_relayed,
+        plan->>'kind' = 'roundtrip' or plan#>'{target,submission}' is not null as is_answered
+      from assignments a
+      where a.probe_id = probes.id and withdrawn_at is null and last_slot is null
+        and plan->>'kind' in ('roundtrip', 'mailbox')
+        and monitor_id is distinct from ${exceptMonitorId}::uuid) tests)
+  end`
+
+/** The probes in service, with the accounts that they use. */
+export async function listLoadedProbes(
+  sql: Sql,
+  exceptMonitorId: string | null = null,
+): Promise<(LoadedProbe & { id: string })[]> {
+  return await sql<(LoadedProbe & { id: string })[]>`
+    select id, name, return_address, health#>>'{abilities,relay}' as relay,
+      health->>'inbox_detail' as inbox_detail, ${loadOf(sql, exceptMonitorId)} as load
+    from probes
+    where retired_at is null and return_address is not null
+    order by region, name`
+}
+
 const columns = (sql: Sql) => sql`
   id, name, region, asn, provider, return_address, enrolled_at, retired_at,
   coalesce(${isConnected(sql)}, false) as connected, health, clock_offset_ms,
-  contradicted, monitors_held, last_seen_at, version, created_at`
+  contradicted, monitors_held, last_seen_at, version, created_at, ${loadOf(sql)} as load`
 
 export async function listProbes(sql: Sql, paging: Paging): Promise<ProbeRow[]> {
   return sql<ProbeRow[]>`

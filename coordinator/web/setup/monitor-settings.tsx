@@ -67,7 +67,7 @@ export function MonitorSettings({ monitor }: { monitor: Monitor }) {
 /** Every other setting of the schema has a plain field, also one that is added later. */
 const placed = ['name', 'kind', 'target', 'escalation_policy_id', 'mail_system_id']
 
-function Fields({ monitor: { kind, customer_id, detection_bound_s } }: { monitor: Monitor }) {
+function Fields({ monitor: { id, kind, customer_id, detection_bound_s } }: { monitor: Monitor }) {
   const rules = Object.keys(useForm().schema.properties ?? {}).filter(
     (name) => !placed.includes(name) && (name !== 'accept_echo' || kind === 'roundtrip'),
   )
@@ -100,7 +100,7 @@ function Fields({ monitor: { kind, customer_id, detection_bound_s } }: { monitor
           <Field key={name} name={name} />
         ))}
       </Group>
-      <Preview customerId={customer_id} beforeS={detection_bound_s} />
+      <Preview monitorId={id} customerId={customer_id} beforeS={detection_bound_s} />
     </>
   )
 }

@@ -1,20 +1,31 @@
 /** What the settings in a monitor's form would promise, and what the contract grants. */
+
 import type { MonitorPreview } from '../api/resources.ts'
 import { useForm } from '../forms/form.tsx'
 import { choiceLabel, faultSentence } from '../forms/labels.ts'
 import { faultsOf, settable } from '../forms/values.ts'
 import { type Params, withQuery } from '../links.ts'
 import { Loaded } from '../parts/panel.tsx'
+import { SettingWarnings } from '../parts/setting-warnings.tsx'
 import { useLoad, useSettled } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
+import { volumeWords } from '../words/configuration.ts'
 import { several } from '../words/numbers.ts'
 import { seconds } from '../words/time.ts'
+import { targetQuery } from './target-query.ts'
 
-export function Preview({ customerId, beforeS }: { customerId: string; beforeS?: number }) {
+type Props = { customerId: string; beforeS?: number; monitorId?: string }
+
+export function Preview({ customerId, beforeS, monitorId }: Props) {
   const { api, hasOneCustomer } = useSession()
-  const { forms, values } = useForm()
+  const { forms, values, set } = useForm()
   const schema = forms.requests['GET /monitors/preview'] ?? {}
-  const asked = settable(schema, { ...values, customer_id: customerId })
+  const asked = settable(schema, {
+    ...values,
+    ...targetQuery(values.target),
+    customer_id: customerId,
+    monitor_id: monitorId,
+  })
   const faults = faultsOf(schema, asked)
   const path = useSettled(faults.length > 0 ? '' : withQuery('/monitors/preview', asked as Params), 200)
   const within = (boundS: number) => seconds(Math.ceil(boundS))
@@ -24,7 +35,15 @@ export function Preview({ customerId, beforeS }: { customerId: string; beforeS?:
         of={useLoad(() => api.get<MonitorPreview>(path), path || null)}
         what="the maximum time to alert"
       >
-        {({ detection_bound_s: boundS, errors = [], service_level, vantages_max, period_min_s, modes }) => (
+        {({
+          detection_bound_s: boundS,
+          errors = [],
+          service_level,
+          vantages_max,
+          period_min_s,
+          modes,
+          ...more
+        }) => (
           <>
             {boundS === null || faults.length > 0 ? (
               <p class="field-fault">
@@ -43,6 +62,10 @@ export function Preview({ customerId, beforeS }: { customerId: string; beforeS?:
                   `an interval of ${seconds(period_min_s)} or longer, and mode ` +
                   `${modes.map((mode) => `“${choiceLabel(mode)}”`).join(' or ')}.`}
             </p>
+            {more.messages_per_day.received > 0 && (
+              <p class="fact-note">Messages a day in the mailbox: {volumeWords(more.messages_per_day)}.</p>
+            )}
+            <SettingWarnings warnings={more.warnings} onInterval={(periodS) => set('period_s', periodS)} />
           </>
         )}
       </Loaded>

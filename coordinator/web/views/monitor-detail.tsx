@@ -5,6 +5,7 @@ import type { Incident, Monitor } from '../api/resources.ts'
 import { BackLink } from '../parts/loading-page.tsx'
 import { Badge, StateShape } from '../parts/mark.tsx'
 import { Empty, Failure, Panel, Waiting } from '../parts/panel.tsx'
+import { SettingWarnings } from '../parts/setting-warnings.tsx'
 import { VerdictChips } from '../parts/votes.tsx'
 import { useLoad, useNow } from '../state/hooks.ts'
 import { useFetchMonitor } from '../state/monitors.ts'
@@ -45,6 +46,7 @@ export function MonitorDetail({ monitor }: { monitor: Monitor }) {
       {open !== undefined && <IncidentCard incident={open} />}
       <PauseNotice monitor={monitor} />
       <UnpagedNotice monitor={monitor} />
+      <SettingWarnings warnings={monitor.warnings} />
       <MonitorWarnings monitor={monitor} />
       {isPending && guide}
       <MonitorChart monitor={monitor} incidents={incidents} />

@@ -5,7 +5,7 @@ import { Empty, Panel } from '../parts/panel.tsx'
 import { Age } from '../parts/time.tsx'
 import { probesInOrder } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
-import { abilityWords, clockWords, healthWords } from '../words/probe-health.ts'
+import { abilityWords, clockWords, healthWords, probeVolumeWords } from '../words/probe-health.ts'
 import { probeMark } from '../words/verdicts.ts'
 
 export function ProbeList() {
@@ -62,12 +62,24 @@ export function ProbeFacts({ probe }: { probe: Probe }) {
     : healthWords(probe)
   const clock = clockWords(probe)
   const abilities = abilityWords(probe)
+  const volume = probeVolumeWords(probe)
   return (
     <dl class="probe-facts">
       {probe.abilities !== null && (
         <div class="field-wide">
           <dt>Runs</dt>
           <dd class={abilities.tone === 'good' ? '' : `tone-${abilities.tone} strong`}>{abilities.text}</dd>
+        </div>
+      )}
+      {volume !== '' && (
+        <div class="field-wide">
+          <dt>Messages a day</dt>
+          <dd>{volume}</dd>
+          {probe.warnings.map(({ text }) => (
+            <dd key={text} class="tone-warn strong">
+              {text}
+            </dd>
+          ))}
         </div>
       )}
       <div>

@@ -30,6 +30,7 @@ export function monitorFacts(monitor: Monitor, nowMs: number): Fact[] {
       value: `every ${seconds(monitor.period_s)} from ${vantages}`,
       note: spacingS === null ? null : `staggered: one test every ${seconds(spacingS)}`,
     },
+    ...(isService(kind) ? [] : [volumeFact(monitor)]),
     {
       term: 'Latency threshold',
       value: seconds(monitor.slow_s),
@@ -55,6 +56,15 @@ export function monitorFacts(monitor: Monitor, nowMs: number): Fact[] {
     ...monitor.certificates.map((certificate) => certificateFact(certificate, nowMs)),
   ]
 }
+
+export const volumeWords = ({ received, sent }: Monitor['messages_per_day']): string =>
+  `${amount(received)} received, ${amount(sent)} sent`
+
+const volumeFact = ({ messages_per_day }: Monitor): Fact => ({
+  term: 'Messages a day',
+  value: volumeWords(messages_per_day),
+  note: 'by the mailbox; more during an incident',
+})
 
 const unstampedFact = ({ accept_echo }: Monitor): Fact => ({
   term: 'Plain forwards',

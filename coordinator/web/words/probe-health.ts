@@ -1,7 +1,7 @@
 /** A probe's own report of its health (`Health` in common/wire/results.ts) and its clock, in a few words. */
 import { minuteMs, secondMs } from '../../../common/durations.ts'
 import type { Probe } from '../api/resources.ts'
-import { several } from './numbers.ts'
+import { amount, several } from './numbers.ts'
 import { clockOffset } from './time.ts'
 import type { Tone } from './verdicts.ts'
 
@@ -62,3 +62,10 @@ export function abilityWords({ abilities }: Pick<Probe, 'abilities'>): { tone: T
     ? { tone: 'warn', text: `service checks only${port}` }
     : { tone: 'good', text: tests + port }
 }
+
+/** Empty for a probe that sends and receives by itself. */
+export const probeVolumeWords = ({ messages_per_day: { relay, return_mailbox } }: Probe): string =>
+  [
+    ...(relay === null ? [] : [`${amount(relay)} through the relay`]),
+    ...(return_mailbox === null ? [] : [`${amount(return_mailbox)} into the return mailbox`]),
+  ].join(', ')

@@ -99,3 +99,26 @@ test.each(['xn--', 'xn--acme-', 'xn--a', 'xn--99999999999999999999a', 'xn--bcher
   '%s is no international name, and stays',
   (name) => expect(inUnicode(name)).toBe(name),
 )
+
+test.each([
+  ['outlook.office365.com', 'oauth_required', 0, 'unavailable'],
+  ['imap.gmail.com', 'app_password', 2, 'untested'],
+  ['exchange.acme.example', undefined, 2, 'untested'],
+])('a password is asked for %s only if one can work', (host, code, logins, mailbox) => {
+  const imap: DiscoveredService = {
+    role: 'imap',
+    host,
+    port: 993,
+    tls: 'implicit',
+    sources: [],
+    state: 'ok',
+    ms: 1,
+  }
+  const report = { id: '', services: [imap], private_addresses: [], notes: [] }
+  const { proposals, advice } = propose({ subject: 'ann@acme.example', probe_id: 'eu', report }, [
+    { id: 'eu', returns_mail: true, has_relay: false, port_25_blocked: false },
+  ])
+  expect(advice[0]?.code).toBe(code)
+  expect(proposals.flatMap((proposal) => proposal.logins)).toHaveLength(logins)
+  expect(proposals.find(({ role }) => role === 'mailbox')?.status).toBe(mailbox)
+})

@@ -1,4 +1,5 @@
 /** The second step: tick proposals, confirm where a password goes, and say who is alerted. */
+
 import { useMemo, useState } from 'preact/hooks'
 import { inUnicode } from '../../../core/international-domains.ts'
 import { ApiError, readProblem } from '../../api/problem.ts'
@@ -24,6 +25,7 @@ import {
   passwordHosts,
   type Selection,
 } from './selection.ts'
+import { Volumes } from './volumes.tsx'
 
 export function Choose({ discoveryId }: { discoveryId: string }) {
   const { api, route } = useSession()
@@ -122,7 +124,8 @@ function Choices({
       ),
     ),
   })
-  const selection = { ...typed, ticked: proposals.filter((_, index) => chosen[index]) }
+  const [periodS, setPeriodS] = useState<number>()
+  const selection = { ...typed, periodS, ticked: proposals.filter((_, index) => chosen[index]) }
   const toggle = (proposal: Proposal) =>
     setChosen(chosen.map((is, index) => (proposals[index] === proposal ? !is : is)))
   const type = (change: Partial<typeof typed>) => setTyped((old) => ({ ...old, ...change }))
@@ -140,7 +143,12 @@ function Choices({
           />
         </div>
       )}
-      <Login selection={selection} onType={type} />
+      <Volumes customerId={customerId} monitors={monitorsOf(selection)} onInterval={setPeriodS} />
+      <Login
+        selection={selection}
+        isAppPassword={discovery.advice.some(({ code }) => code === 'app_password')}
+        onType={type}
+      />
       <ChooseAlerting
         customerId={customerId}
         policyId={system?.monitors[0]?.escalation_policy_id ?? null}
@@ -152,7 +160,13 @@ function Choices({
   )
 }
 
-function Login({ selection, onType }: { selection: Selection; onType: (typed: Partial<Selection>) => void }) {
+type LoginProps = {
+  selection: Selection
+  isAppPassword: boolean
+  onType: (typed: Partial<Selection>) => void
+}
+
+function Login({ selection, isAppPassword, onType }: LoginProps) {
   const hosts = passwordHosts(selection.ticked)
   if (hosts.length === 0) return null
   return (
@@ -165,7 +179,7 @@ function Login({ selection, onType }: { selection: Selection; onType: (typed: Pa
         onInput={(user) => onType({ user })}
       />
       <TextInput
-        label="Password"
+        label={isAppPassword ? 'App password' : 'Password'}
         type="password"
         hint="Without it, the checks stop before the login"
         value={selection.password}

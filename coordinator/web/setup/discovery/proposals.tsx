@@ -2,7 +2,7 @@
 import { useId } from 'preact/hooks'
 import { builtInProbeId } from '../../../core/built-in.ts'
 import type { Discovery, Proposal } from '../../api/resources.ts'
-import { settingsHref } from '../../links.ts'
+import { settingsHref, withQuery } from '../../links.ts'
 import { useSession } from '../../state/session.tsx'
 import { tlsWords } from '../../words/kinds.ts'
 import { mailAccountPath } from '../settings/mail-account.tsx'
@@ -22,7 +22,11 @@ function remedyFor(code: Discovery['advice'][number]['code'], hasBuiltIn: boolea
 }
 
 export function AdviceList({ discovery }: { discovery: Discovery }) {
-  const { me, state } = useSession()
+  const { me, state, route } = useSession()
+  const byHand = {
+    href: withQuery('#/monitors/new/single', { customer: route.params.customer, kind: 'imap' }),
+    words: 'Add a monitor with OAuth by hand',
+  }
   const hasBuiltIn = (state.probes?.get(builtInProbeId)?.state ?? 'retired') !== 'retired'
   const minor = discovery.advice.filter(({ code }) => code === 'source_unusable')
   return (
@@ -30,7 +34,8 @@ export function AdviceList({ discovery }: { discovery: Discovery }) {
       {discovery.advice
         .filter((advice) => !minor.includes(advice))
         .map(({ code, text }) => {
-          const remedy = me.scope === 'operator' && remedyFor(code, hasBuiltIn)
+          const isOfLogin = code === 'oauth_required' || code === 'app_password'
+          const remedy = isOfLogin ? byHand : me.scope === 'operator' && remedyFor(code, hasBuiltIn)
           return (
             <p key={code} class="notice tone-warn discovered">
               <span>

@@ -1,7 +1,9 @@
 /** What was ticked and typed among a discovery's proposals, and the monitors that follow from it. Pure. */
+
 import { inUnicode } from '../../../core/international-domains.ts'
 import type { Monitor, Proposal } from '../../api/resources.ts'
 import { valueAt, withValue } from '../../forms/values.ts'
+import { isService } from '../../words/kinds.ts'
 
 export type Selection = {
   ticked: readonly Proposal[]
@@ -9,17 +11,20 @@ export type Selection = {
   password: string
   /** Where a round trip sends its test messages. */
   testAddress: string
+  /** The interval of the monitors that send messages, where the default one exceeds a quota. */
+  periodS?: number | undefined
 }
 
-export type NewMonitor = Pick<Proposal['monitor'], 'name' | 'kind' | 'target'>
+export type NewMonitor = Pick<Proposal['monitor'], 'name' | 'kind' | 'target'> & { period_s?: number }
 
-export function monitorsOf({ ticked, user, password, testAddress }: Selection): NewMonitor[] {
+export function monitorsOf({ ticked, user, password, testAddress, periodS }: Selection): NewMonitor[] {
   return ticked.map(({ role, monitor: { name, kind, target }, logins }) => {
     const fields: [string, unknown][] =
       password === '' ? [] : logins.map(({ field }) => [field, { user, password }])
     if (role === 'roundtrip') fields.push(['target.address', testAddress])
     const filled = fields.reduce<unknown>((all, [field, value]) => withValue(all, field, value), { target })
-    return { name, kind, target: (filled as NewMonitor).target }
+    const interval = periodS !== undefined && !isService(kind) && { period_s: periodS }
+    return { name, kind, target: (filled as NewMonitor).target, ...interval }
   })
 }
 

@@ -1,0 +1,53 @@
+/** Whether monitors make a customer's mailbox send or receive more than its provider allows. */
+import { type Account, type Direction, type Quota, quotasOf } from './providers.ts'
+import { count, exceeded, fittingPeriodS, interval, type Traffic, trafficOf } from './volume.ts'
+
+export type MailboxUse = Traffic & Account
+
+/** `period_s`: the interval that fits; null if a longer one is not enough. */
+export type Excess = { quota: Quota; text: string; period_s: number | null }
+
+/** What of a target says where its mailbox is. */
+export type TargetNames = {
+  address?: string | undefined
+  host?: string | undefined
+  mailbox?: { host?: string | undefined } | undefined
+  submission?: { host?: string | undefined } | undefined
+}
+
+/** `mx`: the MX hosts of the address, as far as they are known. */
+export function mailboxUseOf(
+  monitor: Pick<Traffic, 'kind' | 'period_s' | 'vantages'> & { target: TargetNames },
+  { mx, routes }: { mx: readonly string[]; routes: number },
+): MailboxUse {
+  const { kind, period_s, vantages, target } = monitor
+  const named = [target.host, target.mailbox?.host, target.submission?.host].flatMap((host) => host ?? [])
+  const account = { address: target.address ?? '', hosts: [...named, ...mx] }
+  return { kind, period_s, vantages, routes, is_two_way: target.submission !== undefined, ...account }
+}
+
+const verbs: Record<Direction, string> = { sent: 'send', received: 'receive' }
+
+/** `others`: the monitors that use the same quota, and stay as they are. */
+export function mailboxExcess(use: MailboxUse, others: readonly Traffic[] = []): Excess | undefined {
+  const found = (['sent', 'received'] as const).flatMap((direction) => excessIn(direction, use, others) ?? [])
+  return found[0]
+}
+
+function excessIn(direction: Direction, use: MailboxUse, others: readonly Traffic[]): Excess | undefined {
+  const { scheduled, hourly } = trafficOf(use, direction)
+  const ofOthers = others
+    .map((other) => trafficOf(other, direction))
+    .reduce((sum, other) => sum + other.scheduled + other.hourly, 0)
+  const total = scheduled + hourly + ofOthers
+  const quota = exceeded(quotasOf(use), direction, total)
+  if (scheduled === 0 || quota === undefined) return undefined
+  const period_s = fittingPeriodS(quota, use.period_s, scheduled, hourly + ofOthers)
+  const share = ofOthers > 0 ? `, ${count(ofOthers)} of them for other monitors` : ''
+  const remedy =
+    period_s === null
+      ? 'A longer interval is not enough: use another address, or change the other monitors.'
+      : `An interval of ${interval(period_s)} or longer fits.`
+  const demand = `the mailbox has to ${verbs[direction]} ${count(total)} a day${share}`
+  return { quota, period_s, text: `${quota.rule}, but ${demand}. ${remedy}` }
+}

@@ -1,0 +1,88 @@
+/** How many messages the large mail providers let one account send and receive. */
+import { isWithin } from '../../../common/domains.ts'
+
+export type Direction = 'sent' | 'received'
+
+export type Quota = {
+  direction: Direction
+  per_day: number
+  /** The limit in the provider's own terms, as a sentence without its full stop. */
+  rule: string
+  /** It applies to some accounts only, and we cannot tell which. */
+  is_uncertain?: true
+}
+
+const tenantDomain = 'onmicrosoft.com'
+const freeGmail = ['gmail.com', 'googlemail.com']
+const google = ['google.com', ...freeGmail]
+/** The domains of its MX, IMAP, POP3 and submission hosts. Outlook.com shares some of them. */
+const microsoft = ['outlook.com', 'office365.com', 'office.com', 'office365.us', 'mx.microsoft', tenantDomain]
+
+/** A name in one of these domains shows that an account has a known limit. */
+export const providerDomains: readonly string[] = [...google, ...microsoft]
+
+const googleReceives: Quota = {
+  direction: 'received',
+  per_day: 60 * 24 * 60,
+  rule: 'Google lets an account receive 60 messages a minute',
+}
+const ofFreeGmail: Quota[] = [
+  { direction: 'sent', per_day: 500, rule: 'Google lets a free Gmail account send 500 messages a day' },
+  googleReceives,
+]
+const ofWorkspace: Quota[] = [
+  {
+    direction: 'sent',
+    per_day: 2000,
+    rule: 'Google lets an account send 2,000 messages a day (500 if it is new)',
+  },
+  {
+    direction: 'sent',
+    per_day: 500,
+    rule: 'Google lets a new or trial account send 500 messages a day (later 2,000)',
+    is_uncertain: true,
+  },
+  googleReceives,
+]
+const ofMicrosoft365: Quota[] = [
+  { direction: 'sent', per_day: 10_000, rule: 'Microsoft 365 lets a mailbox send 10,000 messages a day' },
+  {
+    direction: 'received',
+    per_day: 3600 * 24,
+    rule: 'Microsoft 365 lets a mailbox receive 3,600 messages an hour',
+  },
+]
+const ofTenantDomain: Quota = {
+  direction: 'sent',
+  per_day: 100,
+  rule: `Microsoft lets an organization send to 100 outside recipients a day from ${tenantDomain} addresses`,
+}
+
+/** `hosts`: the servers that are known to handle its mail. */
+export type Account = { address: string; hosts: readonly string[] }
+
+const domainOf = (address: string): string => address.slice(address.lastIndexOf('@') + 1).toLowerCase()
+
+const isAt = ({ address, hosts }: Account, domains: readonly string[]): boolean =>
+  [domainOf(address), ...hosts].some((name) => isWithin(name.toLowerCase().replace(/\.$/, ''), domains))
+
+export const isAtGoogle = (account: Account): boolean => isAt(account, google)
+export const isAtMicrosoft = (account: Account): boolean => isAt(account, microsoft)
+
+/** The one to report first comes first. Empty if the provider is not known. */
+export function quotasOf(account: Account): Quota[] {
+  const domain = domainOf(account.address)
+  if (isWithin(domain, [tenantDomain])) return [ofTenantDomain, ...ofMicrosoft365]
+  if (freeGmail.includes(domain)) return ofFreeGmail
+  if (isAtGoogle(account)) return ofWorkspace
+  return isAtMicrosoft(account) ? ofMicrosoft365 : []
+}
+
+/** Addresses with the same key use up the same quota. `accountKey` in store/monitors/volumes.ts agrees. */
+export function accountKey(address: string): string {
+  const domain = domainOf(address)
+  return isWithin(domain, [tenantDomain]) ? domain : address.toLowerCase().replace(/\+[^@]*@/, '@')
+}
+
+/** Below this, only an address that names its provider can be over a limit. */
+export const lowestHiddenQuota = 500

@@ -1,0 +1,47 @@
+/** Mailboxes, relays and return mailboxes that monitoring takes past their provider's limit. */
+import { type MailboxUse, mailboxExcess } from '../quotas/monitor-quota.ts'
+import { probeExcesses } from '../quotas/probe-quota.ts'
+import { accountKey } from '../quotas/providers.ts'
+import { volumeOf } from '../quotas/volume.ts'
+import type { ReadinessFacts } from './facts.ts'
+import { item, type Named, type ReadinessItem, some, step, suggestion } from './item.ts'
+
+const id = 'provider_limits'
+const title = 'Provider limits'
+const shown = 5
+
+export function providerLimits({ busy_mailboxes, loaded_probes }: ReadinessFacts): ReadinessItem {
+  const ofProbes = loaded_probes.flatMap((probe) =>
+    probeExcesses(probe).map((excess) => ({ ...excess, kind: 'probe' as const, of: probe })),
+  )
+  const over = [...ofProbes, ...mailboxesOver(busy_mailboxes)].toSorted(
+    (a, b) => Number(a.quota.is_uncertain ?? false) - Number(b.quota.is_uncertain ?? false),
+  )
+  if (over.length === 0) return item(id, title, 'ok', 'No known limit of Google or Microsoft is exceeded.')
+  const first = over.slice(0, shown)
+  const names = some(
+    first.map(({ of }) => of.name),
+    over.length,
+  )
+  const more = {
+    consequence:
+      "Past its limit, a customer's mailbox looks like an outage, and a probe's account stops its tests.",
+    steps: first.map(({ kind, of, text }) => step(kind === 'monitor' ? `${of.name}: ${text}` : text)),
+    concerns: { count: over.length, first: first.map(({ kind, of: { id, name } }) => ({ kind, id, name })) },
+  }
+  return over.every(({ quota }) => quota.is_uncertain)
+    ? suggestion(id, title, `More messages than a new account is allowed: ${names}.`, more)
+    : item(id, title, 'warning', `More messages than the mail provider allows: ${names}.`, more)
+}
+
+/** One entry for each account, in the name of its busiest monitor. */
+function mailboxesOver(uses: readonly (Named & MailboxUse)[]) {
+  return [...Map.groupBy(uses, ({ address }) => accountKey(address)).values()].flatMap((sharing) => {
+    const [busiest, ...others] = sharing.toSorted(
+      (a, b) => volumeOf(b).sent - volumeOf(a).sent || volumeOf(b).received - volumeOf(a).received,
+    )
+    const excess =
+      busiest && mailboxExcess({ ...busiest, hosts: sharing.flatMap(({ hosts }) => hosts) }, others)
+    return busiest && excess ? [{ ...excess, kind: 'monitor' as const, of: busiest }] : []
+  })
+}

@@ -1,0 +1,77 @@
+/** The messages that a monitor would cause, and the quotas that they would exceed, before it is saved. */
+import { routesMax } from '../../../common/limits.ts'
+import { domainOf, isMailAddress } from '../../../common/mail/headers.ts'
+import type { Runtime } from '../../../common/runtime.ts'
+import { createResolver, resolveMailHosts } from '../../../common/smtp/mx.ts'
+import { isRelayable } from '../../../common/wire/abilities.ts'
+import { type MailboxUse, mailboxExcess, mailboxUseOf } from '../../core/quotas/monitor-quota.ts'
+import { probeExcesses } from '../../core/quotas/probe-quota.ts'
+import { accountKey, lowestHiddenQuota, quotasOf } from '../../core/quotas/providers.ts'
+import { type Traffic, type Volume, volumeOf } from '../../core/quotas/volume.ts'
+import { quotaWarnings, type SettingWarning } from '../../core/setting-warnings.ts'
+import type { Database } from '../../store/db/database.ts'
+import { listLoadedProbes } from '../../store/fleet/probes.ts'
+import { listAccountUses } from '../../store/monitors/volumes.ts'
+import type { Setup } from './backing.ts'
+
+type Context = { database: Database; runtime: Runtime; setup: Setup }
+/** `id`: null for a new monitor. */
+type Draft = Parameters<typeof mailboxUseOf>[0] & { customer_id: string; id: string | null }
+
+/** For each of two tries. Somebody is waiting at a form. */
+const lookupMsMax = 750
+const probesNamedMax = 3
+
+export async function previewWarnings(
+  context: Context,
+  draft: Draft,
+  { seesProbes }: { seesProbes: boolean },
+): Promise<{ messages_per_day: Volume; warnings: SettingWarning[] }> {
+  const { database } = context
+  const { kind, period_s, customer_id, id, target } = draft
+  const bare = mailboxUseOf(draft, { mx: [], routes: 0 })
+  if (volumeOf(bare).received === 0 || !isMailAddress(bare.address))
+    return { messages_per_day: volumeOf(bare), warnings: [] }
+  const sharing = await database.asCustomer(customer_id, (sql) =>
+    listAccountUses(sql, customer_id, accountKey(bare.address)),
+  )
+  const others = sharing.filter((other) => other.id !== id)
+  const isFixed = target.host !== undefined
+  const use =
+    !isFixed && mayExceed(bare, others)
+      ? mailboxUseOf(draft, await lookUpRoutes(context, bare.address))
+      : bare
+  const added = {
+    period_s,
+    relay: isRelayable(target.host === undefined ? {} : { host: target.host }),
+    return_mailbox: kind === 'roundtrip' || use.is_two_way,
+  }
+  const probes = seesProbes ? await listLoadedProbes(database.system, id) : []
+  const ofProbes = probes.flatMap((probe) => probeExcesses(probe, added)).slice(0, probesNamedMax)
+  return {
+    messages_per_day: volumeOf(use),
+    warnings: [
+      ...quotaWarnings('mailbox_quota', [mailboxExcess(use, others)]),
+      ...quotaWarnings('probe_quota', ofProbes),
+    ],
+  }
+}
+
+/** DNS is asked only where its answer could change the warnings. */
+function mayExceed(use: MailboxUse, others: readonly Traffic[]): boolean {
+  const most = [{ ...use, routes: routesMax }, ...others].reduce(
+    (sum, one) => sum + volumeOf(one).received,
+    0,
+  )
+  return most > Math.min(lowestHiddenQuota, ...quotasOf(use).map(({ per_day }) => per_day))
+}
+
+/** Counts routes as probe/trips/survey.ts does. Without an answer, the names in the target must do. */
+async function lookUpRoutes({ setup, runtime }: Context, address: string) {
+  const resolver = createResolver(setup.dnsServers, lookupMsMax)
+  const hosts = await resolveMailHosts(domainOf(address), resolver, runtime).catch(() => [])
+  const routes = hosts.flatMap(({ addresses }) => [...new Set(addresses.map(({ family }) => family))]).length
+  // A backup MX says nothing about where the mailbox is.
+  const mx = hosts.slice(0, 1).map(({ host }) => host)
+  return { mx, routes: routes < 2 ? 0 : Math.min(routes, routesMax) }
+}

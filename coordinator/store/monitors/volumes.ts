@@ -1,0 +1,55 @@
+/** What is needed to count the messages that monitors cause (core/quotas). */
+import { routeGoneMs } from '../../core/mail-routes.ts'
+import { type MailboxUse, mailboxUseOf, type TargetNames } from '../../core/quotas/monitor-quota.ts'
+import { lowestHiddenQuota, providerDomains } from '../../core/quotas/providers.ts'
+import type { Traffic } from '../../core/quotas/volume.ts'
+import type { Named } from '../../core/readiness/item.ts'
+import type { Part, Sql } from '../db/connection.ts'
+
+/** `accountKey` of core/quotas/providers.ts, for `monitors m`. */
+const accountKey = (sql: Sql): Part => sql`
+  case when m.target->>'address' ilike '%.onmicrosoft.com'
+      then lower(split_part(m.target->>'address', '@', 2))
+    when strpos(m.target->>'address', '+') = 0 then lower(m.target->>'address')
+    else lower(regexp_replace(m.target->>'address', '[+][^@]*@', '@')) end`
+
+const isSending = (sql: Sql): Part =>
+  sql`m.kind in ('roundtrip', 'mailbox') and m.deleted_at is null and m.pause is null`
+
+async function readUses(sql: Sql, condition: Part): Promise<(Named & MailboxUse)[]> {
+  type Row = Named & Pick<Traffic, 'kind' | 'period_s' | 'vantages'> & { target: TargetNames; mx: string[] }
+  const rows = await sql<Row[]>`
+    select m.id, m.name, m.kind, m.period_s, m.vantages, m.target, array(
+      select mx from routes r
+      where r.customer_id = m.customer_id and r.monitor_id = m.id
+        and r.tested_at > now() - ${routeGoneMs} * interval '1 millisecond') as mx
+    from monitors m
+    where ${isSending(sql)} and ${condition}
+    order by m.id`
+  return rows.map(({ id, name, mx, ...monitor }) => ({
+    id,
+    name,
+    ...mailboxUseOf(monitor, { mx, routes: mx.length }),
+  }))
+}
+
+/** The customer's monitors that use the quota with this key. */
+export const listAccountUses = (sql: Sql, customerId: string, key: string): Promise<(Named & MailboxUse)[]> =>
+  readUses(sql, sql`m.customer_id = ${customerId} and ${accountKey(sql)} = ${key}`)
+
+/** Leaves out what cannot be over a limit, which is nearly everything. */
+export async function listBusyMailboxes(sql: Sql): Promise<(Named & MailboxUse)[]> {
+  const patterns = providerDomains.map((domain) => `%${domain}%`)
+  // Per-MX checks add less than half of the lowest limit.
+  const busy = await sql<{ key: string }[]>`
+    select key from monitors m, lateral (select ${accountKey(sql)} as key) account
+    where ${isSending(sql)}
+    group by key
+    having key like '%.onmicrosoft.com'
+      or sum(86400::float8 * m.vantages / m.period_s) > ${lowestHiddenQuota / 2} and bool_or(
+        lower(concat(m.target->>'address', m.target->>'host', m.target#>>'{mailbox,host}',
+          m.target#>>'{submission,host}')) like any(${patterns}::text[])
+        or m.id in (select monitor_id from routes where mx like any(${patterns}::text[])))`
+  if (busy.length === 0) return []
+  return await readUses(sql, sql`${accountKey(sql)} = any(${busy.map(({ key }) => key)}::text[])`)
+}
