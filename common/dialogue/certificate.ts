@@ -97,6 +97,9 @@ function problemOf(
       return authority
     case 'UNABLE_TO_VERIFY_LEAF_SIGNATURE':
       return `${authority}, or the server does not send its intermediate certificates`
+    // Node has no codes for keys and signatures that are too weak.
+    case 'UNSPECIFIED':
+      return 'cannot be verified, probably because of a short key or SHA-1, which only legacy_tls accepts'
     default:
       return `cannot be verified (${printable(code)})`
   }

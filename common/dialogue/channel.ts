@@ -5,7 +5,6 @@
 import { isIP, connect as netConnect, type Socket } from 'node:net'
 import {
   checkServerIdentity,
-  createSecureContext,
   type PeerCertificate,
   type SecureContext,
   connect as tlsConnect,
@@ -15,6 +14,7 @@ import type { Runtime } from '../runtime.ts'
 import { reportTls, type TlsReport } from './certificate.ts'
 import { Fault } from './failure.ts'
 import { printable } from './printable.ts'
+import { tlsProblem } from './tls-problem.ts'
 
 /** What a channel must know of the protocol that is spoken over it. */
 export type Protocol<Reply> = {
@@ -40,37 +40,18 @@ export type OpenOptions = {
 export type UpgradeOptions = {
   host: string
   verify: boolean
-  context?: SecureContext | undefined
+  context: SecureContext
+  /** The context accepts old TLS, so a failure must not advise that. */
+  isLegacy: boolean
   ticketMs: number
 }
 
 /** More unrequested replies than this end the dialogue. The parser limits the size of each. */
 const queuedRepliesMax = 16
 const goodbyeMs = 1000
-
-/**
- * A key is sent for the first alone, so that must be one that every server takes. Otherwise the server asks
- * again, and Dovecot then chooses P-384: a round trip more, and four times the CPU time.
- */
-const keyExchanges = 'X25519:X25519MLKEM768:P-256:P-384:P-521'
-
-/**
- * Trusts the authorities that come with the runtime. Shared, because making one takes about a millisecond.
- */
-let publicContext: SecureContext | undefined
-const defaultContext = (): SecureContext => {
-  publicContext ??= createPublicContext()
-  return publicContext
-}
-
-function createPublicContext(): SecureContext {
-  try {
-    return createSecureContext({ ecdhCurve: keyExchanges })
-  } catch {
-    // A responder may run on a Node that does not know all of them.
-    return createSecureContext()
-  }
-}
+const sessionEnded = new Fault('connection', 'The session has ended.')
+/** How long a greeting that has begun is waited for in the background. */
+const lingerMs = 60_000
 
 export class Channel<Reply> {
   readonly #runtime: Runtime
@@ -79,7 +60,8 @@ export class Channel<Reply> {
   #parser: ReplyParser<Reply>
   #replies: Reply[] = []
   #giveReply: ((reply: Reply) => void) | undefined
-  #handshaking = false
+  #handshake: UpgradeOptions | undefined
+  #hasReplied = false
   #tls: TlsReport | undefined
   #socketError: Error | undefined
   #fault: Fault | undefined
@@ -94,10 +76,45 @@ export class Channel<Reply> {
   /** Destroys the socket, and every wait fails with `fault`. Only the first call counts. */
   end(fault: Fault): void {
     if (this.#fault !== undefined) return
-    this.#fault = fault
     this.#socket?.destroy()
-    for (const reject of this.#waiting) reject(fault)
-    this.#waiting.clear()
+    this.#fail(fault)
+  }
+
+  /**
+   * As `end`, but a greeting that has begun is heard out in the background, and answered with a goodbye.
+   * postscreen counts both hanging up and speaking early against a client, and lets one that waited pass.
+   */
+  giveUp(fault: Fault): void {
+    const socket = this.#socket
+    if (socket === undefined || !this.isInGreeting) {
+      this.end(fault)
+      return
+    }
+    this.#fail(fault)
+    socket.unref()
+    socket.once(
+      'close',
+      this.#runtime.setTimer(lingerMs, () => socket.destroy()),
+    )
+    socket.removeAllListeners('data')
+    socket.on('data', (chunk: Buffer) => {
+      if (this.#parser.push(chunk).length > 0) this.#sayGoodbye(socket)
+      else if (this.#parser.fault !== undefined) socket.destroy()
+    })
+  }
+
+  get isOpen(): boolean {
+    return this.#fault === undefined
+  }
+
+  /** The server has said anything in full. */
+  get hasReplied(): boolean {
+    return this.#hasReplied
+  }
+
+  /** The server's first reply has begun and not ended. */
+  get isInGreeting(): boolean {
+    return this.isOpen && !this.#hasReplied && this.#parser.inReply
   }
 
   /** Connects to an address, never to a name: after the caller's check nothing may resolve the name again. */
@@ -144,7 +161,7 @@ export class Channel<Reply> {
     for (const event of ['data', 'close', 'error']) raw.removeAllListeners(event)
     raw.on('error', () => {})
     this.#parser = this.#protocol.createParser()
-    this.#handshaking = true
+    this.#handshake = options
     let shown: PeerCertificate | undefined
     const secure = tlsConnect({
       socket: raw,
@@ -156,7 +173,7 @@ export class Channel<Reply> {
         shown = certificate
         return checkServerIdentity(host, certificate)
       },
-      secureContext: options.context ?? defaultContext(),
+      secureContext: options.context,
     })
     this.#attach(secure)
     // Attached before the handshake ends, or a ticket in the same packet would be missed.
@@ -165,13 +182,12 @@ export class Channel<Reply> {
       secure.once('secureConnect', resolve)
       return undefined
     })
-    this.#handshaking = false
+    this.#handshake = undefined
     this.#tls = reportTls(secure, options.host, this.#runtime.wallMs(), shown)
     if (options.verify && !this.#tls.authorized) {
       const problem = this.#tls.certificate?.problem ?? 'cannot be read'
-      const refusal = new Fault('tls', `The certificate of the server ${problem}.`)
-      this.end(refusal)
-      throw refusal
+      // The connection stays, to say goodbye: fail2ban counts clients that hang up.
+      throw new Fault('tls', `The certificate of the server ${problem}.`)
     }
     if (secure.getProtocol() === 'TLSv1.3') await this.#ticketOr(ticket, options.ticketMs)
   }
@@ -197,10 +213,20 @@ export class Channel<Reply> {
   }
 
   /** Says goodbye in the background. The socket is gone after a second, and keeps no process alive. */
-  quit(): void {
+  quit(fault?: Fault): void {
     const socket = this.#socket
     if (socket === undefined || this.#fault !== undefined) return
-    this.#fault = new Fault('connection', 'The session has ended.')
+    this.#fail(fault ?? sessionEnded)
+    this.#sayGoodbye(socket)
+  }
+
+  #fail(fault: Fault): void {
+    this.#fault = fault
+    for (const reject of this.#waiting) reject(fault)
+    this.#waiting.clear()
+  }
+
+  #sayGoodbye(socket: Socket): void {
     socket.removeAllListeners('data')
     socket.resume()
     socket.unref()
@@ -220,6 +246,7 @@ export class Channel<Reply> {
 
   #read(chunk: Buffer): void {
     for (const reply of this.#parser.push(chunk)) {
+      this.#hasReplied = true
       const give = this.#giveReply
       this.#giveReply = undefined
       if (give === undefined) this.#replies.push(reply)
@@ -232,14 +259,9 @@ export class Channel<Reply> {
 
   #closed(): Fault {
     const cause = this.#socketError
-    if (this.#handshaking) {
-      return new Fault(
-        'tls',
-        `TLS failed: ${cause === undefined ? 'the server closed the connection' : tlsProblem(cause)}.`,
-        {
-          cause,
-        },
-      )
+    if (this.#handshake !== undefined) {
+      const problem = cause ? tlsProblem(cause, this.#handshake.isLegacy) : 'the server closed the connection'
+      return new Fault('tls', `TLS failed: ${problem}.`, { cause })
     }
     if (cause === undefined) return new Fault('connection', 'The server closed the connection.')
     return new Fault('connection', `The connection failed: ${printable(errorMessage(cause))}.`, { cause })
@@ -276,12 +298,4 @@ export class Channel<Reply> {
       })
     })
   }
-}
-
-/** OpenSSL's messages carry file names and line ends. The code, if there is one, says it shorter. */
-function tlsProblem(error: Error): string {
-  const code = 'code' in error && typeof error.code === 'string' ? `${error.code}: ` : ''
-  // The message of OpenSSL has a thread and a source file around its reason.
-  const words = 'library' in error && 'reason' in error ? error.reason : error.message
-  return printable(`${code}${words}`).trim().replace(/\.$/, '').slice(0, 300)
 }

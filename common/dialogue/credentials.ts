@@ -9,33 +9,59 @@ const pieceCharsMin = 5
 
 /** `isToken`: the password is an access token of OAuth. */
 export type Credentials = { user: string; password: string; isToken?: boolean }
+export type Endpoint = { host: string; port: number }
+
+/** `secret`: the password of this login, or its access token if it has `oauth`. */
+export const credentialsOf = (login: { user: string; oauth?: unknown }, secret: string): Credentials => ({
+  user: login.user,
+  password: secret,
+  isToken: login.oauth !== undefined,
+})
 
 export const base64 = (text: string): string => Buffer.from(text).toString('base64')
 
-/** The login in one line: PLAIN (RFC 4616), or XOAUTH2 as Google and Microsoft have it. */
-export const saslOf = ({ user, password, isToken }: Credentials): { mechanism: string; response: string } =>
-  isToken
-    ? { mechanism: 'XOAUTH2', response: base64(`user=${user}\x01auth=Bearer ${password}\x01\x01`) }
-    : { mechanism: 'PLAIN', response: base64(`\0${user}\0${password}`) }
+/** RFC 4616. */
+export const plainResponse = ({ user, password }: Credentials): string => base64(`\0${user}\0${password}`)
 
-export function redactor(login: Credentials): (text: string) => string {
+/** As Google and Microsoft define it. */
+export const xoauth2Response = ({ user, password }: Credentials): string =>
+  base64(`user=${user}\x01auth=Bearer ${password}\x01\x01`)
+
+/** RFC 7628 §3.1. */
+export function bearerResponse({ user, password }: Credentials, { host, port }: Endpoint): string {
+  const name = user.replaceAll('=', '=3D').replaceAll(',', '=2C')
+  return base64(`n,a=${name},\x01host=${host}\x01port=${port}\x01auth=Bearer ${password}\x01\x01`)
+}
+
+/** Only for text that is stored or shown: it also alters text that happens to resemble the password. */
+export function redactor(login: Credentials | undefined, server?: Endpoint): (text: string) => string {
+  if (login === undefined) return (text) => text
   const { password } = login
-  const encoded = [base64(password), saslOf(login).response].map((form) => form.replace(/=+$/, ''))
+  const responses = login.isToken
+    ? [xoauth2Response(login), ...(server ? [bearerResponse(login, server)] : [])]
+    : [plainResponse(login)]
+  const encoded = [base64(password), ...responses].map((form) => form.replace(/=+$/, ''))
   const forms = [password, quoted(password), ...encoded]
-  const secrets = [...new Set(forms)].filter((form) => form !== '').map((form) => form.toLowerCase())
+  const secrets = [...new Set(forms)].filter((form) => form !== '').map(lowerCase)
   return (text) => secrets.reduce(without, text)
 }
 
 /** As a quoted string of IMAP holds it. */
 export const quoted = (text: string): string => text.replace(/[\\"]/g, '\\$&')
 
-/** The text without the secret, or the longest beginning of it that stands there. */
+/** Keeps every position: the lower case of İ would be two characters. */
+const lowerCase = (text: string): string => text.replaceAll('İ', 'i').toLowerCase()
+
+/** The text without the secret, and without any beginning of it. */
 function without(text: string, secret: string): string {
-  const lower = text.toLowerCase()
-  const least = Math.min(pieceCharsMin, secret.length)
-  if (!lower.includes(secret.slice(0, least))) return text
-  let length = secret.length
-  while (!lower.includes(secret.slice(0, length))) length -= 1
-  const at = lower.indexOf(secret.slice(0, length))
-  return `${text.slice(0, at)}${mark}${without(text.slice(at + length), secret)}`
+  const lower = lowerCase(text)
+  const beginning = secret.slice(0, pieceCharsMin)
+  let [kept, from] = ['', 0]
+  for (let at = lower.indexOf(beginning); at >= 0; at = lower.indexOf(beginning, from)) {
+    let length = beginning.length
+    while (length < secret.length && lower[at + length] === secret[length]) length += 1
+    kept += `${text.slice(from, at)}${mark}`
+    from = at + length
+  }
+  return kept + text.slice(from)
 }

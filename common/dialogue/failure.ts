@@ -1,6 +1,7 @@
 /** How a dialogue with a server fails: at which stage, of which kind, with which words of the server. */
 import { type ErrorCode, MailscoutError } from '../errors.ts'
 import type { TlsReport } from './certificate.ts'
+import { type Credentials, redactor } from './credentials.ts'
 
 /** What a server said, as evidence: bounded, and plain data. Only SMTP has codes. */
 export type Words = { code?: number; enhanced?: string; text: string }
@@ -52,12 +53,19 @@ export class Fault extends Error {
   }
 }
 
-/** `offered`: what the server announces about logins, in its own words. */
-export function noLoginMethod(offered: readonly string[]): Fault {
-  const text = offered.join(' ').slice(0, 200)
+/**
+ * `offered`: what the server announces about logins, in its own words. `refusal`: its answer to the last
+ * method that was tried, if any was.
+ */
+export function noLoginMethod(offered: readonly string[], login: Credentials, refusal?: Fault): Fault {
+  const text = redactor(login)(offered.join(' ')).slice(0, 200)
   const offers = text === '' ? 'offers no login method' : `offers only ${text}`
-  const message = `The server ${offers}. A password login needs PLAIN or LOGIN.`
-  return new Fault('unsupported', message, text === '' ? {} : { reply: { text } })
+  const needs = login.isToken
+    ? 'An OAuth login needs XOAUTH2 or OAUTHBEARER.'
+    : `A password login needs PLAIN, LOGIN or CRAM-MD5.${/OAUTH/.test(text) ? ' Use OAuth instead.' : ''}`
+  const message = `${refusal === undefined ? '' : `${refusal.message} `}The server ${offers}. ${needs}`
+  const reply = refusal?.reply ?? (text === '' ? undefined : { text })
+  return new Fault('unsupported', message, reply && { reply })
 }
 
 /** One try at one address, as a person reads it in a list of what was tried. */

@@ -8,14 +8,15 @@ import type { Runtime } from '../runtime.ts'
 import type { TlsReport } from './certificate.ts'
 import { Channel, type Protocol } from './channel.ts'
 import { DialogueFailure, Fault, type Reached, type StageTime } from './failure.ts'
+import { type TlsChoices, tlsContextOf } from './tls-options.ts'
 
-export type TalkOptions = {
+export type TalkOptions = TlsChoices & {
   /** The IP address to connect to, already checked against the address policy. */
   address: string
   port: number
   /** The server's name, for SNI and its certificate. */
   host: string
-  /** The authorities to trust; default: those of the runtime. Make it once for many dialogues. */
+  /** Takes the place of `ca` and `legacy_tls`. Make it once for many dialogues. */
   tlsContext?: SecureContext | undefined
   /** How long the whole attempt may take, in milliseconds from the call. */
   deadlineMs: number
@@ -43,6 +44,12 @@ export type TalkReport = {
 }
 
 const connectMsDefault = 30_000
+/**
+ * A server that has begun its greeting is alive, and gets this long even where others wait for their turn.
+ */
+const slowGreetingMsMax = 60_000
+/** After its certificate was rejected, a server gets this long to greet, so that we can say goodbye. */
+const partingMsMax = 1000
 /**
  * A session ticket comes within a round trip after the handshake. A server without tickets costs this much.
  */
@@ -82,25 +89,32 @@ export class Talk<Reply> {
    * own.
    */
   async run<T>(lead: () => Promise<T>): Promise<T> {
-    const { runtime, signal, deadlineMs } = this.#options
-    const cancelDeadline = runtime.setTimer(deadlineMs, () =>
-      this.channel.end(
-        new Fault('deadline', `The server did not finish within ${Math.round(deadlineMs / 100) / 10} s.`),
-      ),
-    )
-    const giveUp = () =>
-      this.channel.end(new Fault('deadline', 'The attempt was aborted before its timeout.'))
-    signal?.addEventListener('abort', giveUp, { once: true })
-    if (signal?.aborted) giveUp()
+    const result = await this.step(this.#options.deadlineMs, lead)
+    this.channel.quit()
+    return result
+  }
+
+  /** As `run`, for a part of a longer session: the connection stays open unless `lead` fails. */
+  async step<T>(deadlineMs: number, lead: () => Promise<T>): Promise<T> {
+    const { runtime, signal } = this.#options
+    const cancelDeadline = runtime.setTimer(deadlineMs, () => this.#timeOut(deadlineMs))
+    const aborted = () => new Fault('deadline', 'The attempt was aborted before its timeout.')
+    const abort = () => this.channel.giveUp(aborted())
+    signal?.addEventListener('abort', abort, { once: true })
+    if (signal?.aborted) {
+      // Between two steps no reply is outstanding, so there can be a goodbye.
+      this.channel.quit(aborted())
+      abort()
+    }
     try {
       return await lead()
     } catch (error) {
+      // Says goodbye also after a refusal, as protocols ask. A channel that has ended ignores this.
+      this.channel.quit()
       throw this.#failure(error)
     } finally {
       cancelDeadline()
-      signal?.removeEventListener('abort', giveUp)
-      // Says goodbye also after a refusal, as protocols ask. A channel that has ended ignores this.
-      this.channel.quit()
+      signal?.removeEventListener('abort', abort)
     }
   }
 
@@ -113,18 +127,33 @@ export class Talk<Reply> {
 
   /** Puts TLS on the connection. `verify`: only with a good certificate. */
   async secure(verify: boolean): Promise<void> {
-    const { host, tlsContext, handshakeMs } = this.#options
-    const connectTookMs = this.stages[0]?.ms ?? 0
-    await this.during('tls', () =>
-      this.within(handshakeMs, () =>
-        this.channel.upgrade({ host, verify, context: tlsContext, ticketMs: ticketMs(connectTookMs) }),
-      ),
-    )
+    const { channel } = this
+    const { host, tlsContext, legacy_tls: isLegacy = false, handshakeMs } = this.#options
+    const context = tlsContext ?? tlsContextOf(this.#options)
+    const how = { host, verify, context, isLegacy, ticketMs: ticketMs(this.stages[0]?.ms ?? 0) }
+    try {
+      await this.during('tls', () => this.within(handshakeMs, () => channel.upgrade(how)))
+    } catch (error) {
+      // Postfix logs a QUIT before its greeting as improper pipelining.
+      if (channel.isOpen && !channel.hasReplied)
+        await this.within(partingMsMax, () => channel.reply()).catch(() => {})
+      throw error
+    }
   }
 
   /** All that comes before the server is ready for what we want of it. */
   async opening<T>(work: () => Promise<T>): Promise<T> {
-    return await this.within(this.#options.openingMs, work)
+    const { runtime, openingMs } = this.#options
+    if (openingMs === undefined) return await work()
+    let cancel = runtime.setTimer(openingMs, () => {
+      if (!this.channel.isInGreeting || openingMs >= slowGreetingMsMax) this.#notReady(openingMs)
+      else cancel = runtime.setTimer(slowGreetingMsMax - openingMs, () => this.#notReady(slowGreetingMsMax))
+    })
+    try {
+      return await work()
+    } finally {
+      cancel()
+    }
   }
 
   /** Times one stage, even if it fails. */
@@ -142,16 +171,28 @@ export class Talk<Reply> {
   /** Ends the attempt where `work` takes longer than this; undefined: the deadline alone counts. */
   async within<T>(limitMs: number | undefined, work: () => Promise<T>): Promise<T> {
     if (limitMs === undefined) return await work()
-    const cancel = this.#options.runtime.setTimer(limitMs, () => {
-      const category = this.#stage === 'tls' ? 'tls' : 'connection'
-      const seconds = Math.round(limitMs / 1000)
-      this.channel.end(new Fault(category, `The server was not ready within ${seconds} s.`))
-    })
+    const cancel = this.#options.runtime.setTimer(limitMs, () => this.#notReady(limitMs))
     try {
       return await work()
     } finally {
       cancel()
     }
+  }
+
+  #notReady(limitMs: number): void {
+    const category = this.#stage === 'tls' ? 'tls' : 'connection'
+    this.channel.giveUp(
+      new Fault(category, `The server was not ready within ${Math.round(limitMs / 1000)} s.`),
+    )
+  }
+
+  #timeOut(deadlineMs: number): void {
+    const time = `${Math.round(deadlineMs / 100) / 10} s`
+    const message = this.channel.isInGreeting
+      ? `The timeout is too short: the server began its greeting, but had not finished it after ${time}. ` +
+        'Filters such as postscreen make new clients wait. Raise the timeout, or allowlist this client.'
+      : `The server did not finish within ${time}.`
+    this.channel.giveUp(new Fault('deadline', message))
   }
 
   #failure(error: unknown): unknown {

@@ -1,12 +1,61 @@
 /** What a private CA and `legacy_tls` mean for TLS, for our own clients and for the libraries alike. */
-import { getCACertificates, type SecureContextOptions } from 'node:tls'
+import { constants } from 'node:crypto'
+import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls'
 
-export type TlsChoices = { ca?: string | undefined; legacy_tls?: boolean | undefined }
+export type TlsChoices = {
+  /** Authorities to trust besides the public ones (PEM). */
+  ca?: string | undefined
+  /** Also accept TLS 1.0 and 1.1, short keys and SHA-1. */
+  legacy_tls?: boolean | undefined
+}
 
-export const tlsOptionsOf = ({
-  ca,
-  legacy_tls,
-}: TlsChoices): SecureContextOptions & { minDHSize?: number } => ({
-  ...(ca === undefined ? {} : { ca: [...getCACertificates(), ca] }),
-  ...(legacy_tls ? { minVersion: 'TLSv1', ciphers: 'DEFAULT:@SECLEVEL=0', minDHSize: 1024 } : {}),
+/**
+ * A key is sent for the first alone, so that must be one that every server takes. Otherwise the server asks
+ * again, and Dovecot then chooses P-384: a round trip more, and four times the CPU time.
+ */
+const keyExchanges = 'X25519:X25519MLKEM768:P-256:P-384:P-521'
+
+const legacy: SecureContextOptions = {
+  minVersion: 'TLSv1',
+  ciphers: 'DEFAULT:@SECLEVEL=0',
+  // Servers from before RFC 5746.
+  secureOptions: constants.SSL_OP_LEGACY_SERVER_CONNECT,
+}
+
+const contextsMax = 256
+/** In the order of their last use. */
+const contexts = new Map<string, SecureContext>()
+
+/** For `tls.connect`, and for libraries that pass their options on to it. */
+export const tlsOptionsOf = (choices: TlsChoices): { secureContext: SecureContext } => ({
+  secureContext: tlsContextOf(choices),
 })
+
+/** Shared, because making one takes about a millisecond. */
+export function tlsContextOf(choices: TlsChoices): SecureContext {
+  const key = `${choices.legacy_tls ? 'legacy' : ''} ${choices.ca ?? ''}`
+  const context = contexts.get(key) ?? createContext(choices)
+  contexts.delete(key)
+  contexts.set(key, context)
+  const [oldest] = contexts.keys()
+  if (contexts.size > contextsMax && oldest !== undefined) contexts.delete(oldest)
+  return context
+}
+
+function createContext({ ca, legacy_tls }: TlsChoices): SecureContext {
+  // People also give an intermediate certificate, or that of the server itself.
+  const context = withKeyExchanges({ ...(legacy_tls && legacy), allowPartialTrustChain: ca !== undefined })
+  // The option `ca` replaces the public roots, and parsing them again would block the probe for each
+  // customer. This adds to a copy of the store that belongs to this context alone.
+  if (ca !== undefined) context.context.addCACert(ca)
+  return context
+}
+
+function withKeyExchanges(options: SecureContextOptions): SecureContext {
+  try {
+    return createSecureContext({ ...options, ecdhCurve: keyExchanges })
+  } catch {
+    // A responder may run on a Node that does not know all of them.
+    return createSecureContext(options)
+  }
+}

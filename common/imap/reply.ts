@@ -9,6 +9,9 @@ export type ImapReply = { data: ImapData[]; last: string }
 
 /** More than a mail of ours, or the list of ten thousand folders. */
 const replyBytesMax = 1024 * 1024
+/** Of a longer literal the rest is dropped: some servers send a whole message when asked for its start. */
+const literalBytesMax = 512 * 1024
+const droppedBytesMax = 64 * 1024 * 1024
 const lineFeed = 0x0a
 
 export class ImapParser implements ReplyParser<ImapReply> {
@@ -18,13 +21,17 @@ export class ImapParser implements ReplyParser<ImapReply> {
   #line: ImapData = { text: '', literals: [] }
   #literalBytes: number | undefined
   #bytes = 0
+  #bytesToDrop = 0
+  readonly #onData: ((line: ImapData) => void) | undefined
 
-  constructor(awaitsGreeting: boolean) {
+  /** `onData` is told of each untagged line at once, before its reply is complete. */
+  constructor(awaitsGreeting: boolean, onData?: (line: ImapData) => void) {
     this.#awaitsGreeting = awaitsGreeting
+    this.#onData = onData
   }
 
   get fault(): Error | undefined {
-    return this.#bytes > replyBytesMax
+    return this.#bytes > replyBytesMax || this.#bytesToDrop > droppedBytesMax
       ? new Error('The server keeps sending data without completing its response.')
       : undefined
   }
@@ -38,8 +45,12 @@ export class ImapParser implements ReplyParser<ImapReply> {
     this.#rest = Buffer.concat([this.#rest, chunk])
     this.#bytes += chunk.length
     for (let line = this.#takeLine(); line !== undefined; line = this.#takeLine()) {
-      if (!this.#awaitsGreeting && /^\* (?!BYE\b)/i.test(line.text)) this.#data.push(line)
-      else {
+      if (line.text === '') {
+        if (this.#data.length === 0) this.#bytes = this.#rest.length
+      } else if (!this.#awaitsGreeting && /^\* (?!BYE\b)/i.test(line.text)) {
+        this.#data.push(line)
+        this.#onData?.(line)
+      } else {
         replies.push({ data: this.#data.splice(0), last: line.text })
         this.#awaitsGreeting = false
         this.#bytes = this.#rest.length
@@ -57,13 +68,20 @@ export class ImapParser implements ReplyParser<ImapReply> {
         line.literals.push(this.#take(this.#literalBytes))
         this.#literalBytes = undefined
       }
+      const dropped = this.#take(this.#bytesToDrop).length
+      this.#bytesToDrop -= dropped
+      this.#bytes -= dropped
       const end = this.#rest.indexOf(lineFeed)
       if (end < 0) return undefined
       const text = printable(this.#take(end + 1).toString()).trimEnd()
-      line.text += text
+      // Some servers pad their responses with NUL bytes, which are blanks by now.
+      line.text += line.text === '' ? text.trimStart() : text
       // The words of a status are free text, and may end in anything.
       const size = /^\S+ (OK|NO|BAD|BYE)\b/i.test(line.text) ? undefined : /\{(\d+)\}$/.exec(text)?.[1]
-      if (size !== undefined) this.#literalBytes = Number(size)
+      if (size !== undefined) {
+        this.#literalBytes = Math.min(Number(size), literalBytesMax)
+        this.#bytesToDrop = Number(size) - this.#literalBytes
+      }
     } while (this.#literalBytes !== undefined)
     this.#line = { text: '', literals: [] }
     return line

@@ -1,23 +1,43 @@
 /** An IMAP session from its greeting to the login, and then command by command (RFC 9051). */
 
-import { type Credentials, quoted, redactor, saslOf } from '../dialogue/credentials.ts'
+import { type Credentials, type Endpoint, quoted, redactor } from '../dialogue/credentials.ts'
 import { type FailureCategory, Fault, noLoginMethod } from '../dialogue/failure.ts'
 import { isForNow } from '../dialogue/for-now.ts'
+import {
+  asUnsupported,
+  blamesMethod,
+  logInByFirst,
+  type Mechanism,
+  mechanismsFor,
+  namesSharedMailbox,
+  SaslExchange,
+} from '../dialogue/sasl.ts'
 import { Talk, type TalkOptions } from '../dialogue/talk.ts'
 import { serverWordsMax } from '../limits.ts'
 import { type ImapData, ImapParser, type ImapReply, textIn } from './reply.ts'
 
+/** RFC 2683 §3.2.1.5 advises command lines of at most 1000 octets. */
+const initialResponseCharsMax = 950
+
 export class ImapSession {
   readonly talk: Talk<ImapReply>
+  /** Told of each untagged response as it arrives. */
+  onData: ((line: ImapData) => void) | undefined
+  readonly #server: Endpoint
   readonly #clean: (text: string) => string
   #capabilities: ReadonlySet<string> = new Set()
+  /** A login changes what is offered, and not every server says so unasked. */
+  #knowsCapabilities = false
+  #greeting = ''
+  #hasIdentified = false
   #tag = 0
 
-  /** `login` is taken out of all words of the server. */
+  /** `login` is taken out of the server's words wherever they are reported. */
   constructor(options: TalkOptions, login: Credentials | undefined) {
-    this.#clean = login === undefined ? (text) => text : redactor(login)
+    this.#server = options
+    this.#clean = redactor(login, options)
     // No greeting follows STARTTLS.
-    const createParser = () => new ImapParser(this.#tag === 0)
+    const createParser = () => new ImapParser(this.#tag === 0, (line) => this.onData?.(line))
     this.talk = new Talk({ createParser, goodbye: 'z LOGOUT' }, options)
   }
 
@@ -25,86 +45,179 @@ export class ImapSession {
     return this.#capabilities.has(capability)
   }
 
+  /** IMAP4rev2 includes these, and its servers need not list them (RFC 9051, appendix E). */
+  supports(extension: 'IDLE' | 'UIDPLUS'): boolean {
+    return this.offers(extension) || this.offers('IMAP4REV2')
+  }
+
   /** Up to the point where the server takes a login. Returns its greeting. */
   async open(tls: 'implicit' | 'starttls' | 'none', verify: boolean): Promise<string> {
     const { talk } = this
     await talk.connect()
     if (tls === 'implicit') await talk.secure(verify)
-    const greeting = await talk.during('banner', async () => {
+    this.#greeting = await talk.during('banner', async () => {
       const { last } = await talk.channel.reply()
       const words = last.replace(/^\* /, '')
       if (!/^\* (OK|PREAUTH)\b/i.test(last)) throw this.#fault('The server greeted with', words)
       return words
     })
     talk.greeted = true
-    if (!this.#noteCapabilities(greeting)) await this.askCapabilities()
+    this.#noteCapabilities(/\[CAPABILITY ([^\]]*)\]/i.exec(this.#greeting)?.[1])
+    if (!this.#knowsCapabilities) await this.askCapabilities()
     if (tls === 'starttls') {
       await talk.during('starttls', async () => {
-        if (!this.offers('STARTTLS'))
+        // Nor is there a STARTTLS after PREAUTH, with which a proxy could keep the session in plain text.
+        if (!this.offers('STARTTLS') || this.#isPreauthenticated())
           throw new Fault('tls', 'The server does not offer STARTTLS, which is required here.')
         await this.command('STARTTLS')
       })
       await talk.secure(verify)
       // What was offered in plain text no longer counts (RFC 9051 §6.2.1).
+      this.#capabilities = new Set()
       await this.askCapabilities()
     }
-    return this.#words(greeting)
+    return this.#words(this.#greeting)
   }
 
   async logIn(login: Credentials): Promise<void> {
-    const { mechanism, response } = saslOf(login)
-    if (login.isToken || this.offers('AUTH=PLAIN')) {
-      if (this.offers('SASL-IR')) await this.command(`AUTHENTICATE ${mechanism} ${response}`)
-      else await this.command(`AUTHENTICATE ${mechanism}`, response)
-      return
+    // Dovecot never asks for it, and most checks go to one.
+    const mayWantId = !/\bDovecot\b/.test(this.#greeting)
+    const isAnswered = mayWantId && (await this.#sendId())
+    if (!this.#isPreauthenticated()) {
+      const offered = [...this.#capabilities].filter((name) => /^(AUTH=|LOGINDISABLED$)/.test(name))
+      this.#knowsCapabilities = false
+      await logInByFirst(
+        this.#methodsFor(login),
+        (method) => (method === 'command' ? this.#logInByCommand(login) : this.#authenticate(method, login)),
+        (last) => noLoginMethod(offered, login, last),
+      )
     }
-    const offered = [...this.#capabilities].filter((name) => /^(AUTH=|LOGINDISABLED$)/.test(name))
-    if (this.offers('LOGINDISABLED')) throw noLoginMethod(offered)
-    await this.command(`LOGIN "${quoted(login.user)}" "${quoted(login.password)}"`).catch(
-      (error: unknown) => {
-        // Exchange announces no LOGINDISABLED and answers BAD, which is about the command, not the password.
-        const isUnknown = error instanceof Fault && /^BAD\b/i.test(error.reply?.text ?? '')
-        throw isUnknown && offered.length > 0 ? noLoginMethod(offered) : error
-      },
-    )
+    // Some servers take it only after the login.
+    if (mayWantId && !isAnswered) await this.identify()
+  }
+
+  /**
+   * Names the client after the login (RFC 2971), without which NetEase opens no folder. False if that has
+   * been done before, or is not offered.
+   */
+  async identify(): Promise<boolean> {
+    if (this.#hasIdentified || !this.offers('ID')) return false
+    this.#hasIdentified = true
+    await this.#sendId()
+    return true
   }
 
   async askCapabilities(): Promise<void> {
-    const data = await this.talk.during('capability', () => this.command('CAPABILITY'))
-    this.#capabilities = new Set(
-      textIn(data, /^\* CAPABILITY (.*)/i)
-        ?.toUpperCase()
-        .split(' '),
-    )
+    await this.talk.during('capability', () => this.optional('CAPABILITY'))
+    this.#knowsCapabilities = true
   }
 
-  /** Waits for the status of the command; `then` is what the server asks for in between. */
-  async command(line: string, ...then: string[]): Promise<ImapData[]> {
+  /** Asks only if the server has not named them since the login. */
+  async learnCapabilities(): Promise<void> {
+    if (this.#knowsCapabilities) return
+    await this.optional('CAPABILITY')
+    this.#knowsCapabilities = true
+  }
+
+  /**
+   * The untagged responses to the command, and last its status. `strings` are appended as arguments, as
+   * literals where they are not ASCII (RFC 3501 §4.3).
+   */
+  async command(start: string, ...strings: string[]): Promise<ImapData[]> {
+    const lines: string[] = []
+    let line = start
+    for (const text of strings) {
+      if (/^[ -~]*$/.test(text)) line += ` "${quoted(text)}"`
+      else {
+        lines.push(`${line} {${Buffer.byteLength(text)}}`)
+        line = text
+      }
+    }
+    lines.push(line)
+    return await this.#exchange(lines.shift() ?? '', () => lines.shift() ?? '')
+  }
+
+  /** A command that we can do without: nothing if the server refuses it. */
+  async optional(start: string, ...strings: string[]): Promise<ImapData[]> {
+    try {
+      return await this.command(start, ...strings)
+    } catch (error) {
+      if (isRefused(error)) return []
+      throw error
+    }
+  }
+
+  /** Lets the server announce changes to `onData` until `end` resolves (RFC 2177). */
+  async idle(end: Promise<void>): Promise<void> {
+    await this.#exchange('IDLE', () => end.then(() => 'DONE'))
+  }
+
+  #isPreauthenticated(): boolean {
+    return /^PREAUTH\b/i.test(this.#greeting)
+  }
+
+  /** Whether the server has named itself in return. */
+  async #sendId(): Promise<boolean> {
+    if (!this.offers('ID')) return false
+    const data = await this.optional('ID ("name" "Mailscout" "vendor" "Mailscout")')
+    return textIn(data, /^\* ID (\(.+)/i) !== undefined
+  }
+
+  /** `command`: LOGIN itself, which every server has unless it says otherwise. */
+  #methodsFor(login: Credentials): (Mechanism | 'command')[] {
+    const offered = [...this.#capabilities].flatMap((name) => /^AUTH=(.+)/.exec(name)?.[1] ?? [])
+    const mechanisms = mechanismsFor(login, offered)
+    if (login.isToken || this.offers('LOGINDISABLED')) return mechanisms
+    const before = namesSharedMailbox(login) ? [] : mechanisms.filter((name) => name !== 'CRAM-MD5')
+    return [...before, 'command', ...mechanisms.slice(before.length)]
+  }
+
+  async #authenticate(mechanism: Mechanism, login: Credentials): Promise<void> {
+    const sasl = new SaslExchange(mechanism, login, this.#server)
+    const start = sasl.start(this.offers('SASL-IR') ? initialResponseCharsMax : 0)
+    try {
+      await this.#exchange(`AUTHENTICATE ${start}`, (challenge) => sasl.respond(challenge))
+    } catch (error) {
+      throw !sasl.hasResponded || (!login.isToken && isAboutMethod(error)) ? asUnsupported(error) : error
+    }
+  }
+
+  async #logInByCommand({ user, password }: Credentials): Promise<void> {
+    await this.command('LOGIN', user, password).catch((error: unknown) => {
+      const hasOthers = [...this.#capabilities].some((name) => name.startsWith('AUTH='))
+      throw hasOthers && isAboutMethod(error) ? asUnsupported(error) : error
+    })
+  }
+
+  /** Waits for the status of the command. `goOn` gives the line that the server asks for in between. */
+  async #exchange(line: string, goOn: (prompt: string) => string | Promise<string>): Promise<ImapData[]> {
     const { channel } = this.talk
     this.#tag += 1
     const tag = `a${this.#tag} `
     channel.write(`${tag}${line}\r\n`)
     for (;;) {
       const { data, last } = await channel.reply()
-      // A server that refuses a token explains itself first, and waits for an empty line.
-      if (last.startsWith('+')) channel.write(`${then.shift() ?? ''}\r\n`)
+      if (last.startsWith('+')) channel.write(`${await goOn(last.slice(1).trim())}\r\n`)
       // A server that leaves has not refused the login.
       else if (last.startsWith('* '))
         throw this.#fault('The server ended the session:', last.slice(2), 'temporary')
       else if (last.startsWith(tag)) {
-        const status = last.slice(tag.length)
+        const status = last.slice(tag.length).trimStart()
         if (!/^OK\b/i.test(status)) throw this.#fault('The server responded', status)
-        this.#noteCapabilities(status)
+        data.push({ text: last, literals: [] })
+        this.#noteCapabilities(textIn(data, /^(?:\* |\S+ OK \[)CAPABILITY ([^\]]*)/i))
         return data
       }
+      // Exchange says this without a tag, and nothing after it.
+      else if (/^Server Unavailable\b/i.test(last))
+        throw this.#fault('The server responded', last, 'temporary')
     }
   }
 
-  /** Some servers name them unasked, which saves a question. */
-  #noteCapabilities(words: string): boolean {
-    const told = /\[CAPABILITY ([^\]]*)\]/i.exec(words)?.[1]
-    if (told !== undefined) this.#capabilities = new Set(told.toUpperCase().split(' '))
-    return told !== undefined
+  #noteCapabilities(told: string | undefined): void {
+    if (told === undefined) return
+    this.#capabilities = new Set(told.toUpperCase().split(' '))
+    this.#knowsCapabilities = true
   }
 
   #words(text: string): string {
@@ -113,11 +226,26 @@ export class ImapSession {
 
   #fault(how: string, text: string, category = categoryOf(text)): Fault {
     const reply = { text: this.#words(text) }
-    return new Fault(category, `${how} ${JSON.stringify(reply.text)}.`, { reply })
+    const hint = /authenticated but not connected/i.test(text)
+      ? ' Exchange accepted the login, but it has no access to this mailbox, or IMAP is turned off for it.'
+      : ''
+    return new Fault(category, `${how} ${JSON.stringify(reply.text)}.${hint}`, { reply })
   }
 }
 
+/** The server has said NO or BAD to a command, and the session goes on. */
+export const isRefused = (error: unknown): error is Fault =>
+  error instanceof Fault && /^(NO|BAD)\b/i.test(error.reply?.text ?? '') && error.category === 'permanent'
+
+/** Exchange announces no LOGINDISABLED and answers BAD, which is about the command, not the password. */
+function isAboutMethod(error: unknown): boolean {
+  const words = (error instanceof Fault && error.reply?.text) || ''
+  return blamesMethod(words) || (/^BAD\b/i.test(words) && !/\b(failed|password|credentials)\b/i.test(words))
+}
+
 function categoryOf(text: string): FailureCategory {
-  if (/^(BYE|NO)\b/i.test(text)) return isForNow(text) ? 'temporary' : 'permanent'
-  return /^BAD\b/i.test(text) ? 'permanent' : 'protocol'
+  if (!/^(BYE|NO|BAD)\b/i.test(text)) return 'protocol'
+  // Microsoft 365 throttles with BAD.
+  const isTemporary = /\bthrottled\b/i.test(text) || (!/^BAD/i.test(text) && isForNow(text))
+  return isTemporary ? 'temporary' : 'permanent'
 }

@@ -1,8 +1,9 @@
 /** The commands of an SMTP session, each waiting for the complete reply to the one before (RFC 5321). */
 
-import { base64, type Credentials, redactor, saslOf } from '../dialogue/credentials.ts'
+import { type Credentials, redactor } from '../dialogue/credentials.ts'
 import { type FailureCategory, Fault, formatWords, noLoginMethod } from '../dialogue/failure.ts'
 import { isForNow } from '../dialogue/for-now.ts'
+import { asUnsupported, logInByFirst, type Mechanism, mechanismsFor, SaslExchange } from '../dialogue/sasl.ts'
 import { Talk, type TalkOptions } from '../dialogue/talk.ts'
 import { MailscoutError } from '../errors.ts'
 import {
@@ -42,18 +43,23 @@ export type SessionOptions = TalkOptions & {
   auth?: Credentials | undefined
 }
 
+/** A command line has at most 512 octets (RFC 4954 §4). */
+const initialResponseCharsMax = 490
+
 const addressLiteral = (ip = '127.0.0.1'): string => (ip.includes(':') ? `[IPv6:${ip}]` : `[${ip}]`)
 
 export class SmtpDialogue {
   readonly talk: Talk<SmtpReply>
   readonly #options: SessionOptions
+  readonly #clean: (text: string) => string
 
   /** @throws MailscoutError ADDRESS_INVALID or CONFIG_INVALID. */
   constructor(options: SessionOptions) {
     if (options.heloName !== undefined) checkHeloName(options.heloName)
     checkCredentials(options)
     this.#options = options
-    const clean = options.auth && redactor(options.auth)
+    const clean = redactor(options.auth, options)
+    this.#clean = clean
     this.talk = new Talk({ createParser: () => new SmtpReplyParser(clean), goodbye: 'QUIT' }, options)
   }
 
@@ -69,7 +75,7 @@ export class SmtpDialogue {
     const { tls, verify = tls !== 'opportunistic' } = this.#options
     await talk.connect()
     if (tls === 'implicit') await talk.secure(verify)
-    const greeting = serverWords(await talk.during('banner', () => this.#answer(2)))
+    const greeting = this.#words(await talk.during('banner', () => this.#answer(2)))
     let capabilities = await talk.during('ehlo', () => this.#hello())
     talk.greeted = true
     if (tls === 'required' || (tls === 'opportunistic' && capabilities.starttls)) {
@@ -97,7 +103,7 @@ export class SmtpDialogue {
 
   async rcptTo(envelope: Envelope, offered: Capabilities, dsn?: DsnRequest): Promise<ServerWords> {
     const reply = await this.talk.during('rcpt', () => this.#answer(2, rcptCommand(envelope, offered, dsn)))
-    return serverWords(reply)
+    return this.#words(reply)
   }
 
   /**
@@ -115,7 +121,7 @@ export class SmtpDialogue {
       talk.channel.write(body.wire)
       const reply = await talk.channel.reply()
       talk.acceptedUnknown = false
-      return serverWords(this.#mustBe(2, reply))
+      return this.#words(this.#mustBe(2, reply))
     })
   }
 
@@ -127,7 +133,7 @@ export class SmtpDialogue {
     const { unasked } = channel
     if (unasked !== undefined && unasked.code !== 421) {
       throw new Fault('protocol', 'The server responded before it was asked.', {
-        reply: serverWords(unasked),
+        reply: this.#words(unasked),
       })
     }
     channel.write(`${line}\r\n`)
@@ -142,8 +148,8 @@ export class SmtpDialogue {
 
   #mustBe(replyClass: 2 | 3, reply: SmtpReply): SmtpReply {
     if (Math.floor(reply.code / 100) === replyClass) return reply
-    const words = serverWords(reply)
-    const category = this.talk.stage === 'auth' ? loginCategoryOf(words) : categoryOf(words)
+    const words = this.#words(reply)
+    const category = this.talk.stage === 'auth' ? loginCategoryOf(serverWords(reply)) : categoryOf(words)
     throw new Fault(category, this.#refusal(words), { reply: words })
   }
 
@@ -169,33 +175,36 @@ export class SmtpDialogue {
     if (Math.floor(reply.code / 100) === 2) return true
     if (reply.code === 421) this.#mustBe(2, reply)
     if (!mustHave) return false
-    const words = serverWords(reply)
+    const words = this.#words(reply)
     throw new Fault('tls', this.#refusal(words), { reply: words })
   }
 
-  /** By a token, by AUTH PLAIN, or by LOGIN if the server offers nothing else. */
   async #authenticate(offered: Capabilities): Promise<void> {
     const { auth } = this.#options
     if (auth === undefined) return
-    const { mechanism, response } = saslOf(auth)
-    await this.talk.during('auth', async () => {
-      if (auth.isToken) {
-        // A token may be longer than a command may be (RFC 4954 §4).
-        await this.#answer(3, `AUTH ${mechanism}`)
-        const reply = await this.#ask(response)
-        // Google explains a refusal first, and waits for an empty line.
-        this.#mustBe(2, reply.code === 334 ? await this.#ask('') : reply)
-        return
-      }
-      if (offered.auth.includes(mechanism)) {
-        await this.#answer(2, `AUTH ${mechanism} ${response}`)
-        return
-      }
-      if (!offered.auth.includes('LOGIN')) throw noLoginMethod(offered.auth)
-      await this.#answer(3, 'AUTH LOGIN')
-      await this.#answer(3, base64(auth.user))
-      await this.#answer(2, base64(auth.password))
-    })
+    await this.talk.during('auth', () =>
+      logInByFirst(
+        mechanismsFor(auth, offered.auth),
+        (mechanism) => this.#logInBy(mechanism, auth),
+        (last) => noLoginMethod(offered.auth, auth, last),
+      ),
+    )
+  }
+
+  async #logInBy(mechanism: Mechanism, auth: Credentials): Promise<void> {
+    const sasl = new SaslExchange(mechanism, auth, this.#options)
+    let reply = await this.#ask(`AUTH ${sasl.start(initialResponseCharsMax)}`)
+    while (reply.code === 334) reply = await this.#ask(sasl.respond(reply.lines[0] ?? ''))
+    try {
+      this.#mustBe(2, reply)
+    } catch (error) {
+      throw sasl.hasResponded ? error : asUnsupported(error)
+    }
+  }
+
+  /** Decisions are made on the reply itself. Only what is reported loses the credentials. */
+  #words(reply: SmtpReply): ServerWords {
+    return serverWords(reply, this.#clean)
   }
 }
 

@@ -31,7 +31,7 @@ export class SmtpReplyParser {
   #fault: MailscoutError | undefined
   readonly #clean: (text: string) => string
 
-  /** `clean` takes out of each line what nobody may see. */
+  /** `clean` takes what nobody may see out of the words that a fault quotes. Replies stay as they are. */
   constructor(clean: (text: string) => string = (text) => text) {
     this.#clean = clean
   }
@@ -72,10 +72,11 @@ export class SmtpReplyParser {
     this.#replyBytes += bytes.length + 1
     if (this.#replyBytes > replyBytesMax) return this.#fail(`a reply of more than ${replyBytesMax} bytes`)
     const withoutReturn = bytes.at(-1) === carriageReturn ? bytes.subarray(0, -1) : bytes
-    const line = this.#clean(printable(withoutReturn.toString('utf8')))
+    const line = printable(withoutReturn.toString('utf8'))
     // The text may be absent, separator and all: RFC 5321 §4.2 asks clients to accept a bare code.
     const match = /^([2-5]\d\d)(?:([ -])(.*))?$/.exec(line)
-    if (match === null) return this.#fail(`${JSON.stringify(line.slice(0, 100))} instead of a reply code`)
+    if (match === null)
+      return this.#fail(`${JSON.stringify(this.#clean(line).slice(0, 100))} instead of a reply code`)
     const code = Number(match[1])
     if (this.#code !== undefined && this.#code !== code) {
       return this.#fail(`a reply that changes its code from ${this.#code} to ${code}`)
@@ -109,8 +110,11 @@ function enhancedCode(code: number, text: string): string | undefined {
 }
 
 /** The reply as evidence: lines joined by a space, cut at `serverWordsMax` characters. */
-export function serverWords(reply: SmtpReply): ServerWords {
-  const text = reply.lines.join(' ').slice(0, serverWordsMax)
+export function serverWords(reply: SmtpReply, clean = (line: string) => line): ServerWords {
+  const text = reply.lines
+    .map((line) => clean(line))
+    .join(' ')
+    .slice(0, serverWordsMax)
   return reply.enhanced === undefined
     ? { code: reply.code, text }
     : { code: reply.code, enhanced: reply.enhanced, text }

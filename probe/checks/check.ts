@@ -1,13 +1,17 @@
 /** What every check of a service takes and gives. A kind of check is a file behind this signature. */
 import type { Credentials } from '../../common/dialogue/credentials.ts'
-import type { TalkReport } from '../../common/dialogue/talk.ts'
+import type { TalkOptions, TalkReport } from '../../common/dialogue/talk.ts'
+import type { OpenFolder } from '../../common/imap/open-folder.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { TargetVerdict } from '../../common/smtp/address-policy.ts'
 import { type MailResolver, resolveHost } from '../../common/smtp/mx.ts'
 import { atHosts } from '../../common/smtp/submit.ts'
-import type { NotePort25, Tried, Turn } from '../../common/smtp/try-hosts.ts'
+import type { NotePort25, Tried } from '../../common/smtp/try-hosts.ts'
 import type { ServiceKind, TargetOf } from '../../common/wire/assignment.ts'
 import type { Measures } from './findings.ts'
+
+/** What a mailbox held at a login, by IMAP or by POP3. Whatever is not among it has arrived since. */
+export type Contents = { folder?: OpenFolder; ids?: ReadonlySet<string> }
 
 export type CheckOptions = {
   runtime: Runtime
@@ -22,6 +26,7 @@ export type CheckOptions = {
   login: Credentials | undefined
   /** If given, a POP3 server is asked for its LOGIN-DELAY. Called with 0 if it has none. */
   onLoginDelay?: (seconds: number) => void
+  onContents?: ((contents: Contents) => void) | undefined
   notePort25?: NotePort25 | undefined
 }
 
@@ -38,12 +43,12 @@ export type Check<K extends ServiceKind> = (target: TargetOf<K>, options: CheckO
 
 /** Tries the addresses of the host that keeps mailboxes. */
 export const atService = <T>(
-  { host, port, tls }: TargetOf<'imap' | 'pop3'>,
+  { host, port, tls, ca, legacy_tls }: TargetOf<'imap' | 'pop3'>,
   options: CheckOptions,
-  attempt: (turn: Turn) => Promise<T>,
+  attempt: (talk: TalkOptions) => Promise<T>,
 ): Promise<Tried<T>> =>
   atHosts(
     { ...options, port, tls: tls === 'none' ? 'never' : 'required' },
     async () => [await resolveHost(host, options.resolver)],
-    attempt,
+    (turn) => attempt({ ...turn, port, ca, legacy_tls, runtime: options.runtime, signal: options.signal }),
   )

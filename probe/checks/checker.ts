@@ -1,6 +1,6 @@
 /** Carries out the check of a service, and says what it means for the test. */
 
-import type { Credentials } from '../../common/dialogue/credentials.ts'
+import { type Credentials, credentialsOf } from '../../common/dialogue/credentials.ts'
 import { formatDuration } from '../../common/durations.ts'
 import { instantNow, type Runtime, randomFraction, sleep } from '../../common/runtime.ts'
 import { type AddressPolicy, checkTarget } from '../../common/smtp/address-policy.ts'
@@ -32,7 +32,8 @@ export type CheckerOptions = {
 export type CheckOutcome = { kind: 'checked'; sent: Sent } | { kind: 'failed'; failure: Failure }
 
 /** `startedAt`: of the test. `forced`: somebody asked for it, so it logs in despite a back-off. */
-export type CheckHow = { budgetMs: number; signal: AbortSignal; startedAt?: Instant; forced?: boolean }
+export type CheckHow = Listening & { budgetMs: number; startedAt?: Instant; forced?: boolean }
+type Listening = Pick<CheckOptions, 'signal' | 'onContents'>
 
 export type Checker = {
   readonly logins: Logins
@@ -56,11 +57,12 @@ export function createChecker(options: CheckerOptions): Checker {
   const { runtime, identity, resolver, policy, passwordOf, notePort25 } = options
   const [logins, turns] = [new Logins(runtime), new MailboxTurns(runtime)]
 
-  const attempt = async (plan: TestPlan, endMs: number, signal: AbortSignal, login?: Credentials) => {
+  const attempt = async (plan: TestPlan, endMs: number, how: Listening, login?: Credentials) => {
+    const { signal, onContents } = how
     const begunAt = instantNow(runtime)
     const asksDelay = login !== undefined && logins.delayS(plan) === undefined
     const checked = await ask(plan, {
-      ...{ runtime, resolver, signal, login, notePort25, sender: identity.returnAddress },
+      ...{ runtime, resolver, signal, login, onContents, notePort25, sender: identity.returnAddress },
       admit: (address, port) => checkTarget(address, port, policy),
       deadlineMs: endMs - begunAt.monotonicMs,
       ...(asksDelay ? { onLoginDelay: (seconds: number) => logins.noteDelay(plan, seconds) } : {}),
@@ -69,9 +71,9 @@ export function createChecker(options: CheckerOptions): Checker {
   }
 
   /** A locked mailbox is usually in use by another of our locations or by its owner, and only briefly. */
-  const attemptInTurn = async (plan: TestPlan, endMs: number, signal: AbortSignal, login: Credentials) => {
+  const attemptInTurn = async (plan: TestPlan, endMs: number, how: Listening, login: Credentials) => {
     const waitMsMax = Math.min(turnMsMax, (endMs - runtime.monotonicMs()) / 4)
-    const session = () => attempt(plan, endMs, signal, login)
+    const session = () => attempt(plan, endMs, how, login)
     for (let retries = 0; ; retries += 1) {
       try {
         if (!isOfKind(plan, 'pop3')) return await session()
@@ -79,7 +81,7 @@ export function createChecker(options: CheckerOptions): Checker {
       } catch (error) {
         if (retries === lockedRetries || !lockedCode.test(failureOf(error).detail.server_words ?? ''))
           throw error
-        await sleep(runtime, ((1 + randomFraction(runtime)) * waitMsMax) / 2, signal)
+        await sleep(runtime, ((1 + randomFraction(runtime)) * waitMsMax) / 2, how.signal)
       }
     }
   }
@@ -87,7 +89,8 @@ export function createChecker(options: CheckerOptions): Checker {
   return {
     logins,
     turns,
-    async check(plan, { budgetMs, signal, startedAt = instantNow(runtime), forced = false }) {
+    async check(plan, how) {
+      const { budgetMs, signal, startedAt = instantNow(runtime), forced = false } = how
       const endMs = runtime.monotonicMs() + budgetMs
       const auth = 'auth' in plan.target ? plan.target.auth : undefined
       try {
@@ -96,14 +99,14 @@ export function createChecker(options: CheckerOptions): Checker {
         if (delayMs > 0 && delayMs < budgetMs / 2) await sleep(runtime, delayMs + 1, signal)
         const skipReason = auth && logins.skipReason(plan, { forced })
         if (auth === undefined || skipReason !== undefined) {
-          const { checked, begunAt } = await attempt(plan, endMs, signal)
+          const { checked, begunAt } = await attempt(plan, endMs, how)
           if (skipReason === undefined) return verdictOf(plan, checked, begunAt, instantNow(runtime))
           const detail = { ...serverAt(checked), ...skipReason }
           return skipped({ stages: [...checked.stages], detail, reached: reachOf(checked) })
         }
         const { checked, begunAt } = await logins.trying(plan, async () => {
           const password = await passwordOf(auth.secret, Math.min(passwordMsMax, (plan.slow_s * 1000) / 2))
-          return await attemptInTurn(plan, endMs, signal, { user: auth.user, password })
+          return await attemptInTurn(plan, endMs, how, credentialsOf(auth, password))
         })
         logins.succeeded(plan)
         const outcome = verdictOf(plan, checked, begunAt, instantNow(runtime))

@@ -2,28 +2,42 @@
  * Reads a mailbox by IMAP. One connection stays open, over which the server announces new mail if it can. The
  * mail of others keeps its place and its marks.
  */
-import { isIP } from 'node:net'
-import { ImapFlow } from 'imapflow'
-import { redactor } from '../../common/dialogue/credentials.ts'
 import { DialogueFailure } from '../../common/dialogue/failure.ts'
-import { silentLogger } from '../../common/log.ts'
+import { dayMs } from '../../common/durations.ts'
+import { type OpenFolder, openFolder, openNamed } from '../../common/imap/open-folder.ts'
+import { removeMessages } from '../../common/imap/remove.ts'
+import type { ImapData } from '../../common/imap/reply.ts'
+import { searchDate, uidsIn } from '../../common/imap/search.ts'
+import { ImapSession, isRefused } from '../../common/imap/session.ts'
+import { messageBytesMax, tokenHeaderName } from '../../common/mail/message.ts'
 import { type Instant, instantNow, sleep } from '../../common/runtime.ts'
-import type { Tried, Turn } from '../../common/smtp/try-hosts.ts'
+import type { Tried } from '../../common/smtp/try-hosts.ts'
 import type { Mailbox } from '../../common/wire/assignment.ts'
-import { clientOptions, imapMessage, supports, within } from '../inbox/imap-client.ts'
-import { folderCounters, ImapFolder } from '../inbox/imap-folder.ts'
-import { isRefusal } from '../inbox/oauth.ts'
 import { atService } from './check.ts'
 import { mayBeOurs } from './own-mail.ts'
 import type { Reader, ReaderOptions } from './reader.ts'
 
-const goodbyeMs = 1000
+/** Late mail is noted for a day; SINCE knows whole days of the server's time zone only. */
+const lookBackMs = 2 * dayMs
+/** So many messages from before the test are read at most. */
+const olderMax = 20
+const headersAtOnce = 100
+/** For the server's answer to the end of IDLE. */
+const doneMsMax = 5000
 
 export class ImapReader implements Reader {
   readonly #mailbox: Mailbox
   readonly #options: ReaderOptions
-  readonly #folder: ImapFolder
-  #open: Tried<{ client: ImapFlow }> | undefined
+  #open: Tried<{ session: ImapSession }> | undefined
+  /** As it was last opened in this session. */
+  #folder: OpenFolder | undefined
+  #validity: string | undefined
+  /** Messages below this UID have been read, or are older than the test. */
+  #nextUid: number | undefined
+  /** Messages that the server would not hand out. They must not hide ours, and may be ours. */
+  readonly #refused = new Set<number>()
+  #hasTidied = false
+  #messages = 0
   #news = new AbortController()
   #announced: Instant | undefined
   #foundAt: Instant | undefined
@@ -31,107 +45,177 @@ export class ImapReader implements Reader {
   constructor(mailbox: Mailbox, options: ReaderOptions) {
     this.#mailbox = mailbox
     this.#options = options
-    this.#folder = new ImapFolder({
-      name: mailbox.folder ?? 'INBOX',
-      isJunk: false,
-      mayBeOurs,
-      onMail: async ({ raw, receivedAtWallMs: wallMs, receivedAtMonotonicMs: monotonicMs }) => {
-        const claim = options.claim(raw)
-        if (claim === 'wanted') this.#foundAt = { wallMs, monotonicMs }
-        return claim === 'not_ours' ? 'not_ours' : 'recorded'
-      },
-      runtime: options.runtime,
-      logger: silentLogger,
-      counters: { ...folderCounters },
-    })
-    options.signal.addEventListener('abort', () => this.close(), { once: true })
+    this.#validity = options.before?.folder?.validity
+    this.#nextUid = options.before?.folder?.uidNext
   }
 
   async look(deadlineMs: number): Promise<Instant | undefined> {
     const { runtime } = this.#options
     const endMs = runtime.monotonicMs() + deadlineMs
-    this.#news = new AbortController()
-    const announced = this.#announced
-    this.#announced = undefined
-    if (!this.#open?.client.usable) {
-      this.close()
-      this.#open = await atService(this.#mailbox, { ...this.#options, deadlineMs }, (turn) =>
-        this.#connect(turn),
-      )
-    }
-    const { client, attempts } = this.#open
-    const collect = () =>
-      within(runtime, endMs - runtime.monotonicMs(), client, this.#folder.collect(client, announced))
+    const kept = this.#open?.session.talk.channel.isOpen ? this.#open : undefined
+    this.#open = kept ?? (await this.#connect(deadlineMs))
+    const { session, attempts } = this.#open
     try {
-      for (let isComplete = false; !isComplete; ) isComplete = await collect()
+      await session.talk.step(endMs - runtime.monotonicMs(), () => this.#collect(session))
     } catch (error) {
       // The mail was there, whatever has kept us from deleting it.
-      if (this.#foundAt === undefined)
-        throw new DialogueFailure(this.#categoryAt(endMs), 'fetch', this.#wordsOf(error), { attempts })
+      if (this.#foundAt !== undefined) return this.#foundAt
+      if (!(error instanceof DialogueFailure)) throw error
+      // Servers end a session when they please, or when its token expires.
+      if (kept !== undefined && error.category !== 'deadline')
+        return await this.look(endMs - runtime.monotonicMs())
+      throw error.withAttempts(attempts, error.reached)
     }
     return this.#foundAt
   }
 
   async rest(ms: number): Promise<void> {
     const { runtime, signal } = this.#options
-    const client = this.#open?.client
-    // The next command ends IDLE by itself.
-    if (client?.usable && supports(client, 'IDLE')) void client.idle().catch(() => {})
-    await sleep(runtime, ms, AbortSignal.any([signal, this.#news.signal])).catch(() => {})
+    const pause = sleep(runtime, ms, AbortSignal.any([signal, this.#news.signal])).catch(() => {})
+    const session = this.#open?.session
+    if (session?.supports('IDLE') && !this.#news.signal.aborted) {
+      // If it fails, the next look finds the mail all the same.
+      const idling = session.idle(pause).catch(() => {})
+      await pause
+      await session.talk.within(doneMsMax, () => idling)
+    }
+    await pause
   }
 
   close(): void {
-    const client = this.#open?.client
+    this.#open?.session.talk.channel.quit()
     this.#open = undefined
-    if (client === undefined) return
-    void within(this.#options.runtime, goodbyeMs, client, client.logout())
-      .catch(() => {})
-      .finally(() => client.close())
   }
 
-  /** The login has succeeded before, in a dialogue that tells each stage apart. */
-  async #connect({ host, address, deadlineMs }: Turn): Promise<{ client: ImapFlow }> {
-    const { runtime, login, signal } = this.#options
-    const { port, tls, verify_tls = true, folder = 'INBOX' } = this.#mailbox
-    const client = new ImapFlow({
-      ...clientOptions({ host: address, port, secure: tls === 'implicit', ...login }),
-      ...(isIP(host) === 0 ? { servername: host } : {}),
-      ...(tls === 'implicit' ? {} : { doSTARTTLS: tls === 'starttls' }),
-      tls: { rejectUnauthorized: verify_tls },
+  #connect(deadlineMs: number): Promise<Tried<{ session: ImapSession }>> {
+    const { login } = this.#options
+    const { tls, verify_tls = true } = this.#mailbox
+    this.#folder = undefined
+    this.#news = new AbortController()
+    return atService(this.#mailbox, { ...this.#options, deadlineMs }, async (talkOptions) => {
+      const session = new ImapSession(talkOptions, login)
+      const { talk } = session
+      await talk.step(talkOptions.deadlineMs, async () => {
+        await talk.opening(() => session.open(tls, verify_tls))
+        await talk.during('auth', () => session.logIn(login))
+        await talk.during('capability', () => session.learnCapabilities())
+      })
+      return { session }
     })
-    client.on('error', () => {})
-    client.on('exists', ({ count, prevCount }) => {
-      if (count <= prevCount) return
-      this.#announced ??= instantNow(runtime)
-      this.#news.abort()
+  }
+
+  async #collect(session: ImapSession): Promise<void> {
+    const announced = this.#announced
+    const folder = await session.talk.during('select', () => this.#select(session))
+    const at = announced ?? instantNow(this.#options.runtime)
+    await session.talk.during('fetch', async () => {
+      const arrived = [...this.#refused, ...(await this.#arrived(session, folder))]
+      const ours: number[] = []
+      let refusal: unknown
+      const read = async (uid: number) => {
+        if (await this.#isOurs(session, uid, at)) ours.push(uid)
+        this.#refused.delete(uid)
+      }
+      for (let first = 0; first < arrived.length && !this.#foundAt; first += headersAtOnce) {
+        const uids = arrived.slice(first, first + headersAtOnce)
+        // So the bodies of other people's messages are read only while ours is missing.
+        for (const uid of await likelyFirst(session, uids)) {
+          if (this.#foundAt) break
+          await read(uid).catch((error: unknown) => {
+            refusal = ifRefused(error)
+            this.#refused.add(uid)
+          })
+        }
+        this.#nextUid = Math.max(this.#nextUid ?? 0, Math.max(...uids) + 1)
+      }
+      for (const uid of await this.#leftOver(session, folder))
+        if (!arrived.includes(uid)) await read(uid).catch(ifRefused)
+      if (ours.length > 0) {
+        // A mailbox that lets us read but not delete still shows that mail arrives.
+        await removeMessages(session, ours).catch(ifRefused)
+        // The trash may be open now, where nothing would be announced: look again at once.
+        this.#news.abort()
+      }
+      if (refusal !== undefined) throw refusal
     })
-    const endMs = runtime.monotonicMs() + deadlineMs
-    const giveUp = () => client.close()
-    signal.addEventListener('abort', giveUp, { once: true })
-    try {
-      await within(
-        runtime,
-        deadlineMs,
-        client,
-        client.connect().then(() => client.mailboxOpen(folder)),
-      )
-      return { client }
-    } catch (error) {
-      client.close()
-      const words = this.#wordsOf(error)
-      if (isRefusal(error)) throw new DialogueFailure('permanent', 'auth', words, { reply: { text: words } })
-      throw new DialogueFailure(this.#categoryAt(endMs), 'connect', words)
-    } finally {
-      signal.removeEventListener('abort', giveUp)
+  }
+
+  /** For each look again, because some servers show new messages only then. */
+  async #select(session: ImapSession): Promise<OpenFolder> {
+    session.onData = undefined
+    this.#news = new AbortController()
+    this.#announced = undefined
+    this.#folder = await (this.#folder === undefined
+      ? openFolder(session, 'SELECT', this.#mailbox.folder ?? 'INBOX')
+      : openNamed(session, 'SELECT', this.#folder.name))
+    this.#messages = this.#folder.messages
+    if (this.#folder.validity !== this.#validity) {
+      this.#validity = this.#folder.validity
+      this.#nextUid = undefined
+      this.#refused.clear()
     }
+    session.onData = (line) => this.#note(line)
+    return this.#folder
   }
 
-  #categoryAt(endMs: number): 'connection' | 'deadline' {
-    return this.#options.runtime.monotonicMs() < endMs ? 'connection' : 'deadline'
+  #note({ text }: ImapData): void {
+    const [, number, what] = /^\* (\d+) (EXISTS|EXPUNGE)/i.exec(text) ?? []
+    if (what === undefined) return
+    const count = what.toUpperCase() === 'EXISTS' ? Number(number) : this.#messages - 1
+    if (count > this.#messages) {
+      this.#announced ??= instantNow(this.#options.runtime)
+      this.#news.abort()
+    }
+    this.#messages = count
   }
 
-  /** Some servers repeat the password. */
-  #wordsOf(error: unknown): string {
-    return `The mailbox cannot be read: ${redactor(this.#options.login)(imapMessage(error))}.`
+  /** The UIDs to read, in order. By FETCH, because some servers find a message by SEARCH only much later. */
+  async #arrived(session: ImapSession, { messages, uidNext }: OpenFolder): Promise<number[]> {
+    const from = this.#nextUid
+    if (messages === 0) return []
+    const command =
+      from === undefined
+        ? `FETCH ${Math.max(1, messages - olderMax + 1)}:* (UID)`
+        : `UID FETCH ${Math.max(1, from)}:* (UID)`
+    // Some servers refuse a range without messages.
+    const mustHaveSome = from === undefined || from < (uidNext ?? 0)
+    const data = await (mustHaveSome ? session.command(command) : session.optional(command))
+    // `n:*` names the last message even if its UID is below n (RFC 9051 §9, seq-range).
+    const uids = data.map(uidOf).filter((uid) => uid >= (from ?? 0))
+    return [...new Set(uids)].sort((a, b) => a - b)
   }
+
+  /** Once in a test: messages that came too late for earlier tests. */
+  async #leftOver(session: ImapSession, { messages }: OpenFolder): Promise<number[]> {
+    if (this.#hasTidied) return []
+    this.#hasTidied = true
+    if (messages === 0) return []
+    const since = searchDate(this.#options.runtime.wallMs() - lookBackMs)
+    const signs = `OR SUBJECT "Mailscout" HEADER ${tokenHeaderName} ""`
+    return uidsIn(await session.optional(`UID SEARCH UNDELETED SINCE ${since} ${signs}`)).slice(0, olderMax)
+  }
+
+  async #isOurs(session: ImapSession, uid: number, at: Instant): Promise<boolean> {
+    const data = await session.command(`UID FETCH ${uid} (BODY.PEEK[]<0.${messageBytesMax}>)`)
+    const [raw] = data.flatMap(({ literals }) => literals)
+    const claim = raw === undefined ? 'not_ours' : this.#options.claim(raw)
+    if (claim === 'wanted') this.#foundAt = at
+    return claim !== 'not_ours'
+  }
+}
+
+/** Lets the session go on after NO or BAD, and after nothing else. */
+function ifRefused(error: unknown): unknown {
+  if (isRefused(error)) return error
+  throw error
+}
+
+/** NaN if the line has none. */
+const uidOf = ({ text }: ImapData): number => Number(/^\* \d+ FETCH .*?\bUID (\d+)/i.exec(text)?.[1])
+
+async function likelyFirst(session: ImapSession, uids: readonly number[]): Promise<readonly number[]> {
+  if (uids.length === 1) return uids
+  const data = await session.optional(`UID FETCH ${uids.join(',')} (BODY.PEEK[HEADER.FIELDS (SUBJECT FROM)])`)
+  const likely = data.filter(({ text, literals }) => mayBeOurs(`${text}${literals.join('')}`)).map(uidOf)
+  return [...new Set([...likely.filter((uid) => uids.includes(uid)), ...uids])]
 }

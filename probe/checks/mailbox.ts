@@ -6,6 +6,7 @@
  * No mail is sent before the login has succeeded. The sessions follow each other, so that a test has one
  * connection at a time, and none is left when it ends.
  */
+import { credentialsOf } from '../../common/dialogue/credentials.ts'
 import { type Instant, instantNow } from '../../common/runtime.ts'
 import { checkTarget } from '../../common/smtp/address-policy.ts'
 import type { Mailbox, PlanOf, TestPlan } from '../../common/wire/assignment.ts'
@@ -14,6 +15,7 @@ import { failureOf } from '../trips/failed-attempt.ts'
 import type { Failure, SendingOutcome, TripEvent } from '../trips/round-trip-state.ts'
 import type { Mailer } from '../trips/send-mail.ts'
 import type { MailboxOrder } from '../trips/trip-order.ts'
+import type { Contents } from './check.ts'
 import { type Checker, type CheckerOptions, loginDelayCode, passwordMsMax, turnMsMax } from './checker.ts'
 import { ImapReader } from './mailbox-imap.ts'
 import { Pop3Reader } from './mailbox-pop3.ts'
@@ -39,6 +41,8 @@ export function createMailboxes({ mailer, checker, ...parts }: Parts): {
   look(order: MailboxOrder, how: How & { startedAt: Instant }): Promise<LookOutcome | undefined>
 } {
   const { runtime } = parts
+  /** What the mailbox held before the test's message was sent. */
+  const before = new WeakMap<MailboxOrder, Contents>()
   return {
     async send(order, startedAt, { budgetMs, signal }) {
       const begunAt = instantNow(runtime)
@@ -47,7 +51,9 @@ export function createMailboxes({ mailer, checker, ...parts }: Parts): {
       if (checker.logins.delayS(order.plan) && checker.logins.isWorking(order.plan))
         return await mailer.send(order, startedAt, { budgetMs, signal })
       const forced = order.forcesLogin === true
-      const login = await checker.check(loginPlan(order.plan), { budgetMs, signal, startedAt, forced })
+      const onContents = (contents: Contents) => before.set(order, contents)
+      const how = { budgetMs, signal, startedAt, forced, onContents }
+      const login = await checker.check(loginPlan(order.plan), how)
       // A login that has to wait for the server's delay follows one that succeeded.
       if (login.kind === 'failed' && login.failure.detail.login_skipped !== 'delay') {
         const failure = inMailbox(mailbox, login.failure)
@@ -73,7 +79,7 @@ export function createMailboxes({ mailer, checker, ...parts }: Parts): {
       const { mailbox } = order.plan.target
       const { logins, turns } = checker
       try {
-        const reader = await openReader(parts, order, how.signal)
+        const reader = await openReader(parts, order, before.get(order), how.signal)
         try {
           const session = async (deadlineMs: number) => {
             const foundAt = await reader.look(deadlineMs)
@@ -124,10 +130,11 @@ const inMailbox = ({ port }: Mailbox, failure: Failure): Failure => ({
 async function openReader(
   { runtime, resolver, policy, identity, passwordOf }: Omit<Parts, 'mailer' | 'checker'>,
   { id, plan }: MailboxOrder,
+  before: Contents | undefined,
   signal: AbortSignal,
 ): Promise<Reader> {
   const { mailbox } = plan.target
-  const { user, secret } = mailbox.auth
+  const { auth } = mailbox
   const trusted = { rootX: identity.rootX, probeX: identity.keyPair.x }
   const options: ReaderOptions = {
     runtime,
@@ -135,7 +142,8 @@ async function openReader(
     signal,
     sender: identity.returnAddress,
     admit: (address, port) => checkTarget(address, port, policy),
-    login: { user, password: await passwordOf(secret, passwordMsMax) },
+    login: credentialsOf(auth, await passwordOf(auth.secret, passwordMsMax)),
+    before,
     claim: (raw) => claimOf(raw, id, trusted, runtime.wallMs()),
   }
   return mailbox.protocol === 'imap' ? new ImapReader(mailbox, options) : new Pop3Reader(mailbox, options)

@@ -2,6 +2,7 @@
  * The outgoing direction of a mailbox test: the customer's submission server sends a message to the probe.
  */
 
+import { credentialsOf } from '../../common/dialogue/credentials.ts'
 import { formatWords } from '../../common/dialogue/failure.ts'
 import { domainOf, isMailAddress } from '../../common/mail/headers.ts'
 import { envelopeId } from '../../common/mail/token.ts'
@@ -36,24 +37,24 @@ export function createOutgoing({
   /** One attempt. Never rejects. */
   return async (order: MailboxOrder, submission: Submission, how: How): Promise<Submitted> => {
     const { plan } = order
-    const { host, port, tls, verify_tls } = submission
+    const { host, port, tls, verify_tls, ca, legacy_tls } = submission
     const failed = (failure: Failure): Submitted => ({
       failure: { ...failure, detail: { ...failure.detail, port, direction: 'outgoing' } },
     })
     const skipped = logins.skipReason(plan, { forced: order.forcesLogin === true })
     if (skipped !== undefined)
       return failed({ outcome: 'not_run', permanent: true, stages: [], detail: skipped })
-    const { user, secret } = plan.target.mailbox.auth
+    const { auth } = plan.target.mailbox
     // Submission servers let a user send under the own address, but not always under an alias.
-    const from = isMailAddress(user) ? user : plan.target.address
+    const from = isMailAddress(auth.user) && !auth.user.includes('\\') ? auth.user : plan.target.address
     try {
       const delivered = await logins.trying(plan, async () =>
         submitMail({
-          ...{ runtime, resolver, host, port, signal: how.signal },
+          ...{ runtime, resolver, host, port, ca, legacy_tls, signal: how.signal },
           admit: (address, at) => checkTarget(address, at, policy),
           tls: tlsModes[tls],
           verify: verify_tls,
-          auth: { user, password: await passwordOf(secret, passwordMsMax) },
+          auth: credentialsOf(auth, await passwordOf(auth.secret, passwordMsMax)),
           heloName: domainOf(identity.returnAddress),
           envelope: { from, to: identity.returnAddress },
           // Bounces would pile up in the customer's mailbox.

@@ -2,13 +2,21 @@
 
 import { lateMailMsMax } from '../../common/limits.ts'
 import { readReturnedMail } from '../../common/mail/inbound-mail.ts'
+import { headerValue, readHeaders } from '../../common/mail/message.ts'
 import { recipientHash } from '../../common/mail/token.ts'
 
 /** `left_over`: of a test of ours that has ended and could not delete it. */
 export type Claim = 'wanted' | 'left_over' | 'not_ours'
 
-/** Only a mail of which this is true is read whole. Its token then proves whose it is. */
+/** Such a message is read first, and however old it is. Its token then proves whose it is. */
 export const mayBeOurs = (headers: string): boolean => /mailscout/i.test(headers)
+
+/** Whether its last server received it after `sinceMs`, by the first Received header or else by Date. */
+export function arrivedSince(headers: string, sinceMs: number): boolean {
+  const message = { headers: readHeaders(headers) }
+  const date = headerValue(message, 'received')?.split(';').at(-1) ?? headerValue(message, 'date')
+  return Date.parse(date ?? '') >= sinceMs
+}
 
 /** `testId`: the test whose mail is wanted. Another test of ours may still look for its own. */
 export function claimOf(

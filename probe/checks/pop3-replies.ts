@@ -1,36 +1,44 @@
-/** Puts the lines of a POP3 server together to replies. Pure: bytes in, replies out. */
+/**
+ * Puts the lines of a POP3 server together to replies. Pure: bytes in, replies out. Characters are octets
+ * (latin1), so that a message stays exactly as the server has it.
+ */
 import type { ReplyParser } from '../../common/dialogue/channel.ts'
-import type { LineParser } from '../../common/dialogue/lines.ts'
-import { MailscoutError } from '../../common/errors.ts'
 
+/** More than any server says in a status line. */
+const statusCharsMax = 64 * 1024
 /** More than the list of a mailbox with 100,000 mails. */
 const listCharsMax = 8 * 1024 * 1024
 
 export const isOk = (reply: string): boolean => /^\+OK\b/i.test(reply)
 
 export class Pop3Parser implements ReplyParser<string> {
-  readonly #lines: LineParser
   readonly #asksForList: () => boolean
+  #rest = ''
   #list: string[] | undefined
   #listChars = 0
 
   /** `asksForList`: the answer to the command has more lines, and a dot ends it (RFC 1939 §3). */
-  constructor(lines: LineParser, asksForList: () => boolean) {
-    this.#lines = lines
+  constructor(asksForList: () => boolean) {
     this.#asksForList = asksForList
   }
 
   get fault(): Error | undefined {
-    if (this.#listChars <= listCharsMax) return this.#lines.fault
-    return new MailscoutError('SMTP_PROTOCOL', 'The server sent a list that does not end.')
+    if (this.#list === undefined && this.#rest.length > statusCharsMax)
+      return new Error(`The server sent a line of more than ${statusCharsMax} bytes.`)
+    return this.#listChars + this.#rest.length > listCharsMax
+      ? new Error('The server sent a list that does not end.')
+      : undefined
   }
 
   get inReply(): boolean {
-    return this.#list !== undefined || this.#lines.inReply
+    return this.#list !== undefined || this.#rest !== ''
   }
 
   push(chunk: Uint8Array): string[] {
-    return this.#lines.push(chunk).flatMap((line) => this.#reply(line) ?? [])
+    const lines = Buffer.from(chunk).toString('latin1').split('\n')
+    lines[0] = this.#rest + lines[0]
+    this.#rest = lines.pop() ?? ''
+    return lines.flatMap((line) => this.#reply(line.endsWith('\r') ? line.slice(0, -1) : line) ?? [])
   }
 
   /** The reply that this line completes. */
@@ -42,7 +50,7 @@ export class Pop3Parser implements ReplyParser<string> {
     }
     if (line !== '.') {
       this.#list.push(line.replace(/^\./, ''))
-      this.#listChars += line.length
+      this.#listChars += line.length + 1
       return undefined
     }
     const reply = this.#list.join('\n')

@@ -13,14 +13,14 @@ import type { Check } from './check.ts'
 const noMail = encodeBody(new Uint8Array())
 
 export const checkSmtp: Check<'smtp'> = (target, { login, sender, ...options }) => {
-  const { address, host, port } = target
+  const { address, host, port, ca, legacy_tls } = target
   const { runtime, resolver } = options
   const findHosts = async () =>
     host === undefined
       ? await resolveMailHosts(domainOf(address ?? ''), resolver, runtime)
       : [await resolveHost(host, resolver)]
   const [from, heloName] = isReturnAddress(sender) ? [sender, domainOf(sender)] : ['', undefined]
-  const session = { ...options, heloName, auth: login, verify: verifiesSmtp(target) }
+  const session = { ...options, heloName, ca, legacy_tls, auth: login, verify: verifiesSmtp(target) }
   return atHosts({ ...options, port, tls: tlsModes[target.tls] }, findHosts, async (turn) => {
     const dialogue = new SmtpDialogue({ ...session, port, ...turn })
     const { talk } = dialogue

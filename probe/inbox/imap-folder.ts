@@ -5,10 +5,9 @@
 import type { FetchMessageObject, ImapFlow } from 'imapflow'
 import { errorMessage, MailscoutError } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
-import { tokenHeaderName } from '../../common/mail/message.ts'
 import { type Instant, instantNow, type Runtime } from '../../common/runtime.ts'
-import { supports } from './imap-client.ts'
 import { ImapCursor } from './imap-cursor.ts'
+import { deleteMessages } from './imap-delete.ts'
 import { type OnMail, rawBytesMax } from './inbox.ts'
 
 /** Late mail is noted for a day; SINCE knows whole days of the server's time zone only. */
@@ -30,8 +29,6 @@ export type ImapFolderOptions = {
   name: string
   /** What is found here was returned, but filed as junk. */
   isJunk: boolean
-  /** Where others get mail too: of each mail its subject and our header are read first, and no more. */
-  mayBeOurs?: (headers: string) => boolean
   onMail: OnMail
   runtime: Runtime
   logger: Logger
@@ -62,18 +59,14 @@ export class ImapFolder {
     const found = await this.#search(client)
     const instant = announced ?? instantNow(runtime)
     const picked = this.#cursor.pick(found)
-    const likely = await this.#likely(client, picked)
     for (let first = 0; first < picked.length; first += mailsAtOnce) {
       const uids = picked.slice(first, first + mailsAtOnce)
-      const mails = await this.#fetch(
-        client,
-        uids.filter((uid) => likely.has(uid)),
-      )
+      const mails = await this.#fetch(client, uids)
       // In order: where we are interrupted, all up to there must have been read.
       for (const uid of uids) await this.#take(uid, mails.get(uid), instant)
     }
-    await this.#purge(client)
-    return found.every((uid) => uid <= this.#cursor.lastUid)
+    const hasLeftFolder = await this.#purge(client)
+    return !hasLeftFolder && found.every((uid) => uid <= this.#cursor.lastUid)
   }
 
   /** Whether a mail that could not be recorded waits for another try. */
@@ -90,22 +83,13 @@ export class ImapFolder {
     return found
   }
 
-  async #likely(client: ImapFlow, uids: number[]): Promise<ReadonlySet<number>> {
-    const { mayBeOurs } = this.#options
-    if (mayBeOurs === undefined || uids.length === 0) return new Set(uids)
-    const query = { uid: true, headers: ['subject', tokenHeaderName] }
-    const mails = await client.fetchAll(uids.join(','), query, { uid: true })
-    return new Set(mails.filter(({ headers }) => mayBeOurs(String(headers))).map(({ uid }) => uid))
-  }
-
   async #fetch(client: ImapFlow, uids: number[]): Promise<ReadonlyMap<number, FetchMessageObject>> {
-    if (uids.length === 0) return new Map()
     const query = { uid: true, source: { maxLength: rawBytesMax }, internalDate: true }
     const mails = await client.fetchAll(uids.join(','), query, { uid: true })
     return new Map(mails.map((mail) => [mail.uid, mail]))
   }
 
-  /** `mail`: undefined if it is gone, or surely not ours. */
+  /** `mail`: undefined if it is gone. */
   async #take(uid: number, mail: FetchMessageObject | undefined, instant: Instant): Promise<void> {
     const { onMail, counters, logger, isJunk } = this.#options
     if (mail?.source === undefined) return this.#cursor.passed(uid)
@@ -131,20 +115,17 @@ export class ImapFolder {
     }
   }
 
-  /**
-   * Removes our recorded mails by UID EXPUNGE (RFC 4315). A server without it has only EXPUNGE, which removes
-   * whatever anybody has marked. There our mails are only marked, and the mailbox's owner expunges them.
-   */
-  async #purge(client: ImapFlow): Promise<void> {
+  /** Removes our recorded mails. True if another folder was open meanwhile, so that news may be missed. */
+  async #purge(client: ImapFlow): Promise<boolean> {
     const uids = this.#cursor.purgeable()
-    if (uids.length === 0) return
-    const range = uids.join(',')
-    const done = supports(client, 'UIDPLUS')
-      ? await client.messageDelete(range, { uid: true })
-      : await client.messageFlagsAdd(range, ['\\Deleted'], { uid: true })
-    if (!done)
-      return this.#options.logger.warn({ count: uids.length }, 'the server refused to delete our messages')
+    if (uids.length === 0) return false
+    const how = await deleteMessages(client, uids)
+    if (how === 'refused') {
+      this.#options.logger.warn({ count: uids.length }, 'the server refused to delete our messages')
+      return false
+    }
     this.#cursor.purged(uids)
     this.#options.counters.purged += uids.length
+    return how === 'through_trash'
   }
 }

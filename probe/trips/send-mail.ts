@@ -64,7 +64,7 @@ async function deliver(
   startedAt: Instant,
   { budgetMs, signal }: { budgetMs: number; signal: AbortSignal },
 ): Promise<Delivered> {
-  const { address, host, port = smtpPort, tls } = targetOf(order)
+  const { address, host, port = smtpPort, tls, ca, legacy_tls } = targetOf(order)
   const common = {
     runtime,
     resolver,
@@ -79,6 +79,8 @@ async function deliver(
     deadlineMs: budgetMs,
     port,
     tls: tlsModeOf(tls),
+    ca,
+    legacy_tls,
     signal,
   } as const
   return host === undefined

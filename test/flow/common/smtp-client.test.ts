@@ -341,7 +341,7 @@ describe.skipIf(context === undefined || trust === undefined)(
         tls: { authorized: false, certificate: { subject: 'mx.example' } },
       })
       await server.closed
-      expect(server.received.at(-1)).toBe('STARTTLS')
+      expect(server.received.slice(-2)).toEqual(['STARTTLS', 'QUIT'])
     })
 
     it('required, and not offered, fails before the envelope', async () => {

@@ -1,0 +1,130 @@
+/** The login mechanisms that SMTP, IMAP and POP3 share (RFC 4422), and the order in which they are tried. */
+import { createHmac } from 'node:crypto'
+import {
+  base64,
+  bearerResponse,
+  type Credentials,
+  type Endpoint,
+  plainResponse,
+  xoauth2Response,
+} from './credentials.ts'
+import { Fault } from './failure.ts'
+
+export type Mechanism = 'PLAIN' | 'LOGIN' | 'CRAM-MD5' | 'XOAUTH2' | 'OAUTHBEARER'
+
+/** Exchange opens a shared mailbox for `user\shared` or `domain/user/shared` by LOGIN, but not by PLAIN. */
+export const namesSharedMailbox = ({ user }: Credentials): boolean => /[\\/]/.test(user)
+
+/**
+ * Those of the offered mechanisms that fit the login, the best first. CRAM-MD5 is last because servers offer
+ * it even where they store passwords in a form that it cannot work with.
+ */
+export function mechanismsFor(login: Credentials, offered: readonly string[]): Mechanism[] {
+  const ours: Mechanism[] = login.isToken
+    ? ['XOAUTH2', 'OAUTHBEARER']
+    : namesSharedMailbox(login)
+      ? ['LOGIN', 'PLAIN', 'CRAM-MD5']
+      : ['PLAIN', 'LOGIN', 'CRAM-MD5']
+  const shared = ours.filter((name) => offered.includes(name))
+  // Some servers accept XOAUTH2 without announcing it. The token is sent only once they ask for it.
+  return login.isToken && shared.length === 0 ? ['XOAUTH2'] : shared
+}
+
+/** More challenges than any of the mechanisms has, with the report of an error. */
+const challengesMax = 4
+
+/** The client's side of one login. Challenges and responses are in base64. */
+export class SaslExchange {
+  readonly #mechanism: Mechanism
+  readonly #responses: ((challenge: string) => string)[]
+  #turn = 0
+
+  constructor(mechanism: Mechanism, login: Credentials, server: Endpoint) {
+    this.#mechanism = mechanism
+    this.#responses = responsesOf(mechanism, login, server)
+  }
+
+  /** Until then, a refusal is about the mechanism and says nothing about the credentials. */
+  get hasResponded(): boolean {
+    return this.#turn > 0
+  }
+
+  /**
+   * What follows the command's name. Only PLAIN gets its response here, if that has at most `charsMax`.
+   * Tokens are longer than servers allow a command to be (RFC 4954 §4, RFC 5034 §4).
+   */
+  start(charsMax: number): string {
+    const response = this.#mechanism === 'PLAIN' ? this.#responses[0]?.('') : undefined
+    if (response === undefined || response.length > charsMax) return this.#mechanism
+    this.#turn = 1
+    return `${this.#mechanism} ${response}`
+  }
+
+  respond(challenge: string): string {
+    if (this.#turn >= challengesMax) throw new Fault('protocol', 'The server keeps asking for credentials.')
+    // `*` cancels the exchange.
+    return this.#responses[this.#turn++]?.(challenge) ?? '*'
+  }
+}
+
+/** A server that refuses a token explains itself in a challenge, and waits for a dummy response. */
+function responsesOf(
+  mechanism: Mechanism,
+  login: Credentials,
+  server: Endpoint,
+): ((challenge: string) => string)[] {
+  switch (mechanism) {
+    case 'PLAIN':
+      return [() => plainResponse(login)]
+    case 'LOGIN':
+      // By position, because servers word their prompts differently.
+      return [() => base64(login.user), () => base64(login.password)]
+    case 'CRAM-MD5':
+      return [(challenge) => cramResponse(login, challenge)]
+    case 'XOAUTH2':
+      return [() => xoauth2Response(login), () => '']
+    case 'OAUTHBEARER':
+      return [() => bearerResponse(login, server), () => base64('\x01')]
+  }
+}
+
+/** RFC 2195. */
+function cramResponse({ user, password }: Credentials, challenge: string): string {
+  const digest = createHmac('md5', password).update(Buffer.from(challenge, 'base64')).digest('hex')
+  return base64(`${user} ${digest}`)
+}
+
+export const isUnsupported = (error: unknown): error is Fault =>
+  error instanceof Fault && error.category === 'unsupported'
+
+/**
+ * Logs in by the first method that the server supports. Credentials that it has checked and rejected are not
+ * tried another way, which would count as a second failure.
+ */
+export async function logInByFirst<Method>(
+  methods: readonly Method[],
+  attempt: (method: Method) => Promise<unknown>,
+  none: (last: Fault | undefined) => Fault,
+): Promise<void> {
+  let last: Fault | undefined
+  for (const method of methods) {
+    try {
+      await attempt(method)
+      return
+    } catch (error) {
+      if (!isUnsupported(error)) throw error
+      last = error
+    }
+  }
+  throw none(last)
+}
+
+/** The same refusal, known to be about the login method. Any other error stays as it is. */
+export const asUnsupported = (error: unknown): unknown =>
+  error instanceof Fault && error.category === 'permanent' && error.reply !== undefined
+    ? new Fault('unsupported', error.message, { reply: error.reply })
+    : error
+
+/** Whether the words of a refusal blame the login method, and not the credentials. */
+export const blamesMethod = (words: string): boolean =>
+  /\b(unsupported|unknown|invalid) (\w+ )?mechanism\b|\b(plain|clear) ?text\b/i.test(words)

@@ -1,0 +1,45 @@
+/** Says in plain words why a TLS handshake failed. Pure. */
+import { printable } from './printable.ts'
+
+/** By OpenSSL's reason. `legacy_tls` helps with each of these. */
+const outdated: readonly [RegExp, string][] = [
+  [
+    /unsupported protocol|alert protocol version|version too low/,
+    'the server supports only TLS versions older than 1.2',
+  ],
+  [/dh key too small|dh param/, 'the server uses a Diffie-Hellman key that is too short'],
+  [/(ee|ca) key too small/, "the key of the server's certificate is too short"],
+  [/legacy renegotiation/, 'the server lacks secure renegotiation (RFC 5746)'],
+  [/wrong signature type|legacy sigalg|md too weak/, 'the server signs with an outdated algorithm'],
+  [
+    /alert (handshake failure|insufficient security)|no shared cipher/,
+    'the server rejected the handshake, probably because it has only outdated ciphers',
+  ],
+]
+
+export const notTls = 'the server did not answer in TLS'
+
+/**
+ * The end of a sentence, without a full stop; undefined if the error is not a known one of TLS.
+ * `option`: what the user calls `legacy_tls` in this place.
+ */
+export function explainTls(error: unknown, isLegacy = false, option = 'legacy_tls'): string | undefined {
+  if (!(error instanceof Error)) return undefined
+  const said = `${codeOf(error)} ${error.message}`.toLowerCase().replaceAll('_', ' ')
+  if (/wrong version number|packet length too long/.test(said)) return notTls
+  const problem = outdated.find(([reason]) => reason.test(said))?.[1]
+  if (problem === undefined) return undefined
+  return isLegacy
+    ? `the server has no TLS version, cipher or key that is accepted even with ${option}`
+    : `${problem}. Update the server, or set ${option} to accept this`
+}
+
+export function tlsProblem(error: Error, isLegacy: boolean): string {
+  const code = codeOf(error)
+  // The message of OpenSSL has a thread and a source file around its reason.
+  const words = 'library' in error && 'reason' in error ? error.reason : error.message
+  const raw = printable(`${code === '' ? '' : `${code}: `}${words}`)
+  return explainTls(error, isLegacy) ?? raw.trim().replace(/\.$/, '').slice(0, 300)
+}
+
+const codeOf = (error: Error): string => ('code' in error && typeof error.code === 'string' ? error.code : '')
