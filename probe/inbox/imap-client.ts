@@ -1,20 +1,20 @@
 /** How to connect to the return mailbox: limits, pauses between failures, and what a failure says. */
 import type { ImapFlow, ImapFlowOptions } from 'imapflow'
 import { printable } from '../../common/dialogue/printable.ts'
+import { type TlsChoices, tlsOptionsOf } from '../../common/dialogue/tls-options.ts'
+import { explainTls } from '../../common/dialogue/tls-problem.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { type Runtime, randomFraction } from '../../common/runtime.ts'
 import { rawBytesMax } from './inbox.ts'
 import { isRefusal } from './oauth.ts'
 
-export type ImapAccount = {
+export type ImapAccount = TlsChoices & {
   host: string
   port: number
   /** TLS from the first byte; otherwise STARTTLS if it is offered. Certificates are always verified. */
   secure: boolean
   user: string
   password?: string
-  /** The authorities to trust instead of those of the runtime (PEM). */
-  ca?: string
 }
 
 const backoffMsMax = 60_000
@@ -23,13 +23,13 @@ const backoffAfterRefusalMs = 5 * 60_000
 
 /** Every bound of the library is set: its defaults allow a server a gigabyte. */
 export function clientOptions(account: ImapAccount, accessToken?: string): ImapFlowOptions {
-  const { host, port, secure, user, password, ca } = account
+  const { host, port, secure, user, password } = account
   return {
     host,
     port,
     secure,
     auth: accessToken === undefined ? { user, pass: password } : { user, accessToken },
-    tls: { rejectUnauthorized: true, ...(ca === undefined ? {} : { ca }) },
+    tls: { rejectUnauthorized: true, ...tlsOptionsOf(account) },
     clientInfo: { name: 'Mailscout' },
     logger: false,
     disableAutoIdle: true,
@@ -80,6 +80,8 @@ export function supports(
 
 /** imapflow says "Command failed" and keeps the server's words beside it. */
 export function imapMessage(error: unknown): string {
+  const outdated = explainTls(error)
+  if (outdated !== undefined) return `TLS failed: ${outdated}`
   const words = error instanceof Error && 'responseText' in error ? String(error.responseText ?? '') : ''
   return printable(words === '' ? errorMessage(error) : `${errorMessage(error)}: ${words}`).slice(0, 300)
 }

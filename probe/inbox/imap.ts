@@ -147,6 +147,7 @@ class ImapInbox implements Inbox {
       await this.#within(roundMsMax, client, this.#junk.find(client))
       if ((await this.#listen(client, token)) === 'renewed') return 'renewed'
     } finally {
+      if (client.usable) await this.#within(goodbyeMs, client, client.logout()).catch(() => {})
       client.close()
     }
     if (lost !== undefined) throw lost

@@ -11,7 +11,10 @@ describe('connecting to the return mailbox', () => {
       maxLiteralSize: 512 * 1024,
       logger: false,
     })
-    expect(clientOptions({ ...account, ca: 'PEM' }).tls).toEqual({ rejectUnauthorized: true, ca: 'PEM' })
+    expect(clientOptions({ ...account, ca: 'PEM' }).tls).toEqual({
+      rejectUnauthorized: true,
+      secureContext: expect.anything(),
+    })
   })
 
   it.each([
