@@ -1,6 +1,7 @@
 /** Turns the result of one service check into a Nagios status and a plain diagnosis. Pure. */
 import { noticeFromMs } from '../../common/certificate-warning.ts'
 import { neverConnected } from '../../common/dialogue/failure.ts'
+import { notTls } from '../../common/dialogue/tls-problem.ts'
 import { calendarDay } from '../../common/durations.ts'
 import type { Finding, Outcome } from '../../common/wire/results.ts'
 import { findingsOf, type Limits } from '../checks/findings.ts'
@@ -58,8 +59,10 @@ function describeFailure({ target: { port } }: Service, result: ServiceResult): 
 }
 
 function advice({ target }: Service, { detail: { stage, reason = '', server_words }, tls }: ServiceResult) {
+  if (stage === 'tls' && /self-signed|unknown authority/.test(reason))
+    return ['To trust a private CA, add ca=FILE. To check it anyway, add verify_tls=false.']
   if (stage === 'tls' && tls?.authorized === false) return ['To check it anyway, add verify_tls=false.']
-  if (stage === 'tls' && target.tls === 'implicit' && /WRONG_VERSION|PACKET_LENGTH/.test(reason))
+  if (stage === 'tls' && target.tls === 'implicit' && reason.includes(notTls))
     return ['The port seems to begin in plain text: try STARTTLS.']
   if (stage === 'starttls' && reason.includes('does not offer')) return ['To check it anyway, add tls=none.']
   if (stage === 'banner' && target.tls !== 'implicit' && !server_words && reason.includes(' within '))

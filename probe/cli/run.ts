@@ -11,6 +11,7 @@ import { oneLine } from '../../common/typed.ts'
 import { checkService } from '../checks/service.ts'
 import { readCheckConfig } from '../config.ts'
 import { type Arguments, parseArguments } from './arguments.ts'
+import { withCa } from './ca-file.ts'
 import type { Status } from './diagnose.ts'
 import { formatJson, formatText } from './format.ts'
 import { type Report, reportDomain, reportService } from './report.ts'
@@ -60,9 +61,10 @@ async function check(args: Arguments, machine: Machine): Promise<Report> {
   }
   const context = { slowMs: args.slowMs, nowMs: runtime.wallMs() }
   if ('service' in target) {
+    const service = withCa(target.service)
     const login = await loginFor(target, password, machine)
     const admit = (address: string, port: number) => checkTarget(address, port, policy)
-    const result = await checkService(target.service, { ...options, admit, login })
+    const result = await checkService(service, { ...options, admit, login })
     return reportService(target.service, result, context)
   }
   // Loaded here, so that the check of one service starts sooner.

@@ -6,14 +6,24 @@ import type { Limits } from '../checks/findings.ts'
 import { UsageError } from './usage.ts'
 
 export type Tls = SmtpTarget['tls']
-export type TargetOptions = Limits & { tls?: Tls; verify_tls?: boolean; address?: string; folder?: string }
+/** `ca`: here the name of a file. */
+export type TargetOptions = Limits & {
+  tls?: Tls
+  verify_tls?: boolean
+  ca?: string
+  legacy_tls?: boolean
+  address?: string
+  folder?: string
+}
 
 const thresholds = (...names: (keyof Limits)[]) => names.flatMap((name) => [`${name}.warn`, `${name}.fail`])
 
+const ofTls = ['tls', 'verify_tls', 'ca', 'legacy_tls']
+
 const known: Record<ServiceKind, readonly string[]> = {
-  smtp: ['tls', 'verify_tls', 'address'],
-  imap: ['tls', 'verify_tls', 'folder', ...thresholds('messages', 'oldest_s', 'quota_percent')],
-  pop3: ['tls', 'verify_tls', ...thresholds('messages')],
+  smtp: [...ofTls, 'address'],
+  imap: [...ofTls, 'folder', ...thresholds('messages', 'oldest_s', 'quota_percent')],
+  pop3: [...ofTls, ...thresholds('messages')],
 }
 
 /** `path`: the URL's path, which is another way to name the folder. */
@@ -28,7 +38,8 @@ export function parseOptions(kind: ServiceKind, query: string, path: string | un
     if (!known[kind].includes(name))
       throw new UsageError(`Unknown option "${typedName}". Options for ${kind}: ${known[kind].join(', ')}.`)
     if (name === 'tls') options.tls = tlsMode(kind, value)
-    else if (name === 'verify_tls') options.verify_tls = verifies(value)
+    else if (name === 'verify_tls' || name === 'legacy_tls') options[name] = flag(name, value)
+    else if (name === 'ca') options.ca = value
     else if (name === 'address') options.address = recipient(value)
     else if (name === 'folder') options.folder = folder(value)
     else {
@@ -48,10 +59,10 @@ function tlsMode(kind: ServiceKind, value: string): Tls {
   return mode
 }
 
-function verifies(value: string): boolean {
+function flag(name: string, value: string): boolean {
   if (/^(true|yes|1)$/i.test(value)) return true
   if (/^(false|no|0)$/i.test(value)) return false
-  throw new UsageError(`verify_tls must be true or false, not "${value}".`)
+  throw new UsageError(`${name} must be true or false, not "${value}".`)
 }
 
 function recipient(value: string): string {

@@ -51,7 +51,9 @@ export function parseTarget(typed: string): Target {
 
 /** Tested before anything is parsed: a password may contain / or ?, and errors would quote its parts. */
 function mayContainPassword(text: string): boolean {
-  const rest = text.replace(/^(mailto:|[a-z\d+]+:\/\/)/i, '').replace(/[?&](address|folder|user)=[^&]*/gi, '')
+  const rest = text
+    .replace(/^(mailto:|[a-z\d+]+:\/\/)/i, '')
+    .replace(/[?&](address|folder|user|ca)=[^&]*/gi, '')
   return /:.*@/s.test(rest) || /[?&](auth\.)?pass\w*=/i.test(text)
 }
 

@@ -19,6 +19,8 @@ A service takes a monitor's target options in the query, as in 'imap://host:143?
 
   tls                            implicit, starttls or none; for SMTP also opportunistic or required
   verify_tls                     false accepts any certificate, and allows a login without TLS
+  ca                             a PEM file with a private CA to trust besides the public ones
+  legacy_tls                     true also accepts TLS 1.0 and 1.1, and short keys
   address                        SMTP: a recipient that the server must accept; no mail is sent
   folder                         IMAP: the folder to open (default: INBOX)
   messages.warn, messages.fail   IMAP, POP3: thresholds; for IMAP also oldest_s.… and quota_percent.…

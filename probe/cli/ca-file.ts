@@ -1,0 +1,28 @@
+/** Reads the file that the option `ca` of `mailscout check` names. */
+import { X509Certificate } from 'node:crypto'
+import { readFileSync } from 'node:fs'
+import { errorMessage } from '../../common/errors.ts'
+import type { Service } from '../checks/service.ts'
+import { UsageError } from './usage.ts'
+
+/** The service with the certificates in the place of their file's name. */
+export function withCa<S extends Service>(service: S): S {
+  const { ca } = service.target
+  return ca === undefined ? service : { ...service, target: { ...service.target, ca: certificatesIn(ca) } }
+}
+
+function certificatesIn(file: string): string {
+  let content: Buffer
+  try {
+    content = readFileSync(file)
+  } catch (error) {
+    throw new UsageError(`ca must name a file that can be read: ${errorMessage(error)}.`)
+  }
+  // Without these markers it may be DER, as Windows exports it.
+  const blocks = content.toString().match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g)
+  try {
+    return (blocks ?? [content]).map((one) => new X509Certificate(one).toString()).join('')
+  } catch {
+    throw new UsageError(`ca must name a file with certificates in PEM format, and ${file} is none.`)
+  }
+}
