@@ -48,6 +48,10 @@ export class Dovecot {
     await awaitPort(this.#mailHost.host, 993)
   }
 
+  log(): string {
+    return this.#program.log()
+  }
+
   async stop(): Promise<void> {
     await this.#program.stop()
   }
