@@ -13,7 +13,7 @@ export async function deleteMessages(
   client: ImapFlow,
   uids: readonly number[],
 ): Promise<'in_place' | 'through_trash' | 'refused'> {
-  const folder = client.mailbox && client.mailbox.path
+  const folder = client.mailbox === false ? undefined : client.mailbox.path
   const trash = client.capabilities.has('X-GM-EXT-1') ? await trashOf(client) : undefined
   if (trash === undefined || trash === folder) return (await expunge(client, uids)) ? 'in_place' : 'refused'
   const moved = await client.messageMove(uids.join(','), trash, { uid: true })
