@@ -64,6 +64,8 @@ export const errorCodes = {
   KEY_UNREADABLE: false,
   /** A stored password was encrypted with a key that is not here. */
   SECRET_UNREADABLE: false,
+  /** The provider gives no access token for a monitor's OAuth settings. */
+  OAUTH_REJECTED: false,
   IDENTITY_UNREADABLE: false,
   STORE_UNREADABLE: false,
   GATEWAY_REFUSED: false,

@@ -14,6 +14,8 @@ export const assignmentsPerPageMax = 500
 /** Of the longest kind, encrypted and base64 in a JWS, one takes 2 KiB of a frame. */
 export const secretsPerFrameMax = 400
 export const passwordCharsMax = 256
+/** Microsoft's are the longest in use, with about 3,000. */
+export const accessTokenCharsMax = 12_000
 /** A root and two intermediate certificates with RSA keys of 4096 bits, as PEM. */
 export const caCharsMax = 7000
 /** A result has about 1 KiB, so a batch stays well below a frame. */

@@ -6,7 +6,9 @@ export const microsoft = {
     `https://login.microsoftonline.com/${encodeURIComponent(tenant)}/oauth2/v2.0/token`,
   /** Both ask for whatever has been granted to the application, which may be IMAP, POP3 and SMTP. */
   scope: (hasRefreshToken: boolean): string =>
-    hasRefreshToken ? 'https://outlook.office.com/.default offline_access' : 'https://outlook.office365.com/.default',
+    hasRefreshToken
+      ? 'https://outlook.office.com/.default offline_access'
+      : 'https://outlook.office365.com/.default',
 }
 
 export const google = {

@@ -83,6 +83,10 @@ export function accessTokensOf(options: {
 
 type Answer = { accessToken: string; lifetimeMs: number; refreshToken?: string }
 
+/** One request, with the client's own refresh token if it has one. */
+export const requestToken = (client: OAuthClient, nowMs: number, post: PostForm): Promise<Answer> =>
+  request(client.tokenUrl, formOf(client, client.refreshToken, nowMs), post)
+
 function formOf(
   client: OAuthClient,
   refreshToken: string | undefined,
@@ -143,6 +147,18 @@ function fieldsOf(json: string): Partial<Record<string, unknown>> {
   }
 }
 
+/** What administrators meet most, by the codes of Microsoft and the words of Google. */
+const meanings: readonly (readonly [RegExp, string])[] = [
+  [/\bAADSTS7000222\b/, 'the client secret has expired'],
+  [/\bAADSTS7000215\b/, "the client secret is wrong; use the secret's value, not its ID"],
+  [/\bAADSTS(700082|70008|50173)\b|expired or revoked/, 'the refresh token has expired or was revoked'],
+  [/Invalid JWT Signature/i, "the service account's key was deleted or has expired"],
+  [
+    /unauthorized to retrieve access tokens/,
+    'the service account lacks domain-wide delegation for this scope',
+  ],
+]
+
 /** RFC 6749 §5.2. Microsoft explains itself on the first line, and adds lines for its own support. */
 function refusal(
   host: string,
@@ -150,7 +166,9 @@ function refusal(
   { error, error_description: description }: Record<string, unknown>,
 ) {
   const words = [error, String(description ?? '').split(/[\r\n]/, 1)[0]].filter(Boolean).join(': ')
-  const message = `no access token from ${host}: ${printable(words) || `HTTP ${status}`}`
+  const meaning = meanings.find(([pattern]) => pattern.test(words))?.[1]
+  const said = printable(words) || `HTTP ${status}`
+  const message = `no access token from ${host}: ${meaning === undefined ? said : `${meaning} (${said})`}`
   // As imapflow marks a refused login: it is no use to try again soon.
   return Object.assign(new Error(message), {
     code: error,

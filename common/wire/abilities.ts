@@ -14,6 +14,21 @@ export const isReturnAddress = (address: string): boolean => !address.endsWith(`
 export const isRelayable = ({ host, port = 25 }: Pick<Target, 'host' | 'port'>): boolean =>
   host === undefined && port === 25
 
+type Part = {
+  ca?: string
+  legacy_tls?: boolean
+  auth?: { oauth?: object }
+  mailbox?: Part
+  submission?: Part
+}
+
+/** Whether the target has a member that probes before 0.3 do not know. */
+export function needsVersion03(target: TestPlan['target'] | Part): boolean {
+  const { ca, legacy_tls, auth, mailbox, submission } = target as Part
+  if ([ca, legacy_tls, auth?.oauth, submission].some((member) => member !== undefined)) return true
+  return mailbox !== undefined && needsVersion03(mailbox)
+}
+
 export type Skills = Pick<Abilities, 'return_mail' | 'relay' | 'port_25'>
 type Plan = Pick<TestPlan, 'kind' | 'target'>
 
@@ -22,7 +37,7 @@ type Plan = Pick<TestPlan, 'kind' | 'target'>
  * none, as no probe before 0.3 does.
  */
 export function canRun(skills: Skills | null, { kind, target }: Plan): 'yes' | 'unlikely' | 'no' {
-  if (skills === null) return 'submission' in target ? 'no' : 'yes'
+  if (skills === null) return needsVersion03(target) ? 'no' : 'yes'
   const sendsMail = kind === 'roundtrip' || kind === 'mailbox'
   if (sendsMail && !skills.return_mail) return 'no'
   if (sendsMail && skills.relay !== null && isRelayable(target)) return 'yes'

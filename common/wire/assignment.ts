@@ -157,11 +157,14 @@ export type Access = Partial<
 export const accessOf = (target: MonitorTarget): Access =>
   ('mailbox' in target ? target.mailbox : target) as Access
 
-/** The passwords that a test needs, by the ids of their secrets. */
+/** The secrets of a test's login: a password, or what the coordinator gets access tokens with. */
 export function secretsOf({ target }: { target: MonitorTarget }): string[] {
   const { auth } = accessOf(target)
   return auth === undefined ? [] : [auth.secret]
 }
+
+export const usesOAuth = ({ target }: { target: MonitorTarget }): boolean =>
+  accessOf(target).auth?.oauth !== undefined
 
 /** The schema has seen to it that the target is of the same kind. */
 export const isOfKind = <K extends Kind, P extends { kind: Kind; target: MonitorTarget }>(

@@ -13,6 +13,8 @@ export const capabilities = [
   'abilities',
   // The coordinator may ask a probe to discover the services of a domain.
   'discovery',
+  // `ca`, `legacy_tls` and `auth.oauth` in a target, and the frames `want_token` and `token`.
+  'connect_options',
 ] as const
 export type Capability = (typeof capabilities)[number]
 export type Capabilities = readonly Capability[]

@@ -1,8 +1,10 @@
 /**
  * Every signed document of the probe link, each with a `typ` of its own, so that none can pass for another.
  */
+
 import { type Static, Type } from 'typebox'
 import { assignmentsPerPageMax, resultsPerBatchMax, secretsPerFrameMax } from '../limits.ts'
+import { TokenAnswer, TokenRequest } from './access-token.ts'
 import { Assignment, Job, Reference } from './assignment.ts'
 import { DiscoveryReport, DiscoveryRequest } from './discovery.ts'
 import { BootId, ControlTrip, Health, LateReturn, Overdue, RouteTest, TestResult } from './results.ts'
@@ -79,6 +81,8 @@ export const documents = {
   secrets: { typ: 'mailscout-secrets+jwt', schema: Secrets },
   discovery_request: { typ: 'mailscout-discovery-request+jwt', schema: DiscoveryRequest },
   discovery_report: { typ: 'mailscout-discovery-report+jwt', schema: DiscoveryReport },
+  token_request: { typ: 'mailscout-token-request+jwt', schema: TokenRequest },
+  token: { typ: 'mailscout-access-token+jwt', schema: TokenAnswer },
   result_batch: { typ: 'mailscout-results+jwt', schema: ResultBatch },
 } as const
 

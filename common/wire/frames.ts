@@ -17,6 +17,8 @@
  *   job_taken, job_progress       ──►
  *   want_secrets                  ──►
  *                                 ◄──    secrets
+ *   want_token                    ──►
+ *                                 ◄──    token
  *                                 ◄──    discover
  *   discovered                    ──►
  *   either side: error
@@ -70,6 +72,8 @@ export const probeFrames = {
   /** This and the next only to coordinators that know them (knows.ts). */
   job_progress: frame('job_progress', { job_id: Uuid, progress: Progress }),
   want_secrets: frame('want_secrets', { request: CompactJws }),
+  /** Capability `connect_options`. */
+  want_token: frame('want_token', { request: CompactJws }),
   /** Answers `discover`. */
   discovered: frame('discovered', { report: CompactJws }),
   error: errorFrame,
@@ -107,6 +111,8 @@ export const coordinatorFrames = {
   secrets: frame('secrets', { secrets: CompactJws }),
   /** Only to probes with the capability `discovery`. */
   discover: frame('discover', { request: CompactJws }),
+  /** Answers `want_token`. */
+  token: frame('token', { token: CompactJws }),
   certificate: frame('certificate', { certificate: ProbeCertificate }),
   error: errorFrame,
 } as const

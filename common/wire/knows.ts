@@ -2,7 +2,9 @@
  * What the other side understands, by its version. Documents are read strictly: a probe refuses a whole page
  * of orders for one plan that it does not know.
  */
+
 import { isAddressLiteral } from '../mail/headers.ts'
+import { needsVersion03 } from './abilities.ts'
 import { isOfKind, type TestPlan } from './assignment.ts'
 
 const isFrom = (version: string | undefined, [major, minor]: readonly [number, number]): boolean => {
@@ -24,6 +26,6 @@ export const knowsCapabilities = (version: string | undefined): boolean => isFro
 
 /** Whether a probe of this version can carry out the plan. */
 export const knowsPlan = (version: string | undefined, plan: Pick<TestPlan, 'kind' | 'target'>): boolean =>
-  'submission' in plan.target
+  needsVersion03(plan.target)
     ? knowsCapabilities(version)
     : isFrom(version, [0, 2]) || (isOfKind(plan, 'roundtrip') && !isAddressLiteral(plan.target.address))

@@ -3,15 +3,18 @@
  * all faults at once, so it also runs patterns and `uniqueItems` on values that it knows to be too large.
  */
 
+import { pemCharsMax } from '../contract/login.ts'
 import { type FieldFault, RequestFault } from '../manage/faults.ts'
 import type { ApiServer } from './context.ts'
 
-/** The deepest valid value has 6 levels: `monitors.0.target.mailbox.auth.user`. */
+/** The deepest valid value has 7 levels: `monitors.0.target.mailbox.auth.oauth.scope`. */
 const depthMax = 16
 /** The largest valid request, a mail system with 20 monitors, has about 700. */
 const valuesMax = 2000
 /** In UTF-16 code units. The longest valid text is a search of 400 characters. */
 const textLengthMax = 1000
+/** Certificates, keys and tokens are longer. No pattern runs on them. */
+const longTexts: readonly (string | undefined)[] = ['ca', 'private_key', 'refresh_token']
 
 export function limitRequestSize(app: ApiServer): void {
   app.addHook('preValidation', async ({ query, body }) => {
@@ -25,6 +28,10 @@ function sizeFault(whole: unknown, name: string): FieldFault | undefined {
   let values = 0
   const visit = (value: unknown, path: readonly string[]): FieldFault | undefined => {
     const fault = (message: string) => ({ field: path.join('.') || name, message })
+    if (typeof value === 'string' && longTexts.includes(path.at(-1)))
+      return value.length > pemCharsMax
+        ? fault(`is too long: the limit is ${pemCharsMax} characters`)
+        : undefined
     if (typeof value === 'string' && value.length > textLengthMax)
       return fault(`is too long: no text in a request may have more than ${textLengthMax} characters`)
     if (typeof value !== 'object' || value === null) return undefined

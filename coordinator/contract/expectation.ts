@@ -10,6 +10,7 @@ export type Node = Typed<never> & {
   type?: string
   format?: string
   description?: string
+  writeOnly?: boolean
   anyOf?: Node[]
   enum?: unknown[]
   properties?: Record<string, Node>

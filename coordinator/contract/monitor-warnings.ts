@@ -12,7 +12,8 @@ export const Notice = Type.Object({
       'probe passes. `route_failing`: one of the per-MX checks in `routes` fails; clears when it passes. ' +
       "`filed_as_junk`: replies land in a probe's spam folder; clears when one reaches the inbox. " +
       '`certificate_expires`: a certificate expires within 21 days or a quarter of its lifetime, whichever ' +
-      'is shorter. `near_limit`: the mailbox has reached a `warn` threshold',
+      'is shorter. `near_limit`: the mailbox has reached a `warn` threshold. `oauth_rejected`: the ' +
+      'provider gives no access token for the login, so nothing is tested',
     'route_failing',
   ),
   urgency: field(

@@ -1,14 +1,13 @@
 /** Where a monitor's test mail goes: the target of the wire, in every form in which people write it. */
+
 import { type Static, Type } from 'typebox'
-import { passwordCharsMax } from '../../common/limits.ts'
 import { domainFault, mailboxFault, readMailbox } from '../../common/typed.ts'
 import type { MailboxTarget, MonitorTarget } from '../../common/wire/assignment.ts'
 import { HostName, Port, Recipient } from '../../common/wire/schema.ts'
+import { Login } from './login.ts'
 import { includesLogin, readPastedHost } from './pasted-host.ts'
 import { field, oneOf, Seconds } from './schemas.ts'
-
-// A line end would begin another command.
-const withoutControls = '^[^\\u0000-\\u001f\\u007f]*$'
+import { tlsOptions } from './tls-options.ts'
 
 /** From `warn` on it is a notice, from `fail` on the test fails. */
 function limit(description: string, usual: number, Amount = Type.Integer({ minimum: 1, maximum: 1e12 })) {
@@ -23,39 +22,6 @@ function limit(description: string, usual: number, Amount = Type.Integer({ minim
     ),
   )
 }
-
-/** In requests. Answers leave the password out. */
-const Login = Type.Object(
-  {
-    user: Type.String({
-      minLength: 1,
-      maxLength: 320,
-      pattern: withoutControls,
-      expects: 'the name of an account',
-      description: 'The user name. Use an account dedicated to monitoring',
-      examples: ['scout@acme.example'],
-    }),
-    password: Type.Optional(
-      Type.String({
-        minLength: 1,
-        maxLength: passwordCharsMax,
-        pattern: withoutControls,
-        verbatim: true,
-        writeOnly: true,
-        expects: `a password of 1 to ${passwordCharsMax} characters on one line`,
-        description:
-          'Stored encrypted and never shown. When editing, you can omit it if host, port and user stay the ' +
-          'same and the TLS settings are not weakened',
-        examples: ['correct horse battery staple'],
-      }),
-    ),
-  },
-  {
-    additionalProperties: false,
-    description: 'The login credentials. Without them, the test does not log in',
-    examples: [{ user: 'scout@acme.example', password: 'correct horse battery staple' }],
-  },
-)
 
 type WithPassword<T> = Omit<T, 'auth'> & { auth?: Static<typeof Login> }
 /** The target of a monitor in requests and answers. login.ts has the way from and to the stored one. */
@@ -107,6 +73,7 @@ const Mailbox = Type.Unsafe<WithPassword<MailboxTarget['mailbox']>>({
       verify_tls: Type.Optional(
         field(Type.Boolean(), 'Require a valid, trusted certificate. On by default', true),
       ),
+      ...tlsOptions,
       auth: Login,
       folder: folder('IMAP only: the folder that the test message is delivered to. Default: INBOX'),
     },
@@ -132,12 +99,13 @@ const Submission = Type.Unsafe<NonNullable<MailboxTarget['submission']>>({
       verify_tls: Type.Optional(
         field(Type.Boolean(), 'Require a valid, trusted certificate. On by default', true),
       ),
+      ...tlsOptions,
     },
     { additionalProperties: false },
   ),
   description:
-    "Mailbox checks only: also test outgoing mail. The probe logs in here with the mailbox's user and " +
-    'password, and sends a message to its own return address',
+    "Mailbox checks only: also test outgoing mail. The probe logs in here with the mailbox's " +
+    'login, and sends a message to its own return address',
   read: readTarget,
 })
 
@@ -185,6 +153,7 @@ export const Target = Type.Unsafe<ApiTarget>({
           true,
         ),
       ),
+      ...tlsOptions,
       auth: Type.Optional(Login),
       folder: folder('IMAP only: the folder to open after login. Default: INBOX'),
       messages: limit('IMAP and POP3 only: limits on the number of messages in the mailbox', 5000),

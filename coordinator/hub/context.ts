@@ -1,8 +1,10 @@
 /** What the probe link works with, and the session of a probe. */
+
 import type { WebSocket } from 'ws'
 import type { Capabilities } from '../../common/wire/capabilities.ts'
 import type { CoordinatorFrame } from '../../common/wire/frames.ts'
 import type { DatabaseContext } from '../flow/context.ts'
+import type { MonitorTokens } from '../flow/monitors/access-tokens.ts'
 import type { CoordinatorKeys } from '../keys.ts'
 import type { ReadSecretKeys } from '../secret-keys.ts'
 import type { LinkedProbe } from '../store/fleet/probe-link.ts'
@@ -12,8 +14,8 @@ export type HubContext = DatabaseContext & {
   secretKeys: ReadSecretKeys
 }
 
-/** With what a running hub counts for the metrics. */
-export type LinkContext = HubContext & { counts: { setAside: number } }
+/** With what a running hub counts for the metrics, and the access tokens that it holds. */
+export type LinkContext = HubContext & { counts: { setAside: number }; tokens: Pick<MonitorTokens, 'of'> }
 
 /** Its signed pages are deflated: those of a million monitors would take 2 GB. */
 export type Shelf = { size: number; mark: string | null; pages: [hash: string, page: Buffer][] }

@@ -1,8 +1,10 @@
 /** Accepts probes as WebSockets on `/probe`, and knows the session of each. */
+
 import type { IncomingMessage, Server } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { WebSocketServer } from 'ws'
 import { frameBytesMax } from '../../common/limits.ts'
+import { MonitorTokens } from '../flow/monitors/access-tokens.ts'
 import { announce } from '../store/db/announce.ts'
 import { closeCodes } from './close-codes.ts'
 import type { HubContext, LinkContext, Session } from './context.ts'
@@ -33,7 +35,7 @@ export async function startHub(context: HubContext, httpServer: Server): Promise
   })
   const counts = { setAside: 0 }
   const open: Open = {
-    context: { ...context, counts },
+    context: { ...context, counts, tokens: new MonitorTokens(context) },
     all: new Set(),
     sessions: new Map(),
     strangers: new Set(),

@@ -13,6 +13,7 @@ import { announce } from '../store/db/announce.ts'
 import { openSession } from '../store/fleet/probe-link.ts'
 import { saveJobProgress } from '../store/monitors/job-progress.ts'
 import { version as ownVersion } from '../version.ts'
+import { sendToken } from './access-tokens.ts'
 import type { HubContext, LinkContext, Session } from './context.ts'
 import { receiveDiscovery, sendDiscoveries } from './discoveries.ts'
 import { type Challenged, challenge, checkProof, currentCertificate, enrol, signedBy } from './handshake.ts'
@@ -92,6 +93,8 @@ async function receiveReport(context: LinkContext, session: Session, frame: Prob
       return await sendPages(session, frame.hashes)
     case 'want_secrets':
       return await sendSecrets(context, session, frame)
+    case 'want_token':
+      return await sendToken(context, session, frame)
     case 'discovered':
       return await receiveDiscovery(context, session, frame)
     case 'job_taken':

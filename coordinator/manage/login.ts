@@ -1,21 +1,27 @@
 /**
- * The password of a monitor's login: taken out of a request, stored encrypted, and shown to nobody. The
- * target itself only names it.
+ * The secret of a monitor's login: taken out of a request, stored encrypted, and shown to nobody. The target
+ * itself only names it.
  */
+import { isDeepStrictEqual } from 'node:util'
+import { errorMessage } from '../../common/errors.ts'
 import { type Access, accessOf, type Kind, type MonitorTarget } from '../../common/wire/assignment.ts'
+import type { Login } from '../contract/login.ts'
 import { completeTarget } from '../contract/monitor-kinds.ts'
 import type { ApiTarget } from '../contract/target.ts'
+import type { StoredOAuth } from '../flow/monitors/access-tokens.ts'
 import type { FieldFault } from './faults.ts'
+import { secretField, showOAuth, takeOAuth } from './oauth-login.ts'
+import { readCa } from './pem.ts'
 
 /** The target as it is stored, and what is to be stored beside it. */
 export type TakenTarget = {
   target: MonitorTarget
-  secret?: { id: string; password: string }
+  secret?: { id: string; text: string; is_oauth: boolean }
   faults: FieldFault[]
 }
 
 /**
- * Without a password, the login keeps the one that it had `before`, if it goes to the same place, and just as
+ * Without a secret, the login keeps the one that it had `before`, if it goes to the same place, and just as
  * safely.
  */
 export function takeTarget(
@@ -24,34 +30,59 @@ export function takeTarget(
   newId: () => string,
   before?: MonitorTarget,
 ): TakenTarget {
-  const isMailbox = 'mailbox' in given
-  const auth = isMailbox ? given.mailbox.auth : 'auth' in given ? given.auth : undefined
-  const target = completeTarget(kind, withLogin(given, undefined) as MonitorTarget)
-  if (auth === undefined) return { target, faults: [] }
+  const faults: FieldFault[] = []
+  const bare = withTlsOptionsRead(withLogin(given, undefined), 'target', faults)
+  const target = completeTarget(kind, bare as MonitorTarget)
+  const auth = 'mailbox' in given ? given.mailbox.auth : 'auth' in given ? given.auth : undefined
+  if (auth === undefined) return { target, faults }
+  const path = `target.${'mailbox' in given ? 'mailbox.' : ''}auth`
   const { user, password } = auth
-  const withSecret = (secret: string) => withLogin(target, { user, secret }) as MonitorTarget
-  const id = newId()
-  if (password !== undefined) return { target: withSecret(id), secret: { id, password }, faults: [] }
   const held = before && accessOf(before).auth
-  const known = before === undefined ? [] : serversOf(before)
-  const servers = serversOf(target)
-  const staysThere = held?.user === user && servers.every(({ name }, index) => name === known[index]?.name)
-  if (staysThere && servers.every(({ safety }, index) => safety >= (known[index]?.safety ?? 0)))
-    return { target: withSecret(held.secret), faults: [] }
-  const message =
-    held === undefined
-      ? 'is required for a login'
-      : staysThere
-        ? 'must be entered again, because the new tls and verify_tls settings protect it less'
-        : 'must be entered again, because the host, port or user has changed'
-  const field = `target.${isMailbox ? 'mailbox.' : ''}auth.password`
-  return { target: withSecret(id), faults: [{ field, message }] }
+  const oauth = takeOAuth(auth, accessOf(target).host, held?.oauth)
+  for (const { field, message } of [...methodFaults(auth), ...(oauth?.faults ?? [])])
+    faults.push({ field: `${path}.${field}`, message })
+  const withSecret = (secret: string) =>
+    withLogin(target, { user, secret, ...(oauth && { oauth: oauth.grant }) }) as MonitorTarget
+  const stored = oauth?.secrets && ({ ...oauth.grant, ...oauth.secrets, user } satisfies StoredOAuth)
+  const text = oauth === undefined ? password : stored && JSON.stringify(stored)
+  const id = newId()
+  if (text !== undefined)
+    return { target: withSecret(id), secret: { id, text, is_oauth: oauth !== undefined }, faults }
+  const kept = held && withSecret(held.secret)
+  const message = before && kept ? whyAgain(before, kept) : 'is required for a login'
+  if (kept !== undefined && message === undefined) return { target: kept, faults }
+  faults.push({ field: `${path}.${secretField(oauth?.grant)}`, message: message ?? '' })
+  return { target: withSecret(id), faults }
+}
+
+function methodFaults(login: Login): FieldFault[] {
+  const [first, ...others] = (['password', 'oauth', 'service_account'] as const).filter(
+    (name) => login[name] !== undefined,
+  )
+  return others.map((field) => ({ field, message: `cannot be combined with ${first}: use one login method` }))
+}
+
+/** Why the secret of `before` may not serve `after`; undefined if it may. */
+function whyAgain(before: MonitorTarget, after: MonitorTarget): string | undefined {
+  const [known, servers] = [serversOf(before), serversOf(after)]
+  const [held, login] = [accessOf(before).auth, accessOf(after).auth]
+  const any = (isWorse: (now: Server, was: Server | undefined) => boolean) =>
+    servers.some((server, index) => isWorse(server, known[index]))
+  const because = (why: string) => `must be entered again, because ${why}`
+  if (held?.user !== login?.user || any((now, was) => now.name !== was?.name))
+    return because('the host, port or user has changed')
+  if (!isDeepStrictEqual(held?.oauth, login?.oauth)) return because('the OAuth settings have changed')
+  if (any((now, was) => now.safety < (was?.safety ?? 0)))
+    return because('the new tls and verify_tls settings protect it less')
+  if (any((now, was) => now.ca !== was?.ca || now.legacy_tls !== was?.legacy_tls))
+    return because('`ca` or `legacy_tls` has changed')
+  return undefined
 }
 
 /** As answers and the audit log show it. */
 export function showTarget(target: MonitorTarget): ApiTarget {
   const { auth } = accessOf(target)
-  return withLogin(target, auth && { user: auth.user }) as ApiTarget
+  return withLogin(target, auth && { user: auth.user, ...(auth.oauth && showOAuth(auth.oauth)) }) as ApiTarget
 }
 
 /** The target with this login in the place of its own. */
@@ -61,18 +92,37 @@ function withLogin(target: MonitorTarget | ApiTarget, auth: object | undefined):
   return auth === undefined ? rest : { ...rest, auth }
 }
 
-/** The servers that get the password. One without a host is found by the domain of the address. */
-function serversOf(target: MonitorTarget): { name: string; safety: number }[] {
+type TlsPart = Pick<Access, 'ca' | 'legacy_tls'> & { mailbox?: TlsPart; submission?: TlsPart }
+
+/** `legacy_tls: false` is left out, because it would keep older probes from the monitor for nothing. */
+function withTlsOptionsRead(part: TlsPart, path: string, faults: FieldFault[]): TlsPart {
+  const { ca, legacy_tls, ...rest } = part
+  const read: TlsPart = { ...rest, ...(legacy_tls && { legacy_tls }) }
+  try {
+    if (ca !== undefined) read.ca = readCa(ca)
+  } catch (error) {
+    faults.push({ field: `${path}.ca`, message: errorMessage(error) })
+  }
+  for (const name of ['mailbox', 'submission'] as const)
+    if (part[name] !== undefined) read[name] = withTlsOptionsRead(part[name], `${path}.${name}`, faults)
+  return read
+}
+
+type Server = Access & { name: string; safety: number }
+
+/** The servers that get the secret. One without a host is found by the domain of the address. */
+function serversOf(target: MonitorTarget): Server[] {
   const domain = 'address' in target ? target.address?.split('@')[1] : undefined
   const submission = 'submission' in target && target.submission ? [target.submission] : []
   return [accessOf(target), ...submission].map((access) => ({
+    ...access,
     name: `${access.host ?? `MX of ${domain}`} ${access.port}`.toLowerCase(),
     safety: safetyOf(access),
   }))
 }
 
 /**
- * How well a password is kept from others on its way: 2 by a certificate, 1 by any certificate, 0 perhaps not
+ * How well a secret is kept from others on its way: 2 by a certificate, 1 by any certificate, 0 perhaps not
  * at all.
  */
 function safetyOf({ tls, verify_tls }: Access): number {

@@ -145,7 +145,9 @@ export async function addMonitor(
 }
 
 async function keepPassword({ sql, secretKeys }: Tx, customer_id: string, { secret }: TakenTarget) {
-  if (secret) await insertSecret(sql, secretKeys().encrypt({ customer_id, id: secret.id }, secret.password))
+  if (secret === undefined) return
+  const { id, text, is_oauth } = secret
+  await insertSecret(sql, { ...secretKeys().encrypt({ customer_id, id }, text), is_oauth })
 }
 
 export const knownMonitor = async (sql: Sql, whose: Whose, id: string): Promise<MonitorRow> =>

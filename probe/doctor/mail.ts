@@ -1,9 +1,11 @@
 /** Whether mail can leave this probe and reach it. It asks servers as far as RCPT, and sends nothing. */
+
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { decodeJwt } from 'jose'
 import { answerMsMax, examine } from '../../common/doctor/examine.ts'
 import { type Finding, fault, remark } from '../../common/doctor/finding.ts'
+import type { Proxies } from '../../common/http/proxies.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { checkTarget, createAddressPolicy } from '../../common/smtp/address-policy.ts'
 import { createResolver, smtpPort } from '../../common/smtp/mx.ts'
@@ -13,8 +15,10 @@ import type { Manifest } from '../../common/wire/documents.ts'
 import { checkSmtp } from '../checks/smtp.ts'
 import type { ProbeConfig } from '../config.ts'
 import { port25Of, readPort25 } from '../port-25.ts'
+import { credentialsOf } from '../relay/credentials.ts'
 import type { RelayAccount } from '../relay/setting.ts'
 import { submitToRelay } from '../relay/submit.ts'
+import { openStore } from '../store.ts'
 
 const blocked = 'port 25: connections time out everywhere, so the hosting provider probably blocks it'
 const useRelay =
@@ -53,7 +57,7 @@ export async function examineMail(
   const findings = await Promise.all([
     ...references.map((reference) => ask('outbound SMTP to', reference, wayOut)),
     ...inboxes.map((address) => ask('inbox', { address }, wayIn)),
-    ...(relay === undefined ? [] : [examineRelay(relay, runtime)]),
+    ...(relay === undefined ? [] : [examineRelay(relay, config.proxies, runtime)]),
   ])
   const known = fromStore(dataDir, (database) => port25Of(readPort25(database), runtime.wallMs()))
   if (!seen.has('answered') && (seen.has('timed_out') || known === 'blocked'))
@@ -74,9 +78,10 @@ export async function examineMail(
   return [...findings, remark("this probe's inbox was only tested from this machine", elsewhere)]
 }
 
-const examineRelay = (relay: RelayAccount, runtime: Runtime): Promise<Finding> =>
+const examineRelay = (relay: RelayAccount, proxies: Proxies, runtime: Runtime): Promise<Finding> =>
   examine(`relay ${relay.host}`, 'Check MAILSCOUT_RELAY. Many providers need an app password.', async () => {
-    const how = { runtime, budgetMs: answerMsMax, signal: new AbortController().signal }
+    const credentials = credentialsOf(relay, { runtime, proxies, store: openStore(':memory:') })
+    const how = { runtime, credentials, budgetMs: answerMsMax, signal: new AbortController().signal }
     const { ok, words } = await submitToRelay(relay, undefined, how)
     if (!ok) throw new Error(words)
     return relay.login === undefined ? 'answers' : 'accepts the login'

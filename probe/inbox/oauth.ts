@@ -1,4 +1,4 @@
-/** The login of a return mailbox: its access tokens, and whether it was refused. */
+/** The login of a return mailbox or a relay: its access tokens, and whether it was refused. */
 
 import { createHash } from 'node:crypto'
 import { isForNow } from '../../common/dialogue/for-now.ts'
@@ -19,9 +19,12 @@ export function createAccessTokens(options: {
   store: Store
   runtime: Runtime
   proxies?: Proxies
+  /** Where the latest refresh token is kept. */
+  table?: 'refresh_token' | 'relay_refresh_token'
 }): AccessTokens {
-  const { client, store, runtime, proxies = noProxies } = options
-  const refreshToken = client.refreshToken === undefined ? undefined : keptToken(store, client.refreshToken)
+  const { client, store, runtime, proxies = noProxies, table = 'refresh_token' } = options
+  const refreshToken =
+    client.refreshToken === undefined ? undefined : keptToken(store, table, client.refreshToken)
   return accessTokensOf({ client, refreshToken, runtime, post: postThrough(proxies) })
 }
 
@@ -47,12 +50,12 @@ const wordsOf = (error: Error & { serverResponseCode?: unknown; responseText?: u
  * Microsoft sends a new refresh token with each access token, and lets one end that is not replaced for 90
  * days. So the latest is kept, until the operator sets another or the provider refuses it.
  */
-function keptToken({ database }: Store, given: string): RefreshToken {
-  database.exec('CREATE TABLE IF NOT EXISTS refresh_token (given TEXT PRIMARY KEY, latest TEXT NOT NULL)')
+function keptToken({ database }: Store, table: string, given: string): RefreshToken {
+  database.exec(`CREATE TABLE IF NOT EXISTS ${table} (given TEXT PRIMARY KEY, latest TEXT NOT NULL)`)
   const name = createHash('sha256').update(given).digest('base64url')
-  const select = database.prepare('SELECT latest FROM refresh_token WHERE given = ?')
-  const insert = database.prepare('INSERT OR REPLACE INTO refresh_token (given, latest) VALUES (?, ?)')
-  const remove = database.prepare('DELETE FROM refresh_token')
+  const select = database.prepare(`SELECT latest FROM ${table} WHERE given = ?`)
+  const insert = database.prepare(`INSERT OR REPLACE INTO ${table} (given, latest) VALUES (?, ?)`)
+  const remove = database.prepare(`DELETE FROM ${table}`)
   return {
     read: (): string => String(select.get(name)?.latest ?? given),
     write: (latest: string): void => {

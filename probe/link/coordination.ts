@@ -13,6 +13,7 @@ import { wireVersion } from '../../common/wire/frames.ts'
 import { knowsMembersOf02 } from '../../common/wire/knows.ts'
 import type { Health, Progress } from '../../common/wire/results.ts'
 import type { Store } from '../store.ts'
+import { AccessTokens } from './access-tokens.ts'
 import { OrderBook, type Orders } from './assignments.ts'
 import { withDetailFor } from './batch.ts'
 import { createCoordinatorKeys } from './coordinator-keys.ts'
@@ -36,7 +37,9 @@ type Parts = {
 export type Coordination = {
   readonly spool: Spool
   readonly orders: Orders
-  /** The password of a login, for which it waits so long. Rejects with a reason for people. */
+  /**
+   * The password or access token of a login, for which it waits so long. Rejects with a reason for people.
+   */
   passwordOf(secret: string, waitMs: number): Promise<string>
   /** Lost if no coordinator listens. */
   tellProgress(jobId: string, progress: Progress): void
@@ -96,6 +99,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     send: (request) => link.send(request),
     logger,
   })
+  const tokens = new AccessTokens({ runtime, identity, keys, send: (request) => link.send(request) })
   const discoveries = new Discoveries({
     runtime,
     identity,
@@ -112,6 +116,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     jobs,
     reporter,
     secrets,
+    tokens,
     discoveries,
     onJob: (job, startBeforeMs) => started().onJob(job, startBeforeMs),
     send: (answer) => link.send(answer),
@@ -124,12 +129,14 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     reporter.closed()
     orders.abandon()
     secrets.closed()
+    tokens.closed()
   }
   const opened = (coordinatorVersion: string | undefined, capabilities: Capabilities): void => {
     hearsProgress = knowsMembersOf02(coordinatorVersion)
     shared = capabilities
     reporter.opened(coordinatorVersion, capabilities)
     secrets.opened(coordinatorVersion)
+    tokens.opened(capabilities.includes('connect_options'))
   }
   const handlers = { opened, closed, frame }
   const link = new Link({ runtime, coordinators, proxies, identity, keys, version, logger, handlers })
@@ -137,7 +144,9 @@ export async function createCoordination(options: CoordinationOptions): Promise<
   return {
     spool,
     orders,
-    passwordOf: (secret, waitMs) => secrets.passwordOf(secret, waitMs),
+    passwordOf: (secret, waitMs) =>
+      // A token may have to come from the provider first.
+      secrets.isOAuth(secret) ? tokens.tokenOf(secret, 2 * waitMs) : secrets.passwordOf(secret, waitMs),
     tellProgress(job_id, given) {
       const progress = withDetailFor(shared, given)
       if (hearsProgress) link.send({ v: wireVersion, type: 'job_progress', job_id, progress })

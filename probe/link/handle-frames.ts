@@ -1,9 +1,11 @@
 /** What the probe does with each frame of an open session. */
+
 import { secondMs } from '../../common/durations.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { Job } from '../../common/wire/assignment.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
+import type { AccessTokens } from './access-tokens.ts'
 import type { OrderBook } from './assignments.ts'
 import type { Discoveries } from './discoveries.ts'
 import type { Identity } from './identity.ts'
@@ -22,6 +24,7 @@ export type FrameHandlerOptions = {
   jobs: Jobs
   reporter: Reporter
   secrets: Secrets
+  tokens: AccessTokens
   discoveries: Discoveries
   onJob: (job: Job, startBeforeMs: number) => void
   send: (frame: ProbeFrame) => void
@@ -73,6 +76,8 @@ export function createFrameHandler(options: FrameHandlerOptions): (frame: Delive
         return await takeJob(frame.job)
       case 'secrets':
         return await secrets.accept(frame.secrets)
+      case 'token':
+        return await options.tokens.accept(frame.token)
       case 'discover':
         return await discoveries.accept(frame.request)
       case 'ack':

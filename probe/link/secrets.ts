@@ -9,7 +9,7 @@ import { MailscoutError } from '../../common/errors.ts'
 import { secretsPerFrameMax } from '../../common/limits.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import { type Job, secretsOf } from '../../common/wire/assignment.ts'
+import { type Job, secretsOf, usesOAuth } from '../../common/wire/assignment.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { knowsSecrets } from '../../common/wire/knows.ts'
 import { open, seal } from '../../common/wire/seal.ts'
@@ -42,6 +42,8 @@ export class Secrets {
   readonly #refusals = new Map<string, string>()
   /** When the refused ones may be asked for again, all at once, on the monotonic clock. */
   #askAgainMs = 0
+  /** Logins by OAuth, which have no password (access-tokens.ts). */
+  readonly #ofOAuth = new Set<string>()
   /** Who waits for one. */
   readonly #waiting = new Map<string, Set<() => void>>()
   /** What was asked for in the open session and has no answer yet; undefined: nobody can be asked. */
@@ -50,6 +52,11 @@ export class Secrets {
   constructor(options: SecretsOptions) {
     this.#options = options
     options.orders.onChange(() => this.#review())
+    this.#named()
+  }
+
+  isOAuth(secret: string): boolean {
+    return this.#ofOAuth.has(secret)
   }
 
   /** An old coordinator is asked for nothing. */
@@ -65,8 +72,9 @@ export class Secrets {
 
   jobTaken({ plan }: Pick<Job, 'plan'>): void {
     const untilMs = this.#options.runtime.monotonicMs() + jobMsMax
-    for (const secret of secretsOf(plan)) this.#ofJobs.set(secret, untilMs)
-    this.#ask(secretsOf(plan))
+    const secrets = this.#passwordsOf(plan)
+    for (const secret of secrets) this.#ofJobs.set(secret, untilMs)
+    this.#ask(secrets)
   }
 
   /** Waits so long for one that is not here yet. Rejects with a reason for people. */
@@ -102,11 +110,17 @@ export class Secrets {
     }
   }
 
+  #passwordsOf(plan: Job['plan']): string[] {
+    if (!usesOAuth(plan)) return secretsOf(plan)
+    for (const secret of secretsOf(plan)) this.#ofOAuth.add(secret)
+    return []
+  }
+
   #named(): Set<string> {
     const nowMs = this.#options.runtime.monotonicMs()
     for (const [secret, untilMs] of this.#ofJobs) if (untilMs <= nowMs) this.#ofJobs.delete(secret)
     const { assignments } = this.#options.orders.current()
-    return new Set([...assignments.flatMap(({ plan }) => secretsOf(plan)), ...this.#ofJobs.keys()])
+    return new Set([...assignments.flatMap(({ plan }) => this.#passwordsOf(plan)), ...this.#ofJobs.keys()])
   }
 
   /** Asks for what new orders name, and forgets what nothing names. */

@@ -18,7 +18,19 @@ export type SessionState = { phase: 'greeting'; nonce: string } | { phase: 'prov
 
 export type Delivery = Extract<
   CoordinatorFrame,
-  { type: 'welcome' | 'manifest' | 'page' | 'ack' | 'job' | 'secrets' | 'discover' | 'certificate' | 'error' }
+  {
+    type:
+      | 'welcome'
+      | 'manifest'
+      | 'page'
+      | 'ack'
+      | 'job'
+      | 'secrets'
+      | 'token'
+      | 'discover'
+      | 'certificate'
+      | 'error'
+  }
 >
 
 export type Step = {
@@ -99,7 +111,7 @@ async function checkProof(
 }
 
 function isOrder(frame: CoordinatorFrame): frame is Exclude<Delivery, { type: 'welcome' }> {
-  return ['manifest', 'page', 'ack', 'job', 'secrets', 'discover', 'certificate', 'error'].includes(
+  return ['manifest', 'page', 'ack', 'job', 'secrets', 'token', 'discover', 'certificate', 'error'].includes(
     frame.type,
   )
 }

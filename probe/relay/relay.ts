@@ -1,7 +1,9 @@
 /** Sends test messages through the relay, and says whose fault it is if the relay does not take one. */
+
 import { minuteMs } from '../../common/durations.ts'
 import { instantNow, type Runtime } from '../../common/runtime.ts'
 import type { Failure, SendingOutcome } from '../trips/round-trip-state.ts'
+import type { ReadCredentials } from './credentials.ts'
 import type { RelayAccount } from './setting.ts'
 import { type RelayMessage, type Submission, submitToRelay } from './submit.ts'
 
@@ -16,6 +18,7 @@ const pauseAfterRejectedLoginMs = 5 * minuteMs
 export class Relay {
   readonly #account: RelayAccount
   readonly #runtime: Runtime
+  readonly #credentials: ReadCredentials
   /** The end of the last session in each lane. */
   readonly #lanes: Promise<unknown>[] = Array.from({ length: sessionsMax }, () => Promise.resolve())
   #sessions = 0
@@ -23,8 +26,9 @@ export class Relay {
   #problem: string | null = null
   #isControlLost = false
 
-  constructor(account: RelayAccount, runtime: Runtime) {
+  constructor(account: RelayAccount, runtime: Runtime, credentials: ReadCredentials) {
     this.#account = account
+    this.#credentials = credentials
     this.#runtime = runtime
   }
 
@@ -70,10 +74,15 @@ export class Relay {
       return { ok: false, stages: [], stage: 'relay_connect', words: 'Other messages kept it busy' }
     const submission = await submitToRelay(this.#account, message, {
       runtime,
+      credentials: this.#credentials,
       budgetMs: endMs - nowMs,
       signal,
     })
-    if (!submission.ok && submission.stage === 'relay_login' && (submission.code ?? 0) >= 500)
+    if (
+      !submission.ok &&
+      ['relay_token', 'relay_login'].includes(submission.stage) &&
+      (submission.code ?? 0) >= 500
+    )
       this.#rejectedLogin = { rejection: submission, untilMs: nowMs + pauseAfterRejectedLoginMs }
     return submission
   }
@@ -97,6 +106,7 @@ export function failureOf({ stages, stage, command, code = 0, words }: Rejection
 
 const whatFailed: Record<string, string> = {
   relay_connect: 'cannot be reached',
+  relay_token: 'cannot be logged in to',
   relay_login: 'did not accept the login',
   relay_accept: 'did not accept the message',
 }

@@ -1,10 +1,14 @@
 /** One SMTP session with the relay, by nodemailer. */
+
 import SMTPConnection from 'nodemailer/lib/smtp-connection'
-import { redactor } from '../../common/dialogue/credentials.ts'
+import { type Credentials, redactor, saslOf } from '../../common/dialogue/credentials.ts'
 import { printable } from '../../common/dialogue/printable.ts'
+import { tlsOptionsOf } from '../../common/dialogue/tls-options.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { type Instant, instantNow, type Runtime } from '../../common/runtime.ts'
 import type { Stage } from '../../common/wire/results.ts'
+import { isRefusal } from '../inbox/oauth.ts'
+import type { ReadCredentials } from './credentials.ts'
 import type { RelayAccount } from './setting.ts'
 
 export type RelayMessage = { from: string; to: string; text: string; envelopeId?: string }
@@ -15,7 +19,12 @@ export type Submission = { stages: Stage[]; words: string } & (
   | { ok: false; stage: string; command?: string | undefined; code?: number | undefined }
 )
 
-export type SubmitHow = { runtime: Runtime; budgetMs: number; signal: AbortSignal }
+export type SubmitHow = {
+  runtime: Runtime
+  credentials: ReadCredentials
+  budgetMs: number
+  signal: AbortSignal
+}
 
 const connectMsMax = 20_000
 
@@ -23,9 +32,15 @@ const connectMsMax = 20_000
 export async function submitToRelay(
   account: RelayAccount,
   message: RelayMessage | undefined,
-  { runtime, budgetMs, signal }: SubmitHow,
+  { runtime, credentials, budgetMs, signal }: SubmitHow,
 ): Promise<Submission> {
-  const { login } = account
+  let login: Credentials | undefined
+  try {
+    login = await credentials()
+  } catch (error) {
+    const code = isRefusal(error) ? 535 : undefined
+    return { ok: false, stages: [], stage: 'relay_token', code, words: errorMessage(error).slice(0, 250) }
+  }
   const connection = new SMTPConnection(connectionOptions(account))
   const broken = Promise.withResolvers<never>()
   connection.on('error', broken.reject)
@@ -46,10 +61,8 @@ export async function submitToRelay(
   }
   try {
     await during('relay_connect', (done) => connection.connect(done))
-    if (login !== undefined)
-      await during('relay_login', (done) =>
-        connection.login({ user: login.user, pass: login.password }, done),
-      )
+    const auth = login && authOf(login)
+    if (auth !== undefined) await during('relay_login', (done) => connection.login(auth, done))
     const accepted =
       message &&
       (await during<{ response: string }>('relay_accept', (done) =>
@@ -68,12 +81,23 @@ export async function submitToRelay(
   }
 }
 
-const connectionOptions = ({ host, port, tls, ca }: RelayAccount) => ({
+function authOf(login: Credentials) {
+  const { user, password, isToken } = login
+  // Exchange opens a shared mailbox (`user\shared`) only with LOGIN.
+  if (!isToken) return { user, pass: password, ...(user.includes('\\') && { method: 'LOGIN' }) }
+  const oauth2 = {
+    getToken: (_renew: boolean, done: (error: null, token: string) => void) => done(null, password),
+    buildXOAuth2Token: (token: string) => saslOf({ ...login, password: token }).response,
+  }
+  return { user, oauth2: oauth2 as never }
+}
+
+const connectionOptions = ({ host, port, tls, ...choices }: RelayAccount) => ({
   host,
   port,
   secure: tls === 'implicit',
   requireTLS: tls === 'starttls',
-  tls: { rejectUnauthorized: true, ...(ca === undefined ? {} : { ca }) },
+  tls: { rejectUnauthorized: true, ...tlsOptionsOf(choices) },
   dnsTimeout: connectMsMax,
   connectionTimeout: connectMsMax,
   greetingTimeout: connectMsMax,

@@ -14,7 +14,7 @@ const stepMsMax = 15_000
 const deliveryMsMax = 30_000
 const lookEveryMs = 500
 
-/** For a mailbox with a password. Never rejects, and stops at the first step that fails. */
+/** For an account with a password. Never rejects, and stops at the first step that fails. */
 export async function tryAccount(
   { inbox, relay, returnAddress }: Pick<ProbeConfig, 'inbox' | 'relay' | 'returnAddress'>,
   runtime: Runtime,
@@ -43,7 +43,8 @@ export async function tryAccount(
   })
   await step('relay', async () => {
     const message = { from: returnAddress, to: returnAddress, text: messageOf(id, returnAddress, runtime) }
-    const how = { runtime, budgetMs: stepMsMax, signal: new AbortController().signal }
+    const credentials = async () => (relay.login?.oauth === undefined ? relay.login : undefined)
+    const how = { runtime, credentials, budgetMs: stepMsMax, signal: new AbortController().signal }
     const { ok, words } = await submitToRelay(relay, message, how)
     if (!ok) throw new Error(`${relay.host}: ${words}`)
     return `${relay.host} accepted a message to ${returnAddress}.`

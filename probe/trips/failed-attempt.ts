@@ -61,6 +61,8 @@ function failureBeforeDialogue(error: unknown): Failure {
   if (isMailscoutError(error, 'MAIL_HOST_NOT_FOUND') || isMailscoutError(error, 'MAIL_NOT_ACCEPTED')) {
     return { ...failure, outcome: 'dns', permanent: true }
   }
+  if (isMailscoutError(error, 'OAUTH_REJECTED'))
+    return { stages: [], detail: { ...failure.detail, stage: 'oauth' }, outcome: 'not_run', permanent: true }
   // A forbidden target, or a fault of our own: neither says anything about the mail system.
   return { ...failure, outcome: 'not_run', permanent: true }
 }

@@ -1,5 +1,6 @@
 /** How a probe reaches mail servers: one resolver, one address policy, its relay, and port 25. */
 
+import { noProxies } from '../../common/http/proxies.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { checkTarget, createAddressPolicy } from '../../common/smtp/address-policy.ts'
 import { createResolver, smtpPort } from '../../common/smtp/mx.ts'
@@ -8,6 +9,7 @@ import { checkService } from '../checks/service.ts'
 import type { ProbeConfig } from '../config.ts'
 import type { Identity } from '../link/identity.ts'
 import { Port25 } from '../port-25.ts'
+import { credentialsOf } from '../relay/credentials.ts'
 import { Relay } from '../relay/relay.ts'
 import type { Store } from '../store.ts'
 import { type Courier, createCourier } from './courier.ts'
@@ -15,7 +17,7 @@ import { createSurvey, type Survey } from './survey.ts'
 
 export type MailAccessOptions = {
   runtime: Runtime
-  config: Pick<ProbeConfig, 'dnsServers' | 'allowTargets'> & Partial<Pick<ProbeConfig, 'relay'>>
+  config: Pick<ProbeConfig, 'dnsServers' | 'allowTargets'> & Partial<Pick<ProbeConfig, 'relay' | 'proxies'>>
   identity: Pick<Identity, 'probeId' | 'keyPair' | 'returnAddress' | 'rootX' | 'certificate'>
   store: Store
   passwordOf: CheckerOptions['passwordOf']
@@ -26,7 +28,9 @@ export type MailAccess = { courier: Courier; survey: Survey; port25: Port25; rel
 export function mailAccess({ runtime, identity, config, store, passwordOf }: MailAccessOptions): MailAccess {
   const policy = createAddressPolicy(config.allowTargets.map(({ address, prefix }) => `${address}/${prefix}`))
   const resolver = createResolver(config.dnsServers)
-  const relay = config.relay && new Relay(config.relay, runtime)
+  const { proxies = noProxies } = config
+  const relay =
+    config.relay && new Relay(config.relay, runtime, credentialsOf(config.relay, { runtime, store, proxies }))
   const port25: Port25 = new Port25({
     runtime,
     store,

@@ -7,7 +7,10 @@ import { onTestFinished } from 'vitest'
 import { systemRuntime } from '../../common/runtime.ts'
 import { sendMail } from '../../common/smtp/client.ts'
 
-type Options = Pick<SMTPServerOptions, 'secure' | 'key' | 'cert'> & {
+type Options = Pick<
+  SMTPServerOptions,
+  'secure' | 'key' | 'cert' | 'maxVersion' | 'minVersion' | 'ciphers'
+> & {
   password: string
   /** The loopback port of the next server; null: the message is lost. */
   portFor: (recipient: string) => number | null
@@ -24,11 +27,12 @@ export async function submissionServer({ password, portFor, rejection, ...tls }:
   const server = new SMTPServer({
     ...tls,
     ...(tls.cert === undefined ? { allowInsecureAuth: true, disabledCommands: ['STARTTLS'] } : {}),
+    authMethods: ['PLAIN', 'LOGIN', 'XOAUTH2'],
     disableReverseLookup: true,
     closeTimeout: 1,
     onAuth(given, _session, done) {
       logins += 1
-      if (given.password === password) done(null, { user: given.username })
+      if ((given.accessToken ?? given.password) === password) done(null, { user: given.username })
       else done(errorOf(`535 5.7.8 ${given.password} is wrong`))
     },
     onRcptTo({ address }, _session, done) {

@@ -107,6 +107,7 @@ function sentence(
   const after = late === null ? '' : `, after ${formatDuration(late.rtt_ms)}`
   switch (evidence) {
     case 'not_run':
+      if (detail.stage === 'oauth') return detail.reason ?? 'no OAuth access token'
       if (detail.stage?.startsWith('relay_')) return `our relay failed (${detail.relay})`
       return 'our probe could not run the test'
     case 'blocked':

@@ -1,8 +1,10 @@
 /** All kinds of finding. A new kind is a file in `kinds` and a line here. */
+
 import type { Kind, TestOutcome } from './kind.ts'
 import { certificateExpires } from './kinds/certificate-expires.ts'
 import { filedAsJunk } from './kinds/filed-as-junk.ts'
 import { nearLimit } from './kinds/near-limit.ts'
+import { oauthRejected } from './kinds/oauth-rejected.ts'
 import { routeFailing } from './kinds/route-failing.ts'
 import { senderBlocked } from './kinds/sender-blocked.ts'
 
@@ -13,6 +15,7 @@ const kinds = {
   route_failing: routeFailing,
   certificate_expires: certificateExpires,
   near_limit: nearLimit,
+  oauth_rejected: oauthRejected,
 }
 
 export type FindingKind = keyof typeof kinds

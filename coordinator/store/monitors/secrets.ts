@@ -4,7 +4,10 @@ import type { Part, Sql } from '../db/connection.ts'
 export type SecretName = { customer_id: string; id: string }
 export type EncryptedSecret = SecretName & { key_id: string; box: Uint8Array }
 
-export async function insertSecret(sql: Sql, secret: EncryptedSecret): Promise<void> {
+export async function insertSecret(
+  sql: Sql,
+  secret: EncryptedSecret & { is_oauth?: boolean },
+): Promise<void> {
   await sql`insert into secrets ${sql(secret)}`
 }
 
@@ -17,8 +20,23 @@ export async function deleteSecrets(sql: Sql, customerId: string, ids: readonly 
 const secretIn = (sql: Sql, target: Part): Part =>
   sql`coalesce(${target}#>>'{auth,secret}', ${target}#>>'{mailbox,auth,secret}')::uuid`
 
-/** Those of the secrets that an assignment or job of this probe names. */
-export async function secretsForProbe(sql: Sql, probeId: string, ids: string[]): Promise<EncryptedSecret[]> {
+/** Those of the passwords that an assignment or job of this probe names. */
+export const secretsForProbe = (sql: Sql, probeId: string, ids: string[]): Promise<EncryptedSecret[]> =>
+  namedForProbe(sql, probeId, ids, false)
+
+/** Undefined unless an assignment or job of this probe names it. */
+export const oauthSecretForProbe = async (
+  sql: Sql,
+  probeId: string,
+  id: string,
+): Promise<EncryptedSecret | undefined> => (await namedForProbe(sql, probeId, [id], true))[0]
+
+async function namedForProbe(
+  sql: Sql,
+  probeId: string,
+  ids: string[],
+  isOAuth: boolean,
+): Promise<EncryptedSecret[]> {
   return await sql<EncryptedSecret[]>`
     with named as (
       select customer_id, ${secretIn(sql, sql`(plan->'target')`)} as id from assignments
@@ -29,7 +47,7 @@ export async function secretsForProbe(sql: Sql, probeId: string, ids: string[]):
       where j.probe_id = ${probeId} and j.expires_at > now()
     )
     select customer_id, id, key_id, box from named join secrets using (customer_id, id)
-    where id = any(${ids}::uuid[])`
+    where id = any(${ids}::uuid[]) and is_oauth = ${isOAuth}`
 }
 
 /** How many are encrypted with keys other than these. */

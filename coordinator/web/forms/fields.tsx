@@ -94,6 +94,7 @@ function InUtc({ timeMs }: { timeMs: number }) {
 
 function Input({ id, node, value, set, attributes }: ReturnType<typeof useField>) {
   const isTime = node.format === 'date-time'
+  const isSecret = node.verbatim || node.writeOnly
   const number = isDuration(attributes.name) ? duration : attributes.name === 'asn' ? asn : count
   const notation: Notation = isTime ? dateAndTime : node.type === 'integer' ? number : plain
   const read = (text: string) => (text.trim() === '' ? undefined : notation.read(text))
@@ -105,11 +106,11 @@ function Input({ id, node, value, set, attributes }: ReturnType<typeof useField>
     <input
       id={id}
       {...attributes}
-      type={(isTime ? 'datetime-local' : node.verbatim ? 'password' : 'text') as 'text'}
-      autoComplete={node.verbatim ? 'new-password' : 'off'}
+      type={(isTime ? 'datetime-local' : isSecret ? 'password' : 'text') as 'text'}
+      autoComplete={isSecret ? 'new-password' : 'off'}
       autoCapitalize="off"
       spellcheck={false}
-      placeholder={node.verbatim || !node.examples ? '' : `e.g. ${write(node.examples[0])}`}
+      placeholder={isSecret || !node.examples ? '' : `e.g. ${write(node.examples[0])}`}
       value={read(typed) === value ? typed : write(value)}
       onInput={({ currentTarget }) => {
         setTyped(currentTarget.value)

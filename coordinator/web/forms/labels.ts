@@ -35,6 +35,8 @@ const labels: Record<string, string> = {
   tls: 'TLS',
   asn: 'Network (ASN)',
   auth: 'Login',
+  ca: 'Private CA',
+  legacy_tls: 'Allow legacy TLS',
   submission: 'Outgoing server (optional)',
   warn: 'Warn at',
   fail: 'Fail at',

@@ -1,10 +1,13 @@
 /** What is tested. The coordinator says which members the target of each kind has. */
+
 import { useState } from 'preact/hooks'
 import { Field, Group } from '../forms/fields.tsx'
 import { useForm } from '../forms/form.tsx'
 import { choiceLabel, labelOf } from '../forms/labels.ts'
+import { TextArea } from '../forms/text-area.tsx'
 import { nodeAt, valueAt } from '../forms/values.ts'
 import { isService, type Kind } from '../words/kinds.ts'
+import { LoginFields } from './login-fields.tsx'
 
 const addressHints: Partial<Record<Kind, string>> = {
   roundtrip: 'A dedicated address on your mail server, delivered to the responder',
@@ -48,15 +51,30 @@ export function TargetFields({ kind }: { kind: Kind }) {
   )
 }
 
+/** Few servers need these, so within a group they are folded away too. */
+const rare = ['verify_tls', 'ca', 'legacy_tls']
+
 function Member({ name }: { name: string }) {
-  const { properties } = nodeAt(useForm().schema, name)
+  const { schema, values } = useForm()
+  const { properties } = nodeAt(schema, name)
+  const [wasSet] = useState(rare.some((inner) => valueAt(values, `${name}.${inner}`) !== undefined))
+  if (name.endsWith('.auth')) return <LoginFields name={name} />
+  if (name.endsWith('.ca')) return <TextArea name={name} />
   if (properties === undefined)
     return name.endsWith('tls') ? <Field name={name} none="Default" /> : <Field name={name} />
+  const members = (isRare: boolean) =>
+    Object.keys(properties)
+      .filter((inner) => rare.includes(inner) === isRare)
+      .map((inner) => <Member key={inner} name={`${name}.${inner}`} />)
   return (
     <Group title={labelOf(name)}>
-      {Object.keys(properties).map((inner) => (
-        <Member key={inner} name={`${name}.${inner}`} />
-      ))}
+      {members(false)}
+      {'ca' in properties && (
+        <details class="disclose field-wide" open={wasSet}>
+          <summary>Certificate and TLS options</summary>
+          <div class="fields">{members(true)}</div>
+        </details>
+      )}
     </Group>
   )
 }

@@ -101,7 +101,14 @@ function mailboxFacts({ target: { mailbox, submission } }: Monitor): Fact[] {
 }
 
 const loginFacts = ({ auth, folder }: Pick<Monitor['target'], 'auth' | 'folder'>): Fact[] =>
-  auth ? [{ term: 'Login', value: auth.user, note: folder ? `folder ${folder}` : null }] : []
+  auth ? [{ term: 'Login', value: auth.user, note: loginNote(auth, folder) }] : []
+
+function loginNote({ oauth, service_account }: NonNullable<Monitor['target']['auth']>, folder?: string) {
+  const method = service_account
+    ? 'Google service account'
+    : oauth && `OAuth, ${oauth.tenant ?? oauth.token_url}`
+  return [method, folder && `folder ${folder}`].filter(Boolean).join('; ') || null
+}
 
 const limitWords = {
   messages: { term: 'Messages', value: (limit: number) => amount(limit) },

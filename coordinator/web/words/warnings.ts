@@ -4,6 +4,7 @@ import type { EscalationPolicy, Finding } from '../api/resources.ts'
 export const warningKinds: Record<Finding['kind'], string> = {
   certificate_expires: 'Certificate expiry',
   near_limit: 'Mailbox near a limit',
+  oauth_rejected: 'OAuth credentials rejected',
   route_failing: 'MX host failing',
   sender_blocked: 'Probe rejected',
   filed_as_junk: 'Replies in spam folder',

@@ -55,6 +55,7 @@ beforeAll(async () => {
     secretKeys,
     settings: testSettings({ references: [] }),
     counts: { setAside: 0 },
+    tokens: { of: () => Promise.reject(new Error('no monitor here uses OAuth')) },
   }
   const probe = {
     ...(await findProbe(own.admin, monitor.probe('eu').id)),

@@ -99,6 +99,20 @@ describe('a mailbox at an IP address', () => {
   })
 })
 
+test.each([
+  { ca: 'PEM' },
+  { legacy_tls: true },
+  { mailbox: { auth: { user: 'scout', oauth: { grant: 'client_credentials' } } } },
+])('a released probe is not given a target with %j', async (members) => {
+  await unassigned(['eu', 'us'], 2)
+  await own.admin`update monitors set target = target || ${own.admin.json(members)} where id = ${monitor.id}`
+  await own.admin`update probes set version = '0.2.0' where id = ${monitor.probe('eu').id}`
+  await own.admin`update probes set version = '0.3.0', health = '{"abilities": {"return_mail": true}}'
+    where id = ${monitor.probe('us').id}`
+  await assign()
+  expect((await standing()).map(({ region }) => region)).toEqual(['us'])
+})
+
 describe('what a probe can do', () => {
   const report = (region: string, abilities: Partial<Abilities>) =>
     takeHealthReport(own.admin, monitor.probe(region).id, {

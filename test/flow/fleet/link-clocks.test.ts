@@ -72,6 +72,7 @@ async function meet(identity: Identity, aheadMs: () => number) {
     secretKeys: secretKeysOf('key of the tests'),
     settings: testSettings({ references: [] }),
     counts: { setAside: 0 },
+    tokens: { of: () => Promise.reject(new Error('no monitor here uses OAuth')) },
   }
   const connection: Connection = {
     challenged: null,

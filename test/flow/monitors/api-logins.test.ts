@@ -1,7 +1,17 @@
 /** Monitors that log in: their passwords go in, and never come out. */
+
 import { createHash } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { type Answer, type Ask, secretKeysOf, startTestApi, type TestApi } from '../../support/api.ts'
+import { systemRuntime } from '../../../common/runtime.ts'
+import { selfSigned } from '../../../probe/inbox/self-signed.ts'
+import {
+  type Answer,
+  type Ask,
+  type Json,
+  secretKeysOf,
+  startTestApi,
+  type TestApi,
+} from '../../support/api.ts'
 import { everyRow } from '../../support/database.ts'
 
 const password = '  Tr0ub4dor "&" 3 '
@@ -210,5 +220,78 @@ describe('a login is refused', () => {
 
   test('unless plain text is asked for', async () => {
     expect((await create({ ...mailbox, tls: 'none', verify_tls: false })).status).toBe(201)
+  })
+})
+
+describe('OAuth and TLS options', () => {
+  const ca = selfSigned('ca.acme.example', systemRuntime).cert
+  const app = { tenant: 'acme.onmicrosoft.com', client_id: 'app' }
+  const byOAuth = (oauth: object, more = {}) => ({ ...mailbox, auth: { user: 'scout', oauth }, ...more })
+  const faultsOf = ({ body }: Answer) =>
+    body.errors?.map(({ field, message }: Json) => `${field} ${message}`).join()
+
+  test('a tenant is enough for Microsoft 365, and what is shown can be sent back', async () => {
+    const { body } = await create(byOAuth({ ...app, client_secret: ' s3cret-value ' }))
+    expect(body.target.auth).toEqual({ user: 'scout', oauth: app })
+    expect((await change(body.id, { ...body.target, messages: { fail: 9 } })).status).toBe(200)
+    expect((await storedPasswords(body.id)).map((text) => JSON.parse(text))).toMatchObject([
+      {
+        token_url: 'https://login.microsoftonline.com/acme.onmicrosoft.com/oauth2/v2.0/token',
+        scope: 'https://outlook.office365.com/.default',
+        client_secret: 's3cret-value',
+      },
+    ])
+    expect(JSON.stringify(await api.operator('GET', '/v1/audit-log'))).not.toContain('s3cret')
+  })
+
+  test('the secret is needed again for whatever could send it or its token elsewhere', async () => {
+    const { body } = await create(byOAuth({ ...app, client_secret: 's3cret' }))
+    const changed = [
+      byOAuth({ ...app, token_url: 'https://thief.example/token' }),
+      byOAuth({ ...app, scope: 'https://graph.microsoft.com/.default' }),
+      byOAuth(app, { ca }),
+      byOAuth(app, { legacy_tls: true }),
+      byOAuth(app, { host: 'imap.thief.example' }),
+    ]
+    for (const target of changed)
+      expect(faultsOf(await change(body.id, target))).toMatch(
+        /^target.auth.oauth.client_secret must be entered again/,
+      )
+    const asPassword = await change(body.id, { ...mailbox, auth: { user: 'scout' } })
+    expect(faultsOf(asPassword)).toMatch(/^target.auth.password must be entered again/)
+    expect(
+      (await change(body.id, byOAuth(app, { legacy_tls: false }))).body.target.legacy_tls,
+    ).toBeUndefined()
+  })
+
+  test.each([
+    ['with CRLF and text around it', `subject=CN=ca\r\n${ca.replaceAll('\n', '\r\n')}\r\nBye`],
+    ['on one line', ca.replaceAll('\n', ' ')],
+    ['with \\n written out', ca.replaceAll('\n', '\\n')],
+    ['without its first and last line', ca.replace(/-----.*/g, '')],
+  ])('a CA %s is stored in its usual form', async (_, pasted) => {
+    expect((await create({ ...mailbox, ca: pasted })).body.target.ca.trim()).toBe(ca.trim())
+  })
+
+  test.each([
+    [{ ...mailbox, ca: ca.slice(0, 200) }, 'target.ca must be a complete certificate'],
+    [{ ...mailbox, ca: ca + selfSigned('x.example', systemRuntime).key }, 'contains a private key'],
+    [{ ...mailbox, ca: ca.repeat(20) }, 'too many certificates'],
+    [byOAuth({ client_id: 'app', client_secret: 'x' }), 'target.auth.oauth.token_url is missing'],
+    [
+      byOAuth({ client_id: 'app', client_secret: 'x', token_url: 'http://login.example' }),
+      'must be an https://',
+    ],
+    [
+      byOAuth({ client_id: 'app', client_secret: 'x' }, { host: 'imap.gmail.com' }),
+      'refresh_token is required',
+    ],
+    [{ ...mailbox, auth: { ...auth, oauth: { ...app, client_secret: 'x' } } }, 'use one login method'],
+    [
+      { ...mailbox, auth: { user: 'a', service_account: { client_email: 'a@b', private_key: 'x' } } },
+      'complete key',
+    ],
+  ])('a mistake is named: %#', async (target, words) => {
+    expect(faultsOf(await create(target))).toContain(words)
   })
 })

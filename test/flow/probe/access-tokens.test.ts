@@ -110,7 +110,7 @@ describe('without an access token', () => {
     [
       'the secret is wrong',
       { secret: 'guess' },
-      /from 127.0.0.1:\d+: invalid_client: AADSTS7000215: .* provided\.$/,
+      /from 127.0.0.1:\d+: the client secret is wrong.*\(invalid_client: AADSTS7000215: .* provided\.\)$/,
     ],
     [
       'the refresh token was revoked',

@@ -1,6 +1,6 @@
 /** Test messages through a relay that wants TLS and a login, over real sockets. */
 
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import { TestResult } from '../../../common/wire/results.ts'
 import { checker } from '../../../common/wire/schema.ts'
@@ -10,11 +10,12 @@ import { loopbackProbe } from '../../support/loopback-probe.ts'
 import { testPlan, uuidOf } from '../../support/plans.ts'
 import { returnAddress } from '../../support/probe-parts.ts'
 import { submissionServer } from '../../support/submission-server.ts'
+import { tokenEndpoint } from '../../support/token-endpoint.ts'
 
 const certificate = makeCertificate('localhost')
 const checkResult = checker(TestResult, 'RESULT_MALFORMED')
 
-async function world(changes: Partial<RelayConfig> = {}) {
+async function world(changes: Partial<RelayConfig> = {}, serverChanges = {}) {
   const probe = loopbackProbe()
   const customer = await probe.mailServer()
   const trouble = { isStuck: false, rejection: undefined as string | undefined }
@@ -24,6 +25,7 @@ async function world(changes: Partial<RelayConfig> = {}) {
     password: 'app password',
     portFor: (to) => (trouble.isStuck ? null : to === returnAddress ? probe.inboxPort() : customer.port),
     rejection: (to) => (to === returnAddress ? undefined : trouble.rejection),
+    ...serverChanges,
   })
   const relay = { trouble, logins, recipients: () => envelopes.map(({ to }) => to) }
   const login = { user: returnAddress, password: 'app password' }
@@ -107,6 +109,24 @@ describe.skipIf(certificate === undefined)('a probe with a relay', () => {
     const { run, relay } = await world({ ca: makeCertificate('other')?.cert ?? '' })
     expect((await run()).detail.reason).toContain('certificate')
     expect(relay.logins()).toBe(0)
+  })
+
+  test('logs in by OAuth', async () => {
+    const provider = await tokenEndpoint('google')
+    onTestFinished(provider.close)
+    const oauth = { tokenUrl: provider.tokenUrl, id: 'probe', secret: 'let+me/in~', refreshToken: 'first' }
+    const { run } = await world({ login: { user: returnAddress, oauth } }, { password: 'ya29.1' })
+    expect([await run(), await run()]).toMatchObject([{ outcome: 'ok' }, { outcome: 'ok' }])
+    expect(provider.asked).toHaveLength(1)
+  })
+
+  test('speaks TLS 1.0 only if that is allowed', async () => {
+    const old = { minVersion: 'TLSv1', maxVersion: 'TLSv1', ciphers: 'DEFAULT:@SECLEVEL=0' }
+    const [strict, lenient] = [await world({}, old), await world({ legacy_tls: true }, old)]
+    expect([await strict.run(), await lenient.run()]).toMatchObject([
+      { outcome: 'not_run' },
+      { outcome: 'ok' },
+    ])
   })
 
   test('goes straight to a target with a fixed host', async () => {

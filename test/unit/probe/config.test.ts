@@ -61,6 +61,8 @@ describe("the probe's configuration", () => {
 
   it.each([
     ['smtps://ann:12/hunter2@relay.example', 'percent-encoded'],
+    ['smtps://ann:hunter2?x@relay.example', 'percent-encoded'],
+    ['smtps://ann:hunter2@relay.example?ca_file=/nowhere', 'not a certificate file'],
     ['smtps://ann:hunter2#@relay.example', 'percent-encoded'],
     ['imaps://ann:hunter2@relay.example', 'must be smtps://'],
     ['smtps://hunter2@relay.example', 'the user or the password is missing'],

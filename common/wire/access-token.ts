@@ -1,0 +1,29 @@
+/**
+ * A probe's request for the access token of a login by OAuth, and the answer. Capability `connect_options`.
+ */
+import { type Static, Type } from 'typebox'
+import { accessTokenCharsMax } from '../limits.ts'
+import { Base64Url, DurationMs, PublicKeyX, strict, Uuid } from './schema.ts'
+
+/** `x`: whom to encrypt it to, as for passwords. */
+export const TokenRequest = strict({ x: PublicKeyX, secret: Uuid })
+
+export const TokenAnswer = Type.Union([
+  strict({
+    secret: Uuid,
+    x: PublicKeyX,
+    box: Type.String({ ...Base64Url, maxLength: 2 * accessTokenCharsMax }),
+    /** Durations, because the two clocks may differ. */
+    renew_in_ms: DurationMs,
+    ends_in_ms: DurationMs,
+  }),
+  strict({
+    secret: Uuid,
+    /** For people. */
+    reason: Type.String({ maxLength: 500 }),
+    /** The monitor's OAuth settings are at fault, and waiting will not help. */
+    rejected: Type.Boolean(),
+    renew_in_ms: DurationMs,
+  }),
+])
+export type TokenAnswer = Static<typeof TokenAnswer>

@@ -1,0 +1,17 @@
+/** The provider gives no access token for the monitor's login. That stops its tests, and is no outage. */
+import { acrossLocations, type Kind, type TestOutcome } from '../kind.ts'
+
+const isRejected = ({ detail }: TestOutcome): boolean => detail.stage === 'oauth'
+
+export const oauthRejected: Kind<{ locations: { since_ms: number; reason: string }[] }> = {
+  observe: ({ tests }) =>
+    acrossLocations(
+      tests
+        .filter(isRejected)
+        .map(({ finished_ms, detail }) => ({ since_ms: finished_ms, reason: detail.reason ?? '' })),
+    ),
+  isOver: (_, { tests }) => tests.some(({ outcome }) => outcome !== 'not_run'),
+  describe: ({ locations: [first] }) =>
+    `The monitor cannot log in, so nothing is tested until you edit its login. ${first?.reason ?? ''}`,
+  isSuggestedBy: isRejected,
+}

@@ -1,0 +1,109 @@
+/**
+ * The login and the TLS options in the URL of a mail account, the same for MAILSCOUT_INBOX and
+ * MAILSCOUT_RELAY. The URL holds secrets, which no message repeats.
+ */
+import { X509Certificate } from 'node:crypto'
+import { readFileSync } from 'node:fs'
+import type { TlsChoices } from '../common/dialogue/tls-options.ts'
+import type { OAuthClient } from '../common/oauth.ts'
+import { google, microsoft } from '../common/oauth-presets.ts'
+
+const oauthOptions = ['client_id', 'client_secret', 'refresh_token', 'tenant', 'token_url', 'scope'] as const
+export const accountOptions = [...oauthOptions, 'ca_file', 'legacy_tls'] as const
+type AccountOptions = Partial<Record<(typeof accountOptions)[number], string>>
+
+export type AccountLogin = { user: string } & (
+  | { password: string; oauth?: never }
+  | { oauth: OAuthClient; password?: never }
+)
+
+/**
+ * Undefined if the URL has none. `userScope`: what to ask Microsoft for with a refresh token. An application
+ * asks for all that an administrator has granted it.
+ */
+export function loginOf(
+  url: URL,
+  host: string,
+  options: AccountOptions,
+  userScope: string,
+): AccountLogin | undefined {
+  const [user, password] = [decoded(url.username), decoded(url.password)]
+  if (oauthOptions.some((name) => options[name] !== undefined)) {
+    if (user !== '' && password === '') return { user, oauth: oauthClient(options, host, userScope) }
+    throw new Error(`must have a user and no password when client_id= is set: ${url.protocol}//USER@HOST/?…`)
+  }
+  return user === '' || password === '' ? undefined : { user, password }
+}
+
+export function tlsChoicesOf({ ca_file, legacy_tls = 'false' }: AccountOptions): TlsChoices {
+  if (!/^(true|false)$/i.test(legacy_tls)) throw new Error('must have true or false as its legacy_tls=')
+  return {
+    ...(ca_file !== undefined && { ca: readCaFile(ca_file) }),
+    ...(/^true$/i.test(legacy_tls) && { legacy_tls: true }),
+  }
+}
+
+/** Windows exports certificates in binary form (DER). */
+function readCaFile(path: string): string {
+  try {
+    const bytes = readFileSync(path)
+    const first = new X509Certificate(bytes).toString()
+    return bytes.includes('-----BEGIN') ? bytes.toString() : first
+  } catch {
+    throw new Error(`has ca_file=${path}, which is not a certificate file that this user can read`)
+  }
+}
+
+function oauthClient(options: AccountOptions, host: string, userScope: string): OAuthClient {
+  const { client_id: id, client_secret: secret, refresh_token: refreshToken, tenant } = options
+  if (id === undefined) throw new Error('has no client_id=, which OAuth needs')
+  if (secret === undefined && refreshToken === undefined)
+    throw new Error('needs client_secret= or refresh_token= in addition to client_id=')
+  const isGoogle = google.hosts.test(host)
+  if (isGoogle && refreshToken === undefined)
+    throw new Error('needs refresh_token=: Google does not grant mailbox access with client_secret= alone')
+  const scope =
+    options.scope ??
+    (tenant === undefined ? undefined : refreshToken === undefined ? microsoft.scope(false) : userScope)
+  return {
+    tokenUrl: tokenUrlOf(options, isGoogle),
+    id,
+    ...(secret === undefined ? {} : { secret }),
+    ...(refreshToken === undefined ? {} : { refreshToken }),
+    ...(scope === undefined ? {} : { scope }),
+  }
+}
+
+function tokenUrlOf({ tenant, token_url: given }: AccountOptions, isGoogle: boolean): string {
+  if (given !== undefined) {
+    const { protocol, username, password } = URL.canParse(given) ? new URL(given) : {}
+    if (protocol === 'https:' && username === '' && password === '') return given
+    throw new Error('must have an https:// address, without user and password, as its token_url=')
+  }
+  if (tenant !== undefined) return microsoft.tokenUrl(tenant)
+  if (isGoogle) return google.tokenUrl
+  throw new Error('needs a tenant= for Exchange Online, or the token_url= of another provider')
+}
+
+/** `?name=value&…`, percent-encoded. A plus sign stays one: secrets have them. */
+export function optionsOf<Name extends string>(
+  url: URL,
+  known: readonly Name[],
+): Partial<Record<Name, string>> {
+  const pairs = url.search
+    .slice(1)
+    .split('&')
+    .filter((pair) => pair !== '')
+    .map((pair) => [pair.split('=', 1)[0] ?? '', decoded(pair.slice(pair.indexOf('=') + 1))] as const)
+  if (!pairs.every(([name, value]) => known.some((one) => one === name) && value !== ''))
+    throw new Error(`may have these options, each with a value: ${known.join('=, ')}=`)
+  return Object.fromEntries(pairs) as Partial<Record<Name, string>>
+}
+
+export function decoded(part: string): string {
+  try {
+    return decodeURIComponent(part)
+  } catch {
+    throw new Error('has invalid percent-encoding: write % as %25')
+  }
+}

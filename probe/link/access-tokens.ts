@@ -1,0 +1,124 @@
+/**
+ * The access tokens of logins by OAuth, in memory only. The coordinator fetches them; a probe never sees the
+ * credentials. A token is renewed in the background, and serves until it ends if that fails.
+ */
+import { hourMs, secondMs } from '../../common/durations.ts'
+import { MailscoutError } from '../../common/errors.ts'
+import type { Runtime } from '../../common/runtime.ts'
+import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
+import { open, seal } from '../../common/wire/seal.ts'
+import { agreedKey, createBoxKeyPair, decrypt } from '../../common/wire/secret-box.ts'
+import type { CoordinatorKeys } from './coordinator-keys.ts'
+import type { Identity } from './identity.ts'
+
+type Options = {
+  runtime: Runtime
+  identity: Pick<Identity, 'probeId' | 'keyPair' | 'installation'>
+  keys: CoordinatorKeys
+  send: (frame: ProbeFrame) => void
+}
+
+/** Times are monotonic. */
+type Entry = {
+  token?: { text: string; endsAtMs: number }
+  refusal?: { reason: string; rejected: boolean } | undefined
+  askAtMs: number
+  /** Resolves with the answer to the request that is under way. */
+  answer?: PromiseWithResolvers<void> | undefined
+}
+
+/** The coordinator gives a provider 10 s. After this long the request is made again. */
+const answerMsMax = 15 * secondMs
+/** So that a token does not end between here and the login. */
+const marginMs = 30 * secondMs
+
+export class AccessTokens {
+  readonly #options: Options
+  readonly #boxKeys = createBoxKeyPair()
+  readonly #entries = new Map<string, Entry>()
+  #canAsk = false
+
+  constructor(options: Options) {
+    this.#options = options
+  }
+
+  opened(isUnderstood: boolean): void {
+    this.#canAsk = isUnderstood
+  }
+
+  closed(): void {
+    this.#canAsk = false
+    for (const entry of this.#entries.values()) if (entry.answer !== undefined) this.#settle(entry, 0)
+  }
+
+  /** Waits so long for one. Rejects with a reason for people. */
+  async tokenOf(secret: string, waitMs: number): Promise<string> {
+    const { runtime } = this.#options
+    const entry = this.#entries.get(secret) ?? this.#add(secret)
+    if (this.#canAsk && runtime.monotonicMs() >= entry.askAtMs) void this.#ask(secret, entry)
+    const usable = () =>
+      runtime.monotonicMs() < (entry.token?.endsAtMs ?? 0) ? entry.token?.text : undefined
+    if (usable() === undefined && entry.answer !== undefined) {
+      const late = Promise.withResolvers<void>()
+      const cancel = runtime.setTimer(waitMs, late.resolve)
+      await Promise.race([entry.answer.promise, late.promise])
+      cancel()
+    }
+    const text = usable()
+    if (text !== undefined) return text
+    const { reason = this.#silence(), rejected = false } = entry.refusal ?? {}
+    throw new MailscoutError(rejected ? 'OAUTH_REJECTED' : 'NOT_READY', `OAuth: ${reason}`)
+  }
+
+  /** Takes the coordinator's answer. Throws a coded error for one that is not for us. */
+  async accept(jws: string): Promise<void> {
+    const { runtime, identity, keys } = this.#options
+    const nowMs = runtime.wallMs()
+    const signer = { trustedKey: keys.trustedAt(nowMs), issuer: identity.installation }
+    const { body } = await open('token', jws, { ...signer, audience: identity.probeId, nowMs })
+    const entry = this.#entries.get(body.secret)
+    if (entry === undefined) return
+    entry.refusal = 'box' in body ? undefined : body
+    if ('box' in body) {
+      const key = agreedKey(this.#boxKeys, body.x)
+      const text = decrypt(key, Buffer.from(body.box, 'base64url'), [identity.probeId, body.secret])
+      const lastsMs = body.ends_in_ms - Math.min(marginMs, body.ends_in_ms / 4)
+      entry.token = { text, endsAtMs: runtime.monotonicMs() + lastsMs }
+    }
+    this.#settle(entry, body.renew_in_ms)
+  }
+
+  /** Logins that were replaced are forgotten when a new one comes. */
+  #add(secret: string): Entry {
+    const staleMs = this.#options.runtime.monotonicMs() - 24 * hourMs
+    for (const [known, { askAtMs }] of this.#entries) if (askAtMs < staleMs) this.#entries.delete(known)
+    const entry: Entry = { askAtMs: this.#options.runtime.monotonicMs() }
+    this.#entries.set(secret, entry)
+    return entry
+  }
+
+  async #ask(secret: string, entry: Entry): Promise<void> {
+    const { runtime, identity, send } = this.#options
+    entry.askAtMs = runtime.monotonicMs() + answerMsMax
+    entry.answer ??= Promise.withResolvers()
+    const signer = { key: identity.keyPair, issuer: identity.probeId, audience: identity.installation }
+    const request = await seal(
+      'token_request',
+      { x: this.#boxKeys.x, secret },
+      { ...signer, issuedAtMs: runtime.wallMs() },
+    )
+    if (this.#canAsk) send({ v: wireVersion, type: 'want_token', request })
+  }
+
+  #settle(entry: Entry, askInMs: number): void {
+    entry.askAtMs = this.#options.runtime.monotonicMs() + askInMs
+    entry.answer?.resolve()
+    entry.answer = undefined
+  }
+
+  #silence(): string {
+    return this.#canAsk
+      ? 'the coordinator has not sent an access token yet'
+      : 'the probe has no valid access token, and is not connected to a coordinator'
+  }
+}
