@@ -1,9 +1,11 @@
 /** One SMTP session with the relay, by nodemailer. */
 
-import SMTPConnection from 'nodemailer/lib/smtp-connection'
-import { type Credentials, redactor, saslOf } from '../../common/dialogue/credentials.ts'
+import SMTPConnection, { type SMTPConnectionCustomAuthContext } from 'nodemailer/lib/smtp-connection'
+import { type Credentials, redactor } from '../../common/dialogue/credentials.ts'
 import { printable } from '../../common/dialogue/printable.ts'
+import { mechanismsFor, SaslExchange } from '../../common/dialogue/sasl.ts'
 import { tlsOptionsOf } from '../../common/dialogue/tls-options.ts'
+import { explainTls } from '../../common/dialogue/tls-problem.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { type Instant, instantNow, type Runtime } from '../../common/runtime.ts'
 import type { Stage } from '../../common/wire/results.ts'
@@ -41,7 +43,10 @@ export async function submitToRelay(
     const code = isRefusal(error) ? 535 : undefined
     return { ok: false, stages: [], stage: 'relay_token', code, words: errorMessage(error).slice(0, 250) }
   }
-  const connection = new SMTPConnection(connectionOptions(account))
+  const connection = new SMTPConnection({
+    ...connectionOptions(account),
+    customAuth: { SHARED: (session) => login && logIn(session, login, account) },
+  })
   const broken = Promise.withResolvers<never>()
   connection.on('error', broken.reject)
   connection.on('end', () => broken.reject(new Error('The relay closed the connection')))
@@ -61,7 +66,7 @@ export async function submitToRelay(
   }
   try {
     await during('relay_connect', (done) => connection.connect(done))
-    const auth = login && authOf(login)
+    const auth = login && { method: 'SHARED', user: login.user, pass: login.password }
     if (auth !== undefined) await during('relay_login', (done) => connection.login(auth, done))
     const accepted =
       message &&
@@ -74,22 +79,29 @@ export async function submitToRelay(
     connection.close()
     const { command, responseCode: code, response } = error as Record<string, never>
     const stage = stages.at(-1)?.name ?? 'relay_connect'
-    return { ok: false, stages, stage, command, code, words: clean(response ?? errorMessage(error)) }
+    return {
+      ok: false,
+      stages,
+      stage,
+      command,
+      code,
+      words: clean(response ?? explainTls(error, account.legacy_tls) ?? errorMessage(error)),
+    }
   } finally {
     cancel()
     signal.removeEventListener('abort', giveUp)
   }
 }
 
-function authOf(login: Credentials) {
-  const { user, password, isToken } = login
-  // Exchange opens a shared mailbox (`user\shared`) only with LOGIN.
-  if (!isToken) return { user, pass: password, ...(user.includes('\\') && { method: 'LOGIN' }) }
-  const oauth2 = {
-    getToken: (_renew: boolean, done: (error: null, token: string) => void) => done(null, password),
-    buildXOAuth2Token: (token: string) => saslOf({ ...login, password: token }).response,
-  }
-  return { user, oauth2: oauth2 as never }
+/** By the same mechanisms, in the same order, as the monitors. */
+async function logIn(session: SMTPConnectionCustomAuthContext, login: Credentials, relay: RelayAccount) {
+  const [mechanism = 'PLAIN'] = mechanismsFor(login, session.authMethods)
+  const exchange = new SaslExchange(mechanism, login, relay)
+  let reply = await session.sendCommand(`AUTH ${exchange.start(400)}`)
+  // Not `status`, which is 0 for a reply without text or with several lines.
+  while (reply.response.startsWith('334'))
+    reply = await session.sendCommand(exchange.respond(reply.response.slice(4)))
+  if (!reply.response.startsWith('235')) throw new Error('The relay rejected the login')
 }
 
 const connectionOptions = ({ host, port, tls, ...choices }: RelayAccount) => ({

@@ -1,10 +1,12 @@
 /** Tries a mail account before a probe depends on it: mailbox, relay, and a message from one to the other. */
+
 import { ImapFlow } from 'imapflow'
 import { errorMessage } from '../../common/errors.ts'
 import { domainOf, header, mailDate } from '../../common/mail/headers.ts'
 import { type Runtime, sleep, uuidv7 } from '../../common/runtime.ts'
 import type { ProbeConfig } from '../config.ts'
-import { clientOptions, imapMessage, supports, within } from '../inbox/imap-client.ts'
+import { clientOptions, imapMessage, within } from '../inbox/imap-client.ts'
+import { deleteMessages } from '../inbox/imap-delete.ts'
 import { submitToRelay } from './submit.ts'
 
 export type AccountStep = { name: 'mailbox' | 'relay' | 'delivery'; ok: boolean; detail: string }
@@ -73,9 +75,7 @@ async function removeMessage(client: ImapFlow, firstUid: number, id: string): Pr
   const messages = await client.fetchAll(`${firstUid}:*`, { envelope: true }, { uid: true })
   const found = messages.find(({ envelope }) => envelope?.subject?.includes(id))
   if (found === undefined) return false
-  // Without UIDPLUS, an expunge would also remove what the owner has marked as deleted.
-  if (supports(client, 'UIDPLUS')) await client.messageDelete([found.uid], { uid: true })
-  else await client.messageFlagsAdd([found.uid], ['\\Deleted'], { uid: true })
+  await deleteMessages(client, [found.uid])
   return true
 }
 

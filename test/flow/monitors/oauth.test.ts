@@ -134,9 +134,9 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)(
 
       const secrets = (await database.admin<{ id: string }[]>`select id from secrets`).map(({ id }) => id)
       expect(await secretsForProbe(database.admin, ids.probe_id, secrets)).toEqual([])
-      const probeFiles = readdirSync(join(folder.path, 'probe')).map((name) =>
-        readFileSync(join(folder.path, 'probe', name), 'latin1'),
-      )
+      const probeFiles = readdirSync(join(folder.path, 'probe'), { recursive: true, withFileTypes: true })
+        .filter((entry) => entry.isFile())
+        .map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'latin1'))
       const everything = [await everyRow(database.admin), JSON.stringify(lines), ...probeFiles].join()
       for (const secret of [client_secret, 'eyJ0eXAi.1']) expect(everything).not.toContain(secret)
     })

@@ -124,7 +124,7 @@ describe.skipIf(certificate === undefined)('a probe with a relay', () => {
     const old = { minVersion: 'TLSv1', maxVersion: 'TLSv1', ciphers: 'DEFAULT:@SECLEVEL=0' }
     const [strict, lenient] = [await world({}, old), await world({ legacy_tls: true }, old)]
     expect([await strict.run(), await lenient.run()]).toMatchObject([
-      { outcome: 'not_run' },
+      { outcome: 'not_run', detail: { reason: expect.stringContaining('legacy_tls') } },
       { outcome: 'ok' },
     ])
   })
