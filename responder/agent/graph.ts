@@ -53,6 +53,7 @@ export class GraphMailbox implements Mailbox {
     // For MIME there is no way to send without a copy.
     { place: 'sent', name: 'sentitems', mails: new Map() },
   ]
+  #lacksPermanentDelete = false
 
   constructor({ url, user, client }: GraphAccount, runtime: Runtime) {
     this.#origin = new URL(url).origin
@@ -63,7 +64,7 @@ export class GraphMailbox implements Mailbox {
 
   /** As MIME, because a mail in JSON may have no headers like Auto-Submitted. */
   submit: Submit = async ({ mail }) => {
-    await this.#post(`${this.#user}/sendMail`, Buffer.from(mail, 'latin1').toString('base64'))
+    await this.#send('POST', `${this.#user}/sendMail`, Buffer.from(mail, 'latin1').toString('base64'))
   }
 
   async list(): Promise<ListedMail[]> {
@@ -92,8 +93,22 @@ export class GraphMailbox implements Mailbox {
         const body = (await this.#request(`${url}/$value`).catch(unlessGone))?.body
         return body ? { raw: await drain(body), receivedAtMs } : undefined
       },
-      remove: () => this.#post(`${url}/permanentDelete`, '').catch(unlessGone),
+      remove: () => this.#remove(url),
     }
+  }
+
+  /** The clouds for the US government and for China have no permanentDelete. */
+  async #remove(url: string): Promise<void> {
+    if (!this.#lacksPermanentDelete) {
+      try {
+        return await this.#send('POST', `${url}/permanentDelete`, '')
+      } catch (error) {
+        if (!isUnknownAction(error)) return unlessGone(error)
+      }
+    }
+    await this.#send('DELETE', url).then(() => {
+      this.#lacksPermanentDelete = true
+    }, unlessGone)
   }
 
   async #follow(folder: Folder): Promise<void> {
@@ -121,17 +136,17 @@ export class GraphMailbox implements Mailbox {
     )
   }
 
-  async #post(url: string, body: string): Promise<void> {
-    await (await this.#request(url, body)).arrayBuffer()
+  async #send(method: 'POST' | 'DELETE', url: string, body?: string): Promise<void> {
+    await (await this.#request(url, method, body)).arrayBuffer()
   }
 
-  async #request(url: string, body?: string): Promise<Response> {
-    let response = await this.#fetch(url, body)
+  async #request(url: string, method = 'GET', body?: string): Promise<Response> {
+    let response = await this.#fetch(url, method, body)
     // A token may be revoked before its end.
     if (response.status === 401) {
       await response.arrayBuffer()
       this.#tokens.forget()
-      response = await this.#fetch(url, body)
+      response = await this.#fetch(url, method, body)
     }
     if (response.ok) return response
     const { status, headers } = response
@@ -143,12 +158,12 @@ export class GraphMailbox implements Mailbox {
     throw new Rest(words, Math.min(Number(retryAfter) * secondMs || restMsDefault, hourMs))
   }
 
-  async #fetch(url: string, body: string | undefined): Promise<Response> {
+  async #fetch(url: string, method: string, body: string | undefined): Promise<Response> {
     const authorization = `Bearer ${(await this.#tokens.current()).text}`
     const request: RequestInit =
       body === undefined
-        ? { headers: { authorization, prefer: `odata.maxpagesize=${pageSize}` } }
-        : { method: 'POST', headers: { authorization, 'content-type': 'text/plain' }, body }
+        ? { method, headers: { authorization, prefer: `odata.maxpagesize=${pageSize}` } }
+        : { method, headers: { authorization, 'content-type': 'text/plain' }, body }
     try {
       return await fetch(url, { ...request, redirect: 'error', signal: AbortSignal.timeout(requestMsMax) })
     } catch (error) {
@@ -160,6 +175,12 @@ export class GraphMailbox implements Mailbox {
 /** Graph forgets a delta after a while. Then the folder is read from its start. */
 const hasLostTrack = (error: unknown): boolean =>
   error instanceof GraphRefusal && (error.status === 410 || /syncState|resync/i.test(error.message))
+
+/** Microsoft does not document the answer there. A 404 may also mean that the message is gone. */
+const isUnknownAction = (error: unknown): boolean =>
+  error instanceof GraphRefusal &&
+  [400, 403, 404, 405, 501].includes(error.status) &&
+  !error.message.includes('ErrorItemNotFound')
 
 function unlessGone(error: unknown): undefined {
   if (!(error instanceof GraphRefusal && error.status === 404)) throw error

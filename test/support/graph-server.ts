@@ -1,5 +1,5 @@
 /**
- * One mailbox of Microsoft Graph v1.0, as far as the agent uses it: delta, MIME, sendMail, permanentDelete.
+ * One mailbox of Microsoft Graph v1.0, as far as the agent uses it: delta, MIME, sendMail and deleting.
  *
  * https://learn.microsoft.com/graph/api/message-delta
  * https://learn.microsoft.com/graph/api/message-permanentdelete
@@ -73,8 +73,9 @@ export class GraphServer {
     const size = Number(/odata.maxpagesize=(\d+)/.exec(String(headers.prefer))?.[1] ?? 10)
     if (folder !== undefined) return this.#delta(folder, new URLSearchParams(query), size)
     if (line === 'POST /sendMail' && headers['content-type'] === 'text/plain') return this.#send(body)
-    const [, read, removed] =
-      /^GET \/messages\/([^/]+)\/\$value$|^POST \/messages\/([^/]+)\/permanentDelete$/.exec(line) ?? []
+    const read = /^GET \/messages\/([^/]+)\/\$value$/.exec(line)?.[1]
+    const removed = (/^POST \/messages\/([^/]+)\/permanentDelete$/.exec(line) ??
+      /^DELETE \/messages\/([^/]+)$/.exec(line))?.[1]
     const id = decodeURIComponent(read ?? removed ?? '')
     const mail = this.mails.get(id)
     if (mail === undefined) return id === '' ? refusal(400, 'BadRequest') : refusal(404, 'ErrorItemNotFound')

@@ -159,3 +159,17 @@ test('the built program names a wrong secret, answers with the right one, and en
   expect(await ended).toEqual({ status: 0, stderr: '' })
   answered(1)
 })
+
+test.each([
+  [400, 'BadRequest'],
+  [404, 'ResourceNotFound'],
+  [501, 'NotImplemented'],
+])('where permanentDelete gives %i, messages are deleted in the ordinary way', async (status, code) => {
+  deliver(1)
+  graph.faults.push([/permanentDelete/, refusal(status, code)])
+  const { agent } = start()
+  expect([await agent.look(), await agent.look()]).toEqual([0, 0])
+  answered(1)
+  expect(graph.mails.size).toBe(0)
+  expect(graph.asked.filter((line) => line.endsWith('permanentDelete'))).toHaveLength(1)
+})
