@@ -5,6 +5,7 @@ import { field, oneOf, orNull, Text } from './schemas.ts'
 export const responderSystems = [
   ...['postfix', 'exim', 'sendmail', 'opensmtpd', 'sieve', 'procmail', 'maildrop'],
   ...['exchange', 'microsoft365', 'google', 'mailbox', 'imail', 'exchange-event-sink', 'sink'],
+  ...['mailcow', 'mailu', 'docker-mailserver'],
 ] as const
 export type ResponderSystem = (typeof responderSystems)[number]
 
@@ -13,6 +14,11 @@ export const System = field(
   'The mail server software or service. `exchange`: 2007 and later, on premises. `mailbox`: any other ' +
     'server with IMAP. `sink`: any other server that can deliver to a port by SMTP or LMTP',
   'postfix',
+)
+export const Platform = field(
+  oneOf('linux', 'windows'),
+  'Where the mailbox agent runs, for the systems that use it. Default: `linux`',
+  'linux',
 )
 const texts = (description: string, ...example: string[]) =>
   Type.Array(Text, { description, examples: [example] })

@@ -135,8 +135,20 @@ remove() {
 # Under SELinux a file in the wrong class is not read, or not run.
 label() { if [ -z "$prefix" ] && [ -e "$1" ] && has restorecon; then restorecon -R "$1" || true; fi; }
 
+# as_user USER SCRIPT ARGUMENT: runs it with sh, also for a user who cannot log in.
+as_user() {
+  case $(uname -s) in
+    # Their su cannot be given a shell; on FreeBSD, -s sets a MAC label. With -m it runs root's shell, which
+    # may be csh, so the words go by the environment.
+    FreeBSD | DragonFly | NetBSD | Darwin)
+      SCRIPT=$2 ARGUMENT=$3 su -m "$1" -c 'exec /bin/sh -c "$SCRIPT" sh "$ARGUMENT"'
+      ;;
+    *) su -s /bin/sh "$1" -c "$2" sh "$3" ;;
+  esac
+}
+
 # in_home SCRIPT: runs it as the user, in the user's home. Root must not write there: a link could mislead it.
-in_home() { su -s /bin/sh "$user" -c "cd \"\$1\" && $1" sh "$home"; }
+in_home() { as_user "$user" "cd \"\$1\" && $1" "$home"; }
 
 # ---- the user and the .forward ---------------------------------------------------------------------------
 
@@ -150,6 +162,10 @@ make_user() {
   # Sendmail runs programs only for users whose shell is in /etc/shells. Nobody can log in either way.
   shell=/usr/sbin/nologin
   if [ "$system" = sendmail ]; then shell=/bin/sh; fi
+  if ! has useradd && has pw; then
+    do_it "create the user $user" pw useradd -n "$user" -m -s "$shell" -c "$comment"
+    return
+  fi
   has useradd || fail "create a user $user with a home directory, then run this again"
   do_it "create the user $user" \
     useradd ${prefix:+--prefix "$prefix"} --create-home --shell "$shell" --comment "$comment" "$user"
@@ -221,7 +237,9 @@ remove_forward() {
     *) do_it "remove the responder from $home/.forward" write_home .forward 644 "$new" ;;
   esac
   if [ "$(user_field "$user" 5)" = "$comment" ]; then
-    say "The user $user and its mail are kept. To remove it: userdel --remove $user"
+    say "The user $user and its mail are kept. To remove it: $(
+      if has pw; then say "pw userdel -n $user -r"; else say "userdel --remove $user"; fi
+    )"
   fi
 }
 
@@ -323,16 +341,25 @@ reload() { do_it "run $1 reload" "$1" reload || say 'note: the server is not run
 
 # ---- Sieve of Dovecot ------------------------------------------------------------------------------------
 
-sieve_settings=$prefix/etc/dovecot/conf.d/99-mailscout.conf
-sieve_scripts=$prefix/etc/dovecot/mailscout
-dovecot_setting() { doveconf -h "plugin/$1" 2>/dev/null || true; }
+dovecot_folder=$prefix/etc/dovecot
+if [ ! -d "$dovecot_folder" ] && [ -d "$prefix/usr/local/etc/dovecot" ]; then
+  dovecot_folder=$prefix/usr/local/etc/dovecot
+fi
+sieve_settings=$dovecot_folder/conf.d/99-mailscout.conf
+sieve_scripts=$dovecot_folder/mailscout
+
+# Version 2.4 has another syntax, and no section "plugin".
+is_old_dovecot() { dovecot --version | grep -q '^2[.][23][.]'; }
+dovecot_setting() {
+  if is_old_dovecot; then doveconf -h "plugin/$1"; else doveconf -h "$1"; fi 2>/dev/null || true
+}
 
 check_dovecot() {
   case $(dovecot --version) in
-    2.[23].*) ;;
-    *) fail 'Sieve needs Dovecot 2.2 or 2.3: use the mailbox agent, or install for the mail server instead' ;;
+    2.[234].*) ;;
+    *) fail 'Sieve needs Dovecot 2.2 to 2.4: use the mailbox agent, or install for the mail server instead' ;;
   esac
-  has sievec && doveconf -n | grep -q 'mail_plugins.*[= ]sieve' ||
+  has sievec && doveconf -n | grep -Eq 'mail_plugins.*[= ]sieve|^ *sieve = yes' ||
     fail 'Sieve is not in use: install dovecot-sieve, and add sieve to mail_plugins of lmtp or lda'
   user=$(doveadm user -f uid "$address" 2>/dev/null || doveadm user -f uid "$name") ||
     fail "Dovecot does not know $address: create its mailbox first"
@@ -361,14 +388,12 @@ fi
 END
 }
 
-install_sieve() {
-  programs=$(dovecot_setting sieve_pipe_bin_dir)
-  programs=${programs:-$sieve_scripts/bin}
-  sieve_program | put "$programs/mailscout-sieve" 755
-  number=''
-  while [ -n "$(dovecot_setting "sieve_before$number")" ]; do number=$((${number:-1} + 1)); done
-  # Only global scripts may pipe, not those of users.
-  [ -f "$sieve_settings" ] || put "$sieve_settings" 644 <<END
+# Only global scripts may pipe, not those of users.
+sieve_configuration() {
+  if is_old_dovecot; then
+    number=''
+    while [ -n "$(dovecot_setting "sieve_before$number")" ]; do number=$((${number:-1} + 1)); done
+    cat <<END
 plugin {
   sieve_plugins = $(dovecot_setting sieve_plugins | sed 's/sieve_extprograms//') sieve_extprograms
   sieve_global_extensions = $(dovecot_setting sieve_global_extensions) +vnd.dovecot.pipe
@@ -376,6 +401,36 @@ plugin {
   sieve_before$number = $sieve_scripts
 }
 END
+  else
+    # In this form, a list is added to and not replaced.
+    cat <<END
+sieve_plugins {
+  sieve_extprograms = yes
+}
+sieve_global_extensions {
+  vnd.dovecot.pipe = yes
+}
+sieve_pipe_bin_dir = $programs
+sieve_script mailscout {
+  type = before
+  driver = file
+  path = $sieve_scripts
+}
+END
+  fi
+}
+
+install_sieve() {
+  programs=$(dovecot_setting sieve_pipe_bin_dir)
+  programs=${programs:-$sieve_scripts/bin}
+  sieve_program | put "$programs/mailscout-sieve" 755
+  if [ ! -f "$sieve_settings" ]; then
+    sieve_configuration >"$work/sieve"
+    put "$sieve_settings" 644 <"$work/sieve"
+  fi
+  [ "$dry_run" = yes ] || doveconf -n | grep -Fq "$sieve_scripts" ||
+    fail "Dovecot does not read $sieve_settings: add \"!include $sieve_settings\" to dovecot.conf," \
+      'and run this again'
   copy=''
   if [ "$keep_copies" = yes ]; then copy=':copy '; fi
   put "$sieve_scripts/$address.sieve" 644 <<END
@@ -389,7 +444,7 @@ if address :is "to" "$address" {
 }
 END
   reload dovecot
-  do_it 'compile the script' sievec -c "$prefix/etc/dovecot/dovecot.conf" "$sieve_scripts/$address.sieve"
+  do_it 'compile the script' sievec -c "$dovecot_folder/dovecot.conf" "$sieve_scripts/$address.sieve"
 }
 
 remove_sieve() {
@@ -466,6 +521,35 @@ check_postfix() {
       "add to virtual_alias_maps: $address $user@localhost"
 }
 
+# What Exim or Sendmail would do with a message for the address. Nothing is sent.
+route() {
+  case $system in
+    exim) "$(command -v exim4 || command -v exim || say sendmail)" -bt "$address" ;;
+    sendmail) sendmail -bv "$address" ;;
+  esac 2>&1 </dev/null || true
+}
+
+# Virtual domains and routers that come first never look at .forward, and nothing else would tell.
+check_route() {
+  route >"$work/route"
+  [ -s "$work/route" ] || return 0
+  if awk '/mailscout-responder.*deliverable: mailer prog/ || (piped && /^ *transport = /) { found = 1 }
+    { piped = /-> .*mailscout-responder/ }
+    END { exit !found }' "$work/route"; then
+    say "checked: $system delivers $address to the responder"
+    return
+  fi
+  sed 's/^/  /' "$work/route" >&2
+  # A pipe that Exim sees and may not run would hold up or bounce all mail of this user.
+  if [ "$system" = exim ] && grep -Eq 'pipe forbidden|pipe_transport|setting up pipe' "$work/route"; then
+    remove_forward
+    fail 'Exim does not run pipes in .forward. In that router, remove forbid_pipe and set' \
+      'pipe_transport = address_pipe. Then run this again'
+  fi
+  fail "$system does not deliver $address to the responder; its answer is above. Route the address to the" \
+    "local user $user, with .forward enabled, and run this again. Or use the mailbox agent"
+}
+
 # ---- the program and its configuration -------------------------------------------------------------------
 
 # Why this Node.js will not do; nothing if it will.
@@ -474,7 +558,7 @@ node_fault() {
     say "there is no Node.js${node:+ at the absolute path $node}"
   elif [ "$version" -lt 18 ]; then
     say "$node is Node.js $version, but 18 or later is needed"
-  elif ! su -s /bin/sh nobody -c '"$1" --version' sh "$node" >/dev/null 2>&1; then
+  elif ! as_user nobody '"$1" --version' "$node" >/dev/null 2>&1; then
     say "only root can run $node"
   fi
 }
@@ -501,6 +585,8 @@ fetch_program() {
     cp "$given_program" "$work/program"
   elif has curl; then
     curl -fsSL -o "$work/program" "$url" || fail "$url cannot be downloaded"
+  elif has fetch && ! has wget; then
+    fetch -q -o "$work/program" "$url" || fail "$url cannot be downloaded"
   else
     wget -q -O "$work/program" "$url" || fail "$url cannot be downloaded"
   fi
@@ -716,5 +802,6 @@ case $way in
 esac
 case $way in forward | procmail | maildrop) [ "$user" = "$name" ] || put_aliases ;; esac
 if [ "$dry_run" = yes ]; then exit 0; fi
+if [ "$way" = forward ]; then check_route; fi
 say "installed for $address"
 if [ "$wait_s" -gt 0 ]; then await_mail; fi

@@ -7,9 +7,11 @@ import {
   lastStep,
   programPath,
   programSource,
+  quoted,
   unitFile,
   writing,
 } from './guide.ts'
+import { windowsAgentGuide } from './windows.ts'
 
 const accountsPath = '/etc/mailscout/agent.json'
 const user = 'mailscout-agent'
@@ -23,6 +25,44 @@ export const mailboxGuide = (input: GuideInput): Guide =>
     prepare: [`Create a mailbox for ${input.address} with IMAP and SMTP access.`],
     account: byPassword,
     fillIn: fillInPassword,
+  })
+
+/** Port 465, because Mailu does not open 587 by default. */
+const inContainers = {
+  account: { ...byPassword, smtp: { host: '', port: 465 } },
+  fillIn:
+    "the server's public host name twice (not localhost: it must match the certificate), and the password",
+}
+
+export const mailcowGuide = (input: GuideInput): Guide =>
+  agentGuide(input, {
+    prepare: [
+      `In the mailcow UI, add the mailbox ${input.address} under "Mailboxes", with IMAP and SMTP allowed.`,
+      'If the mailbox or its domain has a rate limit, make sure that it allows the messages a day shown on ' +
+        "the monitor's page.",
+    ],
+    ...inContainers,
+  })
+
+export const mailuGuide = (input: GuideInput): Guide =>
+  agentGuide(input, {
+    prepare: [
+      `In Mailu's administration interface, add the user ${input.address} with IMAP access.`,
+      'By default Mailu lets a user send 200 messages a day, fewer than three locations need. Add the ' +
+        'address to this setting in mailu.env, then run "docker compose up -d":\n' +
+        `MESSAGE_RATELIMIT_EXEMPTION=${input.address}`,
+    ],
+    ...inContainers,
+  })
+
+export const dockerMailserverGuide = (input: GuideInput): Guide =>
+  agentGuide(input, {
+    prepare: [
+      'Create the mailbox. The command asks for its password:\n' +
+        `docker exec -ti mailserver setup email add ${quoted(input.address)}`,
+      'Make sure that SSL_TYPE is set, and that the container publishes ports 465 and 993.',
+    ],
+    ...inContainers,
   })
 
 export const exchangeGuide = (input: GuideInput): Guide =>
@@ -60,7 +100,9 @@ export const googleGuide = (input: GuideInput): Guide =>
   agentGuide(input, {
     prepare: [
       `Create the user ${input.address} and enable IMAP for it in the Admin console.`,
-      'In the Google Cloud console, create a service account and download its JSON key.',
+      'In the Google Cloud console, create a service account and download its JSON key. Organizations ' +
+        'created since May 2024 block such keys by default: an Organization Policy Administrator must turn ' +
+        'off "Disable service account key creation" for the project, or you use an app password.',
       'In the Admin console, under "Domain-wide delegation", grant its client ID the scope ' +
         'https://mail.google.com/. This key can access every mailbox in your domain. To avoid that, ' +
         'create an app password for the user and set "password" instead of "service_account".',
@@ -74,6 +116,7 @@ type System = { prepare: string[]; account: object; fillIn: string }
 
 function agentGuide(input: GuideInput, { prepare, account, fillIn }: System): Guide {
   const content = `${JSON.stringify({ mailboxes: [{ address: input.address, ...account }] }, null, 2)}\n`
+  if (input.platform === 'windows') return windowsAgentGuide(input, { prepare, content, fillIn })
   const accounts = { path: accountsPath, mode: '0600', content }
   const config = configFile(input)
   const unit = unitFile('agent', `User=${user}`)

@@ -13,6 +13,8 @@ export type GuideInput = {
   sha256: string | undefined
   /** The same of its form for sh. */
   shSha256?: string | undefined
+  /** Where the mailbox agent runs. */
+  platform?: 'linux' | 'windows'
   /** Whether a probe reads its replies from a mailbox at Google. */
   repliesToGoogle?: boolean
 }

@@ -17,13 +17,13 @@ const remarks = {
     'file. An existing mailbox at that address keeps receiving its mail.',
   exim:
     'In Exim, the router for .forward must allow pipes, as it does on Debian: no "forbid_pipe", and ' +
-    'pipe_transport = address_pipe.',
+    'pipe_transport = address_pipe. The script asks Exim whether the address reaches the pipe.',
   sendmail:
     'Sendmail only runs programs for users whose shell is in /etc/shells and, with smrsh, only programs ' +
     'in the smrsh directory. The script handles both.',
   opensmtpd: 'OpenSMTPD reads .forward if the action for local mail is "mbox", "maildir" or similar.',
   sieve:
-    'The mailbox must exist, and Dovecot 2.2 or 2.3 must deliver to it with Sieve. The script adds a ' +
+    'The mailbox must exist, and Dovecot 2.2 to 2.4 must deliver to it with Sieve. The script adds a ' +
     "global Sieve script and does not change users' scripts.",
   procmail: 'The mail server must deliver through procmail. Rules are added at the top of .procmailrc.',
   maildrop: 'The mail server must deliver through maildrop. Rules are added at the top of .mailfilter.',

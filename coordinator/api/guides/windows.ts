@@ -1,4 +1,4 @@
-/** Mail servers on Windows: IMail runs the responder itself; old Exchange servers leave mails in a folder. */
+/** The responder on Windows: run by IMail, on the folder of an old Exchange server, or as the agent. */
 import { eventSinkName, eventSinkScriptName, programName } from '../monitors/responder-files.ts'
 import {
   configFile,
@@ -13,8 +13,10 @@ import {
 /** Without blanks, so that no path needs quotes. */
 const folder = 'C:\\Mailscout'
 const responder = `${folder}\\node.exe ${folder}\\${programName}`
-const configPath = 'C:\\ProgramData\\Mailscout\\responder.json'
-const journalPath = 'C:\\ProgramData\\Mailscout\\state\\responder.log'
+const dataFolder = 'C:\\ProgramData\\Mailscout'
+const configPath = `${dataFolder}\\responder.json`
+const accountsPath = `${dataFolder}\\agent.json`
+const journalPath = `${dataFolder}\\state\\responder.log`
 
 const windowsConfig = (input: GuideInput): GuideFile => ({ ...configFile(input), path: configPath })
 
@@ -24,6 +26,42 @@ const programSteps = (where: string, input: GuideInput): string[] => [
   `Create ${configPath} as shown. It contains no secrets. The responder only replies to mail for ` +
     '"addresses", so list any other test addresses there.',
 ]
+
+/**
+ * By default every user may read below ProgramData, and change a folder made in C:\\. Administrators and
+ * SYSTEM are named by their SIDs, because their names are translated.
+ */
+const protecting = (path: string): string =>
+  `icacls ${path} /inheritance:r /grant:r "*S-1-5-32-544:(OI)(CI)F" "*S-1-5-18:(OI)(CI)F"`
+
+/**
+ * A task that is due every minute starts after a boot, a crash, and the 72 hours that Windows lets it run.
+ */
+const scheduling = (task: string, words: string): string =>
+  `schtasks /create /tn ${task} /sc minute /ru SYSTEM /tr "${responder} ${words}"`
+
+/** `content`: of agent.json. `fillIn`: what it leaves empty. */
+export function windowsAgentGuide(
+  input: GuideInput,
+  { prepare, content, fillIn }: { prepare: string[]; content: string; fillIn: string },
+): Guide {
+  return {
+    install: null,
+    files: [windowsConfig(input), { path: accountsPath, mode: '0600', content }],
+    steps: [
+      ...prepare,
+      ...programSteps('On a computer with Windows Server 2016 or later', input),
+      'As an administrator, close both folders to other users, before you store a secret there:\n' +
+        `${protecting(folder)}\n${protecting(dataFolder)}`,
+      `In an editor run as administrator, create ${accountsPath} as shown, and fill in: ${fillIn}.`,
+      `Check that the agent can read the mailbox:\n${responder} agent --once`,
+      'Have Windows start the agent within a minute, also after every boot:\n' +
+        scheduling('MailscoutAgent', 'agent'),
+      `If no reply arrives, see ${journalPath} for the reason.`,
+      lastStep,
+    ],
+  }
+}
 
 export function imailGuide(input: GuideInput): Guide {
   const [user = 'scout', domain = ''] = input.address.split('@')
@@ -60,8 +98,12 @@ export function eventSinkGuide(input: GuideInput): Guide {
       ...programSteps('On that computer', input),
       'In that file, set your Exchange server as the relay for replies (it must allow relaying from ' +
         'this computer): "submit": {"host": "EXCHANGE"}',
-      'Run there, as an administrator:\nschtasks /create /tn Mailscout /sc minute /ru SYSTEM /tr ' +
-        `"${responder} drop-folder \\\\EXCHANGE\\mailscout"`,
+      'Windows 2000 and 2003 share folders only by SMB1, which Windows Server 2019 and later do not ' +
+        'install. It is insecure, so use a computer that does nothing else. Install it in PowerShell, and ' +
+        'restart:\n' +
+        'Install-WindowsFeature FS-SMB1',
+      `Run there, as an administrator:\n${protecting(folder)}\n` +
+        scheduling('Mailscout', 'drop-folder \\\\EXCHANGE\\mailscout'),
       `If no reply arrives, see ${journalPath} for the reason.`,
       ...senderSteps(input),
       lastStep,

@@ -1,7 +1,15 @@
 /** What a mail administrator must install, for each mail system. */
 
 import type { ResponderSystem } from '../../contract/responder.ts'
-import { exchangeGuide, googleGuide, mailboxGuide, microsoft365Guide } from '../guides/agent.ts'
+import {
+  dockerMailserverGuide,
+  exchangeGuide,
+  googleGuide,
+  mailboxGuide,
+  mailcowGuide,
+  mailuGuide,
+  microsoft365Guide,
+} from '../guides/agent.ts'
 import type { Guide, GuideInput, ResponderConfig } from '../guides/guide.ts'
 import { sinkGuide } from '../guides/sink.ts'
 import { pipeGuide } from '../guides/unix.ts'
@@ -19,6 +27,9 @@ const guides = {
   microsoft365: microsoft365Guide,
   google: googleGuide,
   mailbox: mailboxGuide,
+  mailcow: mailcowGuide,
+  mailu: mailuGuide,
+  'docker-mailserver': dockerMailserverGuide,
   imail: imailGuide,
   'exchange-event-sink': eventSinkGuide,
   sink: sinkGuide,

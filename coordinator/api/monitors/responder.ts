@@ -1,7 +1,7 @@
 import { Type } from 'typebox'
 import { MailscoutError } from '../../../common/errors.ts'
 import { isOfKind } from '../../../common/wire/assignment.ts'
-import { Guide, System } from '../../contract/responder.ts'
+import { Guide, Platform, System } from '../../contract/responder.ts'
 import { ById, field, query } from '../../contract/schemas.ts'
 import { receivesAtGoogle } from '../../core/quotas/probe-quota.ts'
 import { domainsToPin } from '../../core/readiness/return-domains.ts'
@@ -12,7 +12,10 @@ import { type ApiContext, type ApiServer, read } from '../context.ts'
 import { readDownload, shProgramPath } from './responder-files.ts'
 import { responderGuide } from './responder-guide.ts'
 
-const GuideQuery = query({ system: Type.Optional(field(System, 'The server type. Default: `postfix`')) })
+const GuideQuery = query({
+  system: Type.Optional(field(System, 'The server type. Default: `postfix`')),
+  platform: Type.Optional(Platform),
+})
 
 export function registerResponder(app: ApiServer, context: ApiContext): void {
   app.get(
@@ -51,6 +54,7 @@ export function registerResponder(app: ApiServer, context: ApiContext): void {
       return responderGuide(request.query.system ?? 'postfix', {
         address,
         config,
+        platform: request.query.platform ?? 'linux',
         repliesToGoogle: (await listLoadedProbes(context.database.system)).some(receivesAtGoogle),
         from: `${context.setup.publicUrl}/responder`,
         sha256: program?.sha256.toString('hex'),

@@ -3,10 +3,22 @@
 import { useState } from 'preact/hooks'
 import { isLocal } from '../../core/readiness/commands.ts'
 import type { ResponderGuide } from '../api/resources.ts'
+import { withQuery } from '../links.ts'
 import { CopyBlock } from '../parts/copy.tsx'
 import { Loaded, Panel } from '../parts/panel.tsx'
+import { optionsFrom, Select } from '../parts/select.tsx'
 import { useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
+
+const byAgent = {
+  microsoft365: 'Microsoft 365',
+  google: 'Google Workspace',
+  exchange: 'Exchange 2007 and later',
+  mailcow: 'mailcow',
+  mailu: 'Mailu',
+  'docker-mailserver': 'docker-mailserver',
+  mailbox: 'Other (IMAP)',
+}
 
 const families = {
   'On a Unix mail server': {
@@ -19,12 +31,7 @@ const families = {
     maildrop: 'maildrop',
     sink: 'Other (SMTP)',
   },
-  'With the mailbox agent': {
-    microsoft365: 'Microsoft 365',
-    google: 'Google Workspace',
-    exchange: 'Exchange 2007 and later',
-    mailbox: 'Other (IMAP)',
-  },
+  'With the mailbox agent': byAgent,
   'On a Windows mail server': { imail: 'IMail', 'exchange-event-sink': 'Exchange 2000 and 2003' },
 }
 
@@ -70,13 +77,23 @@ export function SystemSelect() {
 export function Guide({ monitorId }: { monitorId: string }) {
   const { api, publicUrl } = useSession()
   const system = useSystem()
-  const loading = useLoad(
-    () => api.get<ResponderGuide>(`/monitors/${encodeURIComponent(monitorId)}/responder?system=${system}`),
-    `${monitorId} ${system}`,
-  )
+  const [platform, setPlatform] = useState('linux')
+  const path = withQuery(`/monitors/${encodeURIComponent(monitorId)}/responder`, {
+    system,
+    platform: system in byAgent ? platform : undefined,
+  })
+  const loading = useLoad(() => api.get<ResponderGuide>(path), path)
   return (
     <div class="guide">
       <SystemSelect />
+      {system in byAgent && (
+        <Select
+          label="The agent runs on"
+          options={optionsFrom({ linux: 'Linux', windows: 'Windows' })}
+          value={platform}
+          onChange={setPlatform}
+        />
+      )}
       {isLocal(publicUrl) && (
         <p class="notice tone-warn">
           These steps download from {publicUrl}, which other machines cannot reach. To install on another

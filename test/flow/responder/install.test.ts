@@ -412,3 +412,37 @@ test('the files can be read by the user who runs the pipe, whatever the umask of
   expect(mode(configFile)).toBe('644')
   expect(mode(forwardFile)).toBe('644')
 })
+
+describe('on other systems', () => {
+  test('FreeBSD gets its own su, which takes no shell', () => {
+    addUser('/usr/sbin/nologin')
+    tool('uname', 'echo FreeBSD')
+    tool('su', '[ "$1 $3 $#" = "-m -c 4" ] && exec /bin/sh -c "$4"')
+    installed()
+    expect(read(forwardFile)).toContain(pipeLine)
+    expect(script('--uninstall').status).toBe(0)
+    expect(existsSync(join(server, forwardFile))).toBe(false)
+  })
+
+  test('Dovecot 2.4 gets settings in its own syntax, and must be seen to read them', () => {
+    const settingsFile = 'etc/dovecot/conf.d/99-mailscout.conf'
+    const doveconf = (more: string) => tool('doveconf', `[ "$1" != -n ] || { echo '  sieve = yes'; ${more} }`)
+    tool('dovecot', 'echo "2.4.1 (7d8c0e5759)"')
+    tool('doveadm', 'echo 1000')
+    tool('sievec', '')
+    doveconf('')
+    expect(install('--system', 'sieve').stderr).toContain('Dovecot does not read')
+    doveconf(`cat ${join(server, settingsFile)};`)
+    installed('--system', 'sieve')
+    expect(read(settingsFile)).toContain('sieve_script mailscout {\n  type = before')
+    expect(read(settingsFile)).not.toContain('plugin {')
+  })
+})
+
+test('--envelope-from sets the sender of replies, and replaces an earlier one', () => {
+  installed('--envelope-from', 'first@customer.example')
+  installed('--envelope-from', 'Bounces@customer.example')
+  expect(JSON.parse(read(configFile)).envelope_from).toBe('bounces@customer.example')
+  expect(deliver(makeTestMail())).toEqual(done)
+  expect(install('--envelope-from', target).stderr).toContain('must not be the test address')
+})
