@@ -1,7 +1,9 @@
 /**
  * Decodes JSON as programs save it: in UTF-8, in UTF-16 from Windows, or in the encoding that is declared.
  */
+
 import { errorMessage } from './errors.ts'
+import { positionAfter } from './json.ts'
 
 /**
  * Returns the text without its byte-order mark. `declared` is a `charset`, as the Encoding Standard names it.
@@ -16,8 +18,7 @@ export function decodeJson(bytes: Uint8Array, declared?: string): string {
   }
   const [encoding = 'utf-8'] = encodings
   const [before = ''] = new TextDecoder(encoding).decode(bytes).split('\ufffd')
-  const place = before.replace(/\s+/g, ' ').slice(-20)
-  throw new Error(`is not ${encoding.toUpperCase()} (see the character after ${place}): save it as UTF-8`)
+  throw new Error(`is not ${encoding.toUpperCase()} (see ${positionAfter(before)}): save it as UTF-8`)
 }
 
 /** The encodings to try, the likeliest first. */

@@ -2,10 +2,12 @@
  * responder.json, as the onboarding page writes it: whom to trust, where answers may go, and how they are
  * sent. It holds no secret.
  */
+
 import { isIP } from 'node:net'
 import { win32 } from 'node:path'
 import { type Environment, parseHostPort } from '../common/config.ts'
 import { errorMessage, MailscoutError } from '../common/errors.ts'
+import { unstringed } from '../common/json.ts'
 import { isDomain, isMailAddress, isPinnableDomain, isRecipient } from '../common/mail/headers.ts'
 import { isPublicKeyX } from '../common/mail/jws.ts'
 import { unreadSettings, unreadWords } from '../common/setting-names.ts'
@@ -193,7 +195,8 @@ function readSubmission({ submit, sendmail }: Record<string, unknown>, faults: s
 }
 
 function readHost(submit: Record<string, unknown>, faults: string[]): Submission {
-  const { host: written, port: ownPort, tls = 'opportunistic', ...unknown } = submit
+  const { host: written, port: writtenPort, tls = 'opportunistic', ...unknown } = submit
+  const ownPort = unstringed(writtenPort, 'integer')
   const { host, port = ownPort ?? 25 } = typeof written === 'string' ? readServer(written) : { host: written }
   for (const name of Object.keys(unknown)) faults.push(`submit.${name}: unknown setting`)
   const isHost = isDomain(host) || (typeof host === 'string' && isIP(host) !== 0)

@@ -1,7 +1,9 @@
 /** A file of settings in JSON, as editors save it. Everything here throws CONFIG_INVALID. */
+
 import { readFileSync } from 'node:fs'
 import { decodeJson } from '../common/encoding.ts'
 import { errorMessage, MailscoutError } from '../common/errors.ts'
+import { parseJson } from '../common/json.ts'
 
 const configBytesMax = 64 * 1024
 
@@ -25,7 +27,7 @@ export function readSettingsText(path: string): string {
 export function readObject(text: string, path: string): Record<string, unknown> {
   let value: unknown
   try {
-    value = text.length > configBytesMax ? undefined : JSON.parse(text)
+    value = text.length > configBytesMax ? undefined : parseJson(text)
   } catch (error) {
     throw new MailscoutError('CONFIG_INVALID', `${path} is not JSON: ${errorMessage(error)}`)
   }

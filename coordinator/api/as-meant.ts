@@ -3,11 +3,13 @@
  * schema knows the other ways in which people write a value. Routes, audit log and repeated requests see only
  * that form.
  */
+import { unstringed } from '../../common/json.ts'
 import { oneLine } from '../../common/typed.ts'
 import { type Node, withoutNull } from '../contract/expectation.ts'
 
-export function asMeant(schema: Node, value: unknown): unknown {
+export function asMeant(schema: Node, written: unknown): unknown {
   const node = withoutNull(schema)
+  const value = unstringed(written, node.type)
   const read = (node.read ?? ((plain: unknown) => plain)) as (plain: unknown) => unknown
   if (typeof value === 'string' && node.verbatim) return value
   if (typeof value === 'string') return node.type === 'object' ? value : read(chosen(node, oneLine(value)))

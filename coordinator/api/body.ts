@@ -1,6 +1,8 @@
 /** The body of a request: JSON or nothing, in the encoding that the request names. */
+
 import { decodeJson } from '../../common/encoding.ts'
 import { errorMessage, MailscoutError } from '../../common/errors.ts'
+import { jsonFault } from '../../common/json.ts'
 import type { ApiServer } from './context.ts'
 
 export function takeJsonOnly(app: ApiServer, bodyLimit: number): void {
@@ -15,7 +17,7 @@ export function takeJsonOnly(app: ApiServer, bodyLimit: number): void {
       // Many clients announce JSON even if they send nothing.
       if (text === '') return done(null, undefined)
       return parse(request, text, (error, value) =>
-        done(error === null ? null : (jsonFault(text) ?? error), value),
+        done(error === null ? null : (syntaxFault(text) ?? error), value),
       )
     },
   )
@@ -29,18 +31,9 @@ function textOf(bytes: Buffer, contentType = ''): string | Error {
   }
 }
 
-/** Says where the text stops being JSON. */
-function jsonFault(text: string): Error | undefined {
-  try {
-    JSON.parse(text)
-    return undefined
-  } catch (error) {
-    // They quote the text around the place.
-    const words = errorMessage(error).replace(/password/i.test(text) ? /, (\.\.\.)?".*$/s : '', '')
-    const stumble = text[Number(/position (\d+)/.exec(words)?.[1])] ?? /token '(.)'/u.exec(words)?.[1] ?? ''
-    const quotes = /['`\u00ab\u00bb\u2018-\u201f]/.test(stumble)
-      ? `. It needs plain quotes (") instead of ${stumble}`
-      : ''
-    return new MailscoutError('REQUEST_INVALID', `The body is not valid JSON: ${words}${quotes}`)
-  }
+function syntaxFault(text: string): Error | undefined {
+  const fault = jsonFault(text)
+  return fault === undefined
+    ? undefined
+    : new MailscoutError('REQUEST_INVALID', `The body is not valid JSON: ${fault}`)
 }

@@ -1,6 +1,6 @@
 /**
- * Checks requests against the schemas of their routes, after `asMeant` has read them. Path and query are
- * text, so numbers and booleans are converted there. In bodies nothing is converted, added or removed.
+ * Checks requests against the schemas of their routes, after `asMeant` has read them. Nothing is added
+ * to a body, or removed from it.
  */
 import type { FastifySchemaCompiler } from 'fastify'
 import type { TSchema } from 'typebox'

@@ -43,13 +43,8 @@ export function unheardOf(name: string, known: readonly string[]): string {
 export function wrong(node: Node, value: unknown): string {
   const { type, fault } = withoutNull(node)
   const own = type === 'string' && typeof value === 'string' ? fault?.(value as never) : undefined
-  return own ?? `must be ${expectation(node)}${quotesAmiss(type, value)}`
-}
-
-function quotesAmiss(type: string | undefined, value: unknown): string {
-  if (type === 'string' && typeof value === 'number') return ', in quotes'
-  const meant = type === 'integer' ? /^-?\d+$/ : type === 'boolean' ? /^(true|false)$/i : undefined
-  return typeof value === 'string' && meant?.test(value) ? ', without quotes' : ''
+  const quotes = type === 'string' && typeof value === 'number' ? ', in quotes' : ''
+  return own ?? `must be ${expectation(node)}${quotes}`
 }
 
 /** Completes the sentence "must be …". */

@@ -4,7 +4,7 @@ import { readFileSync, statSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { createSecureContext, rootCertificates, type SecureContext } from 'node:tls'
 import { secondMs } from '../../common/durations.ts'
-import { errorMessage, MailscoutError } from '../../common/errors.ts'
+import { MailscoutError } from '../../common/errors.ts'
 import { isDomain, isMailAddress } from '../../common/mail/headers.ts'
 import type { OAuthClient } from '../../common/oauth.ts'
 import { mailboxFault, readMailbox, readServer } from '../../common/typed.ts'
@@ -37,16 +37,7 @@ const ports = {
 
 /** Throws CONFIG_INVALID with every fault found. */
 export function loadAccounts(path: string): Account[] {
-  let settings: Record<string, unknown>
-  try {
-    settings = readObject(readSettingsText(path), path)
-  } catch (error) {
-    // Both quote the text around a fault, which may be a password.
-    const words = errorMessage(error)
-      .replace(/ \(see the character after .*\)/s, '')
-      .replace(/Unexpected token.*/s, 'look for missing quotes or an extra comma')
-    throw new MailscoutError('CONFIG_INVALID', words)
-  }
+  const settings = readObject(readSettingsText(path), path)
   if (process.platform !== 'win32' && (statSync(path).mode & 0o077) !== 0)
     throw new MailscoutError(
       'CONFIG_INVALID',

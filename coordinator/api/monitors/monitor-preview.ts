@@ -36,7 +36,7 @@ const PreviewQuery = query({ customer_id: NewOwner, ...partial({ ...timing, ...o
 export function registerMonitorPreview(app: ApiServer, context: ApiContext): void {
   const schema = {
     tags: ['monitors'],
-    summary: 'Preview the maximum time to alert, message volume and warnings for monitor settings',
+    summary: 'Preview time to alert, messages per day and warnings',
     description: 'Nothing is saved. Omitted settings use their defaults.',
     querystring: PreviewQuery,
     response: { 200: Preview },

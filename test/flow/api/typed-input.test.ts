@@ -238,10 +238,14 @@ describe('the body', () => {
     [
       'that is not UTF-8',
       Buffer.from(text, 'latin1'),
-      'The body is not UTF-8 (see the character after {"name":"Z): save it as UTF-8',
+      'The body is not UTF-8 (see line 1, column 11): save it as UTF-8',
     ],
-    ['with typographic quotes', '{“name”: 1}', 'It needs plain quotes (") instead of “'],
-    ['with a comma too many', '{"name": "A",}', 'The body is not valid JSON: '],
+    ['with typographic quotes', '{“name”: 1}', 'line 1, column 2: use plain quotes (") instead of “'],
+    [
+      'with a comma too many',
+      '{"name": "A",}',
+      'The body is not valid JSON: line 1, column 13: remove the comma',
+    ],
   ])('%s is refused with its cause', async (_, bytes, cause) => {
     const { status, body } = await ask('POST', '/v1/contacts', bytes, json)
     expect({ status, body }).toMatchObject({

@@ -97,13 +97,7 @@ test('a request full of faults is answered at once, with the first of them', () 
 })
 
 test.each<[string, unknown, string, string]>([
-  [
-    'a number in quotes',
-    { period_s: '300' },
-    'period_s',
-    'must be a whole number from 1 to 86400, like 1200, without quotes',
-  ],
-  ['a truth in quotes', { accept_echo: 'true' }, 'accept_echo', 'must be true or false, without quotes'],
+  ['a word for a truth', { accept_echo: 'maybe' }, 'accept_echo', 'must be true or false'],
   [
     'text without quotes',
     { name: 7 },

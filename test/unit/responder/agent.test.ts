@@ -62,8 +62,11 @@ describe('agent.json', () => {
   })
 
   test.each([
-    ['{"password": hunter2}', /is not JSON: look for missing quotes or an extra comma$/],
-    [Buffer.from('{"password": "hunter2ü"}', 'latin1'), /is not UTF-8: save it as UTF-8$/],
+    ['{"password": hunter2}', /is not JSON: line 1, column 14: expected a value; text needs double quotes$/],
+    [
+      Buffer.from('{"password": "hunter2ü"}', 'latin1'),
+      /is not UTF-8 \(see line 1, column 22\): save it as UTF-8$/,
+    ],
   ])('is not quoted where it cannot be read', (bytes, words) => expect(() => load(bytes)).toThrow(words))
 })
 

@@ -136,7 +136,7 @@ describe('responder.json', () => {
       [
         'an older encoding',
         Buffer.from(typed, 'latin1'),
-        /responder\.json is not UTF-8 \(see the character after .*"scout@z\): save it as UTF-8$/,
+        /responder\.json is not UTF-8 \(see line \d+, column \d+\): save it as UTF-8$/,
       ],
       ['half of a file in UTF-16', Buffer.from(typed, 'utf16le').subarray(0, 9), /is not UTF-16LE .*save it/],
       ['another format', Buffer.from('root_keys: []'), /responder\.json is not JSON: /],

@@ -2,9 +2,11 @@
  * MAILSCOUT_SMS_GATEWAYS: a JSON array in the order of failover. It is checked strictly, so that a mistake
  * shows at the start and not at night.
  */
+
 import { type TProperties, Type } from 'typebox'
 import { Value } from 'typebox/value'
 import { errorMessage } from '../../../../common/errors.ts'
+import { parseJson, unstringed } from '../../../../common/json.ts'
 import type { Gateway } from './gateway.ts'
 import type { Kind, Surroundings } from './kind.ts'
 import { kinds } from './kinds.ts'
@@ -43,7 +45,7 @@ export const gatewaySchemas = Object.fromEntries(
  * quotes no values, because they may be passwords.
  */
 export function parseGateways(text: string): GatewaySettings[] {
-  const value = parseJson(text)
+  const value = readJson(text)
   if (!Array.isArray(value) || value.length < 1 || value.length > gatewaysMax) {
     throw new Error(`must be a JSON array of 1 to ${gatewaysMax} gateways, e.g. [{"kind":"console"}]`)
   }
@@ -54,7 +56,9 @@ export function parseGateways(text: string): GatewaySettings[] {
 
 /** Each fault begins with its place, like `[0].url must …`. The settings are valid only if there is none. */
 export function readGateways(value: readonly unknown[]): { settings: GatewaySettings[]; faults: string[] } {
-  const items = value.map(tidied)
+  const items = value
+    .map(tidied)
+    .map((item) => (isKind(item?.kind) ? (typed(item, gatewaySchemas[item.kind] as Shape) as Item) : item))
   const faults = items.flatMap((item, index) => faultsOf(item).map((fault) => `[${index}]${fault}`))
   const settings = items.map((item) => ({ ...item, name: item?.name ?? item?.kind })) as GatewaySettings[]
   settings.forEach(({ name }, index) => {
@@ -65,13 +69,21 @@ export function readGateways(value: readonly unknown[]): { settings: GatewaySett
   return { settings, faults }
 }
 
-function parseJson(text: string): unknown {
+function readJson(text: string): unknown {
   try {
-    return JSON.parse(text)
+    return parseJson(text)
   } catch (error) {
-    // The parser's message quotes the text around the fault, which may be a password.
-    throw new Error(`is not JSON${/ at position \d+/.exec(errorMessage(error))?.[0] ?? ''}`)
+    throw new Error(`is not JSON: ${errorMessage(error)}`)
   }
+}
+
+type Shape = { type?: string; items?: Shape; properties?: Record<string, Shape> }
+
+/** With numbers and booleans where the schema wants them and strings stand for them. */
+function typed(value: unknown, { type, items, properties }: Shape = {}): unknown {
+  if (Array.isArray(value)) return value.map((item) => typed(item, items))
+  if (typeof value !== 'object' || value === null || properties === undefined) return unstringed(value, type)
+  return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, typed(one, properties[name])]))
 }
 
 type Item = { kind?: unknown; name?: unknown } | null | undefined

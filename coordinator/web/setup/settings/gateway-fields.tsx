@@ -1,4 +1,5 @@
 /** The form of one SMS gateway, generated from the schema of its kind. */
+import { jsonFault } from '../../../../common/json.ts'
 import type { Node } from '../../../contract/expectation.ts'
 import type { Forms } from '../../api/resources.ts'
 import { Field } from '../../forms/fields.tsx'
@@ -49,9 +50,9 @@ export function gatewayFaults(values: Values, forms: Forms): Fault[] {
     return Object.entries(properties).flatMap(([member, { type }]) => {
       const [field, value] = [`sms_gateways.${index}.${member}`, gateway[member]]
       if (value === undefined && required.includes(member)) return [{ field, message: 'must not be empty' }]
-      return type === 'object' && typeof value === 'string'
-        ? [{ field, message: 'must be a JSON object' }]
-        : []
+      if (type !== 'object' || typeof value !== 'string') return []
+      const fault = jsonFault(value)
+      return [{ field, message: `must be a JSON object${fault === undefined ? '' : `: ${fault}`}` }]
     })
   })
 }
