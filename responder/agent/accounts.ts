@@ -2,11 +2,12 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
 import { isIP } from 'node:net'
-import { createSecureContext, rootCertificates, type SecureContext } from 'node:tls'
+import type { TlsChoices } from '../../common/dialogue/tls-options.ts'
 import { secondMs } from '../../common/durations.ts'
 import { MailscoutError } from '../../common/errors.ts'
 import { isDomain, isMailAddress } from '../../common/mail/headers.ts'
 import type { OAuthClient } from '../../common/oauth.ts'
+import { google, microsoft } from '../../common/oauth-presets.ts'
 import { mailboxFault, readMailbox, readServer } from '../../common/typed.ts'
 import { readObject, readSettingsText, refuseFaults } from '../settings-file.ts'
 import { Fields } from './fields.ts'
@@ -23,7 +24,8 @@ export type ImapAccount = Polled & {
   smtp: Server | undefined
   /** A password, or who gives out tokens. */
   secret: string | OAuthClient
-  tlsContext: SecureContext | undefined
+  /** For both servers. */
+  tlsChoices: TlsChoices
 }
 export type Account = GraphAccount | ImapAccount
 
@@ -68,16 +70,15 @@ function readAccount(fields: Fields): Account {
     fields.only('address', 'user', 'poll_s', 'graph')
     return { kind: 'graph', ...common, ...readGraph(fields.object('graph')) }
   }
-  fields.only('address', 'user', 'poll_s', 'imap', 'smtp', 'ca_file', ...secrets)
+  fields.only('address', 'user', 'poll_s', 'imap', 'smtp', 'ca', 'ca_file', 'legacy_tls', ...secrets)
+  const imap = readServerOf(fields, 'imap')
   return {
     kind: 'imap',
     ...common,
-    imap: readServerOf(fields, 'imap'),
+    imap,
     smtp: fields.has('smtp') ? readServerOf(fields, 'smtp') : undefined,
-    secret: readSecret(fields, user),
-    tlsContext: fields.has('ca_file')
-      ? fields.made('ca_file', 'must be a certificate file that this user can read', trusting)
-      : undefined,
+    secret: readSecret(fields, user, imap),
+    tlsChoices: { ca: readCa(fields), legacy_tls: fields.truth('legacy_tls') },
   }
 }
 
@@ -86,25 +87,17 @@ function readGraph(graph: Fields): Pick<GraphAccount, 'url' | 'client'> {
   const url = readUrl(graph, 'url', 'https://graph.microsoft.com').replace(/\/$/, '')
   const tokenUrl = graph.has('token_url')
     ? readUrl(graph, 'token_url')
-    : `https://login.microsoftonline.com/${encodeURIComponent(graph.word('tenant'))}/oauth2/v2.0/token`
-  return { url, client: { tokenUrl, ...readClient(graph), scope: `${url}/.default` } }
+    : microsoft.tokenUrl(graph.word('tenant'))
+  const [id, secret] = [graph.word('client_id'), graph.word('client_secret')]
+  return { url, client: { tokenUrl, id, secret, scope: `${url}/.default` } }
 }
-
-const readClient = (fields: Fields) => ({
-  id: fields.word('client_id'),
-  secret: fields.word('client_secret'),
-})
 
 const secrets = ['password', 'oauth', 'service_account']
 
-function readSecret(fields: Fields, user: string): ImapAccount['secret'] {
+function readSecret(fields: Fields, user: string, imap: Server): ImapAccount['secret'] {
   if (secrets.filter((name) => fields.has(name)).length > 1)
     fields.fault(secrets.join(', '), 'use only one login method')
-  if (fields.has('oauth')) {
-    const oauth = fields.object('oauth').only('token_url', 'client_id', 'client_secret', 'scope')
-    const scope = oauth.has('scope') ? { scope: oauth.word('scope') } : {}
-    return { tokenUrl: readUrl(oauth, 'token_url'), ...readClient(oauth), ...scope }
-  }
+  if (fields.has('oauth')) return readOAuth(fields.object('oauth'), imap)
   if (!fields.has('service_account')) return fields.text('password')
   // The key file as Google gives it, with members that we do not need.
   const account = fields.object('service_account')
@@ -114,10 +107,28 @@ function readSecret(fields: Fields, user: string): ImapAccount['secret'] {
     createPrivateKey,
   )
   return {
-    tokenUrl: readUrl(account, 'token_uri', 'https://oauth2.googleapis.com/token'),
+    tokenUrl: readUrl(account, 'token_uri', google.tokenUrl),
     id: account.word('client_email'),
-    scope: 'https://mail.google.com/',
+    scope: google.scope,
     ...(key && { delegation: { key, user } }),
+  }
+}
+
+/** `tenant` chooses the preset for Microsoft 365, and a server of Gmail that for Google. */
+function readOAuth(oauth: Fields, imap: Server): OAuthClient {
+  oauth.only('tenant', 'token_url', 'client_id', 'client_secret', 'refresh_token', 'scope')
+  const given = (name: string) => (oauth.has(name) ? oauth.word(name) : undefined)
+  const [tenant, refreshToken] = [given('tenant'), given('refresh_token')]
+  const ofGoogle = google.hosts.test(imap.host) && refreshToken !== undefined ? google.tokenUrl : undefined
+  const scope = given('scope') ?? (tenant && microsoft.scope(refreshToken !== undefined))
+  // An application on a user's device has a refresh token and no secret.
+  const secret = refreshToken === undefined ? oauth.word('client_secret') : given('client_secret')
+  return {
+    tokenUrl: readUrl(oauth, 'token_url', tenant === undefined ? ofGoogle : microsoft.tokenUrl(tenant)),
+    id: oauth.word('client_id'),
+    ...(secret && { secret }),
+    ...(refreshToken && { refreshToken }),
+    ...(scope && { scope }),
   }
 }
 
@@ -147,9 +158,25 @@ function readUrl(fields: Fields, name: string, fallback?: string): string {
 
 const isOwnMachine = (host: string): boolean => /^(localhost|::1|127(\.\d+){3})$/.test(host)
 
+function readCa(fields: Fields): string | undefined {
+  if (fields.has('ca') && fields.has('ca_file')) fields.fault('ca, ca_file', 'set only one of them')
+  if (fields.has('ca')) return fields.made('ca', 'must be one or more certificates in PEM', readPem)
+  return fields.has('ca_file')
+    ? fields.made('ca_file', 'must be a certificate file that this user can read', readCertificateFile)
+    : undefined
+}
+
+/** Also where the line breaks were dropped, or became blanks, to fit it into one line of JSON. */
+function readPem(text: string): string {
+  const blocks = [...text.matchAll(/-----BEGIN [A-Z\d ]*CERTIFICATE-----([^-]+)-----END/g)]
+  if (blocks.length === 0) throw new Error('no certificate')
+  return blocks
+    .map(([, base64 = '']) => new X509Certificate(Buffer.from(base64, 'base64')).toString())
+    .join('')
+}
+
 /** Windows exports certificates in binary form (DER). */
-function trusting(path: string): SecureContext {
+function readCertificateFile(path: string): string {
   const bytes = readFileSync(path)
-  const first = new X509Certificate(bytes).toString()
-  return createSecureContext({ ca: [...rootCertificates, bytes.includes('-----BEGIN') ? bytes : first] })
+  return bytes.includes('-----BEGIN') ? readPem(bytes.toString()) : new X509Certificate(bytes).toString()
 }

@@ -50,7 +50,7 @@ export function agentOf(account: Account, { parts, stateDir }: Omit<Service, 'st
   const mailbox =
     account.kind === 'graph'
       ? new GraphMailbox(account, parts.runtime)
-      : new ImapMailbox(account, parts.runtime)
+      : new ImapMailbox(account, parts.runtime, stateDir)
   const journal = (entry: object) => parts.journal({ mailbox: address, ...entry })
   const agent = new Agent({
     ...parts,

@@ -1,4 +1,5 @@
 /** Reads the members of one object in agent.json, and gathers faults. No fault quotes a value. */
+import { unstringed } from '../../common/json.ts'
 import { isObject } from '../settings-file.ts'
 
 export class Fields {
@@ -46,6 +47,13 @@ export class Fields {
     const value = Number(this.#members[name] ?? fallback)
     if (!Number.isInteger(value) || value < 1 || value > max) this.fault(name, `must be from 1 to ${max}`)
     return value
+  }
+
+  /** False if it is left out. */
+  truth(name: string): boolean {
+    const value = unstringed(this.#members[name] ?? false, 'boolean')
+    if (typeof value !== 'boolean') this.fault(name, 'must be true or false')
+    return value === true
   }
 
   /** What `read` makes of the member; undefined where it throws. */

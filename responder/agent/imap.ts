@@ -2,11 +2,15 @@
  * A mailbox by IMAP, whose answers leave by SMTP with the same login. One connection stays open, because
  * providers throttle logins. Each look is a search, so there is no position that could be lost.
  */
-import { type Credentials, quoted } from '../../common/dialogue/credentials.ts'
+
+import type { Credentials } from '../../common/dialogue/credentials.ts'
 import { DialogueFailure, Fault } from '../../common/dialogue/failure.ts'
 import { minuteMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
-import { type ImapData, internalDateMs, textIn } from '../../common/imap/reply.ts'
+import { openNamed } from '../../common/imap/open-folder.ts'
+import { removeMessages } from '../../common/imap/remove.ts'
+import { type ImapData, internalDateMs } from '../../common/imap/reply.ts'
+import { searchDate, uidsIn } from '../../common/imap/search.ts'
 import { ImapSession } from '../../common/imap/session.ts'
 import { afterFailedLogin, type LoginBackoff } from '../../common/login-backoff.ts'
 import { messageBytesMax } from '../../common/mail/message.ts'
@@ -16,7 +20,7 @@ import { createResolver, resolveHost } from '../../common/smtp/mx.ts'
 import { submitMail } from '../../common/smtp/submit.ts'
 import { type Answer, heloName, type Submit } from '../submit.ts'
 import type { ImapAccount, Server } from './accounts.ts'
-import { type Folders, foldersIn, searchDate, uidsIn } from './imap-words.ts'
+import { foldersIn } from './imap-folders.ts'
 import {
   type ListedMail,
   lookBackMs,
@@ -26,6 +30,7 @@ import {
   requestMsMax,
   subjectMark,
 } from './mailbox.ts'
+import { keptRefreshToken } from './refresh-token.ts'
 
 /** The default of `hard_confirm_s`: a shorter fault delays a test message, but does not lose it. */
 const confirmAfterMs = 3 * minuteMs
@@ -40,15 +45,17 @@ export class ImapMailbox implements Mailbox {
   readonly #runtime: Runtime
   readonly #secret: string | AccessTokens
   #session: ImapSession | undefined
-  #folders: Folders = {}
   /** By server: one may accept a password that the other rejects. */
   readonly #backoffs = new Map<Server, LoginBackoff>()
 
-  constructor(account: ImapAccount, runtime: Runtime) {
+  constructor(account: ImapAccount, runtime: Runtime, stateDir: string | undefined) {
     const { secret, smtp } = account
     this.#account = account
     this.#runtime = runtime
-    this.#secret = typeof secret === 'string' ? secret : accessTokensOf({ client: secret, runtime })
+    const given = typeof secret === 'string' ? undefined : secret.refreshToken
+    const refreshToken = given === undefined ? undefined : keptRefreshToken(given, stateDir)
+    this.#secret =
+      typeof secret === 'string' ? secret : accessTokensOf({ client: secret, refreshToken, runtime })
     this.submit = smtp && ((answer, deadlineMs) => this.#send(smtp, answer, deadlineMs))
   }
 
@@ -58,8 +65,7 @@ export class ImapMailbox implements Mailbox {
     try {
       this.#session ??= await this.#logIn()
       // Some servers make a folder only with its first mail.
-      this.#folders = foldersIn(await this.#ask('LIST "" "*"'))
-      const { junk, sent } = this.#folders
+      const { junk, sent } = foldersIn(await this.#ask('LIST "" "*"'))
       const mails = await this.#search('inbox', 'INBOX')
       if (junk !== undefined) mails.push(...(await this.#search('junk', junk).catch(unlessRefused)))
       if (sent !== undefined) mails.push(...(await this.#search('sent', sent).catch(unlessRefused)))
@@ -78,7 +84,7 @@ export class ImapMailbox implements Mailbox {
   async #search(place: Place, folder: string): Promise<ListedMail[]> {
     const validity = await this.#open('EXAMINE', folder)
     const since = searchDate(this.#runtime.wallMs() - lookBackMs)
-    const left = this.#expungesOne() ? '' : 'UNDELETED '
+    const left = this.#session?.supports('UIDPLUS') ? '' : 'UNDELETED '
     const found = await this.#ask(`UID SEARCH ${left}SINCE ${since} SUBJECT "${subjectMark}"`)
     return uidsIn(found).map((uid) => ({
       id: `${folder} ${validity} ${uid}`,
@@ -97,45 +103,38 @@ export class ImapMailbox implements Mailbox {
 
   async #remove({ folder, validity, uid }: Where): Promise<void> {
     if ((await this.#open('SELECT', folder)) !== validity) return
-    const { trash } = this.#folders
-    // At Gmail a mail that is expunged only loses a label, and stays in "All Mail".
-    if (this.#session?.offers('X-GM-EXT-1') && trash !== undefined) {
-      await this.#ask(`UID MOVE ${uid} "${quoted(trash)}"`)
-      return
-    }
-    await this.#ask(`UID STORE ${uid} +FLAGS.SILENT (\\Deleted)`)
-    if (this.#expungesOne()) await this.#ask(`UID EXPUNGE ${uid}`)
-  }
-
-  /** A plain EXPUNGE would also take the mails that a person has marked as deleted. */
-  #expungesOne(): boolean {
-    return ['UIDPLUS', 'IMAP4REV2'].some((capability) => this.#session?.offers(capability))
+    await this.#inSession((session) => removeMessages(session, [uid]))
   }
 
   /** Returns the folder's UIDVALIDITY. */
   async #open(command: 'EXAMINE' | 'SELECT', folder: string): Promise<string | undefined> {
-    return textIn(await this.#ask(`${command} "${quoted(folder)}"`), /\[UIDVALIDITY (\d+)\]/i)
+    return (await this.#inSession((session) => openNamed(session, command, folder))).validity
   }
 
-  async #ask(command: string): Promise<ImapData[]> {
+  #ask(command: string): Promise<ImapData[]> {
+    return this.#inSession((session) => session.command(command))
+  }
+
+  async #inSession<T>(work: (session: ImapSession) => Promise<T>): Promise<T> {
     const session = this.#session
     if (session === undefined) throw new Fault('connection', 'The mailbox is closed.')
-    return await session.talk.within(requestMsMax, () => session.command(command))
+    return await session.talk.within(requestMsMax, () => work(session))
   }
 
   async #logIn(): Promise<ImapSession> {
-    const { imap, tlsContext } = this.#account
+    const { imap, tlsChoices } = this.#account
     const login = await this.#credentials()
     let fault: unknown
     for (const { address } of (await resolveHost(imap.host, createResolver())).addresses) {
-      const options = { ...imap, address, tlsContext, deadlineMs: requestMsMax, runtime: this.#runtime }
+      const options = { ...imap, address, ...tlsChoices, deadlineMs: requestMsMax, runtime: this.#runtime }
       const session = new ImapSession(options, login)
       const { talk } = session
       try {
         await talk.within(requestMsMax, async () => {
           await session.open(imap.tls, true)
           await talk.during('auth', () => session.logIn(login))
-          await session.askCapabilities()
+          await session.learnCapabilities()
+          await session.identify()
         })
         this.#backoffs.delete(imap)
         return session
@@ -149,11 +148,11 @@ export class ImapMailbox implements Mailbox {
   }
 
   async #send(smtp: Server, { mail, from, to }: Answer, deadlineMs: number): Promise<void> {
-    const { address, tlsContext } = this.#account
+    const { address, tlsChoices } = this.#account
     await submitMail({
       ...smtp,
       tls: smtpTls[smtp.tls],
-      tlsContext,
+      ...tlsChoices,
       auth: await this.#credentials(),
       heloName: heloName(),
       // A server that knows who is sending takes no null sender from him.

@@ -2,10 +2,12 @@
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import { globSync, mkdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
-import type { AddressInfo } from 'node:net'
+import { type AddressInfo, connect } from 'node:net'
 import { join } from 'node:path'
+import { pipeline } from 'node:stream'
+import { createServer } from 'node:tls'
 import { SMTPServer } from 'smtp-server'
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { asReturned, letters, lookAlikes, testAgent, testMailOf } from '../../support/agent.ts'
 import { makeCertificate } from '../../support/certificate.ts'
@@ -41,10 +43,10 @@ describe.skipIf(obstacle !== undefined)('the agent by IMAP', () => {
     },
   })
 
-  const start = async (more = '') => {
+  const start = async (more = '', tokens = provider) => {
     if (certificate === undefined) return
     await dovecot?.[Symbol.asyncDispose]()
-    dovecot = await createDovecot(certificate, withTokensAndJunk(provider.checkUrl, directory.path) + more)
+    dovecot = await createDovecot(certificate, withTokensAndJunk(tokens.checkUrl, directory.path) + more)
     await dovecot.start()
   }
   beforeAll(async () => {
@@ -115,7 +117,7 @@ describe.skipIf(obstacle !== undefined)('the agent by IMAP', () => {
     expect(files()).toEqual(before)
   })
 
-  test('logs in at Gmail as a service account, and moves its mails to the bin', async () => {
+  test('logs in at Gmail as a service account, and leaves nothing in the trash', async () => {
     await start('\nimap_capability = +X-GM-EXT-1')
     put([testMailOf(1)])
     for (const folder of ['.Sent', '.Trash']) put([], { folder })
@@ -123,7 +125,7 @@ describe.skipIf(obstacle !== undefined)('the agent by IMAP', () => {
     await agent.look()
     await agent.look()
     expect(sent).toMatchObject([{ login: `XOAUTH2 ${target}` }])
-    expect(files()).toEqual(Array(2).fill(expect.stringContaining('/.Trash/')))
+    expect(files()).toEqual([])
   })
 
   test('logs in by password after STARTTLS, and again when the server was restarted', async () => {
@@ -135,6 +137,38 @@ describe.skipIf(obstacle !== undefined)('the agent by IMAP', () => {
     await dovecot.start()
     await agent.look()
     expect(sent).toMatchObject([{ login: `PLAIN ${target}` }])
+  })
+
+  test('logs in by a refresh token, and keeps the one that replaces it over a restart', async () => {
+    const microsoft = await tokenEndpoint('microsoft', target)
+    onTestFinished(() => microsoft.close())
+    await start('', microsoft)
+    mkdirSync(join(directory.path, 'state'))
+    const client = { token_url: microsoft.tokenUrl, client_id: 'app', client_secret: 'let+me/in~' }
+    const oauth = { ...client, tenant: 'acme.example', refresh_token: 'given' }
+    for (const _ of [1, 2]) expect(await agentWith({ oauth }).agent.look()).toBe(0)
+    expect(microsoft.asked.map(({ refresh_token }) => refresh_token)).toEqual(['given', 'refresh-1'])
+  })
+
+  test('reaches a server with old TLS only by legacy_tls, and takes its CA on one line', async () => {
+    await start()
+    const old = createServer({
+      ...certificate,
+      minVersion: 'TLSv1',
+      maxVersion: 'TLSv1',
+      ciphers: 'DEFAULT:@SECLEVEL=0',
+    })
+    onTestFinished(() => void old.close())
+    old.on('secureConnection', (socket) =>
+      pipeline(socket, connect(dovecot.imapPort, '127.0.0.1'), socket, () => {}),
+    )
+    await once(old.listen(0, '127.0.0.1'), 'listening')
+    const imap = { host: '127.0.0.1', port: (old.address() as AddressInfo).port, tls: 'implicit' }
+    const settings = { password, imap, ca_file: undefined, ca: certificate?.cert.replaceAll('\n', ' ') }
+    put([testMailOf(1)])
+    await expect(agentWith(settings).agent.look()).rejects.toThrow(/legacy_tls/)
+    await agentWith({ ...settings, legacy_tls: 'true' }).agent.look()
+    expect(sent).toHaveLength(1)
   })
 
   test('only marks its mail where the server cannot expunge one alone', async () => {

@@ -2,8 +2,9 @@ import { chmodSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { ImapParser } from '../../../common/imap/reply.ts'
+import { uidsIn } from '../../../common/imap/search.ts'
 import { loadAccounts, readAccounts } from '../../../responder/agent/accounts.ts'
-import { foldersIn, uidsIn } from '../../../responder/agent/imap-words.ts'
+import { foldersIn } from '../../../responder/agent/imap-folders.ts'
 import { temporaryDirectory } from '../../support/probe-parts.ts'
 
 const mailbox = { address: 'scout@acme.example', imap: { host: 'mail.acme.example' }, password: ' hünter2 ' }
@@ -53,8 +54,21 @@ describe('agent.json', () => {
     [{ oauth: { token_url: 'http://localhost@a.example/' } }, 'token_url: must begin with https://'],
     [{ service_account: {} }, "private_key: must be the complete contents of Google's key file"],
     [{ ca_file: import.meta.filename }, 'ca_file: must be a certificate file'],
+    [{ ca: 'a.pem' }, 'ca: must be one or more certificates in PEM'],
+    [{ legacy_tls: 'maybe' }, 'legacy_tls: must be true or false'],
+    [{ password: undefined, oauth: { tenant: 't', client_id: 'a' } }, 'client_secret: must be filled in'],
     [{ poll_s: 0 }, 'poll_s: must be from 1 to 300'],
   ])('%j is refused', (changes, words) => expect(() => read(changes)).toThrow(words))
+
+  test.each([
+    ['outlook.office365.com', { tenant: 'acme.example', client_secret: 's' }, '/acme.example/', /365.com/],
+    ['outlook.office365.com', { tenant: 'acme.example', refresh_token: 'r' }, '/acme.example/', /offline/],
+    ['imap.gmail.com', { refresh_token: 'r', scope: 'own' }, 'oauth2.googleapis.com', /^own$/],
+  ])('OAuth at %s with %j has its preset', (host, oauth, url, scope) => {
+    expect(read({ imap: { host }, password: undefined, oauth: { client_id: 'a', ...oauth } })).toMatchObject([
+      { secret: { tokenUrl: expect.stringContaining(url), scope: expect.stringMatching(scope) } },
+    ])
+  })
 
   test('is refused with an address twice, or if others can read it', () => {
     expect(() => readAccounts({ mailboxes: [mailbox, mailbox] })).toThrow('an address twice')
