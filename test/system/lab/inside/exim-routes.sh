@@ -26,5 +26,5 @@ try() {
 try 'as Debian ships it' plain ''
 try 'a virtual mailbox comes first' virtual \
   's/^begin routers/&\nvirtual:\ndriver = accept\ntransport = maildir_home/'
-try 'pipes are forbidden' forbidden 's/^userforward:/&\nforbid_pipe/'
+try 'pipes are forbidden' forbidden 's/pipe_transport = address_pipe/forbid_pipe/'
 try 'pipes have no transport' unset '/pipe_transport = address_pipe/d'
