@@ -24,7 +24,13 @@ export function takeOAuth(login: Login, host: string | undefined, held?: OAuthGr
     token_url === ''
       ? [{ field: 'oauth.token_url', message: 'is missing: give it, or `tenant` for Microsoft 365' }]
       : urlFaults('oauth.token_url', token_url)
-  if (token_url === google.tokenUrl && hasSecrets && !byRefresh)
+  // Otherwise renewing an expired client secret would silently turn the user's login into the application's.
+  if (held?.grant === 'refresh_token' && held.client_id === client_id && hasSecrets && !byRefresh)
+    faults.push({
+      field: 'oauth.refresh_token',
+      message: 'must be entered again together with the client secret',
+    })
+  else if (token_url === google.tokenUrl && hasSecrets && !byRefresh)
     faults.push({
       field: 'oauth.refresh_token',
       message:

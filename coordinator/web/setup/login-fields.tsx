@@ -20,7 +20,7 @@ function methodOf(login: unknown): Method {
   return valueAt(login, 'oauth.token_url') === undefined ? 'microsoft' : 'oauth'
 }
 
-const kept = 'Never shown again. When editing, leave it empty to keep it'
+const kept = 'When editing, leave both secrets empty to keep them'
 
 export function LoginFields({ name }: { name: string }) {
   const { values, set } = useForm()

@@ -264,6 +264,12 @@ describe('OAuth and TLS options', () => {
     ).toBeUndefined()
   })
 
+  test('a new client secret does not drop the refresh token', async () => {
+    const { body } = await create(byOAuth({ ...app, client_secret: 'old', refresh_token: 'token' }))
+    const renewed = await change(body.id, byOAuth({ ...app, client_secret: 'new' }))
+    expect(faultsOf(renewed)).toContain('refresh_token must be entered again')
+  })
+
   test.each([
     ['with CRLF and text around it', `subject=CN=ca\r\n${ca.replaceAll('\n', '\r\n')}\r\nBye`],
     ['on one line', ca.replaceAll('\n', ' ')],
