@@ -58,7 +58,7 @@ export function readReturnedMail(
     : { kind: 'echo', token }
 }
 
-function ownToken(
+export function ownToken(
   candidates: readonly string[],
   trusted: { rootKeysX: readonly string[]; probeX: string },
 ): TokenClaims | undefined {
