@@ -188,7 +188,7 @@ describe.skipIf(obstacle !== undefined)('a mail that must arrive in its mailbox'
   afterAll(async () => await dovecot?.[Symbol.asyncDispose]())
 
   /** A probe, the mail server of a customer, and a mailbox behind it that others use too. */
-  async function world(protocol: 'imap' | 'pop3') {
+  async function world(protocol: 'imap' | 'pop3', gateway = (raw: string | Buffer) => raw) {
     users += 1
     const user = `user${users}`
     const owner = async <T>(work: (client: ImapFlow) => Promise<T>): Promise<T> => {
@@ -209,7 +209,7 @@ describe.skipIf(obstacle !== undefined)('a mail that must arrive in its mailbox'
     }
     const put = (raw: string | Buffer) => owner((client) => client.append('INBOX', Buffer.from(raw)))
     const probe = loopbackProbe()
-    const server = await probe.mailServer({ deliver: async (raw) => void (await put(raw)) })
+    const server = await probe.mailServer({ deliver: async (raw) => void (await put(gateway(raw))) })
     server.mode = 'deliver'
     const target: MailboxTarget = {
       address,
@@ -352,6 +352,14 @@ describe.skipIf(obstacle !== undefined)('a mail that must arrive in its mailbox'
       expect(found.returned_at).toBeGreaterThanOrEqual(found.sent_at ?? Number.POSITIVE_INFINITY)
       expect(String(server.taken[0]?.raw)).toContain('looks for it in this mailbox')
       expect(await mails()).toEqual([['Lunch?'], ['What is this Mailscout test?'], ['Mailscout, running']])
+    })
+
+    may('is found although a gateway has replaced all its headers', async () => {
+      const wrapped = (raw: string | Buffer) =>
+        `Subject: External\r\nContent-Transfer-Encoding: base64\r\n\r\n${Buffer.from(raw).toString('base64')}\r\n`
+      const { mails, result, run } = await world(protocol, wrapped)
+      run()
+      expect([(await result()).outcome, await mails()]).toEqual(['ok', []])
     })
 
     may('that does not arrive is lost', async () => {
