@@ -89,7 +89,7 @@ function responsesOf(
 }
 
 /** RFC 2195. */
-function cramResponse({ user, password }: Credentials, challenge: string): string {
+export function cramResponse({ user, password }: Credentials, challenge: string): string {
   const digest = createHmac('md5', password).update(Buffer.from(challenge, 'base64')).digest('hex')
   return base64(`${user} ${digest}`)
 }

@@ -1,10 +1,11 @@
 /** How to connect to the return mailbox: limits, pauses between failures, and what a failure says. */
-import type { ImapFlow, ImapFlowOptions } from 'imapflow'
+import { ImapFlow, type ImapFlowOptions } from 'imapflow'
 import { printable } from '../../common/dialogue/printable.ts'
 import { type TlsChoices, tlsOptionsOf } from '../../common/dialogue/tls-options.ts'
 import { explainTls } from '../../common/dialogue/tls-problem.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { type Runtime, randomFraction } from '../../common/runtime.ts'
+import { addCramMd5 } from './imap-cram.ts'
 import { rawBytesMax } from './inbox.ts'
 import { isRefusal } from './oauth.ts'
 
@@ -20,6 +21,13 @@ export type ImapAccount = TlsChoices & {
 const backoffMsMax = 60_000
 /** Providers lock accounts that fail to log in too often. */
 const backoffAfterRefusalMs = 5 * 60_000
+
+export function createClient(account: ImapAccount, accessToken?: string): ImapFlow {
+  const client = new ImapFlow(clientOptions(account, accessToken))
+  const { user, password } = account
+  if (accessToken === undefined && password !== undefined) addCramMd5(client, { user, password })
+  return client
+}
 
 /** Every bound of the library is set: its defaults allow a server a gigabyte. */
 export function clientOptions(account: ImapAccount, accessToken?: string): ImapFlowOptions {

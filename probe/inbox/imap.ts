@@ -2,12 +2,12 @@
  * Reads returned mail from a mailbox at some mail provider. IDLE announces new mail, and a poll finds what
  * IDLE has missed, and what was filed as junk.
  */
-import { type ExistsEvent, ImapFlow } from 'imapflow'
+import type { ExistsEvent, ImapFlow } from 'imapflow'
 import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import type { AccessToken, AccessTokens } from '../../common/oauth.ts'
 import { type Instant, instantNow, type Runtime, sleep } from '../../common/runtime.ts'
-import { backoffMs, clientOptions, type ImapAccount, imapMessage, supports, within } from './imap-client.ts'
+import { backoffMs, createClient, type ImapAccount, imapMessage, supports, within } from './imap-client.ts'
 import { folderCounters, ImapFolder } from './imap-folder.ts'
 import { JunkFolder, type JunkFolderOptions } from './imap-junk.ts'
 import { type Inbox, type InboxState, inboxStateAfter, type OnMail } from './inbox.ts'
@@ -120,7 +120,7 @@ class ImapInbox implements Inbox {
   async #session(): Promise<'renewed' | undefined> {
     const { host, mailbox, logger, accessTokens } = this.#options
     const token = await accessTokens?.current()
-    const client = new ImapFlow(clientOptions(this.#options, token?.text))
+    const client = createClient(this.#options, token?.text)
     this.#client = client
     this.#announced = undefined
     this.#polling = false

@@ -9,6 +9,8 @@ import type { Contents } from '../../../probe/checks/check.ts'
 import { ImapReader } from '../../../probe/checks/mailbox-imap.ts'
 import { Pop3Reader } from '../../../probe/checks/mailbox-pop3.ts'
 import { runCheck } from '../../../probe/cli/run.ts'
+import { createClient } from '../../../probe/inbox/imap-client.ts'
+import { isRefusal } from '../../../probe/inbox/oauth.ts'
 import { makeCertificate } from '../../support/certificate.ts'
 import { checkAt, loopbackOptions } from '../../support/check-service.ts'
 import { createDovecot, type Dovecot, hasPop3, whyNoDovecot } from '../../support/dovecot.ts'
@@ -53,6 +55,19 @@ describe.skipIf(whyNoDovecot() !== undefined || !hasPop3() || certificate === un
       checkAt(kind, at(other), login),
     ])
     expect(results.map(({ verdict }) => verdict)).toEqual(['ok', 'ok', 'ok'])
+  })
+
+  test('accepts CRAM-MD5 from a return mailbox, and a wrong password is a refusal', async () => {
+    const clientWith = (password: string) => {
+      const account = { host: 'localhost', port: other.imapsPort, secure: true, ca, user: 'scout', password }
+      const client = createClient(account).on('error', () => {})
+      onTestFinished(() => client.close())
+      return client
+    }
+    const client = clientWith('secret')
+    await client.connect()
+    expect(await client.mailboxOpen('INBOX')).toMatchObject({ path: 'INBOX' })
+    expect(await clientWith('guess').connect().catch(isRefusal)).toBe(true)
   })
 
   test('is trusted with its CA, and by no monitor without it', async () => {
