@@ -6,6 +6,25 @@ import { type Credentials, redactor } from './credentials.ts'
 /** What a server said, as evidence: bounded, and plain data. Only SMTP has codes. */
 export type Words = { code?: number; enhanced?: string; text: string }
 
+/** Kept apart, so that no log or result can carry them along with the words. */
+const originals = new WeakMap<Words, string>()
+
+/** The words with `text` in the place of their own, which may contain credentials. */
+export function redacted<W extends Words>(words: W, text: string): W {
+  const shown = { ...words, text }
+  originals.set(shown, words.text)
+  return shown
+}
+
+/**
+ * What the server really said where `error` is its refusal, and otherwise ''. For decisions only, which must
+ * not depend on what the password resembles.
+ */
+export function saidIn(error: unknown): string {
+  const reply = error instanceof Fault || error instanceof DialogueFailure ? error.reply : undefined
+  return reply === undefined ? '' : (originals.get(reply) ?? reply.text)
+}
+
 /** As a person reads it: `550 5.1.1 No such user`. */
 export const formatWords = ({ code, text }: Words): string =>
   (code === undefined ? text : `${code} ${text}`).trimEnd()

@@ -1,7 +1,7 @@
 /** An IMAP session from its greeting to the login, and then command by command (RFC 9051). */
 
 import { type Credentials, type Endpoint, quoted, redactor } from '../dialogue/credentials.ts'
-import { type FailureCategory, Fault, noLoginMethod } from '../dialogue/failure.ts'
+import { type FailureCategory, Fault, noLoginMethod, redacted, saidIn } from '../dialogue/failure.ts'
 import { isForNow } from '../dialogue/for-now.ts'
 import {
   asUnsupported,
@@ -225,7 +225,7 @@ export class ImapSession {
   }
 
   #fault(how: string, text: string, category = categoryOf(text)): Fault {
-    const reply = { text: this.#words(text) }
+    const reply = redacted({ text }, this.#words(text))
     const hint = /authenticated but not connected/i.test(text)
       ? ' Exchange accepted the login, but it has no access to this mailbox, or IMAP is turned off for it.'
       : ''
@@ -235,11 +235,11 @@ export class ImapSession {
 
 /** The server has said NO or BAD to a command, and the session goes on. */
 export const isRefused = (error: unknown): error is Fault =>
-  error instanceof Fault && /^(NO|BAD)\b/i.test(error.reply?.text ?? '') && error.category === 'permanent'
+  error instanceof Fault && /^(NO|BAD)\b/i.test(saidIn(error)) && error.category === 'permanent'
 
 /** Exchange announces no LOGINDISABLED and answers BAD, which is about the command, not the password. */
 function isAboutMethod(error: unknown): boolean {
-  const words = (error instanceof Fault && error.reply?.text) || ''
+  const words = saidIn(error)
   return blamesMethod(words) || (/^BAD\b/i.test(words) && !/\b(failed|password|credentials)\b/i.test(words))
 }
 

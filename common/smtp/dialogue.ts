@@ -1,7 +1,7 @@
 /** The commands of an SMTP session, each waiting for the complete reply to the one before (RFC 5321). */
 
 import { type Credentials, redactor } from '../dialogue/credentials.ts'
-import { type FailureCategory, Fault, formatWords, noLoginMethod } from '../dialogue/failure.ts'
+import { type FailureCategory, Fault, formatWords, noLoginMethod, redacted } from '../dialogue/failure.ts'
 import { isForNow } from '../dialogue/for-now.ts'
 import { asUnsupported, logInByFirst, type Mechanism, mechanismsFor, SaslExchange } from '../dialogue/sasl.ts'
 import { Talk, type TalkOptions } from '../dialogue/talk.ts'
@@ -204,7 +204,8 @@ export class SmtpDialogue {
 
   /** Decisions are made on the reply itself. Only what is reported loses the credentials. */
   #words(reply: SmtpReply): ServerWords {
-    return serverWords(reply, this.#clean)
+    const lines = reply.lines.map((line) => this.#clean(line))
+    return redacted(serverWords(reply), serverWords({ ...reply, lines }).text)
   }
 }
 

@@ -110,11 +110,8 @@ function enhancedCode(code: number, text: string): string | undefined {
 }
 
 /** The reply as evidence: lines joined by a space, cut at `serverWordsMax` characters. */
-export function serverWords(reply: SmtpReply, clean = (line: string) => line): ServerWords {
-  const text = reply.lines
-    .map((line) => clean(line))
-    .join(' ')
-    .slice(0, serverWordsMax)
+export function serverWords(reply: SmtpReply): ServerWords {
+  const text = reply.lines.join(' ').slice(0, serverWordsMax)
   return reply.enhanced === undefined
     ? { code: reply.code, text }
     : { code: reply.code, enhanced: reply.enhanced, text }

@@ -1,6 +1,7 @@
 /** Carries out the check of a service, and says what it means for the test. */
 
 import { type Credentials, credentialsOf } from '../../common/dialogue/credentials.ts'
+import { saidIn } from '../../common/dialogue/failure.ts'
 import { formatDuration } from '../../common/durations.ts'
 import { instantNow, type Runtime, randomFraction, sleep } from '../../common/runtime.ts'
 import { type AddressPolicy, checkTarget } from '../../common/smtp/address-policy.ts'
@@ -79,8 +80,7 @@ export function createChecker(options: CheckerOptions): Checker {
         if (!isOfKind(plan, 'pop3')) return await session()
         return await turns.run({ ...plan.target, user: login.user }, waitMsMax, session)
       } catch (error) {
-        if (retries === lockedRetries || !lockedCode.test(failureOf(error).detail.server_words ?? ''))
-          throw error
+        if (retries === lockedRetries || !lockedCode.test(saidIn(error))) throw error
         await sleep(runtime, ((1 + randomFraction(runtime)) * waitMsMax) / 2, how.signal)
       }
     }
@@ -116,7 +116,8 @@ export function createChecker(options: CheckerOptions): Checker {
         const failure = failureOf(error)
         if (auth === undefined) return failed(failure)
         logins.failed(plan, failure.outcome, startedAt.monotonicMs)
-        return failure.detail.stage === 'auth' ? loginFailed(failure, logins.delayS(plan)) : failed(failure)
+        if (failure.detail.stage !== 'auth') return failed(failure)
+        return loginFailed(failure, saidIn(error), logins.delayS(plan))
       }
     },
   }
@@ -126,8 +127,7 @@ export function createChecker(options: CheckerOptions): Checker {
  * The response code for a login that comes too early is optional. Without any code, only the coordinator can
  * tell whether the delay was the cause: it knows when the other locations logged in.
  */
-function loginFailed(failure: Failure, delayS: number | undefined): CheckOutcome {
-  const words = failure.detail.server_words ?? ''
+function loginFailed(failure: Failure, words: string, delayS: number | undefined): CheckOutcome {
   const detail = { ...failure.detail, ...(delayS ? { login_delay_s: delayS } : {}) }
   if (loginDelayCode.test(words))
     return skipped({ ...failure, detail: { ...detail, login_skipped: 'delay' } })

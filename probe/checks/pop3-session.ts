@@ -1,7 +1,7 @@
 /** A POP3 session from its greeting to the login, and then command by command (RFC 1939). */
 import { createHash } from 'node:crypto'
 import { type Credentials, type Endpoint, redactor } from '../../common/dialogue/credentials.ts'
-import { Fault } from '../../common/dialogue/failure.ts'
+import { Fault, redacted } from '../../common/dialogue/failure.ts'
 import { isForNow } from '../../common/dialogue/for-now.ts'
 import { printable } from '../../common/dialogue/printable.ts'
 import {
@@ -165,7 +165,7 @@ export class Pop3Session {
   }
 
   #fault(reply: string): Fault {
-    const told = { text: this.#words(reply) }
+    const told = redacted({ text: reply }, this.#words(reply))
     const category = !/^-ERR\b/i.test(reply) ? 'protocol' : isForNow(reply) ? 'temporary' : 'permanent'
     return new Fault(category, `The server responded ${JSON.stringify(told.text)}.`, { reply: told })
   }

@@ -1,7 +1,7 @@
 /** What an attempt says about the mail system where it fails: its outcome, and the evidence for it. */
 import { isIP } from 'node:net'
 import type { TlsReport } from '../../common/dialogue/certificate.ts'
-import { DialogueFailure, formatWords } from '../../common/dialogue/failure.ts'
+import { DialogueFailure, formatWords, saidIn } from '../../common/dialogue/failure.ts'
 import { errorMessage, isMailscoutError } from '../../common/errors.ts'
 import { serverWordsMax } from '../../common/limits.ts'
 import type { Tried } from '../../common/smtp/try-hosts.ts'
@@ -36,8 +36,8 @@ function judgementOf(error: DialogueFailure): Pick<Failure, 'outcome' | 'permane
   const aboutUs =
     reply !== undefined &&
     (stage === 'auth'
-      ? isAboutUs(undefined, reply.text.replaceAll(securityCode, ''))
-      : isAboutUs(reply.enhanced, reply.text))
+      ? isAboutUs(undefined, saidIn(error).replaceAll(securityCode, ''))
+      : isAboutUs(reply.enhanced, saidIn(error)))
   switch (category) {
     case 'permanent':
       if (stage === 'auth') return { outcome: 'auth', permanent: false }

@@ -10,7 +10,7 @@ import { pop3Server } from '../../support/pop3-server.ts'
 import { type Step, scriptServer } from '../../support/smtp-script-server.ts'
 
 /** A probe whose clock can jump ahead. */
-function newProbe() {
+function newProbe(password = 'secret') {
   let aheadMs = 0
   const runtime: Runtime = { ...systemRuntime, monotonicMs: () => systemRuntime.monotonicMs() + aheadMs }
   const checker = createChecker({
@@ -18,7 +18,7 @@ function newProbe() {
     identity: { returnAddress: 'rt@eu.probe.example' },
     resolver: { resolveMx: async () => [], resolve4: async () => ['127.0.0.1'], resolve6: async () => [] },
     policy: createAddressPolicy(['127.0.0.0/8']),
-    passwordOf: async () => 'secret',
+    passwordOf: async () => password,
   })
   const check = async (plan: TestPlan, { forced = false, budgetMs = 5000 } = {}) => {
     const result = await checker.check(plan, { budgetMs, signal: new AbortController().signal, forced })
@@ -211,6 +211,11 @@ describe('a POP3 server with a LOGIN-DELAY', () => {
   ])('that answers "%s" gives %s, with the delay', async (rejection, outcome, detail) => {
     await using server = await pop3Server({ loginDelayS: 300, rejection })
     expect(await newProbe().check(planOf('pop3', server.port))).toMatchObject({ outcome, detail })
+  })
+
+  test('is understood although the password resembles its response code', async () => {
+    await using server = await pop3Server({ rejection: '-ERR [LOGIN-DELAY] too early' })
+    expect(await newProbe('Login-2026').outcome(planOf('pop3', server.port))).toBe('not_run')
   })
 
   test('that names the password as the cause gives a plain failure', async () => {
