@@ -53,6 +53,26 @@ export const discoverySteps: Steps = {
     await ann.see('Acme mail is up')
   },
 
+  async 'a limit of the provider is shown before saving, with the interval that fits'({ ann, site }) {
+    const tenant = 'contoso.onmicrosoft.com'
+    // Microsoft's servers have no address here, so nothing connects to them.
+    site.dns.zone[tenant] = { MX: ['contoso.mail.protection.outlook.com'] }
+    await ann.press('Overview', 'Add monitor')
+    await ann.fill({ 'Domain or address': `anna@${tenant}` })
+    await ann.press('Find services')
+    await ann.see('IMAP and POP3 logins need OAuth')
+    await ann.field(`Round trip ${tenant}`).press('Space')
+    await ann.see('100 outside recipients a day')
+    await ann.look('discovery-quota')
+    await ann.page.getByRole('button', { name: /^Use an interval of/ }).click()
+    await ann.see('90 received, 90 sent')
+
+    await ann.press('Overview', 'Acme mail', 'Edit monitor')
+    await ann.fill({ 'Test address': `scout@${tenant}` })
+    await ann.see('100 outside recipients a day')
+    await ann.look('monitor-quota')
+  },
+
   async 'a later location lists the responder that must learn its domain'({ ann, site }) {
     const { id } = await addProbe(site.admin, 'sa', 'sa-1')
     await site.admin`update probes set health = (select health from probes where name = 'eu-1') where id = ${id}`
