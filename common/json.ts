@@ -93,6 +93,7 @@ function endOfString(text: string, start: number): number | Mistake {
 
 function unexpected(next: string, expected: Expected, closer: string | undefined): string {
   if (next === '') return closer === undefined ? 'it is empty' : `it ends before its closing ${closer}`
+  if (next === '``') return 'remove the lines with ``` around the JSON'
   const quote = /^['`\u00ab\u00bb\u2018-\u201f]/.exec(next)?.[0]
   if (quote !== undefined) return `use plain quotes (") instead of ${quote}`
   if (/^(\/[/*]|#)/.test(next)) return 'JSON has no comments'

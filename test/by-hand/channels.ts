@@ -108,7 +108,7 @@ export const channelSteps: Steps = {
       'Body (optional)': '{"to": "{to}", "text": "{text}"}',
     })
     await ann.press('Save')
-    await ann.see('Headers must be a JSON object.')
+    await ann.see('Headers must be a JSON object: line 1, column 15')
     await ann.fill({ 'Headers (optional)': '{"x-key": "k1"}' })
     await ann.look('settings-gateways')
     await ann.press('Save', 'Edit SMS gateways', 'Move gateway 2 up', 'Save')

@@ -21,6 +21,7 @@ test.each([
   ['{"a": 1 // one\n}', 'line 1, column 9: JSON has no comments'],
   ['{\u00a0"a": 1}', 'line 1, column 2: remove the invisible character'],
   ['[{"a": []}', 'line 1, column 11: it ends before its closing ]'],
+  ['```json\n{}\n```', 'line 1, column 1: remove the lines with ```'],
   ['{}}', 'line 1, column 3: remove what follows the end'],
 ])('%j is refused at %s', (text, fault) => expect(jsonFault(text)).toContain(fault))
 

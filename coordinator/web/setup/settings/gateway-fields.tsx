@@ -47,10 +47,13 @@ export function GatewayFields({ name }: { name: string }) {
 export function gatewayFaults(values: Values, forms: Forms): Fault[] {
   return ((values.sms_gateways ?? []) as Values[]).flatMap((gateway, index) => {
     const { properties = {}, required = [] } = forms.gateways[String(gateway.kind)] ?? {}
-    return Object.entries(properties).flatMap(([member, { type }]) => {
+    return Object.entries(properties).flatMap(([member, node]) => {
       const [field, value] = [`sms_gateways.${index}.${member}`, gateway[member]]
       if (value === undefined && required.includes(member)) return [{ field, message: 'must not be empty' }]
-      if (type !== 'object' || typeof value !== 'string') return []
+      if (typeof value !== 'string' || !takesObject(node)) return []
+      // A body may be a template in any format, but only together with its content type.
+      const hasType = Object.keys(gateway.headers ?? {}).some((name) => name.toLowerCase() === 'content-type')
+      if (node.type !== 'object' && (hasType || !/^\s*\{/.test(value))) return []
       const fault = jsonFault(value)
       return [{ field, message: `must be a JSON object${fault === undefined ? '' : `: ${fault}`}` }]
     })
