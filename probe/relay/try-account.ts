@@ -1,11 +1,11 @@
 /** Tries a mail account before a probe depends on it: mailbox, relay, and a message from one to the other. */
 
-import { ImapFlow } from 'imapflow'
+import type { ImapFlow } from 'imapflow'
 import { errorMessage } from '../../common/errors.ts'
 import { domainOf, header, mailDate } from '../../common/mail/headers.ts'
 import { type Runtime, sleep, uuidv7 } from '../../common/runtime.ts'
 import type { ProbeConfig } from '../config.ts'
-import { clientOptions, imapMessage, within } from '../inbox/imap-client.ts'
+import { createClient, imapMessage, within } from '../inbox/imap-client.ts'
 import { deleteMessages } from '../inbox/imap-delete.ts'
 import { submitToRelay } from './submit.ts'
 
@@ -30,7 +30,7 @@ export async function tryAccount(
   if (inbox?.kind !== 'imap' || relay === undefined || returnAddress === undefined)
     return { ok: false, steps: [{ name: 'mailbox', ok: false, detail: 'A mailbox and a relay are needed.' }] }
 
-  const client = new ImapFlow(clientOptions(inbox))
+  const client = createClient(inbox)
   client.on('error', () => {})
   const imap = <T>(work: Promise<T>): Promise<T> =>
     within(runtime, stepMsMax, client, work).catch((error: unknown) => {
