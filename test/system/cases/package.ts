@@ -43,6 +43,7 @@ FAULT reverse DNS
 FAULT SPF
 FAULT outbound SMTP to scout@reference.example
 FAULT inbox rt@us.probe.example
+FAULT port 25
 FAULT database
 `
 

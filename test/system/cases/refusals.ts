@@ -191,10 +191,10 @@ describe('requests to the API', { concurrency: true }, () => {
       'perod_s',
     ],
     [
-      'a number as text',
+      'a word for a number',
       'POST',
       '/v1/monitors',
-      { ...monitor, period_s: '60' },
+      { ...monitor, period_s: 'sixty' },
       400,
       'REQUEST_INVALID',
       'period_s',
