@@ -147,7 +147,21 @@ async function openReader(
     before,
     claim: (raw) => claimOf(raw, id, trusted, runtime.wallMs()),
   }
-  return mailbox.protocol === 'imap' ? new ImapReader(mailbox, options) : new Pop3Reader(mailbox, options)
+  const reader =
+    mailbox.protocol === 'imap' ? new ImapReader(mailbox, options) : new Pop3Reader(mailbox, options)
+  if (auth.oauth === undefined) return reader
+  return {
+    async look(deadlineMs) {
+      // A test may outlast an access token, and a login with the old one would count as a failure.
+      options.login = credentialsOf(
+        auth,
+        await passwordOf(auth.secret, Math.min(passwordMsMax, deadlineMs / 4)),
+      )
+      return await reader.look(deadlineMs)
+    },
+    rest: (ms) => reader.rest(ms),
+    close: () => reader.close(),
+  }
 }
 
 /**

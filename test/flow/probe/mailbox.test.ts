@@ -36,7 +36,11 @@ const day = 24 * hour
 
 describe('a test with a mailbox', () => {
   /** One probe's way to its mails and mailboxes, and a test of this mailbox. */
-  function testOf(mailbox: Pick<MailboxTarget['mailbox'], 'protocol' | 'port'>, smtpPort: number) {
+  function testOf(
+    mailbox: Pick<MailboxTarget['mailbox'], 'protocol' | 'port'> & Partial<MailboxTarget['mailbox']>,
+    smtpPort: number,
+    passwordOf = async () => 'secret',
+  ) {
     const directory = temporaryDirectory()
     onTestFinished(directory.remove)
     const courier = createCourier({
@@ -44,7 +48,7 @@ describe('a test with a mailbox', () => {
       identity: enrolledIdentity(new Installation(), directory.path, systemRuntime.wallMs()),
       resolver: createResolver([]),
       policy: createAddressPolicy(['127.0.0.0/8']),
-      passwordOf: async () => 'secret',
+      passwordOf,
     })
     const access = { host: '127.0.0.1', tls: 'none', auth } as const
     const target: MailboxTarget = {
@@ -102,6 +106,28 @@ describe('a test with a mailbox', () => {
     const { send } = testOf({ protocol: 'imap', port: server.port }, 1)
     // So what an earlier attempt met is the outcome.
     expect(await send(300)).toMatchObject({ kind: 'failed', failure: { cutOff: true, permanent: false } })
+  })
+
+  test('logs in with the newest access token at each look', async () => {
+    await using server = await scriptServer([
+      { say: '* OK [CAPABILITY IMAP4rev1 AUTH=XOAUTH2] ready' },
+      { expect: /AUTHENTICATE XOAUTH2/, say: '+ ' },
+      { expect: /./, close: 'end' },
+    ])
+    const oauth = {
+      grant: 'client_credentials',
+      token_url: 'https://login.example',
+      client_id: 'app',
+    } as const
+    let tokens = 0
+    const { look } = testOf(
+      { protocol: 'imap', port: server.port, auth: { ...auth, oauth } },
+      1,
+      async () => `t${++tokens}`,
+    )
+    await look(300)
+    const logins = server.received.map((line) => Buffer.from(line, 'base64').toString())
+    expect(new Set(logins.filter((login) => login.includes('Bearer'))).size).toBe(2)
   })
 
   test('says that the mailbox cannot be read, where that is so at the end', async () => {
