@@ -61,7 +61,7 @@ const ServiceAccount = Type.Object(
       'The address of the service account',
       'mailscout@acme-1234.iam.gserviceaccount.com',
     ),
-    private_key: secret('a private key in PEM format', 'The key of the service account', pemCharsMax),
+    private_key: secret('a PEM private key', 'The key of the service account', pemCharsMax),
     token_uri: tokenUrl("Default: Google's token endpoint", 'https://oauth2.googleapis.com/token'),
   },
   {

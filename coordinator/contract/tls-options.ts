@@ -8,7 +8,7 @@ export const tlsOptions = {
     Type.String({
       minLength: 1,
       maxLength: pemCharsMax,
-      expects: 'a certificate in PEM format',
+      expects: 'a PEM certificate',
       description:
         "The certificate of a private CA, or the server's own if it is self-signed, in PEM format. It is " +
         'trusted for this server, besides the public CAs',

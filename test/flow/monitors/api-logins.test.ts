@@ -176,7 +176,7 @@ describe('a password', () => {
       payload: '{"target":{"auth":{"password": hunter2}}}',
     })
     expect(statusCode).toBe(400)
-    expect(body).toContain('Unexpected token')
+    expect(body).toContain('line 1, column 32')
     expect(body).not.toContain('unter2')
   })
 })
