@@ -4,10 +4,17 @@ import { defineConfig } from 'vitest/config'
 // What Node has compiled once, types stripped, is read by all workers and by the processes that tests start.
 process.env.NODE_COMPILE_CACHE ??= join(import.meta.dirname, '.vitest/compiled')
 
+const shared = { setupFiles: ['test/support/seeded.setup.ts'], isolate: false }
+const withDatabase = {
+  ...shared,
+  globalSetup: ['test/support/embedded-postgres.global.ts'],
+  testTimeout: 60_000,
+  hookTimeout: 60_000,
+}
+
 /**
- * Two projects: the quick ones need nothing; the others share one PostgreSQL, which is started only when one
- * of their files runs. Two workers, because the whole must run on two cores in under three minutes and a
- * third would only make timing tests late.
+ * `npm test` runs `pure` and `flow`, and `npm run test:slow` the other two. PostgreSQL is started only when a
+ * file needs it. Two workers, because a third would only make timing tests late on two cores.
  */
 export default defineConfig({
   test: {
@@ -18,23 +25,14 @@ export default defineConfig({
       {
         test: {
           name: 'pure',
-          include: ['test/{unit,scenarios,sim}/**/*.test.ts'],
-          setupFiles: ['test/support/seeded.setup.ts'],
+          include: ['test/{unit,scenarios}/**/*.test.ts'],
           testTimeout: 20_000,
-          isolate: false,
+          ...shared,
         },
       },
-      {
-        test: {
-          name: 'flow',
-          include: ['test/{flow,e2e}/**/*.test.ts'],
-          setupFiles: ['test/support/seeded.setup.ts'],
-          globalSetup: ['test/support/embedded-postgres.global.ts'],
-          testTimeout: 60_000,
-          hookTimeout: 60_000,
-          isolate: false,
-        },
-      },
+      { test: { name: 'flow', include: ['test/flow/**/*.test.ts'], ...withDatabase } },
+      { test: { name: 'sim', include: ['test/sim/**/*.test.ts'], testTimeout: 20_000, ...shared } },
+      { test: { name: 'browser', include: ['test/e2e/**/*.test.ts'], ...withDatabase } },
     ],
   },
 })

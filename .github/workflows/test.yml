@@ -23,3 +23,4 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm test
+      - run: npm run test:slow
