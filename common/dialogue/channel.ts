@@ -232,7 +232,10 @@ export class Channel<Reply> {
     socket.unref()
     const cancel = this.#runtime.setTimer(goodbyeMs, () => socket.destroy())
     socket.once('close', cancel)
-    socket.end(`${this.#protocol.goodbye}\r\n`)
+    // Not closed before the answer: Postfix takes TLS's closing message right behind QUIT for a lost
+    // connection.
+    socket.once('data', () => socket.end())
+    socket.write(`${this.#protocol.goodbye}\r\n`)
   }
 
   #attach(socket: Socket): void {
