@@ -57,6 +57,10 @@ const folder = (description: string) =>
     }),
   )
 
+const verifyTls = Type.Optional(
+  field(Type.Boolean(), 'Require a valid, trusted certificate. On by default', true),
+)
+
 const Mailbox = Type.Unsafe<WithPassword<MailboxTarget['mailbox']>>({
   ...Type.Object(
     {
@@ -70,9 +74,7 @@ const Mailbox = Type.Unsafe<WithPassword<MailboxTarget['mailbox']>>({
           'implicit',
         ),
       ),
-      verify_tls: Type.Optional(
-        field(Type.Boolean(), 'Require a valid, trusted certificate. On by default', true),
-      ),
+      verify_tls: verifyTls,
       ...tlsOptions,
       auth: Login,
       folder: folder('IMAP only: the folder that the test message is delivered to. Default: INBOX'),
@@ -96,9 +98,7 @@ const Submission = Type.Unsafe<NonNullable<MailboxTarget['submission']>>({
           'starttls',
         ),
       ),
-      verify_tls: Type.Optional(
-        field(Type.Boolean(), 'Require a valid, trusted certificate. On by default', true),
-      ),
+      verify_tls: verifyTls,
       ...tlsOptions,
     },
     { additionalProperties: false },

@@ -2,7 +2,7 @@
 
 import { noProxies } from '../../common/http/proxies.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import { checkTarget, createAddressPolicy } from '../../common/smtp/address-policy.ts'
+import { checkTarget } from '../../common/smtp/address-policy.ts'
 import { createResolver, smtpPort } from '../../common/smtp/mx.ts'
 import type { CheckerOptions } from '../checks/checker.ts'
 import { checkService } from '../checks/service.ts'
@@ -12,6 +12,7 @@ import { Port25 } from '../port-25.ts'
 import { credentialsOf } from '../relay/credentials.ts'
 import { Relay } from '../relay/relay.ts'
 import type { Store } from '../store.ts'
+import { targetPolicy } from '../target-policy.ts'
 import { type Courier, createCourier } from './courier.ts'
 import { createSurvey, type Survey } from './survey.ts'
 
@@ -26,7 +27,7 @@ export type MailAccessOptions = {
 export type MailAccess = { courier: Courier; survey: Survey; port25: Port25; relay: Relay | undefined }
 
 export function mailAccess({ runtime, identity, config, store, passwordOf }: MailAccessOptions): MailAccess {
-  const policy = createAddressPolicy(config.allowTargets.map(({ address, prefix }) => `${address}/${prefix}`))
+  const policy = targetPolicy(config)
   const resolver = createResolver(config.dnsServers)
   const { proxies = noProxies } = config
   const relay =

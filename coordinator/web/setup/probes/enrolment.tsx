@@ -7,6 +7,7 @@ import { optionsFrom, Select } from '../../parts/select.tsx'
 import { TextInput } from '../../parts/text-input.tsx'
 import { useSession } from '../../state/session.tsx'
 import { ProbeFacts } from '../../views/probe-list.tsx'
+import { browserUrl } from '../settings/public-url.tsx'
 import { Progress } from '../steps.tsx'
 import { DnsRecords } from './dns-records.tsx'
 import { RolloutPanel } from './rollout.tsx'
@@ -46,7 +47,7 @@ export function Enrolment({ item }: { item: Probe }) {
       <p>The probe was added, but its enrollment token was not received. Open the probe and re-enroll it.</p>
     )
   // Without PUBLIC_URL, where this browser found the coordinator is the better guess.
-  const address = isLocal(publicUrl) ? new URL('.', location.href).href.slice(0, -1) : publicUrl
+  const address = isLocal(publicUrl) ? browserUrl() : publicUrl
   const { command, faults } = startCommand(address, item.enrolment_token, way, typed)
   const domain = way === 'inbox' ? readDomain(typed.domain) : undefined
   const bound = (name: keyof Typed) => ({

@@ -11,6 +11,7 @@ import { Page } from '../../parts/page.tsx'
 import { Panel } from '../../parts/panel.tsx'
 import { useSettled } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
+import { EditLink } from './edit-link.tsx'
 import { Locked } from './locked.tsx'
 
 export const mailAccountPath = 'mail-account'
@@ -36,15 +37,7 @@ function ProbeState({ settings: { built_in_probe: probe } }: { settings: Setting
 export function MailAccountPanel({ settings }: { settings: Settings }) {
   const { mail_account: account, locked } = settings
   const edit = useSession().mayAct && !locked.mail_account && (
-    <a class="button" href={settingsHref(mailAccountPath)}>
-      {account === null ? (
-        'Add mail account'
-      ) : (
-        <>
-          Edit<span class="hidden"> {title}</span>
-        </>
-      )}
-    </a>
+    <EditLink path={mailAccountPath} title={title} add="Add mail account" isUnset={account === null} />
   )
   return (
     <Panel title={title} tools={edit} class="setting">

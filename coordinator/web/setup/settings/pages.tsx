@@ -9,6 +9,7 @@ import { Loaded, Panel } from '../../parts/panel.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { destinations } from './destinations.tsx'
+import { EditLink } from './edit-link.tsx'
 import { Locked } from './locked.tsx'
 import { MailAccountPage, MailAccountPanel, mailAccountPath } from './mail-account.tsx'
 import { destinationNetworks, monitoredNetworks } from './networks.tsx'
@@ -68,15 +69,7 @@ function Shown({ section, ...props }: SummaryProps & { section: Section }) {
   const { title, path, about, add, Summary } = section
   const variable = lockOf(section, props.settings)
   const edit = useSession().mayAct && variable === null && (
-    <a class="button" href={settingsHref(path)}>
-      {isUnset(section, props.settings) ? (
-        add
-      ) : (
-        <>
-          Edit<span class="hidden"> {title}</span>
-        </>
-      )}
-    </a>
+    <EditLink path={path} title={title} add={add} isUnset={isUnset(section, props.settings)} />
   )
   return (
     <Panel title={title} tools={edit} class="setting">
