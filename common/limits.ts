@@ -41,6 +41,8 @@ export const lateMailMsMax = dayMs
 export const routesMax = 10
 /** Each discovery opens some 30 connections. The coordinator asks for no more, and the probe runs no more. */
 export const discoveriesPerProbeMax = 8
+/** Mail servers bounce a message after about 25 `Received` headers, and a round trip has two legs. */
+export const hopsMax = 50
 /** The text of a mail server's reply kept as evidence; RFC 5321 §4.5.3.1.5 allows 512 octets a line. */
 export const serverWordsMax = 1000
 

@@ -15,6 +15,9 @@ export const capabilities = [
   'discovery',
   // `ca`, `legacy_tls` and `auth.oauth` in a target, and the frames `want_token` and `token`.
   'connect_options',
+  // The frames `check_domain`, `domain_checked` and `sample`, `hops` in a result's detail, and `sending` in a
+  // health report.
+  'deliverability',
 ] as const
 export type Capability = (typeof capabilities)[number]
 export type Capabilities = readonly Capability[]

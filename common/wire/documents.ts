@@ -6,6 +6,7 @@ import { type Static, Type } from 'typebox'
 import { assignmentsPerPageMax, resultsPerBatchMax, secretsPerFrameMax } from '../limits.ts'
 import { TokenAnswer, TokenRequest } from './access-token.ts'
 import { Assignment, Job, Reference } from './assignment.ts'
+import { DomainCheckReport, DomainCheckRequest, MessageSample } from './deliverability.ts'
 import { DiscoveryReport, DiscoveryRequest } from './discovery.ts'
 import { BootId, ControlTrip, Health, LateReturn, Overdue, RouteTest, TestResult } from './results.ts'
 import { Base64Url, MailAddress, Nonce, PublicKeyX, strict, Thumbprint, TimeMs, Uuid } from './schema.ts'
@@ -81,6 +82,9 @@ export const documents = {
   secrets: { typ: 'mailscout-secrets+jwt', schema: Secrets },
   discovery_request: { typ: 'mailscout-discovery-request+jwt', schema: DiscoveryRequest },
   discovery_report: { typ: 'mailscout-discovery-report+jwt', schema: DiscoveryReport },
+  domain_check_request: { typ: 'mailscout-domain-check-request+jwt', schema: DomainCheckRequest },
+  domain_check_report: { typ: 'mailscout-domain-check-report+jwt', schema: DomainCheckReport },
+  message_sample: { typ: 'mailscout-message-sample+jwt', schema: MessageSample },
   token_request: { typ: 'mailscout-token-request+jwt', schema: TokenRequest },
   token: { typ: 'mailscout-access-token+jwt', schema: TokenAnswer },
   result_batch: { typ: 'mailscout-results+jwt', schema: ResultBatch },

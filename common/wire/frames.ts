@@ -21,6 +21,8 @@
  *                                 ◄──    token
  *                                 ◄──    discover
  *   discovered                    ──►
+ *                                 ◄──    check_domain
+ *   domain_checked, sample        ──►
  *   either side: error
  */
 
@@ -76,6 +78,10 @@ export const probeFrames = {
   want_token: frame('want_token', { request: CompactJws }),
   /** Answers `discover`. */
   discovered: frame('discovered', { report: CompactJws }),
+  /** Answers `check_domain`. */
+  domain_checked: frame('domain_checked', { report: CompactJws }),
+  /** Capability `deliverability`. */
+  sample: frame('sample', { sample: CompactJws }),
   error: errorFrame,
 } as const
 
@@ -111,6 +117,8 @@ export const coordinatorFrames = {
   secrets: frame('secrets', { secrets: CompactJws }),
   /** Only to probes with the capability `discovery`. */
   discover: frame('discover', { request: CompactJws }),
+  /** Only to probes with the capability `deliverability`. */
+  check_domain: frame('check_domain', { request: CompactJws }),
   /** Answers `want_token`. */
   token: frame('token', { token: CompactJws }),
   certificate: frame('certificate', { certificate: ProbeCertificate }),

@@ -1,6 +1,7 @@
 /** What a probe reports of its tests and of itself. */
 import { type Static, Type } from 'typebox'
 import { serverWordsMax } from '../limits.ts'
+import { Hops } from './hops.ts'
 import {
   DurationMs,
   HostName,
@@ -119,6 +120,8 @@ export const ResultDetail = strict({
   relay: Type.Optional(HostName),
   /** Of a mailbox test in both directions: the one that failed or was slow. Capability `abilities`. */
   direction: Type.Optional(literals('incoming', 'outgoing', 'both')),
+  /** Of a slow test, and of one that a person asked for. Capability `deliverability`. */
+  hops: Type.Optional(Hops),
 })
 export type ResultDetail = Static<typeof ResultDetail>
 
@@ -238,6 +241,17 @@ export const Abilities = strict({
 })
 export type Abilities = Static<typeof Abilities>
 
+/** How a probe sends test messages itself, without a relay. */
+export const Sending = strict({
+  /** Its IP addresses, as far as it knows them. */
+  addresses: Type.Array(Type.String({ maxLength: 45, pattern: '^[0-9a-f.:]+$' }), { maxItems: 8 }),
+  /** The TXT record to publish. `signing`: the probe has found it in DNS. */
+  dkim: nullable(
+    strict({ name: HostName, value: Type.String({ maxLength: 1000 }), signing: Type.Boolean() }),
+  ),
+})
+export type Sending = Static<typeof Sending>
+
 export const Health = strict({
   version: Type.String({ maxLength: 40 }),
   inbox_ok: Type.Boolean(),
@@ -248,5 +262,7 @@ export const Health = strict({
   clock_error_ms: nullable(Type.Number({ minimum: 0, maximum: 1e12 })),
   /** Capability `abilities`. */
   abilities: Type.Optional(Abilities),
+  /** Capability `deliverability`. */
+  sending: Type.Optional(Sending),
 })
 export type Health = Static<typeof Health>

@@ -1,0 +1,57 @@
+/** The deliverability checks, by the names that the probe, the API and `mailscout check` share. */
+
+/** Of what is published. `subject` is empty, except where a comment names it. */
+export const domainChecks = [
+  'dnssec',
+  'mx',
+  'spf',
+  // Subject: `SELECTOR._domainkey.DOMAIN`.
+  'dkim',
+  'dmarc',
+  'mta_sts',
+  'dane',
+  // Subject: `ADDRESS LIST`.
+  'blocklist',
+] as const
+
+/** Of a returned message. `subject` is empty. */
+export const messageChecks = ['message_spf', 'message_dkim', 'message_dmarc', 'reverse_dns', 'tls'] as const
+
+export const checkNames = [...domainChecks, ...messageChecks] as const
+export type CheckName = (typeof checkNames)[number]
+
+/**
+ * `absent`: not set up. Only the coordinator knows whether it once was. `unknown`: could not tell, which
+ * never counts for or against anything.
+ */
+export const checkStatuses = ['good', 'bad', 'absent', 'unknown'] as const
+export type CheckStatus = (typeof checkStatuses)[number]
+
+export const checkTitles: Record<CheckName, string> = {
+  dnssec: 'DNSSEC',
+  mx: 'MX',
+  spf: 'SPF record',
+  dkim: 'DKIM key',
+  dmarc: 'DMARC record',
+  mta_sts: 'MTA-STS',
+  dane: 'DANE',
+  blocklist: 'Blocklist',
+  message_spf: 'SPF',
+  message_dkim: 'DKIM signature',
+  message_dmarc: 'DMARC alignment',
+  reverse_dns: 'Reverse DNS',
+  tls: 'TLS',
+}
+
+export const recordKinds = ['mx', 'spf', 'dkim', 'dmarc', 'mta_sts', 'mta_sts_policy', 'tlsa'] as const
+export type RecordKind = (typeof recordKinds)[number]
+
+export const recordTitles: Record<RecordKind, string> = {
+  mx: 'MX',
+  spf: 'SPF',
+  dkim: 'DKIM key',
+  dmarc: 'DMARC',
+  mta_sts: 'MTA-STS record',
+  mta_sts_policy: 'MTA-STS policy',
+  tlsa: 'TLSA',
+}
