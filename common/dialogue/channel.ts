@@ -2,11 +2,13 @@
  * The socket of a dialogue: opens, upgrades to TLS, writes, and hands out complete replies. Every wait ends
  * with the channel, so that nothing can hang once `end` is called.
  */
+import type { X509Certificate } from 'node:crypto'
 import { isIP, connect as netConnect, type Socket } from 'node:net'
 import {
   checkServerIdentity,
   type PeerCertificate,
   type SecureContext,
+  TLSSocket,
   connect as tlsConnect,
 } from 'node:tls'
 import { errorMessage } from '../errors.ts'
@@ -48,6 +50,7 @@ export type UpgradeOptions = {
 
 /** More unrequested replies than this end the dialogue. The parser limits the size of each. */
 const queuedRepliesMax = 16
+const chainLengthMax = 10
 const goodbyeMs = 1000
 const sessionEnded = new Fault('connection', 'The session has ended.')
 /** How long a greeting that has begun is waited for in the background. */
@@ -148,6 +151,15 @@ export class Channel<Reply> {
   /** What TLS agreed on, also where its certificate was refused. */
   get tls(): TlsReport | undefined {
     return this.#tls
+  }
+
+  /** The certificates that the server sent, its own first. Empty without TLS. */
+  peerChain(): X509Certificate[] {
+    const chain: X509Certificate[] = []
+    let next = this.#socket instanceof TLSSocket ? this.#socket.getPeerX509Certificate() : undefined
+    for (; next !== undefined && chain.length < chainLengthMax; next = next.issuerCertificate)
+      chain.push(next)
+    return chain
   }
 
   /** Upgrades the connection to TLS. All replies must have been taken by then. */
