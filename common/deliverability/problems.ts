@@ -41,6 +41,11 @@ export const problems = {
     'No sender can deliver to that host.',
     'Give the host an A or AAAA record, or remove it from the MX records.',
   ),
+  mx_all_unresolvable: problem(
+    'severe',
+    'No sender can deliver to this domain, and many receivers reject mail from it.',
+    'Give the hosts an A or AAAA record, or correct their names in the MX records.',
+  ),
 
   spf_missing: problem(
     'severe',
@@ -53,6 +58,16 @@ export const problems = {
     'severe',
     `For a sender that is listed past the limit, ${withoutSpf}`,
     'Remove includes that are no longer used, or replace a and mx with ip4 and ip6.',
+  ),
+  spf_void_lookups: problem(
+    'severe',
+    `For a sender that is listed after these terms, ${withoutSpf}`,
+    'Remove the terms whose names no longer exist.',
+  ),
+  spf_broken_term: problem(
+    'severe',
+    `For a sender that is not listed before that term, ${withoutSpf}`,
+    'Remove that term, or have the record that it leads to corrected.',
   ),
   spf_allows_all: problem(
     'warning',
@@ -145,6 +160,21 @@ export const problems = {
     'severe',
     'Microsoft and other senders that check DANE do not deliver to that host.',
     'Publish a TLSA record for the present certificate. Next time, publish it before you change the key.',
+  ),
+  dane_certificate: problem(
+    'severe',
+    'Microsoft and other senders that check DANE do not deliver to that host.',
+    "Install a current certificate for the host's name.",
+  ),
+  dane_no_tls: problem(
+    'severe',
+    'Microsoft and other senders that check DANE do not deliver to that host.',
+    'Offer STARTTLS on that host, or remove its TLSA records.',
+  ),
+  dane_unusable: problem(
+    'advice',
+    'Nobody rejects mail for this, but senders do not verify the certificate.',
+    'Publish a record of the form "3 1 1", with the SHA-256 hash of the public key.',
   ),
 
   listed: problem(

@@ -40,7 +40,7 @@ export type SendingAddress = Static<typeof SendingAddress>
 export const Blocklist = strict({
   name: Text(100),
   zone: HostName,
-  /** Whose return codes apply (deliverability/blocklists.ts). */
+  /** Whose return codes apply (probe/deliverability/domain/blocklist-codes.ts). */
   codes: literals('spamhaus', 'standard'),
 })
 export type Blocklist = Static<typeof Blocklist>

@@ -1,0 +1,182 @@
+/** Runs all checks of what a domain publishes, and of its sending addresses. */
+import { setMaxListeners } from 'node:events'
+import type { CheckName } from '../../../common/deliverability/checks.ts'
+import { domainCheckLimits as limits } from '../../../common/deliverability/limits.ts'
+import { normalName } from '../../../common/dns/records.ts'
+import { isWithin } from '../../../common/domains.ts'
+import type {
+  CheckResult,
+  DomainCheckReport,
+  DomainCheckRequest,
+} from '../../../common/wire/deliverability.ts'
+import { checkBlocklist } from './blocklist.ts'
+import { checkDane } from './dane.ts'
+import { checkDkimKey } from './dkim.ts'
+import { checkDmarc } from './dmarc.ts'
+import { checkDnssec, type DnssecOutcome } from './dnssec.ts'
+import { findMailHosts, hasNoAddress } from './mail-hosts.ts'
+import { checkMtaSts } from './mta-sts.ts'
+import { checkMx } from './mx.ts'
+import { createNetwork, type DomainCheckOptions, type DomainNetwork } from './network.ts'
+import { ascii, nameCharsMax, recordOf } from './records.ts'
+import { checkSpf } from './spf.ts'
+import { absent, lookupFailed, type Outcome, outcome, unknown, type Verdict } from './verdict.ts'
+
+export type { DomainCheckOptions }
+
+type Checked = Outcome & { check: CheckName; subject: string }
+type Context = DomainCheckOptions & DomainNetwork
+type OwnOutcomes = Record<'mx' | 'spf' | 'dmarc' | 'mta_sts' | 'dane', Outcome>
+
+/** All I/O ends at the abort, and the checks then need a moment to say what is unfinished. */
+const windUpMs = 1000
+
+/** Never rejects. What is unfinished at the time limit, or when `signal` aborts, is `unknown`. */
+export async function checkDomain(
+  request: DomainCheckRequest,
+  options: DomainCheckOptions,
+  connect: (options: DomainCheckOptions) => DomainNetwork = createNetwork,
+): Promise<DomainCheckReport> {
+  const deadline = new AbortController()
+  const cancel = options.runtime.setTimer(limits.ms - windUpMs, () => deadline.abort())
+  const bounded = { ...options, signal: AbortSignal.any([options.signal, deadline.signal]) }
+  setMaxListeners(0, bounded.signal)
+  const context = { ...bounded, ...connect(bounded) }
+  const parts = await Promise.all([
+    request.customer_id === null ? [] : checkPublished(request, context),
+    checkBlocklists(request, context),
+  ]).finally(cancel)
+  const checked = distinct(parts.flat(), ({ check, subject }) => `${check} ${subject}`)
+  const records = distinct(
+    checked.flatMap(({ records }) => records),
+    ({ kind, name }) => `${kind} ${name}`,
+  )
+  return {
+    domain_id: request.domain_id,
+    results: checked.slice(0, limits.results).map(resultOf),
+    records: records.slice(0, limits.records),
+  }
+}
+
+async function checkPublished(request: DomainCheckRequest, context: Context): Promise<Checked[]> {
+  const domain = normalName(request.domain)
+  const dnssec = await checkDnssec(domain, context)
+  const checkKey = async ({ selector, domain: signer }: DomainCheckRequest['selectors'][number]) => {
+    const name = normalName(`${selector}._domainkey.${signer}`)
+    const isHidden = dnssec.verdict.status === 'bad' && isWithin(name, [domain])
+    const result = isHidden ? behindBrokenDnssec(domain) : await safely(checkDkimKey(name, context.dns))
+    return checked('dkim', result, name)
+  }
+  const [own, keys] = await Promise.all([
+    checkOwnRecords(domain, dnssec, context),
+    Promise.all(request.selectors.slice(0, limits.selectors).map(checkKey)),
+  ])
+  return [
+    checked('dnssec', outcome(dnssec.verdict)),
+    ...(['mx', 'spf'] as const).map((check) => checked(check, own[check])),
+    ...keys,
+    ...(['dmarc', 'mta_sts', 'dane'] as const).map((check) => checked(check, own[check])),
+  ]
+}
+
+async function checkOwnRecords(
+  domain: string,
+  dnssec: DnssecOutcome,
+  context: Context,
+): Promise<OwnOutcomes> {
+  if (dnssec.verdict.status === 'bad') {
+    const hidden = behindBrokenDnssec(domain)
+    return { mx: hidden, spf: hidden, dmarc: hidden, mta_sts: hidden, dane: hidden }
+  }
+  if (dnssec.mx.status === 'no_name') return missingDomain(domain)
+  const [spf, dmarc, delivery] = await Promise.all([
+    safely(checkSpf(domain, context.dns)),
+    safely(checkDmarc(domain, context.dns)),
+    checkDelivery(domain, dnssec, context),
+  ])
+  return { spf, dmarc, ...delivery }
+}
+
+/** The checks that depend on the MX hosts. */
+async function checkDelivery(domain: string, { mx, verdict: dnssec }: DnssecOutcome, network: Context) {
+  if (mx.status === 'failed') {
+    const failure = lookupFailed('MX', domain, mx)
+    const mta_sts = await safely(checkMtaSts(domain, failure, network))
+    return { mx: outcome(failure), mta_sts, dane: outcome(failure) }
+  }
+  const all = await findMailHosts(domain, mx.records, network.dns)
+  // A host without an address is for the MX check alone to report.
+  const hosts = all.filter((host) => !hasNoAddress(host))
+  const [mta_sts, dane] = await Promise.all([
+    safely(checkMtaSts(domain, hosts, network)),
+    mx.secure
+      ? safely(checkDane(hosts, { domain, network, nowMs: network.runtime.wallMs() }))
+      : outcome(daneWithoutDnssec(domain, dnssec)),
+  ])
+  // A host without STARTTLS fails both, and has one repair.
+  const isSameCause = dane.verdict.code === 'dane_no_tls' && mta_sts.verdict.code === 'mta_sts_tls'
+  const deferred = unknown(`${dane.verdict.detail} The MTA-STS check reports that.`)
+  return {
+    mx: checkMx(domain, mx.records, all),
+    mta_sts,
+    dane: isSameCause ? { ...dane, verdict: deferred } : dane,
+  }
+}
+
+const daneWithoutDnssec = (domain: string, dnssec: Verdict): Verdict =>
+  dnssec.status === 'absent'
+    ? absent('dane_missing', `DANE needs DNSSEC, which ${domain} does not have.`)
+    : dnssec
+
+const behindBrokenDnssec = (domain: string): Outcome =>
+  outcome(unknown(`This cannot be checked while DNSSEC is broken for ${domain}.`))
+
+/** Such as an internal name. */
+function missingDomain(domain: string): OwnOutcomes {
+  const detail = `${domain} does not exist in DNS.`
+  return {
+    mx: outcome(absent('mx_missing', detail), recordOf('mx', domain, [])),
+    spf: outcome(absent('spf_missing', detail), recordOf('spf', domain, [])),
+    dmarc: outcome(absent('dmarc_missing', detail), recordOf('dmarc', `_dmarc.${domain}`, [])),
+    mta_sts: outcome(absent('mta_sts_missing', detail), recordOf('mta_sts', `_mta-sts.${domain}`, [])),
+    dane: outcome(absent('dane_missing', detail)),
+  }
+}
+
+function checkBlocklists(
+  { addresses, blocklists }: DomainCheckRequest,
+  context: Context,
+): Promise<Checked[]> {
+  const options = { ...context, dns: context.blocklistDns }
+  return Promise.all(
+    addresses.slice(0, limits.addresses).flatMap((sender) =>
+      blocklists.slice(0, limits.blocklists).map(async (list) => {
+        const result = await safely(checkBlocklist(sender, list, options).then((verdict) => outcome(verdict)))
+        return checked('blocklist', result, `${sender.address} ${list.name}`)
+      }),
+    ),
+  )
+}
+
+/** Input that a parser does not expect costs one check, not the report. The error may quote a key. */
+const safely = (check: Promise<Outcome>): Promise<Outcome> =>
+  check.catch(() => outcome(unknown('The check ended with an unexpected error.')))
+
+const checked = (check: CheckName, result: Outcome, subject = ''): Checked => ({
+  ...result,
+  check,
+  subject: subject.slice(0, nameCharsMax),
+})
+
+const distinct = <T>(items: readonly T[], keyOf: (item: T) => string): T[] => [
+  ...new Map(items.map((item) => [keyOf(item), item])).values(),
+]
+
+function resultOf({ check, subject, verdict }: Checked): CheckResult {
+  // The operator names the lists. All other details quote strangers.
+  const text = check === 'blocklist' ? verdict.detail : ascii(verdict.detail)
+  if (text.length <= limits.detailChars) return { check, subject, ...verdict, detail: text }
+  const start = text.slice(0, limits.detailChars - 3)
+  const end = start.lastIndexOf('. ')
+  return { check, subject, ...verdict, detail: end > 0 ? start.slice(0, end + 1) : `${start}...` }
+}

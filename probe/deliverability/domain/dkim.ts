@@ -1,0 +1,55 @@
+/** Whether a selector has a key that receivers can use (RFC 6376 §3.6.1). */
+import { getPublicKey } from 'mailauth/lib/tools.js'
+import type { DnsClient } from '../../../common/dns/client.ts'
+import { normalTags, recordOf } from './records.ts'
+import {
+  absent,
+  bad,
+  good,
+  lookupFailed,
+  type Outcome,
+  outcome,
+  parsedCharsMax,
+  tooLong,
+  type Verdict,
+} from './verdict.ts'
+
+/** RFC 8301 §3.2 */
+const rsaBitsMin = 1024
+
+/** `name`: `SELECTOR._domainkey.DOMAIN`. */
+export async function checkDkimKey(name: string, dns: DnsClient): Promise<Outcome> {
+  const answer = await dns.ask(name, 'TXT')
+  if (answer.status === 'failed') return outcome(lookupFailed('TXT', name, answer))
+  const values = answer.records.map((text) => normalTags(text))
+  return outcome(await judge(name, answer.records), recordOf('dkim', name, values))
+}
+
+async function judge(name: string, texts: readonly string[]): Promise<Verdict> {
+  const [text] = texts
+  const unusable = (detail: string) => bad('dkim_key_unusable', detail)
+  if (text === undefined) return absent('dkim_key_unusable', `No key is published at ${name}.`)
+  if (texts.length > 1)
+    return unusable(`${name} has ${texts.length} TXT records, and a receiver may read any one of them.`)
+  if (text.length > parsedCharsMax) return tooLong(`The record at ${name}`)
+  if (normalTags(text).split('; ').includes('p='))
+    return unusable(`The key at ${name} is revoked: its p tag is empty.`)
+  try {
+    const options = { strict: true, hashAlgo: 'sha256' }
+    const { keyType, modulusLength: bits = 0 } = await getPublicKey(
+      'DKIM',
+      name,
+      1,
+      async () => [[text]],
+      options,
+    )
+    if (keyType === 'ed25519') return good(`${name} has an Ed25519 key.`)
+    const detail = `${name} has an RSA key of ${bits} bits.`
+    return bits < rsaBitsMin ? bad('dkim_weak', detail) : good(detail)
+  } catch (error) {
+    const { code } = error as { code?: string }
+    if (code === 'EINVALIDHASH') return bad('dkim_weak', `The h tag at ${name} does not allow SHA-256.`)
+    if (code === 'EINVALIDSERVICE') return unusable(`The s tag at ${name} does not allow e-mail.`)
+    return unusable(`The record at ${name} is not a valid DKIM key. It may have been cut off.`)
+  }
+}

@@ -1,0 +1,32 @@
+/** Whether the MX records lead to hosts that exist. Whether these answer is for the monitors to say. */
+import type { Mx } from '../../../common/dns/records.ts'
+import { type Host, hasNoAddress } from './mail-hosts.ts'
+import { recordOf } from './records.ts'
+import { absent, bad, good, listed, lookupFailed, type Outcome, outcome, type Verdict } from './verdict.ts'
+
+export function checkMx(domain: string, records: readonly Mx[], hosts: readonly Host[]): Outcome {
+  const values = records.map(({ priority, exchange }) => `${priority} ${exchange || '.'}`)
+  return outcome(judge(domain, records, hosts), recordOf('mx', domain, values))
+}
+
+function judge(domain: string, records: readonly Mx[], hosts: readonly Host[]): Verdict {
+  if (records.length === 0) return absent('mx_missing', `${domain} has no MX record.`)
+  if (hosts.length === 0)
+    return bad('mx_null', `${domain} has a null MX record, which says that it accepts no mail.`)
+  const missing = hosts.filter(hasNoAddress).map(({ name }) => name)
+  if (missing.length > 0) {
+    const code = missing.length === hosts.length ? 'mx_all_unresolvable' : 'mx_unresolvable'
+    return bad(code, `There is no A or AAAA record for ${named(missing)}.`)
+  }
+  if (records.some(({ exchange }) => exchange === ''))
+    return bad(
+      'mx_unresolvable',
+      `${domain} has a null MX record, with the host ".", beside other MX records.`,
+    )
+  const uncertain = hosts.find(({ failure }) => failure !== undefined)
+  if (uncertain?.failure) return lookupFailed('address', uncertain.name, uncertain.failure)
+  return good(`Mail goes to ${listed(hosts.map(({ name }) => name))}.`)
+}
+
+const named = (names: readonly string[]): string =>
+  `the MX ${names.length === 1 ? 'host' : 'hosts'} ${listed(names)}`

@@ -1,0 +1,50 @@
+/** Finds the SPF record among TXT records, and reads its terms (RFC 7208 §4.5, §4.6). */
+import { validateTerms } from 'mailauth/lib/spf/syntax.js'
+import { quoted } from './verdict.ts'
+
+export type SpfTerm = {
+  text: string
+  /** Its qualifier is `+`. */
+  passes: boolean
+  /** A mechanism, or `redirect`. */
+  kind: string
+  /** The domain that it names, if any, without a prefix length. */
+  target: string | undefined
+}
+
+export const spfRecords = (texts: readonly string[]): string[] =>
+  texts.filter((text) => /^v=spf1(?: |$)/i.test(text))
+
+const wordsOf = (record: string): string[] =>
+  record
+    .split(' ')
+    .filter((word) => word !== '')
+    .slice(1)
+
+/** Completes "The SPF record …". One bad term spoils the whole record, wherever it stands. */
+export function syntaxError(record: string): string | undefined {
+  const words = wordsOf(record)
+  const invalid = words.find((word) => /[^ -~]/.test(word) || validateTerms([word]) !== false)
+  if (invalid !== undefined) return `has the invalid term ${quoted(invalid)}`
+  return validateTerms(words) === false ? undefined : 'has more than one redirect or exp'
+}
+
+/** The terms of a valid record that a receiver evaluates for an address that matches none, in order. */
+export function evaluatedTerms(record: string): SpfTerm[] {
+  const terms = wordsOf(record).map((text) => {
+    const [, qualifier, name = '', separator, rest = ''] = /^([-+~?]?)([^:/=]*)([:=]?)(.*)$/.exec(text) ?? []
+    const target = separator === '' ? undefined : rest.replace(/(?:\/\d{1,3})?(?:\/\/\d{1,3})?$/, '')
+    return {
+      text,
+      passes: qualifier === '' || qualifier === '+',
+      kind: name.toLowerCase(),
+      target: target?.replace(/\.$/, '').toLowerCase(),
+      isModifier: separator === '=',
+    }
+  })
+  const mechanisms = terms.filter(({ isModifier }) => !isModifier)
+  const all = mechanisms.findIndex(({ kind }) => kind === 'all')
+  // §5.1: with `all`, later mechanisms and the redirect are ignored.
+  if (all >= 0) return mechanisms.slice(0, all + 1)
+  return [...mechanisms, ...terms.filter(({ kind }) => kind === 'redirect')]
+}

@@ -1,0 +1,86 @@
+/** Compares TLSA records with the certificates that a mail server presents (RFC 7672 §3). */
+import { createHash, createPublicKey, type KeyObject, X509Certificate } from 'node:crypto'
+import type { Tlsa } from '../../../common/dns/records.ts'
+
+const [trustAnchor, endEntity] = [2, 3]
+const [wholeCertificate, publicKey] = [0, 1]
+const exact = 0
+const digests: Record<number, { name: string; hexLength: number }> = {
+  1: { name: 'sha256', hexLength: 64 },
+  2: { name: 'sha512', hexLength: 128 },
+}
+
+export const formatTlsa = ({ usage, selector, matchingType, data }: Tlsa): string =>
+  `${usage} ${selector} ${matchingType} ${data}`
+
+/** Usages 0 and 1 rely on public authorities, on which mail servers do not agree (§3.1.3). */
+export const isUsable = ({ usage, selector, matchingType, data }: Tlsa): boolean =>
+  (usage === trustAnchor || usage === endEntity) &&
+  (selector === wholeCertificate || selector === publicKey) &&
+  (matchingType === exact ? data !== '' : data.length === digests[matchingType]?.hexLength)
+
+function dataOf(certificate: X509Certificate, selector: number, matchingType: number): string {
+  const bytes =
+    selector === publicKey ? certificate.publicKey.export({ type: 'spki', format: 'der' }) : certificate.raw
+  const digest = digests[matchingType]
+  return digest === undefined ? bytes.toString('hex') : createHash(digest.name).update(bytes).digest('hex')
+}
+
+/** The record that RFC 7672 recommends for this certificate. */
+export const recommendedTlsa = (certificate: X509Certificate): string =>
+  `3 1 1 ${dataOf(certificate, publicKey, 1)}`
+
+/** `names`: the certificate may be for any of them. */
+export type Presented = { chain: readonly X509Certificate[]; names: readonly string[]; nowMs: number }
+/** The last two: the trust anchor matches, but the certificate that it has issued is refused. */
+export type Match = 'match' | 'mismatch' | 'wrong_name' | 'expired'
+
+/** For a usable record. */
+export function matchTlsa(record: Tlsa, { chain, names, nowMs }: Presented): Match {
+  const [leaf] = chain
+  if (leaf === undefined) return 'mismatch'
+  const isMeant = (certificate: X509Certificate) =>
+    dataOf(certificate, record.selector, record.matchingType) === record.data
+  // §3.1.1: neither the name nor the dates count.
+  if (record.usage === endEntity) return isMeant(leaf) ? 'match' : 'mismatch'
+  const path = pathFrom(leaf, chain)
+  const key = anchorKey(record)
+  const top = path.findIndex((certificate, at) => {
+    const issuer = path[at + 1]
+    return (issuer !== undefined && isMeant(issuer)) || (key !== undefined && certificate.verify(key))
+  })
+  if (top < 0) return 'mismatch'
+  const isCurrent = ({ validFromDate, validToDate }: X509Certificate) =>
+    validFromDate.getTime() <= nowMs && nowMs <= validToDate.getTime()
+  if (!path.slice(0, top + 1).every(isCurrent)) return 'expired'
+  return names.some((name) => leaf.checkHost(name, { partialWildcards: false })) ? 'match' : 'wrong_name'
+}
+
+/** The leaf and its issuers. Servers send them in any order. */
+function pathFrom(leaf: X509Certificate, chain: readonly X509Certificate[]): X509Certificate[] {
+  const path = [leaf]
+  for (const certificate of path) {
+    const issuer = chain.find(
+      (other) =>
+        !path.includes(other) &&
+        other.ca &&
+        certificate.checkIssued(other) &&
+        certificate.verify(other.publicKey),
+    )
+    if (issuer !== undefined) path.push(issuer)
+  }
+  return path
+}
+
+/** An anchor that is published in full need not be in the chain (RFC 7671 §5.2.2, §5.2.3). */
+function anchorKey({ selector, matchingType, data }: Tlsa): KeyObject | undefined {
+  if (matchingType !== exact) return undefined
+  const der = Buffer.from(data, 'hex')
+  try {
+    return selector === publicKey
+      ? createPublicKey({ key: der, format: 'der', type: 'spki' })
+      : new X509Certificate(der).publicKey
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,56 @@
+/** What one check concludes, and the phrases that several checks use. */
+import type { CheckStatus } from '../../../common/deliverability/checks.ts'
+import type { ProblemCode } from '../../../common/deliverability/problems.ts'
+import type { DnsFailure, FailedAnswer } from '../../../common/dns/records.ts'
+import type { DomainRecord } from '../../../common/wire/deliverability.ts'
+
+export type Verdict = { status: CheckStatus; code?: ProblemCode; detail: string }
+/** `records`: what the check has read on the way. */
+export type Outcome = { verdict: Verdict; records: DomainRecord[] }
+
+export const good = (detail: string): Verdict => ({ status: 'good', detail })
+export const bad = (code: ProblemCode, detail: string): Verdict => ({ status: 'bad', code, detail })
+export const absent = (code: ProblemCode, detail: string): Verdict => ({ status: 'absent', code, detail })
+export const unknown = (detail: string): Verdict => ({ status: 'unknown', detail })
+
+export const outcome = (verdict: Verdict, ...records: DomainRecord[]): Outcome => ({ verdict, records })
+
+/** Each completes "The look-up …". */
+export const failureWords: Record<DnsFailure, string> = {
+  servfail: 'failed with SERVFAIL',
+  refused: 'was refused by the resolver',
+  timeout: 'timed out',
+  unreachable: 'did not reach the resolver',
+  malformed: 'got a malformed response',
+  budget: 'was skipped, because the check had used up its look-ups',
+  aborted: 'did not finish in time',
+}
+
+export const lookupFailed = (type: string, name: string, { reason }: FailedAnswer): Verdict =>
+  unknown(`The ${type} look-up of ${name} ${failureWords[reason]}.`)
+
+/** Some patterns in mailauth take quadratic time, and no real record comes near this length. */
+export const parsedCharsMax = 8192
+export const tooLong = (what: string): Verdict =>
+  unknown(`${what} has more than ${parsedCharsMax} characters, and was not checked.`)
+
+export const quoted = (text: string): string => `"${text.length > 80 ? `${text.slice(0, 80)}...` : text}"`
+
+const listedMax = 5
+
+/** `a, b and c`. A long list ends in `and 3 more`. */
+export function listed(items: readonly string[]): string {
+  const shown =
+    items.length > listedMax ? [...items.slice(0, listedMax), `${items.length - listedMax} more`] : items
+  return shown.length < 2 ? shown.join('') : `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}`
+}
+
+/** The gravest of several verdicts: bad, unknown, good, absent. Those that are alike share the detail. */
+export function gravest(verdicts: readonly Verdict[]): Verdict | undefined {
+  const [first] = (['bad', 'unknown', 'good', 'absent'] as const).flatMap((status) =>
+    verdicts.filter((verdict) => verdict.status === status),
+  )
+  if (first === undefined) return undefined
+  const alike = verdicts.filter(({ status, code }) => status === first.status && code === first.code)
+  return { ...first, detail: [...new Set(alike.map(({ detail }) => detail))].join(' ') }
+}
