@@ -11,6 +11,8 @@ import { sendNextPage } from './flow/alerts/send-sms.ts'
 import type { ChannelContext } from './flow/alerts/send-to-channel.ts'
 import { reviewSmsAllowances } from './flow/alerts/sms-allowance.ts'
 import type { DatabaseContext } from './flow/context.ts'
+import { reviewListedProbes } from './flow/domains/listed-probes.ts'
+import { orderDomainChecks } from './flow/domains/order-checks.ts'
 import { reviewFindingsNext } from './flow/findings/review.ts'
 import { assignNext, reviewAssignments } from './flow/fleet/assign.ts'
 import { reviewFleet } from './flow/fleet/fleet.ts'
@@ -26,6 +28,7 @@ import type { Due } from './store/db/clock.ts'
 import type { Database } from './store/db/database.ts'
 import { tidyUp } from './store/db/housekeeping.ts'
 import { shares, Turns } from './store/db/turns.ts'
+import { hastenChecksForIncidents } from './store/domains/schedule.ts'
 import { nextAssignmentDue } from './store/fleet/assignments.ts'
 import { beat, signOff } from './store/fleet/probe-link.ts'
 import { nextJudgementDue } from './store/incidents/judging.ts'
@@ -87,6 +90,7 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
     assign: new Turns(shares.assignments, runtime),
     resume: new Turns(shares.resumes, runtime),
     findings: new Turns(shares.findings, runtime),
+    domains: new Turns(shares.domains, runtime),
   }
   const sms = { ...context, outgoing: new Outgoing() }
   const workers = {
@@ -115,6 +119,12 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
       'findings',
       1,
       () => reviewFindingsNext(context, turns.findings),
+      async () => null,
+    ),
+    domains: start(
+      'domains',
+      1,
+      () => orderDomainChecks(context, turns.domains),
       async () => null,
     ),
     customers: start('customer actions', 1, continueCustomerAction, async () => null),
@@ -161,6 +171,8 @@ function startReviews(context: WorkContext): Stop {
     every(reviewMs, 'reviewing assignments', () => reviewAssignments(context)),
     every(reviewMs, 'reviewing the fleet', () => reviewFleet(context)),
     every(reviewMs, 'alerting of rejected probes', () => alertOfRejectedProbes(context)),
+    every(reviewMs, 'reviewing listed probes', () => reviewListedProbes(context)),
+    every(reviewMs, 'checking the domains of incidents', () => hastenChecksForIncidents(database.system)),
     every(reviewMs, 'sending reminders', () => sendReminders(context)),
     every(reviewMs, 'counting SMS', () => reviewSmsAllowances(context)),
     every(tidyMs, 'turning the weeks of results', () => turnWeeks(context, context.retentionDays)),

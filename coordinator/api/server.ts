@@ -41,6 +41,8 @@ import { registerCallbacks } from './callbacks/routes.ts'
 import { withConnectionShares } from './connection-share.ts'
 import type { ApiContext, ApiServer } from './context.ts'
 import { serveDashboard } from './dashboard.ts'
+import { registerDomainChanges } from './domains/changes.ts'
+import { registerDomains } from './domains/domains.ts'
 import { registerFindings } from './findings/findings.ts'
 import { registerMailAccount } from './fleet/mail-account.ts'
 import { registerOperations } from './fleet/operations.ts'
@@ -172,6 +174,8 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerResponder(app, context)
   registerIncidents(app, context)
   registerFindings(app, context)
+  registerDomains(app, context)
+  registerDomainChanges(app, context)
   registerPages(app, context)
   registerMaintenanceWindows(app, context)
   registerProbes(app, context)

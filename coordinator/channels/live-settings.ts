@@ -4,6 +4,7 @@
 
 import type { Reference } from '../../common/wire/assignment.ts'
 import type { ChannelKind } from '../core/alerts/channels.ts'
+import type { BlocklistSetting } from '../core/domains/blocklists.ts'
 import type { Destination, Outlets } from './channel.ts'
 
 /** `address`: as it may be shown. */
@@ -13,6 +14,7 @@ export type LiveSettings = Outlets & {
   /** Who is told of our own trouble. If nobody is, it is only logged. */
   readonly operator: readonly OperatorDestination[]
   readonly references: readonly Reference[]
+  readonly blocklists: readonly BlocklistSetting[]
   /** Null: none is set. */
   readonly publicUrl: string | null
   /** Calls `listener` after each change. Returns how to stop that. */

@@ -13,12 +13,15 @@ export const Notice = Type.Object({
       "`filed_as_junk`: replies land in a probe's spam folder; clears when one reaches the inbox. " +
       '`certificate_expires`: a certificate expires within 21 days or a quarter of its lifetime, whichever ' +
       'is shorter. `near_limit`: the mailbox has reached a `warn` threshold. `oauth_rejected`: the ' +
-      'provider gives no access token for the login, so nothing is tested',
+      'provider gives no access token for the login, so nothing is tested. `dnssec`, `mx`, `spf`, `dkim`, ' +
+      '`dmarc`, `mta_sts`, `dane`, `blocklisted`, `reverse_dns`, `outgoing_tls`: a deliverability check of ' +
+      "the monitor's domain fails (see `/domains`)",
     'route_failing',
   ),
   urgency: field(
     oneOf(...urgencies),
-    'How urgent it is. An expiring certificate is `high` for its last 3 days and `highest` on its last day',
+    'How urgent it is. An expiring certificate is `high` for its last 3 days and `highest` on its last ' +
+      'day. A deliverability problem is `high` if it is severe: large providers reject mail because of it',
     'normal',
   ),
   probe_id: ProbeId,

@@ -1,4 +1,5 @@
 import { Type } from 'typebox'
+import { domainCheckLimits } from '../../common/deliverability/limits.ts'
 import { countries } from '../core/sms/phone-numbers.ts'
 import { NewDestination, ShownDestination } from './destinations.ts'
 import { MailAccount } from './mail-account.ts'
@@ -38,6 +39,14 @@ const Reference = query({
   address: mailbox('The test address on the reference server', 'scout@reference.example'),
   host: Type.Optional(host('The server to connect to instead of the MX', 'mx.reference.example')),
   port: Type.Optional(port('Its port', 25)),
+})
+
+const Blocklist = query({
+  zone: Type.With(host('The DNS zone of a list of IP addresses', 'zen.spamhaus.org'), {
+    maxLength: 100,
+    expects: 'a DNS zone',
+  }),
+  secret: Type.Optional(secret('The access key, if the list wants one in front of its zone')),
 })
 
 const networks = (description: string) =>
@@ -86,6 +95,12 @@ const settings = {
   references: Type.Array(Reference, {
     maxItems: 20,
     description: 'The reference servers for probe self-checks',
+  }),
+  blocklists: Type.Array(Blocklist, {
+    maxItems: domainCheckLimits.blocklists,
+    description:
+      "The DNS blocklists that customers' and probes' sending addresses are looked up in. Check " +
+      "each list's terms of use first",
   }),
 }
 const destinations = 'Where the operator is alerted, in addition to `operator_phone`'

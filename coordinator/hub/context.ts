@@ -38,6 +38,8 @@ export type Session = {
   takenUntilMore: number
   /** In a backlog of jobs: when, on the monotonic clock, each customer's first ones are looked up again. */
   nextFairReadMs?: number
+  /** The deliverability reports that wait to be stored. */
+  checkReports?: { waiting: number }
   /** Of the timer for the next job that waits for its turn. */
   cancelNextTurn?: () => void
 }

@@ -16,6 +16,7 @@ import { version as ownVersion } from '../version.ts'
 import { sendToken } from './access-tokens.ts'
 import type { HubContext, LinkContext, Session } from './context.ts'
 import { receiveDiscovery, sendDiscoveries } from './discoveries.ts'
+import { receiveCheckFrame } from './domain-checks.ts'
 import { type Challenged, challenge, checkProof, currentCertificate, enrol, signedBy } from './handshake.ts'
 import { noteJobTaken, sendJobs, sendPages } from './orders.ts'
 import { sendSecrets } from './secrets.ts'
@@ -97,6 +98,9 @@ async function receiveReport(context: LinkContext, session: Session, frame: Prob
       return await sendToken(context, session, frame)
     case 'discovered':
       return await receiveDiscovery(context, session, frame)
+    case 'domain_checked':
+    case 'sample':
+      return receiveCheckFrame(context, session, frame)
     case 'job_taken':
       return await noteJobTaken(context, session, frame.job_id)
     case 'job_progress':

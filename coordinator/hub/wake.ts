@@ -6,6 +6,7 @@ import { findProbe } from '../store/fleet/probe-link.ts'
 import { closeCodes } from './close-codes.ts'
 import type { HubContext, Session } from './context.ts'
 import { sendDiscoveries } from './discoveries.ts'
+import { sendDomainChecks } from './domain-checks.ts'
 import { sendJobs, sendManifest } from './orders.ts'
 
 /** Returns how to stop it. */
@@ -20,26 +21,27 @@ export async function wakeSessions(
   const fail = (error: unknown) => logger.error({ err: error }, `probe link: ${errorMessage(error)}`)
 
   const onProbeChanged = async (payload: string) => {
-    const { probe_id, orders, discoveries } = JSON.parse(payload) as Channels['probe']
+    const { probe_id, orders, ...also } = JSON.parse(payload) as Channels['probe']
     const session = sessions.get(probe_id)
     // Another coordinator may hold its session.
     if (session === undefined) return
     if (orders !== undefined) stale.set(session, joined(stale.get(session) ?? [], orders))
-    await wake(session, discoveries)
+    await wake(session, also)
   }
-  const wake = async (session: Session, withDiscoveries = false) => {
+  const wake = async (session: Session, also: Pick<Channels['probe'], 'discoveries' | 'domains'> = {}) => {
     // The probe was retired, or its key was taken away so that it can enrol again.
     if ((await findProbe(database.system, session.probe.id))?.key_id !== session.probe.key_id)
       return session.socket.close(closeCodes.policy, 'PROBE_UNKNOWN')
     await sendJobs(context, session)
-    if (withDiscoveries) await sendDiscoveries(context, session)
+    if (also.discoveries) await sendDiscoveries(context, session)
+    if (also.domains) await sendDomainChecks(context, session)
     await updateManifest(session)
   }
   // Notifications may have been missed before the connection that listens was made.
   const onListening = () => {
     for (const session of sessions.values()) {
       stale.set(session, 'all')
-      wake(session, true).catch(fail)
+      wake(session, { discoveries: true, domains: true }).catch(fail)
     }
   }
   const unlisten = await database.listen(

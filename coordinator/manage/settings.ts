@@ -8,6 +8,7 @@ import { readServerUrl } from '../channels/fields.ts'
 import { type GatewaySettings, readGateways } from '../channels/sms/gateways/config.ts'
 import type { VoiceAccount } from '../channels/voice/account.ts'
 import type { SettingsChange, Smtp, Voice } from '../contract/settings.ts'
+import { type BlocklistSetting, withKeyApart, zoneFault } from '../core/domains/blocklists.ts'
 import { readPhone } from '../core/sms/phone-numbers.ts'
 import type { FromEnvironment } from '../settings/installation-settings.ts'
 import { withMasks, withoutMasks } from '../settings/masks.ts'
@@ -95,6 +96,7 @@ function readChange(tx: Tx, change: Change, before: StoredSettings): Partial<Sav
     ...(smtp !== undefined && { smtp: smtp && readSmtp(unmasked('smtp', smtp, before.smtp)) }),
     ...(voice !== undefined && { voice: voice && readVoice(unmasked('voice', voice, before.voice)) }),
     ...(references && { references }),
+    ...(change.blocklists && { blocklists: readBlocklists(change.blocklists, before.blocklists) }),
     ...(destinations && {
       operator_destinations: readDestinations(tx, destinations, {
         ...reading,
@@ -146,6 +148,18 @@ function readSmsGateways(
       return { field: `sms_gateways.${index}${path}`, message }
     }),
   )
+}
+
+function readBlocklists(typed: readonly BlocklistSetting[], before: readonly BlocklistSetting[]) {
+  return typed.map(withKeyApart).map((list, index, all) => {
+    const path = `blocklists.${index}`
+    const isSame = ({ zone }: BlocklistSetting) => zone === list.zone
+    const fault = all.findIndex(isSame) < index ? 'is in the list twice' : zoneFault(list.zone)
+    if (fault !== undefined) throw fieldFault(`${path}.zone`, fault)
+    const whole = unmasked(path, list, before.find(isSame))
+    if (whole.secret === undefined || /^[\w-]{1,63}$/.test(whole.secret)) return whole
+    throw fieldFault(`${path}.secret`, 'must be at most 63 letters, digits or hyphens')
+  })
 }
 
 const ports = { starttls: 587, implicit: 465, none: 25 }

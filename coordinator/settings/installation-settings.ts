@@ -89,6 +89,10 @@ export class InstallationSettings implements LiveSettings {
     return this.#stored.voice
   }
 
+  get blocklists() {
+    return this.#stored.blocklists
+  }
+
   get references(): readonly Reference[] {
     return this.environment.references ?? this.#stored.references
   }

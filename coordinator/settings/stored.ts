@@ -7,6 +7,7 @@ import type { SmtpAccount } from '../channels/email/account.ts'
 import type { GatewaySettings } from '../channels/sms/gateways/config.ts'
 import type { ShownDestination } from '../channels/stored-destination.ts'
 import type { VoiceAccount } from '../channels/voice/account.ts'
+import type { BlocklistSetting } from '../core/domains/blocklists.ts'
 import type { SecretKeys } from '../secret-keys.ts'
 import type { SettingRow } from '../store/access/settings.ts'
 import type { MailAccount } from './mail-account.ts'
@@ -18,6 +19,7 @@ export type StoredSettings = {
   smtp: SmtpAccount | null
   voice: VoiceAccount | null
   references: Reference[]
+  blocklists: BlocklistSetting[]
   operator_destinations: StoredDestination[]
   /** The contact whose methods the operator's destinations are a copy of. `none`: the operator chose them. */
   operator_contact_id: string | null
@@ -33,6 +35,7 @@ export const noSettings: StoredSettings = {
   smtp: null,
   voice: null,
   references: [],
+  blocklists: [],
   operator_destinations: [],
   operator_contact_id: null,
   public_url: null,

@@ -25,6 +25,7 @@ export const bareFacts: ReadinessFacts = {
   unanswered: { count: 0, first: [] },
   busy_mailboxes: [],
   loaded_probes: [],
+  listed_probes: [],
   long_pending: { count: 0, first: [] },
   operator_phone: null,
   operator_tests: [],

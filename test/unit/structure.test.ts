@@ -126,7 +126,8 @@ test('the core decides without I/O: it imports itself, plain parts of common, a 
   const allowed = (target: string) =>
     target.startsWith('coordinator/core/') ||
     /^common\/(certificate-warning|domains|durations|limits|timetable|errors)\.ts/.test(target) ||
-    /^common\/wire\/(abilities|assignment|discovery|knows|results)\.ts/.test(target) ||
+    /^common\/wire\/(abilities|assignment|deliverability|discovery|knows|results)\.ts/.test(target) ||
+    /^common\/deliverability\/(checks|limits|problems)\.ts/.test(target) ||
     // Tables and functions of them: it reads no file, clock or network.
     target.startsWith('libphonenumber-js/') ||
     target === 'node:crypto'

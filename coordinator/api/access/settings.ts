@@ -30,6 +30,7 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
       smtp: smtp && withMasks(smtp),
       voice: voice && (withMasks(voice) as Static<typeof Settings>['voice']),
       references: environment.references ?? stored.references,
+      blocklists: stored.blocklists.map(withMasks),
       operator_destinations: stored.operator_destinations.map((one) =>
         showDestination({ ...one, disabled_reason: disabled.get(one.address) ?? null }, outlets),
       ),

@@ -7,8 +7,11 @@ import { decisions } from '../../contract/monitors.ts'
 import { field, OwnerFilter, query, Text } from '../../contract/schemas.ts'
 import { certificatesOf } from '../../core/certificates.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
+import { listDomains } from '../../store/domains/domains.ts'
 import { type MeasuredMonitor, readMeasuredMonitors } from '../../store/history/monitor-metrics.ts'
 import { type ApiContext, type ApiServer, read, whoseList } from '../context.ts'
+import { domainMetricsOf } from '../domains/domain-metrics.ts'
+import { gaugesText, type Labels, type Metric, written } from './prometheus.ts'
 
 /** Prometheus gives a scrape 10 s. */
 const monitorsMax = 10_000
@@ -23,7 +26,7 @@ const Metrics = field(
 export function registerMonitorMetrics(app: ApiServer, context: ApiContext): void {
   const schema = {
     tags: ['monitors'],
-    summary: 'Get Prometheus metrics for monitors',
+    summary: 'Get Prometheus metrics for monitors and domains',
     description:
       'For your own monitoring. Put the API key in the `authorization` section of the scrape ' +
       'configuration. A read-only key is enough.',
@@ -33,8 +36,9 @@ export function registerMonitorMetrics(app: ApiServer, context: ApiContext): voi
   }
   app.get('/metrics', { config: { needs: 'read' }, schema }, async (request, reply) => {
     const whose = whoseList(request, request.query.customer_id)
-    const [monitors, nowMs] = await read(context, whose, async (sql) => [
+    const [monitors, domains, nowMs] = await read(context, whose, async (sql) => [
       await readMeasuredMonitors(sql, whose, monitorsMax + 1),
+      await listDomains(sql, whose, { before: undefined, limit: monitorsMax }),
       await databaseNowMs(sql),
     ])
     if (monitors.length > monitorsMax)
@@ -43,18 +47,12 @@ export function registerMonitorMetrics(app: ApiServer, context: ApiContext): voi
         `There are more than ${monitorsMax} monitors: scrape each customer separately, with customer_id`,
         { field: 'customer_id' },
       )
-    return reply.type(Registry.PROMETHEUS_CONTENT_TYPE).send(metricsOf(monitors, nowMs))
+    return reply
+      .type(Registry.PROMETHEUS_CONTENT_TYPE)
+      .send(`${metricsOf(monitors, nowMs)}\n${domainMetricsOf(domains)}`)
   })
 }
 
-type Labels = Record<string, string | number>
-/** The series of one metric, line by line. */
-type Metric = { name: string; help: string; lines: string[] }
-
-/**
- * Written by hand: the registry of prom-client would take a second for thousands of monitors, and hold up
- * all else meanwhile.
- */
 export function metricsOf(monitors: readonly MeasuredMonitor[], nowMs: number): string {
   const metric = (name: string, help: string): Metric => ({
     name: `mailscout_monitor_${name}`,
@@ -86,18 +84,10 @@ export function metricsOf(monitors: readonly MeasuredMonitor[], nowMs: number): 
     for (const { host, valid_until } of lastOf(lastToEnd, ({ host }) => host))
       add(certificate, (valid_until - nowMs) / dayMs, { host, port })
   }
-  return [decision, incidents, paused, duration, passed, certificate]
-    .flatMap(({ name, help, lines }) => [`# HELP ${name} ${help}`, `# TYPE ${name} gauge`, ...lines, ''])
-    .join('\n')
+  return gaugesText([decision, incidents, paused, duration, passed, certificate])
 }
 
 /** The last with each key. */
 const lastOf = <T>(items: readonly T[], keyOf: (item: T) => string): T[] => [
   ...new Map(items.map((item) => [keyOf(item), item])).values(),
 ]
-
-const escapes: Record<string, string> = { '\\': '\\\\', '"': '\\"', '\n': '\\n' }
-const written = (labels: Labels): string =>
-  Object.entries(labels)
-    .map(([name, value]) => `${name}="${String(value).replace(/[\\"\n]/g, (char) => escapes[char] ?? char)}"`)
-    .join()

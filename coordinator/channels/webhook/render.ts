@@ -19,6 +19,7 @@ export const eventTypes = {
   warning_cleared: 'warning.cleared',
   destination_disabled: 'destination.disabled',
   probe_rejected: 'installation.probe_rejected',
+  probe_listed: 'installation.probe_listed',
   fleet: 'installation.mass_outage',
   blind: 'installation.monitoring_outage',
   blind_over: 'installation.monitoring_resumed',

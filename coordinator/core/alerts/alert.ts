@@ -58,6 +58,7 @@ export type Notice =
   | WarningAlert
   | { type: 'destination_disabled'; owner: string; channel: ChannelKind; address: string; reason: string }
   | { type: 'probe_rejected'; name: string; rejected_by: number }
+  | { type: 'probe_listed'; name: string; listings: string }
 
 /** For the operator, about many monitors or a customer. The incident is the one that revealed it. */
 type InstallationAlert = { code: string } & (

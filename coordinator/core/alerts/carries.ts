@@ -14,6 +14,7 @@ export const notWorthACall: readonly Alert['type'][] = [
   'blind_over',
   'sms_exceeded',
   'probe_rejected',
+  'probe_listed',
   'warning_cleared',
   'self_up',
 ]

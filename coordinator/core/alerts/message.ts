@@ -13,6 +13,8 @@ export type Message = { level: Level; title: string; details: Detail[] }
 type Draft = [Level, string, Record<string, string | null | undefined>]
 
 const valueLengthMax = 500
+/** A warning ends with what to change, which must not be cut off. */
+const warningLengthMax = 1000
 
 /** Cuts between characters as a reader sees them. */
 export const cutTo = (text: string, length: number): string =>
@@ -22,7 +24,7 @@ export const cutTo = (text: string, length: number): string =>
 export function describeAlert(alert: Alert, customer: string | null): Message {
   const [level, title, facts] = draftOf(alert)
   const details = Object.entries({ Customer: customer, ...facts }).flatMap(([label, value]): Detail[] =>
-    value ? [[label, cutTo(tidy(value), valueLengthMax)]] : [],
+    value ? [[label, cutTo(tidy(value), label === 'Warning' ? warningLengthMax : valueLengthMax)]] : [],
   )
   return { level, title: tidy(title), details }
 }
@@ -58,6 +60,15 @@ function draftOf(alert: Alert): Draft {
         {
           Cause: `${alert.rejected_by} domains reject its mail`,
           'What to do': 'Check blocklists, reverse DNS and SPF.',
+        },
+      ]
+    case 'probe_listed':
+      return [
+        'warning',
+        `PROBE LISTED: ${alert.name}`,
+        {
+          Cause: alert.listings,
+          'What to do': "Servers that use the list reject its tests. Ask for removal on the list's website.",
         },
       ]
     case 'fleet':

@@ -1,10 +1,11 @@
 /** What a kind of finding provides, and the evidence that it works on. */
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { SeenCertificate, Urgency } from '../certificates.ts'
+import type { Location, Tally } from '../domains/tally.ts'
 import type { SeenBlock } from '../judgement/blocked.ts'
 import type { CheckedRoute } from '../mail-routes.ts'
 
-export type Location = { probe_id: string; region: string }
+export type { Location }
 export type TestOutcome = { outcome: Outcome; detail: ResultDetail }
 export type BlockedLocation = Location & SeenBlock & { since_ms: number }
 export type JunkLocation = Location & { return_address: string; since_ms: number }
@@ -24,6 +25,8 @@ export type FindingEvidence = Situation & {
   routes: readonly CheckedRoute[]
   blocks: readonly BlockedLocation[]
   junk: readonly JunkLocation[]
+  /** The checks of its domain and of its own messages; null if it sends no mail. */
+  domain: { name: string; tallies: readonly Tally[] } | null
 }
 
 /** One problem as a person sees it, however many locations report it. `key` is unique within its kind. */

@@ -2,6 +2,7 @@
 
 import type { Kind, TestOutcome } from './kind.ts'
 import { certificateExpires } from './kinds/certificate-expires.ts'
+import { deliverabilityKinds } from './kinds/deliverability.ts'
 import { filedAsJunk } from './kinds/filed-as-junk.ts'
 import { nearLimit } from './kinds/near-limit.ts'
 import { oauthRejected } from './kinds/oauth-rejected.ts'
@@ -16,6 +17,7 @@ const kinds = {
   certificate_expires: certificateExpires,
   near_limit: nearLimit,
   oauth_rejected: oauthRejected,
+  ...deliverabilityKinds,
 }
 
 export type FindingKind = keyof typeof kinds

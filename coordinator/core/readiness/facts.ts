@@ -56,6 +56,8 @@ export type ReadinessFacts = {
   operator_tests: readonly (TestOfWay & { id: string; state: string })[]
   stuck: StuckPages | null
   probes: readonly ProbeFact[]
+  /** `listings`: in whole sentences. */
+  listed_probes: readonly (Named & { listings: string })[]
   watched_domains: number
   monitors: {
     count: number

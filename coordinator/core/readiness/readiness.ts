@@ -8,6 +8,7 @@ import { builtInProbe } from './built-in-probe.ts'
 import { destinations } from './destinations.ts'
 import type { ReadinessFacts } from './facts.ts'
 import type { ReadinessItem, Status } from './item.ts'
+import { listedProbes } from './listed-probes.ts'
 import { outgoingMail } from './outgoing-mail.ts'
 import { pendingMonitors } from './pending-monitors.ts'
 import { clocks, inboxes, independentProbes, references } from './probes.ts'
@@ -37,6 +38,7 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   destinations,
   inboxes,
   rejectedProbes,
+  listedProbes,
   clocks,
   providerLimits,
   smsPerDay,

@@ -64,6 +64,8 @@ export function smsText(alert: Alert, linkRoom = 0): string {
       const advice = `: ${alert.rejected_by} domains reject its mail. Check blocklists, reverse DNS and SPF`
       return compose(['PROBE REJECTED ', named(alert.name), advice])
     }
+    case 'probe_listed':
+      return compose(['PROBE LISTED ', named(alert.name), ': ', causeOf({ cause: alert.listings })])
     case 'self_down':
       return selfAlertText(alert.host, alert.problem, alert.since_ms)
     case 'self_up':

@@ -17,6 +17,7 @@ import { listOverdrafts } from '../../store/alerts/sms-allowance.ts'
 import { countedDomains, listOperatorTests, readStuckPages } from '../../store/alerts/sms-way.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Database } from '../../store/db/database.ts'
+import { listListedProbes } from '../../store/domains/listed-probes.ts'
 import { listLoadedProbes } from '../../store/fleet/probes.ts'
 import {
   listOtherMethods,
@@ -122,6 +123,7 @@ async function readFacts({
     return_domains: setup.returnDomains,
     busy_mailboxes,
     loaded_probes,
+    listed_probes: await listListedProbes(sql),
     long_pending: await nameLongPending(sql),
     unanswered: await nameMonitorsOf(sql, outside),
     operator_phone:

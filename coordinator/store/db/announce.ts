@@ -19,7 +19,7 @@ export type Channels = {
   /** Monitors need assignments. */
   assign: undefined
   /** A probe or its jobs have changed, with `orders` its assignments too: its session reads them again. */
-  probe: { probe_id: string; orders?: Spots; discoveries?: true }
+  probe: { probe_id: string; orders?: Spots; discoveries?: true; domains?: true }
   /** Something that the dashboards show has changed. */
   live:
     | { kind: LiveKind; customer_id: string | null; id: string; monitor_id?: string }

@@ -30,6 +30,8 @@ const leftovers = (sql: Sql): Record<string, Part> => ({
   test_messages: sql`created_at < now() - interval '2 days'`,
   destination_states: sql`disabled_reason is null and held_until < now()`,
   discoveries: isExpiredDiscovery(sql),
+  domain_requests: sql`created_at < now() - interval '1 hour'`,
+  domain_changes: sql`noticed_at < now() - interval '400 days'`,
   sessions: sql`expires_at < now()`,
   coordinators: sql`seen_at < now() - interval '1 hour'`,
   probe_certificates: sql`not_after < now() - interval '1 day'`,

@@ -13,7 +13,15 @@ type Clock = { monotonicMs(): number }
 export type Scope = { fromMs: number; skipped: readonly string[] }
 
 /** How many rows of each queue a customer gets in a round: about a second of work, or less. */
-export const shares = { assignments: 1000, judgements: 50, steps: 20, pages: 8, resumes: 50, findings: 500 }
+export const shares = {
+  assignments: 1000,
+  judgements: 50,
+  steps: 20,
+  pages: 8,
+  resumes: 50,
+  findings: 500,
+  domains: 100,
+}
 
 /** A round ends after this many shares without a further skip, so that a backlog is never starved. */
 const sharesPerRoundMax = 10

@@ -6,6 +6,7 @@ import type { WarningChannels } from '../../core/findings/notify.ts'
 import type { MonitorState } from '../../core/judgement/evidence.ts'
 import { type Maintenance, maintenanceAt } from '../../core/maintenance.ts'
 import type { Sql } from '../db/connection.ts'
+import { domainsOfMonitors } from '../domains/links.ts'
 import { isBackedOff } from '../history/results.ts'
 import { blocksOfMonitors } from '../monitors/blocks.ts'
 import { junkOfMonitors } from '../monitors/junk-returns.ts'
@@ -46,12 +47,13 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
     from monitors m left join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
     where m.id = any(${monitorIds}::uuid[])
     order by m.id`
-  const [tests, routes, blocks, junk, windows] = await Promise.all([
+  const [tests, routes, blocks, junk, windows, domains] = await Promise.all([
     latestTests(sql, monitorIds),
     routesOfMonitors(sql, monitors),
     blocksOfMonitors(sql, monitors),
     junkOfMonitors(sql, monitors),
     windowsOfMonitors(sql, monitors),
+    domainsOfMonitors(sql, monitorIds),
   ])
   return monitors.map(({ customer_id, monitor_id, name, policy, port, is_tested, decision, now_ms }) => {
     const latest = { tests: tests.get(monitor_id) ?? [], routes: routes.get(monitor_id) ?? [] }
@@ -60,6 +62,7 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
       certificates: certificatesSeen(latest, port),
       blocks: blocks.get(monitor_id) ?? [],
       junk: junk.get(monitor_id) ?? [],
+      domain: domains.get(monitor_id) ?? null,
       mail_arrives: isMailArriving(decision),
       now_ms,
     }

@@ -17,6 +17,7 @@ import type { TripToReference } from '../../core/promise/promise.ts'
 import { databaseNowMs } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import { linkDomain, unlinkDomain } from '../domains/links.ts'
 import { closeFindings, observedFindings } from '../findings/findings.ts'
 import { isLost, relayOf } from '../fleet/probes.ts'
 import { type HealthRecord, readProbeRecords } from '../fleet/proofs.ts'
@@ -324,6 +325,7 @@ export async function insertMonitor(sql: Sql, monitor: MonitorSettings & Monitor
       ${state.decision_since_ms})`
   if (monitor.kind === 'roundtrip')
     await insertSurvey(sql, { customer_id: monitor.customer_id, monitor_id: monitor.id }, now_ms)
+  await linkDomain(sql, monitor)
 }
 
 /**
@@ -368,7 +370,11 @@ export async function replaceMonitor(
       ${reassign ? sql`, generation = generation + 1, assign_at = now()` : sql``}
       ${moved ? sql`, target_generation = generation + 1` : sql``}
     where customer_id = ${customer_id} and id = ${id}`
-  if (moved) await leaveTarget(sql, { customer_id, monitor_id: id })
+  if (moved) {
+    await leaveTarget(sql, { customer_id, monitor_id: id })
+    await unlinkDomain(sql, id)
+    await linkDomain(sql, { id, customer_id, ...settings })
+  }
   // The votes that are in may mean something else now.
   await sql`
     update monitor_states set judge_at = least(judge_at, now())
@@ -378,6 +384,7 @@ export async function replaceMonitor(
 /** Without a state row nothing judges the monitor any more, whatever results still arrive. */
 export async function deleteMonitor(sql: Sql, customerId: string, id: string): Promise<void> {
   await deleteSurvey(sql, { customer_id: customerId, monitor_id: id })
+  await unlinkDomain(sql, id)
   await closeFindings(sql, { customer_id: customerId, monitor_id: id }, 'monitor_deleted')
   await sql`delete from monitor_states where customer_id = ${customerId} and monitor_id = ${id}`
   await sql`

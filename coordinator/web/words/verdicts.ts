@@ -175,6 +175,7 @@ const pageKinds: Record<PageKind, string> = {
   warning_cleared: 'Warning cleared',
   destination_disabled: 'Destination disabled',
   probe_rejected: 'Probe rejected',
+  probe_listed: 'Probe on a blocklist',
   sms_exceeded: 'Daily SMS limit exceeded',
   unconfirmed: 'Unconfirmed',
   unconfirmed_resolved: 'Unconfirmed incident resolved',

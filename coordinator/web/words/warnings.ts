@@ -8,6 +8,16 @@ export const warningKinds: Record<Finding['kind'], string> = {
   route_failing: 'MX host failing',
   sender_blocked: 'Probe rejected',
   filed_as_junk: 'Replies in spam folder',
+  mx: 'MX records',
+  spf: 'SPF',
+  dkim: 'DKIM',
+  dmarc: 'DMARC',
+  mta_sts: 'MTA-STS',
+  dane: 'DANE',
+  dnssec: 'DNSSEC',
+  blocklisted: 'Blocklist',
+  reverse_dns: 'Reverse DNS',
+  outgoing_tls: 'Mail sent without TLS',
 }
 
 export const closedBecause: Record<NonNullable<Finding['close_reason']>, string> = {

@@ -39,7 +39,13 @@ async function populate(name: string, code: string, probe: { id: string; region:
   const smsTest = (await ask('POST', '/v1/sms-tests', { contact_id: contact.id })).body
   const finding = await addFinding(api.admin, monitor)
   const discovery = (await ask('POST', '/v1/discoveries', { subject: `${name}.example` })).body
+  const [domain] = (await ask('GET', '/v1/domains')).body.data
+  await api.admin`
+    insert into domain_changes select gen_random_uuid(), ${id}, ${domain.id}, 'mx', ${domain.name}, '[]', '[]',
+      since_at, since_at
+    from incidents where id = ${incident.id}`
   const ids = {
+    domains: domain.id,
     discoveries: discovery.id,
     findings: finding,
     customers: id,
@@ -118,6 +124,7 @@ test('lists cannot be turned to the other customer', async () => {
     'monitors',
     'incidents',
     'findings',
+    'domains',
     'pages',
     'maintenance-windows',
     'api-keys',
@@ -131,6 +138,7 @@ test('lists cannot be turned to the other customer', async () => {
     })
   const narrowed = [
     `findings?monitor_id=${other.ids.monitors}`,
+    `domains?monitor_id=${other.ids.monitors}`,
     `incidents?monitor_id=${other.ids.monitors}`,
     `maintenance-windows?monitor_id=${other.ids.monitors}`,
     `pages?incident_id=${other.ids.incidents}`,
@@ -181,6 +189,7 @@ async function snapshot(): Promise<unknown> {
     'escalation-policies',
     'monitors',
     'incidents',
+    'domains',
     'pages',
     'maintenance-windows',
     'api-keys',

@@ -10,7 +10,15 @@ import type { CheckedRoute } from '../../../coordinator/core/mail-routes.ts'
 type Seen = Partial<FindingEvidence>
 const startMs = Date.parse('2026-11-23T12:00:00Z')
 const eu = { probe_id: 'p', region: 'eu' }
-const nothing = { tests: [], certificates: [], routes: [], blocks: [], junk: [], mail_arrives: true }
+const nothing = {
+  tests: [],
+  certificates: [],
+  routes: [],
+  blocks: [],
+  junk: [],
+  domain: null,
+  mail_arrives: true,
+}
 const at = (afterMs: number, seen: Seen): FindingEvidence => ({
   ...nothing,
   now_ms: startMs + afterMs,

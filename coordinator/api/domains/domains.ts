@@ -1,0 +1,41 @@
+import { domainToASCII } from 'node:url'
+import { Domain, DomainDetail, DomainsQuery } from '../../contract/domains.ts'
+import { query } from '../../contract/schemas.ts'
+import { searchWords } from '../../core/search-words.ts'
+import { checkDomainSoon } from '../../manage/domains.ts'
+import { findDomain, listDomains } from '../../store/domains/domains.ts'
+import type { ApiContext, ApiServer } from '../context.ts'
+import { resourceRoutes } from '../resource.ts'
+import { showDomain, showDomainDetail } from './domain-view.ts'
+
+/** Names are stored in ASCII, and people also paste addresses. */
+function asStored(word: string): string {
+  const name = word.slice(word.lastIndexOf('@') + 1)
+  return /\P{ASCII}/u.test(name) ? domainToASCII(name) || name : name
+}
+
+export function registerDomains(app: ApiServer, context: ApiContext): void {
+  const resource = { path: 'domains', name: 'domain' }
+  resourceRoutes(app, context, { ...resource, Shown: Domain, view: () => showDomain }).list(
+    {
+      summary: 'List domains',
+      description: 'The domain of each round-trip and mailbox monitor is checked for deliverability.',
+      querystring: DomainsQuery,
+    },
+    (sql, whose, paging, { search = '', ...filter }) =>
+      listDomains(sql, whose, paging, { ...filter, search: searchWords(search).map(asStored) }),
+  )
+  const one = resourceRoutes(app, context, { ...resource, Shown: DomainDetail, view: () => showDomainDetail })
+  one.show({ summary: 'Show a domain with its checks and records' }, findDomain)
+  one.change(
+    {
+      verb: 'check',
+      summary: 'Check a domain now',
+      description:
+        'All its locations check the records at `next_check_at`, which is at least 30 seconds after the ' +
+        'last check, and authenticate the next returned message.',
+      body: query({}),
+    },
+    checkDomainSoon,
+  )
+}

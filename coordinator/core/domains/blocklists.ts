@@ -1,0 +1,39 @@
+/** The blocklists that the operator has switched on. */
+import type { Blocklist } from '../../../common/wire/deliverability.ts'
+
+/** `secret`: an access key, which goes in front of the zone. */
+export type BlocklistSetting = { zone: string; secret?: string }
+
+const isUnder = (zone: string, parents: readonly string[]): boolean =>
+  parents.some((parent) => `.${zone}`.endsWith(`.${parent}`))
+
+export const blocklistOf = ({ zone, secret }: BlocklistSetting): Blocklist => ({
+  name: zone,
+  zone: secret === undefined ? zone : `${secret}.${zone}`,
+  codes: isUnder(zone, ['spamhaus.org', 'spamhaus.net']) ? 'spamhaus' : 'standard',
+})
+
+/** Spamhaus hands out its zones with the key in front, and customers get to see a zone's name. */
+export function withKeyApart(setting: BlocklistSetting): BlocklistSetting {
+  const typed = setting.zone.toLowerCase().replace(/\.$/, '')
+  const [, secret, zone] = /^(.+)\.([^.]+\.dq\.spamhaus\.net)$/.exec(typed) ?? []
+  return secret === undefined || zone === undefined ? { ...setting, zone: typed } : { zone, secret }
+}
+
+const unfit: readonly [zones: string[], reason: string][] = [
+  [['dnswl.org', 'wl.mailspike.net'], 'is an allow list: a good address would look listed'],
+  [
+    ['dbl.spamhaus.org', 'dbl.dq.spamhaus.net', 'surbl.org', 'uribl.com'],
+    'lists domain names, and only lists of IP addresses can be used',
+  ],
+  [
+    ['sorbs.net', 'ix.dnsbl.manitu.net', 'wpbl.info', 'virbl.bit.nl', 'ahbl.org', 'spamcannibal.org'],
+    'has been shut down',
+  ],
+]
+
+/** Completes "The zone …"; undefined if it can be used. */
+export function zoneFault(zone: string): string | undefined {
+  if (!/^([a-z0-9_-]{1,63}\.)+[a-z][a-z0-9-]*$/.test(zone)) return 'must be a DNS zone, like zen.spamhaus.org'
+  return unfit.find(([zones]) => isUnder(zone, zones))?.[1]
+}

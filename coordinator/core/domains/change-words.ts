@@ -1,0 +1,19 @@
+/** A change of a record, as it is shown on an incident. */
+import { type RecordKind, recordTitles } from '../../../common/deliverability/checks.ts'
+import { hourMs, minuteMs } from '../../../common/durations.ts'
+
+type Change = { kind: RecordKind; last_seen_ms: number; noticed_ms: number }
+
+function roughly(ms: number): string {
+  const [unitMs, unit] = ms < 2 * hourMs ? [minuteMs, 'minute'] : [hourMs, 'hour']
+  const count = Math.max(1, Math.round(ms / unitMs))
+  return `${count} ${unit}${count === 1 ? '' : 's'}`
+}
+
+/** All that is known is when the old value was last seen, and when the new one first was. */
+export function changeBefore({ kind, last_seen_ms, noticed_ms }: Change, sinceMs: number): string {
+  const what = `${recordTitles[kind]} changed`
+  if (noticed_ms <= sinceMs) return `${what} ${roughly(sinceMs - noticed_ms)} before`
+  if (last_seen_ms >= sinceMs) return `${what} at about the same time`
+  return `${what} at about the same time, or up to ${roughly(sinceMs - last_seen_ms)} before`
+}

@@ -1,0 +1,36 @@
+/** The status of a check as users see it, taken over all locations. */
+import type { CheckName } from '../../../common/deliverability/checks.ts'
+import { faultsOf, type Observation, type Tally } from './tally.ts'
+
+/** Worst first. `unknown` comes before `good`, so that a list that cannot be asked is not hidden. */
+export const statuses = ['bad', 'suspected', 'advice', 'unknown', 'good'] as const
+export type Status = (typeof statuses)[number]
+export type Summary = Partial<Record<CheckName, Status>>
+
+/** With the observation that explains it. */
+export function statusOf(tally: Tally): { status: Status; seen: Observation | undefined } {
+  if (tally.problem !== null) return { status: 'bad', seen: tally.problem.seen }
+  const [fault] = faultsOf(tally)
+  if (fault !== undefined) return { status: 'suspected', seen: fault }
+  const seen = tally.observations.find(({ status }) => status !== 'unknown')
+  if (seen === undefined) return { status: 'unknown', seen: tally.observations[0] }
+  return { status: seen.status === 'good' ? 'good' : 'advice', seen }
+}
+
+/** The worst status of each check. */
+export function mergeSummaries(summaries: readonly Summary[]): Summary {
+  const worstLast = summaries
+    .flatMap((summary) => Object.entries(summary))
+    .toSorted(([, a], [, b]) => statuses.indexOf(b) - statuses.indexOf(a))
+  return Object.fromEntries(worstLast)
+}
+
+export const summaryOf = (tallies: readonly Tally[]): Summary =>
+  mergeSummaries(tallies.map((tally) => ({ [tally.check]: statusOf(tally).status })))
+
+/** Of a whole domain. Advice is no fault, and nearly every domain has some. */
+export function overallStatus(summary: Summary): Exclude<Status, 'advice'> {
+  const all = Object.values(summary)
+  const trouble = (['bad', 'suspected'] as const).find((status) => all.includes(status))
+  return trouble ?? (all.includes('good') ? 'good' : 'unknown')
+}

@@ -1,0 +1,115 @@
+/** From the observations of several locations to a confirmed problem, and back. */
+import type { CheckName } from '../../../common/deliverability/checks.ts'
+import { problemOf } from '../../../common/deliverability/problems.ts'
+import { dayMs, hourMs } from '../../../common/durations.ts'
+import type { CheckResult } from '../../../common/wire/deliverability.ts'
+
+export type Location = { probe_id: string; region: string }
+
+/** The latest one of a location. `count`: how many in a row had this status, the first at `since_ms`. */
+export type Observation = Location &
+  Pick<CheckResult, 'status' | 'code' | 'detail'> & { at_ms: number; since_ms: number; count: number }
+
+export type Tally = {
+  check: CheckName
+  subject: string
+  observations: Observation[]
+  /** It has passed once, or was confirmed as a problem. Its absence then is no longer a matter of advice. */
+  was_set_up: boolean
+  /** `seen`: the latest observation that showed it. */
+  problem: { since_ms: number; seen: Observation } | null
+}
+
+/** `locations`: all that are expected to observe, including `by`. */
+export type Observer = { by: Location; locations: readonly Location[]; now_ms: number }
+
+/** A location that has said nothing for this long is not waited for. */
+const silenceMsMax = 3 * hourMs
+const observationMsMax = dayMs
+/** Longer than a warning stays open without evidence, so that it is not reported as repaired. */
+const unobservedMsMax = 8 * dayMs
+
+/** Switching one of these off makes nobody reject mail. */
+const optional: readonly CheckName[] = ['dnssec', 'mta_sts', 'dane']
+
+export function isFault({ check, was_set_up }: Tally, { status, code }: Observation): boolean {
+  const severity = problemOf(code)?.severity ?? 'warning'
+  if (severity === 'advice') return false
+  if (status === 'absent') return was_set_up && !optional.includes(check)
+  return status === 'bad' && (was_set_up || severity === 'severe')
+}
+
+export const faultsOf = (tally: Tally): Observation[] =>
+  tally.observations.filter((observation) => isFault(tally, observation))
+
+const allClearsOf = (tally: Tally): Observation[] =>
+  tally.observations.filter((one) => one.status !== 'unknown' && !isFault(tally, one))
+
+/** A report is complete: what it leaves out, such as an address that is no longer used, is forgotten. */
+export function withResults(before: readonly Tally[], results: readonly CheckResult[], observer: Observer) {
+  const distinct = new Map(results.map((result) => [`${result.check} ${result.subject}`, result]))
+  return [...distinct.values()].map(({ check, subject, ...seen }): Tally => {
+    const known = before.find((tally) => tally.check === check && tally.subject === subject)
+    const tally = known ?? { check, subject, observations: [], was_set_up: false, problem: null }
+    return settled(withObservation(tally, seen, observer), observer)
+  })
+}
+
+function withObservation(
+  tally: Tally,
+  seen: Pick<CheckResult, 'status' | 'code' | 'detail'>,
+  { by, locations, now_ms }: Observer,
+): Tally {
+  const recent = tally.observations.filter(
+    ({ region, at_ms }) =>
+      now_ms - at_ms < observationMsMax && locations.some((one) => one.region === region),
+  )
+  const run = recent.find(({ region, status }) => region === by.region && status === seen.status)
+  const latest = {
+    ...by,
+    ...seen,
+    at_ms: now_ms,
+    since_ms: run?.since_ms ?? now_ms,
+    count: (run?.count ?? 0) + 1,
+  }
+  return {
+    ...tally,
+    observations: [latest, ...recent.filter(({ region }) => region !== by.region)],
+    was_set_up: tally.was_set_up || seen.status === 'good',
+  }
+}
+
+function settled(tally: Tally, observer: Observer): Tally {
+  const { problem } = tally
+  const faults = faultsOf(tally)
+  const [seen] = faults
+  if (problem === null) {
+    if (seen === undefined || (faults.length < 2 && !isOnlyWitness(tally, seen, observer))) return tally
+    const since_ms = Math.min(...faults.map((fault) => fault.since_ms))
+    return { ...tally, was_set_up: true, problem: { since_ms, seen } }
+  }
+  const isRepaired = faults.length < 2 && allClearsOf(tally).length > 0
+  const isForgotten = seen === undefined && observer.now_ms - problem.seen.at_ms > unobservedMsMax
+  return { ...tally, problem: isRepaired || isForgotten ? null : { ...problem, seen: seen ?? problem.seen } }
+}
+
+/** The location has seen it twice in a row, and no other one is able to confirm or contradict that. */
+function isOnlyWitness(
+  { observations }: Tally,
+  fault: Observation,
+  { locations, now_ms }: Observer,
+): boolean {
+  const cannotTell = ({ region }: Location): boolean => {
+    const latest = observations.find((one) => one.region === region)
+    if (latest?.status === 'unknown' && latest.count >= 2) return true
+    return now_ms - Math.max(fault.since_ms, latest?.at_ms ?? 0) >= silenceMsMax
+  }
+  return fault.count >= 2 && locations.filter(({ region }) => region !== fault.region).every(cannotTell)
+}
+
+/** A problem may be about to open or to clear, so the other locations should be asked. */
+export const isUnsettled = (tally: Tally): boolean =>
+  (tally.problem === null ? faultsOf(tally) : allClearsOf(tally)).length > 0
+
+export const hasProblem = (tallies: readonly Tally[]): boolean =>
+  tallies.some(({ problem }) => problem !== null)

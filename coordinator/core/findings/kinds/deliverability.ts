@@ -1,0 +1,70 @@
+/**
+ * Confirmed problems of the deliverability checks. A broken record and the messages that fail because of it
+ * are one finding.
+ */
+import type { CheckName } from '../../../../common/deliverability/checks.ts'
+import { problemOf } from '../../../../common/deliverability/problems.ts'
+import { faultsOf, type Tally } from '../../domains/tally.ts'
+import type { FindingEvidence, Kind, Location } from '../kind.ts'
+
+type Facts = { key: string; code: string; detail: string; locations: Location[] }
+
+/** An unsigned message from outside SPF fails DMARC too, but that is not where to look. */
+const causesOfDmarc: readonly CheckName[] = ['message_spf', 'message_dkim']
+
+/** By key. A listed address is one problem for all domains that send from it. */
+function problemsOf(checks: readonly CheckName[], { domain }: FindingEvidence): Map<string, Tally[]> {
+  if (domain === null) return new Map()
+  const confirmed = domain.tallies.filter(({ problem }) => problem !== null)
+  const hasCause = confirmed.some(({ check }) => causesOfDmarc.includes(check))
+  const own = checks.flatMap((name) =>
+    confirmed.filter(({ check }) => check === name && !(check === 'message_dmarc' && hasCause)),
+  )
+  return Map.groupBy(own, ({ check, subject }) => (check === 'blocklist' ? subject : domain.name))
+}
+
+function describe({ code, detail }: Facts): string {
+  const problem = problemOf(code)
+  return [detail, problem?.impact, problem?.fix].filter((sentence) => sentence !== undefined).join(' ')
+}
+
+/** `checks`: the one that is closest to the cause first. The first severe one supplies the text. */
+const kindOf = (...checks: CheckName[]): Kind<Facts> => ({
+  observe: (evidence) =>
+    [...problemsOf(checks, evidence)].flatMap(([key, tallies]) => {
+      const faults = tallies.flatMap(faultsOf)
+      const problems = tallies.flatMap(({ problem }) => problem ?? [])
+      const severe = problems.find(({ seen }) => problemOf(seen.code)?.severity === 'severe')
+      const shown = (severe ?? problems[0])?.seen
+      if (faults.length === 0 || shown === undefined) return []
+      const locations = new Map(faults.map(({ probe_id, region }) => [region, { probe_id, region }]))
+      return {
+        key,
+        urgency: severe === undefined ? 'normal' : 'high',
+        since_ms: Math.min(...problems.map(({ since_ms }) => since_ms)),
+        facts: {
+          key,
+          code: shown.code ?? '',
+          detail: shown.detail,
+          locations: [...locations.values()].toSorted((a, b) => a.region.localeCompare(b.region)),
+        },
+      }
+    }),
+  isOver: ({ key }, evidence) => !problemsOf(checks, evidence).has(key),
+  describe,
+  notices: (facts) => facts.locations.map((location) => ({ ...location, text: describe(facts) })),
+  spansMonitors: true,
+})
+
+export const deliverabilityKinds = {
+  dnssec: kindOf('dnssec'),
+  mx: kindOf('mx'),
+  spf: kindOf('spf', 'message_spf'),
+  dkim: kindOf('message_dkim', 'dkim'),
+  dmarc: kindOf('dmarc', 'message_dmarc'),
+  mta_sts: kindOf('mta_sts'),
+  dane: kindOf('dane'),
+  blocklisted: kindOf('blocklist'),
+  reverse_dns: kindOf('reverse_dns'),
+  outgoing_tls: kindOf('tls'),
+}

@@ -1,0 +1,94 @@
+/**
+ * A probe's report about a domain or a message:
+ *
+ *   lock ─► core tallies it ─► store, with the changes ─► ask the others, review the findings ─► commit
+ */
+import { isDeepStrictEqual } from 'node:util'
+import { type CheckName, domainChecks, messageChecks } from '../../../common/deliverability/checks.ts'
+import { uuidv7 } from '../../../common/runtime.ts'
+import type { CheckResult, DomainCheckReport, MessageSample } from '../../../common/wire/deliverability.ts'
+import { withRecords } from '../../core/domains/records.ts'
+import { confirming } from '../../core/domains/schedule.ts'
+import { recentSenders } from '../../core/domains/senders.ts'
+import {
+  hasProblem,
+  isUnsettled,
+  type Location,
+  type Observer,
+  withResults,
+} from '../../core/domains/tally.ts'
+import {
+  changeSchedule,
+  insertChanges,
+  type LockedLink,
+  lockDomain,
+  lockLink,
+  requestDomainReview,
+  saveDomain,
+  saveLink,
+} from '../../store/domains/reports.ts'
+import { requestReview } from '../../store/findings/reviews.ts'
+import type { DatabaseContext } from '../context.ts'
+
+/** Undefined if the probe is not one of the locations: it may have lost the monitor in the meantime. */
+function observerAmong(probeId: string, { locations, now_ms }: Omit<Observer, 'by'>): Observer | undefined {
+  const own = locations.find(({ probe_id }: Location) => probe_id === probeId)
+  return own && { by: { probe_id: probeId, region: own.region }, locations, now_ms }
+}
+
+const among = (checks: readonly CheckName[], results: readonly CheckResult[]) =>
+  results.filter(({ check }) => checks.includes(check))
+
+export async function takeDomainReport(
+  { database, runtime }: DatabaseContext,
+  probeId: string,
+  report: DomainCheckReport,
+): Promise<void> {
+  await database.system.begin(async (sql) => {
+    const domain = await lockDomain(sql, report.domain_id)
+    const observer = domain && observerAmong(probeId, domain)
+    if (domain === undefined || observer === undefined) return
+    const tallies = withResults(domain.tallies, among(domainChecks, report.results), observer)
+    const seen = domain.customer_id === null ? [] : report.records
+    const { records, changes } = withRecords(domain.records, seen, observer)
+    await saveDomain(sql, { ...domain, tallies, records })
+    await insertChanges(
+      sql,
+      domain,
+      changes.map((change) => ({ ...change, id: uuidv7(runtime) })),
+    )
+    if (tallies.some(isUnsettled) || changes.length > 0)
+      await changeSchedule(sql, domain.id, (schedule) => confirming(schedule, observer.now_ms))
+    if (hasProblem(domain.tallies) || hasProblem(tallies)) await requestDomainReview(sql, domain.id)
+  })
+}
+
+export async function takeSample(
+  { database }: DatabaseContext,
+  probeId: string,
+  { results, monitor_id, domain, ...message }: MessageSample,
+): Promise<void> {
+  await database.system.begin(async (sql) => {
+    const link = await lockLink(sql, monitor_id)
+    const observer = link?.domain === domain ? observerAmong(probeId, link) : undefined
+    // One message is one observation, however often it is reported.
+    if (link === undefined || observer === undefined || link.sample?.test_id === message.test_id) return
+    const { by, now_ms } = observer
+    const tallies = withResults(link.tallies, among(messageChecks, results), observer)
+    const seen = message.sender === null ? [] : [{ ...message.sender, seen_ms: now_ms }]
+    const senders = recentSenders([...link.senders, ...seen])
+    await saveLink(sql, { ...link, tallies, senders, sample: { ...message, ...by } })
+    if (tallies.some(isUnsettled) || hasNewsForDomain(link, message))
+      await changeSchedule(sql, link.domain_id, (schedule) => confirming(schedule, now_ms))
+    if (hasProblem(link.tallies) || hasProblem(tallies)) await requestReview(sql, link)
+  })
+}
+
+/** An address to look up in the blocklists, or a key to watch. A provider's address is new every time. */
+function hasNewsForDomain(
+  { senders, sample }: LockedLink,
+  { sender, selectors }: Pick<MessageSample, 'sender' | 'selectors'>,
+): boolean {
+  const isNewSender = sender?.shared === false && !senders.some(({ address }) => address === sender.address)
+  return isNewSender || !isDeepStrictEqual(selectors, sample?.selectors ?? [])
+}

@@ -1,0 +1,65 @@
+/** Sends a probe the domain checks that wait for it, and takes its reports and message samples. */
+import { minuteMs } from '../../common/durations.ts'
+import { errorMessage } from '../../common/errors.ts'
+import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
+import { open, seal } from '../../common/wire/seal.ts'
+import { blocklistOf } from '../core/domains/blocklists.ts'
+import { takeDomainReport, takeSample } from '../flow/domains/take-reports.ts'
+import { takeRequests } from '../store/domains/schedule.ts'
+import type { HubContext, Session } from './context.ts'
+import { signedBy } from './handshake.ts'
+import { inTurn } from './in-turn.ts'
+
+const requestValidMs = 5 * minuteMs
+const reportsWaitingMax = 1000
+
+export async function sendDomainChecks(context: HubContext, session: Session): Promise<void> {
+  const { database, keys, runtime, settings } = context
+  if (!session.capabilities.includes('deliverability')) return
+  const blocklists = settings.blocklists.map(blocklistOf)
+  for (const stored of await takeRequests(database.system, session.probe.id)) {
+    const request = await seal(
+      'domain_check_request',
+      { ...stored, blocklists },
+      {
+        key: keys.signing,
+        issuer: keys.installation,
+        audience: session.probe.id,
+        expiresAtMs: runtime.wallMs() + requestValidMs,
+      },
+    )
+    session.socket.sendFrame({ v: wireVersion, type: 'check_domain', request })
+  }
+}
+
+type CheckFrame = Extract<ProbeFrame, { type: 'domain_checked' | 'sample' }>
+
+/**
+ * In a queue of their own, so that they neither delay the results behind them nor end the session if they
+ * fail. What is lost is made up for by the next check.
+ */
+export function receiveCheckFrame(context: HubContext, session: Session, frame: CheckFrame): void {
+  const { probe } = session
+  const drop = (reason: string) =>
+    context.logger.warn({ probe: probe.id, reason }, 'a deliverability report was dropped')
+  session.checkReports ??= { waiting: 0 }
+  const queue = session.checkReports
+  if (queue.waiting >= reportsWaitingMax) {
+    drop('too many are waiting')
+    return
+  }
+  queue.waiting += 1
+  void inTurn(queue, () => store(context, session, frame))
+    .catch((error: unknown) => drop(errorMessage(error)))
+    .finally(() => {
+      queue.waiting -= 1
+    })
+}
+
+async function store(context: HubContext, { probe }: Session, frame: CheckFrame): Promise<void> {
+  const signer = signedBy(context, probe)
+  if (frame.type === 'sample')
+    await takeSample(context, probe.id, (await open('message_sample', frame.sample, signer)).body)
+  else
+    await takeDomainReport(context, probe.id, (await open('domain_check_report', frame.report, signer)).body)
+}

@@ -1,0 +1,30 @@
+/** The history of a domain's records. */
+import type { RecordChange } from '../../core/domains/records.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { olderThan, type Paging } from '../db/listing.ts'
+import { targetDomain } from '../monitors/monitors.ts'
+
+export type ChangeRow = RecordChange & { id: string; domain_id: string }
+
+const columns = (sql: Sql): Part => sql`
+  c.id, c.domain_id, c.kind, c.name, c.before, c.after, c.last_seen_at as last_seen_ms,
+  c.noticed_at as noticed_ms`
+
+export const listChanges = (sql: Sql, domainId: string, paging: Paging): Promise<ChangeRow[]> =>
+  sql<ChangeRow[]>`
+    select ${columns(sql)} from domain_changes c where domain_id = ${domainId} and ${olderThan(sql, paging)}
+    order by id desc limit ${paging.limit + 1}`
+
+/**
+ * From the day before an incident began. Caches hide a change for a while, so the check that the incident
+ * called for may still have seen the old value.
+ */
+export const changesBeforeIncident = (sql: Sql, incidentId: string): Promise<ChangeRow[]> =>
+  sql<ChangeRow[]>`
+    select ${columns(sql)} from incidents i
+    join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id
+    join domains d on d.customer_id = m.customer_id and d.name = ${targetDomain(sql)}
+    join domain_changes c on c.domain_id = d.id
+    where i.id = ${incidentId} and c.noticed_at > i.since_at - interval '1 day'
+      and c.last_seen_at < least(i.resolved_at, i.opened_at + interval '5 minutes')
+    order by c.id desc limit 10`

@@ -1,0 +1,73 @@
+/** Domains as the API shows them. */
+import type { KnownRecord } from '../../core/domains/records.ts'
+import type { Summary } from '../../core/domains/status.ts'
+import type { Tally } from '../../core/domains/tally.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import { probesOfDomain } from './locations.ts'
+import type { StoredSample } from './reports.ts'
+import { hasBadCheck, isBad } from './schedule.ts'
+
+export type DomainRow = {
+  id: string
+  customer_id: string
+  customer_name: string
+  name: string
+  /** Its own, and the different ones of its monitors. */
+  summaries: Summary[]
+  checked_ms: number | null
+  due_ms: number
+}
+
+export type DomainMonitor = { id: string; name: string; tallies: Tally[]; sample: StoredSample | null }
+export type DomainDetail = DomainRow & {
+  tallies: Tally[]
+  records: KnownRecord[]
+  locations: { region: string }[]
+  monitors: DomainMonitor[]
+}
+
+export type DomainFilter = { monitor_id?: string; search?: string[]; bad?: boolean }
+
+/** The monitors of a domain nearly always send the same way. */
+export const monitorsShownMax = 10
+
+const columns = (sql: Sql): Part => sql`
+  d.id, d.customer_id, (select name from customers where id = d.customer_id) as customer_name, d.name,
+  (select jsonb_build_array(d.summary) || jsonb_agg(distinct summary) from domain_monitors
+    where domain_id = d.id) as summaries,
+  d.checked_at as checked_ms, d.due_at as due_ms`
+
+/** Neither the rows of probes, nor domains that wait to be deleted. */
+const isShown = (sql: Sql, whose: Whose): Part => sql`
+  ${ofCustomer(sql, whose, 'd.customer_id')} and exists (select from domain_monitors where domain_id = d.id)`
+
+export function listDomains(
+  sql: Sql,
+  whose: Whose,
+  paging: Paging,
+  { monitor_id, search = [], bad }: DomainFilter = {},
+): Promise<DomainRow[]> {
+  const ofMonitor = (id: string) =>
+    sql`and d.id = (select domain_id from domain_monitors where monitor_id = ${id})`
+  return sql<DomainRow[]>`
+    select ${columns(sql)} from domains d
+    where ${isShown(sql, whose)} and ${olderThan(sql, paging, 'd.id')}
+      ${monitor_id === undefined ? sql`` : ofMonitor(monitor_id)}
+      ${search.length === 0 ? sql`` : sql`and 0 < all(select strpos(d.name, unnest(${search}::text[])))`}
+      ${bad === undefined ? sql`` : sql`and ${hasBadCheck(sql)} = ${bad}`}
+    order by d.id desc limit ${paging.limit + 1}`
+}
+
+export async function findDomain(sql: Sql, whose: Whose, id: string): Promise<DomainDetail | undefined> {
+  const [domain] = await sql<Omit<DomainDetail, 'monitors'>[]>`
+    select ${columns(sql)}, d.tallies, d.records, ${probesOfDomain(sql)} as locations from domains d
+    where d.id = ${id} and ${isShown(sql, whose)}`
+  if (domain === undefined) return undefined
+  const monitors = await sql<DomainMonitor[]>`
+    select m.id, m.name, l.tallies, l.sample from domain_monitors l
+    join monitors m on m.customer_id = l.customer_id and m.id = l.monitor_id
+    where l.domain_id = ${id}
+    order by ${isBad(sql, sql`l.summary`)} desc, l.sample is null, m.id limit ${monitorsShownMax}`
+  return { ...domain, monitors }
+}

@@ -1,0 +1,38 @@
+/** Which domain a monitor belongs to. A domain exists for as long as it has a monitor that sends mail. */
+import { domainOf } from '../../../common/mail/headers.ts'
+import type { MonitorSettings } from '../../contract/monitor-settings.ts'
+import type { Tally } from '../../core/domains/tally.ts'
+import type { Sql } from '../db/connection.ts'
+
+type Linked = Pick<MonitorSettings, 'kind' | 'target'> & { id: string; customer_id: string }
+
+/** The first check waits until the monitor has its probes. */
+export async function linkDomain(sql: Sql, { id, customer_id, kind, target }: Linked): Promise<void> {
+  if ((kind !== 'roundtrip' && kind !== 'mailbox') || !('address' in target)) return
+  const name = domainOf(target.address ?? '').toLowerCase()
+  // An address literal has no records.
+  if (!/^[a-z0-9.-]+$/.test(name)) return
+  await sql`
+    with domain as (
+      insert into domains (customer_id, name, due_at) values (${customer_id}, ${name}, now() + interval '5 s')
+      on conflict (customer_id, name) do update set ask_all = true, repeats = 0,
+        due_at = least(domains.due_at, now() + interval '1 minute')
+      returning id)
+    insert into domain_monitors (customer_id, monitor_id, domain_id)
+    select ${customer_id}, ${id}, id from domain`
+}
+
+/** The domain is deleted when its next check is due, so a monitor that is created again finds its history. */
+export async function unlinkDomain(sql: Sql, monitorId: string): Promise<void> {
+  await sql`delete from domain_monitors where monitor_id = ${monitorId}`
+}
+
+/** By monitor, the confirmed problems of its domain and of its own messages. */
+export async function domainsOfMonitors(sql: Sql, monitorIds: string[]) {
+  const rows = await sql<{ monitor_id: string; name: string; tallies: Tally[] }[]>`
+    select l.monitor_id, d.name,
+      jsonb_path_query_array(d.tallies || l.tallies, '$[*] ? (@.problem.since_ms > 0)') as tallies
+    from domain_monitors l join domains d on d.id = l.domain_id
+    where l.monitor_id = any(${monitorIds}::uuid[])`
+  return new Map(rows.map(({ monitor_id, ...domain }) => [monitor_id, domain]))
+}

@@ -1,0 +1,86 @@
+/** Switching blocklists on, and listings of the probes' own addresses. */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { blocklistOf } from '../../../coordinator/core/domains/blocklists.ts'
+import { reviewListedProbes } from '../../../coordinator/flow/domains/listed-probes.ts'
+import { orderDomainChecks } from '../../../coordinator/flow/domains/order-checks.ts'
+import { takeDomainReport } from '../../../coordinator/flow/domains/take-reports.ts'
+import type { InstallationSettings } from '../../../coordinator/settings/installation-settings.ts'
+import { takeRequests } from '../../../coordinator/store/domains/schedule.ts'
+import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
+import { checkedDomain, result } from '../../support/checked-domain.ts'
+import { testSettings } from '../../support/settings.ts'
+
+let api: TestApi
+beforeAll(async () => {
+  api = await startTestApi()
+})
+afterAll(() => api?.stop())
+
+const save = (...blocklists: object[]) => api.operator('PATCH', '/v1/settings', { blocklists })
+const loaded = async (settings = testSettings()) => {
+  await settings.load(api.database.system)
+  return settings.blocklists.map(blocklistOf)
+}
+
+test('none is on by default, and a key is never shown, even if it was pasted with the zone', async () => {
+  expect((await api.operator('GET', '/v1/settings')).body.blocklists).toEqual([])
+  const { body } = await save({ zone: ' abc123.ZEN.dq.spamhaus.net. ' }, { zone: 'bl.spamcop.net' })
+  expect(body.blocklists).toEqual([
+    { zone: 'zen.dq.spamhaus.net', secret: '********' },
+    { zone: 'bl.spamcop.net' },
+  ])
+  await save(...body.blocklists)
+  expect(await loaded()).toEqual([
+    { name: 'zen.dq.spamhaus.net', zone: 'abc123.zen.dq.spamhaus.net', codes: 'spamhaus' },
+    { name: 'bl.spamcop.net', zone: 'bl.spamcop.net', codes: 'standard' },
+  ])
+})
+
+test.each([
+  [[{ zone: 'list.dnswl.org' }], 'allow list'],
+  [[{ zone: 'key.dbl.dq.spamhaus.net' }], 'lists domain names'],
+  [[{ zone: 'dnsbl.sorbs.net' }], 'shut down'],
+  [[{ zone: '192.0.2.1' }], 'must be a DNS zone'],
+  [[{ zone: 'bl.example' }, { zone: 'BL.example' }], 'twice'],
+  [[{ zone: 'bl.example', secret: 'two words' }], 'letters, digits'],
+  [[{ zone: 'other.example', secret: '********' }], 'matches nothing stored'],
+])('%j is refused', async (lists, reason) => {
+  expect(await save(...lists)).toMatchObject({
+    status: 400,
+    body: { detail: expect.stringContaining(reason) },
+  })
+})
+
+test('a listed probe shows in readiness, and the operator is told once', async () => {
+  await save({ zone: 'bl.example' })
+  const { monitor } = await checkedDomain(api)
+  const { context } = monitor
+  await loaded(context.settings as InstallationSettings)
+  const [eu, us] = [monitor.probe('eu').id, monitor.probe('us').id]
+  const sending = { addresses: ['192.0.2.9'], dkim: null }
+  await api.admin`update probes set health = health || ${api.admin.json({ sending })} where id = ${eu}`
+  await reviewListedProbes(context)
+  await orderDomainChecks(context)
+  const [request] = await takeRequests(monitor.sql, us)
+  expect(request).toMatchObject({ customer_id: null, addresses: [{ address: '192.0.2.9', shared: false }] })
+
+  const readinessAfter = async (status: 'good' | 'bad') => {
+    const results = [
+      result('blocklist', status, status === 'bad' ? 'listed' : undefined, '192.0.2.9 bl.example'),
+    ]
+    for (const probe of [eu, us]) {
+      await takeDomainReport(context, probe, { domain_id: request?.domain_id ?? '', results, records: [] })
+      await reviewListedProbes(context)
+    }
+    return (await api.operator('GET', '/v1/readiness')).body.items.find(
+      ({ id }: Json) => id === 'listed_probes',
+    )
+  }
+  await readinessAfter('bad')
+  expect(await readinessAfter('bad')).toMatchObject({ status: 'warning', concerns: { first: [{ id: eu }] } })
+  expect([...(await api.admin`select recipient, text from pages where kind = 'probe_listed'`)]).toEqual([
+    { recipient: 'operator', text: expect.stringMatching(/^PROBE LISTED .*The blocklist check is bad/) },
+  ])
+  expect(await readinessAfter('good')).toBeUndefined()
+  expect((await api.operator('GET', '/v1/domains')).body.data).toHaveLength(1)
+})

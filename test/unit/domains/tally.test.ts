@@ -1,0 +1,61 @@
+import { expect, test } from 'vitest'
+import type { CheckName } from '../../../common/deliverability/checks.ts'
+import { hourMs, minuteMs } from '../../../common/durations.ts'
+import { statusOf } from '../../../coordinator/core/domains/status.ts'
+import { type Tally, withResults } from '../../../coordinator/core/domains/tally.ts'
+
+const seen = {
+  good: { status: 'good' },
+  bad: { status: 'bad', code: 'spf_duplicate' },
+  lax: { status: 'bad', code: 'spf_allows_all' },
+  shared: { status: 'bad', code: 'listed_shared' },
+  newer: { status: 'bad', code: 'of_a_newer_probe' },
+  absent: { status: 'absent', code: 'spf_missing' },
+  unknown: { status: 'unknown' },
+} as const
+
+/** `story`: `REGION:WHAT`, or `+HOURS`. Returns the status at its end. */
+function after(regions: string, story: string, check: CheckName = 'spf'): string | undefined {
+  const locations = regions.split(' ').map((region) => ({ region, probe_id: region }))
+  let [tallies, now_ms] = [[] as Tally[], Date.parse('2026-11-23T12:00:00Z')]
+  for (const word of story.split(' ')) {
+    now_ms += word.startsWith('+') ? Number(word) * hourMs : minuteMs
+    const [region = '', what] = word.split(':')
+    if (what === undefined) continue
+    const result = { check, subject: '', detail: what, ...seen[what as keyof typeof seen] }
+    tallies = withResults(tallies, [result], { by: { region, probe_id: region }, locations, now_ms })
+  }
+  return tallies.map((tally) => statusOf(tally).status)[0]
+}
+
+test.each([
+  ['one observation is not enough', 'eu', 'eu:good eu:bad', 'suspected'],
+  ['the only location confirms itself', 'eu', 'eu:bad eu:bad', 'bad'],
+  ['but only twice in a row', 'eu', 'eu:bad eu:unknown eu:bad', 'suspected'],
+  ['two locations confirm', 'eu us', 'eu:bad us:bad', 'bad'],
+  ['one of two does not', 'eu us', 'eu:bad eu:bad eu:bad', 'suspected'],
+  ['nor against the other', 'eu us', 'us:good eu:bad us:good eu:bad +2 us:good +2 eu:bad', 'suspected'],
+  ['nor if the other could not tell once', 'eu us', 'eu:bad us:unknown eu:bad', 'suspected'],
+  ['one is enough if the other can never tell', 'eu us', 'eu:bad us:unknown eu:bad us:unknown', 'bad'],
+  ['or is silent for hours', 'eu us', 'us:good eu:bad +3 eu:bad', 'bad'],
+  ['a DNS failure is no fault', 'eu us', 'eu:good us:unknown us:unknown us:unknown', 'good'],
+  ['nor everywhere', 'eu us', 'eu:good eu:unknown us:unknown eu:unknown us:unknown', 'unknown'],
+  ['and no repair', 'eu us', 'eu:bad us:bad eu:unknown us:unknown', 'bad'],
+  ['until a week has passed', 'eu us', 'eu:bad us:bad us:unknown +200 eu:unknown', 'unknown'],
+  ['a fault of last week confirms nothing', 'eu us', 'eu:bad +170 us:bad', 'suspected'],
+  ['a repair clears it', 'eu us', 'eu:bad us:bad eu:good us:good', 'good'],
+  ['but not while two still see it', 'eu us ap', 'eu:bad us:bad ap:bad eu:good', 'bad'],
+  ['what was never set up is advice', 'eu us', 'eu:absent us:absent eu:absent', 'advice'],
+  ['what was removed is a problem', 'eu us', 'eu:good eu:absent us:absent', 'bad'],
+  ['removing a broken record repairs nothing', 'eu us', 'eu:bad us:bad eu:absent us:absent', 'bad'],
+  ['a lesser fault that was always there is advice', 'eu us', 'eu:lax us:lax', 'advice'],
+  ['and a problem if it is new', 'eu us', 'eu:good eu:lax us:lax', 'bad'],
+  ['a shared address is only shown', 'eu us', 'eu:good eu:shared us:shared', 'advice'],
+  ['an unknown code still counts', 'eu us', 'eu:good eu:newer us:newer', 'bad'],
+])('%s', (_, regions, story, status) => {
+  expect(after(regions, story)).toBe(status)
+})
+
+test('what is optional may be switched off', () => {
+  expect(after('eu us', 'eu:good eu:absent us:absent', 'mta_sts')).toBe('advice')
+})
