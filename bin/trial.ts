@@ -7,6 +7,7 @@ import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join, resolve } from 'node:path'
+import { readDnsServers, SettingsReader } from '../common/config.ts'
 import { errorMessage } from '../common/errors.ts'
 import { type Api, createApi } from './api.ts'
 import {
@@ -18,6 +19,7 @@ import {
   setUpMonitor,
   setUpProbe,
 } from './demo.ts'
+import { startDemoDns } from './demo-dns.ts'
 import { type Child, startChild } from './trial-child.ts'
 import { commands, runningTrial } from './trial-process.ts'
 
@@ -72,7 +74,8 @@ async function start(): Promise<void> {
   }).ready('coordinator ready')
   const api = createApi(`http://127.0.0.1:${port}`, state.operatorKey)
   const customer = await startMailSystems(api, state)
-  const started = await Promise.all(demoRegions.map((region) => startProbe(api, region, state)))
+  const dns = await startDemoDns(readDnsServers(new SettingsReader(process.env)))
+  const started = await Promise.all(demoRegions.map((region) => startProbe(api, region, state, dns)))
   await setUpMonitor(api, { host: '127.0.0.1', port: state.ports.customer ?? 0 })
   controlCustomer(customer)
   greet(
@@ -102,7 +105,7 @@ async function startMailSystems(api: Api, state: TrialState): Promise<Child> {
 }
 
 /** Returns false if the probe was retired: the coordinator would always refuse it. */
-async function startProbe(api: Api, region: DemoRegion, state: TrialState): Promise<boolean> {
+async function startProbe(api: Api, region: DemoRegion, state: TrialState, dns: string): Promise<boolean> {
   const { retired, token } = await setUpProbe(api, region)
   if (retired) {
     console.log(
@@ -118,6 +121,7 @@ async function startProbe(api: Api, region: DemoRegion, state: TrialState): Prom
     MAILSCOUT_RETURN_ADDRESS: returnAddress(region),
     MAILSCOUT_INBOX: `smtp://127.0.0.1:${state.ports[region]}`,
     MAILSCOUT_ALLOW_TARGETS: '127.0.0.0/8',
+    MAILSCOUT_DNS: dns,
     MAILSCOUT_NTP: 'off',
     ...(token === null ? {} : { MAILSCOUT_ENROLMENT_TOKEN: token }),
   }).ready('probe ready')

@@ -66,7 +66,8 @@ export async function startProbe(region: DemoRegion, token: string, listen: stri
     NODE_EXTRA_CA_CERTS: '/root.crt',
   }
   await project(region, 'probe', settings, {
-    services: { probe: { container_name, volumes: [`${authority}:/root.crt:ro`] } },
+    // Docker then resolves the names of containers, and passes no other query to the machine's resolver.
+    services: { probe: { container_name, dns: ['127.0.0.1'], volumes: [`${authority}:/root.crt:ro`] } },
     networks: { default: { external: true, name: network } },
   })('up -d')
   return container_name

@@ -215,6 +215,8 @@ export class Installation {
       MAILSCOUT_RETURN_ADDRESS: `rt@${region}.probe.example`,
       MAILSCOUT_INBOX: `smtp://${this.#listen(region)}`,
       MAILSCOUT_ALLOW_TARGETS: '127.0.0.0/8',
+      // Nothing listens there, so the domain checks find nothing out and ask nobody outside.
+      MAILSCOUT_DNS: '127.0.0.1:1',
       MAILSCOUT_NTP: 'off',
     })
     this.probes.set(id, probe)

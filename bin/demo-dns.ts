@@ -1,0 +1,73 @@
+/**
+ * The name server of the demo's probes. It answers for the made-up domains, so that the demo has a domain to
+ * show and asks nobody outside about it. Other names are those of monitors that somebody has added, and go to
+ * the real resolver.
+ */
+import { createSocket } from 'node:dgram'
+import { lookup, Resolver } from 'node:dns/promises'
+import { once } from 'node:events'
+import packet, { type Answer, type Packet, type Question } from 'dns-packet'
+import { exchange } from '../common/dns/exchange.ts'
+import { normalName, type RecordType } from '../common/dns/records.ts'
+import { isWithin } from '../common/domains.ts'
+import { systemRuntime as runtime } from '../common/runtime.ts'
+import { demoDomains } from './demo.ts'
+
+const { customer } = demoDomains
+const zone: Answer[] = [
+  { name: customer, type: 'MX', data: { preference: 10, exchange: `mx.${customer}` } },
+  { name: customer, type: 'TXT', data: 'v=spf1 mx -all' },
+  { name: `mx.${customer}`, type: 'A', data: '192.0.2.25' },
+  { name: `_dmarc.${customer}`, type: 'TXT', data: 'v=DMARC1; p=quarantine' },
+]
+const [serverFailure, nameError] = [2, 3]
+
+type Response = Pick<Packet, 'answers'> & { flags: number }
+
+/** `resolvers`: the real ones; empty means the system's. Resolves with its own address. */
+export async function startDemoDns(resolvers: readonly string[]): Promise<string> {
+  const socket = createSocket('udp4').on('message', async (message, from) => {
+    try {
+      const { id, flag_cd, questions = [] } = packet.decode(message)
+      const [question] = questions
+      if (question === undefined) return
+      const name = normalName(question.name)
+      const isOurs = name === '' || isWithin(name, ['example'])
+      const response = isOurs ? ownAnswer(name, question) : await realAnswer(question, flag_cd, resolvers)
+      const flags = response.flags | packet.RECURSION_DESIRED | packet.RECURSION_AVAILABLE
+      socket.send(
+        packet.encode({ ...response, type: 'response', id, flags, questions }),
+        from.port,
+        from.address,
+      )
+    } catch {
+      // No DNS query, or a record that cannot be passed on. The client times out.
+    }
+  })
+  await once(socket.bind(0, '127.0.0.1'), 'listening')
+  socket.unref()
+  return `127.0.0.1:${socket.address().port}`
+}
+
+function ownAnswer(name: string, { type }: Question): Response {
+  const records = zone.filter((record) => record.name === name)
+  const exists = records.length > 0 || name === ''
+  return { flags: exists ? 0 : nameError, answers: records.filter((record) => record.type === type) }
+}
+
+async function realAnswer({ name, type }: Question, checkingDisabled: boolean, resolvers: readonly string[]) {
+  const [server = '127.0.0.1'] = resolvers.length > 0 ? resolvers : new Resolver().getServers()
+  const question = { name: normalName(name), type: type as RecordType, checkingDisabled }
+  const response = await exchange(server, question, {
+    runtime,
+    timeoutMs: 2000,
+    signal: new AbortController().signal,
+  })
+  const { flags = serverFailure, answers = [] } = typeof response === 'string' ? {} : response
+  if (type !== 'A' || (flags & 0xf) === 0) return { flags, answers }
+  // A probe with a name server of its own does not read the hosts file, where `localhost` is.
+  const known = await lookup(name, { family: 4 }).catch(() => undefined)
+  return known === undefined
+    ? { flags, answers }
+    : { flags: 0, answers: [{ name, type, data: known.address }] }
+}
