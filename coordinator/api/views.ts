@@ -4,6 +4,7 @@ import type { Static } from 'typebox'
 import { isoTime } from '../../common/durations.ts'
 import { isReturnAddress } from '../../common/wire/abilities.ts'
 import { numberOf } from '../channels/voice/account.ts'
+import { showHops } from '../contract/hops.ts'
 import type { Page } from '../contract/pages.ts'
 import type { Probe } from '../contract/probes.ts'
 import type { Place, Result } from '../contract/results.ts'
@@ -33,12 +34,15 @@ export const showResult = (row: ResultRow, legs: Legs | null): Static<typeof Res
   outcome: row.outcome,
   rtt_ms: row.rtt_ms,
   stages: row.stages,
+  hops: showHops(row.detail.hops ?? []),
   stamp_at: isoOrNull(row.stamp_at),
   clock_offset_ms: row.clock_offset_ms,
   late_returned_at: isoOrNull(row.late_returned_at),
   place: placeOf(row, legs),
-  detail: row.detail,
+  detail: withoutHops(row.detail),
 })
+
+const withoutHops = ({ hops: _, ...detail }: ResultRow['detail']) => detail
 
 function placeOf({ outcome, detail, late_rtt_ms }: ResultRow, legs: Legs | null): Static<typeof Place> {
   const late = late_rtt_ms === null ? null : { rtt_ms: late_rtt_ms, legs }

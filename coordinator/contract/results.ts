@@ -3,6 +3,7 @@
 import { Type } from 'typebox'
 import { outcomes } from '../../common/wire/results.ts'
 import { places } from '../core/alerts/diagnosis.ts'
+import { Hop } from './hops.ts'
 import {
   at,
   Detail,
@@ -65,6 +66,11 @@ export const Result = Type.Object({
   ),
   rtt_ms: field(orNull(Num), 'The round-trip or response time in ms; null if it did not complete', 4210.7),
   stages: Type.Array(Stage, { description: 'How long each stage of the delivery or service check took' }),
+  hops: Type.Array(Hop, {
+    description:
+      'The servers that the test message and its reply passed, oldest first. Empty unless the test was ' +
+      'slow or was requested, as by "Test now"',
+  }),
   stamp_at: field(
     orNull(Time),
     'When the responder received the test message, by its own clock; null if there is no timestamp',

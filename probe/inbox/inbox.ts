@@ -1,5 +1,14 @@
 /** Where returned mail arrives: our own SMTP listener (`smtp.ts`) or a mailbox elsewhere (`imap.ts`). */
 
+/** The SMTP session that brought a message to our own listener. */
+export type InboundConnection = {
+  address: string
+  helo: string
+  /** The protocol version, such as `TLSv1.3`; null without TLS. */
+  tls: string | null
+  offeredTls: boolean
+}
+
 export type ReturnedMail = {
   /** The mail as it arrived; of a longer one the first `rawBytesMax` bytes. */
   raw: Buffer
@@ -9,6 +18,7 @@ export type ReturnedMail = {
   /** When the connection that brought it was opened; own listener only. */
   connectedAtMonotonicMs?: number
   envelope?: { from: string; to: string }
+  connection?: InboundConnection
   via: 'smtp' | 'imap'
   /** It came back, but into the mailbox's folder for junk. */
   filedAsJunk?: true

@@ -2,6 +2,7 @@
 import { isIPv6 } from 'node:net'
 import type { SMTPServerOptions, SMTPServerSession } from 'smtp-server'
 import { ipv6Groups } from '../../common/smtp/address-policy.ts'
+import type { InboundConnection } from './inbox.ts'
 import { hasFailedTls } from './prompt-server.ts'
 
 /** Of more mail servers with which TLS failed, the others go on being offered it. */
@@ -51,6 +52,13 @@ export function connectionHandlers(
     },
   }
 }
+
+export const connectionOf = (session: SMTPServerSession, hasCertificate: boolean): InboundConnection => ({
+  address: session.remoteAddress,
+  helo: session.hostNameAppearsAs,
+  tls: session.secure ? (session.tlsOptions || { version: 'TLS' }).version : null,
+  offeredTls: hasCertificate && !session.disabledCommands?.includes('STARTTLS'),
+})
 
 /** `transaction` is the number of the next mail. */
 const hasBroughtMail = ({ transaction }: SMTPServerSession): boolean => transaction > 1

@@ -11,7 +11,7 @@ import type { Runtime } from '../../common/runtime.ts'
 import { type CertificateSource, readCertificate, renewCertificate } from './certificate.ts'
 import { type Inbox, type InboxState, inboxStateAfter, type OnMail, rawBytesMax } from './inbox.ts'
 import { openedAtMs, PromptServer } from './prompt-server.ts'
-import { connectionHandlers, reply } from './smtp-connections.ts'
+import { connectionHandlers, connectionOf, reply } from './smtp-connections.ts'
 
 export type SmtpInboxOptions = {
   host: string
@@ -156,7 +156,7 @@ function comparable(address: string): string {
 
 /** Hands a mail on, then answers its sender: 250 once it is recorded or is not ours, or 451 to try again. */
 function dataHandler(
-  { runtime, logger, returnAddress, onMail }: SmtpInboxOptions,
+  { runtime, logger, returnAddress, onMail, tls }: SmtpInboxOptions,
   counters: Counters,
 ): NonNullable<SMTPServerOptions['onData']> {
   return (stream, session, done) => {
@@ -187,6 +187,7 @@ function dataHandler(
         receivedAtMonotonicMs,
         connectedAtMonotonicMs: openedAtMs(session) ?? receivedAtMonotonicMs,
         envelope: { from, to: returnAddress },
+        connection: connectionOf(session, tls !== undefined),
         via: 'smtp' as const,
       }
       onMail(mail).then(

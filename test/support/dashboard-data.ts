@@ -397,6 +397,7 @@ function resultBase(spec: Monitor, slot: number, place: number, startedMs: numbe
     outcome: 'ok',
     rtt_ms: null,
     stages: [{ name: 'route', ms: 4 }],
+    hops: [],
     stamp_at: null,
     clock_offset_ms: 2,
     late_returned_at: null,

@@ -75,6 +75,7 @@ export const sampleResult = (given: Partial<Result> = {}): Result => ({
   outcome: 'ok',
   rtt_ms: 1000,
   stages: [],
+  hops: [],
   stamp_at: null,
   clock_offset_ms: null,
   late_returned_at: null,

@@ -1,11 +1,13 @@
 /** The latest tests, one row each, with their stages and the server's words. */
 import { useState } from 'preact/hooks'
 import type { Monitor, Result, Stage } from '../api/resources.ts'
+import { Hops } from '../parts/hops.tsx'
 import { Mark } from '../parts/mark.tsx'
 import { Empty, Panel } from '../parts/panel.tsx'
 import { Moment } from '../parts/time.tsx'
 import { useSession } from '../state/session.tsx'
 import { type Kind, labels, say } from '../words/kinds.ts'
+import { several } from '../words/numbers.ts'
 import { placeBeside, placeMeaning } from '../words/places.ts'
 import { causeWord, explanation, relayNote, stageWord } from '../words/results.ts'
 import { measured } from '../words/time.ts'
@@ -95,6 +97,12 @@ function ResultRow({ result, kind }: { result: Result; kind: Kind }) {
       <td class="result-stages">
         <Stages stages={result.stages} />
         {said !== null && <p class="words">{said}</p>}
+        {result.hops.length > 0 && (
+          <details class="result-hops">
+            <summary>{several(result.hops.length, 'hop')}</summary>
+            <Hops hops={result.hops} />
+          </details>
+        )}
       </td>
     </tr>
   )
