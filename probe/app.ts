@@ -13,6 +13,7 @@ import { type Runtime, sleep } from '../common/runtime.ts'
 import { isReturnAddress, noReturnDomain } from '../common/wire/abilities.ts'
 import type { Health } from '../common/wire/results.ts'
 import type { ProbeConfig } from './config.ts'
+import { Deliverability } from './deliverability/deliverability.ts'
 import { runDiscovery } from './discovery/discoverer.ts'
 import { createInbox } from './inbox/create-inbox.ts'
 import type { Inbox } from './inbox/inbox.ts'
@@ -60,7 +61,16 @@ export async function startProbe(options: ProbeOptions): Promise<RunningProbe> {
     version,
     logger,
   })
-  const { spool, orders, passwordOf, tellProgress } = coordination
+  const { spool, orders, passwordOf, tellProgress, takesSamples, tellSample } = coordination
+  const { dnsServers, allowTargets, proxyVariables } = config
+  const deliverability: Deliverability = new Deliverability({
+    runtime,
+    settings: { dnsServers, allowTargets, proxyVariables, returnAddress: identity.returnAddress },
+    port25Blocked: () => tester.abilities().port_25 === 'blocked',
+    takesSamples,
+    tellSample,
+    logger,
+  })
   const tester = createTester({
     runtime,
     config,
@@ -70,6 +80,7 @@ export async function startProbe(options: ProbeOptions): Promise<RunningProbe> {
     orders,
     passwordOf,
     tellProgress,
+    onReply: (order, mail) => deliverability.noteReply(order, mail),
     logger,
   })
   const inbox = createInbox(options, store, tester.receive)
@@ -87,8 +98,9 @@ export async function startProbe(options: ProbeOptions): Promise<RunningProbe> {
         sender: identity.returnAddress,
         notePort25: tester.notePort25,
       }),
+    checkDomain: (request) => deliverability.checkDomain(request),
   })
-  const parts = { identity, coordination, tester, inbox, runtime }
+  const parts = { identity, coordination, tester, inbox, deliverability, runtime }
   const status = config.status && (await startStatusServer(config.status, () => readStatus(parts)))
   const closeLocalStatus = serveLocalStatus(config.dataDir, () => readStatus(parts).reasons)
   const { probeId, returnAddress } = identity
@@ -100,6 +112,7 @@ export async function startProbe(options: ProbeOptions): Promise<RunningProbe> {
   return {
     async stop() {
       logger.info('the probe is stopping')
+      deliverability.stop()
       await inbox.stop()
       await tester.stop()
       await Promise.race([coordination.drained(), sleep(runtime, farewellMsMax)])

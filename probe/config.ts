@@ -10,7 +10,7 @@ import {
   SettingsReader,
 } from '../common/config.ts'
 import { errorMessage } from '../common/errors.ts'
-import { type Proxies, readProxies } from '../common/http/proxies.ts'
+import { type Proxies, proxyVariablesOf, readProxies } from '../common/http/proxies.ts'
 import { isMailAddress } from '../common/mail/headers.ts'
 import { type Network, parseNetwork } from '../common/smtp/address-policy.ts'
 import { mailboxFault, readMailbox } from '../common/typed.ts'
@@ -36,6 +36,7 @@ export type ProbeConfig = {
   allowTargets: readonly Network[]
   /** For the link and for OAuth. Mail never goes through a proxy. */
   proxies: Proxies
+  proxyVariables: Environment
   dataDir: string
   logLevel: (typeof logLevels)[number]
   /** Where /healthz and /metrics are served; undefined means nowhere. */
@@ -57,6 +58,7 @@ export function readProbeConfig(environment: Environment): ProbeConfig {
     ntpServers: settings.parsed<ProbeConfig['ntpServers']>('MAILSCOUT_NTP', undefined, parseNtp),
     allowTargets: settings.parsed('MAILSCOUT_ALLOW_TARGETS', [], (text) => list(text).map(parseAllowed)),
     proxies: readProxies(environment),
+    proxyVariables: proxyVariablesOf(environment),
     dataDir: settings.verbatim('DATA_DIR') ?? './data',
     logLevel: settings.oneOf('LOG_LEVEL', logLevels, 'info'),
     status:

@@ -1,5 +1,6 @@
 /** The state of the probe, for `/readyz` and `/metrics`. */
 import type { Runtime } from '../common/runtime.ts'
+import type { Deliverability } from './deliverability/deliverability.ts'
 import type { Inbox } from './inbox/inbox.ts'
 import type { Coordination } from './link/coordination.ts'
 import type { Identity } from './link/identity.ts'
@@ -11,10 +12,18 @@ type Parts = {
   coordination: Coordination
   tester: Tester
   inbox: Inbox
+  deliverability: Pick<Deliverability, 'counts'>
   runtime: Runtime
 }
 
-export function readStatus({ identity, coordination, tester, inbox, runtime }: Parts): Status {
+export function readStatus({
+  identity,
+  coordination,
+  tester,
+  inbox,
+  deliverability,
+  runtime,
+}: Parts): Status {
   const nowMs = runtime.wallMs()
   const orders = coordination.orders.current()
   const ordersHold = orders.validUntilMs > nowMs
@@ -60,6 +69,7 @@ export function readStatus({ identity, coordination, tester, inbox, runtime }: P
     ...ofReports(coordination),
     ...ofTests(tester),
     ...ofInbox(inbox),
+    ...ofDeliverability(deliverability),
   }
   return { reasons, figures }
 }
@@ -89,6 +99,22 @@ function ofTests(tester: Tester): Figures {
     clock_offset_ms: {
       value: offsetMs ?? undefined,
       help: 'Clock offset measured by NTP; positive if the clock is behind',
+    },
+  }
+}
+
+function ofDeliverability(deliverability: Parts['deliverability']): Figures {
+  const { domains, messages, dropped, threadStarts } = deliverability.counts()
+  return {
+    domains_checked_total: { value: domains, help: 'Domain checks since startup' },
+    messages_authenticated_total: { value: messages, help: 'Replies authenticated since startup' },
+    deliverability_dropped_total: {
+      value: dropped,
+      help: 'Domain checks and replies that did not fit into the queue, or were lost with their thread',
+    },
+    deliverability_thread_starts_total: {
+      value: threadStarts,
+      help: 'Starts of the thread that runs the deliverability checks',
     },
   }
 }

@@ -24,6 +24,10 @@ const loopback = ['localhost', '127.0.0.0/8', '0.0.0.0', '::1', '::', '::ffff:12
   parseException,
 )
 
+/** What `readProxies` reads. Unlike its result, this can be passed to another thread. */
+export const proxyVariablesOf = (environment: Environment): Environment =>
+  Object.fromEntries(Object.entries(environment).filter(([name]) => /^(https?|no)_proxy$/i.test(name)))
+
 export function readProxies(environment: Environment): Proxies {
   const warnings: string[] = []
   // As in curl, the lowercase name wins.

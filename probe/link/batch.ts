@@ -60,6 +60,7 @@ export function understoodBy(
 const detailOfCapability: Partial<Record<Capability, readonly (keyof ResultDetail)[]>> = {
   login_backoff: ['login_skipped', 'login_delay_s'],
   abilities: ['relay', 'direction'],
+  deliverability: ['hops'],
 }
 
 export function withDetailFor<T extends { detail: ResultDetail }>(shared: Capabilities, report: T): T {
@@ -72,8 +73,11 @@ export function withDetailFor<T extends { detail: ResultDetail }>(shared: Capabi
   return { ...report, detail }
 }
 
-export const healthFor = ({ capabilities }: Receiver, { abilities, ...health }: Health): Health =>
-  abilities !== undefined && capabilities.includes('abilities') ? { ...health, abilities } : health
+export const healthFor = ({ capabilities }: Receiver, { abilities, sending, ...health }: Health): Health => ({
+  ...health,
+  ...(abilities !== undefined && capabilities.includes('abilities') && { abilities }),
+  ...(sending !== undefined && capabilities.includes('deliverability') && { sending }),
+})
 
 const asOf01 = ({ results, controls, routes, ...body }: SortedRecords['body']): SortedRecords['body'] => ({
   ...body,

@@ -9,6 +9,7 @@ import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { Job } from '../../common/wire/assignment.ts'
 import type { Capabilities } from '../../common/wire/capabilities.ts'
+import type { MessageSample } from '../../common/wire/deliverability.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
 import { knowsMembersOf02 } from '../../common/wire/knows.ts'
 import type { Health, Progress } from '../../common/wire/results.ts'
@@ -18,6 +19,7 @@ import { OrderBook, type Orders } from './assignments.ts'
 import { withDetailFor } from './batch.ts'
 import { createCoordinatorKeys } from './coordinator-keys.ts'
 import { type Discover, Discoveries } from './discoveries.ts'
+import { type CheckDomain, createDomainChecks } from './domain-checks.ts'
 import { createFrameHandler } from './handle-frames.ts'
 import type { Identity } from './identity.ts'
 import { createJobs } from './jobs.ts'
@@ -32,6 +34,7 @@ type Parts = {
   /** Called once a job, after it has been recorded; it must start before `startBeforeMs` (UTC). */
   onJob: (job: Job, startBeforeMs: number) => void
   discover: Discover
+  checkDomain: CheckDomain
 }
 
 export type Coordination = {
@@ -43,6 +46,10 @@ export type Coordination = {
   passwordOf(secret: string, waitMs: number): Promise<string>
   /** Lost if no coordinator listens. */
   tellProgress(jobId: string, progress: Progress): void
+  /** Whether a coordinator that knows the deliverability checks is connected. */
+  takesSamples(): boolean
+  /** Lost if none is. */
+  tellSample(sample: MessageSample): Promise<void>
   /** Dials. */
   start(parts: Parts): void
   /** Records were put into the spool. */
@@ -109,6 +116,15 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     send: (report) => shared.includes('discovery') && link.send(report),
     logger,
   })
+  const takesSamples = () => link.isOpen() && shared.includes('deliverability')
+  const domainChecks = createDomainChecks({
+    runtime,
+    identity,
+    keys,
+    checkDomain: (request) => started().checkDomain(request),
+    send: (answer) => takesSamples() && link.send(answer),
+    logger,
+  })
   const frame = createFrameHandler({
     runtime,
     identity,
@@ -118,6 +134,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     secrets,
     tokens,
     discoveries,
+    domainChecks,
     onJob: (job, startBeforeMs) => started().onJob(job, startBeforeMs),
     send: (answer) => link.send(answer),
     logger,
@@ -151,6 +168,8 @@ export async function createCoordination(options: CoordinationOptions): Promise<
       const progress = withDetailFor(shared, given)
       if (hearsProgress) link.send({ v: wireVersion, type: 'job_progress', job_id, progress })
     },
+    takesSamples,
+    tellSample: domainChecks.tellSample,
     start(given) {
       parts = given
       link.start()

@@ -8,6 +8,7 @@ import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import type { AccessTokens } from './access-tokens.ts'
 import type { OrderBook } from './assignments.ts'
 import type { Discoveries } from './discoveries.ts'
+import type { DomainChecks } from './domain-checks.ts'
 import type { Identity } from './identity.ts'
 import type { Jobs } from './jobs.ts'
 import type { Reporter } from './report-results.ts'
@@ -26,6 +27,7 @@ export type FrameHandlerOptions = {
   secrets: Secrets
   tokens: AccessTokens
   discoveries: Discoveries
+  domainChecks: DomainChecks
   onJob: (job: Job, startBeforeMs: number) => void
   send: (frame: ProbeFrame) => void
   logger: Logger
@@ -80,6 +82,8 @@ export function createFrameHandler(options: FrameHandlerOptions): (frame: Delive
         return await options.tokens.accept(frame.token)
       case 'discover':
         return await discoveries.accept(frame.request)
+      case 'check_domain':
+        return await options.domainChecks.accept(frame.request)
       case 'ack':
         return reporter.acknowledged(frame)
       case 'error':

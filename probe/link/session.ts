@@ -28,6 +28,7 @@ export type Delivery = Extract<
       | 'secrets'
       | 'token'
       | 'discover'
+      | 'check_domain'
       | 'certificate'
       | 'error'
   }
@@ -111,9 +112,18 @@ async function checkProof(
 }
 
 function isOrder(frame: CoordinatorFrame): frame is Exclude<Delivery, { type: 'welcome' }> {
-  return ['manifest', 'page', 'ack', 'job', 'secrets', 'token', 'discover', 'certificate', 'error'].includes(
-    frame.type,
-  )
+  return [
+    'manifest',
+    'page',
+    'ack',
+    'job',
+    'secrets',
+    'token',
+    'discover',
+    'check_domain',
+    'certificate',
+    'error',
+  ].includes(frame.type)
 }
 
 /** An unknown code, from a newer coordinator, counts as a lost link. */

@@ -9,7 +9,9 @@ import type { Back, Ending, RoundTrip } from './round-trip-state.ts'
 /** The later of the two arrivals; null while one is missing. */
 export function bothArrived({ found, echo }: RoundTrip): Back | null {
   if (found === undefined || echo === null) return null
-  return echo.at.monotonicMs > found.back.at.monotonicMs ? { ...found.back, at: echo.at } : found.back
+  const { hops } = echo.detail
+  const back = hops === undefined ? found.back : { ...found.back, detail: { ...found.back.detail, hops } }
+  return echo.at.monotonicMs > back.at.monotonicMs ? { ...back, at: echo.at } : back
 }
 
 /** The ending with the direction that is to blame. */

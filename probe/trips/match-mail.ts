@@ -8,12 +8,15 @@ import type { Logger } from '../../common/log.ts'
 import { type InboundMail, readReturnedMail } from '../../common/mail/inbound-mail.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { ResultDetail } from '../../common/wire/results.ts'
+import { hopsOf } from '../deliverability/hops.ts'
 import type { OnMail, ReturnedMail } from '../inbox/inbox.ts'
 import type { Spool } from '../link/spool.ts'
 import type { Store } from '../store.ts'
 import type { Journal, PastTrip } from './journal.ts'
 import { isAboutUs } from './refusal.ts'
-import type { Back, TripEvent } from './round-trip-state.ts'
+import { rttMs } from './round-trip.ts'
+import type { Back, RoundTrip, TripEvent } from './round-trip-state.ts'
+import type { TestOrder, Trip } from './trip-order.ts'
 import { lateReturnOf } from './trip-result.ts'
 import type { Trips } from './trips.ts'
 
@@ -69,10 +72,12 @@ export type MatcherOptions = {
   store: Store
   journal: Journal
   spool: Pick<Spool, 'put'>
-  trips: Pick<Trips, 'isUnderWay' | 'take'>
+  trips: Pick<Trips, 'underWay' | 'take'>
   trusted: { rootX: string; probeX: string }
   onFate: (fate: MailFate) => void
   onRecord: () => void
+  /** A message that the customer's server wrote for this test has been recorded. Must not throw. */
+  onReply?: ((order: TestOrder, mail: ReturnedMail) => void) | undefined
   logger: Logger
 }
 
@@ -87,9 +92,13 @@ export function createMatcher(options: MatcherOptions): OnMail {
       return arrival.tid === undefined ? 'not_ours' : 'recorded'
     }
     const { tid, event } = arrival
-    if (trips.isUnderWay(tid)) {
-      trips.take(tid, event)
+    const trip = trips.underWay(tid)
+    if (trip !== undefined) {
+      const { order, state } = trip
+      const isReply = order.kind === 'test' && isFromCustomer(state, event)
+      trips.take(tid, isReply ? withHops(event, mail, { order, state }) : event)
       onFate(event.kind as MailFate)
+      if (isReply) options.onReply?.(order, mail)
       return 'recorded'
     }
     const past = journal.past(tid)
@@ -101,6 +110,21 @@ export function createMatcher(options: MatcherOptions): OnMail {
     onFate(noteLate(options, past, event))
     return 'recorded'
   }
+}
+
+type ReplyEvent = Extract<TripEvent, { back: Back }>
+
+/** The outgoing message of a mailbox test arrives as an echo. Any other echo is our message, forwarded. */
+const isFromCustomer = ({ course }: RoundTrip, event: TripEvent): event is ReplyEvent =>
+  event.kind === (course.bothWays ? 'echo' : 'returned')
+
+/** Only where somebody will look at them: hops would double the size of every result. */
+function withHops(event: ReplyEvent, mail: ReturnedMail, trip: Trip & { order: TestOrder }): ReplyEvent {
+  const { order, state } = trip
+  const { back } = event
+  if (!order.requested && rttMs(state, back) < state.course.slowMs) return event
+  const hops = hopsOf(mail)
+  return hops.length === 0 ? event : { ...event, back: { ...back, detail: { ...back.detail, hops } } }
 }
 
 /**

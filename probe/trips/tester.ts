@@ -23,7 +23,7 @@ import type { Courier } from './courier.ts'
 import { followJobs, type TellProgress } from './job-progress.ts'
 import { createJournal } from './journal.ts'
 import { type MailAccess, type MailAccessOptions, mailAccess } from './mail-access.ts'
-import { createMatcher, type MailFate } from './match-mail.ts'
+import { createMatcher, type MailFate, type MatcherOptions } from './match-mail.ts'
 import { Sequences } from './retest-sequences.ts'
 import { testRoutes } from './route-tests.ts'
 import { createRouting } from './routing.ts'
@@ -38,6 +38,7 @@ export type TesterOptions = MailAccessOptions & {
   orders: Orders
   logger: Logger
   tellProgress?: TellProgress
+  onReply?: MatcherOptions['onReply']
   /** Carries the mails; by default SMTP to the target's mail servers. */
   courier?: Courier
   /** Finds the routes of a target; by default from DNS and this machine's network. */
@@ -133,6 +134,7 @@ export class Tester {
         this.#mails[fate] = (this.#mails[fate] ?? 0) + 1
       },
       onRecord,
+      onReply: options.onReply,
       logger,
     })
   }

@@ -31,6 +31,8 @@ export type TestOrder = {
   slot: { assignmentId: string; number: number; atMs: number } | null
   /** It logs in even during the back-off after a failed login. */
   forcesLogin?: true
+  /** A person asked for it. */
+  requested?: true
   /** The host that its message is submitted to, instead of the target's mail servers. */
   relay?: string
 }
@@ -110,6 +112,7 @@ export const jobOrder = (id: string, job: Job): TestOrder => ({
   firstTestId: null,
   slot: null,
   ...(job.cause === 'test_now' || job.retry_login ? { forcesLogin: true } : {}),
+  ...(job.cause === 'test_now' ? { requested: true } : {}),
 })
 
 export const routeOrder = (

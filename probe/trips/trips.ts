@@ -101,8 +101,8 @@ export class Trips {
     return this.#trips.get(id)?.state
   }
 
-  isUnderWay(id: string): boolean {
-    return this.#trips.has(id)
+  underWay(id: string): Readonly<Trip> | undefined {
+    return this.#trips.get(id)
   }
 
   /**

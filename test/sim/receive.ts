@@ -22,7 +22,7 @@ export type Receiver = {
 export function receive(receiver: Receiver, id: string, home: Homecoming, at: Instant): void {
   const { trips, store, journal, spool, recorded } = receiver
   const event = arrivalOf(home, at)
-  if (trips.isUnderWay(id)) {
+  if (trips.underWay(id) !== undefined) {
     trips.take(id, event)
     return
   }

@@ -79,6 +79,7 @@ const startOurProbe = async (enrolmentToken = ''): Promise<void> => {
     MAILSCOUT_RETURN_ADDRESS: 'rt@eu.probe.example',
     MAILSCOUT_INBOX: 'smtp://127.0.0.1:0',
     MAILSCOUT_ALLOW_TARGETS: '127.0.0.0/8',
+    MAILSCOUT_DNS: '127.0.0.1:1',
     MAILSCOUT_NTP: 'off',
     DATA_DIR: join(folder, 'probe'),
   })
@@ -211,7 +212,12 @@ test('a probe gets no password that its orders do not name', async () => {
   })
   const store = openStore(':memory:')
   const curious = await createCoordination({ ...common, identity, store })
-  curious.start({ health: () => healthy, onJob: () => {}, discover: () => Promise.reject() })
+  curious.start({
+    health: () => healthy,
+    onJob: () => {},
+    discover: () => Promise.reject(),
+    checkDomain: () => Promise.reject(),
+  })
   await expect(curious.passwordOf(await secretOf(), 30_000)).rejects.toMatchObject({
     code: 'NOT_READY',
     message: 'The password of this login has been replaced or deleted.',

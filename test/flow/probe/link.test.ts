@@ -73,6 +73,7 @@ async function startProbe(coordinators = [coordinator.url]) {
     health: () => healthy,
     onJob: (job) => jobs.push(job),
     discover: () => Promise.reject(),
+    checkDomain: () => Promise.reject(),
   })
   runtime.advance(0)
   const put = (n: number): void => {

@@ -7,12 +7,18 @@ import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { it as base, describe, expect } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
+import type { Job } from '../../../common/wire/assignment.ts'
+import { capabilities } from '../../../common/wire/capabilities.ts'
+import type { DocumentKind } from '../../../common/wire/documents.ts'
 import type { TestResult } from '../../../common/wire/results.ts'
-import { open } from '../../../common/wire/seal.ts'
+import { open, seal } from '../../../common/wire/seal.ts'
 import { loadProbeKey } from '../../../probe/link/identity.ts'
+import { customerServer } from '../../support/customer-server.ts'
+import { dnsServer } from '../../support/dns-server.ts'
 import { FakeCoordinator } from '../../support/fake-coordinator.ts'
+import { freePort } from '../../support/free-port.ts'
 import { Installation } from '../../support/installation.ts'
-import { assignmentOf, uuidOf } from '../../support/plans.ts'
+import { assignmentOf, testPlan, uuidOf } from '../../support/plans.ts'
 import { probeId, returnAddress, temporaryDirectory } from '../../support/probe-parts.ts'
 import { scriptServer } from '../../support/smtp-script-server.ts'
 
@@ -24,9 +30,11 @@ class Stage {
   readonly coordinator: FakeCoordinator
   readonly #directory = temporaryDirectory()
   readonly #children: ChildProcess[] = []
+  readonly #dns: Awaited<ReturnType<typeof dnsServer>>
 
-  constructor(coordinator: FakeCoordinator) {
+  constructor(coordinator: FakeCoordinator, dns: Awaited<ReturnType<typeof dnsServer>>) {
     this.coordinator = coordinator
+    this.#dns = dns
   }
 
   async close(): Promise<void> {
@@ -37,6 +45,7 @@ class Stage {
       }
     }
     await this.coordinator.close()
+    this.#dns.close()
     this.#directory.remove()
   }
 
@@ -51,6 +60,7 @@ class Stage {
         MAILSCOUT_INBOX: 'smtp://127.0.0.1:0',
         MAILSCOUT_ALLOW_TARGETS: '127.0.0.0/8',
         MAILSCOUT_NTP: 'off',
+        MAILSCOUT_DNS: this.#dns.address,
         ...environment,
       },
     })
@@ -91,17 +101,17 @@ class Stage {
     })
   }
 
+  read = async <K extends DocumentKind>(kind: K, jws: string) => {
+    const keyPair = loadProbeKey(this.#directory.path)
+    const trustedKey = (kid: string) => (kid === keyPair.kid ? keyPair.publicKey : undefined)
+    return (await open(kind, jws, { trustedKey, issuer: probeId, audience: home.name, nowMs: wallMs() })).body
+  }
+
   /** Acknowledges batch after batch until one brings a result. */
   firstResult = async (): Promise<TestResult> => {
-    const keyPair = loadProbeKey(this.#directory.path)
     for (;;) {
       const frame = await this.coordinator.take('batch')
-      const { body } = await open('result_batch', frame.batch, {
-        trustedKey: (kid) => (kid === keyPair.kid ? keyPair.publicKey : undefined),
-        issuer: probeId,
-        audience: home.name,
-        nowMs: wallMs(),
-      })
+      const body = await this.read('result_batch', frame.batch)
       this.coordinator.send({ v: 1, type: 'ack', batch_id: frame.id, refused: [] })
       if (body.results[0] !== undefined) return body.results[0]
     }
@@ -110,7 +120,7 @@ class Stage {
 
 // biome-ignore lint/correctness/noEmptyPattern: vitest reads there which fixtures this one needs
 const it = base.extend('stage', async ({}, { onCleanup }) => {
-  const stage = new Stage(await FakeCoordinator.listen(home, wallMs))
+  const stage = new Stage(await FakeCoordinator.listen(home, wallMs), await dnsServer({}))
   onCleanup(() => stage.close())
   return stage
 })
@@ -154,6 +164,74 @@ describe.concurrent('the probe process', () => {
     await coordinator.take('prove')
     again.child.kill('SIGINT')
     expect(await again.ended).toBe(0)
+  })
+
+  it('starts a thread for deliverability only on request, and keeps mailauth out of its own', async ({
+    stage: { coordinator, enrolProbe, firstResult, read, run },
+    onTestFinished,
+  }) => {
+    coordinator.greeting = async (hello) =>
+      Object.assign(await coordinator.challenge(hello), { capabilities: [...capabilities] })
+    const inboxPort = await freePort()
+    const customer = await customerServer({
+      runtime: systemRuntime,
+      rootX: home.root.x,
+      inboxPort: () => inboxPort,
+    })
+    onTestFinished(customer.close)
+    const probe = run({
+      MAILSCOUT_ENROLMENT_TOKEN: home.enrolmentToken,
+      MAILSCOUT_INBOX: `smtp://127.0.0.1:${inboxPort}`,
+      NODE_OPTIONS: '--import ./test/support/tell-mailauth.ts',
+      LOG_LEVEL: 'debug',
+    })
+    await enrolProbe()
+    await coordinator.take('prove')
+    const [customer_id, domain] = [uuidOf(7), 'customer.example']
+    const testNow = async (n: number, plan: Job['plan']) => {
+      const job = await home.job({ id: uuidOf(n), cause: 'test_now', plan, customer_id }, probeId, wallMs())
+      coordinator.send({ v: 1, type: 'job', job })
+      return await firstResult()
+    }
+    const server = { host: '127.0.0.1', port: customer.port }
+    const roundTrip = testPlan({ target: { address: `scout@${domain}`, ...server } })
+
+    const service = await testNow(201, testPlan({ kind: 'smtp', target: { ...server, tls: 'none' } }))
+    expect(service.outcome).toBe('ok')
+    expect((await testNow(202, roundTrip)).detail.hops).toMatchObject([
+      { leg: 'back', by: 'eu.probe.example' },
+    ])
+    expect(probe.output.join('\n')).not.toContain('deliverability thread')
+
+    const body = { domain_id: uuidOf(8), customer_id, domain, selectors: [], addresses: [], blocklists: [] }
+    const signing = { key: home.coordinator, issuer: home.name, audience: probeId, issuedAtMs: wallMs() }
+    const forged = { ...signing, key: new Installation().coordinator }
+    coordinator.send({
+      v: 1,
+      type: 'check_domain',
+      request: await seal('domain_check_request', body, forged),
+    })
+    expect(await coordinator.take('error')).toMatchObject({ code: 'ISSUER_UNKNOWN' })
+    coordinator.send({
+      v: 1,
+      type: 'check_domain',
+      request: await seal('domain_check_request', body, signing),
+    })
+    const report = await read('domain_check_report', (await coordinator.take('domain_checked')).report)
+    expect(report.domain_id).toBe(body.domain_id)
+    expect(report.results).toContainEqual(expect.objectContaining({ check: 'spf', code: 'spf_missing' }))
+
+    const { id } = await testNow(203, roundTrip)
+    expect(await read('message_sample', (await coordinator.take('sample')).sample)).toMatchObject({
+      test_id: id,
+      domain,
+      helo: 'mx.customer.example',
+      envelope_from: '',
+      sender: null,
+    })
+    probe.child.kill('SIGTERM')
+    expect(await probe.ended).toBe(0)
+    expect(probe.output).toContain('modules of mailauth in the main thread: 0')
   })
 
   it.for<[string, Record<string, string>, string[]]>([

@@ -30,6 +30,7 @@ describe("the probe's configuration", () => {
       dnsServers: [],
       ntpServers: undefined,
       allowTargets: [],
+      proxyVariables: {},
       dataDir: './data',
       logLevel: 'info',
       status: undefined,

@@ -1,0 +1,108 @@
+/**
+ * The probe's side of the deliverability checks. It decides what is checked and when. The checks themselves
+ * run in a thread, and nothing that this file imports loads mailauth.
+ *
+ *   request ─► queue ─► thread ─► report          reply ─► sampling ─► queue ─► thread ─► sample
+ */
+import { hash } from 'node:crypto'
+import type { Logger } from '../../common/log.ts'
+import { domainOf, isDomain } from '../../common/mail/headers.ts'
+import { readMessage } from '../../common/mail/message.ts'
+import type { Runtime } from '../../common/runtime.ts'
+import type { AddressPolicy } from '../../common/smtp/address-policy.ts'
+import type {
+  DomainCheckReport,
+  DomainCheckRequest,
+  MessageSample,
+} from '../../common/wire/deliverability.ts'
+import type { ReturnedMail } from '../inbox/inbox.ts'
+import { targetPolicy } from '../target-policy.ts'
+import type { TestOrder } from '../trips/trip-order.ts'
+import { FairQueue } from './fair-queue.ts'
+import { readProviderHeaders } from './provider-headers.ts'
+import { Sampling } from './sampling.ts'
+import { selectorsOf } from './selectors.ts'
+import type { ThreadSettings } from './tasks.ts'
+import { ThreadHost } from './thread-host.ts'
+
+/** Enough for 30 domains a second that take 3 s each. */
+const domainLimits = { runningMax: 128, runningPerCustomerMax: 96, waitingMax: 1000 }
+/** Fewer may wait, because each holds a whole message. */
+const messageLimits = { runningMax: 64, runningPerCustomerMax: 48, waitingMax: 200 }
+
+export type DeliverabilityOptions = {
+  runtime: Runtime
+  settings: ThreadSettings
+  port25Blocked: () => boolean
+  /** Whether a coordinator that knows samples is connected. */
+  takesSamples: () => boolean
+  tellSample: (sample: MessageSample) => Promise<void>
+  logger: Logger
+}
+
+export class Deliverability {
+  readonly #options: DeliverabilityOptions
+  readonly #policy: AddressPolicy
+  readonly #thread: ThreadHost
+  readonly #sampling = new Sampling()
+  readonly #domains = new FairQueue(domainLimits)
+  readonly #messages = new FairQueue(messageLimits)
+  readonly #checking = new Set<string>()
+  readonly #counts = { domains: 0, messages: 0, dropped: 0 }
+
+  constructor(options: DeliverabilityOptions) {
+    this.#options = options
+    this.#policy = targetPolicy(options.settings)
+    this.#thread = new ThreadHost(options)
+  }
+
+  /** Resolves with undefined if the request was dropped, or if its domain is being checked already. */
+  async checkDomain(request: DomainCheckRequest): Promise<DomainCheckReport | undefined> {
+    const { domain_id: id, customer_id: customerId, domain } = request
+    if (customerId !== null) this.#sampling.request(customerId, domain)
+    if (this.#checking.has(id)) return undefined
+    this.#checking.add(id)
+    const report = await this.#domains.run(customerId ?? 'operator', () =>
+      this.#thread.run('domain', { request, port25Blocked: this.#options.port25Blocked() }),
+    )
+    this.#checking.delete(id)
+    this.#counts[report === undefined ? 'dropped' : 'domains'] += 1
+    return report
+  }
+
+  /** For a message that the customer's server wrote, once its test has recorded it. Never throws. */
+  noteReply(order: TestOrder, mail: ReturnedMail): void {
+    this.#sample(order, mail).catch((error: unknown) =>
+      this.#options.logger.error({ err: error, test: order.id }, 'a reply was not authenticated'),
+    )
+  }
+
+  counts(): { domains: number; messages: number; dropped: number; threadStarts: number } {
+    return { ...this.#counts, threadStarts: this.#thread.starts }
+  }
+
+  stop(): void {
+    this.#thread.stop()
+  }
+
+  async #sample({ id, plan, customerId }: TestOrder, mail: ReturnedMail): Promise<void> {
+    const { runtime, takesSamples, tellSample } = this.#options
+    const domain = 'address' in plan.target ? domainOf(plan.target.address) : undefined
+    if (customerId === undefined || !isDomain(domain) || !takesSamples()) return
+    const seen = { monitorId: plan.monitor_id, customerId, domain, sender: this.#senderOf(mail) }
+    if (!this.#sampling.takes(seen, runtime.monotonicMs())) return
+    const sample = await this.#messages.run(customerId, () =>
+      this.#thread.run('message', { monitor_id: plan.monitor_id, test_id: id, domain, mail }),
+    )
+    this.#counts[sample === undefined ? 'dropped' : 'messages'] += 1
+    if (sample !== undefined) await tellSample(sample)
+  }
+
+  /** Hashed, because it is kept for every monitor and the sender chooses its length. */
+  #senderOf({ raw, connection }: ReturnedMail): string {
+    const message = readMessage(raw)
+    const address = connection?.address ?? readProviderHeaders(message, this.#policy)?.entry.address
+    const selectors = selectorsOf(message).map(({ selector, domain }) => `${selector} ${domain}`)
+    return hash('sha256', [address, ...selectors.sort()].join(), 'base64')
+  }
+}

@@ -1,0 +1,24 @@
+/** What the probe and its deliverability thread send each other. All of it survives structured cloning. */
+import type {
+  DomainCheckReport,
+  DomainCheckRequest,
+  MessageSample,
+} from '../../common/wire/deliverability.ts'
+import type { ProbeConfig } from '../config.ts'
+import type { ReturnedMail } from '../inbox/inbox.ts'
+
+export type ThreadSettings = Pick<ProbeConfig, 'dnsServers' | 'allowTargets' | 'proxyVariables'> & {
+  returnAddress: string
+}
+
+export type Reply = Pick<MessageSample, 'monitor_id' | 'test_id' | 'domain'> & {
+  mail: Pick<ReturnedMail, 'raw' | 'receivedAtWallMs' | 'connection' | 'envelope'>
+}
+
+export type Tasks = {
+  domain: { input: { request: DomainCheckRequest; port25Blocked: boolean }; output: DomainCheckReport }
+  message: { input: Reply; output: MessageSample }
+}
+
+export type Task = { [K in keyof Tasks]: { id: number; kind: K; input: Tasks[K]['input'] } }[keyof Tasks]
+export type Answer = { id: number; output: unknown } | { id: number; error: string }

@@ -1,0 +1,70 @@
+/**
+ * Deliverability on the link: requests are verified, and reports and samples are signed. Nothing is kept on
+ * disk or sent twice, because the coordinator asks again.
+ */
+import type { Logger } from '../../common/log.ts'
+import type { Runtime } from '../../common/runtime.ts'
+import type {
+  DomainCheckReport,
+  DomainCheckRequest,
+  MessageSample,
+} from '../../common/wire/deliverability.ts'
+import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
+import { open, seal } from '../../common/wire/seal.ts'
+import type { CoordinatorKeys } from './coordinator-keys.ts'
+import type { Identity } from './identity.ts'
+
+/** Undefined: there is nothing to report. */
+export type CheckDomain = (request: DomainCheckRequest) => Promise<DomainCheckReport | undefined>
+
+export type DomainChecksOptions = {
+  runtime: Runtime
+  identity: Pick<Identity, 'probeId' | 'installation' | 'keyPair'>
+  keys: Pick<CoordinatorKeys, 'trustedAt'>
+  checkDomain: CheckDomain
+  send: (frame: ProbeFrame) => void
+  logger: Logger
+}
+
+export type DomainChecks = {
+  /** Resolves once the check is queued. Throws a coded error for a request that is not authentic. */
+  accept(jws: string): Promise<void>
+  tellSample(sample: MessageSample): Promise<void>
+}
+
+export function createDomainChecks(options: DomainChecksOptions): DomainChecks {
+  const { runtime, identity, keys, checkDomain, send, logger } = options
+  const signing = () => ({
+    key: identity.keyPair,
+    issuer: identity.probeId,
+    audience: identity.installation,
+    issuedAtMs: runtime.wallMs(),
+  })
+  const answer = async (request: DomainCheckRequest): Promise<void> => {
+    const body = await checkDomain(request)
+    if (body === undefined) return
+    send({
+      v: wireVersion,
+      type: 'domain_checked',
+      report: await seal('domain_check_report', body, signing()),
+    })
+  }
+
+  return {
+    async accept(jws) {
+      const nowMs = runtime.wallMs()
+      const { body: request } = await open('domain_check_request', jws, {
+        trustedKey: keys.trustedAt(nowMs),
+        issuer: identity.installation,
+        audience: identity.probeId,
+        nowMs,
+      })
+      answer(request).catch((error: unknown) =>
+        logger.error({ err: error }, 'a domain check was not reported'),
+      )
+    },
+    async tellSample(body) {
+      send({ v: wireVersion, type: 'sample', sample: await seal('message_sample', body, signing()) })
+    },
+  }
+}
