@@ -13,6 +13,7 @@ import {
   query,
   Seconds,
   Text,
+  Truth,
 } from './schemas.ts'
 
 const Step = query({
@@ -51,14 +52,21 @@ const settings = {
       '(the default): by every channel except SMS and voice. `all_channels`: by all. `none`: by none',
     'free_channels',
   ),
+  escalate_warnings: field(
+    Truth,
+    'Whether severe deliverability warnings run through the steps on every channel, like an outage, until ' +
+      'someone acknowledges them. They never count against uptime. Default: false',
+    false,
+  ),
 }
-const { repeat, remind_after_s, warnings, ...required } = settings
+const { repeat, remind_after_s, warnings, escalate_warnings, ...required } = settings
 export const NewPolicy = query({
   customer_id: NewOwner,
   ...required,
   repeat: Type.Optional(repeat),
   remind_after_s: Type.Optional(remind_after_s),
   warnings: Type.Optional(warnings),
+  escalate_warnings: Type.Optional(escalate_warnings),
 })
 export const PolicyChange = partial(settings)
 export const Policy = Type.Object({

@@ -48,6 +48,9 @@ export const Finding = Type.Object({
   muted: field(Truth, 'Whether it is muted. Nothing is sent for a muted warning', false),
   muted_at: field(orNull(Time), 'When it was muted; null if it is not', null),
   muted_by: field(orNull(Text), 'Who muted it; null if it is not muted', null),
+  escalating: field(Truth, 'Whether more steps of the policy will follow unless it is acknowledged', false),
+  acknowledged_at: field(orNull(Time), 'When it was acknowledged; null if it was not', null),
+  acknowledged_by: field(orNull(Text), 'Who acknowledged it; null if nobody did', null),
 })
 
 export const FindingsQuery = query({

@@ -27,9 +27,25 @@ export async function createPolicy(
   actor: Actor,
   input: Static<typeof NewPolicy>,
 ): Promise<ShownPolicyRow> {
-  const { name, steps, repeat = 0, remind_after_s = null, warnings = 'free_channels' } = input
+  const {
+    name,
+    steps,
+    repeat = 0,
+    remind_after_s = null,
+    warnings = 'free_channels',
+    escalate_warnings = false,
+  } = input
   const customer_id = customerOf(actor, input.customer_id)
-  const policy = { id: uuidv7(tx.runtime), customer_id, name, steps, repeat, remind_after_s, warnings }
+  const policy = {
+    id: uuidv7(tx.runtime),
+    customer_id,
+    name,
+    steps,
+    repeat,
+    remind_after_s,
+    warnings,
+    escalate_warnings,
+  }
   await requireCustomer(tx.sql, customer_id)
   await checkSteps(tx.sql, customer_id, steps)
   await insertEscalationPolicy(tx.sql, policy)

@@ -93,6 +93,7 @@ export function sceneData(scene: DashboardScene, nowMs: number): DashboardData {
         repeat: 0,
         remind_after_s: null,
         warnings: 'free_channels',
+        escalate_warnings: false,
         notice: null,
       },
     ],

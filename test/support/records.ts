@@ -175,6 +175,7 @@ export async function addFinding(
     facts: { what: 'messages', value: 9, limit: 5, level: 'warn', probe_id: newId(), region: 'eu' },
     ...{ since_ms: Date.now(), opened_ms: Date.now(), unobserved_since_ms: null, flapping: false },
     ...{ closed_ms: null, close_reason: null, muted_ms: null, muted_by: null, notified: false },
+    ...{ acknowledged_ms: null, acknowledged_by: null, escalation: null },
   })
   return id
 }

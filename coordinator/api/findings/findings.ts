@@ -1,6 +1,6 @@
 import { Finding, FindingsQuery } from '../../contract/findings.ts'
 import { query } from '../../contract/schemas.ts'
-import { muteOrUnmuteFinding } from '../../manage/findings.ts'
+import { acknowledgeFinding, muteOrUnmuteFinding } from '../../manage/findings.ts'
 import { findFinding, listFindings } from '../../store/findings/findings.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'
@@ -24,6 +24,15 @@ export function registerFindings(app: ApiServer, context: ApiContext): void {
   })
   routes.list({ summary: 'List warnings', querystring: FindingsQuery }, listFindings)
   routes.show({ summary: 'Show a warning' }, findFinding)
+  routes.change(
+    {
+      verb: 'acknowledge',
+      summary: 'Acknowledge a warning',
+      description: 'Stops its escalation. Whoever was notified still hears when it clears.',
+      body: query({}),
+    },
+    acknowledgeFinding,
+  )
   for (const operation of verbs)
     routes.change({ ...operation, body: query({}) }, (tx, actor, { id }) =>
       muteOrUnmuteFinding(tx, actor, { id, verb: operation.verb }),

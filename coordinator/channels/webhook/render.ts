@@ -32,7 +32,9 @@ export const eventTypes = {
 export function eventOf(parcel: Parcel) {
   const { alert, message, customer, link, escalated } = parcel
   return {
-    type: escalated ? 'incident.escalated' : eventTypes[alert.type],
+    type: escalated
+      ? `${alert.type === 'warning' ? 'warning' : 'incident'}.escalated`
+      : eventTypes[alert.type],
     timestamp: isoTime(parcel.created_ms),
     data: {
       title: message.title,

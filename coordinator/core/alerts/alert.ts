@@ -51,6 +51,8 @@ export type WarningAlert = {
   urgency: Urgency
   text: string
   since_ms: number
+  /** It runs through the steps of the policy, and should wake somebody. */
+  escalates?: true
 }
 
 /** What belongs to no incident. */

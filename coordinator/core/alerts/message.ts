@@ -39,7 +39,15 @@ const checkProbes = 'Check the probes and reference servers.'
 function draftOf(alert: Alert): Draft {
   switch (alert.type) {
     case 'warning':
-      return ['warning', `WARNING: ${alert.monitor_name}`, { Warning: alert.text, ...since(alert) }]
+      return [
+        alert.escalates ? 'alert' : 'warning',
+        `WARNING: ${alert.monitor_name}`,
+        {
+          Warning: alert.text,
+          ...since(alert),
+          Escalation: alert.escalates && 'To stop it, acknowledge the warning in the dashboard.',
+        },
+      ]
     case 'warning_cleared':
       return ['recovery', `CLEARED: ${alert.monitor_name}`, { 'No longer applies': alert.text }]
     case 'destination_disabled':

@@ -1,4 +1,5 @@
 /** A finding is a stored condition that needs attention but is no outage. Users know it as a warning. */
+import type { StepCursor } from '../escalation.ts'
 import type { Condition, LocalNotice, Situation } from './kind.ts'
 import { type FindingKind, kindOf } from './kinds.ts'
 
@@ -23,6 +24,10 @@ export type Finding = Condition<object> & {
   close_reason: CloseReason | null
   muted_ms: number | null
   muted_by: string | null
+  acknowledged_ms: number | null
+  acknowledged_by: string | null
+  /** Null unless it escalates (escalate.ts). `next` is null once the policy is exhausted. */
+  escalation: { next: StepCursor | null } | null
   /** The opening was sent, and the clearing was not yet. */
   notified: boolean
 }

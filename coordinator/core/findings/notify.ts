@@ -15,20 +15,21 @@ export const sendsWarnings = (setting: WarningChannels, channel: ChannelKind): b
   setting === 'all_channels' || (setting === 'free_channels' && !isPaid(channel))
 
 /** A maintenance window can be ended early. */
-const maintenanceReviewMs = 5 * minuteMs
+export const afterMaintenanceMs = ({ ends_ms }: Maintenance, nowMs: number): number =>
+  Math.min(ends_ms, nowMs + 5 * minuteMs)
 
 export type Step =
   | { action: 'nothing' | 'send_opening' | 'send_clearing' | 'skip_clearing' }
   | { action: 'wait'; until_ms: number }
 
 export function nextStep(finding: Finding, maintenance: Maintenance | null, nowMs: number): Step {
-  const { closed_ms, notified, muted_ms, flapping, close_reason } = finding
-  if (closed_ms === null ? notified || muted_ms !== null : !notified) return { action: 'nothing' }
+  const { closed_ms, notified, muted_ms, acknowledged_ms, flapping, close_reason } = finding
+  if (closed_ms === null ? notified || (muted_ms ?? acknowledged_ms) !== null : !notified)
+    return { action: 'nothing' }
   if (closed_ms !== null && flapping && close_reason === 'cleared' && nowMs < closed_ms + flappingMs)
     return { action: 'wait', until_ms: closed_ms + flappingMs }
   if (muted_ms !== null) return { action: 'skip_clearing' }
-  if (maintenance !== null)
-    return { action: 'wait', until_ms: Math.min(maintenance.ends_ms, nowMs + maintenanceReviewMs) }
+  if (maintenance !== null) return { action: 'wait', until_ms: afterMaintenanceMs(maintenance, nowMs) }
   return { action: closed_ms === null ? 'send_opening' : 'send_clearing' }
 }
 

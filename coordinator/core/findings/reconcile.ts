@@ -59,6 +59,9 @@ function opened(
     close_reason: null,
     muted_ms: isBack ? last.muted_ms : null,
     muted_by: isBack ? last.muted_by : null,
+    acknowledged_ms: null,
+    acknowledged_by: null,
+    escalation: null,
     notified: false,
   }
 }

@@ -66,10 +66,11 @@ export async function writeNotices(
   customerId: string | null,
   alert: Notice,
   recipients: readonly Omit<Recipient, 'contact_name'>[] | 'operator',
+  { step = 0, round = 0 }: Pick<Draft, 'step' | 'round'> = {},
 ): Promise<void> {
   const all = recipients === 'operator' ? operatorsOf(tx) : oncePerAddress(recipients).map(addresseeOf)
   const [subject, nowMs] = [{ customer_id: customerId, id: null }, await tx.nowMs()]
-  for (const to of all) await writePage(tx, subject, nowMs, { kind: alert.type, alert }, to)
+  for (const to of all) await writePage(tx, subject, nowMs, { kind: alert.type, alert, step, round }, to)
   await tx.announce('pages')
 }
 

@@ -1,45 +1,92 @@
-/** Sends the opening or the clearing of a finding, in the transaction that stores it. */
+/** Sends the opening, the next step or the clearing of a finding, in the transaction that stores it. */
+import { escalates, nextTurn } from '../../core/findings/escalate.ts'
 import type { Finding } from '../../core/findings/finding.ts'
 import { kindOf } from '../../core/findings/kinds.ts'
 import { alertOf, nextStep, sendsWarnings } from '../../core/findings/notify.ts'
 import { readRecipients } from '../../store/alerts/incident-steps.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import type { ReviewedMonitor } from '../../store/findings/evidence.ts'
+import type { ReviewedMonitor, ReviewedPolicy } from '../../store/findings/evidence.ts'
 import { isSentForOtherMonitor, readWarned } from '../../store/findings/notifications.ts'
 import { transactionOn } from '../../store/flow-store.ts'
 import { writeNotices } from '../alerts/write-pages.ts'
 import type { DatabaseContext } from '../context.ts'
 
-/** Returns the finding's new `notified`, and when to look again if a notification has to wait. */
+/** What changes in the finding, and when to look again if a notification has to wait. */
+type Sent = Partial<Pick<Finding, 'notified' | 'escalation'>> & { wait_ms?: number | undefined }
+
 export async function notifyOf(
   context: DatabaseContext,
   sql: Sql,
   monitor: ReviewedMonitor,
   finding: Finding,
-): Promise<{ notified: boolean; wait_ms?: number }> {
+): Promise<Sent> {
+  const { policy } = monitor
+  if (policy !== null && escalates(finding, policy))
+    return await escalate(context, sql, monitor, policy, finding)
+  // A closed one keeps its place in the steps, because it may be flapping.
+  const escalation = finding.closed_ms === null ? null : finding.escalation
+  return { escalation, ...(await sendOnce(context, sql, monitor, finding)) }
+}
+
+const alertFor = (monitor: ReviewedMonitor, finding: Finding) =>
+  alertOf(finding, monitor, monitor.evidence ?? { now_ms: monitor.now_ms, mail_arrives: false })
+
+async function sendOnce(
+  context: DatabaseContext,
+  sql: Sql,
+  monitor: ReviewedMonitor,
+  finding: Finding,
+): Promise<Sent> {
   const { customer_id, now_ms } = monitor
   const step = nextStep(finding, monitor.maintenance, now_ms)
-  if (step.action === 'nothing') return { notified: finding.notified }
-  if (step.action === 'wait') return { notified: finding.notified, wait_ms: step.until_ms }
+  if (step.action === 'nothing') return {}
+  if (step.action === 'wait') return { wait_ms: step.until_ms }
   if (step.action === 'skip_clearing') return { notified: false }
   const opens = step.action === 'send_opening'
   const recipients = opens
     ? await recipientsOf(sql, monitor, finding)
     : await readWarned(sql, { customer_id, id: finding.id })
   if (recipients.length === 0) return { notified: false }
-  const alert = alertOf(finding, monitor, monitor.evidence ?? { now_ms, mail_arrives: false })
-  await writeNotices({ ...context, ...transactionOn(sql) }, customer_id, alert, recipients)
+  await writeNotices(
+    { ...context, ...transactionOn(sql) },
+    customer_id,
+    alertFor(monitor, finding),
+    recipients,
+  )
   return { notified: opens }
 }
 
-async function recipientsOf(
-  sql: Sql,
-  { customer_id, monitor_id, policy }: ReviewedMonitor,
-  finding: Finding,
-) {
+async function recipientsOf(sql: Sql, monitor: ReviewedMonitor, finding: Finding) {
+  const { customer_id, policy } = monitor
   if (policy === null) return []
-  const methods = await readRecipients(sql, customer_id, policy.contact_ids)
+  const methods = await readRecipients(sql, customer_id, policy.steps[0]?.contact_ids ?? [])
   const chosen = methods.filter(({ channel }) => sendsWarnings(policy.warnings, channel))
-  if (chosen.length === 0 || !kindOf(finding.kind).spansMonitors) return chosen
-  return (await isSentForOtherMonitor(sql, { ...finding, customer_id, monitor_id }, policy.id)) ? [] : chosen
+  return chosen.length > 0 && (await isSentElsewhere(sql, monitor, policy, finding)) ? [] : chosen
+}
+
+const isSentElsewhere = async (
+  sql: Sql,
+  { customer_id, monitor_id }: ReviewedMonitor,
+  policy: ReviewedPolicy,
+  finding: Finding,
+): Promise<boolean> =>
+  kindOf(finding.kind).spansMonitors === true &&
+  !finding.notified &&
+  (await isSentForOtherMonitor(sql, { ...finding, customer_id, monitor_id }, policy.id))
+
+async function escalate(
+  context: DatabaseContext,
+  sql: Sql,
+  monitor: ReviewedMonitor,
+  policy: ReviewedPolicy,
+  finding: Finding,
+): Promise<Sent> {
+  const { customer_id } = monitor
+  const { take, next, wait_ms } = nextTurn(finding, policy, monitor.maintenance, monitor.now_ms)
+  if (take === null) return { escalation: { next }, wait_ms }
+  if (await isSentElsewhere(sql, monitor, policy, finding)) return { escalation: { next: take } }
+  const recipients = await readRecipients(sql, customer_id, policy.steps[take.step]?.contact_ids ?? [])
+  const alert = { ...alertFor(monitor, finding), escalates: true as const }
+  await writeNotices({ ...context, ...transactionOn(sql) }, customer_id, alert, recipients, take)
+  return { escalation: { next }, wait_ms, notified: finding.notified || recipients.length > 0 }
 }

@@ -66,9 +66,9 @@ async function review(context: DatabaseContext, sql: Sql, monitor: ReviewedMonit
   const times = evidence === null ? [] : reviewTimes(findings, evidence)
   const changed = []
   for (const reconciled of findings) {
-    const { notified, wait_ms } = await notifyOf(context, sql, monitor, reconciled)
+    const { wait_ms, ...sent } = await notifyOf(context, sql, monitor, reconciled)
     if (wait_ms !== undefined) times.push(wait_ms)
-    const finding = { ...reconciled, notified }
+    const finding = { ...reconciled, ...sent }
     const before = known.find(({ id }) => id === finding.id)
     if (isDeepStrictEqual(before, finding)) continue
     await saveFinding(sql, { ...finding, customer_id, monitor_id })

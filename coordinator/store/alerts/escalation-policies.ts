@@ -13,6 +13,7 @@ export type EscalationPolicyRow = {
   repeat: number
   remind_after_s: number | null
   warnings: WarningChannels
+  escalate_warnings: boolean
 }
 
 export type ShownPolicyRow = EscalationPolicyRow & { reach: PolicyReach }
@@ -38,7 +39,7 @@ const reach = (sql: Sql) => sql`(
       order by 1)))`
 
 const columns = (sql: Sql) =>
-  sql`id, customer_id, name, steps, repeat, remind_after_s, warnings, ${reach(sql)} as reach`
+  sql`id, customer_id, name, steps, repeat, remind_after_s, warnings, escalate_warnings, ${reach(sql)} as reach`
 
 export async function listEscalationPolicies(
   sql: Sql,
@@ -64,16 +65,18 @@ export async function findEscalationPolicy(
 
 export async function insertEscalationPolicy(sql: Sql, policy: EscalationPolicyRow): Promise<void> {
   await sql`
-    insert into escalation_policies (id, customer_id, name, steps, repeat, remind_after_s, warnings)
+    insert into escalation_policies (id, customer_id, name, steps, repeat, remind_after_s, warnings,
+      escalate_warnings)
     values (${policy.id}, ${policy.customer_id}, ${policy.name}, ${sql.json(policy.steps)}, ${policy.repeat},
-      ${policy.remind_after_s}, ${policy.warnings})`
+      ${policy.remind_after_s}, ${policy.warnings}, ${policy.escalate_warnings})`
 }
 
 export async function replaceEscalationPolicy(sql: Sql, policy: EscalationPolicyRow): Promise<void> {
   await sql`
     update escalation_policies
     set name = ${policy.name}, steps = ${sql.json(policy.steps)}, repeat = ${policy.repeat},
-      remind_after_s = ${policy.remind_after_s}, warnings = ${policy.warnings}
+      remind_after_s = ${policy.remind_after_s}, warnings = ${policy.warnings},
+      escalate_warnings = ${policy.escalate_warnings}
     where customer_id = ${policy.customer_id} and id = ${policy.id}`
 }
 

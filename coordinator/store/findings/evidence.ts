@@ -1,6 +1,7 @@
 /** Loads what a review needs, for many monitors in a fixed number of statements. */
 
 import { certificatesSeen } from '../../core/certificates.ts'
+import type { EscalatingPolicy } from '../../core/findings/escalate.ts'
 import { type FindingEvidence, isMailArriving } from '../../core/findings/kind.ts'
 import type { WarningChannels } from '../../core/findings/notify.ts'
 import type { MonitorState } from '../../core/judgement/evidence.ts'
@@ -15,12 +16,13 @@ import { windowsOfMonitors } from '../monitors/maintenance.ts'
 import { ofTarget } from '../monitors/monitors.ts'
 import type { OfMonitor } from './reviews.ts'
 
+export type ReviewedPolicy = EscalatingPolicy & { id: string; warnings: WarningChannels }
+
 export type ReviewedMonitor = OfMonitor & {
   name: string
   now_ms: number
   maintenance: Maintenance | null
-  /** `contact_ids`: of the first step. */
-  policy: { id: string; warnings: WarningChannels; contact_ids: string[] } | null
+  policy: ReviewedPolicy | null
   /** Null if the monitor is paused or deleted. */
   evidence: FindingEvidence | null
 }
@@ -41,7 +43,8 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
     select m.customer_id, m.id, m.id as monitor_id, m.name, (m.target->>'port')::int as port,
       m.deleted_at is null and m.pause is null as is_tested, s.decision,
       coalesce(s.state->'blocked', '{}') as blocked, clock_timestamp() as now_ms, (
-        select jsonb_build_object('id', id, 'warnings', warnings, 'contact_ids', steps->0->'contact_ids')
+        select jsonb_build_object('id', id, 'warnings', warnings, 'steps', steps, 'repeat', repeat,
+          'escalate_warnings', escalate_warnings)
         from escalation_policies p
         where p.customer_id = m.customer_id and p.id = m.escalation_policy_id) as policy
     from monitors m left join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id

@@ -26,7 +26,8 @@ export type FindingFilter = {
 const columns = (sql: Sql) => sql`
   f.customer_id, f.id, f.monitor_id, f.kind, f.key, f.urgency, f.facts, f.since as since_ms,
   f.opened_at as opened_ms, f.unobserved_since as unobserved_since_ms, f.flapping, f.closed_at as closed_ms,
-  f.close_reason, f.muted_at as muted_ms, f.muted_by, f.notified`
+  f.close_reason, f.muted_at as muted_ms, f.muted_by, f.notified, f.escalation,
+  f.acknowledged_at as acknowledged_ms, f.acknowledged_by`
 
 /** During a rolling upgrade, a newer coordinator may store kinds that this one cannot read. */
 const isKnownKind = (sql: Sql) => sql`f.kind = any(${findingKinds}::text[])`
@@ -93,9 +94,26 @@ export async function saveFinding(sql: Sql, finding: StoredFinding): Promise<voi
     muted_at: finding.muted_ms,
     muted_by: finding.muted_by,
     notified: finding.notified,
+    escalation: finding.escalation && sql.json(finding.escalation),
   }
   const row = { customer_id, id, monitor_id, kind, key, opened_at: finding.opened_ms, ...changing }
   await sql`insert into findings ${sql(row)} on conflict (customer_id, id) do update set ${sql(changing)}`
+}
+
+/**
+ * With it, the same problem on the other monitors of its policy, as only one of them is sent. `saveFinding`
+ * never writes these columns, so this needs no lock on those monitors.
+ */
+export async function acknowledgeFindings(sql: Sql, finding: StoredFinding, by: string): Promise<void> {
+  const { customer_id, id, monitor_id, kind, key } = finding
+  const acknowledged = await sql<(OfMonitor & { id: string })[]>`
+    update findings f set acknowledged_at = now(), acknowledged_by = ${by} from monitors m
+    where f.customer_id = ${customer_id} and f.kind = ${kind} and f.key = ${key} and f.closed_at is null
+      and f.acknowledged_at is null and m.customer_id = f.customer_id and m.id = f.monitor_id
+      and (f.id = ${id} or f.escalation is not null and m.escalation_policy_id = (
+        select escalation_policy_id from monitors where customer_id = ${customer_id} and id = ${monitor_id}))
+    returning f.customer_id, f.monitor_id, f.id`
+  await announceFindings(sql, acknowledged)
 }
 
 /** Closes all open findings of a monitor. The review that follows notifies whoever was warned. */

@@ -20,6 +20,7 @@ const labels: Record<string, string> = {
   channels: 'Paid channels',
   repeat: 'Repeats',
   warnings: 'Send warnings',
+  escalate_warnings: 'Escalate severe warnings',
   duration_s: 'Duration',
   starts_at: 'Start',
   ends_at: 'End',

@@ -15,7 +15,7 @@ export const policies: Collection<EscalationPolicy> = {
   one: 'escalation policy',
   about: 'Who is alerted first, and who is next if no one acknowledges. Each monitor uses one policy.',
   owned: 'always',
-  blank: () => ({ steps: [{ after_s: 0 }], repeat: 0, warnings: 'free_channels' }),
+  blank: () => ({ steps: [{ after_s: 0 }], repeat: 0, warnings: 'free_channels', escalate_warnings: false }),
   Fields,
   Summary({ item: { steps, repeat, notice } }) {
     const people = new Set(steps.flatMap(({ contact_ids }) => contact_ids)).size
@@ -43,6 +43,10 @@ function Fields({ customerId }: FieldsProps) {
         name="warnings"
         options={optionsFrom(warningChannelNames)}
         hint="Warnings, such as an expiring certificate, go once to the contacts of the first step."
+      />
+      <Field
+        name="escalate_warnings"
+        hint="Yes: a problem for which large providers reject mail, such as a listing, takes all steps."
       />
       <Loaded of={useAll<Contact>('/contacts', customerId)} what="the contacts">
         {(contacts) =>

@@ -1,4 +1,4 @@
-/** One warning, with the button that mutes it. */
+/** One warning, with the buttons that acknowledge or mute it. */
 import { asSentence } from '../api/problem.ts'
 import type { Finding } from '../api/resources.ts'
 import { browser } from '../browser.ts'
@@ -32,7 +32,7 @@ export function WarningRow({ finding, named = false }: { finding: Finding; named
         <p>{asSentence(finding.text)}</p>
         <History finding={finding} />
       </div>
-      <MuteButton finding={finding} />
+      <Actions finding={finding} />
     </li>
   )
 }
@@ -55,27 +55,37 @@ function History({ finding }: { finding: Finding }) {
           · {closedBecause[close_reason]}: <Moment time={closed_at} />
         </>
       )}
+      {finding.escalating && ' · escalating'}
+      {finding.acknowledged_by !== null && ` · acknowledged by ${finding.acknowledged_by}`}
       {muted_by !== null && ` · muted by ${muted_by}`}
     </p>
   )
 }
 
-function MuteButton({ finding: { id, muted, state } }: { finding: Finding }) {
-  const { api, dispatch, mayAct } = useSession()
-  const [doing, toggle] = useAction(async () => {
-    const resource = await api.post<Finding>(`/findings/${id}/${muted ? 'unmute' : 'mute'}`)
+function Actions({ finding }: { finding: Finding }) {
+  if (!useSession().mayAct || finding.state === 'closed') return null
+  return (
+    <div class="warning-actions">
+      {finding.escalating && <ActionButton id={finding.id} verb="acknowledge" label="Acknowledge" />}
+      <ActionButton
+        id={finding.id}
+        verb={finding.muted ? 'unmute' : 'mute'}
+        label={finding.muted ? 'Unmute' : 'Mute'}
+      />
+    </div>
+  )
+}
+
+function ActionButton({ id, verb, label }: { id: string; verb: string; label: string }) {
+  const { api, dispatch } = useSession()
+  const [doing, act] = useAction(async () => {
+    const resource = await api.post<Finding>(`/findings/${id}/${verb}`)
     dispatch({ type: 'events', events: [{ kind: 'finding', resource }], nowMs: browser.wallMs() })
   })
-  if (!mayAct || state === 'closed') return null
   return (
     <div>
-      <button
-        type="button"
-        class="button button-small"
-        aria-disabled={doing.state === 'busy'}
-        onClick={toggle}
-      >
-        {muted ? 'Unmute' : 'Mute'}
+      <button type="button" class="button button-small" aria-disabled={doing.state === 'busy'} onClick={act}>
+        {label}
       </button>
       <ActionFault of={[doing]} />
     </div>

@@ -164,9 +164,12 @@ test('the API filters, pages, mutes and unmutes', async () => {
 test('the migration finds conditions that existed before it', async () => {
   const { monitor, report, findings } = await watchService(api)
   await report(withCertificate(10))
-  const path = '../../../coordinator/store/migrations/0041-findings.sql'
   await api.admin`drop table findings, finding_reviews`
-  await api.admin.unsafe(await readFile(new URL(path, import.meta.url), 'utf8'))
+  await api.admin`alter table escalation_policies drop column escalate_warnings`
+  for (const name of ['0041-findings', '0049-escalating-warnings']) {
+    const path = `../../../coordinator/store/migrations/${name}.sql`
+    await api.admin.unsafe(await readFile(new URL(path, import.meta.url), 'utf8'))
+  }
   await api.admin`update finding_reviews set due_at = due_at - interval '1 second'`
   await monitor.reviewFindings()
   expect(await findings()).toMatchObject([{ kind: 'certificate_expires', state: 'open' }])

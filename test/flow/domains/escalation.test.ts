@@ -1,0 +1,87 @@
+/** Severe warnings that run through the steps of a policy. */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { describeAlert } from '../../../coordinator/core/alerts/message.ts'
+import { startTestApi, type TestApi } from '../../support/api.ts'
+import { checkedDomain, result } from '../../support/checked-domain.ts'
+
+let api: TestApi
+beforeAll(async () => {
+  api = await startTestApi()
+})
+afterAll(() => api?.stop())
+
+const both = ['eu', 'us']
+const severe = [result('dane', 'bad', 'dane_mismatch')]
+
+/** One phone in both steps, which warnings do not go to by default. */
+async function escalating() {
+  const domain = await checkedDomain(api, { steps: [{ after_s: 0 }, { after_s: 600 }], repeat: 1 })
+  const { customerId, policyId } = domain.monitor
+  await api.operator('PATCH', `/v1/escalation-policies/${policyId}`, { escalate_warnings: true })
+  const pages = () => api.admin`select * from pages where customer_id = ${customerId} order by id`
+  return {
+    ...domain,
+    pages,
+    /** Lets that time pass, and returns all that was sent. */
+    async sentAfter(seconds: number) {
+      await api.admin`
+        update findings set escalation = jsonb_set(escalation, '{next,due_ms}',
+          to_jsonb((escalation#>>'{next,due_ms}')::float8 - ${seconds * 1000}))
+        where customer_id = ${customerId} and escalation#>>'{next,due_ms}' is not null`
+      await api.admin`
+        update finding_reviews set due_at = due_at - ${seconds} * interval '1 s' where customer_id = ${customerId}`
+      await domain.monitor.reviewFindings()
+      return (await pages()).map(({ kind, round, step }) => `${kind} ${round}.${step}`)
+    },
+  }
+}
+
+test('a severe warning takes every step and round in its time, and opens no incident', async () => {
+  const { monitor, report, sentAfter, pages, findings } = await escalating()
+  await report(both, severe)
+  expect(await sentAfter(500)).toEqual(['warning 0.0'])
+  expect(describeAlert((await pages())[0]?.facts, null).level).toBe('alert')
+  for (const seconds of [101, 901, 601]) await sentAfter(seconds)
+  expect(await sentAfter(9000)).toEqual(['warning 0.0', 'warning 0.1', 'warning 1.0', 'warning 1.1'])
+  expect(await findings()).toMatchObject([{ escalating: false }])
+  expect((await api.operator('GET', `/v1/incidents?monitor_id=${monitor.id}`)).body.data).toEqual([])
+})
+
+test('acknowledging it on any monitor of the domain stops the steps, but not the clearing', async () => {
+  const { monitor, report, sentAfter } = await escalating()
+  const second = await checkedDomain(api, { beside: monitor })
+  await report(both, severe)
+  const [twin] = await second.findings()
+  expect(twin.escalating).toBe(true)
+  const { body } = await api.operator('POST', `/v1/findings/${twin.id}/acknowledge`, {})
+  expect(body).toMatchObject({ escalating: false, acknowledged_at: expect.any(String), state: 'open' })
+  expect(await sentAfter(9000)).toEqual(['warning 0.0'])
+  await report(both, [result('dane', 'good')])
+  expect(await sentAfter(0)).toEqual(['warning 0.0', 'warning_cleared 0.0'])
+})
+
+test('a lesser warning does not escalate', async () => {
+  const { report, sentAfter, findings } = await escalating()
+  await report(both, [result('dmarc', 'good')])
+  await report(both, [result('dmarc', 'absent', 'dmarc_missing')])
+  expect([await sentAfter(9000), await findings()]).toMatchObject([
+    [],
+    [{ kind: 'dmarc', escalating: false }],
+  ])
+})
+
+test('the steps wait during maintenance, and while no check can tell', async () => {
+  const { monitor, report, sentAfter } = await escalating()
+  const [starts_at, ends_at] = [-1, 1].map((hours) => new Date(Date.now() + hours * 3_600_000).toISOString())
+  const window = await api.operator('POST', '/v1/maintenance-windows', {
+    ...{ customer_id: monitor.customerId, name: 'Rotation', starts_at, ends_at },
+  })
+  await report(both, severe)
+  expect(await sentAfter(301)).toEqual([])
+  await api.operator('DELETE', `/v1/maintenance-windows/${window.body.id}`)
+  expect(await sentAfter(301)).toEqual(['warning 0.0'])
+  await report(both, [result('dane', 'unknown')])
+  expect(await sentAfter(601)).toEqual(['warning 0.0'])
+  await report(both, severe)
+  expect(await sentAfter(0)).toEqual(['warning 0.0', 'warning 0.1'])
+})
