@@ -6,7 +6,7 @@ import type { AddressPolicy } from '../../../common/smtp/address-policy.ts'
 import { smtpPort } from '../../../common/smtp/mx.ts'
 import type { Host } from './mail-hosts.ts'
 import { fetchPolicy } from './mta-sts-fetch.ts'
-import { type Visit, visitHost } from './starttls.ts'
+import { type Visit, type VisitOptions, visitHost } from './starttls.ts'
 import type { Verdict } from './verdict.ts'
 
 export type DomainCheckOptions = {
@@ -33,7 +33,11 @@ export type DomainNetwork = {
 /** More than the checks need within their own limits. */
 const lookupsMax = 150
 
-export function createNetwork(options: DomainCheckOptions, port = smtpPort): DomainNetwork {
+/** `smtp`: tests can neither listen on port 25 nor get a public certificate. */
+export function createNetwork(
+  options: DomainCheckOptions,
+  smtp: Pick<VisitOptions, 'port' | 'ca'> = { port: smtpPort },
+): DomainNetwork {
   const { runtime, dnsServers: servers, signal } = options
   const createClient = () => createDnsClient({ runtime, servers, signal, lookupsMax })
   const dns = createClient()
@@ -43,7 +47,7 @@ export function createNetwork(options: DomainCheckOptions, port = smtpPort): Dom
     blocklistDns: createClient(),
     fetchPolicy: (url) => fetchPolicy(url, { ...options, dns }),
     visit(host) {
-      const visit = visits.get(host.name) ?? visitHost(host, { ...options, port })
+      const visit = visits.get(host.name) ?? visitHost(host, { ...options, ...smtp })
       visits.set(host.name, visit)
       return visit
     },

@@ -19,6 +19,8 @@ export type VisitOptions = {
   policy: AddressPolicy
   sender: string
   port: number
+  /** An authority to trust besides the public ones. */
+  ca?: string
   port25Blocked: boolean
   signal: AbortSignal
 }
@@ -56,10 +58,10 @@ export async function visitHost(host: Host, options: VisitOptions): Promise<Visi
 }
 
 function visitAddress(host: string, address: string, options: VisitOptions): Promise<Visit> {
-  const { runtime, port, signal } = options
+  const { runtime, port, ca, signal } = options
   const domain = domainOf(options.sender)
   const heloName = isHostName(domain) ? domain : undefined
-  const where = { host, address, port, connectMs, deadlineMs }
+  const where = { host, address, port, ca, connectMs, deadlineMs }
   const dialogue = new SmtpDialogue({ ...where, runtime, signal, heloName, tls: 'opportunistic' })
   const { channel } = dialogue.talk
   return dialogue.talk.run(async (): Promise<Visit> => {

@@ -1,0 +1,88 @@
+/** Blocklists. The addresses are only looked up, and never contacted. */
+import { expect, test } from 'vitest'
+import { createAddressPolicy } from '../../../common/smtp/address-policy.ts'
+import { type CheckSetting, checkAcme } from '../../support/domain-check.ts'
+import { type Table, testResolver } from '../../support/resolver.ts'
+
+let lists = 0
+
+/** A list of its own for each test, because the results of test points are cached. */
+async function blocklist(entries: Table, codes: 'standard' | 'spamhaus' = 'standard') {
+  const zone = `secretkey.bl${++lists}.test`
+  const resolver = await testResolver()
+  const publish = (table: Table) => {
+    resolver.table = Object.fromEntries(
+      Object.entries(table).map(([name, entry]) => [`${name}.${zone}`, entry]),
+    )
+  }
+  publish(entries)
+  const ask = async (address = '192.0.2.1', shared = false, setting: CheckSetting = {}) => {
+    const { results, said } = await checkAcme(resolver, {
+      customer_id: null,
+      addresses: [{ address, shared }],
+      blocklists: [{ name: 'Example', zone, codes }],
+      policy: createAddressPolicy(['192.0.2.0/24', '2001:db8::/32']),
+      ...setting,
+    })
+    expect(results).toMatchObject([{ check: 'blocklist', subject: `${address} Example` }])
+    expect(JSON.stringify(results)).not.toContain('secretkey')
+    return said('blocklist')
+  }
+  return { ...resolver, publish, ask }
+}
+
+const answer = (...A: string[]) => ({ A })
+const working = { '2.0.0.127': answer('127.0.0.2') }
+const ours = '1.2.0.192'
+
+test.each<[string, Table, RegExp]>([
+  ['no entry', working, /^good/],
+  ['a listing', { ...working, [ours]: answer('127.0.0.4') }, /^bad listed: .*127.0.0.4/],
+  ['an error code', { ...working, [ours]: answer('127.0.0.255') }, /^unknown blocklist_unusable/],
+  ['a refusal beside a code', { ...working, [ours]: answer('127.0.0.2', '127.255.255.254') }, /^unknown/],
+  ['SERVFAIL for the address', { ...working, [ours]: { fault: 'servfail' } }, /^unknown: /],
+  ['a listing for everything', { '*': answer('127.0.0.2') }, /^unknown blocklist_unusable.*every address/],
+  ['a parked domain', { '*': answer('198.51.100.7') }, /^unknown blocklist_unusable.*198.51.100.7/],
+  ['no test entry', { [ours]: answer('127.0.0.2') }, /^unknown blocklist_unusable.*shut down/],
+  ['REFUSED', { '*': { fault: 'refused' } }, /^unknown blocklist_unusable.*refused/],
+])('a list with %s', async (_, entries, expected) => {
+  using list = await blocklist(entries)
+  expect(await list.ask()).toMatch(expected)
+})
+
+test.each([
+  ['127.0.0.11', /^bad listed: .*PBL/],
+  ['127.0.0.50', /^unknown blocklist_unusable/],
+  ['127.255.255.254', /^unknown blocklist_unusable.*refuses queries through this resolver/],
+])('Spamhaus answers %s', async (code, expected) => {
+  using list = await blocklist({ ...working, [ours]: answer(code) }, 'spamhaus')
+  expect(await list.ask()).toMatch(expected)
+})
+
+test('a shared address has its own code, and a private one is not asked', async () => {
+  using list = await blocklist({ ...working, [ours]: answer('127.0.0.2') })
+  expect(await list.ask('192.0.2.1', false, { policy: createAddressPolicy() })).toMatch(
+    /^unknown.*not looked/,
+  )
+  expect(await list.ask('1.2')).toMatch(/^unknown.*not an IP address/)
+  expect(list.asked).toEqual([])
+  expect(await list.ask('192.0.2.1', true)).toMatch(/^bad listed_shared/)
+})
+
+test('test points are cached, but asked again before a listing is believed', async () => {
+  using list = await blocklist(working)
+  await list.ask()
+  await list.ask()
+  expect(list.asked).toHaveLength(4)
+  list.publish({ '*': answer('127.0.0.2') })
+  expect(await list.ask()).toMatch(/^unknown blocklist_unusable/)
+})
+
+test('IPv6 goes by nibbles, on a list that has the IPv6 test entry', async () => {
+  const nibbles = (hex: string) => [...hex.padStart(32, '0')].reverse().join('.')
+  const listing = { [nibbles(`20010db8${'1'.padStart(24, '0')}`)]: answer('127.0.0.2') }
+  using both = await blocklist({ ...listing, [nibbles('ffff7f000002')]: answer('127.0.0.2') })
+  expect(await both.ask('2001:db8::1')).toMatch(/^bad listed/)
+  using onlyIpv4 = await blocklist(working)
+  expect(await onlyIpv4.ask('2001:db8::1')).toMatch(/^unknown: .*IPv6/)
+})
