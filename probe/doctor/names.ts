@@ -2,10 +2,10 @@
 import { Resolver } from 'node:dns/promises'
 import { isIPv6 } from 'node:net'
 import { networkInterfaces } from 'node:os'
+import { checkSenderSpf } from '../../common/deliverability/sender-spf.ts'
 import { examine } from '../../common/doctor/examine.ts'
 import { type Finding, fault, passed, remark } from '../../common/doctor/finding.ts'
 import { checkTarget, createAddressPolicy } from '../../common/smtp/address-policy.ts'
-import { checkSpf, type SpfRecords } from '../../common/smtp/spf.ts'
 
 export async function examineNames(domain: string, servers: readonly string[]): Promise<Finding[]> {
   const resolver = new Resolver({ timeout: 3000, tries: 1 })
@@ -27,15 +27,14 @@ export async function examineNames(domain: string, servers: readonly string[]): 
   if (own.length === 0)
     findings.push(remark(`no public IP address here: assuming that mail leaves from that of ${domain}`))
   for (const ip of own.length > 0 ? own : named)
-    findings.push(await examineReverse(ip, domain, resolver), await examineSpf(ip, domain, dns))
+    findings.push(await examineReverse(ip, domain, resolver), await examineSpf(ip, domain, resolver))
   return findings
 }
 
-const recordsOf = (resolver: Resolver): SpfRecords => ({
-  texts: async (name) => (await resolver.resolveTxt(name).catch(() => [])).map((parts) => parts.join('')),
-  exchangers: async (name) =>
+const recordsOf = (resolver: Resolver) => ({
+  exchangers: async (name: string) =>
     (await resolver.resolveMx(name).catch(() => [])).map(({ exchange }) => exchange),
-  addresses: async (name) => [
+  addresses: async (name: string) => [
     ...(await resolver.resolve4(name).catch(() => [])),
     ...(await resolver.resolve6(name).catch(() => [])),
   ],
@@ -49,7 +48,13 @@ const examineReverse = (ip: string, domain: string, resolver: Resolver) =>
     throw new Error(`${ip} has the PTR record ${name}, which does not resolve back to it`)
   })
 
-async function examineSpf(ip: string, domain: string, dns: SpfRecords): Promise<Finding> {
+async function examineSpf(ip: string, domain: string, resolver: Resolver): Promise<Finding> {
+  const verdict = await checkSenderSpf(domain, ip, resolver)
+  if (verdict === null)
+    return fault(
+      `SPF: DNS gave no answer for the record of ${domain}, or for a name in it`,
+      'Check the name servers of the domain, and MAILSCOUT_DNS or /etc/resolv.conf.',
+    )
   const advice = `Publish one TXT record for ${domain}, like "v=spf1 ip${isIPv6(ip) ? 6 : 4}:${ip} -all".`
   return {
     pass: passed(`SPF: ${ip} may send for ${domain}`),
@@ -57,5 +62,5 @@ async function examineSpf(ip: string, domain: string, dns: SpfRecords): Promise<
     none: fault(`SPF: ${domain} has no record`, advice),
     invalid: fault(`SPF: the record of ${domain} is duplicated, malformed or nested too deeply`, advice),
     unknown: remark(`SPF: the record of ${domain} has terms that are not checked here`),
-  }[await checkSpf(domain, ip, dns)]
+  }[verdict]
 }

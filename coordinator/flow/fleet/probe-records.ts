@@ -1,9 +1,9 @@
 /** Asks DNS about the records of a probe (core/fleet/probe-records.ts). It connects to no host in them. */
 import { Resolver } from 'node:dns/promises'
 import { isIPv6 } from 'node:net'
+import { checkSenderSpf } from '../../../common/deliverability/sender-spf.ts'
 import { ipv6Groups } from '../../../common/smtp/address-policy.ts'
 import { isAnswer, mailHostsMax } from '../../../common/smtp/mx.ts'
-import { checkSpf, type SpfRecords } from '../../../common/smtp/spf.ts'
 import type { Answers } from '../../core/fleet/probe-records.ts'
 
 /** A chain of slow lookups must end before the request does. */
@@ -23,10 +23,10 @@ export async function lookUpRecords(
     deadline.throwIfAborted()
     return await lookUp().catch((error: unknown) => (isAnswer(error) ? [] : Promise.reject(error)))
   }
-  const dns: SpfRecords = {
-    texts: async (name) => (await ask(() => resolver.resolveTxt(name))).map((parts) => parts.join('')),
-    exchangers: async (name) => (await ask(() => resolver.resolveMx(name))).map(({ exchange }) => exchange),
-    addresses: async (name) =>
+  const dns = {
+    exchangers: async (name: string) =>
+      (await ask(() => resolver.resolveMx(name))).map(({ exchange }) => exchange),
+    addresses: async (name: string) =>
       (await Promise.all([ask(() => resolver.resolve4(name)), ask(() => resolver.resolve6(name))])).flat(),
   }
   const withAddresses = (hosts: string[]) =>
@@ -42,7 +42,7 @@ export async function lookUpRecords(
   const [exchangers, spf, pointers] = await Promise.all([
     orNull(dns.exchangers(domain).then(withAddresses)),
     // Any address shows whether there is a valid record.
-    orNull(checkSpf(domain, address ?? '0.0.0.0', dns)),
+    orNull(checkSenderSpf(domain, address ?? '0.0.0.0', resolver)),
     address === null
       ? null
       : orNull(ask(() => resolver.resolvePtr(reverseName(address))).then(withAddresses)),
