@@ -2,16 +2,22 @@
 import { parseArgs } from 'node:util'
 import { isMailAddress } from '../../common/mail/headers.ts'
 import { mailboxFault, readMailbox } from '../../common/typed.ts'
+import { type DomainOptions, domainOptions, parseDomainOptions } from './domain-options.ts'
 import { passwordAdvice, UsageError } from './usage.ts'
 
 export type Thresholds = { timeoutMs: number; slowMs: number }
-export type Arguments = Thresholds & { target: string; from: string | undefined }
+export type Arguments = Thresholds & {
+  target: string
+  from: string | undefined
+  domain: DomainOptions | undefined
+}
 
 const options = {
   json: { type: 'boolean' },
   timeout: { type: 'string' },
   slow: { type: 'string' },
   from: { type: 'string' },
+  ...domainOptions,
 } as const
 
 export function parseArguments(args: readonly string[]): Arguments {
@@ -31,6 +37,7 @@ export function parseArguments(args: readonly string[]): Arguments {
     timeoutMs: milliseconds('timeout', values.timeout ?? '10'),
     slowMs: milliseconds('slow', values.slow ?? '2'),
     from: values.from === undefined ? undefined : sender(String(values.from)),
+    domain: parseDomainOptions(values),
   }
 }
 

@@ -3,6 +3,7 @@ import { domainToUnicode } from 'node:url'
 import { printable } from '../../common/dialogue/printable.ts'
 import type { Source } from '../discovery/candidates.ts'
 import type { Thresholds } from './arguments.ts'
+import { deliverabilityLines } from './deliverability.ts'
 import { formatMs } from './diagnose.ts'
 import type { Report, ServiceReport } from './report.ts'
 
@@ -12,11 +13,12 @@ export const formatJson = (report: Report): string =>
 
 /** Without `run`, the report is that of a usage error. */
 export function formatText(report: Report, run?: Thresholds & { target: string }): string {
-  const { status, summary, provider, services, notes } = report
+  const { status, summary, provider, services, deliverability, notes } = report
   const lines = [
     `${status} - ${summary}`,
     ...(provider === undefined ? [] : ['', `Provider: ${provider}`]),
     ...services.flatMap((service) => ['', ...serviceLines(service)]),
+    ...(deliverability === undefined ? [] : ['', ...deliverabilityLines(deliverability)]),
     ...(notes.length === 0 ? [] : ['', ...notes.map((note) => `Note: ${note}`)]),
   ]
   // Nagios takes whatever follows a | on any line for performance data.

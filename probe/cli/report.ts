@@ -1,8 +1,10 @@
 /** The report of `mailscout check`. It is also the JSON format of docs/guides/check.md. Pure. */
 import { isoTime } from '../../common/durations.ts'
+import type { DomainCheckReport } from '../../common/wire/deliverability.ts'
 import type { Service, ServiceResult } from '../checks/service.ts'
 import type { Discovery } from '../discovery/discover.ts'
 import { isPort25Silent, type Proposal } from '../discovery/proposals.ts'
+import { type DeliverabilityReport, deliverabilityProblem, reportDeliverability } from './deliverability.ts'
 import { type DiagnosisContext, diagnose, type Status, worstOf } from './diagnose.ts'
 import { urlOf } from './target.ts'
 
@@ -13,6 +15,7 @@ export type Report = {
   summary: string
   provider?: string | undefined
   services: ServiceReport[]
+  deliverability?: DeliverabilityReport
   notes: string[]
 }
 
@@ -45,6 +48,15 @@ export function reportDomain(typed: string, discovery: Discovery, context: Diagn
   const count = services.length === 0 ? undefined : `${working} of ${services.length} services OK.`
   const summary = [`${typed}:`, count, problem].filter((part) => part !== undefined).join(' ')
   return { status, summary, provider, services, notes }
+}
+
+/** At most a warning, as in the dashboard: CRITICAL stays for services that are down. */
+export function withDeliverability(report: Report, checked: DomainCheckReport): Report {
+  const deliverability = reportDeliverability(checked)
+  const problem = deliverabilityProblem(deliverability)
+  if (problem === undefined) return { ...report, deliverability }
+  const status = worstOf([report.status, 'WARNING'])
+  return { ...report, status, summary: `${report.summary} ${problem}`, deliverability }
 }
 
 const summaryOf = ({ url, diagnosis }: ServiceReport): string => `${url}: ${diagnosis}`

@@ -1,5 +1,4 @@
 /** `mailscout check`, from its arguments to its output and exit status. */
-import { setMaxListeners } from 'node:events'
 import type { Environment } from '../../common/config.ts'
 import type { Credentials } from '../../common/dialogue/credentials.ts'
 import { printable } from '../../common/dialogue/printable.ts'
@@ -14,7 +13,7 @@ import { type Arguments, parseArguments } from './arguments.ts'
 import { withCa } from './ca-file.ts'
 import type { Status } from './diagnose.ts'
 import { formatJson, formatText } from './format.ts'
-import { type Report, reportDomain, reportService } from './report.ts'
+import { type Report, reportDomain, reportService, withDeliverability } from './report.ts'
 import { parseTarget, type ServiceTarget, urlOf } from './target.ts'
 import { help, UsageError } from './usage.ts'
 
@@ -61,6 +60,8 @@ async function check(args: Arguments, machine: Machine): Promise<Report> {
   }
   const context = { slowMs: args.slowMs, nowMs: runtime.wallMs() }
   if ('service' in target) {
+    if (args.domain?.servicesOnly === false)
+      throw new UsageError('--dkim, --ip and --blocklist need a domain as the target, not a service.')
     const service = withCa(target.service)
     const login = await loginFor(target, password, machine)
     const admit = (address: string, port: number) => checkTarget(address, port, policy)
@@ -68,16 +69,12 @@ async function check(args: Arguments, machine: Machine): Promise<Report> {
     return reportService(target.service, result, context)
   }
   // Loaded here, so that the check of one service starts sooner.
-  const { discover } = await import('../discovery/discover.ts')
-  const { createNetwork } = await import('../discovery/network.ts')
-  // Each check listens for the abort, and Node warns about more than ten listeners.
-  setMaxListeners(0, options.signal)
-  const found = await discover(target.subject, createNetwork({ ...options, policy, proxies }))
-  return reportDomain(
-    oneLine(args.target),
-    { ...found, notes: [...found.notes, ...proxies.warnings] },
-    context,
-  )
+  const { examineDomain } = await import('./domain.ts')
+  const network = { ...options, policy, proxies, dnsServers }
+  const [found, checked] = await examineDomain(target.subject, args.domain, network)
+  const notes = [...found.notes, ...proxies.warnings]
+  const report = reportDomain(oneLine(args.target), { ...found, notes }, context)
+  return checked === undefined ? report : withDeliverability(report, checked)
 }
 
 async function loginFor(

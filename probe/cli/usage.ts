@@ -11,7 +11,7 @@ export const help = `mailscout check TARGET [OPTIONS]: checks a mail domain or o
 
 Targets:
 
-  example.com, me@example.com    finds the domain's mail servers and checks them all, without a login
+  example.com, me@example.com    checks the domain's mail servers, without a login, and its DNS records
   SCHEME://[USER@]HOST[:PORT]    one service: smtp, smtps, submission, imap, imaps, pop3 or pop3s
   HOST:PORT                      one service on a standard port
 
@@ -31,6 +31,13 @@ Options:
   --timeout SECONDS              CRITICAL if a service takes longer (default: 10)
   --slow SECONDS                 WARNING if a service takes longer (default: 2)
   --from ADDRESS                 the envelope sender, whose domain is also the EHLO name
+
+Options for a domain. The first three may be repeated:
+
+  --dkim SELECTOR                also checks this DKIM key
+  --ip ADDRESS                   an address that sends the domain's mail, to look up in the blocklists
+  --blocklist ZONE               a blocklist to ask, if its terms of use allow it (default: none)
+  --services-only                leaves out SPF, DMARC and the other deliverability checks
 
 Settings (environment variables):
 

@@ -1,0 +1,40 @@
+/** The deliverability checks of a domain, as `mailscout check` reports and prints them. Pure. */
+import { checkTitles } from '../../common/deliverability/checks.ts'
+import { problemOf } from '../../common/deliverability/problems.ts'
+import type { CheckResult, DomainCheckReport } from '../../common/wire/deliverability.ts'
+
+export type CheckReport = ReturnType<typeof describe>
+export type DeliverabilityReport = { checks: CheckReport[]; records: DomainCheckReport['records'] }
+
+export const reportDeliverability = ({ results, records }: DomainCheckReport): DeliverabilityReport => ({
+  checks: results.map(describe),
+  records: records.filter(({ values }) => values.length > 0),
+})
+
+function describe({ check, subject, status, code, detail }: CheckResult) {
+  const { severity, impact, fix } = problemOf(code) ?? {}
+  // A single run cannot know whether a missing record was ever there.
+  const isAdvice = status === 'absent' || (status === 'bad' && severity === 'advice')
+  return { check, subject, status: isAdvice ? ('advice' as const) : status, code, detail, impact, fix }
+}
+
+/** For the first line. Undefined if nothing is bad. */
+export function deliverabilityProblem({ checks }: DeliverabilityReport): string | undefined {
+  const [first, ...others] = checks.filter(({ status }) => status === 'bad')
+  if (first === undefined) return undefined
+  const titles = [...new Set(others.map(({ check }) => checkTitles[check]))]
+  return titles.length === 0 ? first.detail : `${first.detail} Also: ${titles.join(', ')}.`
+}
+
+const labels = { good: 'OK', bad: 'WARNING', advice: 'advice', unknown: 'unknown' }
+
+export function deliverabilityLines({ checks }: DeliverabilityReport): string[] {
+  // Such as a domain that does not exist, where advice on each record would only distract.
+  const details = new Set(checks.map(({ detail }) => detail))
+  if (details.size === 1) return ['Deliverability', ...[...details].map((detail) => `  ${detail}`)]
+  const rows = checks.flatMap(({ check, status, detail, impact, fix }) => [
+    `${checkTitles[check].padEnd(13)}${labels[status].padEnd(9)}${detail}`,
+    ...(impact === undefined ? [] : [`${' '.repeat(22)}${impact}`, `${' '.repeat(22)}Fix: ${fix}`]),
+  ])
+  return ['Deliverability', ...rows.map((row) => `  ${row}`)]
+}

@@ -1,0 +1,33 @@
+/** `mailscout check DOMAIN`: finds and checks the domain's servers, and checks its deliverability. */
+import { setMaxListeners } from 'node:events'
+import { domainOf } from '../../common/mail/headers.ts'
+import { uuidv7 } from '../../common/runtime.ts'
+import type { DomainCheckReport } from '../../common/wire/deliverability.ts'
+import { type Discovery, discover } from '../discovery/discover.ts'
+import { createNetwork, type NetworkOptions } from '../discovery/network.ts'
+import type { DomainOptions } from './domain-options.ts'
+
+type Options = NetworkOptions & { dnsServers: readonly string[] }
+
+/** `subject`: a domain or a mail address. */
+export async function examineDomain(
+  subject: string,
+  given: DomainOptions | undefined,
+  options: Options,
+): Promise<[Discovery, DomainCheckReport | undefined]> {
+  // Before any service is timed, because loading mailauth blocks the process for a moment.
+  const checks = given?.servicesOnly ? undefined : await import('../deliverability/domain/check-domain.ts')
+  // Each check listens for the abort, and Node warns about more than ten listeners.
+  setMaxListeners(0, options.signal)
+  const { runtime, deadlineMs } = options
+  const { selectors = [], addresses = [], blocklists = [] } = given ?? {}
+  const [id, domain] = [uuidv7(runtime), domainOf(subject)]
+  const keys = selectors.map((key) => ({ selector: key.selector, domain: key.domain ?? domain }))
+  const request = { domain_id: id, customer_id: id, domain, selectors: keys, addresses, blocklists }
+  const timeout = new AbortController()
+  const cancel = runtime.setTimer(deadlineMs, () => timeout.abort())
+  return await Promise.all([
+    discover(subject, createNetwork(options)),
+    checks?.checkDomain(request, { ...options, port25Blocked: false, signal: timeout.signal }),
+  ]).finally(cancel)
+}
