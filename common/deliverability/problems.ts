@@ -13,9 +13,11 @@ const withoutSpf =
   'SPF cannot pass, so Gmail and Yahoo reject messages that have no valid DKIM signature, and Outlook.com ' +
   'rejects bulk mail.'
 const withoutDkim =
-  'Gmail, Yahoo and Outlook.com reject bulk mail without a valid DKIM signature, and forwarded mail fails DMARC.'
+  'Gmail, Yahoo and Outlook.com reject bulk mail without a valid DKIM signature, and forwarded mail ' +
+  'fails DMARC.'
 const withoutDmarc =
-  'Gmail, Yahoo and Outlook.com reject bulk mail from a domain without DMARC, and others can forge its address.'
+  'Gmail, Yahoo and Outlook.com reject bulk mail from a domain without DMARC, and others can forge its ' +
+  'address.'
 const withoutPtr = 'Gmail (5.7.25) and many other receivers reject mail from such an address.'
 
 export const problems = {
@@ -89,7 +91,7 @@ export const problems = {
   dkim_bad_signature: problem(
     'severe',
     withoutDkim,
-    'Publish the key that the server signs with. If it is published, something rewrites headers after signing.',
+    "Publish the server's signing key. If it is published, something rewrites headers after signing.",
   ),
   dkim_body_changed: problem(
     'severe',
@@ -184,7 +186,7 @@ export const problems = {
   ),
   listed_shared: problem(
     'advice',
-    "Receivers that use this list may reject some messages. The address is shared by the provider's customers.",
+    "Receivers that use this list may reject some messages. The provider's customers share the address.",
     'Only the provider can have it removed.',
   ),
   blocklist_unusable: problem(
