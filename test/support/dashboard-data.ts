@@ -1,5 +1,6 @@
 /** Deterministic resources for the dashboard: the same instant gives the same pictures. */
 
+import { showHops } from '../../coordinator/contract/hops.ts'
 import type { ReadinessFacts } from '../../coordinator/core/readiness/facts.ts'
 import type {
   Availability,
@@ -359,8 +360,24 @@ function returnedResult(
       { name: 'data', ms: 38 },
       { name: 'return', ms: rttMs },
     ],
+    hops: rttMs > 30 * secondMs ? slowHops(sentMs, rttMs) : [],
     stamp_at: iso(sentMs + rttMs / 2),
   }
+}
+
+/** The message waits in a filter, and the clock of the outgoing server is behind. */
+function slowHops(sentMs: number, rttMs: number): Result['hops'] {
+  const hop = (leg: 'out' | 'back', from: string | null, by: string, afterMs: number) => {
+    const at = Math.floor((sentMs + afterMs) / secondMs) * secondMs
+    return { leg, from, by, protocol: from && 'ESMTPS', at }
+  }
+  return showHops([
+    hop('out', 'eu.probe.example', 'mx1.example.com', 0),
+    hop('out', 'filter.example.com', 'mail.example.com', rttMs - 1000),
+    hop('back', null, 'mail.example.com', rttMs - 1000),
+    hop('back', 'mail.example.com', 'out.example.com', rttMs - 4000),
+    hop('back', 'out.example.com', 'eu.probe.example', rttMs),
+  ])
 }
 
 function lostResult(spec: Monitor, slot: number, place: number, startedMs: number): Result {

@@ -17,14 +17,13 @@ export function Hops({ hops }: { hops: readonly Hop[] }) {
           <ol>
             {ofLeg.map((hop, index) => (
               <li key={index} class="hop">
-                <span class="hop-server">
-                  {hop.by ?? 'Unnamed server'} <span class="quiet">{routeWords(hop)}</span>
-                </span>
-                <span class="quiet">{hop.at !== null && <Moment time={hop.at} seconds />}</span>
+                <span>{hop.by ?? 'Unnamed server'}</span>
                 <span class="hop-delay">
                   {hop === slowest && <Mark mark={slowestMark} />}
                   <span class={(hop.delay_ms ?? -1) < 0 ? 'quiet' : 'num'}>{delayWords(hop)}</span>
                 </span>
+                <span class="quiet">{routeWords(hop)}</span>
+                <span class="quiet hop-time">{hop.at !== null && <Moment time={hop.at} seconds />}</span>
               </li>
             ))}
           </ol>

@@ -1,6 +1,6 @@
 /** The hops of a message in words. */
 import type { Hop } from '../../contract/hops.ts'
-import { howLong } from './time.ts'
+import { howLong, timeOf } from './time.ts'
 
 export const legTitles: Record<Hop['leg'], string> = {
   out: 'Test message, to the responder',
@@ -10,15 +10,22 @@ export const legTitles: Record<Hop['leg'], string> = {
 /** Headers count whole seconds, so a difference of one may be a few milliseconds. */
 const noticeableMs = 2000
 
-/** Undefined if no hop took noticeably long. */
+/**
+ * Undefined if no hop took noticeably long. One wrong clock makes a jump and then a jump back, so a delay
+ * counts only as far as all earlier and all later times agree with it.
+ */
 export function slowestHop(hops: readonly Hop[]): Hop | undefined {
-  const longestMs = Math.max(noticeableMs, ...hops.map(({ delay_ms }) => delay_ms ?? 0))
-  return hops.find(({ delay_ms }) => delay_ms === longestMs)
+  const timed = hops.filter(({ at }) => at !== null)
+  const times = timed.map(({ at }) => timeOf(at))
+  const delays = times.map((_, index) =>
+    index === 0 ? 0 : Math.min(...times.slice(index)) - Math.max(...times.slice(0, index)),
+  )
+  return timed[delays.indexOf(Math.max(noticeableMs, ...delays))]
 }
 
 export function delayWords({ at, delay_ms }: Hop): string {
   if (delay_ms === null) return at === null ? 'no time' : 'start'
-  return delay_ms < 0 ? `clocks differ by ${howLong(-delay_ms)} or more` : `+${howLong(delay_ms)}`
+  return delay_ms < 0 ? `clock ${howLong(-delay_ms)} behind` : `+${howLong(delay_ms)}`
 }
 
 export const routeWords = ({ from, protocol }: Hop): string =>

@@ -196,3 +196,17 @@ test.each([{ mailbox_wait_ms: 100 }, { responder_version: 'sh' }])(
     expect(Math.abs(body.offset_ms)).toBeLessThanOrEqual(body.error_ms)
   },
 )
+
+test('a result has its hops with their delays, and not again in its detail', async () => {
+  const monitor = await newMonitor()
+  const hop = { leg: 'out', from: null, by: 'mx.acme.example', protocol: 'ESMTP' } as const
+  const hops = [0, 90_000, 88_000].map((at) => ({ ...hop, at }))
+  await addRun(monitor, { minutesAgo: 5, outMs: 90_000, returnMs: 700, changes: { detail: { hops } } })
+  const [result] = (await ask('GET', `/v1/monitors/${monitor.id}/results`)).body.data
+  expect(result.hops).toEqual([
+    { ...hop, at: isoTime(0), delay_ms: null },
+    { ...hop, at: isoTime(90_000), delay_ms: 90_000 },
+    { ...hop, at: isoTime(88_000), delay_ms: -2000 },
+  ])
+  expect(result.detail).toEqual({})
+})

@@ -313,8 +313,9 @@ describe.skipIf(obstacle !== undefined)('a mail that must arrive in its mailbox'
     test('passes when both have arrived', async () => {
       const { run, result, submitting, mails } = await bothWays()
       run()
-      const { outcome, stages } = await result()
+      const { outcome, stages, detail } = await result()
       expect(outcome).toBe('ok')
+      expect(detail.hops).toMatchObject([{ leg: 'back', by: 'eu.probe.example' }])
       expect(stages.slice(-2).map(({ name }) => name)).toEqual(['delivery', 'outgoing'])
       expect(submitting.envelopes).toEqual([{ from: address, to: returnAddress }])
       expect(await mails()).toEqual([])

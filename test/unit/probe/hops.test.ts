@@ -103,11 +103,20 @@ describe('the hops of a reply', () => {
       'out mx: start',
       'out filter: no time',
       'out store: +35 s',
-      'back out: clocks differ by 3 s or more',
+      'back out: clock 3 s behind',
       'back eu.probe.example: +2 s',
     ])
     expect(slowestHop(hops)?.by).toBe('store')
     expect(slowestHop(hops.slice(0, 2))).toBeUndefined()
+  })
+
+  it.for([-90, 90])('do not call a hop slow because one clock is off by %i s', (offS) => {
+    const base = { leg: 'out', from: null, protocol: null } as const
+    const hops = [0, offS, 1, 9].map((second, n) => ({ ...base, by: `${n}`, at: noonMs + second * 1000 }))
+    expect(slowestHop(showHops([...hops, { ...base, by: 'last', at: noonMs + 9000 }]))?.by).not.toBeOneOf([
+      '1',
+      '2',
+    ])
   })
 
   it('fit on the wire, whatever the headers hold', () => {

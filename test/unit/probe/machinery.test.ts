@@ -51,6 +51,7 @@ function probe(assignments: Assignment[], options: { references?: Reference[]; t
   const world = {
     fate: { returnedAfterMs: 1000 } as Fate,
     sends: [] as string[],
+    replies: [] as string[],
     lastId: '',
     orders,
     broken: false,
@@ -107,14 +108,15 @@ function probe(assignments: Assignment[], options: { references?: Reference[]; t
         },
       },
       courier,
+      onReply: ({ id }) => world.replies.push(id),
       logger: silentLogger,
       ...(options.testsMax === undefined ? {} : { testsMax: options.testsMax }),
     })
   let machinery = create()
-  const returnMail = (order: Pick<TripOrder, 'id'>) =>
-    machinery.receive(
-      inInbox(stampedAnswer(tokenFor(identity, order.id, runtime.wallMs()), runtime.wallMs()), now()),
-    )
+  const returnMail = (order: Pick<TripOrder, 'id'>) => {
+    const answer = stampedAnswer(tokenFor(identity, order.id, runtime.wallMs()), runtime.wallMs())
+    return machinery.receive(inInbox(`Received: by mx.customer.example\r\n${answer}`, now()))
+  }
   machinery.start()
 
   return {
@@ -235,6 +237,18 @@ describe('the machinery of a probe', () => {
       'control ok',
       'result timeout',
     ])
+  })
+
+  it('passes on replies to its tests, but no bounce or control trip, and keeps the hops of a slow one', async () => {
+    const { runtime, world, told } = probe([ordered()], { references: [reference] })
+    for (const fate of [{ returnedAfterMs: 1000 }, { returnedAfterMs: minutes(3) }, 'bounced'] as const) {
+      world.fate = fate
+      await runtime.advanceAsync(minutes(20))
+    }
+    const [ok, slow, bounced] = told().filter(({ kind }) => kind === 'result')
+    expect([ok.outcome, slow.outcome, bounced.outcome]).toEqual(['ok', 'slow', 'bounced'])
+    expect(world.replies).toEqual([ok.id, slow.id])
+    expect([ok.detail.hops, slow.detail.hops]).toMatchObject([undefined, [{ by: 'mx.customer.example' }]])
   })
 
   it('proves its health at once when a mail is refused', async () => {
