@@ -21,6 +21,7 @@ import { type Coordination, createCoordination } from './link/coordination.ts'
 import { enrol } from './link/enrol.ts'
 import { type Identity, loadIdentity, loadProbeKey } from './link/identity.ts'
 import { serveLocalStatus } from './local-status.ts'
+import { OwnSending } from './sending/sending.ts'
 import { readStatus } from './status.ts'
 import { startStatusServer } from './status-server.ts'
 import { openStore } from './store.ts'
@@ -71,6 +72,7 @@ export async function startProbe(options: ProbeOptions): Promise<RunningProbe> {
     tellSample,
     logger,
   })
+  const sending = new OwnSending({ runtime, config, logger })
   const tester = createTester({
     runtime,
     config,
@@ -80,6 +82,7 @@ export async function startProbe(options: ProbeOptions): Promise<RunningProbe> {
     orders,
     passwordOf,
     tellProgress,
+    sign: sending.sign,
     onReply: (order, mail) => deliverability.noteReply(order, mail),
     logger,
   })
@@ -88,8 +91,9 @@ export async function startProbe(options: ProbeOptions): Promise<RunningProbe> {
   await openInbox(inbox)
   tester.onRecord((isRoutine) => coordination.wake(isRoutine))
   tester.start()
+  void sending.start()
   coordination.start({
-    health: () => healthOf(tester, inbox, coordination),
+    health: () => ({ ...healthOf(tester, inbox, coordination), sending: sending.report() }),
     onJob: (job, startBeforeMs) => tester.startJob(job, startBeforeMs),
     discover: (request, signal) =>
       runDiscovery(request, signal, {
@@ -113,6 +117,7 @@ export async function startProbe(options: ProbeOptions): Promise<RunningProbe> {
     async stop() {
       logger.info('the probe is stopping')
       deliverability.stop()
+      sending.stop()
       await inbox.stop()
       await tester.stop()
       await Promise.race([coordination.drained(), sleep(runtime, farewellMsMax)])

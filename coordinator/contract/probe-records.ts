@@ -2,7 +2,7 @@
 import { Type } from 'typebox'
 import { readServer } from '../../common/typed.ts'
 import { recordStatuses, recordTypes } from '../core/fleet/probe-records.ts'
-import { field, oneOf, orNull, query, Text } from './schemas.ts'
+import { field, oneOf, orNull, query, Text, Truth } from './schemas.ts'
 
 export const RecordsQuery = query({
   domain: Type.Optional(
@@ -34,6 +34,17 @@ const Record = Type.Object({
   detail: field(Text, 'The same as a sentence', 'Replies go to the probe.'),
 })
 
+const DkimRecord = Type.Object({
+  name: field(Text, 'The name of the TXT record', 'mailscout-1f2e3d4c._domainkey.eu.probe.example'),
+  value: field(Text, 'Its value, in the quoted strings of a zone file', '"v=DKIM1; k=rsa; p=MIIB" "AQAB"'),
+  signing: field(Truth, 'Whether the probe has found it in DNS, and so signs its test messages', true),
+  detail: field(
+    Text,
+    'The same as a sentence',
+    'The probe has found this record, and signs its test messages.',
+  ),
+})
+
 export const ProbeRecords = Type.Object({
   domain: field(
     orNull(Text),
@@ -41,4 +52,7 @@ export const ProbeRecords = Type.Object({
     'eu.probe.example',
   ),
   records: Type.Array(Record, { description: 'The records that it needs; empty if it needs none' }),
+  dkim: Type.Union([DkimRecord, Type.Null()], {
+    description: 'An optional record, as the probe last reported it; null if it has no key for this domain',
+  }),
 })

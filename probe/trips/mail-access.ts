@@ -11,6 +11,7 @@ import type { Identity } from '../link/identity.ts'
 import { Port25 } from '../port-25.ts'
 import { credentialsOf } from '../relay/credentials.ts'
 import { Relay } from '../relay/relay.ts'
+import type { Sign } from '../sending/dkim-signer.ts'
 import type { Store } from '../store.ts'
 import { targetPolicy } from '../target-policy.ts'
 import { type Courier, createCourier } from './courier.ts'
@@ -22,11 +23,13 @@ export type MailAccessOptions = {
   identity: Pick<Identity, 'probeId' | 'keyPair' | 'returnAddress' | 'rootX' | 'certificate'>
   store: Store
   passwordOf: CheckerOptions['passwordOf']
+  sign?: Sign
 }
 
 export type MailAccess = { courier: Courier; survey: Survey; port25: Port25; relay: Relay | undefined }
 
-export function mailAccess({ runtime, identity, config, store, passwordOf }: MailAccessOptions): MailAccess {
+export function mailAccess(options: MailAccessOptions): MailAccess {
+  const { runtime, identity, config, store, passwordOf, sign } = options
   const policy = targetPolicy(config)
   const resolver = createResolver(config.dnsServers)
   const { proxies = noProxies } = config
@@ -55,6 +58,7 @@ export function mailAccess({ runtime, identity, config, store, passwordOf }: Mai
       policy,
       passwordOf,
       relay,
+      sign,
       notePort25: port25.note,
     }),
     survey: createSurvey({ runtime, resolver }),

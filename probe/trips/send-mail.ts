@@ -15,6 +15,7 @@ import { type Delivered, submitByMx, submitMail } from '../../common/smtp/submit
 import type { NotePort25 } from '../../common/smtp/try-hosts.ts'
 import type { Target } from '../../common/wire/assignment.ts'
 import type { Relay } from '../relay/relay.ts'
+import type { Sign } from '../sending/dkim-signer.ts'
 import { bounded, detailOf, failureOf, reachOf, serverAt } from './failed-attempt.ts'
 import type { Instant, SendingOutcome, Sent } from './round-trip-state.ts'
 import { type Sender, testMessage } from './test-message.ts'
@@ -36,6 +37,8 @@ export type MailerOptions = {
   policy: AddressPolicy
   relay?: Pick<Relay, 'send'> | undefined
   notePort25?: NotePort25
+  /** For messages that go out directly. Must not reject. */
+  sign?: Sign | undefined
 }
 
 export function createMailer(options: MailerOptions): Mailer {
@@ -59,12 +62,21 @@ export function createMailer(options: MailerOptions): Mailer {
 }
 
 async function deliver(
-  { runtime, identity, resolver, policy, brokenTls, notePort25 }: MailerOptions & { brokenTls: BrokenTls },
+  {
+    runtime,
+    identity,
+    resolver,
+    policy,
+    brokenTls,
+    notePort25,
+    sign,
+  }: MailerOptions & { brokenTls: BrokenTls },
   order: MailOrder,
   startedAt: Instant,
   { budgetMs, signal }: { budgetMs: number; signal: AbortSignal },
 ): Promise<Delivered> {
   const { address, host, port = smtpPort, tls, ca, legacy_tls } = targetOf(order)
+  const message = Buffer.from(testMessage(identity, order, startedAt))
   const common = {
     runtime,
     resolver,
@@ -75,7 +87,7 @@ async function deliver(
     // One real and stable envelope sender: greylisting keys on it.
     envelope: { from: identity.returnAddress, to: address },
     dsn: { envid: envelopeId(order.id), notify: ['FAILURE', 'DELAY'] },
-    message: Buffer.from(testMessage(identity, order, startedAt)),
+    message: sign === undefined ? message : await sign(message),
     deadlineMs: budgetMs,
     port,
     tls: tlsModeOf(tls),

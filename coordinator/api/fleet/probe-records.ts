@@ -2,7 +2,7 @@ import { isIP, SocketAddress } from 'node:net'
 import { domainOf } from '../../../common/mail/headers.ts'
 import { ProbeRecords, RecordsQuery } from '../../contract/probe-records.ts'
 import { ById } from '../../contract/schemas.ts'
-import { checkRecords } from '../../core/fleet/probe-records.ts'
+import { checkRecords, showDkimRecord } from '../../core/fleet/probe-records.ts'
 import { lookUpRecords } from '../../flow/fleet/probe-records.ts'
 import { fieldFault, found } from '../../manage/faults.ts'
 import { findProbe } from '../../store/fleet/probes.ts'
@@ -24,16 +24,19 @@ export function registerProbeRecords(app: ApiServer, context: ApiContext): void 
       },
     },
     async ({ params, query }) => {
-      const probe = showProbe(found(await findProbe(context.database.system, params.id), 'probe'))
+      const row = found(await findProbe(context.database.system, params.id), 'probe')
+      const probe = showProbe(row)
       if (query.domain === undefined && probe.state === 'pending')
         throw fieldFault('domain', 'is required until the probe has enrolled')
       const own =
         probe.return_address === null || probe.abilities?.relay ? null : domainOf(probe.return_address)
       const domain = query.domain ?? own?.toLowerCase() ?? null
-      if (domain === null) return { domain, records: [] }
+      if (domain === null) return { domain, records: [], dkim: null }
       const address = query.address === undefined ? undefined : asDnsWritesIt(query.address)
+      const dkim = domain === own ? row.health?.sending?.dkim : null
       return {
         domain,
+        dkim: dkim ? showDkimRecord(dkim) : null,
         records: checkRecords(await lookUpRecords(domain, address, context.setup.dnsServers ?? [])),
       }
     },

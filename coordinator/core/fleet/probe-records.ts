@@ -39,6 +39,19 @@ export function checkRecords(answers: Answers): ProbeRecord[] {
   ]
 }
 
+export type DkimRecord = { name: string; value: string; signing: boolean; detail: string }
+
+/** The probe's own finding decides whether it signs, so the coordinator does not look this record up. */
+export function showDkimRecord({ name, value, signing }: Omit<DkimRecord, 'detail'>): DkimRecord {
+  const detail = signing
+    ? 'The probe has found this record, and signs its test messages.'
+    : 'Publish this record to have test messages signed with DKIM, which helps them past spam filters. The ' +
+      'probe looks for it every few minutes.'
+  // A string in a TXT record holds at most 255 octets (RFC 1035 §3.3).
+  const strings = (value.match(/.{1,255}/g) ?? []).map((part) => `"${part}"`)
+  return { name, value: strings.join(' '), signing, detail }
+}
+
 function checkAddress({ addresses, address }: Answers): Checked {
   if (addresses === null) return noAnswer
   if (addresses.length === 0) return checked('missing', 'The domain has no address.')

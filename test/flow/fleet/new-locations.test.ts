@@ -5,6 +5,7 @@ import { loadFailures } from '../../../coordinator/store/fleet/fleet.ts'
 import { readUnanswered } from '../../../coordinator/store/incidents/unanswered.ts'
 import { type Json, startTestApi, type TestApi, testSetup } from '../../support/api.ts'
 import { dnsServer } from '../../support/dns-server.ts'
+import { healthy } from '../../support/probe-parts.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let api: TestApi
@@ -130,6 +131,17 @@ test.each([
   if ((await take('tests')).length > 0)
     await monitor.report('us', [{ outcome: 'ok', agoS: 20, ...(await monitor.job('us')) }])
   expect([await steps(), await take('quorum')]).toEqual([[], []])
+})
+
+test("a probe's DKIM record is shown apart from those that it needs, in strings that fit into DNS", async () => {
+  const { id } = monitor.probe('eu')
+  const shown = async (query = '') => (await api.operator('GET', `/v1/probes/${id}/dns${query}`)).body.dkim
+  expect(await shown()).toBeNull()
+  const dkim = { name: 'mailscout-1._domainkey.eu.probe.example', value: 'k'.repeat(300), signing: false }
+  const health = { ...healthy, sending: { addresses: [], dkim } }
+  await api.admin`update probes set health = ${api.admin.json(health)} where id = ${id}`
+  expect(await shown()).toMatchObject({ ...dkim, value: `"${'k'.repeat(255)}" "${'k'.repeat(45)}"` })
+  expect(await shown('?domain=other.example')).toBeNull()
 })
 
 test("a probe's DNS records are checked at the configured name server", async () => {

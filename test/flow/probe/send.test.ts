@@ -4,6 +4,7 @@ import { instantNow, systemRuntime } from '../../../common/runtime.ts'
 import { createAddressPolicy } from '../../../common/smtp/address-policy.ts'
 import type { MailResolver } from '../../../common/smtp/mx.ts'
 import type { Target } from '../../../common/wire/assignment.ts'
+import type { Sign } from '../../../probe/sending/dkim-signer.ts'
 import { type AttemptOutcome, createCourier } from '../../../probe/trips/courier.ts'
 import { jobOrder } from '../../../probe/trips/trip-order.ts'
 import { expired } from '../../support/certificate.ts'
@@ -22,7 +23,7 @@ const zone: MailResolver = {
   resolve6: () => fault('ENODATA'),
 }
 
-type Options = { resolver?: MailResolver; allowed?: string[]; budgetMs?: number }
+type Options = { resolver?: MailResolver; allowed?: string[]; budgetMs?: number; sign?: Sign }
 
 /** One probe's way to send, for any number of tests. */
 function sender(options: Options = {}): (target: Target) => PromiseLike<AttemptOutcome> {
@@ -36,6 +37,7 @@ function sender(options: Options = {}): (target: Target) => PromiseLike<AttemptO
     resolver: options.resolver ?? zone,
     policy,
     passwordOf: noPassword,
+    sign: options.sign,
   })
   return (target) => {
     const order = jobOrder(uuidOf(3), { id: uuidOf(4), cause: 'test_now', plan: testPlan({ target }) })
@@ -60,6 +62,13 @@ describe('an attempt to send', () => {
     expect(server.received[0]).toBe('EHLO eu.probe.example')
     expect(server.received[1]).toMatch(/^MAIL FROM:<rt@eu\.probe\.example>/)
     expect(server.received[2]).toMatch(/^RCPT TO:<scout@customer\.example>/)
+  })
+
+  it('sends the message as it was signed', async () => {
+    await using server = await scriptServer(acceptingScript())
+    const sign: Sign = async (message) => Buffer.from(`DKIM-Signature: v=1\r\n${message}`)
+    await send({ address, port: server.port }, { sign })
+    expect(server.received).toContainEqual(expect.stringMatching(/^DKIM-Signature: v=1\r\nDate: /))
   })
 
   const rcpt = (say: string): Step[] => acceptingScript({ rcpt: { expect: /^RCPT/, say } }).slice(0, 4)

@@ -6,6 +6,7 @@ import { type ProbeFrame, readProbeFrame, writeFrame } from '../../../common/wir
 import { createKeyPair } from '../../../common/wire/keys.ts'
 import type { TestResult } from '../../../common/wire/results.ts'
 import { open } from '../../../common/wire/seal.ts'
+import { healthFor } from '../../../probe/link/batch.ts'
 import { Reporter } from '../../../probe/link/report-results.ts'
 import { createSpool } from '../../../probe/link/spool.ts'
 import { openStore } from '../../../probe/store.ts'
@@ -164,6 +165,20 @@ describe('reporting', () => {
     runtime.advance(20)
     expect((await sent()).body.results).toEqual([resultOf(1, { detail })])
   })
+
+  it.each<[Capabilities]>([[['deliverability']], [['abilities']]])(
+    'reports hops and how it sends only to a coordinator that knows them: %j',
+    async (capabilities) => {
+      const { reporter, runtime, sent, put } = openReporter()
+      const knows = capabilities.includes('deliverability')
+      put(resultOf(1, { detail: { hops: [{ leg: 'out', from: null, by: 'mx', protocol: null, at: null }] } }))
+      reporter.opened('0.3.0', capabilities)
+      runtime.advance(20)
+      expect((await sent()).body.results[0]?.detail.hops !== undefined).toBe(knows)
+      const health = { ...healthy, sending: { addresses: [], dkim: null } }
+      expect(healthFor({ version: '0.3.0', capabilities }, health)).toEqual(knows ? health : healthy)
+    },
+  )
 
   it('keeps a record until it is acknowledged', async () => {
     const { greet, tell, sent, acknowledge, spool } = openReporter()

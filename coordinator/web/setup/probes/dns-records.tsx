@@ -2,6 +2,7 @@
 import { useState } from 'preact/hooks'
 import type { ProbeRecords } from '../../api/resources.ts'
 import { withQuery } from '../../links.ts'
+import { CopyBlock } from '../../parts/copy.tsx'
 import { Mark } from '../../parts/mark.tsx'
 import { Loaded, Panel } from '../../parts/panel.tsx'
 import { TextInput } from '../../parts/text-input.tsx'
@@ -15,6 +16,9 @@ const marks: Record<ProbeRecords['records'][number]['status'], MarkWords> = {
   wrong: { word: 'Wrong', tone: 'bad', shape: 'cross', meaning: '' },
   unknown: { word: 'Not checked', tone: 'idle', shape: 'question', meaning: '' },
 }
+
+const signingMark: MarkWords = { word: 'Signing', tone: 'good', shape: 'check', meaning: '' }
+const optionalMark: MarkWords = { word: 'Optional', tone: 'idle', shape: 'dash', meaning: '' }
 
 const isAddress = (text: string): boolean =>
   /^((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(?!$)|$)){4}$/.test(text) ||
@@ -50,7 +54,7 @@ export function DnsRecords({ probeId, domain }: { probeId: string; domain: strin
           />
         </div>
         <Loaded of={loading} what="the DNS records">
-          {({ records }) => (
+          {({ records, dkim }) => (
             <ul class="rows" aria-live="polite">
               {records.map(({ type, name, value, status, detail }) => (
                 <li key={type}>
@@ -61,10 +65,24 @@ export function DnsRecords({ probeId, domain }: { probeId: string; domain: strin
                   <p class="small quiet row-detail">{detail}</p>
                 </li>
               ))}
+              {dkim && <DkimRow dkim={dkim} />}
             </ul>
           )}
         </Loaded>
       </div>
     </Panel>
+  )
+}
+
+function DkimRow({ dkim }: { dkim: NonNullable<ProbeRecords['dkim']> }) {
+  return (
+    <li>
+      <code>{dkim.name} TXT</code>
+      <Mark mark={dkim.signing ? signingMark : optionalMark} />
+      <p class="small quiet row-detail">{dkim.detail}</p>
+      <div class="row-detail row-copy">
+        <CopyBlock label="DKIM key" text={dkim.value} />
+      </div>
+    </li>
   )
 }

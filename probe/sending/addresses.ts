@@ -1,0 +1,20 @@
+/** The addresses that mail servers see this probe connect from, as far as it can tell. Pure. */
+import { isIP } from 'node:net'
+import { type AddressPolicy, classifyAddress } from '../../common/smtp/address-policy.ts'
+import { isOutsideAddress } from '../deliverability/provider-headers.ts'
+
+const addressesMax = 8
+
+/** `ofDomain`: those of the return domain, if that points at this probe. Behind NAT only they are public. */
+export function sendingAddresses(
+  ofInterfaces: readonly string[],
+  ofDomain: readonly string[],
+  policy: AddressPolicy,
+): string[] {
+  const publicOnes = ofInterfaces.filter((address) => classifyAddress(address, policy).kind === 'public')
+  const translated = ofDomain.filter((address) => !publicOnes.some((own) => isIP(own) === isIP(address)))
+  const usable = [...publicOnes, ...translated, ...ofInterfaces].filter((one) =>
+    isOutsideAddress(one, policy),
+  )
+  return [...new Set(usable)].toSorted((a, b) => isIP(a) - isIP(b)).slice(0, addressesMax)
+}

@@ -1,0 +1,50 @@
+/** The key with which the probe signs its test messages (`keys/dkim.pem`), and its DNS record. */
+import { createPrivateKey, createPublicKey, generateKeyPair, hash, type KeyObject } from 'node:crypto'
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { writePrivateFile } from '../../common/wire/keys.ts'
+
+export type DkimKey = {
+  privateKey: KeyObject
+  domain: string
+  selector: string
+  /** The TXT record to publish. */
+  record: { name: string; value: string }
+}
+
+/** Rejects if the file cannot be read or written. A damaged one is not replaced: its record may be in DNS. */
+export async function loadDkimKey(dataDir: string, domain: string): Promise<DkimKey> {
+  const path = join(dataDir, 'keys', 'dkim.pem')
+  if (!existsSync(path)) {
+    const { privateKey } = await promisify(generateKeyPair)('rsa', { modulusLength: 2048 })
+    writePrivateFile(path, privateKey.export({ type: 'pkcs8', format: 'pem' }).toString())
+  }
+  const privateKey = createPrivateKey(readFileSync(path))
+  // With more than 4096 bits the record would not fit into a health report.
+  const bits = privateKey.asymmetricKeyDetails?.modulusLength ?? 0
+  if (privateKey.asymmetricKeyType !== 'rsa' || bits < 1024 || bits > 4096)
+    throw new Error(`${path} is not an RSA key of 1024 to 4096 bits`)
+  const publicKey = createPublicKey(privateKey).export({ type: 'spki', format: 'der' })
+  // From the key, so that probes with the same return domain need not agree on selectors.
+  const selector = `mailscout-${hash('sha256', publicKey).slice(0, 8)}`
+  const name = `${selector}._domainkey.${domain}`
+  if (name.length > 253) throw new Error('the return domain is too long for the name of a DKIM record')
+  const value = `v=DKIM1; k=rsa; p=${publicKey.toString('base64')}`
+  return { privateKey, domain, selector, record: { name, value } }
+}
+
+/** `texts`: the TXT records at its name. With several, verifiers may take any (RFC 6376 §3.6.2.2). */
+export function isPublished({ record }: DkimKey, texts: readonly string[]): boolean {
+  const [ours, theirs] = [tagsOf(record.value), tagsOf(texts[0] ?? '')]
+  const agrees = (tag: string) => (theirs.get(tag) ?? ours.get(tag)) === ours.get(tag)
+  return texts.length === 1 && theirs.has('p') && ['v', 'k', 'p'].every(agrees)
+}
+
+const tagsOf = (text: string): Map<string, string> =>
+  new Map(
+    [...text.replace(/\s/g, '').matchAll(/(?:^|;)(\w+)=([^;]*)/g)].map(([, tag = '', value = '']) => [
+      tag,
+      value,
+    ]),
+  )
