@@ -1,6 +1,7 @@
 import { Type } from 'typebox'
 import { checkNames, checkStatuses, recordKinds } from '../../common/deliverability/checks.ts'
 import { statuses } from '../core/domains/status.ts'
+import { Hop } from './hops.ts'
 import {
   at,
   CustomerId,
@@ -79,6 +80,7 @@ const Message = Type.Object({
   envelope_from: told('The envelope sender, which is empty for the null sender', 'scout@acme.example'),
   header_from: told('The address in From', 'scout@acme.example'),
   selectors: Values('The DKIM keys that it was signed with', 's1._domainkey.acme.example'),
+  hops: Type.Array(Hop, { description: 'The servers that it passed, oldest first' }),
 })
 
 export const Domain = Type.Object({

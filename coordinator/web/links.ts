@@ -20,6 +20,7 @@ const given = (params: [string, string | undefined][]) =>
 
 export const monitorHref = (id: string): string => `#/monitors/${encodeURIComponent(id)}`
 export const incidentHref = (id: string): string => `#/incidents/${encodeURIComponent(id)}`
+export const domainHref = (id: string): string => `#/domains/${encodeURIComponent(id)}`
 export const settingsHref = (section = ''): string => `#/settings${section && `/${section}`}`
 export const overviewHref = '#/'
 

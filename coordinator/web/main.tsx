@@ -12,6 +12,7 @@ import './styles/forms.css'
 import './styles/legs.css'
 import './styles/hops.css'
 import './styles/warnings.css'
+import './styles/domains.css'
 import './styles/readiness.css'
 import './styles/destinations.css'
 

@@ -21,6 +21,8 @@ import { WhoIsWoken } from './setup/who-is-woken.tsx'
 import { useMonitor } from './state/monitors.ts'
 import { useSession } from './state/session.tsx'
 import { AuditLog } from './views/audit-log.tsx'
+import { DomainPage } from './views/domains/domain-detail.tsx'
+import { DomainList } from './views/domains/domain-list.tsx'
 import { IncidentDetail } from './views/incident-detail.tsx'
 import { IncidentList } from './views/incident-list.tsx'
 import { MonitorDetail } from './views/monitor-detail.tsx'
@@ -48,6 +50,7 @@ const tabsFor = (hasOneCustomer: boolean) =>
   Object.entries({
     Monitors: [
       { path: '', title: 'Overview', isFor: everybody, View: Overview },
+      { path: 'domains', title: 'Domains', isFor: everybody, View: DomainList },
       ofCollection(mailSystems, everybody),
       ofCollection(maintenanceWindows, everybody),
     ],
@@ -112,6 +115,7 @@ export function CurrentPage() {
   if (collection === 'monitors' && id === '') return <Overview />
   if (collection === 'monitors') return id === 'new' ? <AddMonitor /> : <OfMonitor id={id} action={action} />
   if (collection === 'incidents' && id !== '') return <IncidentDetail id={id} />
+  if (collection === 'domains' && id !== '') return <DomainPage key={id} id={id} />
   const section = sections.find(({ path }) => path === collection)
   if (section?.isFor(me)) return <section.View />
   return <Page title={section ? 'Your API key does not have access to this page' : 'Page not found'} />

@@ -6,6 +6,7 @@ import { demoRegions } from '../../bin/demo.ts'
 import { addMadeUpYear } from '../support/made-up-year.ts'
 import { channelSteps } from './channels.ts'
 import { discoverySteps } from './discovery.ts'
+import { domainSteps } from './domains.ts'
 import type { Person } from './person.ts'
 import type { Steps } from './world.ts'
 
@@ -164,6 +165,8 @@ export const journey: Steps = {
     await ann.see('1 contact in 2 steps')
   },
 
+  ...domainSteps,
+
   async 'an outage pages the new phone, and is acknowledged by name'({ ann, mailSystem }) {
     await ann.press('Overview')
     await mailSystem?.stop()
@@ -185,6 +188,7 @@ export const journey: Steps = {
     await ann.press('Incidents')
     await ann.page.locator('a.code').press('Enter')
     await ann.see('Closed because the monitor was paused by Ann Lee')
+    await ann.see(/^MX changed \d minutes? before$/)
     await ann.look('incident')
     await ann.press('Overview')
     await ann.see('Acme mail is paused')
@@ -296,7 +300,7 @@ export const journey: Steps = {
 
   async 'each role has its pages, and is signed out when its key is revoked'({ ann, another }) {
     const common =
-      'Monitors: Overview, Mail systems, Maintenance; Incidents: Incidents, Warnings; Alerting: Contacts, Escalation policies'
+      'Monitors: Overview, Domains, Mail systems, Maintenance; Incidents: Incidents, Warnings; Alerting: Contacts, Escalation policies'
     for (const [role, pages, adds] of [
       [
         'Operator, read-only',

@@ -8,7 +8,7 @@ const looks = { light: ['light', 1280], dark: ['dark', 1280], phone: ['light', 3
 
 /** The tab of each page that shares one. */
 const tabs = Object.entries({
-  Monitors: ['Overview', 'Mail systems', 'Maintenance'],
+  Monitors: ['Overview', 'Domains', 'Mail systems', 'Maintenance'],
   Incidents: ['Incidents', 'Warnings'],
   Alerting: ['Contacts', 'Escalation policies'],
   Customers: ['Customers', 'Service levels'],

@@ -4,6 +4,7 @@ import { checkNames } from '../../../common/deliverability/checks.ts'
 import { problemOf } from '../../../common/deliverability/problems.ts'
 import { isoTime } from '../../../common/durations.ts'
 import type * as contract from '../../contract/domains.ts'
+import { showHops } from '../../contract/hops.ts'
 import { mergeSummaries, overallStatus, statusOf } from '../../core/domains/status.ts'
 import type { Tally } from '../../core/domains/tally.ts'
 import type { DomainDetail, DomainRow } from '../../store/domains/domains.ts'
@@ -58,17 +59,11 @@ function showCheck(tally: Tally) {
   }
 }
 
-const showMessage = ({
-  probe_id: _,
-  sender,
-  selectors,
-  received_at,
-  hops: __,
-  ...message
-}: StoredSample) => ({
+const showMessage = ({ probe_id: _, sender, selectors, received_at, hops, ...message }: StoredSample) => ({
   ...message,
   received_at: isoTime(received_at),
   address: sender?.address ?? null,
+  hops: showHops(hops),
   shared: sender?.shared ?? false,
   selectors: selectors.map(({ selector, domain }) => `${selector}._domainkey.${domain}`),
 })

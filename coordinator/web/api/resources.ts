@@ -12,6 +12,7 @@ import type * as contacts from '../../contract/contacts.ts'
 import type * as customers from '../../contract/customers.ts'
 import type * as destinations from '../../contract/destinations.ts'
 import type * as discoveries from '../../contract/discoveries.ts'
+import type * as domains from '../../contract/domains.ts'
 import type * as policies from '../../contract/escalation-policies.ts'
 import type { Node } from '../../contract/expectation.ts'
 import type * as findings from '../../contract/findings.ts'
@@ -87,6 +88,12 @@ export type IncidentEvent = Static<typeof incidents.IncidentEvent>
 export type Outage = Static<typeof incidents.Outage>
 
 export type Finding = Static<typeof findings.Finding>
+
+export type Domain = Static<typeof domains.Domain>
+export type DomainDetail = Static<typeof domains.DomainDetail>
+export type DomainCheck = DomainDetail['checks'][number]
+export type DomainChange = Static<typeof domains.DomainChange>
+export type IncidentChange = Static<typeof domains.IncidentChange>
 
 export type SmsGateway = Static<typeof smsGateways.SmsGateway>
 export type Page = Static<typeof pages.Page>

@@ -18,6 +18,7 @@ import { failingSentence, incidentSpan, recoverySentence } from '../words/incide
 import type { Kind } from '../words/kinds.ts'
 import { clockTime, dayOf, timeOf } from '../words/time.ts'
 import { decisionMark } from '../words/verdicts.ts'
+import { IncidentChanges } from './domains/changes.tsx'
 import { Acknowledgement, useIncidentMarks } from './incident-card.tsx'
 
 export function IncidentDetail({ id }: { id: string }) {
@@ -92,6 +93,7 @@ function LoadedIncident({ incident }: { incident: Incident }) {
             )}
             <Acknowledgement incident={incident} />
           </Panel>
+          <IncidentChanges incident={incident} />
           <Panel title="Notifications">
             {pages.length === 0 && pagesLoading.state !== 'loading' && (
               <Empty title="No notifications for this incident.">

@@ -18,6 +18,7 @@ import { decisionReason } from '../words/reasons.ts'
 import { howLong, moment, timeOf } from '../words/time.ts'
 import { standingMark, standingOf } from '../words/verdicts.ts'
 import { AvailabilityLine } from './availability-line.tsx'
+import { DeliverabilityPanel } from './domains/domain-list.tsx'
 import { EscalationPanel } from './escalation.tsx'
 import { IncidentCard } from './incident-card.tsx'
 import { IncidentRow } from './incident-row.tsx'
@@ -63,6 +64,7 @@ export function MonitorDetail({ monitor }: { monitor: Monitor }) {
             </Panel>
           )}
           <RoutesPanel monitor={monitor} />
+          <DeliverabilityPanel monitor={monitor} />
           <Configuration monitor={monitor} />
           <EscalationPanel monitor={monitor} />
           <MaintenancePanel monitor={monitor} />

@@ -8,6 +8,7 @@ import { Page } from '../../parts/page.tsx'
 import { Loaded, Panel } from '../../parts/panel.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
+import { blocklists } from './blocklists.tsx'
 import { destinations } from './destinations.tsx'
 import { EditLink } from './edit-link.tsx'
 import { Locked } from './locked.tsx'
@@ -29,6 +30,7 @@ const sections = [
   voice,
   destinationNetworks,
   references,
+  blocklists,
 ]
 
 const lockOf = ({ member }: Section, { locked }: Settings): string | null =>

@@ -1,0 +1,39 @@
+import { Entries, Field } from '../../forms/fields.tsx'
+import type { Section } from './section.ts'
+
+export const blocklists: Section = {
+  path: 'blocklists',
+  member: 'blocklists',
+  title: 'Blocklists',
+  about:
+    "The DNS blocklists that customers' and probes' sending addresses are looked up in. Read a list's terms " +
+    'of use before you add it.',
+  add: 'Add blocklist',
+  blank: () => [{}],
+  Summary: ({ settings }) =>
+    settings.blocklists.map(({ zone, secret }) => (
+      <p key={zone} class="destination">
+        <span>
+          <strong>{zone}</strong>
+          {secret !== undefined && ', with an access key'}
+        </span>
+      </p>
+    )),
+  Fields: () => (
+    <Entries name="blocklists" one="blocklist" blank={{}}>
+      {(entry) => (
+        <>
+          <Field
+            name={`${entry}.zone`}
+            label="Zone"
+            hint={
+              'For example bl.spamcop.net. zen.spamhaus.org is free only for non-commercial use, and ' +
+              'refuses public resolvers. With a key, use zen.dq.spamhaus.net.'
+            }
+          />
+          <Field name={`${entry}.secret`} label="Access key (optional)" />
+        </>
+      )}
+    </Entries>
+  ),
+}

@@ -1,0 +1,136 @@
+/** One domain: what is wrong first, then all checks, its records and their changes. */
+import { recordKinds, recordTitles } from '../../../../common/deliverability/checks.ts'
+import { inUnicode } from '../../../core/international-domains.ts'
+import type { DomainDetail } from '../../api/resources.ts'
+import { settingsHref } from '../../links.ts'
+import { LoadingPage } from '../../parts/loading-page.tsx'
+import { Badge } from '../../parts/mark.tsx'
+import { ActionFault, Panel } from '../../parts/panel.tsx'
+import { Age, Moment } from '../../parts/time.tsx'
+import { useAction, useLoad, useNow } from '../../state/hooks.ts'
+import { showsCustomers } from '../../state/select.ts'
+import { useSession } from '../../state/session.tsx'
+import { domainMark, isTrouble } from '../../words/domains.ts'
+import { ChangesPanel, Lines } from './changes.tsx'
+import { CheckRows, CheckSummary } from './checks.tsx'
+import { MessagePanel } from './message-panel.tsx'
+
+/** Checks send no events. */
+const reloadMs = 5000
+
+export function DomainPage({ id }: { id: string }) {
+  const { api } = useSession()
+  const [loading, reload] = useLoad(
+    () => api.get<DomainDetail>(`/domains/${encodeURIComponent(id)}`),
+    `${id} ${Math.floor(useNow() / reloadMs)}`,
+  )
+  if (loading.state !== 'ready') return <LoadingPage what="the domain" loading={loading} onRetry={reload} />
+  const domain = loading.value
+  const all = [...domain.checks, ...domain.monitors.flatMap(({ checks }) => checks)]
+  // Monitors that send the same way show the same problem.
+  const troubles = new Map(all.filter(isTrouble).map((check) => [`${check.check} ${check.subject}`, check]))
+  return (
+    <main class="page">
+      <Head domain={domain} reload={reload} />
+      <CheckSummary summary={domain.summary} />
+      {troubles.size > 0 && (
+        <Panel title="Problems">
+          <CheckRows checks={[...troubles.values()]} />
+        </Panel>
+      )}
+      <div class="columns">
+        <div class="column">
+          <Panel title="DNS and blocklists">
+            <Hint domain={domain} />
+            <CheckRows checks={domain.checks.filter((check) => !isTrouble(check))} />
+          </Panel>
+          {domain.monitors.map((monitor) => (
+            <MessagePanel key={monitor.id} monitor={monitor} />
+          ))}
+        </div>
+        <div class="column column-side">
+          <ChangesPanel domain={domain} />
+          {domain.records.length > 0 && <RecordsPanel records={domain.records} />}
+        </div>
+      </div>
+    </main>
+  )
+}
+
+function Head({ domain, reload }: { domain: DomainDetail; reload: () => void }) {
+  const session = useSession()
+  const [doing, check] = useAction(async () => {
+    await session.api.post(`/domains/${domain.id}/check`)
+    reload()
+  })
+  return (
+    <header class="head">
+      <div class="head-name">
+        <h1>{inUnicode(domain.name)}</h1>
+        {showsCustomers(session) && <p class="quiet">{domain.customer_name}</p>}
+      </div>
+      <div class="head-state">
+        <Badge mark={domainMark(domain)} />
+        <p class="quiet num">
+          {domain.checked_at !== null && (
+            <>
+              Checked <Age time={domain.checked_at} />.{' '}
+            </>
+          )}
+          Next check <Moment time={domain.next_check_at} />.
+        </p>
+      </div>
+      {session.mayAct && (
+        <div class="head-action">
+          <button type="button" class="button" aria-disabled={doing.state === 'busy'} onClick={check}>
+            Check now
+          </button>
+          {doing.state === 'done' && (
+            <p class="action-note" role="status">
+              Requested. Messages are checked at the next test.
+            </p>
+          )}
+          <ActionFault of={[doing]} />
+        </div>
+      )}
+    </header>
+  )
+}
+
+/** Why something is missing from the page. */
+function Hint({ domain: { regions, checks } }: { domain: DomainDetail }) {
+  const isOperator = useSession().me.customer_id === null
+  if (regions.length === 0)
+    return (
+      <p class="quiet">
+        No probe checks this domain. Its monitors are paused, or their probes need an upgrade.
+      </p>
+    )
+  if (checks.length === 0) return <p class="quiet">Waiting for the first check.</p>
+  if (checks.some(({ check }) => check === 'blocklist')) return null
+  return (
+    <p class="quiet">
+      No address has been looked up in a blocklist. That needs a returned message, and a list that the
+      operator has {isOperator ? <a href={settingsHref('blocklists')}>switched on</a> : 'switched on'}.
+    </p>
+  )
+}
+
+function RecordsPanel({ records }: Pick<DomainDetail, 'records'>) {
+  return (
+    <Panel title="Published records">
+      <ul class="record-rows">
+        {recordKinds
+          .flatMap((kind) => records.filter((record) => record.kind === kind))
+          .map(({ kind, name, values }) => (
+            <li key={`${kind} ${name}`}>
+              <h3>
+                {recordTitles[kind]} <span class="quiet small">{name}</span>
+              </h3>
+              <Lines values={values} />
+            </li>
+          ))}
+      </ul>
+    </Panel>
+  )
+}

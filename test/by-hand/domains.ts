@@ -1,0 +1,57 @@
+/** The steps of the journey that are about deliverability. */
+import type { Steps, World } from './world.ts'
+
+async function checkNow({ ann, site }: World): Promise<void> {
+  // Otherwise it would wait for half a minute after the last check.
+  await site.admin`update domains set asked_at = null`
+  await ann.press('Check now')
+}
+
+export const domainSteps: Steps = {
+  async 'a blocklist is switched on, but not an allow list'({ ann }) {
+    await ann.press('General', 'Add blocklist')
+    await ann.fill({ Zone: 'list.dnswl.org' })
+    await ann.press('Save')
+    await ann.isRefused('Zone is an allow list')
+    await ann.look('settings-blocklists')
+    await ann.fill({ Zone: 'BL.example.' })
+    await ann.press('Save')
+    await ann.see(/^bl\.example$/)
+  },
+
+  async 'a second SPF record escalates until it is acknowledged, and clears when it is removed'(world) {
+    const { ann, site } = world
+    const { zone } = site.dns
+    const publish = (mx: string, ...TXT: string[]) =>
+      Object.assign(zone, { 'acme.example': { MX: [mx], TXT }, [mx]: { A: ['127.0.0.1'] } })
+    const spf = 'v=spf1 mx -all'
+    await ann.press('Escalation policies', 'Night shift')
+    await ann.choose('Escalate severe warnings', 'Yes')
+    await ann.press('Save')
+    await ann.see('Saved.')
+
+    publish('mx.acme.example', spf)
+    await ann.press('Overview', 'Acme mail', 'acme.example')
+    await checkNow(world)
+    await ann.see('No problems')
+    publish('mx2.acme.example', spf, 'v=spf1 include:newsletter.example -all')
+    await checkNow(world)
+    await ann.see(/^Problem$/)
+    await ann.see('Merge the records into one.')
+    await ann.see('10 mx2.acme.example')
+    await ann.look('domain')
+    await ann.press('Domains')
+    await ann.see('SPF record')
+    await ann.look('domains')
+
+    await ann.press('Warnings')
+    await ann.see('escalating')
+    await ann.look('warnings')
+    await ann.press('Acknowledge')
+    await ann.see('acknowledged by Ann Lee')
+    publish('mx2.acme.example', spf)
+    await ann.press('Domains', 'acme.example')
+    await checkNow(world)
+    await ann.see('No problems')
+  },
+}
