@@ -28,7 +28,7 @@ export const domainSteps: Steps = {
     await ann.press('Escalation policies', 'Night shift')
     await ann.choose('Escalate severe warnings', 'Yes')
     await ann.press('Save')
-    await ann.see('Saved.')
+    await ann.see('1 contact in 2 steps')
 
     publish('mx.acme.example', spf)
     await ann.press('Overview', 'Acme mail', 'acme.example')

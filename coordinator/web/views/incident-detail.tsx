@@ -80,6 +80,7 @@ function LoadedIncident({ incident }: { incident: Incident }) {
           <Panel title="Timeline">
             <Timeline incident={incident} />
           </Panel>
+          <IncidentChanges incident={incident} />
         </div>
         <div class="column column-side">
           <Panel title="Cause">
@@ -93,7 +94,6 @@ function LoadedIncident({ incident }: { incident: Incident }) {
             )}
             <Acknowledgement incident={incident} />
           </Panel>
-          <IncidentChanges incident={incident} />
           <Panel title="Notifications">
             {pages.length === 0 && pagesLoading.state !== 'loading' && (
               <Empty title="No notifications for this incident.">

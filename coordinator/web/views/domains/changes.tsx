@@ -16,16 +16,21 @@ function Values({ change: { name, before, after } }: { change: DomainChange }) {
       {Object.entries({ Name: [name], Before: before, After: after }).map(([label, values]) => (
         <div key={label}>
           <dt>{label}</dt>
-          <dd>{values.length === 0 ? <span class="quiet">no record</span> : <Lines values={values} />}</dd>
+          <dd>
+            {values.length === 0 ? <span class="quiet small">no record</span> : <Lines values={values} />}
+          </dd>
         </div>
       ))}
     </dl>
   )
 }
 
-export const Lines = ({ values }: { values: readonly string[] }) => (
-  <p class="words record-values">{values.join('\n')}</p>
-)
+export const Lines = ({ values }: { values: readonly string[] }) =>
+  values.map((value, index) => (
+    <p key={index} class="words record-value">
+      {value}
+    </p>
+  ))
 
 export function ChangesPanel({ domain: { id, checked_at } }: { domain: DomainDetail }) {
   const { api } = useSession()

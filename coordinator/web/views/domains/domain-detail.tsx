@@ -87,7 +87,7 @@ function Head({ domain, reload }: { domain: DomainDetail; reload: () => void }) 
           </button>
           {doing.state === 'done' && (
             <p class="action-note" role="status">
-              Requested. Messages are checked at the next test.
+              Requested.
             </p>
           )}
           <ActionFault of={[doing]} />
