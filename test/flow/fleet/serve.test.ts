@@ -90,6 +90,10 @@ test.skipIf(certificate === undefined || whyNoDovecot())(
 
     expect((await put({})).body).toMatchObject({ ok: true, steps: { length: 3 } })
     await eventually(ofProbe).toMatchObject({ state: 'connected', return_address: account.address })
+    // The checks run in a thread of the probe's thread.
+    const target = { address: 'scout@acme.example' }
+    await served.ask('POST', '/v1/monitors', { customer_id, name: 'Mail', kind: 'roundtrip', target })
+    await eventually('/domains').toMatchObject({ data: [{ checked_at: expect.any(String) }] })
     const { password: mask } = (await get('/settings')).mail_account
     expect(mask).not.toBe(account.password)
     expect((await served.ask('PATCH', '/v1/settings', await get('/settings'))).status).toBe(200)
