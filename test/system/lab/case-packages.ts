@@ -9,6 +9,13 @@ const systemd: Wanted = ['systemd', '/lib/systemd/systemd']
 
 /** By the name of the case's file. */
 export const casePackages: Readonly<Record<string, readonly Wanted[]>> = {
+  'deliverability.ts': [
+    ['nsd', '/usr/sbin/nsd'],
+    ['unbound', '/usr/sbin/unbound'],
+    ['rbldnsd', '/usr/sbin/rbldnsd'],
+    ['ldnsutils', '/usr/bin/ldns-signzone'],
+    ['opendkim', '/usr/sbin/opendkim'],
+  ],
   'event-sink.ts': winePackages,
   'imail.ts': winePackages,
   'package.ts': [systemd, ['caddy', '/usr/bin/caddy'], ['jq', '/usr/bin/jq']],

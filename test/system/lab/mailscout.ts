@@ -312,7 +312,7 @@ async function startProbe(lab: Lab, api: Api, region: Region): Promise<Program> 
  * Whom responders trust, and where answers may go. The API says so only for a monitor, so one is created for
  * this and removed again.
  */
-async function fetchResponderConfig(api: Api, customer_id: string): Promise<ResponderConfig> {
+export async function fetchResponderConfig(api: Api, customer_id: string): Promise<ResponderConfig> {
   const body = {
     customer_id,
     name: 'for its configuration',
