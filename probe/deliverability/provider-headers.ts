@@ -76,8 +76,15 @@ function recordOf(message: Message, index: number, entry: ProviderRecord['entry'
   const path = isMicrosoftEntry(entry) && paths.length > 1 ? undefined : paths[0]
   return {
     entry,
-    envelopeFrom: path?.replace(/^<|>$/g, '').trim() ?? null,
+    envelopeFrom: path === undefined ? null : senderIn(path),
     authenticationResults: [...headerValues(own, 'authentication-results'), ...googleResults],
     recordsTls: isGoogleEntry(entry) || isMicrosoftEntry(entry),
   }
+}
+
+/** Postfix gives delivery agents a name for the null sender. After SRS, the domain is the provider's own. */
+function senderIn(returnPath: string): string | null {
+  const sender = returnPath.replace(/^<|>$/g, '').trim()
+  if (/^(?:MAILER-DAEMON)?$/i.test(sender)) return ''
+  return sender.includes('@') && !/^SRS[01][=+-]|\+SRS=/i.test(sender) ? sender : null
 }

@@ -86,7 +86,7 @@ function clientOf(clause: Clause | undefined): Pick<Received, 'from' | 'helo' | 
 }
 
 function addressIn(text: string): string | null {
-  const candidate = /\[(?:IPv6:)?([^\]%]+)[^\]]*\]/i.exec(text)?.[1] ?? text
+  const candidate = /\[(?:IPv6:)?([\da-f.:]{2,45})(?:%\w{1,20})?\]/i.exec(text)?.[1] ?? text
   const address = candidate.toLowerCase().replace(/^::ffff:(?=\d+\.)/, '')
   return isIP(address) === 0 || address.includes('%') ? null : address
 }

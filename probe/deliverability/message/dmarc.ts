@@ -35,7 +35,7 @@ export async function checkDmarc(
   }
   if (status.result !== 'fail') return unknown(`A DNS look-up for the DMARC policy of ${domain} failed.`)
   if (origin.envelopeFrom === '')
-    return becauseOfNullSender(`Neither its HELO name nor a valid DKIM signature is aligned with ${domain}.`)
+    return becauseOfNullSender(`It passes DMARC for ${domain} neither by its HELO name nor by a signature.`)
 
   const atBest = await evaluate(['good', 'unknown'])
   const hasUnseenSignature = dkim.signatures.length === 0 && dkim.verdict.status === 'unknown'

@@ -237,6 +237,8 @@ const imapCases: [string, string, string[], DnsTable?][] = [
   ["Postfix, and the sender's own verdict", postfix() + forged + withFooter, ['dkim unknown']],
   ["Postfix, and the sender's own Received", postfix(fromOtherAddress) + forged + signed, ['spf bad spf_fails', 'reverse_dns absent reverse_dns_missing']],
   ['Postfix, without its own Return-Path', `${postfix().replace(/^.*\r\n/, '')}Return-Path: <a@acme.example>\r\n${plain}`, allUnknown.slice(0, 3)],
+  ['Postfix, which writes the null sender as a name', postfix().replace('<scout@acme.example>', '<MAILER-DAEMON>') + plain, ['spf', 'dkim', 'dmarc'].map((check) => `${check} unknown null_sender`)],
+  ['Postfix, which rewrites senders with SRS', postfix().replace('scout@acme.example', 'SRS0=Ab=C1=acme.example=scout@srs.example') + signed, ['spf unknown']],
   ['Postfix behind NAT', postfix('from out.acme.example (unknown [172.17.0.1])') + forged + plain, allUnknown],
   ['Postfix, from one of its users', postfix(fromAcme, 'ESMTPSA') + plain, allUnknown],
   ['Postfix behind a filter', postfix('from out.filter.example (out.filter.example [192.0.2.99])') + signed, allUnknown, { 'eu.probe.example': { MX: [{ exchange: 'in.filter.example', priority: 1 }] } }],

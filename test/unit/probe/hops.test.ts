@@ -119,6 +119,13 @@ describe('the hops of a reply', () => {
     ])
   })
 
+  it('are read without backtracking, since that happens between round trips', () => {
+    const raw = Buffer.from(`Received: from a (${'['.repeat(1900)}) by b\r\n`.repeat(25))
+    const before = process.cpuUsage()
+    expect(hopsOf({ raw, receivedAtWallMs: 0 })).toHaveLength(25)
+    expect(process.cpuUsage(before).user / 1000).toBeLessThan(1000)
+  })
+
   it('fit on the wire, whatever the headers hold', () => {
     const piece = fc.constantFrom(
       ' from ',
