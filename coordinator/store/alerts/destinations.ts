@@ -70,7 +70,8 @@ export async function readSendingFacts(
       ${kind === 'down' || kind === 'warning'}::boolean and exists (
         select from pages
         where (incident_id = ${incident_id} or finding_id = ${finding_id}) and kind = ${kind}
-          and address = ${address} and state = 'accepted' and (round, step) < (${round}, ${step})) as escalated,
+          and address = ${address} and state = 'accepted'
+          and (round, step) < (${round}, ${step})) as escalated,
       (select disabled_reason from destination_states where ${isState(sql, key)}) as disabled_reason,
       (select count(*)::int from pages
         where customer_id = ${key.customer_id} and channel in ('email', 'voice') and channel = ${channel}

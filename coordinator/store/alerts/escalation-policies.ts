@@ -39,7 +39,8 @@ const reach = (sql: Sql) => sql`(
       order by 1)))`
 
 const columns = (sql: Sql) =>
-  sql`id, customer_id, name, steps, repeat, remind_after_s, warnings, escalate_warnings, ${reach(sql)} as reach`
+  sql`id, customer_id, name, steps, repeat, remind_after_s, warnings, escalate_warnings,
+    ${reach(sql)} as reach`
 
 export async function listEscalationPolicies(
   sql: Sql,

@@ -6,8 +6,8 @@ export const blocklists: Section = {
   member: 'blocklists',
   title: 'Blocklists',
   about:
-    "The DNS blocklists that customers' and probes' sending addresses are looked up in. Read a list's terms " +
-    'of use before you add it.',
+    "The DNS blocklists that customers' and probes' sending addresses are looked up in. Read a list's " +
+    'terms of use before you add it.',
   add: 'Add blocklist',
   blank: () => [{}],
   Summary: ({ settings }) =>
