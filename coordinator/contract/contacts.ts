@@ -1,6 +1,6 @@
 import { Type } from 'typebox'
 import { NewDestination, ShownDestination } from './destinations.ts'
-import { ContactId, CustomerId, field, Name, NewOwner, partial, query } from './schemas.ts'
+import { ContactId, CustomerId, field, Name, NewOwnerOrTeam, partial, query } from './schemas.ts'
 
 const name = field(Name, "The person's name, as shown to other contacts", 'Ann Lee')
 const methods = Type.Array(NewDestination, {
@@ -9,7 +9,7 @@ const methods = Type.Array(NewDestination, {
   description: 'How the contact is alerted. Every alert goes to all of them',
 })
 const settings = { name, methods }
-export const NewContact = query({ customer_id: NewOwner, ...settings })
+export const NewContact = query({ customer_id: NewOwnerOrTeam, ...settings })
 export const ContactChange = partial(settings)
 export const Contact = Type.Object({
   id: ContactId,

@@ -5,7 +5,7 @@ import {
   CustomerId,
   field,
   Name,
-  NewOwner,
+  NewOwnerOrTeam,
   oneOf,
   orNull,
   PolicyId,
@@ -61,7 +61,7 @@ const settings = {
 }
 const { repeat, remind_after_s, warnings, escalate_warnings, ...required } = settings
 export const NewPolicy = query({
-  customer_id: NewOwner,
+  customer_id: NewOwnerOrTeam,
   ...required,
   repeat: Type.Optional(repeat),
   remind_after_s: Type.Optional(remind_after_s),

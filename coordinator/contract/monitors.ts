@@ -23,6 +23,7 @@ import {
   partial,
   query,
   SystemId,
+  TeamPolicyId,
   Text,
   Time,
 } from './schemas.ts'
@@ -68,11 +69,18 @@ const Recovery = Type.Object({
 const bound =
   'The maximum time to alert, in seconds, from the start of an outage until a gateway accepts the SMS'
 
+const team_policy_id = TeamPolicyId(
+  "The policy of the operator's team that runs beside the customer's; null for that of the service level. " +
+    'Only the operator can change it',
+)
+
 export const Monitor = Type.Object({
   id: field(MonitorId, 'The id of the monitor'),
   customer_id: CustomerId,
   customer_name: field(Text, "The customer's name", 'Acme'),
   ...monitorSettings,
+  team_policy_id,
+  alerts_team: field(Type.Boolean(), "Whether a policy of the operator's team applies to it", false),
   escalation_policy_id: field(orNull(PolicyId), 'The escalation policy; null if nobody is alerted'),
   mail_system_id: field(orNull(SystemId), 'The mail system it belongs to; null if none', null),
   mail_system_name: field(orNull(Text), 'The name of that mail system', null),
@@ -163,8 +171,9 @@ export const NewMonitor = query({
   kind,
   target,
   ...partial(optional).properties,
+  team_policy_id: Type.Optional(team_policy_id),
 })
-export const MonitorChange = partial(monitorSettings)
+export const MonitorChange = partial({ ...monitorSettings, team_policy_id })
 const Job = Type.Object({
   id: field(Id, 'The id of the test request', '01a2092d-db90-7245-8dab-b4817253edc6'),
   probe_id: ProbeId,

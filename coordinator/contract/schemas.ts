@@ -1,4 +1,5 @@
 import { type Static, type TSchema, Type } from 'typebox'
+import { teamId } from '../core/team.ts'
 import { readDuration } from './typed-numbers.ts'
 
 /**
@@ -26,7 +27,12 @@ export const Id = Type.String({
   examples: ['0192f0c1-5b7a-7c3e-9d21-4f6a8b0c2d1e'],
   read: lowerCase,
 })
-export const CustomerId = field(Id, 'The customer it belongs to', '01a10b1f-1afb-7650-a69e-0d37f2a74de4')
+const ownerId = (text: string): string => (/^team$/i.test(text) ? teamId : lowerCase(text))
+export const CustomerId = field(
+  Type.With(Id, { read: ownerId }) as typeof Id,
+  'The customer it belongs to',
+  '01a10b1f-1afb-7650-a69e-0d37f2a74de4',
+)
 export const MonitorId = field(Id, 'The monitor', '01a10b30-11b7-78d0-9738-f7d93d9c1724')
 export const ProbeId = field(Id, 'The probe', '01a0fbe5-8df2-790f-93ac-94af0f21ddb6')
 export const ContactId = field(Id, 'The contact', '01a10b26-20b4-7951-9d9d-c9f81818e811')
@@ -42,6 +48,15 @@ export const NewOwner = Type.Optional(
     'The customer it belongs to. Required with an operator key; a customer key implies its own customer',
   ),
 )
+/** The same for what the operator's team can have too. */
+export const NewOwnerOrTeam = Type.Optional(
+  field(
+    NewOwner,
+    "The customer it belongs to, or `team` for the operator's team. A customer key implies its own",
+  ),
+)
+export const TeamPolicyId = (description: string) =>
+  field(Type.Union([PolicyId, Type.Null()]), description, null)
 /** For the query of a list. */
 export const OwnerFilter = Type.Optional(
   field(CustomerId, 'Filter by customer. A customer key only ever sees its own data'),

@@ -1,6 +1,6 @@
 import { Type } from 'typebox'
 import { paidChannels } from '../core/alerts/channels.ts'
-import { field, Id, LevelName, Mode, oneOf, partial, query, Seconds, Time } from './schemas.ts'
+import { field, Id, LevelName, Mode, oneOf, partial, query, Seconds, TeamPolicyId, Time } from './schemas.ts'
 
 const settings = {
   name: field(LevelName, 'The name of the service level, used to assign it to customers'),
@@ -37,8 +37,15 @@ const settings = {
     description:
       'The maximum number of monitors per customer, including paused ones; null or left out for no limit',
   }),
+  team_policy_id: TeamPolicyId(
+    "The policy of the operator's team for the monitors of these customers; null or left out for none",
+  ),
 }
-export const NewServiceLevel = query({ ...settings, monitors_max: Type.Optional(settings.monitors_max) })
+export const NewServiceLevel = query({
+  ...settings,
+  monitors_max: Type.Optional(settings.monitors_max),
+  team_policy_id: Type.Optional(settings.team_policy_id),
+})
 export const ServiceLevelChange = partial(settings)
 export const ShownServiceLevel = Type.Object({
   id: field(Id, 'The id of the service level', '01a0f678-65da-7d20-928b-2f330c5c7fd0'),

@@ -5,6 +5,7 @@ import { channels } from '../channels/kinds.ts'
 import { hasSecrets } from '../channels/stored-destination.ts'
 import type { ContactChange, NewContact } from '../contract/contacts.ts'
 import { isPaid } from '../core/alerts/channels.ts'
+import { teamId } from '../core/team.ts'
 import { findCustomer } from '../store/access/customers.ts'
 import {
   type ContactMethod,
@@ -31,6 +32,7 @@ import {
 import { fieldFault, found } from './faults.ts'
 import { levelOf } from './known-customer.ts'
 import { followOwnContact } from './own-contact.ts'
+import { requireOwner } from './team.ts'
 
 /** With the signing secrets that were generated just now. */
 export type SavedContact = Omit<ContactRow, 'methods'> & {
@@ -46,6 +48,7 @@ export async function createContact(
   const customer_id = customerOf(actor, input.customer_id)
   const methods = await readMethods(tx, customer_id, input.methods, [])
   const contact = { id: uuidv7(tx.runtime), customer_id, name, methods }
+  await requireOwner(tx.sql, customer_id)
   await insertContact(tx.sql, contact)
   await saveSecrets(tx, customer_id, methods)
   await enableChanged(tx.sql, customer_id, methods, [])
@@ -119,7 +122,13 @@ async function readMethods(
   before: readonly KnownDestination[],
 ): Promise<ReadDestination[]> {
   const country = await countryOf(tx.sql, customerId)
-  const methods = readDestinations(tx, typed, { list: 'methods', before, country, isCustomers: true })
+  const methods = readDestinations(tx, typed, {
+    list: 'methods',
+    before,
+    country,
+    isCustomers: customerId !== teamId,
+  })
+  if (customerId === teamId) return methods
   const level = await levelOf(tx.sql, customerId)
   const beyond = methods.findIndex(({ kind }) => isPaid(kind) && !(level.channels as string[]).includes(kind))
   if (beyond >= 0)

@@ -3,6 +3,7 @@ import { MailscoutError } from '../../common/errors.ts'
 import { uuidv7 } from '../../common/runtime.ts'
 import type { NewPolicy, PolicyChange } from '../contract/escalation-policies.ts'
 import type { PolicyStep } from '../core/escalation.ts'
+import { usersOfTeamPolicy } from '../store/access/team.ts'
 import { lockContacts } from '../store/alerts/contacts.ts'
 import {
   deleteEscalationPolicy,
@@ -20,7 +21,7 @@ import type { Sql } from '../store/db/connection.ts'
 import { requestReviews } from '../store/findings/reviews.ts'
 import { type Actor, audit, type ById, customerOf, readLocked, type Tx } from './actor.ts'
 import { fieldFault, found } from './faults.ts'
-import { requireCustomer } from './known-customer.ts'
+import { requireOwner } from './team.ts'
 
 export async function createPolicy(
   tx: Tx,
@@ -46,7 +47,7 @@ export async function createPolicy(
     warnings,
     escalate_warnings,
   }
-  await requireCustomer(tx.sql, customer_id)
+  await requireOwner(tx.sql, customer_id)
   await checkSteps(tx.sql, customer_id, steps)
   await insertEscalationPolicy(tx.sql, policy)
   await audit(tx, actor, 'escalation_policy.create', policy, input)
@@ -72,6 +73,9 @@ export async function changePolicy(
 export async function removePolicy(tx: Tx, actor: Actor, { id }: ById): Promise<void> {
   const policy = await lockedPolicy(tx.sql, actor, id)
   const monitors = await monitorsWithPolicy(tx.sql, policy.customer_id, id)
+  const ofTeam = await usersOfTeamPolicy(tx.sql, id)
+  if (ofTeam.length > 0)
+    throw new MailscoutError('CONFLICT', `This is the team policy of ${ofTeam.join(', ')}: change that first`)
   if (monitors.length > 0)
     throw new MailscoutError(
       'CONFLICT',

@@ -18,6 +18,7 @@ import { insertJob } from '../store/incidents/judging.ts'
 import { keepMailSystem } from '../store/monitors/mail-systems.ts'
 import {
   assignedProbes,
+  findBareMonitor,
   findMonitor,
   insertMonitor,
   lockMonitorForChange,
@@ -37,16 +38,22 @@ import {
   needsReassignment,
 } from './monitor-rules.ts'
 import { goesElsewhere } from './target-identity.ts'
+import { changeTeamPolicy } from './team.ts'
 
 export async function createMonitor(
   tx: Tx,
   actor: Actor,
-  { customer_id: named, ...settings }: Static<typeof NewMonitor>,
+  { customer_id: named, team_policy_id, ...settings }: Static<typeof NewMonitor>,
 ): Promise<MonitorRow> {
   const customer_id = customerOf(actor, named)
   const prepared = await prepareMonitor(tx, customer_id, settings)
   const id = await addMonitor(tx, customer_id, prepared)
-  const detail = { ...prepared.monitor, target: showTarget(prepared.monitor.target) }
+  await changeTeamPolicy(tx.sql, actor, { id, team_policy_id: null }, team_policy_id)
+  const detail = {
+    ...prepared.monitor,
+    ...(team_policy_id && { team_policy_id }),
+    target: showTarget(prepared.monitor.target),
+  }
   await audit(tx, actor, 'monitor.create', { id, customer_id }, detail)
   return await knownMonitor(tx.sql, customer_id, id)
 }
@@ -54,7 +61,7 @@ export async function createMonitor(
 export async function changeMonitor(
   tx: Tx,
   actor: Actor,
-  { id, ...change }: ById & Static<typeof MonitorChange>,
+  { id, team_policy_id, ...change }: ById & Static<typeof MonitorChange>,
 ): Promise<MonitorRow> {
   const { sql } = tx
   const before = await monitorForChange(sql, actor.customer_id, id)
@@ -70,6 +77,13 @@ export async function changeMonitor(
   const moved = goesElsewhere(before.target, after.target)
   if (moved) await moveTarget({ ...tx, ...transactionOn(sql) }, { customer_id, monitor_id: id })
   await replaceMonitor(sql, after, { reassign, moved })
+  if (team_policy_id !== undefined)
+    await changeTeamPolicy(
+      sql,
+      actor,
+      found(await findBareMonitor(sql, customer_id, id), 'monitor'),
+      team_policy_id,
+    )
   const left = secretsOf(before).filter((secret) => !secretsOf(after).includes(secret))
   await deleteSecrets(sql, customer_id, left)
   if (
@@ -82,6 +96,7 @@ export async function changeMonitor(
   await announce(sql, 'live', { kind: 'monitor', customer_id, id })
   await audit(tx, actor, 'monitor.change', before, {
     ...change,
+    ...(team_policy_id !== undefined && { team_policy_id }),
     ...(change.target && { target: showTarget(after.target) }),
     ...(taken.secret && { password_changed: true }),
   })

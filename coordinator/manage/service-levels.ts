@@ -13,6 +13,7 @@ import {
 } from '../store/access/service-levels.ts'
 import { type Actor, audit, type ById, type Tx } from './actor.ts'
 import { fieldFault, found, withFreeName } from './faults.ts'
+import { requireTeamPolicy } from './team.ts'
 
 export async function createServiceLevel(
   tx: Tx,
@@ -21,6 +22,7 @@ export async function createServiceLevel(
 ): Promise<ServiceLevelRow> {
   const level = { id: uuidv7(tx.runtime), monitors_max: null, ...input }
   checkLevel(level)
+  await requireTeamPolicy(tx.sql, input.team_policy_id)
   const row = await withFreeName('service level', () => insertServiceLevel(tx.sql, level))
   await audit(tx, actor, 'service_level.create', row, input)
   return row
@@ -33,6 +35,7 @@ export async function changeServiceLevel(
 ): Promise<ServiceLevelRow> {
   const level = { ...found(await lockServiceLevel(tx.sql, id), 'service level'), ...change }
   checkLevel(level)
+  await requireTeamPolicy(tx.sql, change.team_policy_id)
   await withFreeName('service level', () => replaceServiceLevel(tx.sql, level))
   await audit(tx, actor, 'service_level.change', level, change)
   return level

@@ -17,6 +17,7 @@ import { policies } from './setup/policies.tsx'
 import { probes } from './setup/probes.tsx'
 import { serviceLevels } from './setup/service-levels.tsx'
 import { SettingsPages } from './setup/settings/pages.tsx'
+import { TeamPage } from './setup/team.tsx'
 import { WhoIsWoken } from './setup/who-is-woken.tsx'
 import { useMonitor } from './state/monitors.ts'
 import { useSession } from './state/session.tsx'
@@ -58,7 +59,11 @@ const tabsFor = (hasOneCustomer: boolean) =>
       { path: 'incidents', title: 'Incidents', isFor: everybody, View: IncidentList },
       { path: 'warnings', title: 'Warnings', isFor: everybody, View: WarningList },
     ],
-    Alerting: [ofCollection(contacts, everybody), ofCollection(policies, everybody)],
+    Alerting: [
+      ofCollection(contacts, everybody),
+      ofCollection(policies, everybody),
+      { path: 'team', title: 'Team', isFor: operators, View: TeamPage },
+    ],
     Customers: hasOneCustomer ? [] : ofCustomers,
     Settings: [
       { path: 'settings', title: 'General', isFor: operators, View: SettingsPages },

@@ -304,7 +304,7 @@ export const journey: Steps = {
     for (const [role, pages, adds] of [
       [
         'Operator, read-only',
-        `${common}; Settings: General, Probes, API keys, Audit log, Customers, Service levels`,
+        `${common}, Team; Settings: General, Probes, API keys, Audit log, Customers, Service levels`,
         0,
       ],
       ['Customer admin', `${common}; Settings: API keys, Audit log`, 1],

@@ -250,6 +250,8 @@ function monitor({ index, name, address, decision, customer = 1 }: MonitorSpec):
     period_s: 300,
     accept_echo: false,
     escalation_policy_id: fixtureId(8, 1),
+    team_policy_id: null,
+    alerts_team: false,
     created_at: iso(sceneStartMs - 40 * 24 * 60 * minuteMs),
     decision,
     decision_reason: reasons[decision],

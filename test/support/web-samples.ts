@@ -19,6 +19,8 @@ export const sampleMonitor = (given: Partial<Monitor> = {}): Monitor => ({
   ...sampleRules,
   accept_echo: false,
   escalation_policy_id: 'e1',
+  team_policy_id: null,
+  alerts_team: false,
   created_at: at(86_400),
   decision: 'up',
   decision_reason: 'all_well',

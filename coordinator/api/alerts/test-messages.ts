@@ -9,6 +9,7 @@ import { parcelOfOwn, sendTo } from '../../channels/kinds.ts'
 import { numberOf } from '../../channels/voice/account.ts'
 import { NewTestMessage, TestMessage } from '../../contract/test-messages.ts'
 import { testLimitFault } from '../../core/alerts/test-limits.ts'
+import { teamId, teamName } from '../../core/team.ts'
 import { audit, type Tx } from '../../manage/actor.ts'
 import { openMethods } from '../../manage/contacts.ts'
 import type { KnownDestination } from '../../manage/destinations.ts'
@@ -57,7 +58,7 @@ export function registerTestMessages(app: ApiServer, context: ApiContext): void 
       if (tested === undefined) return { ...shown, ...(await readTestOutcome(database.system, test.id)) }
       const { customer, destination } = tested
       const parcel = parcelOfOwn(test.id, { type: 'test' }, runtime.wallMs(), customer)
-      const way = { outlets: settings, runtime, isCustomers: customer !== null }
+      const way = { outlets: settings, runtime, isCustomers: customer !== null && customer.id !== teamId }
       const { outcome, said: response } = await sendTo(destination, parcel, way)
       await endTestMessage(database.system, test.id, { outcome, response })
       if (outcome === 'accepted') await enableDestination(database.system, test)
@@ -73,7 +74,10 @@ async function findTested(tx: Tx, { identity, body }: Asked): Promise<Tested> {
     return { customer: null, ...methodAmong((await readStored(tx)).operator_destinations, method_id) }
   }
   const contact = found(await findContact(tx.sql, identity.customer_id, contact_id), 'contact')
-  const { id, name } = found(await findCustomer(tx.sql, null, contact.customer_id), 'customer')
+  const { id, name } =
+    contact.customer_id === teamId
+      ? { id: teamId, name: teamName }
+      : found(await findCustomer(tx.sql, null, contact.customer_id), 'customer')
   return { customer: { id, name }, ...methodAmong(await openMethods(tx, contact), method_id) }
 }
 

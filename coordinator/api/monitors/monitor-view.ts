@@ -37,6 +37,7 @@ export function showMonitor(
     steps,
     pause,
     resume_at,
+    effective_team_policy_id,
     ...row
   }: MonitorRow,
   backing: Backing,
@@ -62,6 +63,7 @@ export function showMonitor(
   const use = mailboxUseOf(row, { mx, routes: routes.length })
   return {
     ...row,
+    alerts_team: effective_team_policy_id !== null,
     target: showTarget(row.target),
     maintenance:
       maintenance === null

@@ -8,6 +8,7 @@ import { perDayMax } from '../../core/alerts/channels.ts'
 import { describeAlert, wholeText } from '../../core/alerts/message.ts'
 import { heldForMs, retryInMs } from '../../core/alerts/retries.ts'
 import { ownCustomerId } from '../../core/built-in.ts'
+import { teamId } from '../../core/team.ts'
 import type { ReadSecretKeys } from '../../secret-keys.ts'
 import {
   type DestinationKey,
@@ -71,7 +72,11 @@ async function attempt(
   const destination = await destinationOf(context, page, key)
   if ('outcome' in destination) return destination
   const { settings: outlets, runtime } = context
-  return await sendTo(destination, parcel, { outlets, runtime, isCustomers: key.customer_id !== null })
+  return await sendTo(destination, parcel, {
+    outlets,
+    runtime,
+    isCustomers: key.customer_id !== null && key.customer_id !== teamId,
+  })
 }
 
 /** Read for each attempt, so that a token that is corrected during an outage is used. */

@@ -5,6 +5,7 @@ import { freshLookMs, lastEnded, type Maintenance, maintenanceAt } from '../../c
 import type { IncidentRow } from '../../store/incidents/incident-log.ts'
 import type { Transaction } from '../context.ts'
 import { joinsAnother, partJoined } from '../incidents/joined-incidents.ts'
+import { recipientsOfStep } from './step-recipients.ts'
 import { troubleAlert } from './trouble-alert.ts'
 import { logIncidentEvent, namesOf, writePages } from './write-pages.ts'
 
@@ -66,7 +67,7 @@ export async function takeStep(
   if (await joinsAnother(tx, incident, nowMs)) return
   const policy = await tx.readMonitorPolicy(incident.customer_id, incident.monitor_id)
   const step = policy?.steps[cursor.step]
-  const recipients = step === undefined ? [] : await tx.readRecipients(incident.customer_id, step.contact_ids)
+  const recipients = await recipientsOfStep(tx, incident.customer_id, step)
   const { step: number, round } = cursor
   const alert = await troubleAlert(tx, incident, nowMs)
   await writePages(tx, incident, nowMs, { kind: 'down', alert, step: number, round }, recipients)

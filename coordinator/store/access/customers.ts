@@ -1,4 +1,5 @@
 import type { Country } from '../../core/sms/phone-numbers.ts'
+import { teamId } from '../../core/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/listing.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
@@ -110,7 +111,7 @@ export async function countMonitors(sql: Sql, id: string): Promise<number> {
 
 /** Deleted ones count too. */
 export async function hasCustomers(sql: Sql): Promise<boolean> {
-  return (await sql`select from customers limit 1`).length > 0
+  return (await sql`select from customers where id <> ${teamId} limit 1`).length > 0
 }
 
 export async function hasOneCustomer(sql: Sql): Promise<boolean> {

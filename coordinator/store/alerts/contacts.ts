@@ -1,4 +1,5 @@
 import type { ShownDestination } from '../../channels/stored-destination.ts'
+import { ofListedOwner } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import type { EncryptedSecret } from '../monitors/secrets.ts'
@@ -28,7 +29,7 @@ const selection = (sql: Sql) => sql`
 export async function listContacts(sql: Sql, whose: Whose, paging: Paging): Promise<ContactRow[]> {
   return sql<ContactRow[]>`
     ${selection(sql)}
-    where ${ofCustomer(sql, whose)} and ${olderThan(sql, paging)}
+    where ${ofListedOwner(sql, whose)} and ${olderThan(sql, paging)}
     order by id desc limit ${paging.limit + 1}`
 }
 

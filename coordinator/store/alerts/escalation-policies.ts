@@ -1,6 +1,7 @@
 import type { PolicyReach } from '../../core/alerts/email-only.ts'
 import type { PolicyStep } from '../../core/escalation.ts'
 import type { WarningChannels } from '../../core/findings/notify.ts'
+import { ofListedOwner } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import { disabledReason } from './destinations.ts'
@@ -49,7 +50,7 @@ export async function listEscalationPolicies(
 ): Promise<ShownPolicyRow[]> {
   return sql<ShownPolicyRow[]>`
     select ${columns(sql)} from escalation_policies
-    where ${ofCustomer(sql, whose)} and ${olderThan(sql, paging)}
+    where ${ofListedOwner(sql, whose)} and ${olderThan(sql, paging)}
     order by id desc limit ${paging.limit + 1}`
 }
 

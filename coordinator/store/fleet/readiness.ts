@@ -11,6 +11,8 @@ import type { OtherMethod } from '../../core/readiness/destinations.ts'
 import type { ProbeFact, ReadinessFacts, UntestedPhone } from '../../core/readiness/facts.ts'
 import type { Named, Some } from '../../core/readiness/item.ts'
 import type { ContactPhone, SilentStep, UsedPolicy } from '../../core/readiness/rung-phones.ts'
+import { teamId } from '../../core/team.ts'
+import { teamPolicyOf } from '../access/team.ts'
 import { disabledReason } from '../alerts/destinations.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
@@ -83,7 +85,7 @@ export async function readMonitorFacts(sql: Sql): Promise<ReadinessFacts['monito
         order by p.id desc limit 1) as policy_id
     from monitors m
     join customers c on c.id = m.customer_id
-    where m.deleted_at is null and m.escalation_policy_id is null
+    where m.deleted_at is null and m.escalation_policy_id is null and ${teamPolicyOf(sql)} is null
     order by m.id desc limit ${namedMax}`
   return { count, quorum_max, sending, unpaged: someOf(unpaged) }
 }
@@ -119,6 +121,8 @@ export async function listUsedPolicies(sql: Sql): Promise<UsedPolicy[]> {
   return await sql<UsedPolicy[]>`
     select id, steps from escalation_policies p
     where (select true from monitors where escalation_policy_id = p.id and deleted_at is null limit 1)
+      or p.customer_id = ${teamId} and (exists (select from service_levels where team_policy_id = p.id)
+        or exists (select from monitors where team_policy_id = p.id))
     order by id desc`
 }
 

@@ -14,6 +14,7 @@ import type { TestFact } from '../../core/judgement/verdict.ts'
 import type { CheckedRoute } from '../../core/mail-routes.ts'
 import { type Maintenance, maintenanceAt } from '../../core/maintenance.ts'
 import type { TripToReference } from '../../core/promise/promise.ts'
+import { teamPolicyOf } from '../access/team.ts'
 import { databaseNowMs } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
@@ -28,7 +29,7 @@ import { routesOfMonitors } from './mail-routes.ts'
 import { readMaintained, windowsOfMonitors } from './maintenance.ts'
 import { findWorstFirst, type MonitorFilter, matches, type WorstPlace } from './monitor-search.ts'
 import type { MonitorKey, Pause } from './pauses.ts'
-import { newestTrips, type StoredStep, stepsOfPolicies } from './promises.ts'
+import { newestTrips, type StoredStep, stepsOfPolicies, stepsOfTeam } from './promises.ts'
 import { deleteSurvey, insertSurvey } from './surveys.ts'
 import { leaveTarget } from './targets.ts'
 
@@ -59,6 +60,9 @@ export type MonitorRow = MonitorSettings & {
   customer_id: string
   customer_name: string
   mail_system_name: string | null
+  team_policy_id: string | null
+  /** That one, or the one of its service level. */
+  effective_team_policy_id: string | null
   generation: number
   created_at: number
   decision: string
@@ -75,7 +79,7 @@ export type MonitorRow = MonitorSettings & {
   findings: Finding[]
   /** The ways to the target, where there are several. */
   routes: CheckedRoute[]
-  /** Of its escalation policy; null: it has none. */
+  /** Of its escalation policy, or else of the team's; null: it has neither. */
   steps: StoredStep[] | null
   /** The database's clock when the row was read. */
   now_ms: number
@@ -179,6 +183,7 @@ const bareMonitors = (sql: Sql) => sql`
       where y.customer_id = m.customer_id and y.id = m.mail_system_id) as mail_system_name,
     ${settingColumns(sql)}, generation, m.created_at, s.decision, s.decision_reason, s.decision_since,
     s.incident_id, s.state->'incident' as open_incident,
+    m.team_policy_id, ${teamPolicyOf(sql)} as effective_team_policy_id,
     m.pause, m.resume_at, clock_timestamp() as now_ms
   from monitors m join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id`
 
@@ -236,6 +241,7 @@ async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise
   )
   const routes = await routesOfMonitors(sql, monitors)
   const steps = await stepsOfPolicies(sql, monitors)
+  const teamSteps = await stepsOfTeam(sql, monitors)
   const trips = await newestTrips(
     sql,
     rows.map(({ probe_id }) => probe_id),
@@ -251,7 +257,10 @@ async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise
     maintenance: maintenanceAt(windows.get(monitor.id) ?? [], monitor.now_ms),
     findings: findings.get(monitor.id) ?? [],
     routes: routes.get(monitor.id) ?? [],
-    steps: monitor.escalation_policy_id === null ? null : (steps.get(monitor.escalation_policy_id) ?? []),
+    steps:
+      steps.get(monitor.escalation_policy_id ?? '') ??
+      teamSteps.get(monitor.effective_team_policy_id ?? '') ??
+      null,
     standing: (byMonitor.get(monitor.id) ?? []).map((row) => ({
       ...standingOf(row, monitor, recordOf, ignored.has(row)),
       trips: trips.get(row.probe_id) ?? [],
@@ -389,7 +398,7 @@ export async function deleteMonitor(sql: Sql, customerId: string, id: string): P
   await sql`delete from monitor_states where customer_id = ${customerId} and monitor_id = ${id}`
   await sql`
     update monitors set deleted_at = now(), assign_at = now(), generation = generation + 1,
-      pause = null, resume_at = null
+      team_policy_id = null, pause = null, resume_at = null
     where customer_id = ${customerId} and id = ${id}`
 }
 

@@ -8,6 +8,8 @@ import type { Outcome } from '../../../common/wire/results.ts'
 import type { ChannelKind } from '../../core/alerts/channels.ts'
 import { cameBack } from '../../core/fleet/probe-health.ts'
 import type { TripToReference } from '../../core/promise/promise.ts'
+import { teamId } from '../../core/team.ts'
+import { asTeam } from '../access/team.ts'
 import { disabledReason } from '../alerts/destinations.ts'
 import type { Sql } from '../db/connection.ts'
 
@@ -41,6 +43,17 @@ export async function stepsOfPolicies(
   const steps = new Map<string, StoredStep[]>([...policies.keys()].map((id) => [id, []]))
   for (const { id, ...step } of rows) steps.get(id)?.push(step)
   return steps
+}
+
+/** The same for the team's policies, of the monitors that have no policy of their own. */
+export async function stepsOfTeam(
+  sql: Sql,
+  monitors: readonly { escalation_policy_id: string | null; effective_team_policy_id: string | null }[],
+): Promise<Map<string, StoredStep[]>> {
+  const wanted = monitors.flatMap(({ escalation_policy_id: own, effective_team_policy_id: id }) =>
+    own === null && id !== null ? { customer_id: teamId, escalation_policy_id: id } : [],
+  )
+  return wanted.length === 0 ? new Map() : await asTeam(sql, () => stepsOfPolicies(sql, wanted))
 }
 
 /** Two trips to each of a few references show which of them answer. */

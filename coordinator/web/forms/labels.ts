@@ -26,6 +26,7 @@ const labels: Record<string, string> = {
   ends_at: 'End',
   accept_echo: 'Accept plain forwards',
   escalation_policy_id: 'Escalation policy',
+  team_policy_id: 'Team policy',
   mail_system_id: 'Mail system',
   contact_ids: 'Contacts',
   monitor_ids: 'Monitors',

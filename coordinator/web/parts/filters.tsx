@@ -1,4 +1,5 @@
 /** Filters whose values stand in the address. */
+import { teamId, teamName } from '../../core/team.ts'
 import type { Customer } from '../api/resources.ts'
 import { useSession } from '../state/session.tsx'
 import { Select } from './select.tsx'
@@ -15,7 +16,7 @@ export function CustomerFilter({
   return (
     <Select
       label="Customer"
-      options={customers}
+      options={route.params.customer === teamId ? [{ id: teamId, name: teamName }, ...customers] : customers}
       none={none}
       value={route.params.customer}
       onChange={(customer) => setParams({ customer })}

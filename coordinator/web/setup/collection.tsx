@@ -1,6 +1,7 @@
 /** The three pages of everything that is set up: its list, a new one, and one to change or delete. */
 import type { ComponentChildren, ComponentType } from 'preact'
 import { useRef, useState } from 'preact/hooks'
+import { teamId } from '../../core/team.ts'
 import type { Customer, Destination } from '../api/resources.ts'
 import { Form } from '../forms/form.tsx'
 import { type Params, withQuery } from '../links.ts'
@@ -55,7 +56,8 @@ const nameOf = ({ name, id }: Item): string => name ?? `Unnamed (…${id.slice(-
 /** The chosen customer goes along. */
 function useHref({ path }: { path: string }) {
   const { customer } = useSession().route.params
-  return (id = '') => withQuery(`#/${path}${id && `/${id}`}`, { customer })
+  return (id = '') =>
+    customer === teamId && id === '' ? '#/team' : withQuery(`#/${path}${id && `/${id}`}`, { customer })
 }
 
 function List<T extends Item>({ of }: Of<T>) {
@@ -170,7 +172,7 @@ function ForCustomer({ children }: { children: (customerId: string) => Component
     <Loaded of={useAll<Customer>('/customers')} what="the customers">
       {(customers) => {
         const id = route.params.customer ?? (customers.length === 1 ? customers[0]?.id : undefined)
-        if (customers.length === 0)
+        if (customers.length === 0 && id !== teamId)
           return (
             <Empty title="No customers yet.">
               <a href="#/customers/new">Add a customer</a>

@@ -10,6 +10,7 @@ import { useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 import { Preview } from './preview.tsx'
 import { TargetFields } from './target-fields.tsx'
+import { TeamPolicyField } from './team-policy-field.tsx'
 
 export function MonitorSettings({ monitor }: { monitor: Monitor }) {
   const { api, dispatch, reload, backHref, route } = useSession()
@@ -65,9 +66,10 @@ export function MonitorSettings({ monitor }: { monitor: Monitor }) {
 }
 
 /** Every other setting of the schema has a plain field, also one that is added later. */
-const placed = ['name', 'kind', 'target', 'escalation_policy_id', 'mail_system_id']
+const placed = ['name', 'kind', 'target', 'escalation_policy_id', 'team_policy_id', 'mail_system_id']
 
 function Fields({ monitor: { id, kind, customer_id, detection_bound_s } }: { monitor: Monitor }) {
+  const isOperator = useSession().me.customer_id === null
   const rules = Object.keys(useForm().schema.properties ?? {}).filter(
     (name) => !placed.includes(name) && (name !== 'accept_echo' || kind === 'roundtrip'),
   )
@@ -84,6 +86,9 @@ function Fields({ monitor: { id, kind, customer_id, detection_bound_s } }: { mon
             <Field name="escalation_policy_id" options={policies} none="None (no alerts)" hint="" />
           )}
         </Loaded>
+        {isOperator && (
+          <TeamPolicyField none="That of the service level" hint="Runs beside the customer's own policy" />
+        )}
         <Loaded of={useAll<MailSystem>('/mail-systems', customer_id)} what="the mail systems">
           {(systems) => (
             <Field

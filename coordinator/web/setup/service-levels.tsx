@@ -6,6 +6,7 @@ import { modeNames } from '../words/kinds.ts'
 import { several } from '../words/numbers.ts'
 import { seconds } from '../words/time.ts'
 import type { Collection } from './collection.tsx'
+import { TeamPolicyField } from './team-policy-field.tsx'
 
 export const levelWords = ({ vantages, period_min_s, monitors_max }: ServiceLevel): string =>
   `${several(vantages, 'location')}, interval ≥ ${seconds(period_min_s)}` +
@@ -30,6 +31,7 @@ export const serviceLevels: Collection<ServiceLevel> = {
       {['name', 'period_min_s', 'vantages', 'quorum', 'mode', 'sms_per_day', 'monitors_max'].map((name) => (
         <Field key={name} name={name} />
       ))}
+      <TeamPolicyField none="None" hint="Alerts your team for all monitors of customers on this level." />
       <Choices name="channels" options={paidChannels.map((id) => ({ id, name: channelTitle(id) }))} />
     </>
   ),

@@ -17,7 +17,7 @@ export function MonitorActions({ monitor }: { monitor: Monitor }) {
         Edit monitor
       </a>
       {monitor.decision === 'pending' && (
-        <a class="button" href={`${monitorHref(id)}/${monitor.escalation_policy_id ? 'install' : 'woken'}`}>
+        <a class="button" href={`${monitorHref(id)}/${monitor.escalation_policy_id || monitor.alerts_team ? 'install' : 'woken'}`}>
           Continue setup
         </a>
       )}

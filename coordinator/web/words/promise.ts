@@ -5,10 +5,10 @@ import type { Mark } from './verdicts.ts'
 
 /** Warns that an outage would page nobody, which is easily overlooked; null if somebody can be paged. */
 export function unpagedMark(
-  monitor: Pick<Monitor, 'escalation_policy_id' | 'detection_bound_lacks'>,
+  monitor: Pick<Monitor, 'escalation_policy_id' | 'alerts_team' | 'detection_bound_lacks'>,
 ): Mark | null {
   const warn = { tone: 'warn', shape: 'alert' } as const
-  if (monitor.escalation_policy_id === null)
+  if (monitor.escalation_policy_id === null && !monitor.alerts_team)
     return {
       ...warn,
       word: 'No alerts: no escalation policy',
@@ -32,7 +32,8 @@ export function boundSentence(monitor: Monitor): string {
   const from = maintenance === null ? 'from the start of an outage' : 'from the end of maintenance'
   const time = (boundS: number) => seconds(Math.ceil(boundS))
   const usual = `the maximum time to alert is ${time(contractS)}`
-  if (monitor.escalation_policy_id === null) return `No alerts: no escalation policy. With one, ${usual}.`
+  if (monitor.escalation_policy_id === null && !monitor.alerts_team)
+    return `No alerts: no escalation policy. With one, ${usual}.`
   const notYet = decision === 'pending' ? 'No alerts until the first test passes. ' : ''
   const obstacle = obstacleTo(monitor)
   if (obstacle !== null)

@@ -1,0 +1,46 @@
+/** The operator's team as an owner of rows, and the monitors that its policies serve. */
+import { teamId, teamName } from '../../core/team.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { ofCustomer, only, type Whose } from '../db/listing.ts'
+
+/**
+ * Foreign keys need a row in `customers`. It is marked as deleted, so that no list shows it, and nothing that
+ * only a customer can have is ever added to it.
+ */
+export async function keepTeam(sql: Sql): Promise<void> {
+  await sql`
+    insert into customers (id, name, deleted_at) values (${teamId}, ${teamName}, now()) on conflict do nothing`
+}
+
+/** For lists: the team's rows are shown only when they are asked for. */
+export const ofListedOwner = (sql: Sql, whose: Whose, column = 'customer_id'): Part =>
+  whose === null ? sql`${sql(column)} is distinct from ${teamId}` : ofCustomer(sql, whose, column)
+
+/** The team's policy for `monitors m`: its own, or that of its service level. */
+export const teamPolicyOf = (sql: Sql): Part => sql`coalesce(m.team_policy_id, (
+  select level.team_policy_id from customers owner join service_levels level on level.id = owner.service_level_id
+  where owner.id = m.customer_id))`
+
+/** Reads the team's rows within a customer's transaction. Nothing else may run in it meanwhile. */
+export async function asTeam<T>(sql: Sql, read: () => Promise<T>): Promise<T> {
+  const { before } = only(
+    await sql<{ before: string }[]>`select coalesce(current_setting('app.customer', true), '') as before`,
+  )
+  await sql`select set_config('app.customer', ${teamId}, true)`
+  const result = await read()
+  await sql`select set_config('app.customer', ${before}, true)`
+  return result
+}
+
+export async function setTeamPolicy(sql: Sql, monitorId: string, policyId: string | null): Promise<void> {
+  await sql`update monitors set team_policy_id = ${policyId} where id = ${monitorId}`
+}
+
+/** The names of the service levels and monitors that name this policy of the team. */
+export async function usersOfTeamPolicy(sql: Sql, id: string): Promise<string[]> {
+  const rows = await sql<{ name: string }[]>`
+    (select 'the service level ' || name as name from service_levels where team_policy_id = ${id} order by 1)
+    union all
+    (select name from monitors where team_policy_id = ${id} order by 1 limit 20)`
+  return rows.map(({ name }) => name)
+}

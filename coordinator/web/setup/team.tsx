@@ -1,0 +1,54 @@
+/** The operator's own team: what belongs to no customer, on one page. */
+import { teamId } from '../../core/team.ts'
+import { withQuery } from '../links.ts'
+import { Page } from '../parts/page.tsx'
+import { Loaded, Panel } from '../parts/panel.tsx'
+import { useAll } from '../state/lists.ts'
+import { useSession } from '../state/session.tsx'
+import type { Collection } from './collection.tsx'
+import { contacts } from './contacts.tsx'
+import { policies } from './policies.tsx'
+
+export function TeamPage() {
+  return (
+    <Page
+      title="Team"
+      about="Your own staff, who can be alerted for any customer's monitors. Customers do not see them."
+    >
+      <OfTeam of={contacts} />
+      <OfTeam of={policies} />
+      <p class="quiet">
+        A policy takes effect once it is the team policy of a <a href="#/service-levels">service level</a> or
+        of a monitor.
+      </p>
+    </Page>
+  )
+}
+
+function OfTeam<T extends { id: string; name: string }>({ of }: { of: Collection<T> }) {
+  const href = (id: string) => withQuery(`#/${of.path}/${id}`, { customer: teamId })
+  const add = useSession().mayAct && (
+    <a class="button button-small" href={href('new')}>
+      Add {of.one}
+    </a>
+  )
+  return (
+    <Panel title={of.title} tools={add}>
+      <Loaded of={useAll<T>(`/${of.path}`, teamId)} what="the list">
+        {(items) => (
+          <ul class="rows">
+            {items.length === 0 && <li class="quiet">None yet.</li>}
+            {items.map((item) => (
+              <li key={item.id}>
+                <a href={href(item.id)}>{item.name}</a>
+                <p class="quiet">
+                  <of.Summary item={item} />
+                </p>
+              </li>
+            ))}
+          </ul>
+        )}
+      </Loaded>
+    </Panel>
+  )
+}
