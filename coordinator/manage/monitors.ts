@@ -159,7 +159,7 @@ export async function addMonitor(
   return id
 }
 
-async function keepPassword({ sql, secretKeys }: Tx, customer_id: string, { secret }: TakenTarget) {
+export async function keepPassword({ sql, secretKeys }: Tx, customer_id: string, { secret }: TakenTarget) {
   if (secret === undefined) return
   const { id, text, is_oauth } = secret
   await insertSecret(sql, { ...secretKeys().encrypt({ customer_id, id }, text), is_oauth })

@@ -1,0 +1,41 @@
+/** Finds what a reference names, and how to refer to something. */
+import { type List, nameKey, nouns, scopeOf } from './entries.ts'
+
+type Named = { list: List; owner: string | null; id: string; name: string }
+
+const keyOf = ({ list, owner, name }: Omit<Named, 'id'>): string => `${scopeOf(list, owner)} ${nameKey(name)}`
+
+export class Directory {
+  readonly #byId: Map<string, Named>
+  readonly #byName: Map<string, Named[]>
+
+  /** Of several with the same id, the last one counts. */
+  constructor(all: readonly Named[]) {
+    this.#byId = new Map(all.map((one) => [one.id, one]))
+    this.#byName = Map.groupBy(this.#byId.values(), keyOf)
+  }
+
+  /** `text` is a name or an id. A `fault` completes the sentence "FIELD …". */
+  find(list: List, owner: string | null, text: string): { id: string } | { fault: string } {
+    const byId = this.#byId.get(text.toLowerCase())
+    if (byId?.list === list && byId.owner === owner) return byId
+    const [first, second] = this.#byName.get(keyOf({ list, owner, name: text })) ?? []
+    if (first === undefined)
+      return { fault: `names no ${nouns[list]}: "${text}" is unknown or being deleted` }
+    if (second === undefined) return first
+    return { fault: `is ambiguous: more than one ${nouns[list]} is named "${text}". Use its id instead` }
+  }
+
+  nameOf(id: string): string {
+    return this.#byId.get(id)?.name ?? id
+  }
+
+  isAmbiguous(id: string): boolean {
+    const one = this.#byId.get(id)
+    return one !== undefined && this.#byName.get(keyOf(one))?.length !== 1
+  }
+
+  referenceTo(id: string): string {
+    return this.isAmbiguous(id) ? id : this.nameOf(id)
+  }
+}

@@ -1,0 +1,50 @@
+/** A configuration as plain data: what is wanted, what is stored, and the changes between the two. */
+
+/** In an order in which each list refers only to those before it. */
+export const ownedLists = [
+  'contacts',
+  'escalation_policies',
+  'mail_systems',
+  'monitors',
+  'maintenance_windows',
+] as const
+export const teamLists = ['contacts', 'escalation_policies'] as const
+export type OwnedList = (typeof ownedLists)[number]
+export type List = OwnedList | 'service_levels' | 'customers'
+
+export const nouns: Record<List, string> = {
+  service_levels: 'service level',
+  customers: 'customer',
+  contacts: 'contact',
+  escalation_policies: 'escalation policy',
+  mail_systems: 'mail system',
+  monitors: 'monitor',
+  maintenance_windows: 'maintenance window',
+}
+
+/** As the API takes them, including `name`. */
+export type Fields = Record<string, unknown>
+
+export type Entry = {
+  /** Where faults are reported, like `customers.0.monitors.3`. */
+  path: string
+  name: string
+  id?: string
+  /** References are names. Null: the entry is invalid, but others may still refer to it. */
+  fields: Fields | null
+}
+
+/** A list that is absent is left alone, even when pruning. */
+export type Lists = Partial<Record<OwnedList, Entry[]>>
+export type Desired = { service_levels?: Entry[]; team?: Lists; customers?: (Entry & { lists: Lists })[] }
+
+/** `owner`: a customer or the team; null for service levels and customers. References are ids. */
+export type Stored = { list: List; owner: string | null; id: string; name: string; fields: Fields }
+
+export type Fault = { field: string; message: string }
+
+/** Names that differ only in case or spacing are the same name. */
+export const nameKey = (name: string): string =>
+  name.normalize('NFC').trim().replace(/\s+/g, ' ').toLowerCase()
+
+export const scopeOf = (list: List, owner: string | null): string => `${list} ${owner}`

@@ -1,0 +1,93 @@
+/**
+ * Which stored thing each entry means. An entry is identified by its name within its owner and list. Names
+ * need not be unique, so an entry may give an id instead, and ambiguity is a fault, never a guess.
+ */
+import { teamId } from '../team.ts'
+import {
+  type Desired,
+  type Entry,
+  type Fault,
+  type List,
+  type Lists,
+  nameKey,
+  nouns,
+  ownedLists,
+  type Stored,
+  scopeOf,
+} from './entries.ts'
+
+/** The id of an entry without `before` is a placeholder, until it is created. */
+export type Match = { list: List; owner: string | null; id: string; entry: Entry; before?: Stored }
+
+export type Matching = {
+  matches: Match[]
+  /** What is stored in a list that the file has, and is not in it. */
+  unlisted: Stored[]
+  faults: Fault[]
+}
+
+export const isPlaceholder = (id: string): boolean => id.startsWith('new ')
+
+export function matchEntries(desired: Desired, stored: readonly Stored[]): Matching {
+  const scopes = Map.groupBy(stored, ({ list, owner }) => scopeOf(list, owner))
+  const parts: Matching[] = []
+  const match = (list: List, owner: string | null, entries: readonly Entry[] | undefined): Match[] => {
+    if (entries === undefined) return []
+    const part = matchList(list, owner, entries, scopes.get(scopeOf(list, owner)) ?? [])
+    parts.push(part)
+    return part.matches
+  }
+  const matchOwned = (owner: string, lists: Lists = {}) => {
+    for (const list of ownedLists) match(list, owner, lists[list])
+  }
+  matchOwned(teamId, desired.team)
+  match('service_levels', null, desired.service_levels)
+  const listsOf = new Map(desired.customers?.map(({ path, lists }) => [path, lists]))
+  for (const { id, entry } of match('customers', null, desired.customers))
+    matchOwned(id, listsOf.get(entry.path))
+  return {
+    matches: parts.flatMap((part) => part.matches),
+    unlisted: parts.flatMap((part) => part.unlisted),
+    faults: parts.flatMap((part) => part.faults),
+  }
+}
+
+function matchList(
+  list: List,
+  owner: string | null,
+  entries: readonly Entry[],
+  stored: readonly Stored[],
+): Matching {
+  const noun = nouns[list]
+  const byId = new Map(stored.map((one) => [one.id, one]))
+  const named = new Set(entries.map(({ id }) => id))
+  const byName = Map.groupBy(
+    stored.filter(({ id }) => !named.has(id)),
+    ({ name }) => nameKey(name),
+  )
+  const [seen, meant] = [new Set<string>(), new Set<string>()]
+  const [matches, faults]: [Match[], Fault[]] = [[], []]
+  for (const entry of entries) {
+    const { id, name, path } = entry
+    const fault = (message: string) => faults.push({ field: `${path}.${id ? 'id' : 'name'}`, message })
+    const found = id === undefined ? (byName.get(nameKey(name)) ?? []) : [byId.get(id) ?? []].flat()
+    const [before] = found
+    const key = id === undefined ? `name ${nameKey(name)}` : `id ${id}`
+    if (seen.has(key)) fault(`is the same as that of an earlier ${noun}: each needs its own`)
+    else if (id !== undefined && before === undefined)
+      fault(`is not the id of a stored ${noun} here: remove it, and use a name that no other ${noun} has`)
+    else if (found.length > 1)
+      fault(
+        `is ambiguous: more than one stored ${noun} is named "${name}". Rename one, or give the id ` +
+          `(${found
+            .map((one) => one.id)
+            .slice(0, 5)
+            .join(', ')})`,
+      )
+    else
+      matches.push({ list, owner, entry, id: before?.id ?? `new ${list} ${path}`, ...(before && { before }) })
+    seen.add(key)
+    for (const one of found) meant.add(one.id)
+  }
+  return { matches, faults, unlisted: stored.filter(({ id }) => !meant.has(id)) }
+}

@@ -1,0 +1,48 @@
+/** Where the API has an id, a file has a name: `contact_ids` is `contacts` there. */
+import { teamId } from '../team.ts'
+import type { List } from './entries.ts'
+
+/** `owner`: whose it is, if not that of the entry that refers to it. */
+export type Reference = { written: string; list: List; owner?: string }
+
+export const references = new Map<string, Reference>([
+  ['contact_ids', { written: 'contacts', list: 'contacts' }],
+  ['escalation_policy_id', { written: 'escalation_policy', list: 'escalation_policies' }],
+  ['team_policy_id', { written: 'team_policy', list: 'escalation_policies', owner: teamId }],
+  ['mail_system_id', { written: 'mail_system', list: 'mail_systems' }],
+  ['monitor_ids', { written: 'monitors', list: 'monitors' }],
+])
+
+const apiNames = new Map([...references].map(([name, { written }]) => [written, name]))
+
+export const writtenName = (name: string): string => references.get(name)?.written ?? name
+export const writtenPath = (path: string): string => path.split('.').map(writtenName).join('.')
+
+export const withWrittenNames = <T>(value: T): T => renamed(value, writtenName) as T
+export const withApiNames = <T>(value: T): T => renamed(value, (name) => apiNames.get(name) ?? name) as T
+
+function renamed(value: unknown, rename: (name: string) => string): unknown {
+  if (Array.isArray(value)) return value.map((item) => renamed(item, rename))
+  if (typeof value !== 'object' || value === null) return value
+  return Object.fromEntries(
+    Object.entries(value).map(([name, member]) => [rename(name), renamed(member, rename)]),
+  )
+}
+
+type Replace = (text: string, reference: Reference, path: string) => string
+
+/** A copy in which every reference is replaced, at any depth. */
+export function mapReferences<T>(whole: T, replace: Replace): T {
+  const visit = (value: unknown, path: string[], reference?: Reference): unknown => {
+    if (typeof value === 'string') return reference ? replace(value, reference, path.join('.')) : value
+    if (Array.isArray(value)) return value.map((item, index) => visit(item, [...path, `${index}`], reference))
+    if (typeof value !== 'object' || value === null) return value
+    return Object.fromEntries(
+      Object.entries(value).map(([name, member]) => [
+        name,
+        visit(member, [...path, name], references.get(name)),
+      ]),
+    )
+  }
+  return visit(whole, []) as T
+}

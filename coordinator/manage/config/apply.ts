@@ -1,0 +1,50 @@
+/** Makes the stored configuration match a desired one. Both `mailscout apply` and imports end here. */
+import type { Desired, Fault, Stored } from '../../core/config/entries.ts'
+import { isPlaceholder, matchEntries } from '../../core/config/match.ts'
+import { teamId } from '../../core/team.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
+import type { Actor, Tx } from '../actor.ts'
+import { RequestFault } from '../faults.ts'
+import { execute } from './execute.ts'
+import { type Plan, type Pruning, planSteps } from './plan.ts'
+import { loadOwned, loadSecrets, loadUnowned } from './stored.ts'
+
+export type Snapshot = { stored: Stored[]; owners: string[]; nowMs: number }
+
+/** Of the customers, only those that `desired` names are loaded with what they own. */
+export async function loadSnapshot({ sql }: Tx, actor: Actor, desired: Desired): Promise<Snapshot> {
+  const unowned = await loadUnowned(sql, actor.customer_id)
+  const customers = (desired.customers ?? []).map((customer) => ({ ...customer, lists: {} }))
+  const named = matchEntries({ customers }, unowned).matches.map(({ id }) => id)
+  const owners = [
+    ...named.filter((id) => !isPlaceholder(id)),
+    ...(actor.customer_id === null ? [teamId] : []),
+  ]
+  const nowMs = await databaseNowMs(sql)
+  return { stored: [...unowned, ...(await loadOwned(sql, owners, nowMs))], owners, nowMs }
+}
+
+/** More would not be read, and they mostly have the same cause. */
+const faultsMax = 200
+
+/**
+ * The caller holds `tryLockConfig`, and rolls back for a dry run. `faults`: those found while reading.
+ * @throws RequestFault with all faults; the caller must then roll back.
+ */
+export async function applyConfig(
+  tx: Tx,
+  actor: Actor,
+  desired: Desired,
+  { stored, owners, nowMs }: Snapshot,
+  { faults: known = [], ...pruning }: Pruning & { faults?: Fault[] } = {},
+): Promise<Plan> {
+  const planning = { ...pruning, context: tx, actor, nowMs, openSecret: await loadSecrets(tx, owners) }
+  const plan = planSteps(matchEntries(desired, stored), stored, planning)
+  // An entry with a fault may be unrecognized, and what it meant would be reported as being in use.
+  const isSound = known.length + plan.faults.length === 0
+  const steps = plan.steps.filter(({ action }) => isSound || action !== 'delete')
+  const faults = await execute(tx, actor, { ...plan, steps }, [...known, ...plan.faults])
+  if (faults.length === 0) return plan
+  const more = { field: 'config', message: `has ${faults.length - faultsMax} more errors` }
+  throw new RequestFault(faults.length > faultsMax ? [...faults.slice(0, faultsMax), more] : faults)
+}

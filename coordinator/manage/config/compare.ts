@@ -1,0 +1,128 @@
+/**
+ * Completes an entry with the API's defaults, and compares it with what is stored. No I/O. An entry that
+ * changes nothing is not held to the rules again, which may have become stricter since it was stored.
+ */
+import { isDeepStrictEqual } from 'node:util'
+import { isoTime } from '../../../common/durations.ts'
+import { secretsOf } from '../../../common/wire/assignment.ts'
+import type { ShownDestination } from '../../channels/stored-destination.ts'
+import { numberOf } from '../../channels/voice/account.ts'
+import type { MonitorSettings } from '../../contract/monitor-settings.ts'
+import { type Difference, differences } from '../../core/config/differences.ts'
+import type { Fields, List } from '../../core/config/entries.ts'
+import type { Country } from '../../core/sms/phone-numbers.ts'
+import type { ServiceLevel } from '../../store/access/service-levels.ts'
+import type { ManageContext } from '../actor.ts'
+import { type KnownDestination, readDestinations, type TypedDestination } from '../destinations.ts'
+import { fieldFault, RequestFault } from '../faults.ts'
+import { showTarget, takeTarget } from '../login.ts'
+import { beyondLevel, completeMonitor, contradictions } from '../monitor-rules.ts'
+import type { NewMonitorRequest } from '../monitors.ts'
+import type { OpenSecret } from './stored.ts'
+
+/** `customer`: the entry's owner as it will be; null for the team. */
+export type Surroundings = {
+  context: ManageContext
+  openSecret: OpenSecret
+  customer: { level: ServiceLevel; country: Country | null } | null
+}
+
+/** `fields` may hold secrets. `differences` never does. */
+export type Comparison = { fields: Fields; differences: Difference[] }
+
+export const defaults: Partial<Record<List, Fields>> = {
+  service_levels: { monitors_max: null, team_policy_id: null },
+  escalation_policies: {
+    repeat: 0,
+    remind_after_s: null,
+    warnings: 'free_channels',
+    escalate_warnings: false,
+  },
+  monitors: { escalation_policy_id: null, mail_system_id: null, team_policy_id: null },
+  maintenance_windows: { monitor_ids: null },
+}
+
+/** @throws RequestFault */
+export function compare(
+  list: List,
+  given: Fields,
+  before: Fields | undefined,
+  around: Surroundings,
+): Comparison {
+  const fields = { ...defaults[list], ...given }
+  if (list === 'contacts') return compareContact(fields, before, around)
+  if (list === 'monitors')
+    return compareMonitor(fields as NewMonitorRequest, before as MonitorSettings | undefined, around)
+  for (const name of ['starts_at', 'ends_at']) {
+    const timeMs = Date.parse(String(fields[name]))
+    if (!Number.isNaN(timeMs)) fields[name] = isoTime(timeMs)
+  }
+  return { fields, differences: before === undefined ? [] : differences(before, fields) }
+}
+
+const newSecret = (field: string): Difference => ({ field, from: '(secret)', to: '(new secret)' })
+
+export type StoredMethod = ShownDestination & { id: string }
+
+/** With masks in the place of secrets. Sent back, they keep the secrets. */
+export const shownMethods = (methods: readonly ShownDestination[]) =>
+  methods
+    .map(({ kind, address, options }) => ({ kind, address: numberOf(address), ...options }))
+    .toSorted((a, b) => `${a.kind} ${a.address}`.localeCompare(`${b.kind} ${b.address}`, 'en'))
+
+function compareContact(fields: Fields, before: Fields | undefined, around: Surroundings): Comparison {
+  const known = ((before?.methods ?? []) as StoredMethod[]).map((method): KnownDestination => {
+    const text = around.openSecret(method.id)
+    const plain = { kind: method.kind, address: method.address }
+    return { ...method, destination: text === undefined ? plain : text && JSON.parse(text) }
+  })
+  const methods = readDestinations(around.context, fields.methods as TypedDestination[], {
+    list: 'methods',
+    before: known,
+    country: around.customer?.country ?? null,
+    isCustomers: around.customer !== null,
+  })
+  // The API would generate one and show it once, which here would put it into the log of a CI job.
+  const unsigned = methods.findIndex(({ new_secret }) => new_secret !== undefined)
+  if (unsigned >= 0)
+    throw fieldFault(`methods.${unsigned}.secret`, 'is required for a new webhook: give its signing secret')
+  if (before === undefined) return { fields, differences: [] }
+  const shown = differences(
+    { name: before.name, methods: shownMethods(known) },
+    { name: fields.name, methods: shownMethods(methods) },
+  )
+  const hasNewSecret = methods.some(({ id, destination }) =>
+    known.some((was) => was.id === id && !isDeepStrictEqual(was.destination, destination)),
+  )
+  return { fields, differences: shown.length === 0 && hasNewSecret ? [newSecret('methods')] : shown }
+}
+
+function compareMonitor(
+  given: NewMonitorRequest,
+  before: MonitorSettings | undefined,
+  { customer, openSecret }: Surroundings,
+): Comparison {
+  if (customer === null) throw new Error('only customers have monitors')
+  if (before !== undefined && before.kind !== given.kind)
+    throw fieldFault('kind', `cannot be changed from ${before.kind}: give the new monitor another name`)
+  const taken = takeTarget(given.kind, given.target, () => 'new', before?.target)
+  const after = completeMonitor({ ...given, target: taken.target }, customer.level)
+  const found: Difference[] = []
+  if (before !== undefined) {
+    // Read like the given one, because older versions stored targets without their defaults.
+    const { target } = takeTarget(before.kind, showTarget(before.target), () => 'new', before.target)
+    found.push(
+      ...differences(
+        { ...before, target: showTarget(target) },
+        { ...after, target: showTarget(after.target) },
+      ),
+    )
+    const [held] = secretsOf(before)
+    if (taken.secret !== undefined && taken.secret.text !== (held && openSecret(held)))
+      found.push(newSecret('mailbox' in given.target ? 'target.mailbox.auth' : 'target.auth'))
+  }
+  const isUnchanged = before !== undefined && found.length === 0
+  const broken = isUnchanged ? [] : [...contradictions(after), ...beyondLevel(after, customer.level)]
+  if (broken.length + taken.faults.length > 0) throw new RequestFault([...broken, ...taken.faults])
+  return { fields: { ...after, target: given.target }, differences: found }
+}

@@ -1,0 +1,180 @@
+/**
+ * Runs the steps of a plan through the functions behind the API. The long part comes first and takes no lock
+ * that results, evaluation or escalation wait for. What does take such locks comes last, and is short.
+ */
+import { isMailscoutError } from '../../../common/errors.ts'
+import { type Fault, type List, nouns, ownedLists } from '../../core/config/entries.ts'
+import { isPlaceholder } from '../../core/config/match.ts'
+import { mapReferences } from '../../core/config/references.ts'
+import { teamId } from '../../core/team.ts'
+import { updateCustomer } from '../../store/access/customers.ts'
+import { findServiceLevelByName } from '../../store/access/service-levels.ts'
+import type { Actor, ById, Tx } from '../actor.ts'
+import { changeContact, createContact, removeContact } from '../contacts.ts'
+import { changeCustomer, createCustomer, removeCustomer } from '../customers.ts'
+import { changePolicy, createPolicy, removePolicy } from '../escalation-policies.ts'
+import { RequestFault } from '../faults.ts'
+import { requireWithinQuota } from '../known-customer.ts'
+import { changeMailSystem, createMailSystem, removeMailSystem } from '../mail-systems.ts'
+import { changeWindow, createWindow, removeWindow } from '../maintenance-windows.ts'
+import { changeMonitor, createMonitor, removeMonitor } from '../monitors.ts'
+import { changeServiceLevel, createServiceLevel, removeServiceLevel } from '../service-levels.ts'
+import { faultsAt, type Plan, type Step } from './plan.ts'
+import { finishMonitors, inGroups, isMoved, writeChangedMonitor, writeNewMonitor } from './write-monitors.ts'
+
+/** The input has passed the schema of its list. */
+type Operation<T> = (tx: Tx, actor: Actor, input: never) => Promise<T>
+type Operations = [create: Operation<ById>, change: Operation<unknown>, remove: Operation<void>]
+
+const operations: Record<List, Operations> = {
+  service_levels: [createServiceLevel, changeServiceLevel, removeServiceLevel],
+  customers: [createCustomer, changeCustomer, removeCustomer],
+  contacts: [createContact, changeContact, removeContact],
+  escalation_policies: [createPolicy, changePolicy, removePolicy],
+  mail_systems: [createMailSystem, changeMailSystem, removeMailSystem],
+  monitors: [createMonitor, changeMonitor, removeMonitor],
+  maintenance_windows: [createWindow, changeWindow, removeWindow],
+}
+
+/** Each holds up the results of its probes until the commit. */
+export const movedOrDeletedMax = 500
+
+/**
+ * Goes on after a refusal, to find all faults at once. If it returns any, the caller must roll back.
+ * `known`: the faults found so far.
+ */
+export async function execute(tx: Tx, actor: Actor, { steps }: Plan, known: Fault[]): Promise<Fault[]> {
+  const run = new Run(tx, actor, [...known])
+  const groups = Map.groupBy(steps, ({ action, list }) => `${action} ${list}`)
+  const of = (action: Step['action'], ...lists: List[]) =>
+    lists.flatMap((list) => groups.get(`${action} ${list}`) ?? [])
+  const moved = new Set(of('change', 'monitors').filter(isMoved))
+  const disruptive = moved.size + of('delete', 'monitors').length
+  if (disruptive > movedOrDeletedMax) return [...known, tooDisruptive(disruptive)]
+  const monitors = [
+    ...of('change', 'monitors').filter((step) => !moved.has(step)),
+    ...of('create', 'monitors'),
+  ]
+  const small = ownedLists.filter((list) => list !== 'monitors' && list !== 'maintenance_windows')
+
+  await run.each(of('create', ...small).filter(({ owner }) => owner === teamId))
+  await run.each([...of('create', 'service_levels'), ...of('change', 'service_levels')])
+  await run.each(of('create', 'customers'))
+  await run.each(of('change', 'customers'), (step) => changeContractEarly(tx, step))
+  await run.each(of('create', ...small).filter(({ owner }) => owner !== teamId))
+  // The plan has found all faults of these, so writing them would only delay the refusal.
+  const isWritten = run.faults.length === 0
+  const written = isWritten ? await run.writeMonitors(monitors) : []
+  await run.each(of('create', 'maintenance_windows'))
+
+  await run.each([...of('change', ...small), ...moved, ...of('change', 'maintenance_windows')])
+  await run.each(of('delete', 'maintenance_windows', 'monitors'))
+  if (!isWritten) return run.faults
+  await run.each(of('change', 'customers'))
+  await run.each(of('delete', 'customers', 'service_levels', ...small.toReversed()))
+  // Checked last, so that a file can replace the monitors of a customer that has reached its quota.
+  const grown = new Map(of('create', 'monitors').map((step) => [step.owner, step]))
+  await run.each([...grown.values()], ({ owner }) => requireWithinQuota(tx.sql, owner ?? ''))
+  const shrunk = of('change', 'customers').filter(
+    (step) => step.fields.service_level !== step.before?.service_level,
+  )
+  await run.each(shrunk, ({ id }) => requireWithinQuota(tx.sql, id))
+  if (run.faults.length === 0) await finishMonitors(tx, written)
+  return run.faults
+}
+
+const tooDisruptive = (count: number): Fault => ({
+  field: 'customers',
+  message:
+    `would delete or change the target of ${count} monitors: ` +
+    `the limit is ${movedOrDeletedMax} at once, so make the change in several steps`,
+})
+
+/**
+ * Contacts and monitors are checked against the new country and service level. `changeCustomer` follows once
+ * the monitors are changed, and checks that they all fit.
+ */
+async function changeContractEarly({ sql }: Tx, { id, fields }: Step): Promise<void> {
+  const level = await findServiceLevelByName(sql, String(fields.service_level))
+  await updateCustomer(sql, id, {
+    country: fields.country as never,
+    ...(level && { service_level_id: level.id }),
+  })
+}
+
+class Run {
+  readonly faults: Fault[]
+  readonly #tx: Tx
+  readonly #actor: Actor
+  /** By placeholder. */
+  readonly #createdIds = new Map<string, string>()
+
+  constructor(tx: Tx, actor: Actor, faults: Fault[]) {
+    this.#tx = tx
+    this.#actor = actor
+    this.faults = faults
+  }
+
+  async each(steps: readonly Step[], work = (step: Step) => this.#perform(step)): Promise<void> {
+    for (const planned of steps) {
+      const step = this.#withIds(planned)
+      try {
+        if (step !== undefined) await work(step)
+      } catch (error) {
+        this.faults.push(...faultsOf(planned, error))
+      }
+    }
+  }
+
+  /** Returns the steps with the ids of their monitors. */
+  async writeMonitors(steps: readonly Step[]): Promise<Step[]> {
+    const written: Step[] = []
+    await inGroups(steps, async (planned) => {
+      const step = this.#withIds(planned)
+      if (step === undefined) return
+      if (step.action === 'change') await writeChangedMonitor(this.#tx, this.#actor, step)
+      else this.#createdIds.set(step.id, await writeNewMonitor(this.#tx, this.#actor, step))
+      written.push({ ...step, id: this.#createdIds.get(step.id) ?? step.id })
+    })
+    return written
+  }
+
+  async #perform({ action, list, id, owner, fields }: Step): Promise<void> {
+    const [create, change, remove] = operations[list]
+    if (action === 'delete') await remove(this.#tx, this.#actor, { id } as never)
+    else if (action === 'change') await change(this.#tx, this.#actor, { ...fields, id } as never)
+    else {
+      const input = { ...fields, ...(owner !== null && { customer_id: owner }) }
+      this.#createdIds.set(id, (await create(this.#tx, this.#actor, input as never)).id)
+    }
+  }
+
+  /** Undefined if it needs something that could not be created. That fault is reported already. */
+  #withIds(step: Step): Step | undefined {
+    let isComplete = true
+    const real = (id: string) => {
+      const found = isPlaceholder(id) ? this.#createdIds.get(id) : id
+      isComplete &&= found !== undefined
+      return found ?? id
+    }
+    const resolved = {
+      ...step,
+      owner: step.owner && real(step.owner),
+      fields: mapReferences(step.fields, real),
+    }
+    if (!isComplete && this.faults.length === 0) throw new Error(`${step.path} was run too early`)
+    return isComplete ? resolved : undefined
+  }
+}
+
+const refusals = ['REQUEST_INVALID', 'CONFLICT', 'SERVICE_LEVEL_EXCEEDED', 'FORBIDDEN', 'NOT_FOUND']
+
+function faultsOf({ action, list, name, customer, path }: Step, error: unknown): Fault[] {
+  if (!isMailscoutError(error) || !refusals.includes(error.code)) throw error
+  if (action === 'delete') {
+    const what = `the ${nouns[list]} "${name}"${customer === null ? '' : ` of ${customer}`}`
+    return [{ field: 'prune', message: `cannot delete ${what}. ${error.message}` }]
+  }
+  if (error instanceof RequestFault) return faultsAt(path, error.errors)
+  return [{ field: path, message: `is refused. ${error.message}` }]
+}

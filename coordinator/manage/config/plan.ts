@@ -1,0 +1,135 @@
+/** From a desired and a stored configuration to the steps between them. No I/O. */
+import type { Difference } from '../../core/config/differences.ts'
+import { Directory } from '../../core/config/directory.ts'
+import { type Fault, type Fields, type List, nameKey, type Stored } from '../../core/config/entries.ts'
+import type { Match, Matching } from '../../core/config/match.ts'
+import { mapReferences, withWrittenNames, writtenPath } from '../../core/config/references.ts'
+import type { Country } from '../../core/sms/phone-numbers.ts'
+import { teamId } from '../../core/team.ts'
+import type { ServiceLevel } from '../../store/access/service-levels.ts'
+import type { Actor } from '../actor.ts'
+import { fieldFault, RequestFault } from '../faults.ts'
+import { compare, type Surroundings } from './compare.ts'
+
+export type Step = {
+  action: 'create' | 'change' | 'delete'
+  list: List
+  /** Ids, here and in `fields`, are placeholders where the thing is new. */
+  id: string
+  owner: string | null
+  name: string
+  /** The name of the customer; null for the team's things, service levels and customers. */
+  customer: string | null
+  /** Empty for a deletion, which has no place in the file. */
+  path: string
+  fields: Fields
+  before?: Fields
+  differences: Difference[]
+}
+
+export type Pruning = { prune?: boolean; delete_customers?: boolean }
+/** `kept`: what is not in the file, and stays. */
+export type Plan = { steps: Step[]; faults: Fault[]; unchanged: number; kept: Stored[] }
+
+export type Planning = Omit<Surroundings, 'customer'> & Pruning & { actor: Actor; nowMs: number }
+
+export function planSteps(matching: Matching, stored: readonly Stored[], planning: Planning): Plan {
+  // A file about one customer must not delete all others.
+  const isPruned = ({ list }: Stored) => planning.prune && (list !== 'customers' || planning.delete_customers)
+  const deleted = new Set(matching.unlisted.filter(isPruned))
+  const named = matching.matches.map((match) => ({ ...match, name: match.entry.name }))
+  const remaining = stored.filter((one) => !deleted.has(one))
+  const future = new Directory([...remaining, ...named])
+  const all = new Directory([...stored, ...named])
+  const customerOf = (owner: string | null) => (owner === null || owner === teamId ? null : all.nameOf(owner))
+  const levels: Levels = new Map(
+    remaining.filter(({ list }) => list === 'service_levels').map(({ name, fields }) => [name, fields]),
+  )
+  const customers = new Map<string, Surroundings['customer']>()
+  const kept = matching.unlisted.filter((one) => !deleted.has(one))
+  const plan: Plan = { steps: [], faults: [...matching.faults], unchanged: 0, kept }
+
+  // Service levels come before their customers, and customers before what they own.
+  for (const match of matching.matches) {
+    const { list, id, owner, entry } = match
+    const before = match.before?.fields
+    if (list === 'service_levels' && !levels.has(entry.name)) levels.set(entry.name, null)
+    if (entry.fields === null || isOverAlready(match, planning.nowMs)) continue
+    try {
+      let given = withIds(entry.fields, owner, future)
+      if (list === 'customers') given = completeCustomer(given, before, levels)
+      if (planning.actor.customer_id !== null) given = withinRights(list, given, before)
+      const customer = customers.get(owner ?? '') ?? null
+      // The fault of its customer or service level is reported.
+      if (list === 'monitors' && customer === null) continue
+      const { fields, differences } = compare(list, given, before, { ...planning, customer })
+      if (list === 'service_levels') levels.set(entry.name, fields)
+      const level = list === 'customers' && (levels.get(String(fields.service_level)) as ServiceLevel | null)
+      if (level) customers.set(id, { level, country: fields.country as Country | null })
+      if (before !== undefined && differences.length === 0) plan.unchanged += 1
+      else
+        plan.steps.push({
+          ...{ list, id, owner, name: entry.name, customer: customerOf(owner), path: entry.path, fields },
+          ...(before === undefined ? { action: 'create' } : { action: 'change', before }),
+          differences: differences.map((difference) => asWritten(difference, all)),
+        })
+    } catch (error) {
+      if (!(error instanceof RequestFault)) throw error
+      plan.faults.push(...faultsAt(entry.path, error.errors))
+    }
+  }
+  for (const one of deleted)
+    plan.steps.push({ ...one, action: 'delete', customer: customerOf(one.owner), path: '', differences: [] })
+  return plan
+}
+
+export const faultsAt = (path: string, faults: readonly Fault[]): Fault[] =>
+  faults.map(({ field, message }) => ({ field: `${path}.${writtenPath(field)}`, message }))
+
+/** By name. Null: its entry is invalid. */
+type Levels = Map<string, Fields | null>
+
+/** A file stays valid when a maintenance window in it has passed. */
+const isOverAlready = ({ list, entry, before }: Match, nowMs: number): boolean =>
+  list === 'maintenance_windows' && before === undefined && Date.parse(`${entry.fields?.ends_at}`) <= nowMs
+
+function withIds(fields: Fields, owner: string | null, directory: Directory): Fields {
+  const faults: Fault[] = []
+  const resolved = mapReferences(fields, (text, reference, field) => {
+    const found = directory.find(reference.list, reference.owner ?? owner, text)
+    if ('id' in found) return found.id
+    faults.push({ field, message: found.fault })
+    return text
+  })
+  if (faults.length > 0) throw new RequestFault(faults)
+  return resolved
+}
+
+/** A file may name a customer only to list its monitors, so what it leaves out is kept. */
+function completeCustomer(given: Fields, before: Fields | undefined, levels: Levels): Fields {
+  const fields: Fields = { country: null, ...before, ...given }
+  const asked = fields.service_level
+  if (typeof asked !== 'string') throw fieldFault('service_level', 'is missing: a new customer needs one')
+  const names = [...levels.keys()]
+  const service_level = levels.has(asked) ? asked : names.find((name) => nameKey(name) === nameKey(asked))
+  if (service_level === undefined)
+    throw fieldFault('service_level', `names no service level: "${asked}" is unknown or being deleted`)
+  return { ...fields, service_level }
+}
+
+/** What a customer's key may do: manage its own things, but neither its contract nor the team's policy. */
+function withinRights(list: List, given: Fields, before: Fields | undefined): Fields {
+  if (list === 'monitors') return { ...given, team_policy_id: before?.team_policy_id ?? null }
+  if (list !== 'customers') return given
+  if (before === undefined) throw fieldFault('name', 'is not the customer that this key belongs to')
+  const changed = ['service_level', 'country'].find((name) => given[name] !== before[name])
+  if (changed !== undefined) throw fieldFault(changed, 'can only be changed by the operator')
+  return before
+}
+
+function asWritten({ field, from, to }: Difference, directory: Directory): Difference {
+  const member = field.split('.').at(-1) ?? ''
+  const written = (value: unknown) =>
+    withWrittenNames(mapReferences({ [member]: value }, (id) => directory.nameOf(id))[member])
+  return { field: writtenPath(field), from: written(from), to: written(to) }
+}

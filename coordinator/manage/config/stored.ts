@@ -1,0 +1,60 @@
+/** The stored configuration, in the form in which it is compared and exported. */
+import { isoTime } from '../../../common/durations.ts'
+import type { List, Stored } from '../../core/config/entries.ts'
+import {
+  type Owned,
+  readCustomers,
+  readLevels,
+  readOwned,
+  readSecretsOf,
+} from '../../store/config/snapshot.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Whose } from '../../store/db/listing.ts'
+import type { Tx } from '../actor.ts'
+
+const entriesOf = (list: List, rows: readonly (Omit<Owned, 'customer_id'> & Partial<Owned>)[]): Stored[] =>
+  rows.map(({ id, customer_id = null, ...fields }) => ({
+    list,
+    owner: customer_id,
+    id,
+    name: fields.name,
+    fields,
+  }))
+
+/** The service levels, and the customers that `whose` may see. */
+export const loadUnowned = async (sql: Sql, whose: Whose): Promise<Stored[]> => [
+  ...entriesOf('service_levels', await readLevels(sql)),
+  ...entriesOf('customers', await readCustomers(sql, whose)),
+]
+
+/** Maintenance that is over, or whose monitors are all deleted, is history and not configuration. */
+export async function loadOwned(sql: Sql, owners: string[], nowMs: number): Promise<Stored[]> {
+  const { maintenance_windows, ...lists } = await readOwned(sql, owners)
+  const monitorIds = new Set(lists.monitors.map(({ id }) => id))
+  const windows = maintenance_windows
+    .filter(({ schedule }) => schedule.kind === 'weekly' || schedule.ends_ms > nowMs)
+    .map(({ schedule, monitor_ids, ...window }) => ({
+      ...window,
+      monitor_ids: monitor_ids?.filter((id) => monitorIds.has(id)) ?? null,
+      ...(schedule.kind === 'weekly'
+        ? { weekly: schedule.weekly }
+        : { starts_at: isoTime(schedule.starts_ms), ends_at: isoTime(schedule.ends_ms) }),
+    }))
+    .filter(({ monitor_ids }) => monitor_ids?.length !== 0)
+  return Object.entries({ ...lists, maintenance_windows: windows }).flatMap(([list, rows]) =>
+    entriesOf(list as List, rows),
+  )
+}
+
+/** A secret in the clear. Undefined: there is none. Null: its key is missing. */
+export type OpenSecret = (id: string) => string | null | undefined
+
+export async function loadSecrets({ sql, secretKeys }: Tx, owners: string[]): Promise<OpenSecret> {
+  const secrets = new Map((await readSecretsOf(sql, owners)).map((secret) => [secret.id, secret]))
+  if (secrets.size === 0) return () => undefined
+  const keys = secretKeys()
+  return (id) => {
+    const secret = secrets.get(id)
+    return secret && (keys.ids.includes(secret.key_id) ? keys.decrypt(secret) : null)
+  }
+}

@@ -1,0 +1,111 @@
+/**
+ * Creates and changes monitors by the thousand. The plan has checked their rules, so this leaves out what
+ * `createMonitor` and `changeMonitor` read for each one, and sends the statements without waiting in turn.
+ */
+import { MailscoutError } from '../../../common/errors.ts'
+import { uuidv7 } from '../../../common/runtime.ts'
+import { secretsOf } from '../../../common/wire/assignment.ts'
+import { type MonitorSettings, settingsOf } from '../../contract/monitor-settings.ts'
+import { differences } from '../../core/config/differences.ts'
+import { setTeamPolicy } from '../../store/access/team.ts'
+import { amendPaging } from '../../store/alerts/incident-steps.ts'
+import { requestEvaluations, writeSettings } from '../../store/config/monitor-changes.ts'
+import { announce, announceAll } from '../../store/db/announce.ts'
+import { insertMonitor, lockMonitorForChange } from '../../store/monitors/monitors.ts'
+import type { MonitorKey } from '../../store/monitors/pauses.ts'
+import { deleteSecrets } from '../../store/monitors/secrets.ts'
+import { type Actor, audit, type Tx } from '../actor.ts'
+import { showTarget, takeTarget } from '../login.ts'
+import { needsReassignment } from '../monitor-rules.ts'
+import { keepPassword, type NewMonitorRequest } from '../monitors.ts'
+import { goesElsewhere } from '../target-identity.ts'
+import type { Step } from './plan.ts'
+
+type WithTeam = { team_policy_id: string | null }
+type Given = Required<NewMonitorRequest> & WithTeam
+type Before = MonitorSettings & WithTeam
+
+/** Enough to keep the database busy, and few enough to let other work of this process run in between. */
+const atOnce = 50
+
+/** Waits for all of a group even if one fails: a statement sent after the rollback would be committed. */
+export async function inGroups<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
+  for (let first = 0; first < items.length; first += atOnce)
+    for (const outcome of await Promise.allSettled(items.slice(first, first + atOnce).map(work)))
+      if (outcome.status === 'rejected') throw outcome.reason
+}
+
+/** Whether it gets another target, which resets its state and closes its incident. */
+export function isMoved({ fields, before }: Step): boolean {
+  const { kind, target } = fields as Given
+  return (
+    before !== undefined &&
+    goesElsewhere((before as Before).target, takeTarget(kind, target, () => '').target)
+  )
+}
+
+/** Returns its id. */
+export async function writeNewMonitor(tx: Tx, actor: Actor, step: Step): Promise<string> {
+  const { team_policy_id, ...given } = step.fields as Given
+  const key = { id: uuidv7(tx.runtime), customer_id: step.owner ?? '' }
+  const taken = takeTarget(given.kind, given.target, () => uuidv7(tx.runtime))
+  const monitor = settingsOf({ ...given, target: taken.target })
+  await keepPassword(tx, key.customer_id, taken)
+  await insertMonitor(tx.sql, { ...monitor, ...key })
+  if (team_policy_id !== null) await setTeamPolicy(tx.sql, key.id, team_policy_id)
+  const detail = { ...monitor, ...(team_policy_id && { team_policy_id }), target: showTarget(monitor.target) }
+  await audit(tx, actor, 'monitor.create', key, detail)
+  return key.id
+}
+
+/** For a monitor that is not moved. `finishMonitors` must follow. */
+export async function writeChangedMonitor(tx: Tx, actor: Actor, step: Step): Promise<void> {
+  const [given, before] = [step.fields as Given, step.before as Before]
+  const key = keyOf(step)
+  const current = await lockMonitorForChange(tx.sql, key.customer_id, key.id)
+  if (current === undefined || differences(settingsOf(current), settingsOf(before)).length > 0)
+    throw new MailscoutError('CONFLICT', `The monitor "${before.name}" was changed meanwhile: try again`)
+  const taken = takeTarget(given.kind, given.target, () => uuidv7(tx.runtime), before.target)
+  const after = settingsOf({ ...given, target: taken.target })
+  await keepPassword(tx, key.customer_id, taken)
+  await writeSettings(tx.sql, { ...after, ...key }, needsReassignment(before, after))
+  const { team_policy_id } = given
+  if (team_policy_id !== before.team_policy_id) await setTeamPolicy(tx.sql, key.id, team_policy_id)
+  const unused = secretsOf(before).filter((secret) => !secretsOf(after).includes(secret))
+  await deleteSecrets(tx.sql, key.customer_id, unused)
+  const changed = Object.entries({ ...after, team_policy_id, target: showTarget(after.target) }).filter(
+    ([name, value]) =>
+      differences(name === 'target' ? showTarget(before.target) : step.before?.[name], value).length > 0,
+  )
+  await audit(tx, actor, 'monitor.change', key, {
+    ...Object.fromEntries(changed),
+    ...(taken.secret && { password_changed: true }),
+  })
+}
+
+/** Takes the locks that alerting waits for, so call it just before the commit. */
+export async function finishMonitors({ sql }: Tx, steps: readonly Step[]): Promise<void> {
+  if (steps.length === 0) return
+  const live = steps.map((step) => ({ kind: 'monitor' as const, ...keyOf(step) }))
+  await announceAll(sql, 'live', live)
+  await announce(sql, 'assign')
+  await announce(sql, 'judge')
+  const changed = steps.filter(({ action }) => action === 'change')
+  await requestEvaluations(sql, changed.map(keyOf))
+  const alertingOthers = changed.filter(({ fields, before }) =>
+    ['escalation_policy_id', 'mail_system_id', 'team_policy_id'].some(
+      (name) => fields[name] !== before?.[name],
+    ),
+  )
+  await inGroups(
+    [...Map.groupBy(alertingOthers.map(keyOf), (key) => key.customer_id)],
+    ([customerId, keys]) =>
+      amendPaging(
+        sql,
+        customerId,
+        keys.map(({ id }) => id),
+      ),
+  )
+}
+
+const keyOf = ({ id, owner }: Step): MonitorKey => ({ id, customer_id: owner ?? '' })

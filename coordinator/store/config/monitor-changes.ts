@@ -1,0 +1,37 @@
+/**
+ * `replaceMonitor` in two parts, for a transaction that changes thousands. Results and evaluation wait for a
+ * monitor's state row, but not for its settings, so the state rows are touched last and all at once.
+ */
+import type { MonitorSettings } from '../../contract/monitor-settings.ts'
+import type { Sql } from '../db/connection.ts'
+import type { MonitorKey } from '../monitors/pauses.ts'
+
+/** For a monitor whose target still leads to the same place. */
+export async function writeSettings(
+  sql: Sql,
+  { id, customer_id, ...settings }: MonitorSettings & MonitorKey,
+  reassign: boolean,
+): Promise<void> {
+  await sql`
+    update monitors set ${sql(settings)}
+      ${reassign ? sql`, generation = generation + 1, assign_at = now()` : sql``}
+    where customer_id = ${customer_id} and id = ${id}`
+}
+
+/** Well below the rate of evaluation, so that no outage queues behind healthy monitors. */
+const quietPerSecond = 50
+
+/** Locks in the same order as result ingestion, so that the two cannot deadlock. */
+export async function requestEvaluations(sql: Sql, monitors: readonly MonitorKey[]): Promise<void> {
+  if (monitors.length === 0) return
+  await sql`
+    with locked as (
+      select s.customer_id, s.monitor_id, changed.place
+      from unnest(${monitors.map((one) => one.customer_id)}::uuid[], ${monitors.map((one) => one.id)}::uuid[])
+        with ordinality as changed (customer_id, monitor_id, place)
+      join monitor_states s using (customer_id, monitor_id)
+      order by s.customer_id, s.monitor_id for no key update of s)
+    update monitor_states s set judge_at = least(s.judge_at, clock_timestamp() + interval '1 second' *
+      case when s.decision in ('up', 'pending') then l.place::float8 / ${quietPerSecond} else 0 end)
+    from locked l where s.customer_id = l.customer_id and s.monitor_id = l.monitor_id`
+}

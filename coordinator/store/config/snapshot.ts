@@ -1,0 +1,63 @@
+/** Everything that a configuration describes, read in one statement per table. */
+import type { ShownDestination } from '../../channels/stored-destination.ts'
+import type { MonitorSettings } from '../../contract/monitor-settings.ts'
+import type { Schedule } from '../../core/maintenance.ts'
+import type { ServiceLevel } from '../access/service-levels.ts'
+import type { EscalationPolicyRow } from '../alerts/escalation-policies.ts'
+import type { Sql } from '../db/connection.ts'
+import { ofCustomer, only, type Whose } from '../db/listing.ts'
+import { settingColumns } from '../monitors/monitors.ts'
+import type { EncryptedSecret } from '../monitors/secrets.ts'
+
+type Named = { id: string; name: string }
+export type Owned = Named & { customer_id: string }
+
+/** False if somebody else is changing this configuration. It is held until the transaction ends. */
+export async function tryLockConfig(sql: Sql, whose: Whose): Promise<boolean> {
+  const rows = await sql<{ locked: boolean }[]>`
+    select pg_try_advisory_xact_lock(hashtextextended(${`config ${whose}`}, 0)) as locked`
+  return only(rows).locked
+}
+
+export const readLevels = (sql: Sql) => sql<(ServiceLevel & Named)[]>`
+  select id, name, vantages, quorum, period_min_s, mode, channels, sms_per_day, monitors_max, team_policy_id
+  from service_levels order by name`
+
+export const readCustomers = (sql: Sql, whose: Whose) =>
+  sql<(Named & { service_level: string; country: string | null })[]>`
+    select c.id, c.name, l.name as service_level, c.country
+    from customers c join service_levels l on l.id = c.service_level_id
+    where ${ofCustomer(sql, whose, 'c.id')} and c.deleted_at is null order by c.name, c.id`
+
+export async function countMonitorsOf(sql: Sql, owners: string[]): Promise<number> {
+  const rows = await sql<{ count: number }[]>`
+    select coalesce(sum(monitors), 0)::int8 as count from monitor_counts
+    where customer_id = any(${owners}::uuid[])`
+  return only(rows).count
+}
+
+export async function readOwned(sql: Sql, owners: string[]) {
+  const isOwned = () => sql`customer_id = any(${owners}::uuid[])`
+  return {
+    contacts: await sql<(Owned & { methods: (ShownDestination & { id: string })[] })[]>`
+      select id, customer_id, name, array(
+        select jsonb_build_object('id', m.id, 'kind', m.kind, 'address', m.address, 'options', m.options)
+        from contact_methods m where m.customer_id = c.customer_id and m.contact_id = c.id
+        order by m.id) as methods
+      from contacts c where ${isOwned()} order by name, id`,
+    escalation_policies: await sql<EscalationPolicyRow[]>`
+      select id, customer_id, name, steps, repeat, remind_after_s, warnings, escalate_warnings
+      from escalation_policies where ${isOwned()} order by name, id`,
+    mail_systems: await sql<Owned[]>`
+      select id, customer_id, name from mail_systems where ${isOwned()} order by name, id`,
+    monitors: await sql<(Owned & MonitorSettings & { team_policy_id: string | null })[]>`
+      select m.id, m.customer_id, ${settingColumns(sql)}, m.team_policy_id
+      from monitors m where ${isOwned()} and deleted_at is null order by name, id`,
+    maintenance_windows: await sql<(Owned & { monitor_ids: string[] | null; schedule: Schedule })[]>`
+      select id, customer_id, name, monitor_ids, schedule
+      from maintenance_windows where ${isOwned()} and valid_until is null order by name, id`,
+  }
+}
+
+export const readSecretsOf = (sql: Sql, owners: string[]) => sql<EncryptedSecret[]>`
+  select customer_id, id, key_id, box from secrets where customer_id = any(${owners}::uuid[])`
