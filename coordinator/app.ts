@@ -27,6 +27,7 @@ import { startHub } from './hub/server.ts'
 import { type CoordinatorKeys, loadCoordinatorKeys } from './keys.ts'
 import type { ManageContext } from './manage/actor.ts'
 import { setUpFirstStart } from './manage/first-start.ts'
+import { startImportWorker } from './manage/imports/worker.ts'
 import { createSignInLink } from './manage/sign-in-links.ts'
 import { createMetrics } from './metrics.ts'
 import type { Stop } from './repeat.ts'
@@ -185,7 +186,7 @@ async function startOnce(options: CoordinatorOptions, settings: InstallationSett
       secretKeys,
       retentionDays: config.retentionDays,
     })
-    stops.push(workers.stop)
+    stops.push(workers.stop, startImportWorker(managing).stop)
     const builtIn = options.oneHost && new BuiltInProbe(options.oneHost.probe, managing)
     await serve(context, { config, keys, secretKeys, settings, publicUrl, builtIn }, stops)
     if (builtIn) stops.push(builtIn.start())

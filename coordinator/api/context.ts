@@ -43,6 +43,8 @@ declare module 'fastify' {
   interface FastifyContextConfig {
     /** What the caller's key must be allowed to do. Every route under /v1 says so. */
     needs?: Needs
+    /** The body is a whole file, and the route limits the size of its parts itself. */
+    takesFile?: true
   }
 }
 

@@ -17,14 +17,14 @@ const textLengthMax = 1000
 const longTexts: readonly (string | undefined)[] = ['ca', 'private_key', 'refresh_token']
 
 export function limitRequestSize(app: ApiServer): void {
-  app.addHook('preValidation', async ({ query, body }) => {
-    const fault = sizeFault(query, 'query') ?? sizeFault(body, 'body')
+  app.addHook('preValidation', async ({ query, body, routeOptions }) => {
+    const fault = sizeFault(query, 'query') ?? sizeFault(routeOptions.config.takesFile ? {} : body, 'body')
     if (fault !== undefined) throw new RequestFault([fault])
   })
 }
 
 /** The first place where `whole` exceeds a limit. `name` is what a fault of the whole is called. */
-function sizeFault(whole: unknown, name: string): FieldFault | undefined {
+export function sizeFault(whole: unknown, name: string): FieldFault | undefined {
   let values = 0
   const visit = (value: unknown, path: readonly string[]): FieldFault | undefined => {
     const fault = (message: string) => ({ field: path.join('.') || name, message })

@@ -38,6 +38,7 @@ import { registerSmsTests } from './alerts/sms-tests.ts'
 import { registerTestMessages } from './alerts/test-messages.ts'
 import { takeJsonOnly } from './body.ts'
 import { registerCallbacks } from './callbacks/routes.ts'
+import { registerImports } from './config/imports.ts'
 import { withConnectionShares } from './connection-share.ts'
 import type { ApiContext, ApiServer } from './context.ts'
 import { serveDashboard } from './dashboard.ts'
@@ -163,6 +164,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerMonitors(app, context)
   registerMonitorPreview(app, context)
   registerDiscoveries(app, context)
+  registerImports(app, context)
   registerPauses(app, context)
   registerMailSystems(app, context)
   registerMonitorMetrics(app, context)

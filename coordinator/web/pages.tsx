@@ -10,6 +10,7 @@ import { contacts } from './setup/contacts.tsx'
 import { customers } from './setup/customers.tsx'
 import { FirstMail } from './setup/first-mail.tsx'
 import { FirstRun } from './setup/first-run.tsx'
+import { ImportPage } from './setup/import/page.tsx'
 import { mailSystems } from './setup/mail-systems.tsx'
 import { maintenanceWindows } from './setup/maintenance-windows.tsx'
 import { MonitorSettings } from './setup/monitor-settings.tsx'
@@ -44,7 +45,11 @@ const ofCollection = <T extends { id: string; name: string | null }>(
   View: () => <CollectionPages of={of} />,
 })
 
-const ofCustomers = [ofCollection(customers, operators), ofCollection(serviceLevels, operators)]
+const ofCustomers = [
+  ofCollection(customers, operators),
+  ofCollection(serviceLevels, operators),
+  { path: 'import', title: 'Import', isFor: (me: Me) => me.scope === 'operator', View: ImportPage },
+]
 
 /** With only one customer, its pages move to the end of the settings, where a provider adds the second. */
 const tabsFor = (hasOneCustomer: boolean) =>

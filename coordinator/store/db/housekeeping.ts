@@ -4,6 +4,7 @@
  */
 
 import { purgeIdempotencyKeys } from '../access/idempotency.ts'
+import { isExpiredImport } from '../config/imports.ts'
 import { isExpiredDiscovery } from '../monitors/discoveries.ts'
 import { purgeJunk } from '../monitors/junk-returns.ts'
 import type { Part, Sql } from './connection.ts'
@@ -30,6 +31,7 @@ const leftovers = (sql: Sql): Record<string, Part> => ({
   test_messages: sql`created_at < now() - interval '2 days'`,
   destination_states: sql`disabled_reason is null and held_until < now()`,
   discoveries: isExpiredDiscovery(sql),
+  imports: isExpiredImport(sql),
   domain_requests: sql`created_at < now() - interval '1 hour'`,
   domain_changes: sql`noticed_at < now() - interval '400 days'`,
   sessions: sql`expires_at < now()`,

@@ -38,7 +38,7 @@ export async function lockDiscoveryLoad(
   const isCustomers = customerId === null ? sql`customer_id is null` : sql`customer_id = ${customerId}`
   const load = await sql<CustomerLoad[]>`
     select count(*) filter (where ${isRunning(sql)})::int as running, count(*)::int as last_hour
-    from discoveries where ${isCustomers} and created_at > now() - interval '1 hour'`
+    from discoveries where ${isCustomers} and not for_import and created_at > now() - interval '1 hour'`
   const probes = await sql<Discoverer[]>`
     select id, coalesce(health->'abilities'->>'port_25' = 'blocked', false) as port_25_blocked,
       (select count(*)::int from discoveries where probe_id = p.id and ${isRunning(sql)}) as running

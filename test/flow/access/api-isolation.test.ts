@@ -44,7 +44,9 @@ async function populate(name: string, code: string, probe: { id: string; region:
     insert into domain_changes select gen_random_uuid(), ${id}, ${domain.id}, 'mx', ${domain.name}, '[]', '[]',
       since_at, since_at
     from incidents where id = ${incident.id}`
+  const csv = `customer,domain\n${name},${name}.example`
   const ids = {
+    imports: (await api.operator('POST', '/v1/imports', { csv })).body.id,
     domains: domain.id,
     discoveries: discovery.id,
     findings: finding,
@@ -105,6 +107,7 @@ test('the same reads show each customer its own', async () => {
       ['probes', 'readiness', 'rollout', 'service-levels', 'settings', 'sms-gateways', 'me'].includes(
         collection,
       ) ||
+      collection === 'imports' ||
       /\/(availability|counts|history|preview|progress)$/.test(url)
     )
       continue
@@ -200,6 +203,11 @@ async function snapshot(): Promise<unknown> {
   return Promise.all(lists.map(async (list) => withoutUse((await other.ask('GET', `/v1/${list}`)).body.data)))
 }
 const withoutUse = (rows: object[]) => rows.map((row) => ({ ...row, last_used_at: null }))
+
+test('only the operator has imports', async () => {
+  expect((await acme.ask('POST', '/v1/imports', { csv: 'customer,host\nx,x.example' })).status).toBe(403)
+  expect((await acme.ask('GET', `/v1/imports/${acme.ids.imports}`)).status).toBe(403)
+})
 
 test('a customer is not shown the pages that went to the operator', async () => {
   const own = (await acme.ask('GET', '/v1/pages')).body.data

@@ -7,7 +7,8 @@ import { useSession } from '../../state/session.tsx'
 import { Step } from '../steps.tsx'
 
 export function Domain() {
-  const { customer, subject } = useSession().route.params
+  const { me, route } = useSession()
+  const { customer, subject } = route.params
   return (
     <Step at="Domain">
       <div class="panel">
@@ -19,9 +20,16 @@ export function Domain() {
             location.assign(withQuery('#/monitors/new/choose', { discovery: id, customer }))
           }
           beside={
-            <a class="button" href={withQuery('#/monitors/new/single', { customer })}>
-              Add a single monitor by hand
-            </a>
+            <>
+              <a class="button" href={withQuery('#/monitors/new/single', { customer })}>
+                Add a single monitor by hand
+              </a>
+              {me.scope === 'operator' && (
+                <a class="button" href="#/import">
+                  Import a spreadsheet
+                </a>
+              )}
+            </>
           }
         >
           <Field

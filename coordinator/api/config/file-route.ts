@@ -1,0 +1,33 @@
+/** What routes share whose body is a whole file. */
+import type { FastifyError, FastifyReply, FastifyRequest } from 'fastify'
+import type { TSchema } from 'typebox'
+import { MailscoutError } from '../../../common/errors.ts'
+import type { FieldFault, RequestFault } from '../../manage/faults.ts'
+import type { Needs } from '../access/auth.ts'
+import { handleError } from '../problem.ts'
+import { sizeFault } from '../request-size.ts'
+import { validatorCompiler } from '../validation.ts'
+
+/** A body that announces more than `bodyLimit` is refused with `tooLarge` before it is read. */
+export const fileRoute = (needs: Needs, bodyLimit: number, tooLarge: string) => ({
+  config: { needs, takesFile: true as const },
+  bodyLimit,
+  errorHandler(error: FastifyError, request: FastifyRequest, reply: FastifyReply): void {
+    const told = error.statusCode === 413 ? new MailscoutError('BODY_TOO_LARGE', tooLarge) : error
+    handleError(told, request, reply)
+  },
+})
+
+export type Checked<T> = { value: T; faults?: undefined } | { value?: undefined; faults: FieldFault[] }
+
+/** Reads and checks one part of a file exactly as if it were the body of a request. */
+export function partChecker<T>(schema: TSchema): (part: unknown) => Checked<T> {
+  let validate: ReturnType<typeof validatorCompiler> | undefined
+  return (part) => {
+    const tooLarge = sizeFault(part, 'body')
+    if (tooLarge !== undefined) return { faults: [tooLarge] }
+    validate ??= validatorCompiler({ schema, httpPart: 'body', method: 'POST', url: '' })
+    const { value, error } = validate(part) as { value: T; error?: RequestFault }
+    return error === undefined ? { value } : { faults: error.errors }
+  }
+}

@@ -1,0 +1,159 @@
+/** From the cells of a table to what each row asks for, checked with the schemas of the API. */
+import { Type } from 'typebox'
+import { NewContact } from '../../contract/contacts.ts'
+import { NewCustomer } from '../../contract/customers.ts'
+import { NewDiscovery } from '../../contract/discoveries.ts'
+import { foreignPort } from '../../contract/monitor-kinds.ts'
+import { NewMonitor } from '../../contract/monitors.ts'
+import { query } from '../../contract/schemas.ts'
+import { Target } from '../../contract/target.ts'
+import { nameKey } from '../../core/config/entries.ts'
+import type { Cells } from '../../core/imports/columns.ts'
+import { noOutcome, type RowMonitor, type RowRequest, serviceTypes } from '../../core/imports/rows.ts'
+import { inUnicode } from '../../core/international-domains.ts'
+import { countries } from '../../core/sms/phone-numbers.ts'
+import type { ImportRow } from '../../store/config/imports.ts'
+import { type Checked, partChecker } from './file-route.ts'
+import type { TableRow } from './read-table.ts'
+
+class RowFault extends Error {}
+
+const { service_level, ...ofCustomer } = NewCustomer.properties
+const checkCustomer = partChecker<RowRequest['customer']>(
+  query({ ...ofCustomer, service_level: Type.Optional(service_level) }),
+)
+const checkSubject = partChecker<{ subject: string }>(NewDiscovery)
+const checkServer = partChecker<{ host: string; port?: number }>(Target)
+const checkMonitor = partChecker<RowMonitor>(NewMonitor)
+const checkContact = partChecker<NonNullable<RowRequest['contact']>>(NewContact)
+
+/** `columns`: what the table calls a field, if not by its name. */
+function valid<T>({ value, faults }: Checked<T>, columns: Record<string, string> = {}): T {
+  if (faults === undefined) return value
+  const sentences = faults.map(({ field, message }) => {
+    const name = field.split('.').at(-1) ?? ''
+    return `The ${columns[name] ?? name.replace('_', ' ')} ${message}.`
+  })
+  throw new RowFault(sentences.join(' '))
+}
+
+export function readRows(table: readonly TableRow[]): ImportRow[] {
+  const customers = new Map<string, RowRequest['customer']>()
+  return table.map(({ number, cells, surplus }) => {
+    const shown = (text = '') => text.slice(0, 200).toWellFormed()
+    const row = {
+      number,
+      customer: shown(cells.customer),
+      subject: shown(cells.domain ?? cells.address ?? cells.host),
+    }
+    try {
+      if (surplus)
+        throw new RowFault('The row has more cells than the header: put quotes around such a cell.')
+      const request = {
+        ...readMonitors(cells),
+        ...readContact(cells),
+        customer: readCustomer(cells, customers),
+      }
+      return { ...row, state: request.discover ? 'queued' : 'checking', request, outcome: noOutcome }
+    } catch (error) {
+      if (!(error instanceof RowFault)) throw error
+      return { ...row, state: 'failed', request: null, outcome: { ...noOutcome, error: error.message } }
+    }
+  })
+}
+
+const countryNames = new Intl.DisplayNames('en', { type: 'region' })
+const countryCodes = new Map<string, string>([
+  ...countries.map((code): [string, string] => [nameKey(countryNames.of(code) ?? code), code]),
+  ['uk', 'GB'],
+  ['usa', 'US'],
+])
+
+/** The rows of a customer share one object, so that it does not matter which of them gives a setting. */
+function readCustomer(cells: Cells, earlier: Map<string, RowRequest['customer']>): RowRequest['customer'] {
+  const { customer: name = '', service_level, country } = cells
+  const given = {
+    name,
+    ...(service_level && { service_level }),
+    ...(country && { country: countryCodes.get(nameKey(country)) ?? country }),
+  }
+  const customer = valid(checkCustomer(given), { name: 'customer' })
+  const shared = earlier.get(nameKey(name)) ?? customer
+  for (const setting of ['service_level', 'country'] as const)
+    if (shared[setting] && customer[setting] && nameKey(shared[setting]) !== nameKey(customer[setting]))
+      throw new RowFault(
+        `The ${setting.replace('_', ' ')} differs from ${shared[setting]} in the customer's earlier row.`,
+      )
+  earlier.set(nameKey(name), Object.assign(shared, { ...customer, ...shared }))
+  return shared
+}
+
+/** The column `contact` holds a name, or by itself the address or number. */
+function readContact({ contact, contact_email, contact_phone }: Cells): Pick<RowRequest, 'contact'> {
+  const isAlone = contact !== undefined && contact_email === undefined && contact_phone === undefined
+  const email = isAlone && contact.includes('@') ? contact : contact_email
+  const phone = isAlone && /^[+(\d][\d\s()./-]+$/.test(contact) ? contact : contact_phone
+  const methods = [
+    ...(email ? [{ kind: 'email', address: email }] : []),
+    ...(phone ? [{ kind: 'sms', address: phone }] : []),
+  ]
+  if (isAlone && methods.length === 0)
+    throw new RowFault('The contact cannot be alerted: fill in Contact email or Contact phone.')
+  if (methods.length === 0) return {}
+  const columns = { name: 'contact', address: 'contact address' }
+  return { contact: valid(checkContact({ name: contact ?? email ?? phone, methods }), columns) }
+}
+
+function readTypes(cell = ''): string[] {
+  const words = cell
+    .toLowerCase()
+    .replace(/round[\s_-]*trip/g, 'roundtrip')
+    .replace(/\bpop\b/g, 'pop3')
+  const types = [...new Set(words.split(/[\s,;/+&|]+/).filter((word) => word !== '' && word !== 'and'))]
+  if (types.includes('mailbox'))
+    throw new RowFault('A mailbox check needs a password, which an import does not take: add it afterwards.')
+  const unknown = types.find((type) => type !== 'roundtrip' && !serviceTypes.some((one) => one === type))
+  if (unknown === undefined) return types
+  const shown = unknown.slice(0, 40).toWellFormed()
+  throw new RowFault(`"${shown}" is not a monitor type: use smtp, imap, pop3 or roundtrip.`)
+}
+
+function readMonitors(cells: Cells): Pick<RowRequest, 'monitors' | 'discover'> {
+  const types = readTypes(cells.types)
+  const services = serviceTypes.filter((type) => types.includes(type))
+  const subjectIn = (column: 'domain' | 'address') =>
+    cells[column] && valid(checkSubject({ subject: cells[column] }), { subject: column }).subject
+  // Beside a domain, a column named Address often holds the street.
+  const address = cells.address?.includes('@') || !cells.domain ? subjectIn('address') : undefined
+  const subject = subjectIn('domain') ?? address
+  const monitors = types.includes('roundtrip') ? [roundTrip(address ?? subject)] : []
+  if (types.length > 0 && services.length === 0) {
+    if (cells.host ?? cells.port) throw new RowFault('A round trip is sent to the MX: remove host and port.')
+    return { monitors }
+  }
+  if (cells.host !== undefined) return { monitors: [...monitors, ...serviceChecks(cells, services)] }
+  if (cells.port !== undefined) throw new RowFault('The port needs a host.')
+  if (subject === undefined) throw new RowFault('The row has no domain, address or host.')
+  return { monitors, discover: { domain: subject.slice(subject.lastIndexOf('@') + 1), types: services } }
+}
+
+const monitor = (name: string, kind: string, target: object): RowMonitor =>
+  valid(checkMonitor({ name: [...name].slice(0, 120).join(''), kind, target }))
+
+function roundTrip(address: string | undefined): RowMonitor {
+  if (!address?.includes('@'))
+    throw new RowFault('A round trip needs the address that its responder answers, like scout@acme.example.')
+  return monitor(`Round trip ${inUnicode(address.split('@')[1] ?? '')}`, 'roundtrip', { address })
+}
+
+function serviceChecks(cells: Cells, asked: readonly string[]): RowMonitor[] {
+  // Spreadsheets may save a whole number as 25.0.
+  const typedPort = cells.port?.replace(/[.,]0{1,2}$/, '')
+  const server = valid(checkServer({ host: cells.host, ...(typedPort && { port: typedPort }) }))
+  const { host, port } = server
+  if (port !== undefined && asked.length > 1)
+    throw new RowFault('A port fits only one monitor type: use one row for each type.')
+  const kinds = asked.length > 0 ? asked : [(port && foreignPort('smtp', port)) || 'smtp']
+  const place = `${inUnicode(host)}${port === undefined ? '' : `:${port}`}`
+  return kinds.map((kind) => monitor(`${kind.toUpperCase()} ${place}`, kind, server))
+}

@@ -1,0 +1,46 @@
+/** Which probes look up the domains of an import, and which of their proposals become monitors. */
+import { discoveriesPerProbeMax } from '../../../common/limits.ts'
+import type { Discoverer } from '../discovery/admission.ts'
+import type { Advice, Proposal } from '../discovery/proposal.ts'
+import type { RowMonitor, ServiceType } from './rows.ts'
+
+/** The other places stay free for people who add a monitor meanwhile. */
+export const importDiscoveriesPerProbe = discoveriesPerProbeMax - 2
+
+/** One probe id for each free place, spread evenly. A probe without port 25 would miss every MX. */
+export function freePlaces(probes: readonly Discoverer[]): string[] {
+  const open = probes.filter(({ port_25_blocked }) => !port_25_blocked)
+  return Array.from({ length: importDiscoveriesPerProbe }, (_, place) =>
+    (open.length > 0 ? open : probes).filter(({ running }) => running <= place).map(({ id }) => id),
+  ).flat()
+}
+
+/** Only what answered with a trusted certificate is taken: nobody reviews each proposal. */
+export function chooseProposals(
+  { proposals, advice }: { proposals: readonly Proposal[]; advice: readonly Advice[] },
+  types: readonly ServiceType[],
+): { monitors: RowMonitor[]; left_out: string[] } {
+  const asked = proposals.filter(
+    ({ monitor }) => types.length === 0 || types.some((one) => one === monitor.kind),
+  )
+  const chosen = asked.filter(({ recommended }) => recommended)
+  const missing: string[] = []
+  for (const type of types.filter((type) => !chosen.some(({ monitor }) => monitor.kind === type))) {
+    const working = asked.find(({ monitor, status }) => monitor.kind === type && status === 'ok')
+    if (working === undefined) missing.push(`No working ${type.toUpperCase()} server was found.`)
+    else chosen.push(working)
+  }
+  const others = asked
+    .filter((proposal) => !chosen.includes(proposal))
+    .map(({ monitor, status, detail }) => {
+      const why = status === 'ok' ? 'It works, but another check covers this service.' : detail
+      return `${monitor.name}: ${why}`
+    })
+  const obstacles = advice.filter(({ code }) =>
+    ['no_mx', 'port_25_blocked', 'private_address'].includes(code),
+  )
+  return {
+    monitors: chosen.map(({ monitor }) => monitor),
+    left_out: [...obstacles.map(({ text }) => text), ...missing, ...others],
+  }
+}

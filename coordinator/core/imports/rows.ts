@@ -1,0 +1,44 @@
+/**
+ * A row of an import, and its states.
+ *
+ *   queued ─► discovering ─► checking ─► ready ─(started)─► imported
+ *
+ * A row that names its servers begins at `checking`, the dry run behind the preview. Any state can lead to
+ * `failed`.
+ */
+import type { Kind } from '../../../common/wire/assignment.ts'
+
+export const rowStates = ['queued', 'discovering', 'checking', 'ready', 'imported', 'failed'] as const
+export type RowState = (typeof rowStates)[number]
+
+export const importRowsMax = 1000
+export const importBytesMax = 1024 * 1024
+
+export const serviceTypes = ['smtp', 'imap', 'pop3'] as const
+export type ServiceType = (typeof serviceTypes)[number]
+
+export type RowMonitor = { name: string; kind: Kind; target: object }
+
+export type RowRequest = {
+  customer: { name: string; service_level?: string; country?: string }
+  contact?: { name: string; methods: { kind: 'sms' | 'email'; address: string }[] }
+  monitors: RowMonitor[]
+  /** No `types`: whatever is recommended. */
+  discover?: { domain: string; types: ServiceType[]; is_repeated?: boolean }
+  /** What the discovery found and did not choose. */
+  left_out?: string[]
+}
+
+/** Sentences and labels for people. In a preview, `created` is what would be created. */
+export type RowOutcome = { created: string[]; existing: string[]; left_out: string[]; error: string | null }
+
+export const noOutcome: RowOutcome = { created: [], existing: [], left_out: [], error: null }
+
+export const importStates = ['preparing', 'ready', 'importing', 'done'] as const
+
+export function importState(isStarted: boolean, rows: readonly { state: RowState }[]) {
+  const isAnyIn = (...states: RowState[]) => rows.some(({ state }) => states.includes(state))
+  const isPreparing = isAnyIn('queued', 'discovering', 'checking')
+  if (!isStarted) return isPreparing ? 'preparing' : 'ready'
+  return isPreparing || isAnyIn('ready') ? 'importing' : 'done'
+}

@@ -1,0 +1,92 @@
+/** What a row adds to the stored configuration. An import never changes or deletes anything. Pure. */
+import type { MonitorTarget } from '../../../common/wire/assignment.ts'
+import { completeTarget } from '../../contract/monitor-kinds.ts'
+import {
+  type Desired,
+  type Entry,
+  type Fields,
+  type List,
+  nameKey,
+  nouns,
+  type Stored,
+} from '../../core/config/entries.ts'
+import type { RowMonitor, RowRequest } from '../../core/imports/rows.ts'
+import { goesElsewhere } from '../target-identity.ts'
+
+const nameLengthMax = 120
+
+export const label = (list: List, name: string): string => `${nouns[list]} ${name}`
+
+const entry = (path: string, fields: Fields & { name: string }): Entry => ({
+  path,
+  name: fields.name,
+  fields,
+})
+
+/** Enough to load what the row's customer has. */
+export const customerOnly = ({ customer: { name } }: RowRequest): Desired => ({
+  customers: [{ ...entry('customer', { name }), lists: {} }],
+})
+
+export function desiredOf(
+  { customer, contact, monitors }: RowRequest,
+  serviceLevel: string,
+  stored: readonly Stored[],
+): { desired: Desired; existing: string[]; left_out: string[] } {
+  const isNamed = (name: string) => (one: { name: string }) => nameKey(one.name) === nameKey(name)
+  const known = stored.filter(({ list }) => list === 'customers').find(isNamed(customer.name))
+  const owned = (wanted: List) => stored.filter(({ list, owner }) => list === wanted && owner === known?.id)
+  const existing = known ? [label('customers', known.name)] : []
+  const unlessStored = (list: List, one: Entry): Entry[] => {
+    const same = owned(list).find(isNamed(one.name))
+    if (same !== undefined) existing.push(label(list, same.name))
+    return same === undefined ? [one] : []
+  }
+  const policy = contact && {
+    name: shortened(`Alert ${contact.name}`, nameLengthMax),
+    steps: [{ after_s: 0, contact_ids: [contact.name] }],
+  }
+  const alerting = contact &&
+    policy && {
+      contacts: unlessStored('contacts', entry('contact', contact)),
+      escalation_policies: unlessStored('escalation_policies', entry('contact', policy)),
+    }
+  const taken = owned('monitors').map(({ fields }) => fields as RowMonitor)
+  const added: Entry[] = []
+  for (const monitor of monitors) {
+    const same = taken.find((other) => testsTheSame(monitor, other))
+    if (same !== undefined) existing.push(label('monitors', same.name))
+    else {
+      const named = { ...monitor, name: freeName(monitor.name, taken) }
+      taken.push(named)
+      added.push(entry(`monitors.${added.length}`, { ...named, escalation_policy_id: policy?.name ?? null }))
+    }
+  }
+  const left_out = (['service_level', 'country'] as const)
+    .filter((name) => known && customer[name] && nameKey(customer[name]) !== nameKey(`${known.fields[name]}`))
+    .map((name) => `The customer exists, so its ${name.replace('_', ' ')} is not changed.`)
+  if (policy && added.length < monitors.length && alerting?.escalation_policies.length)
+    left_out.push(`Monitors that exist keep their escalation policy, and do not get "${policy.name}".`)
+  const own = known ? { name: known.name } : { service_level: serviceLevel, ...customer }
+  const desired = { customers: [{ ...entry('customer', own), lists: { ...alerting, monitors: added } }] }
+  return { desired, existing, left_out }
+}
+
+/** By target and not by name, so that a monitor is recognized after it was renamed or given a login. */
+function testsTheSame(one: RowMonitor, other: RowMonitor): boolean {
+  const placeOf = ({ kind, target }: RowMonitor) => {
+    const { auth: _, ...place } = target as { auth?: object }
+    return completeTarget(kind, place as MonitorTarget)
+  }
+  return one.kind === other.kind && !goesElsewhere(placeOf(one), placeOf(other))
+}
+
+function freeName(wanted: string, taken: readonly { name: string }[]): string {
+  const names = new Set(taken.map(({ name }) => nameKey(name)))
+  let name = wanted
+  for (let count = 2; names.has(nameKey(name)); count++)
+    name = `${shortened(wanted, nameLengthMax - 10)} (${count})`
+  return name
+}
+
+const shortened = (text: string, length: number): string => [...text].slice(0, length).join('')

@@ -1,0 +1,139 @@
+/**
+ * Moves the rows of imports on. Each step is a transaction, so any coordinator continues where another one
+ * stopped, and a row is imported completely or not at all.
+ */
+import { uuidv7 } from '../../../common/runtime.ts'
+import { propose } from '../../core/discovery/propose.ts'
+import { chooseProposals, freePlaces } from '../../core/imports/discovered.ts'
+import type { RowOutcome } from '../../core/imports/rows.ts'
+import { startWorker, type Worker } from '../../flow/worker.ts'
+import {
+  advanceRow,
+  claimAbandonedRows,
+  claimDiscoveredRows,
+  claimQueuedRows,
+  hasRowsIn,
+  lockRow,
+  nextRowToApply,
+  type OpenRow,
+  startRowDiscovery,
+} from '../../store/config/imports.ts'
+import { tryLockConfig } from '../../store/config/snapshot.ts'
+import { announce } from '../../store/db/announce.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import { dryRun } from '../../store/db/dry-run.ts'
+import { isConnectionFault, isLostRace } from '../../store/db/faults.ts'
+import { insertDiscovery, lockDiscoveryLoad, readFleetAbilities } from '../../store/monitors/discoveries.ts'
+import type { ManageContext } from '../actor.ts'
+import { applyConfig, loadSnapshot } from '../config/apply.ts'
+import { type FieldFault, RequestFault } from '../faults.ts'
+import { customerOnly, desiredOf, label } from './desired-row.ts'
+
+export const startImportWorker = (context: ManageContext): Worker =>
+  startWorker({
+    ...{ name: 'imports', concurrency: 1, runtime: context.runtime, logger: context.logger },
+    runOne: () => advanceImports(context),
+    nextDue: async () => null,
+  })
+
+/** False if there was nothing to do. */
+export async function advanceImports(context: ManageContext): Promise<boolean> {
+  const { system } = context.database
+  const took = (await hasRowsIn(system, 'discovering')) && (await system.begin(takeReports))
+  const asked = (await hasRowsIn(system, 'queued')) && (await system.begin((sql) => askProbes(context, sql)))
+  return (await applyNextRow(context)) || took || asked
+}
+
+const fail = (sql: Sql, row: OpenRow, error: string, left_out = row.outcome.left_out) =>
+  advanceRow(sql, row, { state: 'failed', outcome: { created: [], existing: [], left_out, error } })
+
+async function askProbes({ runtime }: ManageContext, sql: Sql): Promise<boolean> {
+  const { probes } = await lockDiscoveryLoad(sql, null)
+  if (probes.length === 0) {
+    for (const row of await claimAbandonedRows(sql))
+      await fail(sql, row, 'No connected probe can look up the domain: start a probe, or give the host.')
+    return false
+  }
+  const places = freePlaces(probes)
+  const rows = await claimQueuedRows(sql, places.length)
+  for (const [index, row] of rows.entries()) {
+    const [id, probe_id = '', subject = ''] = [uuidv7(runtime), places[index], row.request.discover?.domain]
+    await insertDiscovery(sql, { id, customer_id: null, probe_id, subject })
+    await startRowDiscovery(sql, row, id)
+    await announce(sql, 'probe', { probe_id, discoveries: true })
+  }
+  return rows.length > 0
+}
+
+async function takeReports(sql: Sql): Promise<boolean> {
+  const rows = await claimDiscoveredRows(sql)
+  const fleet = rows.length === 0 ? [] : await readFleetAbilities(sql)
+  for (const { report, probe_id, ...row } of rows) {
+    const { request, outcome } = row
+    const { domain: subject = '', types = [], is_repeated } = request.discover ?? {}
+    if (report === null || probe_id === null || report.refusal !== undefined) {
+      // Once more, because a restart of the probe or the coordinator can lose a report.
+      const again = { ...request, discover: { domain: subject, types, is_repeated: true } }
+      if (is_repeated)
+        await fail(sql, row, report?.refusal ?? 'The probe did not answer. Import the row again.')
+      else await advanceRow(sql, row, { state: 'queued', outcome, request: again })
+      continue
+    }
+    const { monitors: found, left_out } = chooseProposals(
+      propose({ subject, probe_id, report }, fleet),
+      types,
+    )
+    const monitors = [...request.monitors, ...found]
+    if (monitors.length === 0)
+      await fail(sql, row, 'No working mail server was found: check the domain, or give the host.', left_out)
+    else
+      await advanceRow(sql, row, {
+        state: 'checking',
+        request: { ...request, monitors, left_out },
+        outcome: { ...outcome, left_out },
+      })
+  }
+  return rows.length > 0
+}
+
+/** The preview is the same change as the import, rolled back. */
+async function applyNextRow(context: ManageContext): Promise<boolean> {
+  const { system } = context.database
+  const row = await nextRowToApply(system)
+  if (row === undefined) return false
+  const apply = async (sql: Sql): Promise<RowOutcome | undefined> => {
+    if (!(await tryLockConfig(sql, null)) || !(await lockRow(sql, row))) return undefined
+    const tx = { ...context, sql }
+    const snapshot = await loadSnapshot(tx, row.actor, customerOnly(row.request))
+    const { desired, existing, left_out } = desiredOf(row.request, row.service_level, snapshot.stored)
+    const { steps } = await applyConfig(tx, row.actor, desired, snapshot)
+    const outcome = {
+      created: steps.map(({ list, name }) => label(list, name)),
+      existing,
+      left_out: [...left_out, ...(row.request.left_out ?? [])],
+      error: null,
+    }
+    await advanceRow(sql, row, { state: 'imported', outcome })
+    return outcome
+  }
+  try {
+    if (row.is_started) return (await system.begin(apply)) !== undefined
+    const outcome = await dryRun((work: (sql: Sql) => Promise<never>) => system.begin(work), apply)
+    if (outcome !== undefined) await advanceRow(system, row, { state: 'ready', outcome })
+    return outcome !== undefined
+  } catch (error) {
+    if (isConnectionFault(error) || isLostRace(error)) throw error
+    // Whatever is wrong with this row must not hold up the others.
+    if (!(error instanceof RequestFault)) context.logger.error({ err: error }, 'a row was not imported')
+    const unexpected = 'The row could not be saved: import it again. The log has the details.'
+    await fail(system, row, error instanceof RequestFault ? error.errors.map(inWords).join(' ') : unexpected)
+    return true
+  }
+}
+
+/** A row has columns, and not the fields and ids of a file. */
+function inWords({ field, message }: FieldFault): string {
+  const [owner = '', ...path] = field.split('.').filter((part) => !/^\d+$|^(target|methods)$/.test(part))
+  const what = [owner.replace(/s$/, ''), ...path].join(' ').replace('customer service_level', 'service level')
+  return `The ${what} ${message.replace(/, or give the id .*/, ' first')}.`
+}

@@ -1,0 +1,124 @@
+/** Imports and their rows. Only the operator has any. */
+import type { DiscoveryReport } from '../../../common/wire/discovery.ts'
+import type { RowOutcome, RowRequest, RowState } from '../../core/imports/rows.ts'
+import type { KeyScope } from '../../core/roles.ts'
+import type { Part, Sql } from '../db/connection.ts'
+
+type Importer = { key_id: string; scope: KeyScope; customer_id: null; name: string }
+
+export type ImportRecord = {
+  id: string
+  service_level: string
+  ignored_columns: string[]
+  actor: Importer
+  is_started: boolean
+  created_at: number
+}
+
+export type ImportRow = {
+  number: number
+  customer: string
+  subject: string
+  state: RowState
+  /** Null if the row could not be read. */
+  request: RowRequest | null
+  outcome: RowOutcome
+}
+export type OpenRow = ImportRow & { import_id: string; request: RowRequest }
+
+export const isExpiredImport = (sql: Sql): Part => sql`created_at < now() - interval '7 days'`
+
+export async function insertImport(
+  sql: Sql,
+  { id, service_level, ignored_columns, actor }: Omit<ImportRecord, 'is_started' | 'created_at'>,
+  rows: readonly ImportRow[],
+): Promise<void> {
+  await sql`
+    insert into imports (id, service_level, ignored_columns, actor)
+    values (${id}, ${service_level}, ${sql.json(ignored_columns)}, ${sql.json(actor)})`
+  await sql`
+    insert into import_rows (import_id, number, customer, subject, state, request, outcome)
+    select ${id}, r.* from jsonb_to_recordset(${sql.json(rows as never)})
+      as r (number int, customer text, subject text, state text, request jsonb, outcome jsonb)`
+}
+
+export async function findImport(sql: Sql, id: string): Promise<ImportRecord | undefined> {
+  const [row] = await sql<ImportRecord[]>`
+    select id, service_level, ignored_columns, actor, is_started, created_at from imports where id = ${id}`
+  return row
+}
+
+export const readImportRows = (sql: Sql, id: string) => sql<Omit<ImportRow, 'request'>[]>`
+  select number, customer, subject, state, outcome from import_rows where import_id = ${id} order by number`
+
+export async function markStarted(sql: Sql, id: string, actor: Importer): Promise<boolean> {
+  const { count } = await sql`
+    update imports set is_started = true, actor = ${sql.json(actor)} where id = ${id} and not is_started`
+  return count > 0
+}
+
+export async function deleteImport(sql: Sql, id: string): Promise<void> {
+  await sql`delete from imports where id = ${id}`
+}
+
+export async function hasRowsIn(sql: Sql, state: RowState): Promise<boolean> {
+  return (await sql`select from import_rows where state = ${state} limit 1`).length > 0
+}
+
+/**
+ * The queued rows, unless a probe that can run discoveries was seen lately or a coordinator has just started:
+ * probes need a moment to connect again.
+ */
+export const claimAbandonedRows = (sql: Sql) => sql<OpenRow[]>`
+  select * from import_rows where state = 'queued' and not exists (
+    select from probes where retired_at is null and 'discovery' = any(capabilities)
+      and (last_seen_at > now() - interval '2 minutes'
+        or exists (select from coordinators where started_at > now() - interval '2 minutes')))
+  for update skip locked`
+
+export const claimQueuedRows = (sql: Sql, limit: number) => sql<OpenRow[]>`
+  select * from import_rows where state = 'queued'
+  order by import_id, number limit ${limit} for update skip locked`
+
+export async function startRowDiscovery(sql: Sql, row: OpenRow, discoveryId: string): Promise<void> {
+  await sql`update discoveries set for_import = true where id = ${discoveryId}`
+  await sql`
+    update import_rows set state = 'discovering', discovery_id = ${discoveryId}
+    where import_id = ${row.import_id} and number = ${row.number}`
+}
+
+/** The rows whose discovery has a report, or will get none. */
+export const claimDiscoveredRows = (sql: Sql) =>
+  sql<(OpenRow & { probe_id: string | null; report: DiscoveryReport | null })[]>`
+    select r.*, d.probe_id, d.report from import_rows r left join discoveries d on d.id = r.discovery_id
+    where r.state = 'discovering' and (d.id is null or d.report is not null or d.answer_by <= now())
+    for update of r skip locked`
+
+/** The next row to preview or to import. It is not locked: `lockRow` does that. */
+export async function nextRowToApply(sql: Sql) {
+  const [row] = await sql<(OpenRow & Pick<ImportRecord, 'actor' | 'service_level' | 'is_started'>)[]>`
+    select r.*, i.actor, i.service_level, i.is_started from import_rows r join imports i on i.id = r.import_id
+    where r.state = 'checking' or (r.state = 'ready' and i.is_started)
+    order by r.import_id, r.number limit 1`
+  return row
+}
+
+/** False if the row has left that state, or its import was deleted. */
+export async function lockRow(sql: Sql, { import_id, number, state }: OpenRow): Promise<boolean> {
+  const rows = await sql`
+    select from import_rows where import_id = ${import_id} and number = ${number} and state = ${state}
+    for update`
+  return rows.length > 0
+}
+
+/** Does nothing if another coordinator has moved the row on. */
+export async function advanceRow(
+  sql: Sql,
+  row: OpenRow,
+  { state, outcome, request = row.request }: { state: RowState; outcome: RowOutcome; request?: RowRequest },
+): Promise<void> {
+  await sql`
+    update import_rows
+    set state = ${state}, outcome = ${sql.json(outcome)}, request = ${sql.json(request as never)}
+    where import_id = ${row.import_id} and number = ${row.number} and state = ${row.state}`
+}

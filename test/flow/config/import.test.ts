@@ -1,0 +1,162 @@
+/** Imports through the API. The tests run the worker's steps, and answer discoveries in the probe's place. */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { silentLogger } from '../../../common/log.ts'
+import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
+import type { DiscoveredService } from '../../../common/wire/discovery.ts'
+import { importDiscoveriesPerProbe } from '../../../coordinator/core/imports/discovered.ts'
+import { advanceImports } from '../../../coordinator/manage/imports/worker.ts'
+import { flowStore } from '../../../coordinator/store/flow-store.ts'
+import {
+  readDiscoveriesToSend,
+  saveDiscoveryReport,
+} from '../../../coordinator/store/monitors/discoveries.ts'
+import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
+import { addProbe } from '../../support/records.ts'
+import { testKeys, testSettings } from '../../support/settings.ts'
+
+let api: TestApi
+let probeId: string
+
+beforeAll(async () => {
+  api = await startTestApi()
+  probeId = (await addProbe(api.admin, 'eu')).id
+  await api.admin`update probes set capabilities = '{discovery}', last_seen_at = now() + interval '1 hour'`
+})
+afterAll(() => api.stop())
+
+/** Each step has a new context, as after a restart. */
+const step = () =>
+  advanceImports({
+    ...{ database: api.database, store: flowStore(api.database.system), runtime: systemRuntime },
+    ...{ logger: silentLogger, coordinatorId: uuidv7(systemRuntime), settings: testSettings() },
+    ...{ operatorWaitMs: 0, publicUrl: null, keys: { rootX: '', rootKid: '' }, secretKeys: testKeys },
+  })
+
+const service = (role: string, host: string, port: number, tls: string, state = 'ok') =>
+  ({ role, host, port, tls, state, ms: 5, sources: ['srv'] }) as DiscoveredService
+
+async function answerDiscoveries(): Promise<number> {
+  const asked = await readDiscoveriesToSend(api.admin, probeId)
+  for (const { id, subject } of asked) {
+    const services = [
+      service('mx', 'mx.shared.example', 25, 'opportunistic'),
+      service('imap', `imap.${subject}`, 993, 'implicit'),
+      service('pop3', `pop.${subject}`, 995, 'implicit', 'untrusted'),
+    ]
+    const found = subject === 'gone.example' ? { services: [], mx_problem: 'No such domain.' } : { services }
+    await saveDiscoveryReport(api.admin, probeId, { id, ...found, private_addresses: [], notes: [] })
+  }
+  return asked.length
+}
+
+async function settled(id: string): Promise<Json> {
+  while ((await step()) || (await answerDiscoveries()) > 0);
+  return (await api.operator('GET', `/v1/imports/${id}`)).body
+}
+
+const upload = async (csv: string, query = '') =>
+  (await api.operator('POST', `/v1/imports${query}`, { csv })).body
+const list = async (what: string): Promise<Json[]> =>
+  (await api.operator('GET', `/v1/${what}?limit=500`)).body.data
+
+async function imported(csv: string, query = ''): Promise<Json> {
+  const { id } = await upload(csv, query)
+  await api.operator('POST', `/v1/imports/${id}/start`)
+  return await settled(id)
+}
+
+const table = `Customer;Domain;Host;Country;Contact;Contact phone;Service level;Notes
+Acme;acme.example;;AU;Ann;0412 345 678;
+Acme;acme-shop.example
+Bolt;;smtp.bolt.example;;;;premium
+Gone;gone.example
+Odd;;smtp.odd.example;;Bob;12;
+Gold;;smtp.gold.example;;;;gold`
+
+test('a preview creates nothing; then the good rows go in, and only once', async () => {
+  const uploaded = await upload(table, '?service_level=single')
+  expect(uploaded).toMatchObject({ state: 'preparing', ignored_columns: ['Notes'] })
+  const preview = await settled(uploaded.id)
+  expect(preview.state).toBe('ready')
+  expect(preview.rows[0]).toMatchObject({
+    number: 2,
+    created: [
+      'customer Acme',
+      'contact Ann',
+      'escalation policy Alert Ann',
+      'monitor MX mx.shared.example',
+      'monitor IMAP imap.acme.example',
+    ],
+    left_out: [expect.stringMatching(/^POP3 .*not trusted/), expect.stringMatching(/^Round trip/)],
+  })
+  expect(preview.rows.slice(3)).toMatchObject([
+    { error: expect.stringContaining('No working mail server'), left_out: ['No such domain.'] },
+    { error: expect.stringMatching(/^The contact address /) },
+    { error: expect.stringMatching(/^The service level .*"gold"/) },
+  ])
+  expect(await list('customers')).toEqual([])
+
+  await api.operator('POST', `/v1/imports/${uploaded.id}/start`)
+  const done = await settled(uploaded.id)
+  expect(done.state).toBe('done')
+  expect(done.rows[1].existing).toEqual(['customer Acme', 'monitor MX mx.shared.example'])
+  expect(await list('customers')).toMatchObject([
+    { name: 'Bolt', service_level: 'premium', monitors: 1 },
+    { name: 'Acme', service_level: 'single', country: 'AU', monitors: 3 },
+  ])
+  expect(await list('contacts')).toMatchObject([{ name: 'Ann', methods: [{ address: '+61412345678' }] }])
+  const monitor = (await list('monitors')).find(({ name }) => name === 'IMAP imap.acme.example')
+  expect(monitor.escalation_policy_id).toBe((await list('escalation-policies'))[0].id)
+  expect((await list('audit-log')).filter(({ action }) => action === 'monitor.create')).toHaveLength(4)
+
+  const target = { ...monitor.target, auth: { user: 'ann', password: 'secret' } }
+  await api.operator('PATCH', `/v1/monitors/${monitor.id}`, { name: 'Renamed', target })
+  const again = await imported(table.replaceAll('Acme', 'ACME'))
+  expect(again.rows.flatMap(({ created }: Json) => created)).toEqual([])
+  expect(await list('monitors')).toHaveLength(4)
+})
+
+test('a row beyond the quota or with an ambiguous customer fails, and leaves nothing', async () => {
+  const level = { vantages: 1, quorum: 1, period_min_s: 60, mode: 'seed', channels: [], sms_per_day: 0 }
+  await api.operator('POST', '/v1/service-levels', { ...level, name: 'tiny', monitors_max: 1 })
+  await Promise.all([api.customer('Twin'), api.customer('twin')])
+  const { rows } = await imported(
+    'customer,domain\nSmall,small.example\nTwin,twin.example',
+    '?service_level=tiny',
+  )
+  expect(rows[0].error).toContain('allows at most 1 monitor')
+  expect(rows[1].error).toContain('more than one stored customer is named "Twin"')
+  expect((await list('customers')).map(({ name }) => name)).not.toContain('Small')
+})
+
+test('discoveries run several at once, leave room for others, and are repeated once', async () => {
+  const rows = Array.from({ length: 8 }, (_, index) => `Many,d${index}.example`)
+  const { id } = await upload(['customer,domain', ...rows].join('\n'))
+  while (await step());
+  expect(await readDiscoveriesToSend(api.admin, probeId)).toHaveLength(importDiscoveriesPerProbe)
+  expect((await api.operator('POST', '/v1/discoveries', { subject: 'other.example' })).status).toBe(202)
+  await api.admin`update discoveries set answer_by = now()`
+  expect((await settled(id)).rows.map(({ state }: Json) => state)).toEqual(rows.map(() => 'ready'))
+  expect((await api.operator('DELETE', `/v1/imports/${id}`)).status).toBe(204)
+  expect((await api.operator('GET', `/v1/imports/${id}`)).status).toBe(404)
+})
+
+test('the file itself can be the body, and one that is too large is refused', async () => {
+  const post = (body: Buffer) => api.operator('POST', '/v1/imports', body, { 'content-type': 'text/csv' })
+  const file = Buffer.from('customer;host\nMüller;mx.example.org', 'latin1')
+  expect(await post(file)).toMatchObject({ status: 202, body: { rows: [{ customer: 'Müller' }] } })
+  for (const mebibytes of [1.1, 3])
+    expect(await post(Buffer.alloc(Math.round(mebibytes * 2 ** 20), 'a'))).toMatchObject({
+      status: 413,
+      body: { detail: expect.stringContaining('at most 1 MiB') },
+    })
+})
+
+test('without a probe, a row that needs one says so', async () => {
+  await api.admin`update probes set retired_at = now()`
+  const { rows } = await imported('customer,domain,host\nLone,lone.example\nLone,,mx.lone.example')
+  expect(rows).toMatchObject([
+    { error: expect.stringContaining('No connected probe') },
+    { state: 'imported' },
+  ])
+})
