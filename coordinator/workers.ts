@@ -21,6 +21,7 @@ import { rollUpNext, turnWeeks } from './flow/history/history.ts'
 import { judgeNext } from './flow/incidents/judge.ts'
 import { resumeNext } from './flow/monitors/pause.ts'
 import { surveyNext } from './flow/monitors/surveys.ts'
+import { escalateTeamNext } from './flow/team/escalate.ts'
 import { startWorker, type Worker } from './flow/worker.ts'
 import { repeat, type Stop } from './repeat.ts'
 import { nextStepDue } from './store/alerts/incident-steps.ts'
@@ -32,6 +33,7 @@ import { hastenChecksForIncidents } from './store/domains/schedule.ts'
 import { nextAssignmentDue } from './store/fleet/assignments.ts'
 import { beat, signOff } from './store/fleet/probe-link.ts'
 import { nextJudgementDue } from './store/incidents/judging.ts'
+import { involveTeam, nextTeamIncidentDue } from './store/incidents/team.ts'
 
 /**
  * A silent coordinator counts as gone after 5 s (store/alerts/claim.ts) and 10 s
@@ -97,6 +99,7 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
     assign: start('assign', 1, () => assignNext(context, turns.assign), nextAssignmentDue),
     judge: start('judge', 2, judgeNext, nextJudgementDue),
     escalate: start('escalate', 1, escalateNext, nextStepDue),
+    team: start('team', 1, escalateTeamNext, nextTeamIncidentDue),
     pages: startSmsDispatcher(sms),
     channels: startDispatcher(context),
     // Free even while customers' pages hold all the others. It polls, and is woken along with them.
@@ -150,6 +153,7 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
       assignment: workers.assign.progressMs(),
       evaluation: workers.judge.progressMs(),
       escalation: workers.escalate.progressMs(),
+      'team escalation': workers.team.progressMs(),
       SMS: workers.pages.progressMs(),
       notification: workers.channels.progressMs(),
     }),
@@ -173,6 +177,7 @@ function startReviews(context: WorkContext): Stop {
     every(reviewMs, 'alerting of rejected probes', () => alertOfRejectedProbes(context)),
     every(reviewMs, 'reviewing listed probes', () => reviewListedProbes(context)),
     every(reviewMs, 'checking the domains of incidents', () => hastenChecksForIncidents(database.system)),
+    every(reviewMs, 'involving the team', () => involveTeam(database.system)),
     every(reviewMs, 'sending reminders', () => sendReminders(context)),
     every(reviewMs, 'counting SMS', () => reviewSmsAllowances(context)),
     every(tidyMs, 'turning the weeks of results', () => turnWeeks(context, context.retentionDays)),

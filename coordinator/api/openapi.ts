@@ -26,6 +26,7 @@ const tags = {
   incidents: 'Outages, each with a start, an end, a short code and an event log',
   findings: 'Warnings: problems that need attention but are not outages',
   pages: 'Alerts and other notifications sent by SMS',
+  schedules: 'Who is on call when',
   'maintenance-windows': 'Planned periods in which tests run but nobody is alerted',
   contacts: 'The people to alert, and how each is reached',
   'escalation-policies': 'Who is alerted, and when',

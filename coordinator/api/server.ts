@@ -33,6 +33,8 @@ import { registerSettings } from './access/settings.ts'
 import { registerContacts } from './alerts/contacts.ts'
 import { registerEscalationPolicies } from './alerts/escalation-policies.ts'
 import { registerPages } from './alerts/pages.ts'
+import { registerScheduleFeeds } from './alerts/schedule-feed.ts'
+import { registerSchedules } from './alerts/schedules.ts'
 import { registerSmsGateways } from './alerts/sms-gateways.ts'
 import { registerSmsTests } from './alerts/sms-tests.ts'
 import { registerTestMessages } from './alerts/test-messages.ts'
@@ -57,6 +59,7 @@ import { registerHistory } from './history/history.ts'
 import { registerLegs } from './history/legs.ts'
 import { registerMonitorMetrics } from './history/monitor-metrics.ts'
 import { registerResults } from './history/results.ts'
+import { registerIncidentGroups } from './incidents/groups.ts'
 import { registerIncidents } from './incidents/incidents.ts'
 import { startLive } from './incidents/live.ts'
 import { liveReaders } from './incidents/live-readers.ts'
@@ -140,6 +143,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
   registerSession(app, context)
   registerResponderFiles(app, context)
   registerPhonePages(app, context)
+  registerScheduleFeeds(app, context)
   registerCallbacks(app, context)
   await serveReference(app, options.setup)
   await serveDashboard(app, options.webRoot)
@@ -160,6 +164,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerServiceLevels(app, context)
   registerApiKeys(app, context)
   registerContacts(app, context)
+  registerSchedules(app, context)
   registerEscalationPolicies(app, context)
   registerMonitors(app, context)
   registerMonitorPreview(app, context)
@@ -175,6 +180,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerLegs(app, context)
   registerResponder(app, context)
   registerIncidents(app, context)
+  registerIncidentGroups(app, context)
   registerFindings(app, context)
   registerDomains(app, context)
   registerDomainChanges(app, context)

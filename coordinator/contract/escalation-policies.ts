@@ -1,4 +1,4 @@
-import { Type } from 'typebox'
+import { type TSchema, Type } from 'typebox'
 import { warningChannels } from '../core/findings/notify.ts'
 import {
   ContactId,
@@ -11,6 +11,7 @@ import {
   PolicyId,
   partial,
   query,
+  ScheduleId,
   Seconds,
   Text,
   Truth,
@@ -22,19 +23,28 @@ const Step = query({
     'The delay after the previous step (for the first step, after the incident opens), in seconds',
   ),
   contact_ids: Type.Array(ContactId, {
-    minItems: 1,
     maxItems: 20,
     uniqueItems: true,
-    description: 'The contacts to alert at this step, all at the same time',
+    description: 'The contacts to alert at this step, all at the same time. Optional if it has a schedule',
   }),
+  schedule_ids: Type.Optional(
+    Type.Array(ScheduleId, {
+      maxItems: 5,
+      uniqueItems: true,
+      description: 'Schedules whose person on call is alerted too. A gap passes the alert on at once',
+    }),
+  ),
 })
-const settings = {
-  name: field(Name, 'The name of the policy', 'Mail on call'),
-  steps: Type.Array(Step, {
+const NewStep = query({ ...Step.properties, contact_ids: Type.Optional(Step.properties.contact_ids) })
+const Steps = <T extends TSchema>(step: T) =>
+  Type.Array(step, {
     minItems: 1,
     maxItems: 20,
     description: 'The steps, which run in order until someone acknowledges the incident',
-  }),
+  })
+const settings = {
+  name: field(Name, 'The name of the policy', 'Mail on call'),
+  steps: Steps(NewStep),
   repeat: Type.Integer({
     minimum: 0,
     maximum: 20,
@@ -73,5 +83,6 @@ export const Policy = Type.Object({
   id: PolicyId,
   customer_id: CustomerId,
   ...settings,
+  steps: Steps(Step),
   notice: field(orNull(Text), 'A warning if the policy depends on e-mail alone; otherwise null', null),
 })

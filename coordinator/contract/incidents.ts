@@ -58,9 +58,16 @@ export const Outage = Type.Object(
   { description: 'The exact start and end are unknown, because each falls between two tests' },
 )
 
+const Team = Type.Object({
+  alerted_at: field(orNull(Time), 'When it was first alerted; null if not yet', at('15:54:21.114')),
+  acknowledged_at: field(orNull(Time), 'When it acknowledged; null if not yet', at('15:57:02.460')),
+  acknowledged_by: field(orNull(Text), "Who did. Always null for a customer's key", 'Ann Lee'),
+})
+
 export const Incident = Type.Object({
   id: IncidentId,
   customer_id: CustomerId,
+  customer_name: field(Text, "The customer's name", 'Acme'),
   monitor_id: MonitorId,
   monitor_name: field(Text, "The monitor's name", 'Acme'),
   monitor_kind: field(Text, "The monitor's type", 'roundtrip'),
@@ -90,6 +97,15 @@ export const Incident = Type.Object({
     'The incident in the same mail system whose alerts also cover this one; null if it has its own alerts',
     null,
   ),
+  server: field(
+    orNull(Text),
+    'The IP address or the provider that the failed tests contacted. Open incidents with the same one are ' +
+      'a group. Null if the tests contacted none',
+    '192.0.2.25',
+  ),
+  team: Type.Union([Team, Type.Null()], {
+    description: "The escalation by the operator's team; null if none of its policies applies",
+  }),
   cause: Type.Object(
     {
       outcome: field(
@@ -131,6 +147,9 @@ export type IncidentEventType =
   | 'witnessed'
   | 'passes_again'
   | 'paged'
+  | 'team_alerted'
+  | 'team_unreached'
+  | 'team_acknowledged'
   | 'joined'
   | 'page_suppressed_by_maintenance'
   | 'page_suppressed_by_flapping'

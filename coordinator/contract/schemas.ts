@@ -38,6 +38,7 @@ export const ProbeId = field(Id, 'The probe', '01a0fbe5-8df2-790f-93ac-94af0f21d
 export const ContactId = field(Id, 'The contact', '01a10b26-20b4-7951-9d9d-c9f81818e811')
 export const MethodId = field(Id, 'The contact method', '01a10b26-1ecb-736e-81e7-4ef5e8e25d94')
 export const PolicyId = field(Id, 'The escalation policy', '01a10b2a-50ee-76b1-af03-675a1600a35a')
+export const ScheduleId = field(Id, 'The on-call schedule', '01a10b28-3c1e-7a40-8b52-6e0f1d2c7a91')
 export const SystemId = field(Id, 'The mail system', '01a10b2e-6d0f-7c41-a3a5-5b1f0c7d9e20')
 export const IncidentId = field(Id, 'The incident', '01a2091d-8c3a-7739-b734-d7c1c7fde805')
 

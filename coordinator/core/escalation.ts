@@ -3,7 +3,8 @@
  * incident or it ends.
  */
 
-export type PolicyStep = { after_s: number; contact_ids: string[] }
+export type StepTargets = { contact_ids: string[]; schedule_ids?: string[] }
+export type PolicyStep = StepTargets & { after_s: number }
 export type EscalationPolicy = { steps: PolicyStep[]; repeat: number }
 export type StepCursor = { step: number; round: number; due_ms: number }
 
@@ -37,6 +38,22 @@ export function stepAfter(
   return { step: 0, round: cursor.round + 1, due_ms: takenMs + (roundGapS + first.after_s) * 1000 }
 }
 
+/** The step names a schedule, and reaches nobody at this moment. */
+export const isGap = (step: StepTargets | undefined, recipients: readonly unknown[]): boolean =>
+  recipients.length === 0 && (step?.schedule_ids ?? []).length > 0
+
+/** Like `stepAfter`, but nobody waits for an answer from a gap. A new round still has its pause. */
+export function stepAfterTaking(
+  policy: EscalationPolicy,
+  cursor: Pick<StepCursor, 'step' | 'round'>,
+  recipients: readonly unknown[],
+  takenMs: number,
+): StepCursor | null {
+  const next = stepAfter(policy, cursor, takenMs)
+  const fallsThrough = next?.round === cursor.round && isGap(policy.steps[cursor.step], recipients)
+  return fallsThrough ? { ...next, due_ms: takenMs } : next
+}
+
 /** Read from the pages that were written, in the order of their steps; null: there is none. */
 export function lastTaken(
   paged: readonly { step: number; round: number; written_ms: number }[],
@@ -53,9 +70,9 @@ export function lastTaken(
 export function passedSteps(
   { steps }: EscalationPolicy,
   last: Pick<StepCursor, 'step' | 'round'>,
-): { step: number; round: number; contact_ids: string[] }[] {
-  return steps.flatMap(({ contact_ids }, step) => {
+): ({ step: number; round: number } & StepTargets)[] {
+  return steps.flatMap(({ after_s: _, ...targets }, step) => {
     const round = step <= last.step ? last.round : last.round - 1
-    return round < 0 ? [] : [{ step, round, contact_ids }]
+    return round < 0 ? [] : [{ step, round, ...targets }]
   })
 }

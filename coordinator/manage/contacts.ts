@@ -19,6 +19,7 @@ import {
 } from '../store/alerts/contacts.ts'
 import { monitorIdsWithContact, policiesWithContact } from '../store/alerts/escalation-policies.ts'
 import { amendPaging } from '../store/alerts/incident-steps.ts'
+import { schedulesWithContact } from '../store/alerts/schedules.ts'
 import type { Sql } from '../store/db/connection.ts'
 import { deleteSecrets, insertSecret } from '../store/monitors/secrets.ts'
 import { type Actor, audit, type ById, customerOf, readLocked, type Tx } from './actor.ts'
@@ -84,12 +85,12 @@ export async function changeContact(
 
 export async function removeContact(tx: Tx, actor: Actor, { id }: ById): Promise<void> {
   const contact = await lockedContact(tx.sql, actor, id)
-  const policies = await policiesWithContact(tx.sql, contact.customer_id, id)
-  if (policies.length > 0)
-    throw new MailscoutError(
-      'CONFLICT',
-      `The contact is used by ${policies.join(', ')}: remove it there first`,
-    )
+  const users = [
+    ...(await policiesWithContact(tx.sql, contact.customer_id, id)),
+    ...(await schedulesWithContact(tx.sql, contact.customer_id, id)),
+  ]
+  if (users.length > 0)
+    throw new MailscoutError('CONFLICT', `The contact is used by ${users.join(', ')}: remove it there first`)
   await deleteContact(tx.sql, contact.customer_id, id)
   await followOwnContact(tx, actor, contact, [])
   await audit(tx, actor, 'contact.delete', contact)

@@ -17,6 +17,7 @@ import {
   type ShownPolicyRow,
 } from '../store/alerts/escalation-policies.ts'
 import { amendPaging } from '../store/alerts/incident-steps.ts'
+import { lockSchedules } from '../store/alerts/schedules.ts'
 import type { Sql } from '../store/db/connection.ts'
 import { requestReviews } from '../store/findings/reviews.ts'
 import { type Actor, audit, type ById, customerOf, readLocked, type Tx } from './actor.ts'
@@ -30,13 +31,13 @@ export async function createPolicy(
 ): Promise<ShownPolicyRow> {
   const {
     name,
-    steps,
     repeat = 0,
     remind_after_s = null,
     warnings = 'free_channels',
     escalate_warnings = false,
   } = input
   const customer_id = customerOf(actor, input.customer_id)
+  const steps = input.steps.map(asStored)
   const policy = {
     id: uuidv7(tx.runtime),
     customer_id,
@@ -60,7 +61,8 @@ export async function changePolicy(
   { id, ...change }: ById & Static<typeof PolicyChange>,
 ): Promise<ShownPolicyRow> {
   const { sql } = tx
-  const policy = { ...(await lockedPolicy(sql, actor, id)), ...change }
+  const before = await lockedPolicy(sql, actor, id)
+  const policy = { ...before, ...change, steps: change.steps?.map(asStored) ?? before.steps }
   if (change.steps !== undefined) await checkSteps(sql, policy.customer_id, policy.steps)
   await replaceEscalationPolicy(sql, policy)
   const monitorIds = await monitorIdsWithPolicy(sql, policy.customer_id, id)
@@ -92,12 +94,33 @@ const lockedPolicy = (sql: Sql, actor: Actor, id: string): Promise<EscalationPol
     ({ customer_id }) => lockEscalationPolicyForChange(sql, customer_id, id),
   )
 
+/** Without schedules, a step has the form that it had before there were any. */
+const asStored = ({
+  after_s,
+  contact_ids = [],
+  schedule_ids = [],
+}: Static<typeof NewPolicy>['steps'][number]): PolicyStep => ({
+  after_s,
+  contact_ids,
+  ...(schedule_ids.length > 0 && { schedule_ids }),
+})
+
 /** Throws unless every contact exists, belongs to this customer and has a phone. */
 async function checkSteps(sql: Sql, customerId: string, steps: PolicyStep[]): Promise<void> {
   const reachable = await lockContacts(sql, customerId, [
     ...new Set(steps.flatMap((step) => step.contact_ids)),
   ])
+  const schedules = await lockSchedules(
+    sql,
+    customerId,
+    steps.flatMap((step) => step.schedule_ids ?? []),
+  )
   for (const [s, step] of steps.entries()) {
+    if (step.contact_ids.length === 0 && step.schedule_ids === undefined)
+      throw fieldFault(`steps.${s}.contact_ids`, 'must not be empty')
+    const unknown = (step.schedule_ids ?? []).findIndex((id) => !schedules.has(id))
+    if (unknown >= 0)
+      throw fieldFault(`steps.${s}.schedule_ids.${unknown}`, 'is not a schedule of this customer')
     for (const [c, contactId] of step.contact_ids.entries()) {
       if (!reachable.has(contactId))
         throw fieldFault(`steps.${s}.contact_ids.${c}`, 'is not a contact of this customer, or has no phone')

@@ -8,6 +8,8 @@ import { claimDuePages } from './alerts/claim.ts'
 import * as incidentSteps from './alerts/incident-steps.ts'
 import * as outbox from './alerts/outbox.ts'
 import { findPhoneLink, insertPhoneLink } from './alerts/phone-links.ts'
+import { readSchedules } from './alerts/schedules.ts'
+import { mergeWaiting } from './alerts/summaries.ts'
 import { announce, type Channels } from './db/announce.ts'
 import { databaseNowMs } from './db/clock.ts'
 import type { Sql, SqlPool } from './db/connection.ts'
@@ -63,6 +65,7 @@ const operations = {
   windowHistory,
   readMonitorPolicy: incidentSteps.readMonitorPolicy,
   readRecipients: incidentSteps.readRecipients,
+  readSchedules,
 
   readMembers: joining.readMembers,
   lockMembers: joining.lockMembers,
@@ -90,6 +93,7 @@ const operations = {
   cancelPendingPages: outbox.cancelPendingPages,
   cancelUnheardPages: outbox.cancelUnheardPages,
   claimDuePages,
+  mergeWaiting,
   noteQueued: outbox.noteQueued,
   acceptPage: outbox.acceptPage,
   postponePage: outbox.postponePage,

@@ -26,6 +26,7 @@ export const bareFacts: ReadinessFacts = {
   busy_mailboxes: [],
   loaded_probes: [],
   listed_probes: [],
+  on_call_gaps: [],
   long_pending: { count: 0, first: [] },
   operator_phone: null,
   operator_tests: [],

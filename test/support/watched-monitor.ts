@@ -265,13 +265,14 @@ export class WatchedMonitor {
   /**
    * All regions lose mail: the first one twice, the others once by a job. Afterwards the incident is open.
    */
-  async goDown(regions = [...this.#probes.keys()]): Promise<string> {
+  async goDown(regions = [...this.#probes.keys()], detail: TestResult['detail'] = {}): Promise<string> {
     const [first = '', ...others] = regions
-    await this.report(first, [{ outcome: 'timeout', agoS: sinceS }])
+    const lost = { outcome: 'timeout', detail } as const
+    await this.report(first, [{ ...lost, agoS: sinceS }])
     await this.judge()
-    await this.report(first, [{ outcome: 'timeout', agoS: 600, cause: 'retest', attempt: 2 }])
+    await this.report(first, [{ ...lost, agoS: 600, cause: 'retest', attempt: 2 }])
     for (const region of others)
-      await this.report(region, [{ outcome: 'timeout', agoS: 600, ...(await this.job(region)) }])
+      await this.report(region, [{ ...lost, agoS: 600, ...(await this.job(region)) }])
     await this.judge()
     const [incident] = await this.incidents()
     return String(incident?.id)

@@ -42,10 +42,24 @@ function showOutage({
   }
 }
 
-const withoutBounds = ({ last_good_at: _, last_fail_at: __, first_pass_at: ___, ...row }: ReadIncident) => row
+const showTeam = ({ has_team, team_alerted_at, team_acknowledged_at, team_acknowledged_by }: ReadIncident) =>
+  has_team
+    ? {
+        alerted_at: isoOrNull(team_alerted_at),
+        acknowledged_at: isoOrNull(team_acknowledged_at),
+        acknowledged_by: team_acknowledged_by,
+      }
+    : null
+
+/** Without the columns that `outage` and `team` are made of. */
+function plainMembers({ last_good_at, last_fail_at, first_pass_at, ...row }: ReadIncident) {
+  const { has_team, team_alerted_at, team_acknowledged_at, team_acknowledged_by, ...plain } = row
+  return plain
+}
 
 export const showIncident = (row: ReadIncident): Static<typeof Incident> => ({
-  ...withoutBounds(row),
+  ...plainMembers(row),
+  team: showTeam(row),
   since_at: isoTime(row.since_at),
   outage: showOutage(row),
   opened_at: isoTime(row.opened_at),

@@ -11,10 +11,12 @@ import {
   oneOf,
   query,
   Search,
+  Text,
   Time,
   Truth,
 } from '../../contract/schemas.ts'
-import { acknowledge, endIncidentByHand } from '../../flow/incidents/incident.ts'
+import { endIncidentByHand } from '../../flow/incidents/incident.ts'
+import { acknowledgeFor } from '../../flow/team/acknowledge.ts'
 import { audit } from '../../manage/actor.ts'
 import { found } from '../../manage/faults.ts'
 import { readTime } from '../../manage/read-time.ts'
@@ -39,6 +41,7 @@ const IncidentQuery = query({
   open: Type.Optional(field(Truth, 'true: only open incidents; false: only resolved ones')),
   acknowledged: Type.Optional(field(Truth, 'true: only acknowledged incidents; false: only the others')),
   kind: Type.Optional(field(oneOf('down', 'unconfirmed'), 'Filter by kind')),
+  server: Type.Optional(field(Text, 'Filter by `server`', '192.0.2.25')),
   from: Type.Optional(field(Time, 'Exclude incidents that ended before this time')),
   to: Type.Optional(field(Time, 'Exclude incidents that began at or after this time')),
   search: Type.Optional(
@@ -125,7 +128,9 @@ function addChanges(app: ApiServer, context: ApiContext): void {
         ...schema,
         summary: 'Acknowledge an incident',
         description:
-          'Stops the escalation and cancels alerts that no gateway has accepted yet. Safe to repeat.',
+          'Stops the escalation and cancels alerts that no gateway has accepted yet. Safe to repeat. ' +
+          "Where a policy of the operator's team runs too, an operator's key stops only that, and a " +
+          "customer's key only the customer's.",
         params: ById,
         body: query({}),
         response: { 200: Incident },
@@ -137,7 +142,7 @@ function addChanges(app: ApiServer, context: ApiContext): void {
         const { sql } = tx
         const incident = await known(sql, whose, request.params.id)
         const { identity } = request
-        await acknowledge({ ...context, ...transactionOn(sql) }, incident, identity.name, rightsOf(identity))
+        await acknowledgeFor(context, sql, incident, { by: identity.name, rights: rightsOf(identity) })
         await audit(tx, request.identity, 'incident.acknowledge', incident)
         return showIncident(await known(sql, whose, incident.id))
       })

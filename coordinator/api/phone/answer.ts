@@ -1,20 +1,24 @@
 /** What the two buttons do. Pressed a second time, or after somebody else, they do nothing. */
 import { uuidv7 } from '../../../common/runtime.ts'
 import { channelNames } from '../../core/alerts/channels.ts'
+import { teamId } from '../../core/team.ts'
 import { callNext } from '../../flow/alerts/next-call.ts'
 import { logIncidentEvent } from '../../flow/alerts/write-pages.ts'
 import { acknowledge } from '../../flow/incidents/incident.ts'
+import { acknowledgeFor } from '../../flow/team/acknowledge.ts'
 import { insertAudit } from '../../store/access/audit-log.ts'
 import { listToldEvents, type PhoneLink } from '../../store/alerts/phone-links.ts'
+import { readGroupOf } from '../../store/alerts/summaries.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { transactionOn } from '../../store/flow-store.ts'
 import type { ApiContext } from '../context.ts'
 
-export type Answer = { kind: 'have' } | { kind: 'next'; step: number; round: number }
+/** `codes`: the incidents that the page showed. Without them, it is about all that the person was told of. */
+export type Answer = { kind: 'have'; codes?: string[] } | { kind: 'next'; step: number; round: number }
 
 /** `answer=have`, or `answer=next&step=1&round=0` with the step that the person was shown. Null: neither. */
 export function readAnswer(form: URLSearchParams): Answer | null {
-  if (form.get('answer') === 'have') return { kind: 'have' }
+  if (form.get('answer') === 'have') return { kind: 'have', codes: form.get('codes')?.split(' ') ?? [] }
   const [step, round] = [form.get('step') ?? '', form.get('round') ?? '']
   const isWhole = /^\d{1,6}$/
   if (form.get('answer') !== 'next' || !isWhole.test(step) || !isWhole.test(round)) return null
@@ -29,21 +33,41 @@ export async function carryOut(
   answer: Answer,
   by = channelNames[link.channel],
 ): Promise<boolean> {
-  const { customer_id, incident_id, who } = link
-  const done =
-    answer.kind === 'have' ? await takeOn(context, sql, link) : await passOn(context, sql, link, answer)
-  if (!done) return false
-  await insertAudit(sql, {
+  if (answer.kind === 'next') {
+    const done = await passOn(context, sql, link, answer)
+    if (done) await auditAnswer(context, sql, link, 'incident.call_next', by)
+    return done
+  }
+  let done = false
+  for (const one of await answeredBy(sql, link, answer.codes)) {
+    if (!(await takeOn(context, sql, one))) continue
+    await auditAnswer(context, sql, one, 'incident.acknowledge', by)
+    done = true
+  }
+  return done
+}
+
+/** The link, as if there were one for each incident that the answer is about. */
+async function answeredBy(sql: Sql, link: PhoneLink, codes: readonly string[] | undefined) {
+  if (codes?.length === 0) return [link]
+  const group = (await readGroupOf(sql, link.page_id))
+    .filter(({ code, is_told }) => codes?.includes(code) ?? is_told)
+    .toSorted((a, b) => a.id.localeCompare(b.id))
+    .map(({ customer_id, id, monitor_id }) => ({ ...link, customer_id, incident_id: id, monitor_id }))
+  return codes === undefined && group.length === 0 ? [link] : group
+}
+
+const auditAnswer = (context: ApiContext, sql: Sql, link: PhoneLink, action: string, by: string) =>
+  insertAudit(sql, {
     id: uuidv7(context.runtime),
-    customer_id,
-    actor: link.is_operator ? `operator by ${by}` : `contact ${who} by ${by}`,
+    // Customers do not learn the names of the team.
+    customer_id: link.is_team ? teamId : link.customer_id,
+    actor: link.is_operator ? `operator by ${by}` : `contact ${link.who} by ${by}`,
     api_key_id: null,
-    action: answer.kind === 'have' ? 'incident.acknowledge' : 'incident.call_next',
-    object: `incident ${incident_id}`,
+    action,
+    object: `incident ${link.incident_id}`,
     detail: {},
   })
-  return true
-}
 
 async function takeOn(context: ApiContext, sql: Sql, link: PhoneLink): Promise<boolean> {
   const { customer_id, incident_id: id, monitor_id, who } = link
@@ -52,6 +76,7 @@ async function takeOn(context: ApiContext, sql: Sql, link: PhoneLink): Promise<b
   if (incident === null) return false
   if (link.kind !== 'fleet') {
     const named = { customer_id, id, monitor_id, kind: incident.kind }
+    if (link.is_team) return await acknowledgeFor(context, sql, named, { by: who, rights: 'operator' })
     return await acknowledge(tx, named, who, link.is_operator ? 'operator' : 'customer')
   }
   // The operator looks for a fault of ours, so the incident is not acknowledged: its customer must still hear
@@ -69,12 +94,15 @@ async function takeOn(context: ApiContext, sql: Sql, link: PhoneLink): Promise<b
 async function passOn(
   context: ApiContext,
   sql: Sql,
-  { customer_id, incident_id, address, who, is_operator }: PhoneLink,
+  { customer_id, incident_id, address, who, is_operator, is_team }: PhoneLink,
   call: { step: number; round: number },
 ): Promise<boolean> {
   const tx = { ...context, ...transactionOn(sql) }
   const incident = await tx.readIncident(customer_id, incident_id)
   return (
-    incident !== null && !is_operator && (await callNext(tx, incident, { phone: address, by: who }, call))
+    incident !== null &&
+    !is_operator &&
+    !is_team &&
+    (await callNext(tx, incident, { phone: address, by: who }, call))
   )
 }

@@ -59,8 +59,9 @@ ${new Html(`<style>${style}</style>`)}
 </html>
 `.text
 
-const haveForm = (note: string) => html`<form method="post">
-<button class="first" name="answer" value="have">Acknowledge</button>
+const haveForm = (note: string, codes: readonly string[] = []) => html`<form method="post">
+${codes.length === 0 ? null : html`<input type="hidden" name="codes" value="${codes.join(' ')}">`}
+<button class="first" name="answer" value="have">Acknowledge${codes.length > 1 ? ' all' : ''}</button>
 <p class="note">${note}</p>
 </form>`
 
@@ -81,6 +82,7 @@ export function renderScreen({
   settled,
   facts,
   have,
+  codes,
   next,
   nobody,
   details,
@@ -90,7 +92,7 @@ export function renderScreen({
 <h1 dir="auto">${name}</h1>
 ${settled && html`<p class="settled">${settled}</p>`}
 ${facts.map((fact) => html`<p dir="auto">${fact}</p>`)}
-${have && haveForm(have)}
+${have && haveForm(have, codes)}
 ${next && nextForm(next)}
 ${nobody && html`<p class="note">${nobody}</p>`}
 <dl>${details.map(detail)}</dl>`

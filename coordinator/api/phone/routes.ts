@@ -13,12 +13,14 @@ import type { ApiContext, ApiServer } from '../context.ts'
 import { problemOf, RateLimited } from '../problem.ts'
 import { TokenBuckets } from '../rate-limit.ts'
 import { carryOut, readAnswer } from './answer.ts'
+import { withGroup } from './group.ts'
 import { phoneHeaders, renderNotice, renderScreen } from './html.ts'
 import { readStory } from './story.ts'
 import { confirmTest, showTest } from './test-link.ts'
 import { screenOf } from './words.ts'
 
-const formBytesMax = 1024
+/** It has the codes of a group's incidents. */
+const formBytesMax = 4096
 const callerRate = { burst: 30, perSecond: 0.5 }
 /** A proxy brings many callers, and whoever comes without a proxy can pretend to be any of them. */
 const connectionRate = { burst: 300, perSecond: 20 }
@@ -50,7 +52,7 @@ export function registerPhonePages(root: ApiServer, context: ApiContext): void {
         const link = await findPhoneLink(database.system, hashToken(request.params.token))
         if (link === null) return sendOr404(reply, await showTest(context, request.params.token))
         const story = await within(context, link, (sql) => readStory(sql, link))
-        return sendOr404(reply, story && renderScreen(screenOf(story)))
+        return sendOr404(reply, story && renderScreen(withGroup(screenOf(story), story)))
       })
 
       // A link that was cut off or became longer on its way.
@@ -83,7 +85,7 @@ async function within<T>(
   link: PhoneLink,
   work: (sql: Sql) => Promise<T>,
 ): Promise<T> {
-  return link.is_operator
+  return link.is_operator || link.is_team
     ? ((await database.system.begin(work)) as T)
     : database.asCustomer(link.customer_id, work)
 }

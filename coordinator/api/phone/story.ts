@@ -1,6 +1,8 @@
 /** All that the page behind a link shows, read at one moment. */
+import { fullNameOf } from '../../core/alerts/summary.ts'
 import { findNextCall, type NextCall } from '../../flow/alerts/next-call.ts'
 import { listToldEvents, type PhoneLink, type ToldEvent } from '../../store/alerts/phone-links.ts'
+import { type GroupMember, readGroupOf } from '../../store/alerts/summaries.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { transactionOn } from '../../store/flow-store.ts'
 import type { Recovery } from '../../store/incidents/customer-told.ts'
@@ -15,25 +17,38 @@ export type Story = {
   /** Who is called next; null: nobody is left. */
   next: NextCall | null
   events: ToldEvent[]
+  /** What its reader has yet to acknowledge at the same server. */
+  group: GroupMember[]
   /** When the operator took on an unconfirmed incident, which delays the SMS to the customer. */
   put_off_ms: number | null
   now_ms: number
 }
 
+const asTeamSeesIt = (incident: ReadIncident): ReadIncident => ({
+  ...incident,
+  monitor_name: fullNameOf({
+    ...incident,
+    customer: { id: incident.customer_id, name: incident.customer_name },
+  }),
+  acknowledged_at: incident.team_acknowledged_at,
+  acknowledged_by: incident.team_acknowledged_by,
+})
+
 export async function readStory(sql: Sql, link: PhoneLink): Promise<Story | null> {
   const { customer_id, incident_id, monitor_id } = link
   const tx = transactionOn(sql)
   const [incident, row] = [
-    await findIncident(sql, customer_id, incident_id),
+    await findIncident(sql, link.is_team ? null : customer_id, incident_id),
     await tx.readIncident(customer_id, incident_id),
   ]
   if (incident === undefined || row === null) return null
   const isOpen = incident.resolved_at === null
   return {
     link,
-    incident,
+    incident: link.is_team ? asTeamSeesIt(incident) : incident,
+    group: await readGroupOf(sql, link.page_id),
     recovery: isOpen ? ((await findMonitor(sql, customer_id, monitor_id))?.recovery ?? null) : null,
-    next: link.is_operator ? null : await findNextCall(tx, row, link.address),
+    next: link.is_operator || link.is_team ? null : await findNextCall(tx, row, link.address),
     events: await listToldEvents(sql, link),
     put_off_ms: row.put_off_at,
     now_ms: await tx.nowMs(),

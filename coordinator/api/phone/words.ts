@@ -19,6 +19,8 @@ export type Screen = {
   facts: string[]
   /** What taking it on does; null: it cannot be taken on. */
   have: string | null
+  /** The incidents that this applies to, if it is not only the link's own. */
+  codes?: string[]
   /** Who can be called now; null: nobody can. */
   next: { call: NextCall; note: string } | null
   /** Why nobody can be called now, in place of `next`. */
@@ -48,6 +50,7 @@ export function screenOf(story: Story): Screen {
 function effectOf({ link, incident }: Story): string {
   if (link.kind === 'fleet') return 'Records in the incident log that you are investigating.'
   if (link.is_operator && incident.kind === 'unconfirmed') return 'Delays customer alerts by an hour.'
+  if (link.is_team) return "Stops the team's escalation. The customer's own goes on."
   return 'Stops the escalation: nobody else is alerted.'
 }
 
@@ -125,7 +128,7 @@ function holderOf(story: Story): string | null {
 
 function calling(story: Story): Pick<Screen, 'next' | 'nobody'> {
   const { link, next, recovery, now_ms } = story
-  if (link.is_operator) return { next: null, nobody: null }
+  if (link.is_operator || link.is_team) return { next: null, nobody: null }
   if (next === null) return { next: null, nobody: 'There is nobody else to alert.' }
   const who = next.names.join(', ')
   if (recovery !== null) return { next: null, nobody: `${who} will be alerted only if it fails again.` }

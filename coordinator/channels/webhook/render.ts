@@ -26,6 +26,8 @@ export const eventTypes = {
   sms_exceeded: 'installation.sms_limit',
   self_down: 'installation.down',
   self_up: 'installation.up',
+  // Never sent: a webhook gets each incident by itself.
+  summary: 'incident.summary',
   test: 'test',
 } satisfies Record<Alert['type'], string>
 

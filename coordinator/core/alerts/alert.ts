@@ -6,7 +6,10 @@ import type { SystemFacts } from '../mail-system.ts'
 import type { Problem } from '../self-monitoring.ts'
 import type { ChannelKind } from './channels.ts'
 
-export type PageFacts = {
+/** Only in notifications to the operator's team. The others belong to their customer. */
+type OfCustomer = { customer?: { id: string; name: string } }
+
+export type PageFacts = OfCustomer & {
   monitor_name: string
   /** Null or absent: the monitor belongs to no mail system. */
   system?: SystemFacts | null
@@ -42,7 +45,7 @@ export type IncidentAlert = PageFacts &
     | { type: 'past'; ended_ms: number }
   )
 
-export type WarningAlert = {
+export type WarningAlert = OfCustomer & {
   type: 'warning' | 'warning_cleared'
   finding_id: string
   finding_kind: string
@@ -53,6 +56,24 @@ export type WarningAlert = {
   since_ms: number
   /** It runs through the steps of the policy, and should wake somebody. */
   escalates?: true
+}
+
+/** Several notifications of one kind about one server (summary.ts). It is made when they are sent. */
+export type SummaryAlert = {
+  type: 'summary'
+  of: 'down' | 'acknowledged' | 'reminder' | 'resolved'
+  server: string
+  count: number
+  /** The recipient has had an alert about this server just before. */
+  is_follow_up: boolean
+  /** How many of them ended without a recovery. */
+  closed: number
+  /** Of the first few. */
+  names: string[]
+  /** The cause and the code of one of them. */
+  reason: string
+  code: string
+  since_ms: number
 }
 
 /** What belongs to no incident. */
@@ -76,7 +97,7 @@ export type SelfAlert =
   | { type: 'self_up'; host: string; since_ms: number; until_ms: number }
 
 /** Stored rows outlive a version, so members may be added here but never renamed or removed. */
-export type Alert = IncidentAlert | Notice | InstallationAlert | SelfAlert | { type: 'test' }
+export type Alert = IncidentAlert | SummaryAlert | Notice | InstallationAlert | SelfAlert | { type: 'test' }
 
 /** The role of a notification in the outbox, which the API shows as its `kind`. */
 export type PageKind =

@@ -2,8 +2,9 @@
 import { formatDuration } from '../../../common/durations.ts'
 import { cutEnd, tidy } from '../sms/room.ts'
 import { causeOfProblem } from '../sms/self-alert-text.ts'
-import { type Alert, closings, type IncidentAlert } from './alert.ts'
+import { type Alert, closings, type IncidentAlert, type SummaryAlert } from './alert.ts'
 import { shortTime } from './short-time.ts'
+import { subjectOf, wordOf } from './summary.ts'
 
 /** `alert` should wake somebody. */
 export type Level = 'alert' | 'warning' | 'recovery' | 'info'
@@ -48,6 +49,8 @@ function draftOf(alert: Alert): Draft {
           Escalation: alert.escalates && 'To stop it, acknowledge the warning in the dashboard.',
         },
       ]
+    case 'summary':
+      return summaryDraft(alert)
     case 'warning_cleared':
       return ['recovery', `CLEARED: ${alert.monitor_name}`, { 'No longer applies': alert.text }]
     case 'destination_disabled':
@@ -145,6 +148,21 @@ function draftOf(alert: Alert): Draft {
 }
 
 const since = ({ since_ms }: { since_ms: number }) => ({ Since: shortTime(since_ms) })
+
+const summaryLevels = {
+  down: 'alert',
+  reminder: 'alert',
+  acknowledged: 'info',
+  resolved: 'recovery',
+} as const
+
+function summaryDraft(alert: SummaryAlert): Draft {
+  const { of, names, count, reason, code } = alert
+  const level = summaryLevels[of]
+  const rest = count > names.length ? ` and ${count - names.length} more` : ''
+  const trouble = level === 'alert' ? { Cause: reason, ...since(alert), Code: code } : {}
+  return [level, `${wordOf(alert)}: ${subjectOf(alert)}`, { Monitors: names.join(', ') + rest, ...trouble }]
+}
 
 function incidentDraft(alert: IncidentAlert): Draft {
   const passing = alert.passing_regions.join(', ')

@@ -2,7 +2,7 @@
  * A severe warning can run through the steps of a policy like an outage. It opens no incident, so it never
  * counts against uptime.
  */
-import { type EscalationPolicy, firstStep, type StepCursor, stepAfter } from '../escalation.ts'
+import { type EscalationPolicy, firstStep, type StepCursor } from '../escalation.ts'
 import type { Maintenance } from '../maintenance.ts'
 import type { Finding } from './finding.ts'
 import { deliverabilityKinds } from './kinds/deliverability.ts'
@@ -23,7 +23,7 @@ export const isEscalating = (finding: Finding): boolean =>
 const isUnanswered = ({ muted_ms, acknowledged_ms }: Finding): boolean =>
   muted_ms === null && acknowledged_ms === null
 
-/** `take`: the step to send now. `next`: the one to store; null once the policy is exhausted. */
+/** `take`: the step to send now. `next`: the one that the escalation is at; null once it is exhausted. */
 export type Turn = { take: StepCursor | null; next: StepCursor | null; wait_ms?: number }
 
 export function nextTurn(
@@ -38,6 +38,5 @@ export function nextTurn(
     return { take: null, next }
   if (maintenance !== null) return { take: null, next, wait_ms: afterMaintenanceMs(maintenance, nowMs) }
   if (next.due_ms > nowMs) return { take: null, next, wait_ms: next.due_ms }
-  const following = stepAfter(policy, next, nowMs)
-  return { take: next, next: following, ...(following && { wait_ms: following.due_ms }) }
+  return { take: next, next }
 }

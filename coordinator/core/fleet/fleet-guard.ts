@@ -9,6 +9,12 @@ export type FleetGuard = { since_ms: number | null; seen_ms: number | null }
 /** `failing`: how many mail domains have an open outage that was first reported within the window. */
 export type Fleet = { failing: number; watched: number }
 
+/** The failing domains of one server are one system, among the failing and among the watched. */
+export function fleetOf(failing: { domains: number; servers: number }, watchedDomains: number): Fleet {
+  const systems = Math.min(failing.domains, failing.servers)
+  return { failing: systems, watched: Math.max(0, watchedDomains - (failing.domains - systems)) }
+}
+
 /** Outages that opened within this window count as simultaneous. */
 export const fleetWindowMs = 5 * 60_000
 /** No page waits longer than this after the mass failure began. */

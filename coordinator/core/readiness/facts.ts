@@ -7,6 +7,7 @@ import type { MailboxUse } from '../quotas/monitor-quota.ts'
 import type { LoadedProbe } from '../quotas/probe-quota.ts'
 import type { GatewayName, StuckPages, TestOfWay } from '../sms/way.ts'
 import type { Named, Some } from './item.ts'
+import type { OnCallGap } from './on-call.ts'
 
 /** A probe that is in service. */
 export type ProbeFact = Named & {
@@ -75,6 +76,7 @@ export type ReadinessFacts = {
   password_fault: string | null
   /** The newest customer and what belongs to it, for the next command. */
   newest: { customer_id: string | null; contact_id: string | null; policy_id: string | null }
+  on_call_gaps: readonly OnCallGap[]
   /** Steps that reach no phone, in policies that monitors use. */
   silent_steps: Some<Named & { customer: string; step: number }>
   /** Phones that a monitor's policy rings, but for which nobody has said that a test SMS arrived. */

@@ -9,6 +9,7 @@ import { destinations } from './destinations.ts'
 import type { ReadinessFacts } from './facts.ts'
 import type { ReadinessItem, Status } from './item.ts'
 import { listedProbes } from './listed-probes.ts'
+import { onCallGaps } from './on-call.ts'
 import { outgoingMail } from './outgoing-mail.ts'
 import { pendingMonitors } from './pending-monitors.ts'
 import { clocks, inboxes, independentProbes, references } from './probes.ts'
@@ -34,6 +35,7 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   pendingMonitors,
   passwords,
   silentPolicies,
+  onCallGaps,
   contacts,
   destinations,
   inboxes,

@@ -1,7 +1,8 @@
 /** Any alert as an SMS. */
 import type { Alert } from '../alerts/alert.ts'
+import { fullNameOf, subjectOf, wordOf } from '../alerts/summary.ts'
 import { smsExceededText } from './allowance.ts'
-import { causeOf, compose, nameOf } from './fit-text.ts'
+import { causeOf, codeOf, compose, nameOf } from './fit-text.ts'
 import { selfAlertText, selfRecoveryText } from './self-alert-text.ts'
 import { testSmsText } from './test-sms.ts'
 import {
@@ -22,8 +23,13 @@ import {
 const named = (monitor_name: string) => nameOf({ monitor_name })
 
 /** `linkRoom`: how much to leave free if the alert has a link. */
-export function smsText(alert: Alert, linkRoom = 0): string {
+export function smsText(given: Alert, linkRoom = 0): string {
+  const alert = 'monitor_name' in given ? { ...given, monitor_name: fullNameOf(given) } : given
   switch (alert.type) {
+    case 'summary': {
+      const head = [`${wordOf(alert)} ${subjectOf(alert)}`, ': ', causeOf({ cause: alert.names.join(', ') })]
+      return alert.of === 'resolved' ? compose(head) : compose([...head, codeOf(alert)], linkRoom)
+    }
     case 'down':
       return downText(alert, linkRoom)
     case 'maybe_down':

@@ -9,6 +9,7 @@ import { type FlowContext, inTransaction, type Transaction } from '../context.ts
 import { guardedUntil } from '../fleet/fleet.ts'
 import { pageUnjudged } from '../incidents/blind-spell.ts'
 import { turnToCustomer } from '../incidents/unconfirmed.ts'
+import { firstRecipients, recipientsOfStep } from './step-recipients.ts'
 import { isHeld, named, takeStep } from './steps.ts'
 import { troubleAlert } from './trouble-alert.ts'
 import { factsOf, logIncidentEvent, namesOf, writePages } from './write-pages.ts'
@@ -56,8 +57,8 @@ async function catchUp(tx: Transaction, incident: IncidentRow, nowMs: number): P
   const policy = await tx.readMonitorPolicy(customer_id, monitor_id)
   const known = new Set(paged.map(({ address }) => address))
   const to: string[] = []
-  for (const { step, round, contact_ids } of policy === null ? [] : passedSteps(policy, last)) {
-    const recipients = (await tx.readRecipients(customer_id, contact_ids)).filter(
+  for (const { step, round, ...targets } of policy === null ? [] : passedSteps(policy, last)) {
+    const recipients = (await recipientsOfStep(tx, customer_id, targets)).filter(
       ({ address }) => !known.has(address),
     )
     const alert = await troubleAlert(tx, incident, nowMs)
@@ -121,6 +122,7 @@ async function startEscalation(
   const policy = await tx.readMonitorPolicy(incident.customer_id, incident.monitor_id)
   const first = policy === null ? null : firstStep(policy, fromMs)
   if (first === null) {
+    if (incident.has_team) return
     await logIncidentEvent(tx, incident, nowMs, 'no_policy', {})
     tx.logger.error(
       { incident: incident.id },
@@ -160,7 +162,7 @@ export async function pagePastOutage(
   if (now !== null) await say('page_suppressed_by_maintenance', named(now))
   const dueMs = now?.ends_ms ?? (await guardedUntil(tx, incident, nowMs)) ?? nowMs
   const policy = await tx.readMonitorPolicy(customer_id, monitor_id)
-  const recipients = await tx.readRecipients(customer_id, policy?.steps[0]?.contact_ids ?? [])
+  const recipients = await firstRecipients(tx, customer_id, policy)
   const alert = { type: 'past', ...factsOf(incident, incident.vantages), ended_ms } as const
   await writePages(tx, incident, dueMs, { kind: 'past', alert }, recipients)
   const to = namesOf(recipients)

@@ -4,6 +4,7 @@ import { stepsFrom } from '../../core/next-call.ts'
 import type { Operations } from '../../store/flow-store.ts'
 import type { IncidentRow } from '../../store/incidents/incident-log.ts'
 import type { Transaction } from '../context.ts'
+import { recipientsOfStep } from './step-recipients.ts'
 import { logIncidentEvent } from './write-pages.ts'
 
 /** `due_ms`: when the step is due anyway. */
@@ -24,12 +25,12 @@ export async function findNextCall(
   const policy = await tx.readMonitorPolicy(customer_id, monitor_id)
   if (policy === null) return null
   const next = { step: next_step, round: next_round, due_ms: next_step_at }
-  for (const { contact_ids, ...step } of stepsFrom(policy, next)) {
-    const others = (await tx.readRecipients(customer_id, contact_ids)).filter(
+  for (const { step, round, due_ms, ...targets } of stepsFrom(policy, next)) {
+    const others = (await recipientsOfStep(tx, customer_id, targets)).filter(
       ({ address }) => address !== phone,
     )
     const names = [...new Set(others.map(({ contact_name }) => contact_name))]
-    if (names.length > 0) return { ...step, names, held }
+    if (names.length > 0) return { step, round, due_ms, names, held }
   }
   return null
 }

@@ -4,7 +4,10 @@
  * none.
  */
 import type { IncidentEventType } from '../../contract/incidents.ts'
+import type { Alert } from '../../core/alerts/alert.ts'
 import { type Relevance, relevanceOf } from '../../core/alerts/relevance.ts'
+import { summaryOf } from '../../core/alerts/summary.ts'
+import { teamId } from '../../core/team.ts'
 import type { Lane } from '../../store/alerts/claim.ts'
 import type { ClaimedPage } from '../../store/alerts/outbox.ts'
 import { type FlowContext, inTransaction, type Transaction } from '../context.ts'
@@ -33,7 +36,9 @@ export class Outgoing {
         const [claimed] = await tx.claimDuePages(context.coordinatorId, 1, leaseMs, inHand, lane)
         if (claimed === undefined) return undefined
         const relevance = relevanceOf(claimed, claimed.circumstances)
-        return { ...claimed, ...relevance, link: relevance.outdated ? null : await giveLink(tx, claimed) }
+        if (relevance.outdated) return { ...claimed, ...relevance, link: null }
+        const facts = relevance.premature ? claimed.facts : await factsToSend(tx, claimed)
+        return { ...claimed, ...relevance, facts, link: await giveLink(tx, claimed) }
       })
       if (page !== undefined) this.#inHand.add(page.id)
       return page
@@ -45,6 +50,12 @@ export class Outgoing {
   letGo(page: PageInHand): void {
     this.#inHand.delete(page.id)
   }
+}
+
+/** A summary, if other notifications about the same server wait for its recipient. */
+async function factsToSend(tx: Transaction, page: ClaimedPage): Promise<Alert | null> {
+  const { server, is_held = false } = page
+  return server ? summaryOf({ ...page, server, is_held }, await tx.mergeWaiting(page, leaseMs)) : page.facts
 }
 
 /** Cancels or postpones a page that should not be sent now. False: send it. */
@@ -91,6 +102,7 @@ export async function logOutcome(
   event: PageEvent,
   detail: Record<string, unknown>,
 ): Promise<void> {
+  if (customer_id === teamId) await tx.announce('live', { kind: 'page', customer_id, id })
   if (customer_id === null || incident_id === null) return
   if (event !== null) {
     const named = { page_id: id, kind, to: address, ...(channel === 'sms' ? {} : { channel }), ...detail }

@@ -40,18 +40,20 @@ export async function sendToChannel(context: ChannelContext, page: PageInHand): 
 }
 
 function parcelOf(page: PageInHand, { customer_name, monitor_id, escalated }: SendingFacts): Parcel {
-  const { id, created_ms, facts: alert, customer_id, incident_id, link } = page
+  const { id, created_ms, facts: alert, customer_id, link } = page
+  const incident_id = page.incident_id ?? page.team_incident_id ?? null
   if (alert === null) throw new Error('only an SMS can be stored without its facts')
   // These merely borrow the incident of one customer.
   const isOfMany = ['fleet', 'blind', 'blind_over'].includes(alert.type)
-  const customer =
-    customer_id === null || customer_name === null || isOfMany
+  const owner =
+    customer_id === null || customer_id === teamId || customer_name === null || isOfMany
       ? null
       : { id: customer_id, name: customer_name }
+  const customer = ('customer' in alert ? alert.customer : undefined) ?? owner
   return {
     ...{ id, created_ms, alert, customer, link, escalated },
     // Somebody who monitors their own mail has never heard of this customer.
-    message: describeAlert(alert, customer_id === ownCustomerId ? null : (customer?.name ?? null)),
+    message: describeAlert(alert, customer?.id === ownCustomerId ? null : (customer?.name ?? null)),
     incident: incident_id === null || monitor_id === null ? null : { id: incident_id, monitor_id },
   }
 }

@@ -1,6 +1,6 @@
 /** Taking one step of an escalation, and what holds it. */
 import { isoTime } from '../../../common/durations.ts'
-import { type StepCursor, stepAfter } from '../../core/escalation.ts'
+import { type StepCursor, stepAfterTaking } from '../../core/escalation.ts'
 import { freshLookMs, lastEnded, type Maintenance, maintenanceAt } from '../../core/maintenance.ts'
 import type { IncidentRow } from '../../store/incidents/incident-log.ts'
 import type { Transaction } from '../context.ts'
@@ -32,15 +32,21 @@ export async function heldUntil(
   incident: IncidentRow,
   nowMs: number,
 ): Promise<number | null> {
+  const hold = await readHold(tx, incident, nowMs)
+  if (hold === null) return null
+  const { maintenance, untilMs } = hold
+  const detail = maintenance === null ? { until: isoTime(untilMs) } : named(maintenance)
+  await logIncidentEvent(tx, incident, nowMs, 'page_suppressed_by_maintenance', detail)
+  return untilMs
+}
+
+export async function readHold(tx: Transaction, incident: IncidentRow, nowMs: number) {
   const maintenance = maintenanceAt(
     await tx.holdWindowsOfMonitor(incident.customer_id, incident.monitor_id),
     nowMs,
   )
   const untilMs = maintenance?.ends_ms ?? (await lookedAtMs(tx, incident, nowMs))
-  if (untilMs === null) return null
-  const detail = maintenance === null ? { until: isoTime(untilMs) } : named(maintenance)
-  await logIncidentEvent(tx, incident, nowMs, 'page_suppressed_by_maintenance', detail)
-  return untilMs
+  return untilMs === null ? null : { maintenance, untilMs }
 }
 
 export const named = ({ id, ends_ms, endless }: Maintenance) => ({
@@ -79,7 +85,7 @@ export async function takeStep(
       round,
       to: namesOf(recipients),
     })
-  const next = policy === null ? null : stepAfter(policy, cursor, nowMs)
+  const next = policy === null ? null : stepAfterTaking(policy, cursor, recipients, nowMs)
   await tx.setNextStep(incident.customer_id, incident.id, next)
   if (next === null) await logIncidentEvent(tx, incident, nowMs, 'policy_exhausted', {})
   await tx.announce('pages')

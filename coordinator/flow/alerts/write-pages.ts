@@ -17,6 +17,8 @@ import { readSystem } from '../incidents/mail-system.ts'
 import { linkRoom } from './phone-link.ts'
 
 type IncidentKey = Pick<IncidentRow, 'customer_id' | 'id'>
+/** Whose notification it is, and about which incident. */
+type Subject = { customer_id: string | null; id: string | null; team_incident_id?: string }
 type Addressee = Pick<NewPage, 'recipient' | 'contact_method_id' | 'channel' | 'address'>
 type Draft = { kind: PageKind; alert: Alert; step?: number; round?: number }
 
@@ -161,7 +163,7 @@ const oncePerAddress = <R extends { address: string }>(recipients: readonly R[])
 /** The same page to each destination of the recipients, due at `dueMs`. */
 export async function writePages(
   tx: Transaction,
-  incident: IncidentKey,
+  incident: Subject,
   dueMs: number,
   draft: Draft,
   recipients: readonly Recipient[],
@@ -171,7 +173,7 @@ export async function writePages(
 
 async function writePage(
   tx: Transaction,
-  { customer_id, id: incident_id }: { customer_id: string | null; id: string | null },
+  { customer_id, id: incident_id, team_incident_id }: Subject,
   dueMs: number,
   { kind, alert, step = 0, round = 0 }: Draft,
   to: Addressee,
@@ -180,12 +182,13 @@ async function writePage(
   const id = uuidv7(tx.runtime)
   await tx.insertPage({
     ...{ id, customer_id, incident_id, kind, step, round, ...to },
+    ...(team_incident_id && { team_incident_id }),
     finding_id: 'finding_id' in alert ? alert.finding_id : null,
     facts: alert,
     text: to.channel === 'sms' ? smsText(alert, linkRoom(tx)) : wholeText(describeAlert(alert, null)),
     due_at: dueMs,
   })
-  if (incident_id !== null) await tx.announce('live', { kind: 'page', customer_id, id })
+  if (incident_id !== null || team_incident_id) await tx.announce('live', { kind: 'page', customer_id, id })
 }
 
 /** A contact with several methods is named once. */

@@ -1,13 +1,15 @@
 /** Sends the opening, the next step or the clearing of a finding, in the transaction that stores it. */
+import type { WarningAlert } from '../../core/alerts/alert.ts'
+import { stepAfterTaking } from '../../core/escalation.ts'
 import { escalates, nextTurn } from '../../core/findings/escalate.ts'
 import type { Finding } from '../../core/findings/finding.ts'
 import { kindOf } from '../../core/findings/kinds.ts'
 import { alertOf, nextStep, sendsWarnings } from '../../core/findings/notify.ts'
-import { readRecipients } from '../../store/alerts/incident-steps.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { ReviewedMonitor, ReviewedPolicy } from '../../store/findings/evidence.ts'
 import { isSentForOtherMonitor, readWarned } from '../../store/findings/notifications.ts'
 import { transactionOn } from '../../store/flow-store.ts'
+import { firstRecipients, recipientsOfStep } from '../alerts/step-recipients.ts'
 import { writeNotices } from '../alerts/write-pages.ts'
 import type { DatabaseContext } from '../context.ts'
 
@@ -28,8 +30,12 @@ export async function notifyOf(
   return { escalation, ...(await sendOnce(context, sql, monitor, finding)) }
 }
 
-const alertFor = (monitor: ReviewedMonitor, finding: Finding) =>
-  alertOf(finding, monitor, monitor.evidence ?? { now_ms: monitor.now_ms, mail_arrives: false })
+/** `ownerId`: the customer or the team that the recipients belong to. */
+function alertFor(monitor: ReviewedMonitor, finding: Finding, ownerId: string): WarningAlert {
+  const { customer_id: id, customer_name: name, evidence, now_ms } = monitor
+  const alert = alertOf(finding, monitor, evidence ?? { now_ms, mail_arrives: false })
+  return ownerId === id ? alert : { ...alert, customer: { id, name } }
+}
 
 async function sendOnce(
   context: DatabaseContext,
@@ -47,20 +53,18 @@ async function sendOnce(
     ? await recipientsOf(sql, monitor, finding)
     : await readWarned(sql, { customer_id, id: finding.id })
   if (recipients.length === 0) return { notified: false }
-  await writeNotices(
-    { ...context, ...transactionOn(sql) },
-    customer_id,
-    alertFor(monitor, finding),
-    recipients,
-  )
+  const tx = { ...context, ...transactionOn(sql) }
+  for (const [ownerId, theirs] of Map.groupBy(recipients, ({ owner_id }) => owner_id))
+    await writeNotices(tx, ownerId, alertFor(monitor, finding, ownerId), theirs)
   return { notified: opens }
 }
 
 async function recipientsOf(sql: Sql, monitor: ReviewedMonitor, finding: Finding) {
-  const { customer_id, policy } = monitor
+  const { policy } = monitor
   if (policy === null) return []
-  const methods = await readRecipients(sql, customer_id, policy.steps[0]?.contact_ids ?? [])
-  const chosen = methods.filter(({ channel }) => sendsWarnings(policy.warnings, channel))
+  const chosen = (await firstRecipients(transactionOn(sql), policy.customer_id, policy))
+    .filter(({ channel }) => sendsWarnings(policy.warnings, channel))
+    .map((recipient) => ({ ...recipient, owner_id: policy.customer_id }))
   return chosen.length > 0 && (await isSentElsewhere(sql, monitor, policy, finding)) ? [] : chosen
 }
 
@@ -81,12 +85,15 @@ async function escalate(
   policy: ReviewedPolicy,
   finding: Finding,
 ): Promise<Sent> {
-  const { customer_id } = monitor
+  const { customer_id: ownerId } = policy
+  const tx = { ...context, ...transactionOn(sql) }
   const { take, next, wait_ms } = nextTurn(finding, policy, monitor.maintenance, monitor.now_ms)
   if (take === null) return { escalation: { next }, wait_ms }
-  if (await isSentElsewhere(sql, monitor, policy, finding)) return { escalation: { next: take } }
-  const recipients = await readRecipients(sql, customer_id, policy.steps[take.step]?.contact_ids ?? [])
-  const alert = { ...alertFor(monitor, finding), escalates: true as const }
-  await writeNotices({ ...context, ...transactionOn(sql) }, customer_id, alert, recipients, take)
-  return { escalation: { next }, wait_ms, notified: finding.notified || recipients.length > 0 }
+  if (await isSentElsewhere(sql, monitor, policy, finding)) return { escalation: { next } }
+  const recipients = await recipientsOfStep(tx, ownerId, policy.steps[take.step])
+  const alert = { ...alertFor(monitor, finding, ownerId), escalates: true as const }
+  await writeNotices(tx, ownerId, alert, recipients, take)
+  const following = stepAfterTaking(policy, take, recipients, monitor.now_ms)
+  const notified = finding.notified || recipients.length > 0
+  return { escalation: { next: following }, wait_ms: following?.due_ms, notified }
 }

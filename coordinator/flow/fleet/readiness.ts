@@ -7,14 +7,17 @@ import type { Runtime } from '../../../common/runtime.ts'
 import { channelsWithoutAccount, type LiveSettings, operatorPhoneOf } from '../../channels/live-settings.ts'
 import { reviewMethods } from '../../core/readiness/destinations.ts'
 import type { ReadinessFacts } from '../../core/readiness/facts.ts'
+import { findGaps, withRotations } from '../../core/readiness/on-call.ts'
 import { judgeReadiness, type Readiness } from '../../core/readiness/readiness.ts'
 import { probesOutside } from '../../core/readiness/return-domains.ts'
 import { reviewPhones } from '../../core/readiness/rung-phones.ts'
 import { phoneFault } from '../../core/sms/phone-numbers.ts'
 import type { ReadSecretKeys } from '../../secret-keys.ts'
 import { disabledOfOperator } from '../../store/alerts/destinations.ts'
+import { readSchedules } from '../../store/alerts/schedules.ts'
 import { listOverdrafts } from '../../store/alerts/sms-allowance.ts'
 import { countedDomains, listOperatorTests, readStuckPages } from '../../store/alerts/sms-way.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Database } from '../../store/db/database.ts'
 import { listListedProbes } from '../../store/domains/listed-probes.ts'
@@ -145,15 +148,18 @@ async function readOperatorFacts(
   }
 }
 
-type PhoneFacts = 'silent_steps' | 'untested' | 'in_use' | 'broken_methods' | 'email_only'
+type PhoneFacts = 'silent_steps' | 'untested' | 'in_use' | 'broken_methods' | 'email_only' | 'on_call_gaps'
 
 async function readPhoneFacts(sql: Sql, settings: LiveSettings): Promise<Pick<ReadinessFacts, PhoneFacts>> {
-  const [policies, phones, reached, others] = await Promise.all([
+  const [named, phones, reached, others] = await Promise.all([
     listUsedPolicies(sql),
     listPhones(sql),
     listReachedPhones(sql),
     listOtherMethods(sql),
   ])
+  const scheduleIds = named.flatMap(({ steps }) => steps.flatMap((step) => step.schedule_ids ?? []))
+  const schedules = new Map((await readSchedules(sql, null, scheduleIds)).map((one) => [one.id, one]))
+  const policies = schedules.size === 0 ? named : withRotations(named, schedules)
   const methods = reviewMethods(policies, phones, others, channelsWithoutAccount(settings))
   const { silent, untested } = reviewPhones(
     policies,
@@ -166,6 +172,7 @@ async function readPhoneFacts(sql: Sql, settings: LiveSettings): Promise<Pick<Re
   return {
     silent_steps: await nameSilentSteps(sql, silent),
     untested: { count, first: first.map((phone) => ({ ...phone, fault: phoneFault(phone.address) })) },
+    on_call_gaps: schedules.size === 0 ? [] : findGaps(named, schedules, await databaseNowMs(sql)),
     in_use: methods.in_use,
     broken_methods: methods.broken,
     email_only: await nameSilentSteps(

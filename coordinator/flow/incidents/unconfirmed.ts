@@ -17,6 +17,7 @@ import { lastEnded } from '../../core/maintenance.ts'
 import type { IncidentRow } from '../../store/incidents/incident-log.ts'
 import type { ClaimedMonitor } from '../../store/incidents/judging.ts'
 import { noteAcknowledged } from '../alerts/acknowledged.ts'
+import { firstRecipients } from '../alerts/step-recipients.ts'
 import { heldUntil, takeStep } from '../alerts/steps.ts'
 import {
   factsOf,
@@ -149,7 +150,7 @@ async function tellNotWatched(tx: Transaction, incident: IncidentRow, nowMs: num
   const { customer_id, monitor_id } = incident
   const policy = await tx.readMonitorPolicy(customer_id, monitor_id)
   const known = new Set((await tx.listNotWatched(customer_id)).map(({ address }) => address))
-  const contacts = await tx.readRecipients(customer_id, policy?.steps[0]?.contact_ids ?? [])
+  const contacts = await firstRecipients(tx, customer_id, policy)
   const recipients = contacts.filter(
     ({ channel, address }) => carries(channel, { type: 'not_watched' }) && !known.has(address),
   )

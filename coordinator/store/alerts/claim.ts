@@ -6,8 +6,9 @@ import { troubleBefore } from '../../core/alerts/relevance.ts'
 import { type Due, earliestDue } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
-import { isHeard, isToldWith } from './heard.ts'
+import { isAcknowledged, isHeard, isToldWith } from './heard.ts'
 import type { ClaimedPage } from './outbox.ts'
+import { incidentOf } from './summaries.ts'
 
 /** Whose SMS to claim; or with what is saturated, the notifications of all other channels. */
 export type Lane = 'all' | 'operator' | Saturated
@@ -67,6 +68,7 @@ function isFree(sql: Sql, { channels, customers, destinations, allCustomers }: S
     and (recipient = 'operator' or not ${allCustomers}::boolean
       and channel <> all(${channels}::text[]) and customer_id <> all(${customers}::uuid[]))
     and not ${waitsFor(sql`earlier.incident_id = pages.incident_id`)}
+    and not ${waitsFor(sql`earlier.team_incident_id = pages.team_incident_id`)}
     and not ${waitsFor(sql`earlier.finding_id = pages.finding_id`)}`
 }
 
@@ -86,7 +88,8 @@ const hasNewerTrouble = (sql: Sql, condition: Part) => sql`(
 const isTroubleHeard = (sql: Sql) => sql`(
   exists (
     select from pages trouble
-    where (trouble.incident_id = pages.incident_id or trouble.finding_id = pages.finding_id)
+    where (trouble.incident_id = pages.incident_id or trouble.finding_id = pages.finding_id
+        or trouble.team_incident_id = pages.team_incident_id)
       and trouble.address = pages.address and ${isHeard(sql)}
       and (${sql.json(troubleBefore as never)}::jsonb -> pages.kind) @> to_jsonb(trouble.kind))
   or pages.kind = 'resolved' and exists (
@@ -105,7 +108,7 @@ function claimPagesWhere(
   // that are locked already, and so claim more pages than the caller learns of.
   return sql<ClaimedPage[]>`
     with due as materialized (
-      select customer_id, id, incident_id from pages
+      select id, ${incidentOf(sql, 'pages')} as incident_id from pages
       where state in ('pending', 'sending') and due_at <= now() and ${wanted}
         and (state = 'pending'
           or claimed_until < now()
@@ -117,15 +120,15 @@ function claimPagesWhere(
     update pages set doubts = doubts + (state = 'sending')::int, state = 'sending', attempts = attempts + 1,
       claimed_by = ${coordinatorId}, claimed_until = now() + ${leaseMs} * interval '1 millisecond'
     from due
-    left join incidents i on i.customer_id = due.customer_id and i.id = due.incident_id
+    left join incidents i on i.id = due.incident_id
     where pages.id = due.id
     returning pages.customer_id, pages.id, pages.incident_id, finding_id, pages.kind, step, round, recipient,
       contact_method_id, channel, address, facts, text, due_at, attempts, doubts, queued_by, receipts,
-      pages.created_at as created_ms,
+      team_incident_id, pages.server, is_held, pages.created_at as created_ms,
       (extract(epoch from now() - pages.created_at) * 1000)::float8 as age_ms,
       jsonb_build_object(
         'resolved', i.resolved_at is not null,
-        'acknowledged', i.acknowledged_at is not null,
+        'acknowledged', ${isAcknowledged(sql, 'pages')},
         'blind', exists (select from fleet where blind_spell->>'incident_id' = pages.incident_id::text),
         'trouble_heard', ${isTroubleHeard(sql)},
         'newer_heard', ${hasNewerTrouble(sql, sql`(newer.state = 'accepted' or newer.doubts > 0)`)},

@@ -62,20 +62,31 @@ export async function readSendingFacts(
   page: ClaimedPage,
   key: DestinationKey,
 ): Promise<SendingFacts> {
-  const { customer_id, incident_id, finding_id, kind, step, round, address, channel } = page
+  const {
+    customer_id,
+    incident_id,
+    team_incident_id = null,
+    finding_id,
+    kind,
+    step,
+    round,
+    address,
+    channel,
+  } = page
   const [facts] = await sql<SendingFacts[]>`
     select (select name from customers where id = ${customer_id}) as customer_name,
-      (select monitor_id from incidents where customer_id = ${customer_id} and id = ${incident_id})
-        as monitor_id,
+      (select monitor_id from incidents where id = ${incident_id ?? team_incident_id}) as monitor_id,
       ${kind === 'down' || kind === 'warning'}::boolean and exists (
         select from pages
-        where (incident_id = ${incident_id} or finding_id = ${finding_id}) and kind = ${kind}
+        where (incident_id = ${incident_id} or finding_id = ${finding_id}
+          or team_incident_id = ${team_incident_id}) and kind = ${kind}
           and address = ${address} and state = 'accepted'
           and (round, step) < (${round}, ${step})) as escalated,
       (select disabled_reason from destination_states where ${isState(sql, key)}) as disabled_reason,
       (select count(*)::int from pages
         where customer_id = ${key.customer_id} and channel in ('email', 'voice') and channel = ${channel}
-          and accepted_at > now() - interval '24 hours' and recipient <> 'operator') as accepted_today`
+          and accepted_at > now() - interval '24 hours' and recipient <> 'operator' and merged_into is null)
+        as accepted_today`
   return facts as SendingFacts
 }
 

@@ -15,3 +15,8 @@ export const isHeard = (sql: Sql) => sql`(state in ('accepted', 'sending') or do
 export const isToldWith = (sql: Sql) => sql`
   trouble.incident_id = any(i.told_with) and trouble.kind in ('down', 'resolved')
     and trouble.created_at >= i.opened_at`
+
+/** Incident `i` is acknowledged by the side that `page` goes to: the customer's, or the team. */
+export const isAcknowledged = (sql: Sql, page: string) => sql`(
+  case when ${sql(page)}.team_incident_id is null then i.acknowledged_at else i.team_acknowledged_at end
+    is not null)`

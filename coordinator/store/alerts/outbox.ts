@@ -5,12 +5,15 @@ import { type Receipts, receiptMsMax } from '../../core/alerts/receipts.ts'
 import type { Circumstances } from '../../core/alerts/relevance.ts'
 import type { Sql } from '../db/connection.ts'
 import { isHeard, isToldWith, isToPerson } from './heard.ts'
+import { acceptMerged, placeOf } from './summaries.ts'
 
 export type NewPage = {
   id: string
   /** Null: for the operator, and about no customer. */
   customer_id: string | null
   incident_id: string | null
+  /** In the place of `incident_id`, in a notification to the operator's team. */
+  team_incident_id?: string | null
   finding_id: string | null
   kind: PageKind
   step: number
@@ -31,12 +34,14 @@ export type NewPage = {
 /** Adds the page unless its incident has the same one for that recipient. True if it is new. */
 export async function insertPage(sql: Sql, page: NewPage): Promise<boolean> {
   const facts = page.facts === null ? null : sql.json(storable(page.facts) as never)
+  const { server, is_held, due_at } = await placeOf(sql, page)
   const { count } = await sql`
     insert into pages (customer_id, id, incident_id, finding_id, kind, step, round, recipient,
-      contact_method_id, channel, address, facts, text, due_at)
+      contact_method_id, channel, address, facts, text, due_at, team_incident_id, server, is_held)
     values (${page.customer_id}, ${page.id}, ${page.incident_id}, ${page.finding_id}, ${page.kind},
       ${page.step}, ${page.round}, ${page.recipient}, ${page.contact_method_id}, ${page.channel},
-      ${page.address}, ${facts}, ${page.text}, ${page.due_at})
+      ${page.address}, ${facts}, ${page.text}, ${due_at}, ${page.team_incident_id ?? null}, ${server},
+      ${is_held})
     on conflict do nothing`
   return count > 0
 }
@@ -60,6 +65,7 @@ export async function acceptPage(
       receipt_due_at = case when receipts <> '{}' then now() when ${givesReceipt}::boolean
         then clock_timestamp() + ${receiptMsMax} * interval '1 millisecond' end
     where ${isClaimed(sql, page, coordinatorId)}`
+  if (count > 0 && page.server) await acceptMerged(sql, page.id)
   return count > 0
 }
 
@@ -186,6 +192,9 @@ export type ClaimedPage = NewPage & {
   queued_by: string[]
   /** Of earlier attempts. */
   receipts?: Receipts
+  /** Set if it can speak for others (summaries.ts). */
+  server?: string | null
+  is_held?: boolean
   created_ms: number
   age_ms: number
   circumstances: Circumstances

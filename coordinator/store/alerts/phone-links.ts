@@ -18,6 +18,8 @@ export type PhoneLink = {
   /** The contact's name, or `operator`. */
   who: string
   is_operator: boolean
+  /** A contact of the operator's team. */
+  is_team?: boolean
 }
 
 export async function insertPhoneLink(
@@ -61,10 +63,11 @@ export const findAlertedByCode = (
  */
 async function findRecipient(sql: Sql, ofPage: Part): Promise<PhoneLink | null> {
   const [row] = await sql<PhoneLink[]>`
-    select p.customer_id, p.id as page_id, p.incident_id, i.monitor_id, p.kind, p.channel, p.address,
+    select i.customer_id, p.id as page_id, i.id as incident_id, i.monitor_id, p.kind, p.channel, p.address,
+      p.team_incident_id is not null as is_team,
       coalesce(c.name, 'operator') as who, p.recipient = 'operator' as is_operator
     from pages p
-    join incidents i on i.customer_id = p.customer_id and i.id = p.incident_id
+    join incidents i on i.id = p.incident_id or i.id = p.team_incident_id
     left join contact_methods m on m.customer_id = p.customer_id and m.id = p.contact_method_id
       and m.address = p.address
     left join contacts c on c.customer_id = m.customer_id and c.id = m.contact_id

@@ -8,6 +8,8 @@ import {
   receiptMsMax,
 } from '../../core/alerts/receipts.ts'
 import type { Sql } from '../db/connection.ts'
+import { isAcknowledged } from './heard.ts'
+import { incidentOf } from './summaries.ts'
 
 /** Keeps the first receipt of each gateway, and makes an accepted page due. False: there is no such page. */
 export async function addReceipt(sql: Sql, id: string, gateway: string, receipt: Receipt): Promise<boolean> {
@@ -31,9 +33,9 @@ export async function claimDueReceipt(sql: Sql, id?: string): Promise<DuePage | 
   const [page] = await sql<DuePage[]>`
     select p.id, p.customer_id, p.incident_id, p.kind, channel, address, gateway, receipts, queued_by,
       delivery, (extract(epoch from now() - accepted_at) * 1000)::float8 as waited_ms,
-      i.acknowledged_at is not null or i.resolved_at is not null as is_handled
+      ${isAcknowledged(sql, 'p')} or i.resolved_at is not null as is_handled
     from pages p
-    left join incidents i on i.customer_id = p.customer_id and i.id = p.incident_id
+    left join incidents i on i.id = ${incidentOf(sql, 'p')}
     where receipt_due_at <= now() and ${id === undefined ? sql`true` : sql`p.id = ${id}`}
     order by receipt_due_at limit 1 for no key update of p skip locked`
   return page

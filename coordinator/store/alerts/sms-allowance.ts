@@ -9,7 +9,7 @@ const aDayAgo = (sql: Sql) => sql`now() - interval '24 hours'`
 /** SMS to the customer's contacts. Pages to the operator do not count. */
 const acceptedPages = (sql: Sql) => sql`
   select customer_id, count(*)::int as sms from pages
-  where accepted_at > ${aDayAgo(sql)} and recipient <> 'operator' and channel = 'sms'
+  where accepted_at > ${aDayAgo(sql)} and recipient <> 'operator' and channel = 'sms' and merged_into is null
   group by customer_id`
 
 export type Overdraft = {
@@ -67,7 +67,7 @@ export async function smsLeftForTests(sql: Sql, customerId: string): Promise<num
     select l.sms_per_day - (
       select count(*)::int from pages p
       where p.customer_id = c.id and p.accepted_at > ${aDayAgo(sql)} and p.recipient <> 'operator'
-        and p.channel = 'sms') - (
+        and p.channel = 'sms' and p.merged_into is null) - (
       select count(*)::int from sms_tests t
       where t.customer_id = c.id and t.created_at > ${aDayAgo(sql)} and t.state <> 'not_accepted') as left
     from customers c

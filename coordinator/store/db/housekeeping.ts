@@ -24,7 +24,7 @@ const leftovers = (sql: Sql): Record<string, Part> => ({
   routes: sql`tested_at < now() - interval '2 days'`,
   // The page behind the link goes on saying how the incident ended.
   phone_links: sql`exists (
-    select from pages p join incidents i on i.customer_id = p.customer_id and i.id = p.incident_id
+    select from pages p join incidents i on i.id = coalesce(p.incident_id, p.team_incident_id)
     where p.customer_id = t.customer_id and p.id = t.page_id and i.resolved_at < now() - interval '7 days')`,
   findings: sql`closed_at < now() - interval '90 days'`,
   sms_replies: sql`received_at < now() - interval '30 days'`,

@@ -6,6 +6,7 @@ import { type FindingEvidence, isMailArriving } from '../../core/findings/kind.t
 import type { WarningChannels } from '../../core/findings/notify.ts'
 import type { MonitorState } from '../../core/judgement/evidence.ts'
 import { type Maintenance, maintenanceAt } from '../../core/maintenance.ts'
+import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { domainsOfMonitors } from '../domains/links.ts'
 import { isBackedOff } from '../history/results.ts'
@@ -16,12 +17,14 @@ import { windowsOfMonitors } from '../monitors/maintenance.ts'
 import { ofTarget } from '../monitors/monitors.ts'
 import type { OfMonitor } from './reviews.ts'
 
-export type ReviewedPolicy = EscalatingPolicy & { id: string; warnings: WarningChannels }
+export type ReviewedPolicy = EscalatingPolicy & { id: string; customer_id: string; warnings: WarningChannels }
 
 export type ReviewedMonitor = OfMonitor & {
   name: string
+  customer_name: string
   now_ms: number
   maintenance: Maintenance | null
+  /** Its own, or else the team's. */
   policy: ReviewedPolicy | null
   /** Null if the monitor is paused or deleted. */
   evidence: FindingEvidence | null
@@ -30,6 +33,7 @@ export type ReviewedMonitor = OfMonitor & {
 type Row = OfMonitor & {
   id: string
   name: string
+  customer_name: string
   policy: ReviewedMonitor['policy']
   port: number | null
   is_tested: boolean
@@ -43,10 +47,12 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
     select m.customer_id, m.id, m.id as monitor_id, m.name, (m.target->>'port')::int as port,
       m.deleted_at is null and m.pause is null as is_tested, s.decision,
       coalesce(s.state->'blocked', '{}') as blocked, clock_timestamp() as now_ms, (
-        select jsonb_build_object('id', id, 'warnings', warnings, 'steps', steps, 'repeat', repeat,
-          'escalate_warnings', escalate_warnings)
+        select jsonb_build_object('id', id, 'customer_id', customer_id, 'warnings', warnings, 'steps', steps,
+          'repeat', repeat, 'escalate_warnings', escalate_warnings)
         from escalation_policies p
-        where p.customer_id = m.customer_id and p.id = m.escalation_policy_id) as policy
+        where p.customer_id = case when m.escalation_policy_id is null then m.team_id else m.customer_id end
+          and p.id = coalesce(m.escalation_policy_id, ${teamPolicyOf(sql)})) as policy,
+      (select name from customers where id = m.customer_id) as customer_name
     from monitors m left join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
     where m.id = any(${monitorIds}::uuid[])
     order by m.id`
@@ -58,28 +64,31 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
     windowsOfMonitors(sql, monitors),
     domainsOfMonitors(sql, monitorIds),
   ])
-  return monitors.map(({ customer_id, monitor_id, name, policy, port, is_tested, decision, now_ms }) => {
-    const latest = { tests: tests.get(monitor_id) ?? [], routes: routes.get(monitor_id) ?? [] }
-    const evidence = {
-      ...latest,
-      certificates: certificatesSeen(latest, port),
-      blocks: blocks.get(monitor_id) ?? [],
-      junk: junk.get(monitor_id) ?? [],
-      domain: domains.get(monitor_id) ?? null,
-      mail_arrives: isMailArriving(decision),
-      now_ms,
-    }
-    const maintenance = maintenanceAt(windows.get(monitor_id) ?? [], now_ms)
-    return {
-      customer_id,
-      monitor_id,
-      name,
-      policy,
-      now_ms,
-      maintenance,
-      evidence: is_tested ? evidence : null,
-    }
-  })
+  return monitors.map(
+    ({ customer_id, monitor_id, name, customer_name, policy, port, is_tested, decision, now_ms }) => {
+      const latest = { tests: tests.get(monitor_id) ?? [], routes: routes.get(monitor_id) ?? [] }
+      const evidence = {
+        ...latest,
+        certificates: certificatesSeen(latest, port),
+        blocks: blocks.get(monitor_id) ?? [],
+        junk: junk.get(monitor_id) ?? [],
+        domain: domains.get(monitor_id) ?? null,
+        mail_arrives: isMailArriving(decision),
+        now_ms,
+      }
+      const maintenance = maintenanceAt(windows.get(monitor_id) ?? [], now_ms)
+      return {
+        customer_id,
+        monitor_id,
+        name,
+        customer_name,
+        policy,
+        now_ms,
+        maintenance,
+        evidence: is_tested ? evidence : null,
+      }
+    },
+  )
 }
 
 async function latestTests(sql: Sql, monitorIds: string[]) {

@@ -110,7 +110,7 @@ export async function acknowledgeFindings(sql: Sql, finding: StoredFinding, by: 
     update findings f set acknowledged_at = now(), acknowledged_by = ${by} from monitors m
     where f.customer_id = ${customer_id} and f.kind = ${kind} and f.key = ${key} and f.closed_at is null
       and f.acknowledged_at is null and m.customer_id = f.customer_id and m.id = f.monitor_id
-      and (f.id = ${id} or f.escalation is not null and m.escalation_policy_id = (
+      and (f.id = ${id} or f.escalation is not null and m.escalation_policy_id is not distinct from (
         select escalation_policy_id from monitors where customer_id = ${customer_id} and id = ${monitor_id}))
     returning f.customer_id, f.monitor_id, f.id`
   await announceFindings(sql, acknowledged)

@@ -1,5 +1,6 @@
 /** What has been sent about a finding. */
 
+import { teamPolicyOf } from '../access/team.ts'
 import { disabledReason } from '../alerts/destinations.ts'
 import type { Recipient } from '../alerts/incident-steps.ts'
 import type { Sql } from '../db/connection.ts'
@@ -8,23 +9,24 @@ import type { StoredFinding } from './findings.ts'
 type OfFinding = Pick<StoredFinding, 'customer_id' | 'id'>
 
 /** The opening has arrived, may have arrived, or is still on its way. */
-const openings = (sql: Sql, { customer_id, id }: OfFinding) => sql`
-  pages where customer_id = ${customer_id} and finding_id = ${id} and kind = 'warning'
+const openings = (sql: Sql, { id }: OfFinding) => sql`
+  pages where finding_id = ${id} and kind = 'warning'
     and (state not in ('failed', 'cancelled') or doubts > 0)`
 
 /** The contact methods that got the opening, if they still exist and work. */
-export const readWarned = (sql: Sql, finding: OfFinding): Promise<Omit<Recipient, 'contact_name'>[]> =>
-  sql<Omit<Recipient, 'contact_name'>[]>`
-    select m.id as contact_method_id, m.kind as channel, m.address from contact_methods m
-    where m.customer_id = ${finding.customer_id} and ${disabledReason(sql, 'm')} is null
-      and (m.id, m.address) in (select contact_method_id, address from ${openings(sql, finding)})
+export const readWarned = (sql: Sql, finding: OfFinding) =>
+  sql<(Omit<Recipient, 'contact_name'> & { owner_id: string })[]>`
+    select m.customer_id as owner_id, m.id as contact_method_id, m.kind as channel, m.address
+    from contact_methods m
+    where ${disabledReason(sql, 'm')} is null and (m.customer_id, m.id, m.address) in (
+      select customer_id, contact_method_id, address from ${openings(sql, finding)})
     order by m.id`
 
 /** Cancels what is still queued. Returns true if somebody got the opening all the same. */
 export async function cancelNotifications(sql: Sql, finding: OfFinding): Promise<boolean> {
   await sql`
     update pages set state = 'cancelled'
-    where customer_id = ${finding.customer_id} and finding_id = ${finding.id} and state = 'pending'`
+    where finding_id = ${finding.id} and state = 'pending'`
   return (await sql`select from ${openings(sql, finding)} limit 1`).length > 0
 }
 
@@ -37,7 +39,8 @@ export async function isSentForOtherMonitor(
   const rows = await sql`
     select from findings f join monitors m on m.customer_id = f.customer_id and m.id = f.monitor_id
     where f.customer_id = ${customer_id} and f.kind = ${kind} and f.key = ${key} and f.notified
-      and f.monitor_id <> ${monitor_id} and m.escalation_policy_id = ${policyId}
+      and f.monitor_id <> ${monitor_id}
+      and coalesce(m.escalation_policy_id, ${teamPolicyOf(sql)}) = ${policyId}
     limit 1`
   return rows.length > 0
 }

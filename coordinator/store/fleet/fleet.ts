@@ -1,7 +1,7 @@
 /** The fleet as a whole: probes that fail where others pass, and how many mail systems fail at once. */
 import type { Outcome } from '../../../common/wire/results.ts'
 import type { BlindSpell } from '../../core/fleet/blind-spell.ts'
-import type { Fleet, FleetGuard } from '../../core/fleet/fleet-guard.ts'
+import { type Fleet, type FleetGuard, fleetOf } from '../../core/fleet/fleet-guard.ts'
 import type { CountsByCustomer } from '../../core/fleet/system-counts.ts'
 import type { ProbeFailure } from '../../core/judgement/contradiction.ts'
 import { clockLacks } from '../db/clock.ts'
@@ -19,8 +19,9 @@ export async function lockFleet(sql: Sql, windowMs: number): Promise<{ guard: Fl
   const [row] = await sql<(FleetGuard & { watched: number })[]>`
     select since_at as since_ms, seen_at as seen_ms, watched from fleet for update`
   const since = sql`now() - ${windowMs} * interval '1 millisecond'`
-  const [count] = await sql<{ failing: number }[]>`
-    select count(distinct ${targetDomain(sql)})::int as failing
+  const [count] = await sql<{ domains: number; servers: number }[]>`
+    select count(distinct ${targetDomain(sql)})::int as domains,
+      count(distinct coalesce(i.server, ${targetDomain(sql)}))::int as servers
     from incidents i
     join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id
     where i.down_at > ${since} and (i.resolved_at is null or i.resolved_at = i.opened_at)
@@ -29,7 +30,7 @@ export async function lockFleet(sql: Sql, windowMs: number): Promise<{ guard: Fl
         where e.customer_id = i.customer_id and e.incident_id = i.id
           and e.type = 'page_suppressed_by_maintenance' and e.at > ${since})`
   const { since_ms = null, seen_ms = null, watched = 0 } = row ?? {}
-  return { guard: { since_ms, seen_ms }, fleet: { failing: count?.failing ?? 0, watched } }
+  return { guard: { since_ms, seen_ms }, fleet: fleetOf(count ?? { domains: 0, servers: 0 }, watched) }
 }
 
 export async function saveFleetGuard(sql: Sql, { since_ms, seen_ms }: FleetGuard): Promise<void> {

@@ -117,9 +117,9 @@ export async function readNewest(sql: Sql): Promise<ReadinessFacts['newest']> {
  * The policies that monitors use, newest first. The caller joins them with the phones. There may be as many
  * policies as monitors, and a join over their steps takes the database several times as long.
  */
-export async function listUsedPolicies(sql: Sql): Promise<UsedPolicy[]> {
-  return await sql<UsedPolicy[]>`
-    select id, steps from escalation_policies p
+export async function listUsedPolicies(sql: Sql): Promise<(UsedPolicy & { name: string })[]> {
+  return await sql<(UsedPolicy & { name: string })[]>`
+    select id, name, steps from escalation_policies p
     where (select true from monitors where escalation_policy_id = p.id and deleted_at is null limit 1)
       or p.customer_id = ${teamId} and (exists (select from service_levels where team_policy_id = p.id)
         or exists (select from monitors where team_policy_id = p.id))

@@ -5,7 +5,9 @@ import type { Kind } from '../../../common/wire/assignment.ts'
 import type { IncidentEventType } from '../../contract/incidents.ts'
 import type { Cause } from '../../core/alerts/cause.ts'
 import type { VoteView } from '../../core/judgement/evidence.ts'
+import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
+import { readServer } from './servers.ts'
 
 export type IncidentRow = {
   customer_id: string
@@ -53,6 +55,8 @@ export type IncidentRow = {
   joined_incident_id: string | null
   /** All whose pages ever did. */
   told_with: string[]
+  /** A policy of the operator's team runs for it too (team.ts). */
+  has_team?: boolean
 }
 
 export async function insertIncident(
@@ -79,14 +83,19 @@ export async function insertIncident(
     last_fail_at: null,
     first_pass_at: null,
   }
+  const hasTeam = sql`exists (
+    select from monitors m where m.id = ${incident.monitor_id} and ${teamPolicyOf(sql)} is not null)`
+  const server = await readServer(sql, incident.customer_id, incident.vantages)
   await sql`
     insert into incidents (customer_id, id, monitor_id, code, kind, since_at, last_good_at, opened_at,
-      down_at, flapping, witnessed_at, cause, vantages, resolved_at, last_fail_at, first_pass_at)
+      down_at, flapping, witnessed_at, cause, vantages, resolved_at, last_fail_at, first_pass_at, server,
+      has_team, team_due_at)
     values (${incident.customer_id}, ${incident.id}, ${incident.monitor_id}, ${incident.code},
       ${incident.kind}, ${incident.since_at}, ${incident.last_good_at}, ${incident.opened_at},
       ${incident.kind === 'down' ? incident.opened_at : null}, ${incident.flapping},
       ${incident.witnessed_at ?? null}, ${sql.json(incident.cause)}, ${sql.json(incident.vantages)},
-      ${resolved_at}, ${last_fail_at}, ${first_pass_at})`
+      ${resolved_at}, ${last_fail_at}, ${first_pass_at}, ${server}, ${hasTeam},
+      case when ${hasTeam} then now() end)`
 }
 
 /** No open incident has this code, so it is unmistakable on the phone. */
@@ -112,8 +121,10 @@ export async function confirmIncident(
     vantages: VoteView[]
   },
 ): Promise<void> {
+  const server = await readServer(sql, incident.customer_id, incident.vantages)
   await sql`
-    update incidents set kind = 'down', down_at = now(),
+    update incidents set kind = 'down', down_at = now(), server = ${server},
+      team_due_at = case when has_team and team_step is null then now() else team_due_at end,
       acknowledged_at = case when ${isPaged(sql)} then acknowledged_at end,
       acknowledged_by = case when ${isPaged(sql)} then acknowledged_by end,
       since_at = ${incident.since_at},
@@ -158,7 +169,7 @@ export async function closeIncident(
 ): Promise<boolean> {
   const { count } = await sql`
     update incidents set resolved_at = ${atMs}, closed = ${closed}, next_step = null, next_round = null,
-      next_step_at = null
+      next_step_at = null, team_due_at = case when team_alerted_at is not null then now() end
     where customer_id = ${customerId} and id = ${incidentId} and resolved_at is null`
   return count > 0
 }

@@ -24,16 +24,25 @@ export type ReadIncident = {
   acknowledged_by: string | null
   resolved_at: number | null
   joined_incident_id: string | null
+  customer_name: string
+  server: string | null
+  has_team: boolean
+  team_alerted_at: number | null
+  team_acknowledged_at: number | null
+  /** Null for a customer. */
+  team_acknowledged_by: string | null
   cause: Cause
   vantages: VoteView[]
 }
 
 export type IncidentEventRow = { id: string; at: number; type: string; detail: Record<string, unknown> }
 
-const columns = (sql: Sql) => sql`
+const columns = (sql: Sql, isOperator: boolean) => sql`
   i.id, i.customer_id, i.monitor_id, m.name as monitor_name, i.code, i.kind, i.since_at, i.last_good_at,
   i.last_fail_at, i.first_pass_at, i.opened_at, i.flapping, i.acknowledged_at, i.acknowledged_by,
-  i.resolved_at, i.joined_incident_id, i.cause, i.vantages, m.kind as monitor_kind`
+  i.resolved_at, i.joined_incident_id, i.cause, i.vantages, m.kind as monitor_kind, i.server, i.has_team,
+  (select name from customers where id = i.customer_id) as customer_name, i.team_alerted_at,
+  i.team_acknowledged_at, ${isOperator ? sql`i.team_acknowledged_by` : sql`null`} as team_acknowledged_by`
 
 const joinMonitor = (sql: Sql) =>
   sql`join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id`
@@ -43,13 +52,14 @@ export type IncidentFilter = {
   open?: boolean
   acknowledged?: boolean
   kind?: string
+  server?: string
   search?: string
   from_ms: number | undefined
   to_ms: number | undefined
 }
 
 function matches(sql: Sql, filter: IncidentFilter): Part {
-  const { monitor_id, open, acknowledged, kind, search = '', from_ms, to_ms } = filter
+  const { monitor_id, open, acknowledged, kind, server, search = '', from_ms, to_ms } = filter
   const isSet = (set: boolean) => (set ? sql`is not null` : sql`is null`)
   return [
     // The index begins with the customer, and an operator's query names none.
@@ -59,6 +69,7 @@ function matches(sql: Sql, filter: IncidentFilter): Part {
     open !== undefined && sql`resolved_at ${isSet(!open)}`,
     acknowledged !== undefined && sql`acknowledged_at ${isSet(acknowledged)}`,
     kind !== undefined && sql`kind = ${kind}`,
+    server !== undefined && sql`server = ${server}`,
     from_ms !== undefined && sql`(resolved_at is null or resolved_at >= ${from_ms})`,
     to_ms !== undefined && sql`since_at < ${to_ms}`,
     ...searchWords(search).map(
@@ -76,7 +87,7 @@ export async function listIncidents(
 ): Promise<ReadIncident[]> {
   // Cut to the page before joining: the limit lets the primary key be read from its end.
   return sql<ReadIncident[]>`
-    select ${columns(sql)}
+    select ${columns(sql, whose === null)}
     from (
       select * from incidents
       where ${ofCustomer(sql, whose)} and ${matches(sql, filter)} and ${olderThan(sql, paging)}
@@ -87,7 +98,7 @@ export async function listIncidents(
 
 export async function findIncidents(sql: Sql, whose: Whose, ids: string[]): Promise<ReadIncident[]> {
   return sql<ReadIncident[]>`
-    select ${columns(sql)}
+    select ${columns(sql, whose === null)}
     from incidents i
     ${joinMonitor(sql)}
     where i.id = any(${ids}::uuid[]) and ${ofCustomer(sql, whose, 'i.customer_id')}`

@@ -11,6 +11,7 @@ import type { TripToReference } from '../../core/promise/promise.ts'
 import { teamId } from '../../core/team.ts'
 import { asTeam } from '../access/team.ts'
 import { disabledReason } from '../alerts/destinations.ts'
+import { contactsOfStep } from '../alerts/schedules.ts'
 import type { Sql } from '../db/connection.ts'
 
 export type StoredStep = { after_s: number; phones: string[]; channels: ChannelKind[] }
@@ -29,7 +30,7 @@ export async function stepsOfPolicies(
   const methodsOfStep = sql`
     from contact_methods m
     where m.customer_id = p.customer_id
-      and m.contact_id = any(array(select jsonb_array_elements_text(step->'contact_ids')::uuid))`
+      and m.contact_id = any(${contactsOfStep(sql, sql`p.customer_id`, sql`step`)})`
   const rows = await sql<(StoredStep & { id: string })[]>`
     select p.id, (step->>'after_s')::float8 as after_s,
       array(select m.address ${methodsOfStep} and m.kind = 'sms') as phones,

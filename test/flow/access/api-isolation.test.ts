@@ -15,6 +15,8 @@ async function populate(name: string, code: string, probe: { id: string; region:
   const contact = (await ask('POST', '/v1/contacts', { name: `${name} contact`, methods: [method] })).body
   const steps = [{ after_s: 0, contact_ids: [contact.id] }]
   const policy = (await ask('POST', '/v1/escalation-policies', { name: `${name} policy`, steps })).body
+  const rota = { ...samples.schedules, name: `${name} schedule`, contact_ids: [contact.id] }
+  const schedule = (await ask('POST', '/v1/schedules', rota)).body
   const system = (await ask('POST', '/v1/mail-systems', { name: `${name} system` })).body
   const target = { address: `scout@${name}.example` }
   const monitor = (
@@ -48,6 +50,7 @@ async function populate(name: string, code: string, probe: { id: string; region:
   const ids = {
     imports: (await api.operator('POST', '/v1/imports', { csv })).body.id,
     domains: domain.id,
+    schedules: schedule.id,
     discoveries: discovery.id,
     findings: finding,
     customers: id,
@@ -128,6 +131,7 @@ test('lists cannot be turned to the other customer', async () => {
     'incidents',
     'findings',
     'domains',
+    'schedules',
     'pages',
     'maintenance-windows',
     'api-keys',
@@ -156,7 +160,8 @@ test('no change reaches the other customer', async () => {
   )
   expect(changes.length).toBeGreaterThan(12)
   for (const { method, url } of changes) {
-    const answer = await acme.ask(method, url, method === 'DELETE' ? undefined : {})
+    const body = url.endsWith('/overrides') ? { ...span, contact_id: acme.ids.contacts } : {}
+    const answer = await acme.ask(method, url, method === 'DELETE' ? undefined : body)
     expect([403, 404], `${method} ${url}`).toContain(answer.status)
   }
   for (const collection of [
@@ -166,14 +171,22 @@ test('no change reaches the other customer', async () => {
     'maintenance-windows',
     'api-keys',
     'mail-systems',
+    'schedules',
   ]) {
     const body = { customer_id: other.id, ...samples[collection] }
     expect(await acme.ask('POST', `/v1/${collection}`, body), collection).toMatchObject({ status: 403 })
   }
+  const ids = [acme.ids.incidents, other.ids.incidents]
+  expect((await acme.ask('POST', '/v1/incidents/acknowledge', { ids })).status).toBe(404)
   expect(await snapshot()).toEqual(before)
 })
 
+const span = { starts_at: '2026-01-01T00:00:00Z', ends_at: '2026-01-02T00:00:00Z' }
 const samples: Record<string, object> = {
+  schedules: {
+    ...{ name: 'x', time_zone: 'UTC', rotation: 'weekly', start_date: '2026-01-05', handover_time: '09:00' },
+    contact_ids: ['0192f0c1-0000-7000-8000-000000000000'],
+  },
   contacts: { name: 'x', methods: [{ kind: 'sms', address: '+61412345678' }] },
   'mail-systems': { name: 'x' },
   monitors: { name: 'x', kind: 'roundtrip', target: { address: 'a@x.example' } },
@@ -182,7 +195,7 @@ const samples: Record<string, object> = {
     steps: [{ after_s: 0, contact_ids: ['0192f0c1-0000-7000-8000-000000000000'] }],
   },
   'api-keys': { scope: 'read' },
-  'maintenance-windows': { name: 'x', starts_at: '2026-01-01T00:00:00Z', ends_at: '2026-01-02T00:00:00Z' },
+  'maintenance-windows': { name: 'x', ...span },
 }
 
 /** Everything that the other customer sees of itself. */
@@ -193,6 +206,7 @@ async function snapshot(): Promise<unknown> {
     'monitors',
     'incidents',
     'domains',
+    'schedules',
     'pages',
     'maintenance-windows',
     'api-keys',

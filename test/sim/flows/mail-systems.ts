@@ -3,6 +3,8 @@ import type { Operations } from '../../../coordinator/store/flow-store.ts'
 
 type SystemOperations = Pick<
   Operations,
+  | 'mergeWaiting'
+  | 'readSchedules'
   | 'readMembers'
   | 'lockMembers'
   | 'joinIncident'
@@ -13,6 +15,8 @@ type SystemOperations = Pick<
 >
 
 export const noMailSystems: SystemOperations = {
+  readSchedules: async () => [],
+  mergeWaiting: async () => [],
   readMembers: async () => [],
   lockMembers: async () => [],
   joinIncident: async () => false,

@@ -1,0 +1,43 @@
+/** Acknowledging the incidents of a group together. */
+import { Type } from 'typebox'
+import { Incident } from '../../contract/incidents.ts'
+import { IncidentId, query } from '../../contract/schemas.ts'
+import { acknowledgeFor } from '../../flow/team/acknowledge.ts'
+import { audit } from '../../manage/actor.ts'
+import { found } from '../../manage/faults.ts'
+import { groupMax } from '../../store/alerts/summaries.ts'
+import { findIncidents } from '../../store/incidents/incidents.ts'
+import { rightsOf } from '../access/auth.ts'
+import { change } from '../change.ts'
+import type { ApiContext, ApiServer } from '../context.ts'
+import { showIncident } from './incident-view.ts'
+
+const schema = {
+  tags: ['incidents'],
+  summary: 'Acknowledge several incidents',
+  description:
+    'Acknowledges exactly these, or none if one of them does not exist. An incident that opens at the same ' +
+    'server meanwhile still escalates.',
+  body: query({
+    ids: Type.Array(IncidentId, { minItems: 1, maxItems: groupMax, description: 'The incidents' }),
+  }),
+  response: { 200: Type.Object({ data: Type.Array(Incident, { description: 'The same incidents' }) }) },
+}
+
+export function registerIncidentGroups(app: ApiServer, context: ApiContext): void {
+  app.post('/incidents/acknowledge', { config: { needs: 'write' }, schema }, (request, reply) =>
+    change(context, { request, reply }, async (tx) => {
+      const { identity } = request
+      // Always locked in the same order.
+      const ids = [...new Set(request.body.ids)].sort()
+      const read = () => findIncidents(tx.sql, identity.customer_id, ids)
+      const known = new Map((await read()).map((incident) => [incident.id, incident]))
+      for (const incident of ids.map((id) => found(known.get(id), 'incident')))
+        if (
+          await acknowledgeFor(context, tx.sql, incident, { by: identity.name, rights: rightsOf(identity) })
+        )
+          await audit(tx, identity, 'incident.acknowledge', incident)
+      return { data: (await read()).map(showIncident) }
+    }),
+  )
+}

@@ -1,0 +1,26 @@
+/** The page behind a link, if its reader is alerted to several incidents at one server. */
+import { fullNameOf } from '../../core/alerts/summary.ts'
+import type { Story } from './story.ts'
+import type { Screen } from './words.ts'
+
+export function withGroup(screen: Screen, { group, incident, link }: Story): Screen {
+  if (group.every(({ id }) => id === incident.id)) return screen
+  const names = group.map(({ monitor_name, customer_id, customer_name, code }) => {
+    const customer = link.is_team ? { customer: { id: customer_id, name: customer_name } } : {}
+    return `${fullNameOf({ monitor_name, ...customer })} (${code})`
+  })
+  const isAmong = group.some(({ id }) => id === incident.id)
+  const count = `${group.length}${isAmong ? '' : ' more'} monitor${group.length === 1 ? '' : 's'}`
+  return {
+    tone: 'bad',
+    mark: 'DOWN',
+    name: `${count} at ${incident.server}`,
+    settled: null,
+    facts: isAmong ? screen.facts : [],
+    have: 'Stops the escalation of the incidents that are listed below.',
+    codes: group.map(({ code }) => code),
+    next: null,
+    nobody: null,
+    details: [['Not acknowledged', names]],
+  }
+}
