@@ -16,6 +16,7 @@ import { maintenanceWindows } from './setup/maintenance-windows.tsx'
 import { MonitorSettings } from './setup/monitor-settings.tsx'
 import { policies } from './setup/policies.tsx'
 import { probes } from './setup/probes.tsx'
+import { schedules } from './setup/schedules/schedules.tsx'
 import { serviceLevels } from './setup/service-levels.tsx'
 import { SettingsPages } from './setup/settings/pages.tsx'
 import { TeamPage } from './setup/team.tsx'
@@ -66,6 +67,7 @@ const tabsFor = (hasOneCustomer: boolean) =>
     ],
     Alerting: [
       ofCollection(contacts, everybody),
+      ofCollection(schedules, everybody),
       ofCollection(policies, everybody),
       { path: 'team', title: 'Team', isFor: operators, View: TeamPage },
     ],

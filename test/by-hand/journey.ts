@@ -159,7 +159,7 @@ export const journey: Steps = {
     await ann.see(/Accepted|printed/)
     assert.match(site.printed.join(), /\+61491570157/)
     await ann.press('Escalation policies', 'Night shift', 'Add step', 'Save')
-    await ann.see('Contacts must not be empty.')
+    await ann.isRefused('Contacts must not be empty.')
     await ann.field('Night shift').press('Space')
     await ann.press('Save')
     await ann.see('1 contact in 2 steps')
@@ -300,7 +300,7 @@ export const journey: Steps = {
 
   async 'each role has its pages, and is signed out when its key is revoked'({ ann, another }) {
     const common =
-      'Monitors: Overview, Domains, Mail systems, Maintenance; Incidents: Incidents, Warnings; Alerting: Contacts, Escalation policies'
+      'Monitors: Overview, Domains, Mail systems, Maintenance; Incidents: Incidents, Warnings; Alerting: Contacts, Schedules, Escalation policies'
     for (const [role, pages, adds] of [
       [
         'Operator, read-only',

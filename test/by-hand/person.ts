@@ -10,7 +10,7 @@ const looks = { light: ['light', 1280], dark: ['dark', 1280], phone: ['light', 3
 const tabs = Object.entries({
   Monitors: ['Overview', 'Domains', 'Mail systems', 'Maintenance'],
   Incidents: ['Incidents', 'Warnings'],
-  Alerting: ['Contacts', 'Escalation policies', 'Team'],
+  Alerting: ['Contacts', 'Schedules', 'Escalation policies', 'Team'],
   Customers: ['Customers', 'Service levels'],
   Settings: ['General', 'Probes', 'API keys', 'Audit log'],
 })

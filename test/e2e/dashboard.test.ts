@@ -299,10 +299,12 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     const { page, fixture } = await open('thousands')
     await headline(page, '1 monitor has been down since 18 Nov 03:26 UTC (5 d)')
     await page.getByText('The other 1,999 are up').waitFor()
-    expect(new Set(fixture.requests.filter((request) => !/results|history/.test(request))).size).toBe(8)
-    const rows = page.getByRole('list').locator('li.monitor')
+    expect(
+      new Set(fixture.requests.filter((request) => !/results|history|availability/.test(request))).size,
+    ).toBe(8)
+    const rows = page.locator('.monitor-table').getByRole('rowheader')
     expect(await rows.count()).toBe(50)
-    expect(await rows.first().innerText()).toContain('Mail system 1\n')
+    expect(await rows.first().innerText()).toBe('Mail system 1')
     await page.getByRole('button', { name: 'Show 50 more (1,950 left)' }).click()
     await page.getByRole('button', { name: '(1,900 left)' }).waitFor()
     await page.getByRole('searchbox').fill(' Scout@MAIL1777.example. ')

@@ -30,6 +30,7 @@ import type * as readiness from '../../contract/readiness.ts'
 import type * as responder from '../../contract/responder.ts'
 import type * as results from '../../contract/results.ts'
 import type * as rollout from '../../contract/rollout.ts'
+import type * as schedules from '../../contract/schedules.ts'
 import type * as levels from '../../contract/service-levels.ts'
 import type * as settings from '../../contract/settings.ts'
 import type * as smsGateways from '../../contract/sms-gateways.ts'
@@ -105,6 +106,8 @@ export type AccountTest = Static<typeof mailAccount.AccountTest>
 export type MailProvider = Static<typeof mailAccount.Provider>
 export type Settings = Static<typeof settings.Settings>
 export type EscalationPolicy = Static<typeof policies.Policy>
+export type Schedule = Static<typeof schedules.Schedule>
+export type Shift = Static<typeof schedules.Shift>
 export type SmsTest = Static<typeof smsTests.SmsTest>
 export type Readiness = Static<typeof readiness.Readiness>
 export type ReadinessStatus = Readiness['status']

@@ -29,6 +29,8 @@ const labels: Record<string, string> = {
   team_policy_id: 'Team policy',
   mail_system_id: 'Mail system',
   contact_ids: 'Contacts',
+  schedule_ids: 'Whoever is on call in',
+  start_date: 'First day',
   monitor_ids: 'Monitors',
   oldest_s: 'Age of the oldest message',
   quota_percent: 'Quota used (%)',

@@ -2,6 +2,7 @@
 
 import type { Incident } from '../api/resources.ts'
 import { useAction, useNow } from '../state/hooks.ts'
+import { acknowledgementFor } from '../state/incident-groups.ts'
 import { recoveryOf } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 import { resolvesItself } from '../words/incidents.ts'
@@ -9,7 +10,7 @@ import { Confirm } from './dialog.tsx'
 import { ActionFault } from './panel.tsx'
 
 export function IncidentActions({ incident }: { incident: Incident }) {
-  const { api, dispatch, mayAct, state } = useSession()
+  const { api, dispatch, mayAct, me, state } = useSession()
   const now = useNow()
   const post = (verb: 'acknowledge' | 'resolve') => async () => {
     const answer = await api.post<Incident>(`/incidents/${encodeURIComponent(incident.id)}/${verb}`)
@@ -19,7 +20,7 @@ export function IncidentActions({ incident }: { incident: Incident }) {
   if (!mayAct || incident.resolved_at !== null) return null
   return (
     <div class="actions">
-      {incident.acknowledged_at === null && (
+      {acknowledgementFor(me, incident).at === null && (
         <button
           type="button"
           class="button button-primary"

@@ -7,7 +7,9 @@ import { useForm } from '../forms/form.tsx'
 import { nodeAt } from '../forms/values.ts'
 import { withQuery } from '../links.ts'
 import { Loaded, Panel } from '../parts/panel.tsx'
+import { useLoad, useSettled } from '../state/hooks.ts'
 import { useAll } from '../state/lists.ts'
+import { useSession } from '../state/session.tsx'
 import { several } from '../words/numbers.ts'
 import type { Collection } from './collection.tsx'
 import { PauseButtons } from './pause.tsx'
@@ -81,6 +83,7 @@ export function CustomerFields() {
   return (
     <>
       <Field name="name" label="Customer name" hint="Use your own name if you monitor your own mail" />
+      <Namesake />
       <Field name="country" options={countries} none="None" />
       <Loaded of={useAll<ServiceLevel>('/service-levels')} what="the service levels">
         {(levels) => (
@@ -92,5 +95,29 @@ export function CustomerFields() {
         )}
       </Loaded>
     </>
+  )
+}
+
+/** Two customers may have one name, but it is usually a mistake. */
+function Namesake() {
+  const { api, route } = useSession()
+  const name = useSettled(
+    String(useForm().values.name ?? '')
+      .trim()
+      .replace(/\s+/g, ' '),
+    300,
+  )
+  const [loading] = useLoad(
+    () => api.list<Customer>(withQuery('/customers', { search: name }), 100),
+    name || null,
+  )
+  const twin =
+    loading.state === 'ready' &&
+    loading.value.items.find((one) => one.id !== route.id && one.name.toLowerCase() === name.toLowerCase())
+  if (!twin) return null
+  return (
+    <p class="field-wide tone-warn strong" role="status">
+      There is already a customer named <a href={`#/customers/${twin.id}`}>{twin.name}</a>.
+    </p>
   )
 }

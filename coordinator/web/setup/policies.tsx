@@ -1,5 +1,5 @@
 import { asSentence } from '../api/problem.ts'
-import type { Contact, EscalationPolicy } from '../api/resources.ts'
+import type { Contact, EscalationPolicy, Schedule } from '../api/resources.ts'
 import { Choices, Entries, Field } from '../forms/fields.tsx'
 import { withQuery } from '../links.ts'
 import { Empty, Loaded } from '../parts/panel.tsx'
@@ -19,10 +19,12 @@ export const policies: Collection<EscalationPolicy> = {
   Fields,
   Summary({ item: { steps, repeat, notice } }) {
     const people = new Set(steps.flatMap(({ contact_ids }) => contact_ids)).size
+    const rotas = new Set(steps.flatMap(({ schedule_ids = [] }) => schedule_ids)).size
+    const who = [people > 0 && several(people, 'contact'), rotas > 0 && several(rotas, 'schedule')]
     const rounds = several(repeat + 1, 'round')
     return (
       <>
-        {several(people, 'contact')} in {several(steps.length, 'step')}, {rounds}
+        {who.filter(Boolean).join(' and ')} in {several(steps.length, 'step')}, {rounds}
         {notice && <span class="notice-line tone-warn strong">{asSentence(notice)}</span>}
       </>
     )
@@ -31,6 +33,7 @@ export const policies: Collection<EscalationPolicy> = {
 }
 
 function Fields({ customerId }: FieldsProps) {
+  const [schedules] = useAll<Schedule>('/schedules', customerId)
   return (
     <>
       <Field name="name" />
@@ -59,7 +62,18 @@ function Fields({ customerId }: FieldsProps) {
               {(step) => (
                 <>
                   <Field name={`${step}.after_s`} />
-                  <Choices name={`${step}.contact_ids`} options={contacts} />
+                  <Choices
+                    name={`${step}.contact_ids`}
+                    options={contacts}
+                    hint="All of them are alerted at the same time"
+                  />
+                  {schedules.state === 'ready' && schedules.value.length > 0 && (
+                    <Choices
+                      name={`${step}.schedule_ids`}
+                      options={schedules.value}
+                      hint="If this step reaches nobody, the next follows at once"
+                    />
+                  )}
                 </>
               )}
             </Entries>

@@ -8,6 +8,7 @@ import { useSession } from '../state/session.tsx'
 import type { Collection } from './collection.tsx'
 import { contacts } from './contacts.tsx'
 import { policies } from './policies.tsx'
+import { schedules } from './schedules/schedules.tsx'
 
 export function TeamPage() {
   return (
@@ -16,6 +17,7 @@ export function TeamPage() {
       about="Your own staff, who can be alerted for any customer's monitors. Customers do not see them."
     >
       <OfTeam of={contacts} />
+      <OfTeam of={schedules} />
       <OfTeam of={policies} />
       <p class="quiet">
         A policy takes effect once it is the team policy of a <a href="#/service-levels">service level</a> or

@@ -8,8 +8,9 @@ import { Badge } from '../parts/mark.tsx'
 import { Moment } from '../parts/time.tsx'
 import { VoteChips } from '../parts/votes.tsx'
 import { useNow } from '../state/hooks.ts'
+import { acknowledgementFor } from '../state/incident-groups.ts'
 import { useMonitor } from '../state/monitors.ts'
-import { recoveryOf } from '../state/select.ts'
+import { recoveryOf, showsCustomers } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 import { failingSentence, incidentSpan, recoverySentence } from '../words/incidents.ts'
 import { maintenanceMark } from '../words/maintenance.ts'
@@ -34,6 +35,7 @@ export function useIncidentMarks(incident: Incident): {
 }
 
 export function IncidentCard({ incident }: { incident: Incident }) {
+  const session = useSession()
   const now = useNow()
   const { mark, maintenance, recovery, kind } = useIncidentMarks(incident)
   return (
@@ -42,7 +44,8 @@ export function IncidentCard({ incident }: { incident: Incident }) {
         <Badge mark={mark} />
         {maintenance !== null && <Badge mark={maintenance} />}
         <h3>
-          <a href={monitorHref(incident.monitor_id)}>{incident.monitor_name}</a>
+          <a href={monitorHref(incident.monitor_id)}>{incident.monitor_name}</a>{' '}
+          {showsCustomers(session) && <span class="quiet small">{incident.customer_name}</span>}
         </h3>
         <a class="code" href={incidentHref(incident.id)} aria-label={`Incident ${incident.code}`}>
           {incident.code}
@@ -77,15 +80,31 @@ function Trouble({ incident, kind }: { incident: Incident; kind: Monitor['kind']
 }
 
 export function Acknowledgement({ incident }: { incident: Incident }) {
-  if (incident.acknowledged_at === null) {
-    return (
-      <p class="quiet">{incident.resolved_at === null ? 'Not acknowledged yet.' : 'Not acknowledged.'}</p>
-    )
-  }
+  const { me } = useSession()
+  const { at, by } = acknowledgementFor(me, incident)
   return (
     <p class="quiet">
-      Acknowledged <Moment time={incident.acknowledged_at} />
-      {incident.acknowledged_by !== null && <> by {incident.acknowledged_by}</>}
+      {at === null && (incident.resolved_at === null ? 'Not acknowledged yet.' : 'Not acknowledged.')}
+      {at !== null && (
+        <>
+          Acknowledged <Moment time={at} />
+          {by !== null && <> by {by}</>}
+        </>
+      )}
+      <OtherSide incident={incident} />
     </p>
+  )
+}
+
+/** Where the customer's policy and the team's both run, each side sees how far the other is. */
+function OtherSide({ incident: { team, acknowledged_at, acknowledged_by } }: { incident: Incident }) {
+  const isOperator = useSession().me.customer_id === null
+  if (!team?.alerted_at || acknowledged_by === 'operator') return null
+  if (isOperator)
+    return acknowledged_at === null ? null : <span class="fact-note">The customer has acknowledged it.</span>
+  return (
+    <span class="fact-note">
+      The operator {team.acknowledged_at === null ? 'was alerted' : 'has acknowledged it'}.
+    </span>
   )
 }

@@ -10,7 +10,7 @@ import { Empty, Failure, Panel, Waiting } from '../parts/panel.tsx'
 import { SmsList } from '../parts/sms.tsx'
 import { VoteChips } from '../parts/votes.tsx'
 import { useLoad, useNow } from '../state/hooks.ts'
-import { pagesOf } from '../state/select.ts'
+import { pagesOf, showsCustomers } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 import { outageWords } from '../words/availability.ts'
 import { eventWords } from '../words/events.ts'
@@ -38,7 +38,8 @@ export function IncidentDetail({ id }: { id: string }) {
 }
 
 function LoadedIncident({ incident }: { incident: Incident }) {
-  const { api, state, dispatch } = useSession()
+  const session = useSession()
+  const { api, state, dispatch } = session
   const now = useNow()
   const failing = failingSentence(incident)
   const { mark, maintenance, recovery, kind } = useIncidentMarks(incident)
@@ -57,6 +58,7 @@ function LoadedIncident({ incident }: { incident: Incident }) {
           </h1>
           <p>
             Incident <span class="code">{incident.code}</span>
+            {showsCustomers(session) && ` · ${incident.customer_name}`}
           </p>
         </div>
         <div class="head-state">

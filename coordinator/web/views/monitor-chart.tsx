@@ -15,7 +15,7 @@ import {
 import { RoundTripChart } from '../charts/round-trip-chart.tsx'
 import type { YScale } from '../charts/ticks.ts'
 import { Legend } from '../parts/chart-legend.tsx'
-import { Failure, Panel } from '../parts/panel.tsx'
+import { Failure, Panel, Waiting } from '../parts/panel.tsx'
 import { Segments } from '../parts/segments.tsx'
 import { ThemeContext } from '../parts/theme.ts'
 import { type Loading, useLoad, useNow } from '../state/hooks.ts'
@@ -100,6 +100,7 @@ function Tests({ monitor, incidents, lengthS, scale, untested, of: [loading, rel
     [incidents.length, incidents[0], fromMs, toMs],
   )
   const summary = chartSummary(data, series, window?.name ?? '')
+  if (loading.state === 'loading' && data.points.length === 0) return <Waiting what="the tests" />
   return (
     <>
       {' '}

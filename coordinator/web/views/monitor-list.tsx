@@ -22,8 +22,9 @@ import { DayBars } from './day-bars.tsx'
 import { FirstMonitor } from './first-monitor.tsx'
 import { MaintenanceBadge } from './maintenance.tsx'
 import { MonitorFilter, MonitorSearch } from './monitor-filter.tsx'
+import { MonitorTable } from './monitor-table.tsx'
 
-/** Fewer monitors need no search. */
+/** Fewer monitors need no search, and there is room to show each in detail. */
 const searchFrom = 8
 
 export function MonitorList() {
@@ -59,7 +60,8 @@ export function MonitorList() {
       )}
       {all === 0 && monitors.length === 0 && <FirstMonitor />}
       {asked && <Searched list={list} />}
-      {monitors.length > 0 && (
+      {monitors.length > 0 && all >= searchFrom && <MonitorTable list={list} />}
+      {monitors.length > 0 && all < searchFrom && (
         <ul class="monitors">
           {showsCustomers(session) ? (
             <ByCustomer monitors={monitors} />
@@ -186,7 +188,11 @@ function MonitorRow({ monitor }: { monitor: Monitor }) {
         </p>
       </div>
       <div class="monitor-spark">
-        <Spark results={results} acceptEcho={monitor.accept_echo} />
+        {results === undefined ? (
+          <div class="spark" />
+        ) : (
+          <Spark results={results} acceptEcho={monitor.accept_echo} />
+        )}
         <div class="days-row">
           <span aria-hidden="true">30 d</span>
           <DayBars monitor={monitor} seen={seen} />
@@ -197,7 +203,6 @@ function MonitorRow({ monitor }: { monitor: Monitor }) {
   )
 }
 
-const none: readonly Result[] = []
 const sparkResults = 60
 
 /** A row loads its line and bars only once it comes into view, because a list may be long. */
@@ -217,7 +222,7 @@ function useSeen(row: { current: HTMLLIElement | null }): boolean {
   return seen
 }
 
-function useRecentResults(monitorId: string, seen: boolean): readonly Result[] {
+function useRecentResults(monitorId: string, seen: boolean): readonly Result[] | undefined {
   const { api, state, dispatch } = useSession()
   const { loads } = state
   // Each new load may leave a gap to fill.
@@ -229,5 +234,5 @@ function useRecentResults(monitorId: string, seen: boolean): readonly Result[] {
       // The line is an extra: without it, the row still says everything.
       .catch(() => undefined)
   }, [api, dispatch, monitorId, seen, loads])
-  return state.results.get(monitorId) ?? none
+  return state.results.get(monitorId)
 }

@@ -1,15 +1,19 @@
 /** The first page: is everything well? If not, what fails, since when, and who has been told? */
 import { useState } from 'preact/hooks'
+import type { Incident } from '../api/resources.ts'
 import { StateShape } from '../parts/mark.tsx'
 import { Empty, Panel } from '../parts/panel.tsx'
 import { SmsList } from '../parts/sms.tsx'
 import { useNow } from '../state/hooks.ts'
-import { openIncidents, pagesInOrder } from '../state/select.ts'
+import { byServer } from '../state/incident-groups.ts'
+import { openIncidents, pagesInOrder, showsCustomers } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 import { freshnessSentence, probeSentence, statusSentence, whyUnconfirmed } from '../words/headline.ts'
+import { inMaintenance } from '../words/maintenance.ts'
 import { amount } from '../words/numbers.ts'
 import { standingMark } from '../words/verdicts.ts'
 import { IncidentCard } from './incident-card.tsx'
+import { IncidentGroup } from './incident-group.tsx'
 import { IncidentRow } from './incident-row.tsx'
 import { MonitorList } from './monitor-list.tsx'
 import { ProbeList } from './probe-list.tsx'
@@ -54,11 +58,21 @@ const rowsFirst = 6
 const rowsStep = 20
 
 function OpenIncidents() {
-  const { state } = useSession()
+  const session = useSession()
+  const { state } = session
   const [rowsShown, setRowsShown] = useState(rowsFirst)
-  const open = openIncidents(state, useNow())
+  const now = useNow()
+  const open = openIncidents(state, now)
   if (open.length === 0) return null
-  const rows = open.slice(cardsShown)
+  // One in maintenance, or with mail back, says so on a card of its own.
+  const isFailing = ({ monitor_id }: Incident) => {
+    const monitor = state.monitors.get(monitor_id)
+    return monitor === undefined || (monitor.recovery === null && !inMaintenance(monitor, now))
+  }
+  const together = byServer(open, isFailing)
+  const groups = together.filter(({ length }) => length > 1)
+  const single = together.filter(({ length }) => length === 1).flat()
+  const rows = single.slice(cardsShown)
   const left = rows.length - rowsShown
   const orMore = state.moreOpen ? '+' : ''
   const note = open.length > 1 ? `${amount(open.length)}${orMore}` : undefined
@@ -66,7 +80,10 @@ function OpenIncidents() {
     <>
       <Panel title={open.length === 1 ? 'Open incident' : 'Open incidents'} note={note} class="panel-open">
         <div class="stack">
-          {open.slice(0, cardsShown).map((incident) => (
+          {groups.map((group) => (
+            <IncidentGroup key={group[0]?.server} incidents={group} />
+          ))}
+          {single.slice(0, cardsShown).map((incident) => (
             <IncidentCard key={incident.id} incident={incident} />
           ))}
         </div>
@@ -75,7 +92,12 @@ function OpenIncidents() {
         <Panel title="More open incidents" note={`${amount(rows.length)}${orMore}`}>
           <ul class="incident-rows">
             {rows.slice(0, rowsShown).map((incident) => (
-              <IncidentRow key={incident.id} incident={incident} named />
+              <IncidentRow
+                key={incident.id}
+                incident={incident}
+                named
+                customer={showsCustomers(session) ? incident.customer_name : undefined}
+              />
             ))}
           </ul>
           {left > 0 && (

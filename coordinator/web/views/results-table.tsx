@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks'
 import type { Monitor, Result, Stage } from '../api/resources.ts'
 import { Hops } from '../parts/hops.tsx'
 import { Mark } from '../parts/mark.tsx'
-import { Empty, Panel } from '../parts/panel.tsx'
+import { Empty, Panel, Waiting } from '../parts/panel.tsx'
 import { Moment } from '../parts/time.tsx'
 import { useSession } from '../state/session.tsx'
 import { type Kind, labels, say } from '../words/kinds.ts'
@@ -35,7 +35,9 @@ export function ResultsTable({ monitor }: { monitor: Monitor }) {
   )
   return (
     <Panel title="Recent tests" tools={tools}>
-      {results.length === 0 ? (
+      {!state.results.has(monitor.id) ? (
+        <Waiting what="the tests" />
+      ) : results.length === 0 ? (
         <Empty title={failedOnly ? 'No failed tests.' : 'No tests yet.'}>
           {!failedOnly && <p>Wait for the first scheduled test, or start one with “Test now”.</p>}
         </Empty>

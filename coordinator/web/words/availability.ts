@@ -63,7 +63,7 @@ function leftOutWords({
 }
 
 /** Always rounded down, so that no outage vanishes in `100 %`. */
-function percent(min: number, max: number): string {
+export function percent(min: number, max: number): string {
   const [low, high] = [min, max].map((share) => {
     const hundredths = Math.floor(share * 10_000 + 1e-9)
     return hundredths === 10_000 ? '100' : (hundredths / 100).toFixed(2)

@@ -28,6 +28,9 @@ const titles: Record<IncidentEventType, (detail: Detail) => Said> = {
   returned_late: (detail) =>
     `A reply arrived late${word(detail.region) === null ? '' : ` at ${word(detail.region)}`}`,
   paged: (detail) => `Alerting ${names(detail.to) ?? 'contacts'}`,
+  team_alerted: () => 'Alerting the operator’s team',
+  team_unreached: () => 'No one to alert in this step of the operator’s team',
+  team_acknowledged: () => 'Acknowledged by the operator’s team',
   joined: (detail) => `No separate alert: grouped with incident ${word(detail.code) ?? ''}`,
   page_suppressed_by_maintenance: () => 'Alert suppressed during maintenance',
   page_suppressed_by_flapping: () => 'Alert suppressed: two notifications were sent in the past hour',

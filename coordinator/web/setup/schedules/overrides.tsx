@@ -1,0 +1,70 @@
+/** Who stands in for whom, and when. */
+import { dayMs, isoTime, minuteMs } from '../../../../common/durations.ts'
+import type { Contact, Schedule } from '../../api/resources.ts'
+import { Field } from '../../forms/fields.tsx'
+import { Form } from '../../forms/form.tsx'
+import { Confirm, Dialog } from '../../parts/dialog.tsx'
+import { Loaded, Panel } from '../../parts/panel.tsx'
+import { Moment } from '../../parts/time.tsx'
+import { useNow } from '../../state/hooks.ts'
+import { useAll } from '../../state/lists.ts'
+import { useSession } from '../../state/session.tsx'
+
+export function Overrides({ schedule, onChange }: { schedule: Schedule; onChange: () => void }) {
+  const { api } = useSession()
+  const { id, customer_id, overrides } = schedule
+  const now = useNow()
+  const startMs = now - (now % minuteMs)
+  const coming = overrides.filter(({ ends_at }) => Date.parse(ends_at) > now)
+  const remove = async (override: (typeof overrides)[number]) => {
+    await api.send('PATCH', `/schedules/${id}`, { overrides: overrides.filter((one) => one !== override) })
+    onChange()
+  }
+  const add = (contacts: readonly Contact[]) => (
+    <Dialog button="Add override" title="Who is on call instead?">
+      {(close) => (
+        <Form
+          request="POST /schedules/:id/overrides"
+          id={id}
+          initial={{ starts_at: isoTime(startMs), ends_at: isoTime(startMs + dayMs) }}
+          submit="Save override"
+          onDone={() => {
+            onChange()
+            close()
+          }}
+          beside={
+            <button type="button" class="button" onClick={close}>
+              Cancel
+            </button>
+          }
+        >
+          <Field name="contact_id" label="Contact" options={contacts} hint="" />
+          <Field name="starts_at" hint="" />
+          <Field name="ends_at" hint="" />
+        </Form>
+      )}
+    </Dialog>
+  )
+  return (
+    <Loaded of={useAll<Contact>('/contacts', customer_id)} what="the contacts">
+      {(contacts) => (
+        <Panel title="Overrides" tools={add(contacts)}>
+          <ul class="rows">
+            {coming.length === 0 && <li class="quiet">None planned.</li>}
+            {coming.map((override, index) => (
+              <li key={index}>
+                <p>
+                  {contacts.find((contact) => contact.id === override.contact_id)?.name}, from{' '}
+                  <Moment time={override.starts_at} /> to <Moment time={override.ends_at} />
+                </p>
+                <Confirm button="Remove" title="Remove this override?" act={() => remove(override)}>
+                  <p>The rotation applies again.</p>
+                </Confirm>
+              </li>
+            ))}
+          </ul>
+        </Panel>
+      )}
+    </Loaded>
+  )
+}

@@ -1,0 +1,104 @@
+import { isoTime } from '../../../../common/durations.ts'
+import type { Contact, Schedule } from '../../api/resources.ts'
+import { Choices, Field } from '../../forms/fields.tsx'
+import { useForm } from '../../forms/form.tsx'
+import { withQuery } from '../../links.ts'
+import { Empty, Loaded } from '../../parts/panel.tsx'
+import { optionsFrom, Select } from '../../parts/select.tsx'
+import { Moment } from '../../parts/time.tsx'
+import { useAll } from '../../state/lists.ts'
+import { dayNames } from '../../words/maintenance.ts'
+import type { Collection, FieldsProps } from '../collection.tsx'
+import { Calendar } from './calendar.tsx'
+import { Feed } from './feed.tsx'
+import { Overrides } from './overrides.tsx'
+
+export const schedules: Collection<Schedule> = {
+  path: 'schedules',
+  title: 'Schedules',
+  one: 'schedule',
+  about: 'Who is on call when. A step of an escalation policy can alert whoever that is.',
+  owned: 'always',
+  blank: (_params, nowMs) => ({
+    time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
+    rotation: 'weekly',
+    // The Monday before today, so that somebody is on call from the start.
+    start_date: lastMonday(nowMs),
+    handover_time: '09:00',
+  }),
+  Fields,
+  Summary: ({ item: { on_call, next } }) => (
+    <>
+      {on_call === null ? (
+        <span class="tone-warn strong">Nobody is on call</span>
+      ) : (
+        `On call: ${on_call.contact_name}`
+      )}
+      {next !== null && (
+        <>
+          . Next: {next.contact_name}, from <Moment time={next.starts_at} />
+        </>
+      )}
+    </>
+  ),
+  Extra: ({ item, reload }) => (
+    <>
+      <Calendar schedule={item} />
+      <Overrides schedule={item} onChange={reload} />
+      <Feed schedule={item} onChange={reload} />
+    </>
+  ),
+  Loss: () => <p>Its contacts are kept. Remove it from all escalation policies first.</p>,
+}
+
+function lastMonday(nowMs: number): string {
+  const day = new Date(nowMs)
+  day.setUTCDate(day.getUTCDate() - 2)
+  day.setUTCDate(day.getUTCDate() - ((day.getUTCDay() + 6) % 7))
+  return isoTime(day.getTime()).slice(0, 10)
+}
+
+const officeHours = { days: ['mon', 'tue', 'wed', 'thu', 'fri'], from: '08:00', to: '18:00' }
+
+function Fields({ customerId }: FieldsProps) {
+  const { values, set } = useForm()
+  return (
+    <>
+      <Field name="name" />
+      <Field name="time_zone" hint="Handovers keep their local time when the clocks change" />
+      <Field name="rotation" options={optionsFrom({ weekly: 'Weekly', daily: 'Daily' })} hint="" />
+      <Field name="start_date" />
+      <Field name="handover_time" hint="24-hour format" />
+      <Select
+        label="Hours"
+        options={optionsFrom({ all: 'All day', some: 'Only at certain times' })}
+        value={values.hours ? 'some' : 'all'}
+        onChange={(which) => set('hours', which === 'some' ? officeHours : null)}
+      />
+      {values.hours && (
+        <>
+          <Choices name="hours.days" label="Days" options={optionsFrom(dayNames)} />
+          <Field name="hours.from" />
+          <Field name="hours.to" />
+        </>
+      )}
+      <Loaded of={useAll<Contact>('/contacts', customerId)} what="the contacts">
+        {(contacts) =>
+          contacts.length === 0 ? (
+            <Empty title="No contacts yet.">
+              <a href={withQuery('#/contacts/new', { customer: customerId })}>Add a contact</a>
+            </Empty>
+          ) : (
+            <Choices name="contact_ids" options={contacts} hint={orderHint(values.contact_ids, contacts)} />
+          )
+        }
+      </Loaded>
+    </>
+  )
+}
+
+function orderHint(ids: unknown, contacts: readonly Contact[]): string {
+  const names = ((ids ?? []) as string[]).map((id) => contacts.find((contact) => contact.id === id)?.name)
+  const order = names.length > 0 ? `: ${names.join(', ')}` : ''
+  return `They take turns in the order in which you tick them${order}.`
+}

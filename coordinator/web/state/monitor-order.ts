@@ -1,0 +1,38 @@
+/** Sorting the table of monitors by one of its columns. Pure. */
+import type { Monitor } from '../api/resources.ts'
+
+export const sortColumns = ['name', 'customer', 'status', 'uptime', 'latency'] as const
+export type SortColumn = (typeof sortColumns)[number]
+export type Order = { column: SortColumn; isReversed: boolean }
+
+/** From the address: `uptime`, or `-uptime` for the other direction. */
+export function readOrder(text = ''): Order {
+  const column = sortColumns.find((name) => text === name || text === `-${name}`) ?? 'status'
+  return { column, isReversed: text === `-${column}` }
+}
+
+/** The median of the locations' latest tests; null if none passed. */
+export function latencyOf({ verdicts }: Monitor): number | null {
+  const times = verdicts.flatMap(({ rtt_ms }) => rtt_ms ?? []).sort((a, b) => a - b)
+  return times[Math.floor(times.length / 2)] ?? null
+}
+
+const { compare } = new Intl.Collator('en', { numeric: true })
+
+/** `monitors` come worst first. Those without a figure are last in both directions. */
+export function inOrder(
+  monitors: readonly Monitor[],
+  { column, isReversed }: Order,
+  uptimes: ReadonlyMap<string, number | null>,
+): readonly Monitor[] {
+  const sign = isReversed ? -1 : 1
+  if (column === 'status') return isReversed ? monitors.toReversed() : monitors
+  if (column === 'name') return monitors.toSorted((a, b) => sign * compare(a.name, b.name))
+  if (column === 'customer')
+    return monitors.toSorted((a, b) => sign * compare(a.customer_name, b.customer_name))
+  const figureOf = column === 'latency' ? latencyOf : ({ id }: Monitor) => uptimes.get(id) ?? null
+  return monitors.toSorted((a, b) => {
+    const [x, y] = [figureOf(a), figureOf(b)]
+    return x === null || y === null ? Number(x === null) - Number(y === null) : sign * (x - y)
+  })
+}

@@ -1,0 +1,39 @@
+/** The uptime of the listed monitors over 30 days, loaded a few at a time. */
+import { useEffect, useRef, useState } from 'preact/hooks'
+import { hourMs } from '../../../common/durations.ts'
+import type { Availability, Monitor } from '../api/resources.ts'
+import { useNow } from './hooks.ts'
+import { useSession } from './session.tsx'
+
+const atOnce = 4
+
+/** The lower end of the range. Null: there is none, or it could not be loaded. Absent: still loading. */
+export type Uptimes = ReadonlyMap<string, number | null>
+
+export function useUptimes(monitors: readonly Monitor[]): Uptimes {
+  const { api } = useSession()
+  const hour = Math.floor(useNow() / hourMs)
+  const [uptimes, setUptimes] = useState<Uptimes>(new Map())
+  const asked = useRef(new Map<string, string>())
+  const running = useRef(0)
+  const versionOf = ({ incident_id, decision }: Monitor) => `${incident_id} ${decision === 'pending'} ${hour}`
+  // After every render, so each answer starts the next request.
+  useEffect(() => {
+    const outdated = monitors.filter((monitor) => asked.current.get(monitor.id) !== versionOf(monitor))
+    for (const monitor of outdated.slice(0, atOnce - running.current)) {
+      asked.current.set(monitor.id, versionOf(monitor))
+      running.current += 1
+      void api
+        .get<Availability>(`/monitors/${monitor.id}/availability`)
+        .then(
+          ({ availability_min }) => availability_min,
+          () => null,
+        )
+        .then((uptime) => {
+          running.current -= 1
+          setUptimes((known) => new Map(known).set(monitor.id, uptime))
+        })
+    }
+  })
+  return uptimes
+}
