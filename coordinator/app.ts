@@ -300,6 +300,7 @@ async function serve(
     registry: metrics.registry,
     setup,
     settings,
+    singleSignOn: config.singleSignOn,
     webRoot: join(built, 'web'),
     responderPath: join(built, 'mailscout-responder.cjs'),
   })

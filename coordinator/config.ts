@@ -18,6 +18,7 @@ import { directNetwork, type Network } from './channels/http/network.ts'
 import { defaultGateways, type GatewaySettings, parseGateways } from './channels/sms/gateways/config.ts'
 import { readPhone } from './core/sms/phone-numbers.ts'
 import { parsePublicUrl } from './settings/public-url.ts'
+import { readSingleSignOn, type SingleSignOn } from './settings/single-sign-on.ts'
 
 export type CoordinatorConfig = {
   port: number
@@ -33,6 +34,7 @@ export type CoordinatorConfig = {
   /** False: `publicUrl` is the default, and a stored one replaces it. */
   hasPublicUrl: boolean
   operatorKey: string | null
+  singleSignOn: SingleSignOn | null
   /** They encrypt the passwords of monitors (secret-keys.ts). Null: a file holds them. */
   secretKeys: [string, ...string[]] | null
   /** Null: the one in `dataDir`. */
@@ -77,6 +79,7 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
       parseOperatorKey,
       settings.verbatim('MAILSCOUT_OPERATOR_KEY'),
     ),
+    singleSignOn: readSingleSignOn(settings),
     secretKeys: settings.parsed<CoordinatorConfig['secretKeys']>(
       'MAILSCOUT_SECRET_KEY',
       null,

@@ -21,6 +21,7 @@ import { createBacking, type Setup } from '../flow/monitors/backing.ts'
 import type { CoordinatorKeys } from '../keys.ts'
 import type { ReadSecretKeys } from '../secret-keys.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
+import type { SingleSignOn } from '../settings/single-sign-on.ts'
 import { registerApiKeys } from './access/api-keys.ts'
 import { registerAuditLog } from './access/audit-log.ts'
 import { createAuthenticator, requireRights } from './access/auth.ts'
@@ -30,6 +31,7 @@ import { registerServiceLevels } from './access/service-levels.ts'
 import { registerSession } from './access/session.ts'
 import { requireOwnOrigin } from './access/session-cookie.ts'
 import { registerSettings } from './access/settings.ts'
+import { registerSingleSignOn } from './access/sso/routes.ts'
 import { registerContacts } from './alerts/contacts.ts'
 import { registerEscalationPolicies } from './alerts/escalation-policies.ts'
 import { registerPages } from './alerts/pages.ts'
@@ -92,6 +94,7 @@ export type ServerOptions = DatabaseContext & {
   registry: Registry
   setup: Setup
   settings: InstallationSettings
+  singleSignOn?: SingleSignOn | null
   /** Per key. The default is enough for an onboarding script and a dozen dashboards. */
   requestRate?: { burst: number; perSecond: number }
 }
@@ -140,7 +143,8 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
   await app.register(async (v1) => registerV1(v1.withTypeProvider(), context, options.requestRate), {
     prefix: '/v1',
   })
-  registerSession(app, context)
+  registerSession(app, context, Boolean(options.singleSignOn))
+  if (options.singleSignOn) registerSingleSignOn(app, context, options.singleSignOn)
   registerResponderFiles(app, context)
   registerPhonePages(app, context)
   registerScheduleFeeds(app, context)

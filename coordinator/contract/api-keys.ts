@@ -43,6 +43,7 @@ const shown = {
   customer_id: field(orNull(CustomerId), 'The customer the key belongs to; null for an operator key'),
   scope: Scope,
   name: field(orNull(Text), 'Who uses the key; null if it has no name', 'Ann Lee'),
+  single_sign_on: field(Truth, 'True if it stands for a person who signs in by single sign-on', false),
   created_at: field(Time, 'When it was created', '2026-10-05T08:14:00.879Z'),
   last_used_at: field(orNull(Time), 'Time of last use, to the minute; null if never', at('15:12:09.004')),
   revoked_at: field(orNull(Time), 'When it was revoked; null if it is still valid', null),
@@ -85,4 +86,8 @@ export const Session = Type.Object({
   has_sms_gateway: field(Truth, 'False if SMS are only printed', true),
   first_run: field(Truth, 'True if the operator has yet to confirm the public URL and networks', false),
   has_one_customer: field(Truth, 'True for an operator while there is exactly one customer', false),
+  single_sign_on: field(Truth, 'True if a browser can sign in through an identity provider, at /sso', false),
 })
+
+/** Why single sign-on sent a browser back to `#sso=…`. */
+export type SignInFault = 'unreachable' | 'expired' | 'failed' | 'no_role' | 'no_customer'

@@ -35,7 +35,12 @@ export function App() {
     return (
       <>
         {notice}
-        <SignIn key={round} sentence={sentence} signIn={signIn} />
+        <SignIn
+          key={round}
+          sentence={sentence}
+          signIn={signIn}
+          ssoUrl={entrance.single_sign_on ? `${public_url}/sso` : null}
+        />
       </>
     )
   return (

@@ -14,6 +14,15 @@ export function writeCookie(rootKid: string, origin: string, token: string, last
   return `${nameOf(rootKid)}=${token}; Max-Age=${lastsS}; HttpOnly; SameSite=Strict${secure}`
 }
 
+export const readAttemptCookie = (rootKid: string, { cookie = '' }: IncomingHttpHeaders): string =>
+  new RegExp(`(?:^|; *)${nameOf(rootKid)}_sso=([\\w.-]+)`).exec(cookie)?.[1] ?? ''
+
+/** For a sign-in that is under way. It is Lax because the browser returns from the provider's site. */
+export function writeAttemptCookie(rootKid: string, origin: string, value: string, lastsS: number): string {
+  const secure = origin.startsWith('https:') ? '; Secure' : ''
+  return `${nameOf(rootKid)}_sso=${value}; Max-Age=${lastsS}; HttpOnly; SameSite=Lax${secure}`
+}
+
 /**
  * SameSite lets other hosts of the same domain pass. Browsers send Sec-Fetch-Site over https only, and
  * Origin always. Throws FORBIDDEN.

@@ -20,7 +20,7 @@ import { TokenBuckets } from '../rate-limit.ts'
 import type { Identity } from './auth.ts'
 import { readCookie, requireOwnOrigin, writeCookie } from './session-cookie.ts'
 
-const shiftS = 12 * 3600
+export const shiftS = 12 * 3600
 const keptS = 30 * 86_400
 /** For each customer, and for each operator's key. Signing in uses the connections of the workers. */
 const signInRate = { burst: 200, perSecond: 2 }
@@ -37,8 +37,23 @@ const NewSession = query({
   ),
 })
 
-export function registerSession(app: ApiServer, context: ApiContext): void {
-  const { authenticator, backing, database, keys, runtime, setup } = context
+/** Ends the session that the browser had, and gives it the cookie of this one. */
+export async function replaceSession(
+  { authenticator, database, keys }: ApiContext,
+  { headers }: FastifyRequest,
+  reply: FastifyReply,
+  { token, lastsS, origin }: { token: string; lastsS: number; origin: string },
+): Promise<void> {
+  const before = readCookie(keys.rootKid, headers)
+  if (before !== undefined) {
+    await deleteSession(database.system, hashKey(before))
+    authenticator.forgetSession(before)
+  }
+  reply.header('set-cookie', writeCookie(keys.rootKid, origin, token, lastsS))
+}
+
+export function registerSession(app: ApiServer, context: ApiContext, single_sign_on: boolean): void {
+  const { authenticator, backing, database, runtime, setup } = context
   const signIns = new TokenBuckets(signInRate)
   const schema = { tags: ['me'], response: { 200: Session } }
   // Whoever is signed in may have added a method just now. Anonymous requests get the cached value.
@@ -51,7 +66,15 @@ export function registerSession(app: ApiServer, context: ApiContext): void {
     const phones_ring = has_sms_gateway || (await hasOthers(me))
     const first_run = me?.scope === 'operator' && setup.builtIn !== undefined && !context.settings.isConfirmed
     const has_one_customer = me?.customer_id === null && (await hasOneCustomer(database.system))
-    return { me, public_url: setup.publicUrl, phones_ring, has_sms_gateway, first_run, has_one_customer }
+    return {
+      me,
+      public_url: setup.publicUrl,
+      phones_ring,
+      has_sms_gateway,
+      first_run,
+      has_one_customer,
+      single_sign_on,
+    }
   }
 
   const ofLink = async (token: string): Promise<Identity> => {
@@ -65,14 +88,12 @@ export function registerSession(app: ApiServer, context: ApiContext): void {
     return { key_id: key.id, scope: key.scope, customer_id: null, name: key.name ?? '', bySession: true }
   }
 
-  const replace = async ({ headers }: FastifyRequest, reply: FastifyReply, token: string, lastsS: number) => {
-    const before = readCookie(keys.rootKid, headers)
-    if (before !== undefined) {
-      await deleteSession(database.system, hashKey(before))
-      authenticator.forgetSession(before)
-    }
-    reply.header('set-cookie', writeCookie(keys.rootKid, headers.origin ?? setup.publicUrl, token, lastsS))
-  }
+  const replace = (request: FastifyRequest, reply: FastifyReply, token: string, lastsS: number) =>
+    replaceSession(context, request, reply, {
+      token,
+      lastsS,
+      origin: request.headers.origin ?? setup.publicUrl,
+    })
 
   app.get(
     '/session',

@@ -8,12 +8,14 @@ export type ApiKeyRow = {
   customer_id: string | null
   scope: KeyScope
   name: string | null
+  single_sign_on: boolean
   created_at: number
   last_used_at: number | null
   revoked_at: number | null
 }
 
-const columns = (sql: Sql) => sql`id, customer_id, scope, name, created_at, last_used_at, revoked_at`
+const columns = (sql: Sql) => sql`
+  id, customer_id, scope, name, subject is not null as single_sign_on, created_at, last_used_at, revoked_at`
 
 export async function listApiKeys(sql: Sql, whose: Whose, paging: Paging): Promise<ApiKeyRow[]> {
   return sql<ApiKeyRow[]>`
@@ -72,7 +74,8 @@ export async function noteKeyUse(sql: Sql, id: string): Promise<void> {
 }
 
 export async function anOperatorKeyIsInForce(sql: Sql): Promise<boolean> {
-  const rows = await sql`select from api_keys where scope = 'operator' and revoked_at is null limit 1`
+  const rows = await sql`
+    select from api_keys where scope = 'operator' and revoked_at is null and subject is null limit 1`
   return rows.length > 0
 }
 

@@ -27,6 +27,7 @@ export const apiKeys: Collection<ApiKey> = {
   Summary: ({ item }) => (
     <>
       {useSession().me.key_id === item.id && 'Your key · '}
+      {item.single_sign_on && 'Single sign-on · '}
       {roleOf(item)} · last used <Age time={item.last_used_at} />
       {item.revoked_at && (
         <>

@@ -1,12 +1,42 @@
-/** Asks for the API key. */
+/** Asks for the API key, or leads to the identity provider. */
 import { useState } from 'preact/hooks'
+import type { SignInFault } from '../../contract/api-keys.ts'
 import { errorSentence } from '../api/problem.ts'
+import { signInFaultFromHash, withQuery } from '../links.ts'
 import { Logo } from '../parts/header.tsx'
+
+const faults: Record<SignInFault, string> = {
+  unreachable: 'The identity provider cannot be reached. Try again, or sign in with an API key.',
+  expired: 'The sign-in took more than 10 minutes, or this browser blocks cookies. Try again.',
+  failed: 'The identity provider did not confirm the sign-in. The server log has the reason.',
+  no_role: 'Your account has no role in Mailscout. Ask the operator to add your group or verified address.',
+  no_customer: 'Your role names a customer that does not exist or is not unique. Ask the operator to fix it.',
+}
+
+function SingleSignOn({ url }: { url: string }) {
+  const code = signInFaultFromHash(location.hash)
+  const fault = Object.entries(faults).find(([name]) => name === code)?.[1]
+  const page = location.hash.startsWith('#/') ? location.hash : undefined
+  return (
+    <>
+      <a class="button button-primary button-wide" href={withQuery(url, { page })}>
+        Continue with single sign-on
+      </a>
+      {fault !== undefined && (
+        <p class="field-fault" role="alert">
+          {fault}
+        </p>
+      )}
+    </>
+  )
+}
 
 export function SignIn({
   sentence,
   signIn,
+  ssoUrl,
 }: {
+  ssoUrl: string | null
   sentence: string | null
   signIn: (key: string, keep: boolean) => Promise<void>
 }) {
@@ -34,7 +64,10 @@ export function SignIn({
           Mailscout
         </p>
         <h1>Sign in</h1>
-        <p class="quiet">Enter your API key to open the dashboard.</p>
+        {ssoUrl !== null && <SingleSignOn url={ssoUrl} />}
+        <p class="quiet">
+          {ssoUrl === null ? 'Enter your API key to open the dashboard.' : 'Or use an API key.'}
+        </p>
         <label class="field">
           <span>API key</span>
           <input
@@ -56,7 +89,11 @@ export function SignIn({
             {fault}
           </p>
         )}
-        <button type="submit" class="button button-primary button-wide" disabled={busy}>
+        <button
+          type="submit"
+          class={`button button-wide${ssoUrl === null ? ' button-primary' : ''}`}
+          disabled={busy}
+        >
           {busy ? 'Checking…' : 'Sign in'}
         </button>
         <p class="quiet small" id="key-help">
