@@ -25,6 +25,7 @@ const tags = {
   'mail-systems': 'Named groups of monitors, such as the services of one mail server',
   incidents: 'Outages, each with a start, an end, a short code and an event log',
   findings: 'Warnings: problems that need attention but are not outages',
+  domains: 'Deliverability checks of the mail domains that monitors send to',
   pages: 'Alerts and other notifications sent by SMS',
   schedules: 'Who is on call when',
   'maintenance-windows': 'Planned periods in which tests run but nobody is alerted',
