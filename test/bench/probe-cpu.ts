@@ -2,7 +2,8 @@
  * `probe-cpu-round-trip`: the CPU time that a round trip costs the testing machine, in all processes there,
  * beside Nagios check_email_delivery. Both send to the same customer's Postfix in turn, where a
  * .forward sends the mail on: ours to the responder, which returns it to the probe's own SMTP inbox; theirs
- * to a mailbox that the plugin reads over IMAPS.
+ * to a mailbox that the plugin reads over IMAPS. Ours includes the deliverability checks, with a domain for
+ * each monitor.
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -12,6 +13,7 @@ import { Lab, removeLeftovers, removeRun } from '../system/lab/lab.ts'
 import { Mailscout, type Region } from '../system/lab/mailscout.ts'
 import { mustRunInside } from '../system/lab/processes.ts'
 import { until } from '../system/lab/until.ts'
+import { checksSince, firstChecksDone, paceChecks, publishRecords } from './probe-deliverability.ts'
 import { median, type Row } from './report.ts'
 
 const plugin = '/usr/lib/nagios/plugins/check_email_delivery'
@@ -22,6 +24,8 @@ const peerPackages: readonly Wanted[] = [
 ]
 /** Where the plugin runs, next to the probe that is measured. */
 const region: Region = 'eu'
+/** The same kind of probe, but with its DKIM record published. */
+const signingRegion: Region = 'us'
 /** Four tests a second, as with 5,000 monitors of the default period. */
 const addresses = 8
 const monitorsPerAddress = 30
@@ -30,7 +34,7 @@ const settings = { period_s: 60, timeout_s: 30, slow_s: 10, retest_wait_s: 30, o
 const warmUpTests = 600
 const measuredTests = 240
 const peerRuns = 9
-const withinMs = 150_000
+const withinMs = 180_000
 const ratioMax = 1 / 40
 /**
  * The responder runs permanently in the lab. If it were started for each mail, it would take time from the
@@ -69,20 +73,30 @@ async function measure(lab: Lab, mailscout: Mailscout): Promise<Row> {
   const peerMs: number[] = []
   while (peerMs.length < peerRuns) peerMs.push(await peer())
 
-  const customer_id = mailscout.parts.customerId
+  const isSigning = await publishRecords(lab, mailscout, signingRegion, lab.customer.mailDomain.domain)
   for (let i = 1; i <= addresses; i++) {
     const user = `bench${i}`
     const target = { address: lab.customer.addUser(user) }
     lab.customer.setForward(user, referenceAddress)
     for (let n = 1; n <= monitorsPerAddress; n++) {
-      const monitor = { customer_id, name: `${user} ${n}`, kind: 'roundtrip', target, ...settings }
+      // Monitors of one customer would share the checks of their domain.
+      const name = `${user} ${n}`
+      const customer = await mailscout.api.post<{ id: string }>('/v1/customers', {
+        name,
+        service_level: 'lab',
+      })
+      const monitor = { customer_id: customer.id, name, kind: 'roundtrip', target, ...settings }
       await mailscout.api.post('/v1/monitors', monitor)
     }
   }
+  const pacing = new AbortController()
+  const paced = paceChecks(lab, addresses * monitorsPerAddress, settings.period_s, pacing.signal)
   await until('the warm-up', async () => (await returnsIn(lab, region, 0)) >= warmUpTests, {
     withinMs,
     everyMs: 1000,
   })
+  await firstChecksDone(lab, settings.period_s)
+  await until('signed test messages', isSigning, { withinMs, everyMs: 1000 })
 
   const startedMs = Date.now()
   const before = cpuMsOf(mailscout)
@@ -90,6 +104,9 @@ async function measure(lab: Lab, mailscout: Mailscout): Promise<Row> {
   await until(`${measuredTests} round trips`, enough, { withinMs, everyMs: 1000 })
   const after = cpuMsOf(mailscout)
   const endedMs = Date.now()
+  const checks = await checksSince(lab, startedMs)
+  pacing.abort()
+  await paced
   // The last results are still on their way to the API.
   await pause(3000)
   const perTest = async (of: Region) =>
@@ -97,10 +114,10 @@ async function measure(lab: Lab, mailscout: Mailscout): Promise<Row> {
 
   const ours = await perTest(region)
   const floor = median(peerMs)
-  const imap = await perTest('ap')
+  const [imap, signing] = [await perTest('ap'), await perTest(signingRegion)]
   console.error(
-    `probe-cpu-round-trip: ${imap.toPrecision(3)} ms CPU with an IMAP mailbox for returns ` +
-      "instead of the probe's own SMTP inbox",
+    `probe-cpu-round-trip: ${signing.toPrecision(3)} ms CPU with DKIM signing, ${imap.toPrecision(3)} ms with ` +
+      `an IMAP mailbox instead of the probe's own SMTP inbox. Meanwhile the three probes made ${checks}`,
   )
   const ratio = ours / floor
   return {
@@ -122,7 +139,7 @@ async function returnsIn(lab: Lab, of: Region, fromMs: number, toMs = Date.now()
   return Number(await lab.database.query(sql, 'mailscout'))
 }
 
-/** User and system time of each probe so far, including idle work. A probe has no child processes. */
+/** User and system time of each probe so far, with idle work and all threads. It has no child processes. */
 function cpuMsOf({ parts: { probes } }: Mailscout): Record<Region, number> {
   const cpuMs = (pid: number) => {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
