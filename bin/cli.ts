@@ -25,6 +25,7 @@ const patient =
 const root = join(import.meta.dirname, '..')
 const ofTrial = { program: 'bin/trial-signal.ts', named: true, data: 'trial' } as const
 const ofCoordinator = { program: 'coordinator/main.ts', named: true, data: 'coordinator' } as const
+const ofConfig = { program: 'bin/config.ts', named: true } as const
 const databaseUrl =
   '  DATABASE_URL               postgres://user:password@host/database (default: embedded database)'
 
@@ -87,6 +88,8 @@ mailscout doctor probe ADDRESS …  also tests other probes' inboxes from here`,
     program: 'bin/doctor.ts',
     data: patient,
   },
+  export: { usage: '…', summary: 'prints customers, monitors and alerting as YAML', ...ofConfig },
+  apply: { usage: 'FILE', summary: 'makes the configuration match a YAML file', ...ofConfig },
   backup: {
     usage: 'FILE',
     summary: 'saves the database and keys to one file; the coordinator can keep running',
@@ -127,7 +130,7 @@ else if (isHelp(name)) console.log(overview)
 else if (command === undefined) refuse(`unknown command ${name}\n\n${overview}`)
 // Imported, because starting Node a second time would take longer than the check of a nearby server.
 else if (name === 'check') await (await import(join(root, command.program))).check(words)
-// The responder has a help of its own.
+// The responder, export and apply have a help of their own.
 else if (command.data !== undefined && words.some(isHelp)) console.log(helpOf(command))
 else if (command.usage === undefined && words.length > 0)
   refuse(`${name} takes no options\n\n${helpOf(command)}`)

@@ -42,6 +42,7 @@ import { registerSmsTests } from './alerts/sms-tests.ts'
 import { registerTestMessages } from './alerts/test-messages.ts'
 import { takeJsonOnly } from './body.ts'
 import { registerCallbacks } from './callbacks/routes.ts'
+import { registerConfig } from './config/config.ts'
 import { registerImports } from './config/imports.ts'
 import { withConnectionShares } from './connection-share.ts'
 import type { ApiContext, ApiServer } from './context.ts'
@@ -174,6 +175,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerMonitorPreview(app, context)
   registerDiscoveries(app, context)
   registerImports(app, context)
+  registerConfig(app, context)
   registerPauses(app, context)
   registerMailSystems(app, context)
   registerMonitorMetrics(app, context)

@@ -3,12 +3,13 @@
 /** In an order in which each list refers only to those before it. */
 export const ownedLists = [
   'contacts',
+  'schedules',
   'escalation_policies',
   'mail_systems',
   'monitors',
   'maintenance_windows',
 ] as const
-export const teamLists = ['contacts', 'escalation_policies'] as const
+export const teamLists = ['contacts', 'schedules', 'escalation_policies'] as const
 export type OwnedList = (typeof ownedLists)[number]
 export type List = OwnedList | 'service_levels' | 'customers'
 
@@ -16,6 +17,7 @@ export const nouns: Record<List, string> = {
   service_levels: 'service level',
   customers: 'customer',
   contacts: 'contact',
+  schedules: 'schedule',
   escalation_policies: 'escalation policy',
   mail_systems: 'mail system',
   monitors: 'monitor',

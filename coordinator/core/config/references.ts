@@ -7,6 +7,8 @@ export type Reference = { written: string; list: List; owner?: string }
 
 export const references = new Map<string, Reference>([
   ['contact_ids', { written: 'contacts', list: 'contacts' }],
+  ['contact_id', { written: 'contact', list: 'contacts' }],
+  ['schedule_ids', { written: 'schedules', list: 'schedules' }],
   ['escalation_policy_id', { written: 'escalation_policy', list: 'escalation_policies' }],
   ['team_policy_id', { written: 'team_policy', list: 'escalation_policies', owner: teamId }],
   ['mail_system_id', { written: 'mail_system', list: 'mail_systems' }],

@@ -32,6 +32,7 @@ export type Comparison = { fields: Fields; differences: Difference[] }
 
 export const defaults: Partial<Record<List, Fields>> = {
   service_levels: { monitors_max: null, team_policy_id: null },
+  schedules: { hours: null, overrides: [] },
   escalation_policies: {
     repeat: 0,
     remind_after_s: null,
@@ -51,6 +52,7 @@ export function compare(
 ): Comparison {
   const fields = { ...defaults[list], ...given }
   if (list === 'contacts') return compareContact(fields, before, around)
+  if (list === 'schedules' && before !== undefined) return compareSchedule(given, before)
   if (list === 'monitors')
     return compareMonitor(fields as NewMonitorRequest, before as MonitorSettings | undefined, around)
   for (const name of ['starts_at', 'ends_at']) {
@@ -58,6 +60,22 @@ export function compare(
     if (!Number.isNaN(timeMs)) fields[name] = isoTime(timeMs)
   }
   return { fields, differences: before === undefined ? [] : differences(before, fields) }
+}
+
+/**
+ * People swap shifts in the dashboard, so a file without overrides keeps them. They are written only if they
+ * differ, which keeps the past ones in the calendar.
+ */
+function compareSchedule(
+  { overrides, ...given }: Fields,
+  { overrides: held, ...before }: Fields,
+): Comparison {
+  const fields = { hours: null, ...given }
+  const swapped = overrides === undefined ? [] : differences(held, overrides, 'overrides')
+  return {
+    fields: swapped.length === 0 ? fields : { ...fields, overrides },
+    differences: [...differences(before, fields), ...swapped],
+  }
 }
 
 const newSecret = (field: string): Difference => ({ field, from: '(secret)', to: '(new secret)' })
@@ -108,6 +126,7 @@ function compareMonitor(
   const taken = takeTarget(given.kind, given.target, () => 'new', before?.target)
   const after = completeMonitor({ ...given, target: taken.target }, customer.level)
   const found: Difference[] = []
+  let written = given.target
   if (before !== undefined) {
     // Read like the given one, because older versions stored targets without their defaults.
     const { target } = takeTarget(before.kind, showTarget(before.target), () => 'new', before.target)
@@ -120,9 +139,11 @@ function compareMonitor(
     const [held] = secretsOf(before)
     if (taken.secret !== undefined && taken.secret.text !== (held && openSecret(held)))
       found.push(newSecret('mailbox' in given.target ? 'target.mailbox.auth' : 'target.auth'))
+    // Without its secret, the target keeps the stored one, which probes then need not fetch again.
+    else if (!found.some(({ field }) => field.startsWith('target'))) written = showTarget(target)
   }
   const isUnchanged = before !== undefined && found.length === 0
   const broken = isUnchanged ? [] : [...contradictions(after), ...beyondLevel(after, customer.level)]
   if (broken.length + taken.faults.length > 0) throw new RequestFault([...broken, ...taken.faults])
-  return { fields: { ...after, target: given.target }, differences: found }
+  return { fields: { ...after, target: written }, differences: found }
 }

@@ -18,9 +18,17 @@ import { requireWithinQuota } from '../known-customer.ts'
 import { changeMailSystem, createMailSystem, removeMailSystem } from '../mail-systems.ts'
 import { changeWindow, createWindow, removeWindow } from '../maintenance-windows.ts'
 import { changeMonitor, createMonitor, removeMonitor } from '../monitors.ts'
+import { changeSchedule, createSchedule, removeSchedule } from '../schedules.ts'
 import { changeServiceLevel, createServiceLevel, removeServiceLevel } from '../service-levels.ts'
 import { faultsAt, type Plan, type Step } from './plan.ts'
-import { finishMonitors, inGroups, isMoved, writeChangedMonitor, writeNewMonitor } from './write-monitors.ts'
+import {
+  finishMonitors,
+  inGroups,
+  isMoved,
+  paceMonitors,
+  writeChangedMonitor,
+  writeNewMonitor,
+} from './write-monitors.ts'
 
 /** The input has passed the schema of its list. */
 type Operation<T> = (tx: Tx, actor: Actor, input: never) => Promise<T>
@@ -30,6 +38,7 @@ const operations: Record<List, Operations> = {
   service_levels: [createServiceLevel, changeServiceLevel, removeServiceLevel],
   customers: [createCustomer, changeCustomer, removeCustomer],
   contacts: [createContact, changeContact, removeContact],
+  schedules: [createSchedule, changeSchedule, removeSchedule],
   escalation_policies: [createPolicy, changePolicy, removePolicy],
   mail_systems: [createMailSystem, changeMailSystem, removeMailSystem],
   monitors: [createMonitor, changeMonitor, removeMonitor],
@@ -65,6 +74,7 @@ export async function execute(tx: Tx, actor: Actor, { steps }: Plan, known: Faul
   // The plan has found all faults of these, so writing them would only delay the refusal.
   const isWritten = run.faults.length === 0
   const written = isWritten ? await run.writeMonitors(monitors) : []
+  await paceMonitors(tx, written)
   await run.each(of('create', 'maintenance_windows'))
 
   await run.each([...of('change', ...small), ...moved, ...of('change', 'maintenance_windows')])

@@ -3,6 +3,7 @@ import type { Difference } from '../../core/config/differences.ts'
 import { Directory } from '../../core/config/directory.ts'
 import { type Fault, type Fields, type List, nameKey, type Stored } from '../../core/config/entries.ts'
 import type { Match, Matching } from '../../core/config/match.ts'
+import { currentOverrides } from '../../core/config/overrides.ts'
 import { mapReferences, withWrittenNames, writtenPath } from '../../core/config/references.ts'
 import type { Country } from '../../core/sms/phone-numbers.ts'
 import { teamId } from '../../core/team.ts'
@@ -56,12 +57,16 @@ export function planSteps(matching: Matching, stored: readonly Stored[], plannin
     if (list === 'service_levels' && !levels.has(entry.name)) levels.set(entry.name, null)
     if (entry.fields === null || isOverAlready(match, planning.nowMs)) continue
     try {
-      let given = withIds(entry.fields, owner, future)
-      if (list === 'customers') given = completeCustomer(given, before, levels)
-      if (planning.actor.customer_id !== null) given = withinRights(list, given, before)
       const customer = customers.get(owner ?? '') ?? null
       // The fault of its customer or service level is reported.
-      if (list === 'monitors' && customer === null) continue
+      if (customer === null && owner !== null && owner !== teamId) continue
+      if (planning.actor.customer_id !== null && 'team_policy_id' in entry.fields)
+        throw fieldFault('team_policy_id', 'can only be set by the operator')
+      const { overrides } = entry.fields
+      const current = overrides !== undefined && { overrides: currentOverrides(overrides, planning.nowMs) }
+      let given = withIds({ ...entry.fields, ...current }, owner, future)
+      if (list === 'customers') given = completeCustomer(given, before, levels)
+      if (planning.actor.customer_id !== null) given = withinRights(list, given, before)
       const { fields, differences } = compare(list, given, before, { ...planning, customer })
       if (list === 'service_levels') levels.set(entry.name, fields)
       const level = list === 'customers' && (levels.get(String(fields.service_level)) as ServiceLevel | null)

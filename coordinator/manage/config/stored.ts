@@ -1,6 +1,7 @@
 /** The stored configuration, in the form in which it is compared and exported. */
 import { isoTime } from '../../../common/durations.ts'
 import type { List, Stored } from '../../core/config/entries.ts'
+import { currentOverrides } from '../../core/config/overrides.ts'
 import {
   type Owned,
   readCustomers,
@@ -41,7 +42,11 @@ export async function loadOwned(sql: Sql, owners: string[], nowMs: number): Prom
         : { starts_at: isoTime(schedule.starts_ms), ends_at: isoTime(schedule.ends_ms) }),
     }))
     .filter(({ monitor_ids }) => monitor_ids?.length !== 0)
-  return Object.entries({ ...lists, maintenance_windows: windows }).flatMap(([list, rows]) =>
+  const schedules = lists.schedules.map((one) => ({
+    ...one,
+    overrides: currentOverrides(one.overrides, nowMs),
+  }))
+  return Object.entries({ ...lists, schedules, maintenance_windows: windows }).flatMap(([list, rows]) =>
     entriesOf(list as List, rows),
   )
 }

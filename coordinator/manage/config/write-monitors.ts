@@ -9,7 +9,7 @@ import { type MonitorSettings, settingsOf } from '../../contract/monitor-setting
 import { differences } from '../../core/config/differences.ts'
 import { setTeamPolicy } from '../../store/access/team.ts'
 import { amendPaging } from '../../store/alerts/incident-steps.ts'
-import { requestEvaluations, writeSettings } from '../../store/config/monitor-changes.ts'
+import { requestEvaluations, spreadAssignments, writeSettings } from '../../store/config/monitor-changes.ts'
 import { announce, announceAll } from '../../store/db/announce.ts'
 import { insertMonitor, lockMonitorForChange } from '../../store/monitors/monitors.ts'
 import type { MonitorKey } from '../../store/monitors/pauses.ts'
@@ -82,6 +82,13 @@ export async function writeChangedMonitor(tx: Tx, actor: Actor, step: Step): Pro
     ...(taken.secret && { password_changed: true }),
   })
 }
+
+/** A new password is needed at once, because the old one is deleted. */
+export const paceMonitors = ({ sql }: Tx, steps: readonly Step[]): Promise<void> =>
+  spreadAssignments(sql, steps.filter((step) => !hasNewSecret(step)).map(keyOf))
+
+const hasNewSecret = ({ differences }: Step): boolean =>
+  differences.some(({ field }) => field.endsWith('auth'))
 
 /** Takes the locks that alerting waits for, so call it just before the commit. */
 export async function finishMonitors({ sql }: Tx, steps: readonly Step[]): Promise<void> {

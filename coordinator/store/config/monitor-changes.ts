@@ -35,3 +35,21 @@ export async function requestEvaluations(sql: Sql, monitors: readonly MonitorKey
       case when s.decision in ('up', 'pending') then l.place::float8 / ${quietPerSecond} else 0 end)
     from locked l where s.customer_id = l.customer_id and s.monitor_id = l.monitor_id`
 }
+
+const assignedAtOnce = 50
+const assignEveryS = 2
+
+/**
+ * A probe tests each new monitor at once. Thousands of such requests would fill its link, and the results
+ * of other monitors would wait behind them.
+ */
+export async function spreadAssignments(sql: Sql, monitors: readonly MonitorKey[]): Promise<void> {
+  const later = monitors.slice(assignedAtOnce)
+  if (later.length === 0) return
+  await sql`
+    update monitors m set assign_at = statement_timestamp()
+      + ceil(written.place::float8 / ${assignedAtOnce}) * ${assignEveryS} * interval '1 second'
+    from unnest(${later.map((one) => one.customer_id)}::uuid[], ${later.map((one) => one.id)}::uuid[])
+      with ordinality as written (customer_id, id, place)
+    where m.customer_id = written.customer_id and m.id = written.id and m.assign_at is not null`
+}

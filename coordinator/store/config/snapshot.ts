@@ -4,6 +4,7 @@ import type { MonitorSettings } from '../../contract/monitor-settings.ts'
 import type { Schedule } from '../../core/maintenance.ts'
 import type { ServiceLevel } from '../access/service-levels.ts'
 import type { EscalationPolicyRow } from '../alerts/escalation-policies.ts'
+import type { StoredSchedule } from '../alerts/schedules.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, only, type Whose } from '../db/listing.ts'
 import { settingColumns } from '../monitors/monitors.ts'
@@ -45,6 +46,10 @@ export async function readOwned(sql: Sql, owners: string[]) {
         from contact_methods m where m.customer_id = c.customer_id and m.contact_id = c.id
         order by m.id) as methods
       from contacts c where ${isOwned()} order by name, id`,
+    schedules: await sql<StoredSchedule[]>`
+      select id, customer_id, name, time_zone, contact_ids, rotation, start_date, handover_time, hours,
+        overrides
+      from schedules where ${isOwned()} order by name, id`,
     escalation_policies: await sql<EscalationPolicyRow[]>`
       select id, customer_id, name, steps, repeat, remind_after_s, warnings, escalate_warnings
       from escalation_policies where ${isOwned()} order by name, id`,

@@ -218,6 +218,24 @@ async function snapshot(): Promise<unknown> {
 }
 const withoutUse = (rows: object[]) => rows.map((row) => ({ ...row, last_used_at: null }))
 
+test('a configuration reaches no other customer, by name or by id', async () => {
+  const before = await snapshot()
+  const monitor = { ...samples.monitors, escalation_policy: other.ids['escalation-policies'] }
+  for (const config of [
+    { customers: [{ name: 'othermark', monitors: [] }] },
+    { customers: [{ name: 'x', id: other.id, monitors: [] }] },
+    { customers: [{ name: 'acmemark', monitors: [{ ...samples.monitors, id: other.ids.monitors }] }] },
+    { customers: [{ name: 'acmemark', monitors: [monitor] }] },
+    { team: { contacts: [] } },
+    { service_levels: [] },
+  ])
+    expect((await acme.ask('POST', '/v1/config/apply?prune=true', config)).status).toBe(400)
+  const all = '/v1/config/apply?prune=true&delete_customers=true'
+  expect((await acme.ask('POST', all, { customers: [] })).status).toBe(403)
+  expect((await acme.ask('GET', `/v1/config?customer=${other.id}`)).status).toBe(400)
+  expect(await snapshot()).toEqual(before)
+})
+
 test('only the operator has imports', async () => {
   expect((await acme.ask('POST', '/v1/imports', { csv: 'customer,host\nx,x.example' })).status).toBe(403)
   expect((await acme.ask('GET', `/v1/imports/${acme.ids.imports}`)).status).toBe(403)

@@ -171,6 +171,8 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       ].flatMap((name) => [`GET /responder/${name}`, `GET /responder/${name}.sha256`]),
       'POST /v1/discoveries',
       'GET /v1/discoveries/{id}',
+      'GET /v1/config',
+      'POST /v1/config/apply',
       'POST /v1/imports',
       'GET /v1/imports/{id}',
       'POST /v1/imports/{id}/start',

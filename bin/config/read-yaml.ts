@@ -1,0 +1,178 @@
+/**
+ * Reads a configuration file, and remembers the line of every value. All values stay text, and the
+ * coordinator converts them by its schemas: so `NO` is Norway, and `0491570156` keeps its zero.
+ */
+import { isAlias, isMap, isScalar, LineCounter, type ParsedNode, parseDocument, type YAMLMap } from 'yaml'
+import { configBytesMax } from '../../coordinator/core/config/limits.ts'
+
+export type LineFault = { line: number; message: string }
+export type Environment = Record<string, string | undefined>
+
+export type ConfigFile = {
+  /** Undefined if the file is not valid YAML. */
+  config: unknown
+  faults: LineFault[]
+  /** Of a path like `customers.0.name`, or else of the nearest entry around it; 0 if there is none. */
+  lineOf(path: string): number
+}
+
+const depthMax = 32
+const secretFields = ['password', 'client_secret', 'refresh_token', 'private_key', 'token', 'secret']
+
+/** The parser's own words for these are about its API, or quote the text, which may be a password. */
+const syntaxWords: Record<string, string> = {
+  TAB_AS_INDENT: 'indent with spaces, not with tabs',
+  MULTIPLE_DOCS: 'a second document begins here: remove the ---',
+  DUPLICATE_KEY: 'this field is given twice',
+  TAG_RESOLVE_FAILED: 'the only known tag is !env: put quotes around a value that begins with !',
+  BAD_DQ_ESCAPE: 'a backslash in double quotes begins an escape: use single quotes',
+  BLOCK_AS_IMPLICIT_KEY: 'check the indentation, and put quotes around a value that contains ": "',
+  UNEXPECTED_TOKEN: 'check the indentation, and put quotes around a value with special characters',
+}
+
+export function readYaml(text: string, environment: Environment): ConfigFile {
+  const lineCounter = new LineCounter()
+  const lineAt = (offset: number) => lineCounter.linePos(offset).line
+  const document = parseDocument(text.replace(/\r\n?/g, '\n'), {
+    ...{ lineCounter, schema: 'failsafe', prettyErrors: false, stringKeys: true },
+    customTags: ['null', { tag: '!env', resolve: (name: string) => name }],
+  })
+  const problems = [...document.errors, ...document.warnings]
+  // One mistake often causes several errors on its line.
+  const byLine = Map.groupBy(problems, ({ pos }) => lineAt(pos[0]))
+  const faults = [...byLine].map(([line, [first]]) => ({
+    line,
+    message: syntaxWords[first?.code ?? ''] ?? first?.message ?? '',
+  }))
+  if (faults.length > 0) return { config: undefined, faults, lineOf: () => 0 }
+  const reader = new Reader(environment, lineAt)
+  try {
+    const whole = reader.read(document.contents, 0).value
+    if (whole === null) throw new Unreadable(0, 'the file is empty')
+    // Top-level fields that begin with x- are a place for anchors.
+    if (typeof whole === 'object')
+      for (const name of Object.keys(whole)) if (name.startsWith('x-')) Reflect.deleteProperty(whole, name)
+    return { config: whole, faults: reader.faults, lineOf: (path) => reader.lineOf(whole, path) }
+  } catch (error) {
+    if (!(error instanceof Unreadable)) throw error
+    return { config: undefined, faults: [{ line: error.line, message: error.message }], lineOf: () => 0 }
+  }
+}
+
+class Unreadable extends Error {
+  readonly line: number
+  constructor(line: number, message: string) {
+    super(message)
+    this.line = line
+  }
+}
+
+/** `size`: roughly its length as JSON, in which every alias is written out. */
+type Read = { value: unknown; size: number }
+
+/** The library's conversion has no lines, and limits the number of aliases instead of their size. */
+class Reader {
+  readonly faults: LineFault[] = []
+  readonly #environment: Environment
+  readonly #lineAt: (offset: number) => number
+  readonly #anchors = new Map<string, Read>()
+  readonly #lines = new WeakMap<object, Map<string, number>>()
+
+  constructor(environment: Environment, lineAt: (offset: number) => number) {
+    this.#environment = environment
+    this.#lineAt = lineAt
+  }
+
+  lineOf(whole: unknown, path: string): number {
+    let [value, line] = [whole, 0]
+    for (const name of path.split('.')) {
+      const found = this.#lines.get(value as object)?.get(name)
+      if (found === undefined) break
+      line = found
+      value = (value as Record<string, unknown>)[name]
+    }
+    return line
+  }
+
+  read(node: ParsedNode | null, depth: number, field = ''): Read {
+    if (node === null) return { value: null, size: 4 }
+    const line = this.#lineAt(node.range[0])
+    if (depth > depthMax) throw new Unreadable(line, 'this is nested too deeply')
+    if (isAlias(node)) {
+      const anchored = this.#anchors.get(node.source)
+      if (anchored !== undefined) return anchored
+      throw new Unreadable(
+        line,
+        'this alias has no anchor before it: put quotes around a value that begins with *',
+      )
+    }
+    let read: Read
+    if (isScalar(node)) {
+      const value = this.#scalar(node.value, node.tag, line, field)
+      read = { value, size: String(value).length + 2 }
+    } else if (isMap(node)) read = this.#map(node, depth)
+    else {
+      const items = node.items.map((item) => this.read(item, depth + 1))
+      const value = items.map((item) => item.value)
+      this.#lines.set(
+        value,
+        new Map(node.items.map((item, index) => [`${index}`, this.#lineAt(item.range[0])])),
+      )
+      read = { value, size: items.reduce((sum, { size }) => sum + size, 2) }
+    }
+    if (read.size > configBytesMax)
+      throw new Unreadable(line, `with its aliases written out, this is over ${configBytesMax / 2 ** 20} MiB`)
+    if (node.anchor !== undefined) this.#anchors.set(node.anchor, read)
+    return read
+  }
+
+  /** Its own fields take precedence over those merged with `<<`, and an earlier merge over a later one. */
+  #map(node: YAMLMap.Parsed, depth: number): Read {
+    const [members, lines] = [new Map<string, unknown>(), new Map<string, number>()]
+    let size = 2
+    for (const pair of node.items) {
+      const [name, line] = [String(isScalar(pair.key) && pair.key.value), this.#lineAt(pair.key.range[0])]
+      const read = this.read(pair.value, depth + 1, name)
+      size += name.length + read.size
+      if (name !== '<<') {
+        members.set(name, read.value)
+        lines.set(name, line)
+        continue
+      }
+      for (const merged of [read.value].flat()) {
+        if (typeof merged !== 'object' || merged === null || Array.isArray(merged))
+          throw new Unreadable(line, '<< needs an alias of fields, like <<: *defaults')
+        for (const [inner, value] of Object.entries(merged).filter(([one]) => !members.has(one))) {
+          members.set(inner, value)
+          lines.set(inner, this.#lines.get(merged)?.get(inner) ?? line)
+        }
+      }
+    }
+    const value = Object.fromEntries(members)
+    this.#lines.set(value, lines)
+    return { value, size }
+  }
+
+  /**
+   * A tag and not a pattern in the text: a customer could otherwise name a monitor after a variable, and
+   * read the operator's secret there after an export and an apply.
+   */
+  #scalar(value: unknown, tag: string | undefined, line: number, field: string): unknown {
+    if (tag === '!env') {
+      const name = String(value)
+      const found = Object.hasOwn(this.#environment, name) ? this.#environment[name] : undefined
+      // CI systems set a secret that is not defined to the empty string.
+      if (!found)
+        this.faults.push({ line, message: `the environment variable ${name} is not set, or is empty` })
+      return found || name
+    }
+    const variable =
+      secretFields.includes(field) && /^\$\{(\w+)\}$|^\$([A-Z]+_[A-Z_\d]+)$/.exec(String(value))
+    if (variable)
+      this.faults.push({
+        line,
+        message: `to read a variable, write ${field}: !env ${variable[1] ?? variable[2]}`,
+      })
+    return value
+  }
+}

@@ -1,0 +1,41 @@
+/** What `mailscout apply` prints. */
+import type { Applied } from '../../coordinator/contract/config.ts'
+import type { LineFault } from './read-yaml.ts'
+
+const signs = { create: '+', change: '~', delete: '-' }
+
+export function describeApplied({ dry_run, changes, unchanged, kept }: Applied, isPruning: boolean): string {
+  const lines = changes.flatMap(({ action, type, name, customer, differences }) => [
+    `${signs[action]} ${type} "${name}"${customer === null ? '' : ` of ${customer}`}`,
+    ...differences.map(
+      ({ field, from, to }) => `    ${field}: ${JSON.stringify(from)} -> ${JSON.stringify(to)}`,
+    ),
+  ])
+  const count = (wanted: string) => changes.filter(({ action }) => action === wanted).length
+  const [created, changed, deleted] = [count('create'), count('change'), count('delete')]
+  if (changes.length === 0) lines.push(`No changes (${unchanged} unchanged).`)
+  else if (dry_run)
+    lines.push(
+      `Dry run: ${created} to create, ${changed} to change, ${deleted} to delete. Nothing was saved.`,
+    )
+  else
+    lines.push(`Applied: ${created} created, ${changed} changed, ${deleted} deleted, ${unchanged} unchanged.`)
+  if (kept > 0 && isPruning)
+    lines.push(`Customers not in the file: ${kept}. --delete-customers deletes them.`)
+  else if (kept > 0) lines.push(`Stored but not in the file: ${kept}. See them with --prune --dry-run.`)
+  return lines.join('\n')
+}
+
+/** `FILE:LINE: …`, which editors and CI systems turn into links. */
+export function describeFaults(file: string, faults: readonly LineFault[]): string {
+  const lines = faults
+    .toSorted((a, b) => a.line - b.line)
+    .map(({ line, message }) => `${file}${line === 0 ? '' : `:${line}`}: ${message}`)
+  return [...new Set(lines), 'Nothing was changed.'].join('\n')
+}
+
+/** The line says which entry it is, so `customers.0.monitors.3.target.host` becomes `target.host`. */
+export const shortField = (path: string): string =>
+  /^(?:customers\.\d+\.[a-z_]+\.\d+|team\.[a-z_]+\.\d+|(?:customers|service_levels)\.\d+)\.(.+)/.exec(
+    path.replace(/^(customers\.\d+\.[a-z_]+)\.\d+$/, '$1'),
+  )?.[1] ?? path

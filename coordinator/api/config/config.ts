@@ -1,0 +1,73 @@
+import { MailscoutError } from '../../../common/errors.ts'
+import { Applied, ApplyQuery, Config, ExportQuery } from '../../contract/config.ts'
+import { nouns } from '../../core/config/entries.ts'
+import { configBytesMax, configTooLarge } from '../../core/config/limits.ts'
+import type { Tx } from '../../manage/actor.ts'
+import { applyConfig, loadSnapshot } from '../../manage/config/apply.ts'
+import { exportConfig } from '../../manage/config/export.ts'
+import { fieldFault } from '../../manage/faults.ts'
+import { tryLockConfig } from '../../store/config/snapshot.ts'
+import { dryRun } from '../../store/db/dry-run.ts'
+import { change } from '../change.ts'
+import { type ApiContext, type ApiServer, read } from '../context.ts'
+import { validatorCompiler } from '../validation.ts'
+import { fileRoute } from './file-route.ts'
+import { readConfig } from './read-config.ts'
+
+export function registerConfig(app: ApiServer, context: ApiContext): void {
+  app.get(
+    '/config',
+    {
+      config: { needs: 'read' },
+      schema: {
+        tags: ['config'],
+        summary: 'Export the configuration',
+        description: 'It holds no secret, and applying it changes nothing.',
+        querystring: ExportQuery,
+        response: { 200: Config },
+      },
+    },
+    ({ identity: { customer_id: whose }, query }) =>
+      read(context, whose, (sql) => exportConfig(sql, whose, query.customer)),
+  )
+  app.post(
+    '/config/apply',
+    {
+      ...fileRoute('write', configBytesMax, configTooLarge),
+      // `readConfig` checks the body, entry by entry.
+      validatorCompiler: (route) =>
+        route.httpPart === 'body' ? () => true : validatorCompiler(route as never),
+      schema: {
+        tags: ['config'],
+        summary: 'Apply a configuration',
+        description: 'Either all changes are made, or none. A refusal lists all errors, each with its path.',
+        querystring: ApplyQuery,
+        body: Config,
+        response: { 200: Applied },
+      },
+    },
+    (request, reply) => {
+      const { identity: actor, query } = request
+      const { dry_run = false, ...pruning } = query
+      if (pruning.delete_customers && !pruning.prune) throw fieldFault('delete_customers', 'needs prune')
+      if (pruning.delete_customers && actor.scope !== 'operator')
+        throw new MailscoutError('FORBIDDEN', "Only an operator may delete customers: use an operator's key")
+      const { desired, faults } = readConfig(request.body, actor.customer_id === null)
+      const apply = async (tx: Tx): Promise<Applied> => {
+        if (!(await tryLockConfig(tx.sql, actor.customer_id)))
+          throw new MailscoutError('CONFLICT', 'Another apply or an import is running: try again shortly')
+        const snapshot = await loadSnapshot(tx, actor, desired)
+        const { steps, unchanged, kept } = await applyConfig(tx, actor, desired, snapshot, {
+          ...pruning,
+          faults,
+        })
+        const changes = steps.map(({ action, list, name, customer, differences }) => ({
+          ...{ action, type: nouns[list], name, customer, differences },
+        }))
+        return { dry_run, changes, unchanged, kept: kept.length }
+      }
+      const transact = <T>(work: (tx: Tx) => Promise<T>) => change(context, { request, reply }, work)
+      return dry_run ? dryRun(transact, apply) : transact(apply)
+    },
+  )
+}

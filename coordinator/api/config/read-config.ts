@@ -1,0 +1,113 @@
+/** From a request to a desired configuration. Each entry is checked by itself, to find all faults. */
+import { MailscoutError } from '../../../common/errors.ts'
+import { entrySchemas } from '../../contract/config.ts'
+import { unheardOf } from '../../contract/expectation.ts'
+import {
+  type Desired,
+  type Entry,
+  type Fault,
+  type Fields,
+  type List,
+  type Lists,
+  type OwnedList,
+  ownedLists,
+  teamLists,
+} from '../../core/config/entries.ts'
+import { configEntriesMax } from '../../core/config/limits.ts'
+import { withApiNames } from '../../core/config/references.ts'
+import { fieldFault } from '../../manage/faults.ts'
+import { partChecker } from './file-route.ts'
+
+const checkers = Object.fromEntries(
+  Object.entries(entrySchemas).map(([list, schema]) => [list, partChecker<Fields>(schema)]),
+) as Record<List, ReturnType<typeof partChecker<Fields>>>
+
+const sections = ['service_levels', 'team', 'customers']
+const customerFields = ['name', 'id', 'service_level', 'country']
+/** A request with thousands of unknown fields is not answered with thousands of faults. */
+const unknownMax = 20
+
+const isMap = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+
+export function readConfig(body: unknown, isOperator: boolean): { desired: Desired; faults: Fault[] } {
+  if (!isMap(body) || !sections.some((name) => name in body))
+    throw fieldFault('config', `must have at least one of ${sections.join(', ')}`)
+  if (countEntries(body) > configEntriesMax)
+    throw new MailscoutError(
+      'BODY_TOO_LARGE',
+      `A configuration must have at most ${configEntriesMax} entries: split it by customer`,
+    )
+  const faults: Fault[] = []
+  refuseUnknown(body, '', sections, faults)
+  const desired: Desired = {}
+  for (const field of ['service_levels', 'team'].filter((name) => !isOperator && name in body))
+    faults.push({ field, message: "can only be applied with an operator's key" })
+  if (isOperator && 'service_levels' in body)
+    desired.service_levels = readList('service_levels', body.service_levels, 'service_levels', faults)
+  if (isOperator && isMap(body.team)) {
+    refuseUnknown(body.team, 'team.', teamLists, faults)
+    desired.team = readLists(body.team, 'team', teamLists, faults)
+  } else if (isOperator && 'team' in body)
+    faults.push({ field: 'team', message: `must have at least one of ${teamLists.join(', ')}` })
+  if ('customers' in body)
+    desired.customers = itemsOf(body.customers, 'customers', faults).flatMap(([item, path]) => {
+      refuseUnknown(item, `${path}.`, [...customerFields, ...ownedLists], faults)
+      const own = Object.fromEntries(Object.entries(item).filter(([name]) => customerFields.includes(name)))
+      const entries = readEntry('customers', own, path, faults)
+      const lists = readLists(item, path, ownedLists, faults)
+      return entries.map((entry) => ({ ...entry, lists }))
+    })
+  return { desired, faults }
+}
+
+function countEntries(body: Fields): number {
+  const lengthOf = (value: unknown) => (Array.isArray(value) ? value.length : 0)
+  const owners = [body.team, ...(Array.isArray(body.customers) ? body.customers : [])].filter(isMap)
+  return owners.reduce<number>(
+    (count, owner) => ownedLists.reduce((sum, list) => sum + lengthOf(owner[list]), count),
+    lengthOf(body.service_levels) + lengthOf(body.customers),
+  )
+}
+
+function refuseUnknown(map: Fields, prefix: string, known: readonly string[], faults: Fault[]): void {
+  const unknown = Object.keys(map).filter((name) => !known.includes(name))
+  for (const name of unknown.slice(0, unknownMax).map((whole) => whole.slice(0, 100)))
+    faults.push({ field: prefix + name, message: unheardOf(name, known) })
+}
+
+const readLists = (owner: Fields, path: string, lists: readonly OwnedList[], faults: Fault[]): Lists =>
+  Object.fromEntries(
+    lists
+      .filter((list) => list in owner)
+      .map((list) => [list, readList(list, owner[list], `${path}.${list}`, faults)]),
+  )
+
+const readList = (list: List, value: unknown, path: string, faults: Fault[]): Entry[] =>
+  itemsOf(value, path, faults).flatMap(([item, itemPath]) => readEntry(list, item, itemPath, faults))
+
+/** A heading with nothing below it is not an empty list: the file may be cut off, and would prune it all. */
+function itemsOf(value: unknown, path: string, faults: Fault[]): [Fields, string][] {
+  if (!Array.isArray(value)) {
+    faults.push({ field: path, message: 'must be a list whose entries begin with "- ", or [] for none' })
+    return []
+  }
+  return value.flatMap((item, index): [Fields, string][] => {
+    if (isMap(item)) return [[item, `${path}.${index}`]]
+    faults.push({ field: `${path}.${index}`, message: 'must be an entry with fields, like "name: Acme"' })
+    return []
+  })
+}
+
+/** Nothing if it does not even have a name. */
+function readEntry(list: List, item: Fields, path: string, faults: Fault[]): Entry[] {
+  const checked = checkers[list](item)
+  if (checked.faults === undefined) {
+    const { id, ...fields } = withApiNames(checked.value)
+    return [{ path, name: String(fields.name), fields, ...(typeof id === 'string' && { id }) }]
+  }
+  for (const { field, message } of checked.faults)
+    faults.push({ field: field === 'body' ? path : `${path}.${field}`, message })
+  const { name, id } = item
+  return typeof name === 'string' ? [{ path, name, fields: null, ...(typeof id === 'string' && { id }) }] : []
+}

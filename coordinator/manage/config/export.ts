@@ -1,0 +1,96 @@
+/** The stored configuration as a file: without secrets, and without the settings that have their defaults. */
+import { MailscoutError } from '../../../common/errors.ts'
+import type { MonitorSettings } from '../../contract/monitor-settings.ts'
+import { differences } from '../../core/config/differences.ts'
+import { Directory } from '../../core/config/directory.ts'
+import {
+  type Fields,
+  type List,
+  type OwnedList,
+  ownedLists,
+  type Stored,
+  scopeOf,
+  teamLists,
+} from '../../core/config/entries.ts'
+import { configEntriesMax } from '../../core/config/limits.ts'
+import { mapReferences, withWrittenNames } from '../../core/config/references.ts'
+import { teamId } from '../../core/team.ts'
+import type { ServiceLevel } from '../../store/access/service-levels.ts'
+import { countMonitorsOf } from '../../store/config/snapshot.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Whose } from '../../store/db/listing.ts'
+import { fieldFault } from '../faults.ts'
+import { showTarget } from '../login.ts'
+import { completeTiming } from '../monitor-rules.ts'
+import { defaults, type StoredMethod, shownMethods } from './compare.ts'
+import { loadOwned, loadUnowned } from './stored.ts'
+
+/** `named`: the name or id of the only customer to export. */
+export async function exportConfig(sql: Sql, whose: Whose, named?: string): Promise<Fields> {
+  const unowned = await loadUnowned(sql, whose)
+  const only = named === undefined ? undefined : new Directory(unowned).find('customers', null, named)
+  if (only !== undefined && 'fault' in only) throw fieldFault('customer', only.fault)
+  const customers = unowned.filter(({ list, id }) => list === 'customers' && id === (only?.id ?? id))
+  const owners = [...customers.map(({ id }) => id), ...(whose === null ? [teamId] : [])]
+  refuseBeyondLimit(customers.length + (await countMonitorsOf(sql, owners)))
+  const stored = [...unowned, ...(await loadOwned(sql, owners, await databaseNowMs(sql)))]
+  const isWhole = whose === null && only === undefined
+  if (isWhole) refuseBeyondLimit(stored.length)
+
+  const directory = new Directory(stored)
+  const scopes = Map.groupBy(stored, ({ list, owner }) => scopeOf(list, owner))
+  const storedIn = (list: List, owner: string | null) => scopes.get(scopeOf(list, owner)) ?? []
+  const levels = new Map(storedIn('service_levels', null).map(({ name, fields }) => [name, fields]))
+  const written = (one: Stored, level?: Fields): Fields => {
+    const { name, ...fields } = withoutDefaults(one, level as ServiceLevel)
+    if (whose !== null) delete fields.team_policy_id
+    const needsId = one.list !== 'service_levels' && directory.isAmbiguous(one.id)
+    const members = withWrittenNames(mapReferences(fields, (id) => directory.referenceTo(id)))
+    return { name, ...(needsId && { id: one.id }), ...members }
+  }
+  // Empty lists too, so that pruning removes what is added to them later.
+  const listsOf = (owner: string, lists: readonly OwnedList[], level?: Fields) =>
+    Object.fromEntries(lists.map((list) => [list, storedIn(list, owner).map((one) => written(one, level))]))
+  return {
+    ...(isWhole && {
+      service_levels: storedIn('service_levels', null).map((level) => written(level)),
+      team: listsOf(teamId, teamLists),
+    }),
+    customers: customers.map((customer) => ({
+      ...written(customer),
+      ...listsOf(customer.id, ownedLists, levels.get(String(customer.fields.service_level))),
+    })),
+  }
+}
+
+function refuseBeyondLimit(entries: number): void {
+  if (entries > configEntriesMax)
+    throw new MailscoutError(
+      'CONFLICT',
+      `The configuration has more than the ${configEntriesMax} entries that one file can hold: ` +
+        'export one customer at a time, or use the lists of the API',
+    )
+}
+
+function withoutDefaults({ list, fields }: Stored, level: ServiceLevel): Fields {
+  if (list === 'contacts') return { ...fields, methods: shownMethods(fields.methods as StoredMethod[]) }
+  const usual = defaults[list] ?? {}
+  const own = list === 'monitors' ? ownSettings(fields as MonitorSettings, level) : fields
+  return Object.fromEntries(
+    Object.entries(own).filter(
+      ([name, value]) => !(name in usual) || differences(usual[name], value).length > 0,
+    ),
+  )
+}
+
+/** The default of a setting depends on others, so they are added one by one until the rest follows. */
+function ownSettings({ name, kind, target, ...settings }: MonitorSettings, level: ServiceLevel): Fields {
+  const own: Fields = {}
+  for (;;) {
+    const completed: Fields = completeTiming({ kind, ...own }, level)
+    const differing = Object.entries(settings).find(([setting, value]) => completed[setting] !== value)
+    if (differing === undefined) return { name, kind, target: showTarget(target), ...own }
+    own[differing[0]] = differing[1]
+  }
+}
