@@ -8,7 +8,7 @@ import type { Actor } from './actor.ts'
 import { fieldFault } from './faults.ts'
 import { requireCustomer } from './known-customer.ts'
 
-/** For what a customer and the team can both have. `customerOf` keeps customers' keys from naming the team. */
+/** For what both a customer and the team can have. `customerOf` keeps customers from naming the team. */
 export const requireOwner = (sql: Sql, ownerId: string): Promise<void> =>
   ownerId === teamId ? keepTeam(sql) : requireCustomer(sql, ownerId)
 

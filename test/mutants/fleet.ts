@@ -200,8 +200,8 @@ export const fleetMutants: Mutant[] = [
   {
     name: 'monitors-counted-for-domains',
     file: 'coordinator/store/fleet/fleet.ts',
-    find: `select count(distinct \${targetDomain(sql)})::int as failing`,
-    replace: 'select count(*)::int as failing',
+    find: 'fleetOf(count ?? { domains: 0, servers: 0 }, watched)',
+    replace: '{ failing: (await sql`select from incidents where resolved_at is null`).length, watched }',
     why: 'Many monitors of one mail system are one mail system.',
     caughtBy: { file: fleet, test: 'a mass failure > of many monitors of one mail domain is one domain' },
   },

@@ -167,8 +167,8 @@ export const pagingMutants: Mutant[] = [
   {
     name: 'maintenance-ignored',
     file: 'coordinator/flow/alerts/steps.ts',
-    find: 'if (untilMs === null) return null',
-    replace: 'if (untilMs === null || nowMs > 0) return null',
+    find: 'if (hold === null) return null',
+    replace: 'if (hold === null || nowMs > 0) return null',
     why: 'In maintenance nobody is paged.',
     caughtBy: {
       file: 'test/flow/monitors/maintenance.test.ts',

@@ -7,11 +7,11 @@ import {
   ListQuery,
   listOf,
   MonitorId,
+  Name,
   OwnedListQuery,
   oneOf,
   query,
   Search,
-  Text,
   Time,
   Truth,
 } from '../../contract/schemas.ts'
@@ -41,7 +41,7 @@ const IncidentQuery = query({
   open: Type.Optional(field(Truth, 'true: only open incidents; false: only resolved ones')),
   acknowledged: Type.Optional(field(Truth, 'true: only acknowledged incidents; false: only the others')),
   kind: Type.Optional(field(oneOf('down', 'unconfirmed'), 'Filter by kind')),
-  server: Type.Optional(field(Text, 'Filter by `server`', '192.0.2.25')),
+  server: Type.Optional(field(Name, 'Filter by `server`', '192.0.2.25')),
   from: Type.Optional(field(Time, 'Exclude incidents that ended before this time')),
   to: Type.Optional(field(Time, 'Exclude incidents that began at or after this time')),
   search: Type.Optional(

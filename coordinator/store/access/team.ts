@@ -9,7 +9,8 @@ import { ofCustomer, only, type Whose } from '../db/listing.ts'
  */
 export async function keepTeam(sql: Sql): Promise<void> {
   await sql`
-    insert into customers (id, name, deleted_at) values (${teamId}, ${teamName}, now()) on conflict do nothing`
+    insert into customers (id, name, deleted_at) values (${teamId}, ${teamName}, now())
+    on conflict do nothing`
 }
 
 /** For lists: the team's rows are shown only when they are asked for. */
@@ -18,7 +19,8 @@ export const ofListedOwner = (sql: Sql, whose: Whose, column = 'customer_id'): P
 
 /** The team's policy for `monitors m`: its own, or that of its service level. */
 export const teamPolicyOf = (sql: Sql): Part => sql`coalesce(m.team_policy_id, (
-  select level.team_policy_id from customers owner join service_levels level on level.id = owner.service_level_id
+  select level.team_policy_id from customers owner
+  join service_levels level on level.id = owner.service_level_id
   where owner.id = m.customer_id))`
 
 /** Reads the team's rows within a customer's transaction. Nothing else may run in it meanwhile. */

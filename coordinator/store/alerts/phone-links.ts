@@ -19,7 +19,7 @@ export type PhoneLink = {
   who: string
   is_operator: boolean
   /** A contact of the operator's team. */
-  is_team?: boolean
+  is_team: boolean
 }
 
 export async function insertPhoneLink(

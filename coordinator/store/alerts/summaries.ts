@@ -1,14 +1,24 @@
 /** Holding notifications about one server, and sending them as one (core/alerts/summary.ts). */
-import type { Alert } from '../../core/alerts/alert.ts'
+import type { Alert, PageKind } from '../../core/alerts/alert.ts'
+import type { ChannelKind } from '../../core/alerts/channels.ts'
 import { heldUntilMs, maySummarize, type Neighbours, summaryEveryMs } from '../../core/alerts/summary.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
-import type { ClaimedPage, NewPage } from './outbox.ts'
 
 /** Of the row `page` in `pages`, whether it goes to the customer or to the team. */
 export const incidentOf = (sql: Sql, page: string): Part =>
   sql`coalesce(${sql(page)}.incident_id, ${sql(page)}.team_incident_id)`
 
+type Addressed = { customer_id: string | null; address: string; kind: PageKind }
+type NewPage = Addressed & {
+  incident_id: string | null
+  team_incident_id?: string | null
+  channel: ChannelKind
+  recipient: string
+  facts: Alert | null
+  due_at: number
+}
+type ClaimedPage = Addressed & { id: string; server?: string | null }
 type Place = { server: string | null; is_held: boolean; due_at: number }
 
 /** When a new notification is due. One that is to wait for another reason stays by itself. */

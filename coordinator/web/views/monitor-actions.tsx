@@ -9,6 +9,7 @@ import { useSession } from '../state/session.tsx'
 
 export function MonitorActions({ monitor }: { monitor: Monitor }) {
   const { id, name, pause } = monitor
+  const hasPolicy = monitor.escalation_policy_id !== null || monitor.alerts_team
   return (
     <div class="actions head-tools">
       {pause === null && <TestNow monitor={monitor} />}
@@ -17,7 +18,7 @@ export function MonitorActions({ monitor }: { monitor: Monitor }) {
         Edit monitor
       </a>
       {monitor.decision === 'pending' && (
-        <a class="button" href={`${monitorHref(id)}/${monitor.escalation_policy_id || monitor.alerts_team ? 'install' : 'woken'}`}>
+        <a class="button" href={`${monitorHref(id)}/${hasPolicy ? 'install' : 'woken'}`}>
           Continue setup
         </a>
       )}

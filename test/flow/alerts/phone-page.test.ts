@@ -234,7 +234,7 @@ describe('"I have it"', () => {
 
 test('what goes wrong is told to people, not to programs', async () => {
   const { link } = await woken()
-  const answer = await press(link, `answer=have&${'x'.repeat(2000)}`)
+  const answer = await press(link, `answer=have&${'x'.repeat(5000)}`)
   expect([answer.statusCode, answer.headers['content-type']]).toEqual([413, 'text/html; charset=utf-8'])
   expect(answer.body).toContain('That did not work')
 })

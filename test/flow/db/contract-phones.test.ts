@@ -18,7 +18,7 @@ onBothStores((stage) => {
     const { customer_id, monitor_id } = stage.ground.monitor
     expect(found).toEqual({
       ...{ customer_id, monitor_id, incident_id, page_id, kind: 'down', address: '+61400000001' },
-      ...{ channel: 'sms', who: 'Alice', is_operator: false },
+      ...{ channel: 'sms', who: 'Alice', is_operator: false, is_team: false },
     })
     expect(await within((tx) => tx.findPhoneLink('another'))).toBeNull()
   })

@@ -198,6 +198,7 @@ export function pageOperations(store: MemoryStore, tx: Ongoing): PageOperations 
         address,
         who,
         is_operator,
+        is_team: false,
       }
     },
   }
