@@ -16,17 +16,20 @@ import { startReceiver } from './receiver.ts'
 
 export type Site = Awaited<ReturnType<typeof startSite>>
 
-export async function startSite() {
+/** `more` gets the public URL, and returns further settings for the coordinator. */
+export async function startSite(more?: (publicUrl: string) => Promise<Record<string, string>>) {
   await Promise.all([buildWeb(), buildResponder()])
   const ports = { web: 0, eu: 0, us: 0, ap: 0, reference: 0, customer: 0 }
   for (const name of Object.keys(ports)) Object.assign(ports, { [name]: await freePort() })
   const dns = await dnsServer({})
+  const publicUrl = `http://mailscout.test:${ports.web}`
   const coordinator = await startCoordinator({
     MAILSCOUT_DNS: dns.address,
     PORT: String(ports.web),
-    PUBLIC_URL: `http://mailscout.test:${ports.web}`,
+    PUBLIC_URL: publicUrl,
     MAILSCOUT_ALLOW_TARGETS: '127.0.0.0/8',
     MAILSCOUT_OPERATOR_PHONE: '+61400000001',
+    ...(await more?.(publicUrl)),
   })
   const children: Child[] = []
   const pathOf = (name: string) => join(coordinator.dataDir, name)

@@ -25,6 +25,11 @@ export async function startIdentityProvider(publicUrl: string, accounts: Record<
     ttl: { AccessToken: 600, Grant: 600, IdToken: 600, Interaction: 600, Session: 600 },
     findAccount: (_: unknown, sub: string) => ({ accountId: sub, claims: () => ({ sub, ...accounts[sub] }) }),
   })
+  // Its pages would load a font from the internet.
+  provider.use(async (context: { body: unknown }, next: () => Promise<void>) => {
+    await next()
+    if (typeof context.body === 'string') context.body = context.body.replace(/@import url\(.*?\);/g, '')
+  })
   server.on('request', provider.callback())
   return {
     issuer,

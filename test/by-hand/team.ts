@@ -1,0 +1,182 @@
+/** A service provider's journey: four staff on a rota, and sixty customers at one server. In order. */
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { setTimeout } from 'node:timers/promises'
+import { SMTPServer } from 'smtp-server'
+import { demoRegions } from '../../bin/demo.ts'
+import { client, startIdentityProvider } from '../support/identity-provider.ts'
+import type { Person } from './person.ts'
+import type { Site } from './site.ts'
+import type { Steps } from './world.ts'
+
+const staff = { Ann: '+61491570156', Ben: '+61491570157', Cleo: '+61491570158', Dan: '+61491570159' }
+const customers = Array.from({ length: 60 }, (_, index) => `Customer ${String(index + 1).padStart(2, '0')}`)
+const accounts = { ann: { name: 'Ann Lee', email: 'ann@msp.example', email_verified: true, groups: ['noc'] } }
+
+const smsTo = (site: Site, phone: string) => site.printed.filter((line) => line.includes(phone))
+
+async function until(isMet: () => boolean | Promise<boolean>): Promise<void> {
+  const signal = AbortSignal.timeout(120_000)
+  while (!(await isMet())) await setTimeout(200, undefined, { signal })
+}
+
+async function signIn(person: Person, login: string): Promise<void> {
+  await person.press('Continue with single sign-on')
+  await person.page.getByPlaceholder('Enter any login').fill(login)
+  await person.page.getByPlaceholder('and password').fill('any')
+  await person.page.getByRole('button', { name: 'Sign-in' }).click()
+  await person.page.getByRole('button', { name: 'Continue' }).click()
+}
+
+export function teamJourney() {
+  let provider: Awaited<ReturnType<typeof startIdentityProvider>> | undefined
+  let server: SMTPServer | undefined
+  const startServer = async (site: Site) => {
+    server = new SMTPServer({ disabledCommands: ['STARTTLS'], disableReverseLookup: true, closeTimeout: 1 })
+    server.on('error', () => {})
+    await once(server.listen(site.ports.customer, '127.0.0.1'), 'listening')
+  }
+  const stopServer = () => new Promise<void>((done) => (server ? server.close(done) : done()))
+  /** Lets the minutes pass for which a summary waits. */
+  const releaseSummaries = (site: Site) =>
+    site.admin`update pages set due_at = due_at - interval '5 min', accepted_at = accepted_at - interval '5 min'`
+
+  const steps: Steps = {
+    async 'single sign-on refuses a stranger, and names a member of staff'({ ann, another }) {
+      const stranger = await another()
+      await stranger.page.goto('/')
+      await signIn(stranger, 'eve')
+      await stranger.see('Your account has no role in Mailscout.')
+      await stranger.look('team-sign-in')
+      await stranger.page.close()
+      await ann.page.goto('/#/probes/new')
+      await signIn(ann, 'ann')
+      await ann.see('Ann Lee (ann@msp.example)')
+      const requestsToProvider = ann.faults.splice(0)
+      assert.ok(
+        requestsToProvider.every((fault) => fault.startsWith(provider?.issuer ?? '')),
+        `${requestsToProvider}`,
+      )
+    },
+
+    async 'three probes connect, and get a reference server'({ ann, site }) {
+      for (const region of demoRegions) {
+        await ann.fill({ Name: `${region}-1`, Region: region })
+        await ann.press('Add probe')
+        await ann.fill({ 'Probe domain': `${region}.probe.example` })
+        await ann.see('Waiting for the probe to connect…')
+        await site.startProbe(region, await ann.copy('command'))
+        await ann.see(/^Connected$/)
+        await ann.press('Add another probe')
+      }
+      await ann.press('General', 'Add reference server')
+      await ann.fill({
+        'Test address': 'scout@reference.example',
+        'Host (optional)': '127.0.0.1',
+        'Port (optional)': String(site.ports.reference),
+      })
+      await ann.press('Save')
+      await ann.see('scout@reference.example at 127.0.0.1')
+    },
+
+    async 'four staff, a rota and a spreadsheet give 60 monitored customers in five minutes'({ ann, site }) {
+      await startServer(site)
+      const startedMs = performance.now()
+      for (const [name, phone] of Object.entries(staff)) {
+        await ann.press('Team', 'Add contact')
+        await ann.choose('Channel', 'SMS')
+        await ann.fill({ Name: name, 'Phone number': phone })
+        await ann.press('Add contact')
+        await ann.see(phone)
+      }
+      await ann.press('Team', 'Add schedule')
+      await ann.fill({ Name: 'Rota' })
+      for (const name of Object.keys(staff)) await ann.field(name).press('Space')
+      await ann.press('Add schedule')
+      await ann.see('On call: Ann')
+      await ann.press('Team', 'Add escalation policy')
+      await ann.fill({ Name: 'On call' })
+      await ann.field('Rota').press('Space')
+      await ann.press('Add escalation policy')
+      await ann.see('in 1 step')
+      await ann.press('Service levels', 'Add service level')
+      await ann.fill({ Name: 'managed', 'Minimum interval': '15 s' })
+      await ann.choose('Team policy', 'On call')
+      await ann.press('Add service level')
+      await ann.see('interval ≥ 15 s')
+
+      const rows = customers.map((name, index) => {
+        site.dns.zone[`mail.c${index}.example`] = { A: ['127.0.0.1'] }
+        return `${name};mail.c${index}.example;${site.ports.customer};smtp`
+      })
+      const buffer = Buffer.from(['\ufeffOur clients;;;', 'CLIENT;Server;Port;Types', ...rows].join('\r\n'))
+      await ann.press('Overview', 'Add monitor', 'Import a spreadsheet')
+      await ann.field('CSV file').setInputFiles({ name: 'clients.csv', mimeType: 'text/csv', buffer })
+      await ann.choose('Default service level', 'managed: 3 locations, interval ≥ 15 s')
+      await ann.press('Preview', 'Import 60 rows')
+      await ann.see('Created 60 customers and 60 monitors.')
+      await ann.press('Show monitors')
+      await ann.see('All 60 monitors are up', 240_000)
+      assert.ok(performance.now() - startedMs < 300_000)
+    },
+
+    async 'the overview is compact, and the team has its page and calendar'({ ann }) {
+      await ann.look('team-overview')
+      assert.ok((await ann.page.evaluate<number>('document.documentElement.scrollHeight')) < 4000)
+      await ann.press('Team')
+      await ann.look('team')
+      await ann.press('Rota')
+      await ann.see('Calendar feed')
+      await ann.look('team-schedule')
+    },
+
+    async 'the shared server stops: three messages and one acknowledgement'({ ann, site }) {
+      await ann.press('Overview')
+      await stopServer()
+      await ann.see('60 monitors of 60 customers at', 240_000)
+      await until(
+        async () => (await site.admin`select from pages where team_incident_id is not null`).length === 60,
+      )
+      await releaseSummaries(site)
+      await until(() => smsTo(site, staff.Ann).length > 1)
+      await ann.look('team-outage')
+      await ann.press('Acknowledge all 60')
+      await ann.see('All acknowledged.')
+      await startServer(site)
+      await ann.see('All 60 monitors are up', 240_000)
+      await until(async () => (await site.admin`select from pages where accepted_at is null`).length === 0)
+      await until(() => smsTo(site, staff.Ann).length > 2)
+      console.log(site.printed.join('\n'))
+      assert.deepEqual(
+        Object.values(staff).map((phone) => smsTo(site, phone).length),
+        [3, 0, 0, 0],
+      )
+    },
+
+    async 'after the handover the next person is alerted'({ ann, site }) {
+      await site.admin`update schedules set start_date = start_date::date - 7`
+      await ann.press('Team')
+      await ann.see('On call: Ben')
+      await stopServer()
+      await until(() => smsTo(site, staff.Ben).length > 0)
+      assert.equal(smsTo(site, staff.Ann).length, 3)
+    },
+  }
+
+  return {
+    steps,
+    async settings(publicUrl: string) {
+      provider = await startIdentityProvider(publicUrl, accounts)
+      return {
+        MAILSCOUT_OIDC_ISSUER: provider.issuer,
+        MAILSCOUT_OIDC_CLIENT_ID: client.id,
+        MAILSCOUT_OIDC_CLIENT_SECRET: client.secret,
+        MAILSCOUT_OIDC_ROLES: 'group:noc=operator',
+      }
+    },
+    async [Symbol.asyncDispose]() {
+      provider?.stop()
+      await stopServer()
+    },
+  }
+}
