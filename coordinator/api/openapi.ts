@@ -28,6 +28,8 @@ const tags = {
   domains: 'Deliverability checks of the mail domains that monitors send to',
   pages: 'Alerts and other notifications sent by SMS',
   schedules: 'Who is on call when',
+  imports: 'Customers and monitors from a spreadsheet',
+  config: 'The configuration as a whole: export and apply',
   'maintenance-windows': 'Planned periods in which tests run but nobody is alerted',
   contacts: 'The people to alert, and how each is reached',
   'escalation-policies': 'Who is alerted, and when',
