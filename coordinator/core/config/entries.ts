@@ -45,8 +45,8 @@ export type Stored = { list: List; owner: string | null; id: string; name: strin
 
 export type Fault = { field: string; message: string }
 
-/** Names that differ only in case or spacing are the same name. */
+/** Names that differ only in case, spacing or the width of letters are the same name. */
 export const nameKey = (name: string): string =>
-  name.normalize('NFC').trim().replace(/\s+/g, ' ').toLowerCase()
+  name.normalize('NFKC').trim().replace(/\s+/g, ' ').toLowerCase()
 
 export const scopeOf = (list: List, owner: string | null): string => `${list} ${owner}`

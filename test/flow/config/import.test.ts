@@ -111,7 +111,7 @@ test('a preview creates nothing; then the good rows go in, and only once', async
 
   const target = { ...monitor.target, auth: { user: 'ann', password: 'secret' } }
   await api.operator('PATCH', `/v1/monitors/${monitor.id}`, { name: 'Renamed', target })
-  const again = await imported(table.replaceAll('Acme', 'ACME'))
+  const again = await imported(table.replaceAll('Acme', 'ACME').replace('Bolt', 'Ｂｏｌｔ'))
   expect(again.rows.flatMap(({ created }: Json) => created)).toEqual([])
   expect(await list('monitors')).toHaveLength(4)
 })
