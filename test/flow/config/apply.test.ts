@@ -1,8 +1,12 @@
 /** `mailscout export` and `mailscout apply` against the API. The tests build on each other's state. */
+import { generateKeyPairSync } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { runConfigCommand } from '../../../bin/config/commands.ts'
+import { systemRuntime } from '../../../common/runtime.ts'
 import { configBytesMax, configEntriesMax } from '../../../coordinator/core/config/limits.ts'
+import { refreshStatistics } from '../../../coordinator/store/config/statistics.ts'
+import { selfSigned } from '../../../probe/inbox/self-signed.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
 import { temporaryDirectory } from '../../support/probe-parts.ts'
 
@@ -260,6 +264,44 @@ test('probes get many new monitors in portions, and a secret that is given again
   ).toHaveLength(1)
   const before = await storedSecrets()
   expect(await many(600)).toContain('51 changed')
+  expect(await storedSecrets()).toEqual(before)
+})
+
+test("the coordinator's role can refresh the planner's statistics", async () => {
+  await refreshStatistics(api.database.system)
+  const [monitors] = await api.admin`select reltuples from pg_class where relname = 'monitors'`
+  expect(monitors?.reltuples).toBeGreaterThan(50)
+})
+
+test('every kind of login and contact method survives an export and a change beside it', async () => {
+  const { ask, key } = await api.customer('Logins')
+  const ca = selfSigned('imap.logins.example', systemRuntime).cert
+  const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
+  const private_key = privateKey.export({ type: 'pkcs8', format: 'pem' })
+  const user = 'scout@logins.example'
+  const logins = [
+    { oauth: { tenant: 'logins.example', client_id: 'id', client_secret: 'hidden' } },
+    { oauth: { token_url: 'https://login.example/t', client_id: 'id', refresh_token: 'hidden' } },
+    { service_account: { client_email: user, private_key } },
+  ]
+  for (const [index, login] of logins.entries()) {
+    const mailbox = { protocol: 'imap', host: 'imap.logins.example', ca, auth: { user, ...login } }
+    const target = { address: user, mailbox, submission: { host: 'smtp.logins.example' } }
+    const monitor = { name: `No. ${index}: #1`, kind: 'mailbox', target, slow_s: 77 }
+    expect((await ask('POST', '/v1/monitors', monitor)).status).toBe(201)
+  }
+  const methods = [
+    { kind: 'ntfy', address: 'https://ntfy.example/hidden', token: 'tk_hidden' },
+    { kind: 'pagerduty', address: 'hidden'.padEnd(32, '0'), url: 'https://events.example' },
+    { kind: 'webhook', address: 'https://hooks.example/hidden' },
+    { kind: 'email', address: user },
+  ]
+  expect((await ask('POST', '/v1/contacts', { name: '007', methods })).status).toBe(201)
+  const exported = await run(['export'], { MAILSCOUT_KEY: key })
+  expect(exported).not.toMatch(/hidden|PRIVATE/)
+  expect(await apply(exported, ['--prune'], { MAILSCOUT_KEY: key })).toMatch(/^No changes/)
+  const before = await storedSecrets()
+  expect(await apply(exported.replaceAll('slow_s: 77', 'slow_s: 78'), [], {})).toContain('3 changed')
   expect(await storedSecrets()).toEqual(before)
 })
 
