@@ -7,15 +7,12 @@ import { applyConfig, loadSnapshot } from '../../manage/config/apply.ts'
 import { exportConfig } from '../../manage/config/export.ts'
 import { fieldFault } from '../../manage/faults.ts'
 import { tryLockConfig } from '../../store/config/snapshot.ts'
-import { refreshStatistics } from '../../store/config/statistics.ts'
 import { dryRun } from '../../store/db/dry-run.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 import { validatorCompiler } from '../validation.ts'
 import { fileRoute } from './file-route.ts'
 import { readConfig } from './read-config.ts'
-
-const manyCreated = 500
 
 export function registerConfig(app: ApiServer, context: ApiContext): void {
   app.get(
@@ -49,7 +46,7 @@ export function registerConfig(app: ApiServer, context: ApiContext): void {
         response: { 200: Applied },
       },
     },
-    async (request, reply) => {
+    (request, reply) => {
       const { identity: actor, query } = request
       const { dry_run = false, ...pruning } = query
       if (pruning.delete_customers && !pruning.prune) throw fieldFault('delete_customers', 'needs prune')
@@ -70,14 +67,7 @@ export function registerConfig(app: ApiServer, context: ApiContext): void {
         return { dry_run, changes, unchanged, kept: kept.length }
       }
       const transact = <T>(work: (tx: Tx) => Promise<T>) => change(context, { request, reply }, work)
-      if (dry_run) return await dryRun(transact, apply)
-      const applied = await transact(apply)
-      if (applied.changes.filter(({ action }) => action === 'create').length >= manyCreated)
-        // The changes are committed, so a failure here is not that of the request.
-        await refreshStatistics(context.database.system).catch((error: unknown) =>
-          request.log.warn({ err: error }, 'the statistics of the database were not refreshed'),
-        )
-      return applied
+      return dry_run ? dryRun(transact, apply) : transact(apply)
     },
   )
 }

@@ -9,6 +9,7 @@ import { mapReferences } from '../../core/config/references.ts'
 import { teamId } from '../../core/team.ts'
 import { updateCustomer } from '../../store/access/customers.ts'
 import { findServiceLevelByName } from '../../store/access/service-levels.ts'
+import { refreshStatistics } from '../../store/config/statistics.ts'
 import type { Actor, ById, Tx } from '../actor.ts'
 import { changeContact, createContact, removeContact } from '../contacts.ts'
 import { changeCustomer, createCustomer, removeCustomer } from '../customers.ts'
@@ -46,7 +47,8 @@ const operations: Record<List, Operations> = {
 }
 
 /** Each holds up the results of its probes until the commit. */
-export const movedOrDeletedMax = 500
+export const movedOrDeletedMax = 200
+const manyCreated = 500
 
 /**
  * Goes on after a refusal, to find all faults at once. If it returns any, the caller must roll back.
@@ -75,6 +77,8 @@ export async function execute(tx: Tx, actor: Actor, { steps }: Plan, known: Faul
   const isWritten = run.faults.length === 0
   const written = isWritten ? await run.writeMonitors(monitors) : []
   await paceMonitors(tx, written)
+  if (isWritten && steps.filter(({ action }) => action === 'create').length >= manyCreated)
+    await refreshStatistics(tx.sql)
   await run.each(of('create', 'maintenance_windows'))
 
   await run.each([...of('change', ...small), ...moved, ...of('change', 'maintenance_windows')])

@@ -267,8 +267,8 @@ test('probes get many new monitors in portions, and a secret that is given again
   expect(await storedSecrets()).toEqual(before)
 })
 
-test("the coordinator's role can refresh the planner's statistics", async () => {
-  await refreshStatistics(api.database.system)
+test("a customer's transaction can refresh the planner's statistics", async () => {
+  await api.database.asCustomer((await list('customers'))[0].id, refreshStatistics)
   const [monitors] = await api.admin`select reltuples from pg_class where relname = 'monitors'`
   expect(monitors?.reltuples).toBeGreaterThan(50)
 })
