@@ -2,6 +2,7 @@
  * `npm run bench [-- --json] [row …]`: every figure as a ratio to a floor or a peer measured in the same run.
  */
 
+import { benchApply } from './apply.ts'
 import { benchConnectionMemory } from './connection-memory.ts'
 import { benchDashboardQueries } from './dashboard-queries.ts'
 import { benchDecisionToGateway } from './decision-to-gateway.ts'
@@ -21,6 +22,7 @@ const benches: Record<string, Bench> = {
   'probe-cpu-round-trip': benchProbeCpu,
   'responder-cpu': benchResponderCpu,
   orders: benchOrders,
+  apply: benchApply,
   growth: benchGrowth,
   'probe-connection-memory': benchConnectionMemory,
   'serve-memory': benchServeMemory,
