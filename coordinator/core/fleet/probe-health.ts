@@ -55,6 +55,8 @@ export type OtherFailure = {
   outcome: Outcome | null
   /** Of the service that failed; null: mail failed. */
   port: number | null
+  /** Of the server, if the test got that far. */
+  address?: string | null
   /** Since when that monitor has had an open incident; null: it has none. */
   incident_since_ms?: number | null
 }

@@ -8,6 +8,7 @@ import {
   type HealthBeside,
   healthBeside,
   needsWitness,
+  type OtherFailure,
   type OwnTest,
   type ProbeRecord,
   type TestedSystem,
@@ -22,15 +23,17 @@ export type Greeting = {
   reached: readonly Reach[] | null
 }
 
-/** `port`: of the service; null: a mail was sent. */
-export type Tested = TestedSystem & { port: number | null }
+/** `port`: of the service; null: a mail was sent. `address`: of the server that was tried, if any. */
+export type Tested = TestedSystem & { port: number | null; address?: string | null }
 
 export function healthOf(
   test: OwnTest,
   record: ProbeRecord & { greetings: readonly Greeting[] },
-  { port, ...system }: Tested,
+  { port, address, ...system }: Tested,
 ): HealthBeside {
-  const failures = record.failures.filter((failure) => failure.port === port)
+  // The names of many customers may lead to one service, and then it has failed only once.
+  const isSameService = (failure: OtherFailure) => port !== null && !!address && failure.address === address
+  const failures = record.failures.filter((failure) => failure.port === port && !isSameService(failure))
   const general = healthBeside(test, { ...record, failures }, system)
   if (port === null || !needsWitness(test)) return general
   const isOther = (other: { domain: string; boot_id: string | null; started_uptime_ms: number }): boolean =>

@@ -180,6 +180,7 @@ export async function recordFailures(
     boot_id: string
     started_uptime_ms: number
     port: number | null
+    detail: { address?: string }
   }[],
 ): Promise<void> {
   const newest = new Map(
@@ -189,21 +190,21 @@ export async function recordFailures(
   const rows = [...newest.values()]
   await sql`
     insert into probe_failures (probe_id, customer_id, monitor_id, domain, started_at, outcome, boot_id,
-      started_uptime_ms, port)
+      started_uptime_ms, port, address)
     select ${probeId}, told.customer_id, told.monitor_id, told.domain, to_timestamp(told.started_at / 1000),
-      told.outcome, told.boot_id, told.started_uptime_ms, told.port
+      told.outcome, told.boot_id, told.started_uptime_ms, told.port, told.address
     from unnest(${rows.map((row) => row.customer_id)}::uuid[], ${rows.map((row) => row.monitor_id)}::uuid[],
       ${rows.map((row) => row.mail_system)}::text[], ${rows.map((row) => row.started_at)}::float8[],
       ${rows.map((row) => row.generation)}::int[], ${rows.map((row) => row.outcome)}::text[],
       ${rows.map((row) => row.boot_id)}::text[], ${rows.map((row) => row.started_uptime_ms)}::float8[],
-      ${rows.map((row) => row.port)}::int[])
+      ${rows.map((row) => row.port)}::int[], ${rows.map((row) => row.detail.address ?? null)}::text[])
       as told (customer_id, monitor_id, domain, started_at, generation, outcome, boot_id, started_uptime_ms,
-        port)
+        port, address)
     join monitors m on m.customer_id = told.customer_id and m.id = told.monitor_id
     where told.domain is not null and ${ofTarget(sql, sql`told`, sql`m.target_generation`)}
     order by told.monitor_id
     on conflict (probe_id, monitor_id) do update set started_at = excluded.started_at,
       domain = excluded.domain, outcome = excluded.outcome, boot_id = excluded.boot_id,
-      started_uptime_ms = excluded.started_uptime_ms, port = excluded.port
+      started_uptime_ms = excluded.started_uptime_ms, port = excluded.port, address = excluded.address
     where probe_failures.started_at < excluded.started_at`
 }

@@ -106,7 +106,7 @@ function readFailures(sql: Sql, boots: readonly Boot[]): Promise<(OtherFailure &
     select b.probe_id, b.boot_id, f.*
     from ${bootRows(sql, boots)}
     cross join lateral (
-      select f.domain, f.port, f.started_uptime_ms, f.outcome,
+      select f.domain, f.port, f.address, f.started_uptime_ms, f.outcome,
         (s.state#>>'{incident,since_ms}')::float8 as incident_since_ms
       from probe_failures f
       join monitor_states s on s.customer_id = f.customer_id and s.monitor_id = f.monitor_id

@@ -155,7 +155,7 @@ const clockMarginS = 10
 
 type TestRow = Omit<TestFact, 'doubted' | 'proved' | 'proved_since'> &
   Required<Pick<TestFact, 'login_skipped' | 'login_delay_s' | 'reported_ms'>> &
-  OwnTest & { probe_id: string; port: number | null }
+  OwnTest & { probe_id: string; port: number | null; address: string | null }
 
 /**
  * Per vantage the newest five tests, and up to 60 since the question was opened, with the slot before them.
@@ -188,7 +188,7 @@ async function loadTests(
     ${rightTime('finished_at')}, outcome, boot_id, started_uptime_ms, finished_uptime_ms,
     ${failedStage(sql)} as stage, detail->>'mx' as mx, coalesce((detail->>'port')::int, ${port}::int) as port,
     ingested_at as reported_ms, detail->>'login_skipped' as login_skipped,
-    (detail->>'login_delay_s')::int as login_delay_s`
+    (detail->>'login_delay_s')::int as login_delay_s, detail->>'address' as address`
   const ofMonitor = sql`r.customer_id = ${customer_id} and r.monitor_id = ${monitor_id}
     and ${ofTarget(sql, sql`r`, sql`${target_generation}`)}`
   const ofVantage = sql`${ofMonitor} and r.probe_id = v.probe_id`
@@ -226,10 +226,10 @@ async function loadTests(
   const troubleSinceMs = Math.min(sinceMs, monitor.now_ms - rules.timeout_s * 1000) - rules.period_s * 1000
   return rows.map((row) => {
     const { boot_id: _, started_uptime_ms: __, finished_uptime_ms: ___, mx, ...told } = row
-    const { port, login_skipped, login_delay_s, reported_ms, ...test } = told
+    const { port, address, login_skipped, login_delay_s, reported_ms, ...test } = told
     const target = { domain: target_domain, system: mailSystemOf(target_domain, mx ?? undefined), port }
     const record = withoutOlderTroubles(recordOf(row.probe_id), troubleSinceMs)
-    const health = healthOf(row, record, target)
+    const health = healthOf(row, record, { ...target, address })
     const inboxOk = vantages.some(({ probe_id, inbox_ok }) => probe_id === row.probe_id && inbox_ok)
     const doubted =
       health.doubted || (withoutReferences && seemsOwnFault(row, health, record, target, inboxOk))
