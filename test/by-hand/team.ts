@@ -9,7 +9,7 @@ import type { Person } from './person.ts'
 import type { Site } from './site.ts'
 import type { Steps } from './world.ts'
 
-const staff = { Ann: '+61491570156', Ben: '+61491570157', Cleo: '+61491570158', Dan: '+61491570159' }
+const staff = { 'Ann Lee': '+61491570156', Ben: '+61491570157', Cleo: '+61491570158', Dan: '+61491570159' }
 const customers = Array.from({ length: 60 }, (_, index) => `Customer ${String(index + 1).padStart(2, '0')}`)
 const accounts = { ann: { name: 'Ann Lee', email: 'ann@msp.example', email_verified: true, groups: ['noc'] } }
 
@@ -69,14 +69,16 @@ export function teamJourney() {
         await ann.see(/^Connected$/)
         await ann.press('Add another probe')
       }
+      // By name: only then does it prove that a probe's DNS works.
+      site.dns.zone['mx.reference.example'] = { A: ['127.0.0.1'] }
       await ann.press('General', 'Add reference server')
       await ann.fill({
         'Test address': 'scout@reference.example',
-        'Host (optional)': '127.0.0.1',
+        'Host (optional)': 'mx.reference.example',
         'Port (optional)': String(site.ports.reference),
       })
       await ann.press('Save')
-      await ann.see('scout@reference.example at 127.0.0.1')
+      await ann.see('scout@reference.example at mx.reference.example')
     },
 
     async 'four staff, a rota and a spreadsheet give 60 monitored customers in five minutes'({ ann, site }) {
@@ -130,6 +132,16 @@ export function teamJourney() {
       await ann.look('team-schedule')
     },
 
+    async 'an export applies without changes, and then with shorter times'({ site }) {
+      const config = await site.api.get<{ customers: { monitors: object[] }[] }>('/v1/config')
+      const apply = async () =>
+        (await site.api.post<{ changes: object[] }>('/v1/config/apply', config)).changes
+      assert.deepEqual(await apply(), [])
+      for (const monitor of config.customers.flatMap(({ monitors }) => monitors))
+        Object.assign(monitor, { period_s: 15, open_period_s: 15, retest_wait_s: 2 })
+      assert.equal((await apply()).length, 60)
+    },
+
     async 'the shared server stops: three messages and one acknowledgement'({ ann, site }) {
       await ann.press('Overview')
       await stopServer()
@@ -138,18 +150,18 @@ export function teamJourney() {
         async () => (await site.admin`select from pages where team_incident_id is not null`).length === 60,
       )
       await releaseSummaries(site)
-      await until(() => smsTo(site, staff.Ann).length > 1)
+      await until(() => smsTo(site, staff['Ann Lee']).length > 1)
       await ann.look('team-outage')
       await ann.press('Acknowledge all 60')
       await ann.see('All acknowledged.')
       await startServer(site)
       await ann.see('All 60 monitors are up', 240_000)
       await until(async () => (await site.admin`select from pages where accepted_at is null`).length === 0)
-      await until(() => smsTo(site, staff.Ann).length > 2)
-      console.log(site.printed.join('\n'))
+      await until(() => smsTo(site, staff['Ann Lee']).length > 2)
       assert.deepEqual(
         Object.values(staff).map((phone) => smsTo(site, phone).length),
         [3, 0, 0, 0],
+        site.printed.join('\n'),
       )
     },
 
@@ -159,7 +171,33 @@ export function teamJourney() {
       await ann.see('On call: Ben')
       await stopServer()
       await until(() => smsTo(site, staff.Ben).length > 0)
-      assert.equal(smsTo(site, staff.Ann).length, 3)
+      assert.equal(smsTo(site, staff['Ann Lee']).length, 3)
+    },
+
+    async 'rows are sorted and changed together, and a second customer of a name is noticed'({ ann, site }) {
+      const count = async (query: PromiseLike<{ length: number }>) => (await query).length
+      const act = async (open: string, submit: string, choose?: () => Promise<unknown>) => {
+        for (const host of ['c0', 'c1'])
+          await ann.field(`Select SMTP mail.${host}.example:${site.ports.customer}`).check()
+        await ann.press(open)
+        await choose?.()
+        await ann.press(submit)
+        await ann.page.getByRole('dialog').waitFor({ state: 'hidden' })
+      }
+      await ann.page.goto('/#/?sort=-customer')
+      await ann.page.locator('tbody tr:first-child .of-customer', { hasText: 'Customer 60' }).waitFor()
+      await act('Pause', 'Pause now')
+      assert.equal(await count(site.admin`select from monitors where pause is not null`), 2)
+      await ann.look('team-bulk')
+      await act('Resume', 'Resume now')
+      await act('Change policy', 'Save', () => ann.choose('Team policy', 'On call'))
+      assert.equal(await count(site.admin`select from monitors where team_policy_id is not null`), 2)
+      await act('Start maintenance', 'Start now')
+      const { data } = await site.api.get<{ data: object[] }>('/v1/maintenance-windows')
+      assert.equal(data.length, 2)
+      await ann.press('Customers', 'Add customer')
+      await ann.fill({ 'Customer name': 'customer 07' })
+      await ann.see('There is already a customer named')
     },
   }
 

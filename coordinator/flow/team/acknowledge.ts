@@ -40,7 +40,9 @@ async function stopTeam(tx: Transaction, sql: Sql, incident: TeamIncident, by: s
   await noteTeamAcknowledged(sql, id, by, remindAfterS === null ? null : now_ms + remindAfterS * secondMs)
   await announceCancelled(tx, await cancelTeamPages(sql, id, false))
   await logIncidentEvent(tx, incident, now_ms, 'team_acknowledged', {})
-  const others = (await readTeamInformed(sql, id)).filter(({ contact_name }) => contact_name !== by)
+  // Single sign-on puts the account in brackets after the name.
+  const isOther = (name: string) => by !== name && !by.startsWith(`${name} (`)
+  const others = (await readTeamInformed(sql, id)).filter(({ contact_name }) => isOther(contact_name))
   const alert = {
     type: 'acknowledged',
     ...factsOf(incident, incident.vantages),

@@ -2,6 +2,7 @@
 import type { Alert, PageKind } from '../../core/alerts/alert.ts'
 import type { ChannelKind } from '../../core/alerts/channels.ts'
 import { heldUntilMs, maySummarize, type Neighbours, summaryEveryMs } from '../../core/alerts/summary.ts'
+import { announceAll } from '../db/announce.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 
@@ -42,7 +43,10 @@ export async function placeOf(sql: Sql, page: NewPage): Promise<Place> {
         order by p.accepted_at desc nulls first limit 1) as last,
       ${kind === 'resolved'}::boolean and exists (
         select ${theirs} and p.kind = 'down' and p.state = 'accepted'
-          and exists (select from incidents where id = ${incidentOf(sql, 'p')} and resolved_at is null))
+          and exists (
+            select from incidents where id = ${incidentOf(sql, 'p')}
+              -- The team's recovery notification is written a moment after the incident ends.
+              and (resolved_at is null or p.team_incident_id is not null and team_due_at is not null)))
         as others_open
     from incidents i where id = ${incidentId} and server is not null`
   if (found === undefined) return alone
@@ -82,10 +86,13 @@ export async function mergeWaiting(sql: Sql, page: ClaimedPage, leaseMs: number)
 }
 
 export async function acceptMerged(sql: Sql, id: string): Promise<void> {
-  await sql`
+  const merged = await sql<{ customer_id: string; id: string }[]>`
     update pages set state = 'accepted', accepted_at = sent.accepted_at, gateway = sent.gateway,
       text = sent.text, last_error = null
-    from pages sent where sent.id = ${id} and pages.merged_into = ${id} and pages.state = 'pending'`
+    from pages sent where sent.id = ${id} and pages.merged_into = ${id} and pages.state = 'pending'
+    returning pages.customer_id, pages.id`
+  const notices = merged.map((page) => ({ kind: 'page' as const, ...page }))
+  await announceAll(sql, 'live', notices)
 }
 
 export type GroupMember = {

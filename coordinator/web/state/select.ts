@@ -143,9 +143,14 @@ export const incidentsOf = (state: State, monitorId: string): Incident[] =>
     .sort((a, b) => compareText(b.opened_at, a.opened_at))
 
 export const pagesInOrder = (pages: Iterable<Page>): Page[] =>
-  [...pages].sort(
+  [...new Map([...pages].map((page) => [messageOf(page), page])).values()].sort(
     (a, b) => compareText(b.accepted_at ?? b.due_at, a.accepted_at ?? a.due_at) || compareText(b.id, a.id),
   )
+
+/** The notifications that went out as one summary are shown once. */
+function messageOf({ id, accepted_at, address, text }: Page): string {
+  return accepted_at === null ? id : `${accepted_at} ${address} ${text}`
+}
 
 export const pagesOf = (state: State, incidentId: string): Page[] =>
   pagesInOrder([...state.pages.values()].filter((page) => page.incident_id === incidentId))

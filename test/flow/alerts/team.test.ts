@@ -224,11 +224,13 @@ test('a feed is read without a key, until it is replaced', async () => {
   expect((await openLink(current)).match(/SUMMARY:On call: (Ann|Ben) \(Rota\)/g)).toHaveLength(53)
 })
 
-test.each([
-  [{ time_zone: 'Berlin' }, 'time_zone'],
-  [{ start_date: '2027-02-30' }, 'start_date'],
-  [{ contact_ids: ['0192f0c1-0000-7000-8000-000000000000'] }, 'contact_ids.0'],
-])('a schedule with %j is refused', async (change, field) => {
-  const answer = await api.operator('PATCH', `/v1/schedules/${team.schedule.id}`, change)
-  expect(answer).toMatchObject({ status: 400, body: { errors: [{ field }] } })
+test('a schedule with an unknown zone, date or contact is refused', async () => {
+  for (const [change, field] of [
+    [{ time_zone: 'Berlin' }, 'time_zone'],
+    [{ start_date: '2027-02-30' }, 'start_date'],
+    [{ contact_ids: ['0192f0c1-0000-7000-8000-000000000000'] }, 'contact_ids.0'],
+  ] as const) {
+    const answer = await api.operator('PATCH', `/v1/schedules/${team.schedule.id}`, change)
+    expect(answer).toMatchObject({ status: 400, body: { errors: [{ field }] } })
+  }
 })
