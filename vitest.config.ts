@@ -12,8 +12,17 @@ const withDatabase = {
   hookTimeout: 60_000,
 }
 
+/** These spend 10 s or more each waiting for real processes and timers. */
+const slowFlows = [
+  'test/flow/db/{coordinator-start,embedded}.test.ts',
+  'test/flow/fleet/serve.test.ts',
+  'test/flow/monitors/{logins,oauth}.test.ts',
+  'test/flow/probe/{inbox-imap,mailbox,process,round-trip}.test.ts',
+  'test/flow/responder/install.test.ts',
+]
+
 /**
- * `npm test` runs `pure` and `flow`, and `npm run test:slow` the other two. PostgreSQL is started only when a
+ * `npm test` runs `pure` and `flow`, and `npm run test:slow` the others. PostgreSQL is started only when a
  * file needs it. Two workers, because a third would only make timing tests late on two cores.
  */
 export default defineConfig({
@@ -30,7 +39,8 @@ export default defineConfig({
           ...shared,
         },
       },
-      { test: { name: 'flow', include: ['test/flow/**/*.test.ts'], ...withDatabase } },
+      { test: { name: 'flow', include: ['test/flow/**/*.test.ts'], exclude: slowFlows, ...withDatabase } },
+      { test: { name: 'slow-flow', include: slowFlows, ...withDatabase } },
       { test: { name: 'sim', include: ['test/sim/**/*.test.ts'], testTimeout: 20_000, ...shared } },
       { test: { name: 'browser', include: ['test/e2e/**/*.test.ts'], ...withDatabase } },
     ],
