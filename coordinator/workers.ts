@@ -25,6 +25,7 @@ import { escalateTeamNext } from './flow/team/escalate.ts'
 import { startWorker, type Worker } from './flow/worker.ts'
 import { repeat, type Stop } from './repeat.ts'
 import { nextStepDue } from './store/alerts/incident-steps.ts'
+import { releaseRecoveries } from './store/alerts/summaries.ts'
 import type { Due } from './store/db/clock.ts'
 import type { Database } from './store/db/database.ts'
 import { tidyUp } from './store/db/housekeeping.ts'
@@ -178,6 +179,7 @@ function startReviews(context: WorkContext): Stop {
     every(reviewMs, 'reviewing listed probes', () => reviewListedProbes(context)),
     every(reviewMs, 'checking the domains of incidents', () => hastenChecksForIncidents(database.system)),
     every(reviewMs, 'involving the team', () => involveTeam(database.system)),
+    every(reviewMs, 'releasing recoveries', () => releaseRecoveries(database.system)),
     every(reviewMs, 'sending reminders', () => sendReminders(context)),
     every(reviewMs, 'counting SMS', () => reviewSmsAllowances(context)),
     every(tidyMs, 'turning the weeks of results', () => turnWeeks(context, context.retentionDays)),

@@ -2,7 +2,7 @@
 import type { Alert, PageKind } from '../../core/alerts/alert.ts'
 import type { ChannelKind } from '../../core/alerts/channels.ts'
 import { heldUntilMs, maySummarize, type Neighbours, summaryEveryMs } from '../../core/alerts/summary.ts'
-import { announceAll } from '../db/announce.ts'
+import { announce, announceAll } from '../db/announce.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 
@@ -21,6 +21,12 @@ type NewPage = Addressed & {
 }
 type ClaimedPage = Addressed & { id: string; server?: string | null }
 type Place = { server: string | null; is_held: boolean; due_at: number }
+
+/** The row `p` is an alert that has gone out, and whose recovery notification is still to be written. */
+const awaitsRecovery = (sql: Sql): Part => sql`p.kind = 'down' and p.state = 'accepted' and exists (
+  select from incidents where id = ${incidentOf(sql, 'p')}
+    -- The team's is written a moment after the incident ends.
+    and (resolved_at is null or p.team_incident_id is not null and team_due_at is not null))`
 
 /** When a new notification is due. One that is to wait for another reason stays by itself. */
 export async function placeOf(sql: Sql, page: NewPage): Promise<Place> {
@@ -41,18 +47,26 @@ export async function placeOf(sql: Sql, page: NewPage): Promise<Place> {
         ${theirs} and ${recent} and not (${isWaiting}) and p.merged_into is null
           and p.state not in ('cancelled', 'failed')
         order by p.accepted_at desc nulls first limit 1) as last,
-      ${kind === 'resolved'}::boolean and exists (
-        select ${theirs} and p.kind = 'down' and p.state = 'accepted'
-          and exists (
-            select from incidents where id = ${incidentOf(sql, 'p')}
-              -- The team's recovery notification is written a moment after the incident ends.
-              and (resolved_at is null or p.team_incident_id is not null and team_due_at is not null)))
-        as others_open
+      ${kind === 'resolved'}::boolean and exists (select ${theirs} and ${awaitsRecovery(sql)}) as others_open
     from incidents i where id = ${incidentId} and server is not null`
   if (found === undefined) return alone
   const { server, now_ms } = found
   const untilMs = due_at > now_ms ? null : heldUntilMs(kind, found, now_ms)
   return { server, is_held: untilMs !== null, due_at: untilMs ?? due_at }
+}
+
+/** Of two incidents that end at the same moment, each sees the other as open, and waits for it. */
+export async function releaseRecoveries(sql: Sql): Promise<void> {
+  const { count } = await sql`
+    update pages set due_at = now() where id = any(array(
+      select id from pages held
+      where state = 'pending' and due_at > now() and kind = 'resolved' and is_held and attempts = 0
+        and merged_into is null and not exists (
+          select from pages p
+          where p.customer_id = held.customer_id and p.address = held.address and p.server = held.server
+            and ${awaitsRecovery(sql)})
+      for update skip locked))`
+  if (count > 0) await announce(sql, 'pages')
 }
 
 const mergedMax = 1000

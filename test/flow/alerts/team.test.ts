@@ -1,6 +1,7 @@
 /** The operator's team beside the customers, its rota, and one cause for many incidents. */
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { teamId } from '../../../coordinator/core/team.ts'
+import { releaseRecoveries } from '../../../coordinator/store/alerts/summaries.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
 import { withQuota } from '../../support/findings.ts'
 import { alicesPhone, linkIn, sendDue } from '../../support/phone-links.ts'
@@ -150,6 +151,22 @@ test('one server: the first alert at once, one summary, one acknowledgement, one
   expect(lines([...recoveries, ...(await team.sentAfter(900))])).toEqual([
     '+61491570156 UP 7 monitors at 192.0.2.25: a, b, c, d, e, f, g',
   ])
+})
+
+test('recoveries that have waited for each other are released', async () => {
+  const [a, b] = [await team.watch('a'), await team.watch('b')]
+  for (const monitor of [a, b]) await fail(monitor)
+  await team.sentAfter(0)
+  await team.sentAfter(120)
+  await a.recover()
+  expect(await team.sentAfter(0)).toEqual([])
+  await releaseRecoveries(api.database.system)
+  expect(await team.sentAfter(0)).toEqual([])
+  // As if the other had ended in a transaction that the first could not see.
+  await api.admin`update incidents set resolved_at = now(), team_due_at = null where resolved_at is null`
+  expect(await team.sentAfter(0)).toEqual([])
+  await releaseRecoveries(api.database.system)
+  expect(lines(await team.sentAfter(0))).toEqual([expect.stringContaining('UP a')])
 })
 
 test("a customer's own summary has only its own monitors, and survives a failed attempt", async () => {
