@@ -224,7 +224,32 @@ export class Installation {
     await probe.mustBeReady()
   }
 
-  /** A customer, two phones, a policy of two steps and a repeat, and the monitors. */
+  /** Two steps and a repeat. Each monitor has its own phones: shared ones would get summaries, which wait. */
+  async #makePolicy(owned: { customer_id: string }): Promise<Policy & { id: string }> {
+    const { api } = this
+    const steps = []
+    for (const [index, after_s] of waits.entries()) {
+      const webhook = index === 0 ? [{ kind: 'webhook', address: this.receiver.url }] : []
+      const methods = [
+        { kind: 'sms', address: `+6140001${String(this.monitors.length).padStart(3, '0')}${index}` },
+        ...webhook,
+      ]
+      const contact = await api.post<{ id: string }>('/v1/contacts', {
+        ...owned,
+        name: `Step ${index}`,
+        methods,
+      })
+      steps.push({ after_s, contact_ids: [contact.id] })
+    }
+    return await api.post('/v1/escalation-policies', {
+      ...owned,
+      name: 'Both',
+      steps,
+      repeat: 1,
+    })
+  }
+
+  /** A customer and the monitors. */
   async #watch(systems: readonly string[]): Promise<void> {
     const { api } = this
     await api.post('/v1/service-levels', level)
@@ -233,26 +258,10 @@ export class Installation {
       service_level: level.name,
     })
     const owned = { customer_id: customer.id }
-    const steps = []
-    for (const [index, after_s] of waits.entries()) {
-      const webhook = index === 0 ? [{ kind: 'webhook', address: this.receiver.url }] : []
-      const methods = [{ kind: 'sms', address: `+6140000000${index}` }, ...webhook]
-      const contact = await api.post<{ id: string }>('/v1/contacts', {
-        ...owned,
-        name: `Step ${index}`,
-        methods,
-      })
-      steps.push({ after_s, contact_ids: [contact.id] })
-    }
-    const policy: Policy & { id: string } = await api.post('/v1/escalation-policies', {
-      ...owned,
-      name: 'Both',
-      steps,
-      repeat: 1,
-    })
     for (const system of systems) {
       for (let number = 1; number <= this.#options.monitorsEach; number++) {
         const name = `${system} ${number}`
+        const policy = await this.#makePolicy(owned)
         const { id, detection_bound_s } = await api.post<{ id: string; detection_bound_s: number }>(
           '/v1/monitors',
           {
