@@ -1,7 +1,7 @@
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
-import { uuidv7 } from '../../../common/runtime.ts'
+import { sleep, uuidv7 } from '../../../common/runtime.ts'
 import { Discovery, NewDiscovery } from '../../contract/discoveries.ts'
 import { ById } from '../../contract/schemas.ts'
 import { admitDiscovery } from '../../core/discovery/admission.ts'
@@ -13,6 +13,7 @@ import { announce } from '../../store/db/announce.ts'
 import {
   type DiscoveryRow,
   findDiscovery,
+  hasDiscoverer,
   insertDiscovery,
   lockDiscoveryLoad,
   readFleetAbilities,
@@ -37,10 +38,12 @@ export function registerDiscoveries(app: ApiServer, context: ApiContext): void {
       },
     },
     // On the system's connection, because the limit of a probe counts the discoveries of all customers.
-    (request, reply) =>
-      change(context, { request, reply: reply.code(202), whose: null }, async (tx) =>
+    async (request, reply) => {
+      await awaitBuiltInProbe(context)
+      return change(context, { request, reply: reply.code(202), whose: null }, async (tx) =>
         showDiscovery(await startDiscovery(tx, request.identity, request.body), []),
-      ),
+      )
+    },
   )
   app.get(
     '/discoveries/:id',
@@ -61,6 +64,16 @@ export function registerDiscoveries(app: ApiServer, context: ApiContext): void {
       return showDiscovery(row, row.report === null ? [] : await readFleetAbilities(context.database.system))
     },
   )
+}
+
+const restartMsMax = 10_000
+
+/** The built-in probe restarts when its mail account is saved, and adding a monitor is the next step. */
+async function awaitBuiltInProbe({ setup, database, runtime }: ApiContext): Promise<void> {
+  const untilMs = runtime.monotonicMs() + restartMsMax
+  const isComing = () => ['starting', 'running'].includes(setup.builtIn?.status.state ?? '')
+  while (isComing() && runtime.monotonicMs() < untilMs && !(await hasDiscoverer(database.system)))
+    await sleep(runtime, 250)
 }
 
 async function startDiscovery(tx: Tx, actor: Actor, input: Static<typeof NewDiscovery>) {

@@ -29,6 +29,9 @@ const columns = (sql: Sql): Part => sql`
   id, customer_id, probe_id, subject, created_at, ${expiry(sql)} as expires_at,
   ${isRunning(sql)} as is_running, report`
 
+const canDiscover = (sql: Sql): Part =>
+  sql`retired_at is null and ${isConnected(sql)} and 'discovery' = any(capabilities)`
+
 /** The lock is held until the transaction ends, so that requests are counted one after the other. */
 export async function lockDiscoveryLoad(
   sql: Sql,
@@ -43,10 +46,13 @@ export async function lockDiscoveryLoad(
     select id, coalesce(health->'abilities'->>'port_25' = 'blocked', false) as port_25_blocked,
       (select count(*)::int from discoveries where probe_id = p.id and ${isRunning(sql)}) as running
     from probes p
-    where retired_at is null and ${isConnected(sql)} and 'discovery' = any(capabilities)
+    where ${canDiscover(sql)}
     order by last_seen_at desc`
   return { load: only(load), probes }
 }
+
+export const hasDiscoverer = async (sql: Sql): Promise<boolean> =>
+  (await sql`select from probes p where ${canDiscover(sql)} limit 1`).length > 0
 
 export async function insertDiscovery(
   sql: Sql,
