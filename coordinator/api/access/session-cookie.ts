@@ -9,19 +9,20 @@ export const readCookie = (rootKid: string, { cookie = '' }: IncomingHttpHeaders
   new RegExp(`(?:^|; *)${nameOf(rootKid)}=([\\w-]+)`).exec(cookie)?.[1]
 
 /** It has no Path, and so holds for the folder of /session, wherever a proxy has put that. */
-export function writeCookie(rootKid: string, origin: string, token: string, lastsS: number): string {
+function cookieOf(pair: string, origin: string, lastsS: number, sameSite: 'Strict' | 'Lax'): string {
   const secure = origin.startsWith('https:') ? '; Secure' : ''
-  return `${nameOf(rootKid)}=${token}; Max-Age=${lastsS}; HttpOnly; SameSite=Strict${secure}`
+  return `${pair}; Max-Age=${lastsS}; HttpOnly; SameSite=${sameSite}${secure}`
 }
+
+export const writeCookie = (rootKid: string, origin: string, token: string, lastsS: number): string =>
+  cookieOf(`${nameOf(rootKid)}=${token}`, origin, lastsS, 'Strict')
 
 export const readAttemptCookie = (rootKid: string, { cookie = '' }: IncomingHttpHeaders): string =>
   new RegExp(`(?:^|; *)${nameOf(rootKid)}_sso=([\\w.-]+)`).exec(cookie)?.[1] ?? ''
 
 /** For a sign-in that is under way. It is Lax because the browser returns from the provider's site. */
-export function writeAttemptCookie(rootKid: string, origin: string, value: string, lastsS: number): string {
-  const secure = origin.startsWith('https:') ? '; Secure' : ''
-  return `${nameOf(rootKid)}_sso=${value}; Max-Age=${lastsS}; HttpOnly; SameSite=Lax${secure}`
-}
+export const writeAttemptCookie = (rootKid: string, origin: string, value: string, lastsS: number): string =>
+  cookieOf(`${nameOf(rootKid)}_sso=${value}`, origin, lastsS, 'Lax')
 
 /**
  * SameSite lets other hosts of the same domain pass. Browsers send Sec-Fetch-Site over https only, and
