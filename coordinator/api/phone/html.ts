@@ -1,45 +1,16 @@
 /** The page as HTML in one answer: without scripts, and with nothing loaded from elsewhere. */
-import { createHash } from 'node:crypto'
-import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { type Html, html, inlineStyle } from '../html.ts'
 import type { Screen } from './words.ts'
 
-class Html {
-  readonly text: string
-  constructor(text: string) {
-    this.text = text
-  }
-}
-type Part = string | number | Html | null | readonly Part[]
-
-const entities: Record<string, string> = {
-  '&': '&amp;',
-  '<': '&lt;',
-  '>': '&gt;',
-  '"': '&quot;',
-  "'": '&#39;',
-}
-const written = (part: Part): string => {
-  if (part === null) return ''
-  if (part instanceof Html) return part.text
-  if (typeof part === 'object') return part.map(written).join('')
-  return String(part).replaceAll(/[&<>"']/g, (character) => entities[character] ?? '')
-}
-/** Escapes whatever is put in, unless it was made by this function. */
-const html = (strings: TemplateStringsArray, ...parts: Part[]): Html =>
-  new Html(String.raw({ raw: strings }, ...parts.map(written)))
-
-// Browsers hash it with plain line ends, but a checkout may have changed them.
-const style = readFileSync(join(import.meta.dirname, 'phone.css'), 'utf8').replaceAll('\r\n', '\n')
-const styleHash = createHash('sha256').update(style).digest('base64')
-
-const policy = [
-  ...["default-src 'none'", `style-src 'sha256-${styleHash}'`, 'img-src data:', "form-action 'self'"],
-  ...["base-uri 'none'", "frame-ancestors 'none'"],
-]
+const { style, policy } = inlineStyle(
+  join(import.meta.dirname, 'phone.css'),
+  'img-src data:',
+  "form-action 'self'",
+)
 export const phoneHeaders: Record<string, string> = {
   'content-type': 'text/html; charset=utf-8',
-  'content-security-policy': policy.join('; '),
+  'content-security-policy': policy,
   'cache-control': 'no-store',
   'x-robots-tag': 'noindex, nofollow',
 }
@@ -54,7 +25,7 @@ const page = (title: string, tone: Screen['tone'], body: Html): string =>
 <meta name="robots" content="noindex, nofollow">
 <title>${title}</title>
 <link rel="icon" href="data:,">
-${new Html(`<style>${style}</style>`)}
+${style}
 <main class="${tone}">${body}</main>
 </html>
 `.text

@@ -1,0 +1,39 @@
+/** Pages that the server renders: escaped by default, with one inline style sheet and no script. */
+import { createHash } from 'node:crypto'
+import { readFileSync } from 'node:fs'
+
+export class Html {
+  readonly text: string
+  constructor(text: string) {
+    this.text = text
+  }
+}
+type Part = string | number | Html | null | readonly Part[]
+
+const entities: Record<string, string> = {
+  '&': '&amp;',
+  '<': '&lt;',
+  '>': '&gt;',
+  '"': '&quot;',
+  "'": '&#39;',
+}
+const written = (part: Part): string => {
+  if (part === null) return ''
+  if (part instanceof Html) return part.text
+  if (typeof part === 'object') return part.map(written).join('')
+  return String(part).replaceAll(/[&<>"']/g, (character) => entities[character] ?? '')
+}
+/** Escapes whatever is put in, unless it was made by this function. */
+export const html = (strings: TemplateStringsArray, ...parts: Part[]): Html =>
+  new Html(String.raw({ raw: strings }, ...parts.map(written)))
+
+/** The `style` element of a page, and the policy that allows it. `more`: the policy's other sources. */
+export function inlineStyle(file: string, ...more: string[]): { style: Html; policy: string } {
+  // Browsers hash it with plain line ends, but a checkout may have changed them.
+  const text = readFileSync(file, 'utf8').replaceAll('\r\n', '\n')
+  const own = `style-src 'sha256-${createHash('sha256').update(text).digest('base64')}'`
+  return {
+    style: new Html(`<style>${text}</style>`),
+    policy: ["default-src 'none'", own, ...more, "base-uri 'none'", "frame-ancestors 'none'"].join('; '),
+  }
+}
