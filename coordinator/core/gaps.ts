@@ -1,6 +1,13 @@
 /** The times in which a monitor was not simply up, each with one reason. */
 import { minuteMs } from '../../common/durations.ts'
-import { type Incident, outageBounds, unconfirmedSpans, unobservedSpans } from './availability.ts'
+import {
+  type Availability,
+  availability,
+  type Incident,
+  outageBounds,
+  unconfirmedSpans,
+  unobservedSpans,
+} from './availability.ts'
 import { merged, type Span, within, without } from './spans.ts'
 
 /** Where several hold, the first is given. */
@@ -16,10 +23,20 @@ export const gapReasons = [
 export type GapReason = (typeof gapReasons)[number]
 export type Gap = Span & { reason: GapReason }
 
+export type PastIncident = Incident & {
+  id: string
+  monitor_id: string
+  /** It may quote hosts, addresses and server responses. */
+  cause: string
+  confirmed_ms: number | null
+  /** By the customer or the operator's team, whoever was first. */
+  acknowledged_ms: number | null
+}
+
 /** What is known of a period beside its tests. The spans are merged. */
-export type Past = {
+export type Past<Known extends Incident = PastIncident> = {
   watched_since_ms: number | null
-  incidents: readonly Incident[]
+  incidents: readonly Known[]
   maintenance: readonly Span[]
   pending_again: readonly Span[]
   paused: readonly Span[]
@@ -27,6 +44,18 @@ export type Past = {
   /** Before this, `untested` has only whole days. */
   exact_since_ms: number
 }
+
+/** The one computation of uptime, for the dashboard, reports and status pages. `past` must cover `period`. */
+export const uptimeIn = (period: Span, past: Past): Availability =>
+  availability(
+    period,
+    past.watched_since_ms,
+    past.incidents,
+    past.maintenance,
+    past.pending_again,
+    past.paused,
+    past.untested,
+  )
 
 /** For how long after a test was due its result may still be on its way. */
 export const resultWaitMs = ({ timeout_s }: { timeout_s: number }): number => timeout_s * 1000 + minuteMs
@@ -49,7 +78,7 @@ export function untestedSpans(
 export function gapsOf(
   period: Span,
   monitor: { created_at: number; period_s: number; timeout_s: number },
-  past: Past,
+  past: Past<Incident>,
   tested: readonly Span[],
 ): Gap[] {
   const until = (end_ms: number | null): Span => ({

@@ -2,7 +2,8 @@ import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { Availability } from '../../contract/history.ts'
 import { ById } from '../../contract/schemas.ts'
-import { availability, type Availability as Found, type Period } from '../../core/availability.ts'
+import type { Availability as Found, Period } from '../../core/availability.ts'
+import { uptimeIn } from '../../core/gaps.ts'
 import { found } from '../../manage/faults.ts'
 import { findBareMonitor } from '../../store/monitors/monitors.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
@@ -29,15 +30,7 @@ export function registerAvailability(app: ApiServer, context: ApiContext): void 
       return read(context, whose, async (sql) => {
         const monitor = found(await findBareMonitor(sql, whose, request.params.id), 'monitor')
         const period = periodOf(request.query, monitor.now_ms)
-        const { watched_since_ms, incidents, maintenance, pending_again, paused, untested } = await readPast(
-          sql,
-          monitor,
-          period,
-        )
-        return show(
-          period,
-          availability(period, watched_since_ms, incidents, maintenance, pending_again, paused, untested),
-        )
+        return show(period, uptimeIn(period, await readPast(sql, monitor, period)))
       })
     },
   )

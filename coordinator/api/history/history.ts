@@ -9,7 +9,7 @@ import type { Span } from '../../core/spans.ts'
 import { found } from '../../manage/faults.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { findProbes } from '../../store/fleet/probes.ts'
-import { readHistograms, type Tested } from '../../store/history/histograms.ts'
+import { readHistograms, samplesOf, type Tested } from '../../store/history/histograms.ts'
 import { findBareMonitor } from '../../store/monitors/monitors.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 import { PeriodQuery, periodOf, readPast } from './past.ts'
@@ -66,17 +66,14 @@ export function registerHistory(app: ApiServer, context: ApiContext): void {
 
 const showSpan = ({ start_ms, end_ms }: Span) => ({ from: isoTime(start_ms), to: isoTime(end_ms) })
 
-const ofAll = (rows: readonly Tested[]) =>
-  figuresOf(rows.flatMap(({ histograms }) => Object.values(histograms)))
+const ofAll = (rows: readonly Tested[]) => figuresOf(samplesOf(rows))
 
 async function byRegion(sql: Sql, rows: readonly Tested[]) {
-  const probes = await findProbes(sql, [
-    ...new Set(rows.flatMap(({ histograms }) => Object.keys(histograms))),
-  ])
+  const probes = await findProbes(sql, [...new Set(rows.flatMap(({ samples }) => [...samples.keys()]))])
   return [...Map.groupBy(probes, ({ region }) => region)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([region, its]) => ({
       region,
-      ...figuresOf(its.flatMap(({ id }) => rows.map((row) => row.histograms[id] ?? {}))),
+      ...figuresOf(its.flatMap(({ id }) => rows.flatMap(({ samples }) => samples.get(id) ?? []))),
     }))
 }

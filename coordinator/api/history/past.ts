@@ -2,18 +2,14 @@
 import { Type } from 'typebox'
 import { dayMs } from '../../../common/durations.ts'
 import { field, query, Time } from '../../contract/schemas.ts'
-import { type Past, resultWaitMs, untestedSpans } from '../../core/gaps.ts'
-import { maintenanceSpans } from '../../core/maintenance.ts'
-import { merged, type Span } from '../../core/spans.ts'
-import { fieldFault } from '../../manage/faults.ts'
+import type { Past } from '../../core/gaps.ts'
+import type { Span } from '../../core/spans.ts'
+import { fieldFault, found } from '../../manage/faults.ts'
 import { readTime } from '../../manage/read-time.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import { readCoverage } from '../../store/history/coverage.ts'
-import { incidentsBetween, incidentsMax, watchedSince } from '../../store/history/outages.ts'
-import { windowHistory } from '../../store/monitors/maintenance.ts'
-import type { BareMonitor } from '../../store/monitors/monitors.ts'
-import { pausesSince } from '../../store/monitors/pauses.ts'
-import { pendingAgain } from '../../store/monitors/targets.ts'
+import { incidentsMax } from '../../store/history/outages.ts'
+import { isCutOff, readPasts } from '../../store/history/past.ts'
+import type { MonitorKey } from '../../store/monitors/pauses.ts'
 
 export const PeriodQuery = query({
   from: Type.Optional(field(Time, 'The start of the period. Default: 30 days before its end')),
@@ -33,29 +29,12 @@ export function periodOf({ from, to }: { from?: string; to?: string }, nowMs: nu
   return { start_ms, end_ms }
 }
 
-export async function readPast(sql: Sql, monitor: BareMonitor, period: Span): Promise<Past> {
-  const { id, customer_id, pause } = monitor
-  const { start_ms, end_ms } = period
-  const incidents = await incidentsBetween(sql, customer_id, id, start_ms, end_ms)
-  if (incidents.length >= incidentsMax)
+export async function readPast(sql: Sql, monitor: MonitorKey, period: Span): Promise<Past> {
+  const past = found((await readPasts(sql, [monitor], period)).get(monitor.id), 'monitor')
+  if (isCutOff(past))
     throw fieldFault(
       'from',
       `is too early: the period has more than ${incidentsMax} incidents, so choose a shorter one`,
     )
-  const { covered, exact_since_ms } = await readCoverage(sql, monitor, {
-    start_ms,
-    end_ms: end_ms + resultWaitMs(monitor),
-  })
-  return {
-    incidents,
-    untested: untestedSpans(period, covered, monitor),
-    exact_since_ms,
-    watched_since_ms: await watchedSince(sql, customer_id, id),
-    maintenance: maintenanceSpans(await windowHistory(sql, customer_id, id, start_ms, end_ms), period),
-    pending_again: await pendingAgain(sql, customer_id, id),
-    paused: merged([
-      ...(await pausesSince(sql, monitor, start_ms)),
-      { start_ms: pause?.since_ms ?? end_ms, end_ms },
-    ]),
-  }
+  return past
 }

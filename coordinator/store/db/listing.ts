@@ -25,6 +25,11 @@ export const ofCustomer = (sql: Sql, whose: Whose, column = 'customer_id') =>
 export const olderThan = (sql: Sql, { before }: Paging, column = 'id') =>
   before === undefined ? sql`true` : sql`${sql(column)} < ${before}`
 
+/** The keys of these monitors as a table `m (customer_id, id)`, to read the same of each in one statement. */
+export const eachMonitor = (sql: Sql, monitors: readonly { customer_id: string; id: string }[]) => sql`
+  unnest(${monitors.map(({ customer_id }) => customer_id)}::uuid[], ${monitors.map(({ id }) => id)}::uuid[])
+    as m (customer_id, id)`
+
 /** The row of a statement that always returns one. */
 export function only<T>(rows: readonly T[]): T {
   const [row] = rows

@@ -6,7 +6,7 @@ import { dayMs, hourMs } from '../../../common/durations.ts'
 import { keptMs } from '../../core/history.ts'
 import type { Span } from '../../core/spans.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { only } from '../db/listing.ts'
+import { eachMonitor, only } from '../db/listing.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
 
 /** The longest interval and its slack. */
@@ -36,27 +36,32 @@ export const coverageOfRollup = (sql: Sql): Part => {
 }
 
 export type Coverage = {
-  /** Merged. They may reach beyond the period. */
-  covered: Span[]
+  /** Merged for each monitor. They may reach beyond the period. */
+  covered: (Span & { monitor_id: string })[]
   /** Before this, coverage is only known by the day. */
   exact_since_ms: number
 }
 
-export async function readCoverage(sql: Sql, monitor: MonitorKey, period: Span): Promise<Coverage> {
+export async function readCoverage(
+  sql: Sql,
+  monitors: readonly MonitorKey[],
+  period: Span,
+): Promise<Coverage> {
   const { until, exact_since_ms, now_ms } = only(
     await sql<{ until: number; exact_since_ms: number; now_ms: number }[]>`
       select rolled_up_until as until, coverage_since as exact_since_ms, now() as now_ms from history`,
   )
   const startOfDay = (ms: number) => Math.floor(ms / dayMs) * dayMs
   const [fromMs, toMs] = [startOfDay(period.start_ms - coveredMsMax), period.end_ms]
-  const [customerId, monitorId] = [sql`${monitor.customer_id}::uuid`, sql`${monitor.id}::uuid`]
+  const [customerId, monitorId] = [sql`m.customer_id`, sql`m.id`]
   const its = sql`customer_id = ${customerId} and monitor_id = ${monitorId}`
   const rolledUp = (unit: string, startMs: number, endMs: number) => sql`
     select ${coverageOfRollup(sql)} as covered from rollups u
     where ${its} and period = ${unit}
       and start_at >= ${Math.max(fromMs, startMs)} and start_at < ${Math.min(toMs, endMs)}`
-  const covered = await sql<Span[]>`
-    with parts as (
+  const covered = await sql<Coverage['covered']>`
+    select m.id as monitor_id, lower(span) as start_ms, upper(span) as end_ms
+    from ${eachMonitor(sql, monitors)} cross join lateral unnest((select range_agg(covered) from (
       ${rolledUp('day', fromMs, startOfDay(until))}
       union all ${rolledUp('hour', startOfDay(until), until)}
       union all
@@ -72,8 +77,7 @@ export async function readCoverage(sql: Sql, monitor: MonitorKey, period: Span):
       where s.at >= ${fromMs} and s.at < ${toMs}
       union all
       -- Incidents outlast the roll-ups, and so does the availability that they give.
-      select tstzmultirange(tstzrange('-infinity', ${startOfDay(now_ms) - keptMs.day})))
-    select lower(span) as start_ms, upper(span) as end_ms
-    from unnest((select range_agg(covered) from parts)) span`
+      select tstzmultirange(tstzrange('-infinity', ${startOfDay(now_ms) - keptMs.day}))) parts)) span
+    order by start_ms`
   return { covered, exact_since_ms }
 }

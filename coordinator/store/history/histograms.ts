@@ -1,14 +1,20 @@
 /** Reading the past of a monitor: days and hours as far as they are rolled up, and results from there on. */
 import { dayMs, hourMs } from '../../../common/durations.ts'
-import type { Histogram } from '../../core/percentiles.ts'
+import type { Histogram, Sample } from '../../core/percentiles.ts'
 import type { Span } from '../../core/spans.ts'
 import type { Sql } from '../db/connection.ts'
-import { only } from '../db/listing.ts'
+import { eachMonitor, only } from '../db/listing.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
-import { binOf } from './rollups.ts'
+import { binOf, passedMs } from './rollups.ts'
 
-/** `histograms`: by probe. */
-export type Tested = { start_ms: number; histograms: Record<string, Histogram> }
+/** The tests of a monitor in a stretch of time, by probe. */
+export type Tested = { monitor_id: string; start_ms: number; samples: Map<string, Sample> }
+
+/** Where each stretch is read from. Results are added up in steps of `step_ms`. */
+export type Sources = { days: Span; hours: Span[]; results: Span; step_ms: number }
+
+export const rolledUpUntil = async (sql: Sql): Promise<number> =>
+  only(await sql<{ until: number }[]>`select rolled_up_until as until from history`).until
 
 /** No row reaches over the edge of a step. The period must begin and end at such edges. */
 export async function readHistograms(
@@ -17,25 +23,53 @@ export async function readHistograms(
   period: Span,
   stepMs: number,
 ): Promise<Tested[]> {
-  const { until } = only(await sql<{ until: number }[]>`select rolled_up_until as until from history`)
+  const until = await rolledUpUntil(sql)
   const endOf = (unitMs: number) =>
     Math.min(period.end_ms, Math.max(period.start_ms, stepMs < unitMs ? 0 : until - (until % unitMs)))
   const [daysEnd, hoursEnd] = [endOf(dayMs), endOf(hourMs)]
-  const its = sql`customer_id = ${monitor.customer_id} and monitor_id = ${monitor.id}`
-  const rolledUp = (unit: string, fromMs: number, toMs: number) => sql`
-    select start_at as start_ms, histograms from rollups
-    where ${its} and period = ${unit} and start_at >= ${fromMs} and start_at < ${toMs}`
-  return sql<Tested[]>`
-    ${rolledUp('day', period.start_ms, daysEnd)}
-    union all ${rolledUp('hour', daysEnd, hoursEnd)}
-    union all
-    select at, jsonb_build_object(probe_id, jsonb_object_agg(bin, count))
-    from (
-      select date_bin(${stepMs} * interval '1 millisecond', started_at, 'epoch') as at, probe_id,
-        ${binOf(sql)} as bin, count(*)
-      from results
-      where ${its} and probe_id = any(array(select id from probes))
-        and started_at >= ${hoursEnd} and started_at < ${period.end_ms}
-      group by 1, 2, 3) bins
-    group by at, probe_id`
+  return readTested(sql, [monitor], {
+    days: { ...period, end_ms: daysEnd },
+    hours: [{ start_ms: daysEnd, end_ms: hoursEnd }],
+    results: { ...period, start_ms: hoursEnd },
+    step_ms: stepMs,
+  })
 }
+
+type Row = Omit<Tested, 'samples'> & {
+  histograms: Record<string, Histogram>
+  slowest: Record<string, number | null> | null
+}
+
+export async function readTested(
+  sql: Sql,
+  monitors: readonly MonitorKey[],
+  { days, hours, results, step_ms }: Sources,
+): Promise<Tested[]> {
+  const its = sql`customer_id = m.customer_id and monitor_id = m.id`
+  const rolledUp = (unit: string, { start_ms, end_ms }: Span) => sql`
+    select start_at as start_ms, histograms, slowest from rollups
+    where ${its} and period = ${unit} and start_at >= ${start_ms} and start_at < ${end_ms}
+    union all`
+  const rows = await sql<Row[]>`
+    select m.id as monitor_id, t.* from ${eachMonitor(sql, monitors)} cross join lateral (
+      ${rolledUp('day', days)} ${hours.map((span) => rolledUp('hour', span))}
+      select at, jsonb_build_object(probe_id, jsonb_object_agg(bin, count)),
+        jsonb_build_object(probe_id, max(slowest))
+      from (
+        select date_bin(${step_ms} * interval '1 millisecond', started_at, 'epoch') as at, probe_id,
+          ${binOf(sql)} as bin, count(*), max(${passedMs(sql)}) as slowest
+        from results r
+        where ${its} and probe_id = any(array(select id from probes))
+          and started_at >= ${results.start_ms} and started_at < ${results.end_ms}
+        group by 1, 2, 3) bins
+      group by at, probe_id) t`
+  return rows.map(({ monitor_id, start_ms, histograms, slowest }) => {
+    const samples = new Map<string, Sample>()
+    for (const [id, histogram] of Object.entries(histograms))
+      samples.set(id, { histogram, slowest_ms: slowest?.[id] ?? null })
+    return { monitor_id, start_ms, samples }
+  })
+}
+
+export const samplesOf = (rows: readonly Tested[]): Sample[] =>
+  rows.flatMap(({ samples }) => [...samples.values()])

@@ -1,11 +1,14 @@
-/** When outages began and ended, as far as tests can tell, and since when a monitor is watched. */
+/** When outages began and ended, as far as tests can tell. */
 import { dayMs } from '../../../common/durations.ts'
 import { resultAgeMsMax } from '../../../common/limits.ts'
-import type { Incident } from '../../core/availability.ts'
+import type { PastIncident } from '../../core/gaps.ts'
 import { everyTestFailed } from '../../core/judgement/every-test-failed.ts'
 import type { VoteView } from '../../core/judgement/evidence.ts'
+import type { Span } from '../../core/spans.ts'
 import { clockLacks } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
+import { eachMonitor } from '../db/listing.ts'
+import type { MonitorKey } from '../monitors/pauses.ts'
 import { isPassed } from './results.ts'
 
 /**
@@ -70,34 +73,25 @@ export const incidentsMax = 5_000
 const openedAfterMs = resultAgeMsMax + dayMs
 
 /**
- * The newest `incidentsMax` incidents that may touch the period, oldest first. An outage within the period
- * may have been opened only after it.
+ * Of each monitor, the newest `incidentsMax` incidents that may touch the period, oldest first. An outage
+ * within the period may have been opened only after it.
  */
 export async function incidentsBetween(
   sql: Sql,
-  customerId: string,
-  monitorId: string,
-  fromMs: number,
-  toMs: number,
-): Promise<Incident[]> {
-  const ofMonitor = sql`customer_id = ${customerId} and monitor_id = ${monitorId}`
-  const rows = await sql<(Omit<Incident, 'every_test_failed'> & { votes: VoteView[] })[]>`
-    select kind, last_good_at as last_good_ms, since_at as since_ms, opened_at as opened_ms,
-      last_fail_at as last_fail_ms, first_pass_at as first_pass_ms, resolved_at as resolved_ms,
-      case when kind = 'unconfirmed' then vantages else '[]' end as votes
-    from incidents
-    where ${ofMonitor} and opened_at <= ${toMs + openedAfterMs}
-      and (resolved_at is null or resolved_at >= ${fromMs})
-    order by opened_at desc limit ${incidentsMax}`
-  return rows
-    .toReversed()
-    .map(({ votes, ...incident }) => ({ ...incident, every_test_failed: everyTestFailed(votes) }))
-}
-
-/** When the first mail came back; null while the monitor is pending. */
-export async function watchedSince(sql: Sql, customerId: string, monitorId: string): Promise<number | null> {
-  const [row] = await sql<{ watched_since: number | null }[]>`
-    select watched_since from monitor_states
-    where customer_id = ${customerId} and monitor_id = ${monitorId}`
-  return row?.watched_since ?? null
+  monitors: readonly MonitorKey[],
+  { start_ms, end_ms }: Span,
+): Promise<PastIncident[]> {
+  const rows = await sql<(Omit<PastIncident, 'every_test_failed'> & { votes: VoteView[] })[]>`
+    select i.* from ${eachMonitor(sql, monitors)} cross join lateral (
+      select id, monitor_id, kind, last_good_at as last_good_ms, since_at as since_ms, opened_at as opened_ms,
+        last_fail_at as last_fail_ms, first_pass_at as first_pass_ms, resolved_at as resolved_ms,
+        cause->>'text' as cause, down_at as confirmed_ms,
+        least(acknowledged_at, team_acknowledged_at) as acknowledged_ms,
+        case when kind = 'unconfirmed' then vantages else '[]' end as votes
+      from incidents
+      where customer_id = m.customer_id and monitor_id = m.id and opened_at <= ${end_ms + openedAfterMs}
+        and (resolved_at is null or resolved_at >= ${start_ms})
+      order by opened_at desc limit ${incidentsMax}) i
+    order by i.opened_ms`
+  return rows.map(({ votes, ...incident }) => ({ ...incident, every_test_failed: everyTestFailed(votes) }))
 }

@@ -4,6 +4,7 @@ import { keptMs, type Period, rolledUpAfterMs, stepsPerDoubling } from '../../co
 import type { Part, Sql } from '../db/connection.ts'
 import { setStatementTimeout } from '../db/transaction.ts'
 import { coverageOfResult, coverageOfRollup } from './coverage.ts'
+import { isPassed } from './results.ts'
 
 export type Progress = { until_ms: number; customer_id: string | null; is_due: boolean }
 export type MonitorDay = { customer_id: string; monitor_id: string; day_ms: number }
@@ -35,23 +36,26 @@ export async function customersAfter(sql: Sql, after: string | null, limit: numb
 export const binOf = (sql: Sql): Part =>
   sql`concat_ws(' ', outcome, round(${stepsPerDoubling}::int * ln(rtt_ms + 1) / ln(2::float8)))`
 
-/** `tests` selects customer_id, monitor_id, at, probe_id, bin, count and covered. */
+/** The duration of a row `r` of `results`, if it passed. */
+export const passedMs = (sql: Sql): Part => sql`case when ${isPassed(sql, 'r')} then r.rtt_ms end`
+
+/** `tests` selects customer_id, monitor_id, at, probe_id, bin, count, slowest and covered. */
 async function write(sql: Sql, period: Period, tests: Part): Promise<void> {
   await sql`
     with bins as (
       select customer_id, monitor_id, date_trunc(${period}, at) as start_at, probe_id, bin,
-        sum(count) as count, range_agg(covered) as covered
+        sum(count) as count, max(slowest) as slowest, range_agg(covered) as covered
       from (${tests}) t group by 1, 2, 3, 4, 5),
     histograms as (
       select customer_id, monitor_id, start_at, probe_id, jsonb_object_agg(bin, count) as histogram,
-        range_agg(covered) as covered
+        max(slowest) as slowest, range_agg(covered) as covered
       from bins group by 1, 2, 3, 4)
-    insert into rollups (customer_id, monitor_id, start_at, period, histograms, covered)
+    insert into rollups (customer_id, monitor_id, start_at, period, histograms, slowest, covered)
     select customer_id, monitor_id, start_at, ${period}, jsonb_object_agg(probe_id, histogram),
-      range_agg(covered)
+      jsonb_object_agg(probe_id, slowest), range_agg(covered)
     from histograms group by 1, 2, 3
     on conflict (customer_id, monitor_id, period, start_at)
-    do update set histograms = excluded.histograms, covered = excluded.covered`
+    do update set histograms = excluded.histograms, slowest = excluded.slowest, covered = excluded.covered`
 }
 
 const writeHours = (sql: Sql, which: Part, fromMs: number, toMs: number) =>
@@ -60,7 +64,7 @@ const writeHours = (sql: Sql, which: Part, fromMs: number, toMs: number) =>
     'hour',
     sql`
       select customer_id, monitor_id, started_at as at, probe_id, ${binOf(sql)} as bin, 1 as count,
-        ${coverageOfResult(sql)} as covered
+        ${passedMs(sql)} as slowest, ${coverageOfResult(sql)} as covered
       from results r where ${which} and started_at >= ${fromMs} and started_at < ${toMs}`,
   )
 
@@ -76,7 +80,7 @@ const writeDay = (sql: Sql, monitors: Part, fromMs: number) =>
     'day',
     sql`
       select u.customer_id, u.monitor_id, u.start_at as at, p.key as probe_id, b.key as bin,
-        b.value::int as count,
+        b.value::int as count, (u.slowest->>p.key)::float8 as slowest,
         -- Once for each hour, not for each of its bins.
         case when p.ordinality = 1 and b.ordinality = 1 then ${coverageOfRollup(sql)} end as covered
       from ${rollupsOf(sql, monitors, 'hour', sql`start_at >= ${fromMs} and start_at < ${fromMs + dayMs}`)}

@@ -166,7 +166,15 @@ export async function readMaintained(sql: Sql, whose: Whose): Promise<Maintained
   }
 }
 
-/** All versions that covered the monitor at some time between the two. */
+export type WindowVersion = MaintenanceWindow & MaintenanceWindowSettings & { customer_id: string }
+
+/** All versions of these customers' windows that held at some time between the two. */
+export const windowVersions = (sql: Sql, customerIds: string[], fromMs: number, toMs: number) =>
+  sql<WindowVersion[]>`
+    select customer_id, name, monitor_ids, ${versionColumns(sql)} from maintenance_windows
+    where customer_id = any(${customerIds}::uuid[]) and ${heldBetween(sql, fromMs, toMs)}`
+
+/** The same for one monitor. */
 export async function windowHistory(
   sql: Sql,
   customerId: string,
@@ -177,9 +185,12 @@ export async function windowHistory(
   return sql<MaintenanceWindow[]>`
     select ${versionColumns(sql)} from maintenance_windows
     where customer_id = ${customerId} and (monitor_ids is null or ${monitorId} = any(monitor_ids))
-      and valid_from < ${toMs} and (valid_until is null or valid_until > ${fromMs})
-      and (schedule->>'kind' <> 'once' or (schedule->>'ends_ms')::float8 > ${fromMs}::float8)`
+      and ${heldBetween(sql, fromMs, toMs)}`
 }
+
+const heldBetween = (sql: Sql, fromMs: number, toMs: number) => sql`
+  valid_from < ${toMs} and (valid_until is null or valid_until > ${fromMs})
+    and (schedule->>'kind' <> 'once' or (schedule->>'ends_ms')::float8 > ${fromMs}::float8)`
 
 /**
  * The customer's maintenance has changed. Incidents that it holds are due now, and are held again if it goes

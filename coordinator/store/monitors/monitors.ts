@@ -28,7 +28,7 @@ import { readUnanswered } from '../incidents/unanswered.ts'
 import { routesOfMonitors } from './mail-routes.ts'
 import { readMaintained, windowsOfMonitors } from './maintenance.ts'
 import { findWorstFirst, type MonitorFilter, matches, type WorstPlace } from './monitor-search.ts'
-import type { MonitorKey, Pause } from './pauses.ts'
+import { endPause, type MonitorKey, type Pause } from './pauses.ts'
 import { newestTrips, type StoredStep, stepsOfPolicies, stepsOfTeam } from './promises.ts'
 import { deleteSurvey, insertSurvey } from './surveys.ts'
 import { leaveTarget } from './targets.ts'
@@ -395,10 +395,14 @@ export async function deleteMonitor(sql: Sql, customerId: string, id: string): P
   await deleteSurvey(sql, { customer_id: customerId, monitor_id: id })
   await unlinkDomain(sql, id)
   await closeFindings(sql, { customer_id: customerId, monitor_id: id }, 'monitor_deleted')
-  await sql`delete from monitor_states where customer_id = ${customerId} and monitor_id = ${id}`
+  // A report still covers its past, and needs to know its last pause and its first passed test.
+  await endPause(sql, { customer_id: customerId, id })
   await sql`
+    with state as (
+      delete from monitor_states where customer_id = ${customerId} and monitor_id = ${id}
+      returning watched_since)
     update monitors set deleted_at = now(), assign_at = now(), generation = generation + 1,
-      team_policy_id = null, pause = null, resume_at = null
+      team_policy_id = null, was_watched_since = (select watched_since from state)
     where customer_id = ${customerId} and id = ${id}`
 }
 

@@ -2,6 +2,7 @@
 
 import type { Span } from '../../core/spans.ts'
 import type { Sql } from '../db/connection.ts'
+import { eachMonitor } from '../db/listing.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
 import { closeFindings } from '../findings/findings.ts'
 
@@ -48,7 +49,8 @@ export async function claimDuePause(sql: Sql, turns?: Turns): Promise<MonitorKey
   return due
 }
 
-export const pausesSince = (sql: Sql, { customer_id, id }: MonitorKey, fromMs: number): Promise<Span[]> =>
-  sql<Span[]>`
-    select start_at as start_ms, end_at as end_ms from pauses
-    where customer_id = ${customer_id} and monitor_id = ${id} and end_at > ${fromMs}`
+export const pausesSince = (sql: Sql, monitors: readonly MonitorKey[], fromMs: number) =>
+  sql<(Span & { monitor_id: string })[]>`
+    select monitor_id, start_at as start_ms, end_at as end_ms
+    from ${eachMonitor(sql, monitors)} join pauses p on (p.customer_id, p.monitor_id) = (m.customer_id, m.id)
+    where end_at > ${fromMs}`

@@ -3,11 +3,12 @@
  * apart.
  */
 
-import type { Span } from '../../core/spans.ts'
 import type { Sql } from '../db/connection.ts'
+import { eachMonitor } from '../db/listing.ts'
 import { closeFindings } from '../findings/findings.ts'
 import { forgetJunk } from './junk-returns.ts'
 import { forgetRoutes } from './mail-routes.ts'
+import type { MonitorKey } from './pauses.ts'
 
 type Named = { customer_id: string; monitor_id: string }
 
@@ -37,11 +38,12 @@ export async function endPending(sql: Sql, customerId: string, monitorId: string
     where customer_id = ${customerId} and monitor_id = ${monitorId} and end_at is null`
 }
 
-/** The times when the monitor was pending again after a change of its target, oldest first. */
-export async function pendingAgain(sql: Sql, customerId: string, monitorId: string): Promise<Span[]> {
-  const rows = await sql<{ start_ms: number; end_ms: number | null }[]>`
-    select start_at as start_ms, end_at as end_ms from pending_spans
-    where customer_id = ${customerId} and monitor_id = ${monitorId}
+/** The times when the monitors were pending again after a change of their target, oldest first. */
+export async function pendingAgain(sql: Sql, monitors: readonly MonitorKey[]) {
+  const rows = await sql<{ monitor_id: string; start_ms: number; end_ms: number | null }[]>`
+    select monitor_id, start_at as start_ms, end_at as end_ms
+    from ${eachMonitor(sql, monitors)}
+    join pending_spans p on (p.customer_id, p.monitor_id) = (m.customer_id, m.id)
     order by start_at`
-  return rows.map(({ start_ms, end_ms }) => ({ start_ms, end_ms: end_ms ?? Number.POSITIVE_INFINITY }))
+  return rows.map((row) => ({ ...row, end_ms: row.end_ms ?? Number.POSITIVE_INFINITY }))
 }

@@ -15,7 +15,7 @@ import { openDatabase } from '../../../coordinator/store/db/database.ts'
 import { tidyUp } from '../../../coordinator/store/db/housekeeping.ts'
 import { migrationsFolder } from '../../../coordinator/store/db/migrate.ts'
 import { readCoverage } from '../../../coordinator/store/history/coverage.ts'
-import { readHistograms } from '../../../coordinator/store/history/histograms.ts'
+import { readHistograms, samplesOf } from '../../../coordinator/store/history/histograms.ts'
 import { defaultRetentionDays } from '../../../coordinator/store/history/result-weeks.ts'
 import { emptyDatabase, freshDatabase, type TestDatabase } from '../../support/database.ts'
 import { uuidOf } from '../../support/plans.ts'
@@ -94,7 +94,7 @@ test('the old table is attached as it is, a wrong clock has its place, and no te
 test('its results are in the charts before any roll-up is made', async () => {
   const period = { start_ms: daysAgo(365), end_ms: daysAgo(0) }
   const rows = await readHistograms(upgraded.database.system, { id, customer_id: id }, period, dayMs)
-  expect(figuresOf(rows.flatMap((row) => Object.values(row.histograms)))).toMatchObject({
+  expect(figuresOf(samplesOf(rows))).toMatchObject({
     tests: 3,
     failed: 1,
   })
@@ -112,7 +112,7 @@ test('its results are rolled up, and again after one that comes late', async () 
 
 test('its monitor was changed at some time, so the interval of today makes no gap between them', async () => {
   const period = { start_ms: daysAgo(2), end_ms: daysAgo(1) }
-  const { covered } = await readCoverage(upgraded.database.system, { id, customer_id: id }, period)
+  const { covered } = await readCoverage(upgraded.database.system, [{ id, customer_id: id }], period)
   expect(within(covered, period)).toEqual([period])
 })
 
@@ -168,7 +168,7 @@ test('the time that those tests covered outlasts them, also in a restore', async
     target.admin.begin(async (to) => loadSnapshot(to, await openSnapshot(from))),
   )
   const day = { start_ms: daysAgo(100), end_ms: daysAgo(99) }
-  const { covered } = await readCoverage(target.admin, { id, customer_id: id }, day)
+  const { covered } = await readCoverage(target.admin, [{ id, customer_id: id }], day)
   await target.drop()
   expect(within(covered, day)).toEqual(
     [0, 5 * hourMs].map((ms) => ({ start_ms: day.start_ms + ms, end_ms: day.start_ms + ms + 70_000 })),

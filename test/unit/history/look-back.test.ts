@@ -5,14 +5,27 @@ import { stepsPerDoubling } from '../../../coordinator/core/history.ts'
 import { figuresOf } from '../../../coordinator/core/percentiles.ts'
 import { merged, type Span, without } from '../../../coordinator/core/spans.ts'
 
+const sampleOf = (ms: number) => ({
+  histogram: { [`ok ${Math.round(stepsPerDoubling * Math.log2(ms + 1))}`]: 1 },
+  slowest_ms: ms,
+})
+
+test.each([true, false])('no percentile exceeds the slowest test (recorded: %s)', (isRecorded) => {
+  fc.assert(
+    fc.property(fc.array(fc.double({ min: 0, max: 600_000, noNaN: true }), { minLength: 1 }), (times) => {
+      const samples = times.map((ms) => ({ ...sampleOf(ms), ...(!isRecorded && { slowest_ms: null }) }))
+      expect(figuresOf(samples).p99_ms).toBeLessThanOrEqual(Math.max(...times))
+    }),
+    { examples: [[[295]]] },
+  )
+})
+
 test('a percentile of histograms is within 4.5 % of that of the times', () => {
   fc.assert(
     fc.property(
       fc.array(fc.integer({ min: 100, max: 600_000 }), { minLength: 1, size: 'large' }),
       (times) => {
-        const figures = figuresOf(
-          times.map((ms) => ({ [`ok ${Math.round(stepsPerDoubling * Math.log2(ms + 1))}`]: 1 })),
-        )
+        const figures = figuresOf(times.map(sampleOf))
         for (const percent of [50, 95, 99] as const) {
           const exact = times.toSorted((a, b) => a - b)[Math.ceil((times.length * percent) / 100) - 1]
           expect(Math.abs(Number(figures[`p${percent}_ms`]) / Number(exact) - 1)).toBeLessThan(0.045)
@@ -23,7 +36,9 @@ test('a percentile of histograms is within 4.5 % of that of the times', () => {
 })
 
 test('a test without a vote has not failed, and one that failed has no time', () => {
-  expect(figuresOf([{ blocked: 1, not_run: 1, 'echo 80': 1 }])).toMatchObject({
+  expect(
+    figuresOf([{ histogram: { blocked: 1, not_run: 1, 'echo 80': 1 }, slowest_ms: null }]),
+  ).toMatchObject({
     tests: 3,
     failed: 1,
     p50_ms: null,

@@ -1,0 +1,70 @@
+/** What is known of a period beside its tests, for any number of monitors in the same few statements. */
+import { type Past, resultWaitMs, untestedSpans } from '../../core/gaps.ts'
+import { maintenanceSpans } from '../../core/maintenance.ts'
+import { merged, type Span } from '../../core/spans.ts'
+import type { Sql } from '../db/connection.ts'
+import { eachMonitor } from '../db/listing.ts'
+import { windowVersions } from '../monitors/maintenance.ts'
+import { type MonitorKey, type Pause, pausesSince } from '../monitors/pauses.ts'
+import { pendingAgain } from '../monitors/targets.ts'
+import { readCoverage } from './coverage.ts'
+import { incidentsBetween, incidentsMax } from './outages.ts'
+
+type Present = MonitorKey & {
+  timeout_s: number
+  pause: Pause | null
+  watched_since_ms: number | null
+  now_ms: number
+}
+
+/** By monitor id. `period` must not reach into the future. */
+export async function readPasts(
+  sql: Sql,
+  keys: readonly MonitorKey[],
+  period: Span,
+): Promise<Map<string, Past>> {
+  const { start_ms, end_ms } = period
+  const monitors = await sql<Present[]>`
+    select m.customer_id, m.id, own.timeout_s, own.pause, clock_timestamp() as now_ms,
+      coalesce(s.watched_since, own.was_watched_since) as watched_since_ms
+    from ${eachMonitor(sql, keys)} join monitors own using (customer_id, id)
+    left join monitor_states s on (s.customer_id, s.monitor_id) = (m.customer_id, m.id)`
+  if (monitors.length === 0) return new Map()
+  const waitMs = Math.max(...monitors.map(resultWaitMs))
+  const { covered, exact_since_ms } = await readCoverage(sql, monitors, { start_ms, end_ms: end_ms + waitMs })
+  const coveredOf = byMonitor(covered)
+  const incidentsOf = byMonitor(await incidentsBetween(sql, monitors, period))
+  const pendingOf = byMonitor(await pendingAgain(sql, monitors))
+  const pausesOf = byMonitor(await pausesSince(sql, monitors, start_ms))
+  const maintenanceOf = await readMaintenance(sql, monitors, period)
+  const pastOf = (monitor: Present): Past => ({
+    incidents: incidentsOf(monitor),
+    untested: untestedSpans(period, coveredOf(monitor), monitor),
+    exact_since_ms,
+    watched_since_ms: monitor.watched_since_ms,
+    maintenance: maintenanceOf(monitor),
+    pending_again: pendingOf(monitor),
+    paused: merged([...pausesOf(monitor), { start_ms: monitor.pause?.since_ms ?? end_ms, end_ms }]),
+  })
+  return new Map(monitors.map((monitor) => [monitor.id, pastOf(monitor)]))
+}
+
+/** Its oldest incidents were not read, so its uptime would be too high. */
+export const isCutOff = (past: Past): boolean => past.incidents.length >= incidentsMax
+
+function byMonitor<Row extends { monitor_id: string }>(rows: readonly Row[]): (monitor: MonitorKey) => Row[] {
+  const groups = Map.groupBy(rows, ({ monitor_id }) => monitor_id)
+  return ({ id }) => groups.get(id) ?? []
+}
+
+async function readMaintenance(sql: Sql, monitors: readonly MonitorKey[], period: Span) {
+  const customerIds = [...new Set(monitors.map(({ customer_id }) => customer_id))]
+  const versions = await windowVersions(sql, customerIds, period.start_ms, period.end_ms)
+  const windows = versions.map((window) => ({ ...window, spans: maintenanceSpans([window], period) }))
+  return ({ customer_id, id }: MonitorKey): Span[] =>
+    merged(
+      windows
+        .filter((window) => window.customer_id === customer_id && (window.monitor_ids?.includes(id) ?? true))
+        .flatMap(({ spans }) => spans),
+    )
+}
