@@ -10,7 +10,7 @@ import type { MonitorList } from '../state/monitors.ts'
 import { showsCustomers } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 import { useUptimes } from '../state/uptimes.ts'
-import { percent } from '../words/availability.ts'
+import { percent } from '../../core/uptime-words.ts'
 import { targetName } from '../words/kinds.ts'
 import { maintenanceMark } from '../words/maintenance.ts'
 import { amount } from '../words/numbers.ts'
@@ -126,7 +126,7 @@ function Cells({ monitor, uptime, withCustomer }: CellProps) {
         {unpaged !== null && <Mark mark={{ ...unpaged, word: 'No alerts', meaning: unpaged.word }} />}
       </td>
       <td class="of-uptime num">
-        {uptime === undefined ? '…' : uptime === null ? '–' : percent(uptime, uptime)}
+        {uptime === undefined ? '…' : uptime === null ? '–' : percent(uptime)}
       </td>
       <td class="of-latency num">{latency === null ? '–' : measured(latency)}</td>
     </>

@@ -1,5 +1,6 @@
 /** Availability as one line: an interval, because an outage begins and ends between two tests. */
 import { formatDuration, hourMs, minuteMs } from '../../../common/durations.ts'
+import { percent } from '../../core/uptime-words.ts'
 import type { Availability, Outage } from '../api/resources.ts'
 import { howLong, moment, timeOf } from './time.ts'
 
@@ -60,15 +61,6 @@ function leftOutWords({
     .filter(([s]) => s * 1000 >= minuteMs)
     .map(([s, what]) => `${formatDuration(s * 1000)} ${what}`)
   return told.length === 0 ? null : `excluding ${told.join(' and ')}`
-}
-
-/** Always rounded down, so that no outage vanishes in `100 %`. */
-export function percent(min: number, max: number): string {
-  const [low, high] = [min, max].map((share) => {
-    const hundredths = Math.floor(share * 10_000 + 1e-9)
-    return hundredths === 10_000 ? '100' : (hundredths / 100).toFixed(2)
-  })
-  return low === high ? `${low}\u00a0%` : `${low}–${high}\u00a0%`
 }
 
 /** `Began between 03:00 UTC and 03:02 UTC, ended between 03:40 UTC and 03:42 UTC`. */

@@ -1,0 +1,8 @@
+/** Always rounded down, so that no outage vanishes in `100 %`. */
+export function percent(min: number, max = min): string {
+  const [low, high] = [min, max].map((share) => {
+    const hundredths = Math.floor(share * 10_000 + 1e-9)
+    return hundredths === 10_000 ? '100' : (hundredths / 100).toFixed(2)
+  })
+  return low === high ? `${low}\u00a0%` : `${low}–${high}\u00a0%`
+}
