@@ -3,7 +3,8 @@
  *
  *   node test/system/main.ts [--keep] [part of the name of a case file …]
  *
- * A failed run, or one with --keep, leaves its logs and mailboxes behind and prints where they are.
+ * Without names, all cases run, in two labs at once. A failed run, or one with --keep, leaves its logs and
+ * mailboxes behind and prints where they are.
  */
 import { globSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -15,6 +16,7 @@ import { install } from './lab/install.ts'
 import { kannelPackages } from './lab/kannel.ts'
 import { directoryOf, Lab, removeLeftovers, removeRun } from './lab/lab.ts'
 import { smsdPackages } from './lab/smsd.ts'
+import { runInTwoLabs } from './two-labs.ts'
 
 const caseTimeoutMs = 15 * 60_000
 
@@ -28,6 +30,7 @@ const files =
 
 install([...kannelPackages, ...smsdPackages, ...files.flatMap((file) => casePackages[basename(file)] ?? [])])
 removeLeftovers()
+if (chosen.length === 0) process.exit(await runInTwoLabs(files, keep ? ['--keep'] : []))
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   process.on(signal, () => end(1, `stopped by ${signal}`))
 await startLab()
