@@ -31,6 +31,7 @@ import { startImportWorker } from './manage/imports/worker.ts'
 import { createSignInLink } from './manage/sign-in-links.ts'
 import { createMetrics } from './metrics.ts'
 import type { Stop } from './repeat.ts'
+import { startReportWorker } from './reports/worker.ts'
 import { type ReadSecretKeys, secretKeysFrom } from './secret-keys.ts'
 import { GatewayReach } from './self-monitoring/gateway-reach.ts'
 import { startWatchdog } from './self-monitoring/watchdog.ts'
@@ -186,7 +187,7 @@ async function startOnce(options: CoordinatorOptions, settings: InstallationSett
       secretKeys,
       retentionDays: config.retentionDays,
     })
-    stops.push(workers.stop, startImportWorker(managing).stop)
+    stops.push(workers.stop, startImportWorker(managing).stop, startReportWorker(context).stop)
     const builtIn = options.oneHost && new BuiltInProbe(options.oneHost.probe, managing)
     await serve(context, { config, keys, secretKeys, settings, publicUrl, builtIn }, stops)
     if (builtIn) stops.push(builtIn.start())

@@ -27,6 +27,7 @@ const tags = {
   findings: 'Warnings: problems that need attention but are not outages',
   domains: 'Deliverability checks of the mail domains that monitors send to',
   pages: 'Alerts and other notifications sent by SMS',
+  reports: 'Monthly reports for customers, and usage for billing',
   schedules: 'Who is on call when',
   imports: 'Customers and monitors from a spreadsheet',
   config: 'The configuration as a whole: export and apply',

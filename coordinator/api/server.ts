@@ -61,6 +61,7 @@ import { registerAvailability } from './history/availability.ts'
 import { registerHistory } from './history/history.ts'
 import { registerLegs } from './history/legs.ts'
 import { registerMonitorMetrics } from './history/monitor-metrics.ts'
+import { registerReports } from './history/reports.ts'
 import { registerResults } from './history/results.ts'
 import { registerIncidentGroups } from './incidents/groups.ts'
 import { registerIncidents } from './incidents/incidents.ts'
@@ -184,6 +185,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerAvailability(app, context)
   registerHistory(app, context)
   registerLegs(app, context)
+  registerReports(app, context)
   registerResponder(app, context)
   registerIncidents(app, context)
   registerIncidentGroups(app, context)

@@ -35,10 +35,16 @@ export async function sendTo(destination: Destination, parcel: Parcel, way: Way)
   const sent = await channel
     .send(destination, parcel, way)
     .catch((error: unknown): Sent => ({ outcome: 'unknown', said: errorMessage(error) }))
-  const said = hideSecrets(sent.said, channel, destination, parcel, way.outlets).slice(0, saidLengthMax)
   const providerId = sent.providerId && storableText(sent.providerId.slice(0, 200))
-  return { ...sent, providerId, said: storableText(printable(said).trim()) }
+  return {
+    ...sent,
+    providerId,
+    said: fitToStore(hideSecrets(sent.said, channel, destination, parcel, way.outlets)),
+  }
 }
+
+export const fitToStore = (said: string): string =>
+  storableText(printable(said.slice(0, saidLengthMax)).trim())
 
 /** For what is sent without the outbox, and belongs to no incident. */
 export const parcelOfOwn = (

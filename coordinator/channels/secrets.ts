@@ -8,7 +8,7 @@ export function hideSecrets(
   text: string,
   { fields }: ChannelForm,
   destination: Destination,
-  { link, receiptUrl }: Parcel,
+  { link, receiptUrl }: Pick<Parcel, 'link' | 'receiptUrl'>,
   { smtp, voice }: Outlets,
 ): string {
   const own = Object.entries(fields).flatMap(([name, { secret }]) =>

@@ -1,6 +1,18 @@
 import { Type } from 'typebox'
 import { paidChannels } from '../core/alerts/channels.ts'
 import { field, Id, LevelName, Mode, oneOf, partial, query, Seconds, TeamPolicyId, Time } from './schemas.ts'
+import { readPercent } from './typed-numbers.ts'
+
+const Percent = Type.Refine(
+  Type.Number({
+    exclusiveMinimum: 0,
+    maximum: 100,
+    expects: 'a percentage up to 100 with at most two decimals',
+    examples: [99.5],
+    read: readPercent,
+  }),
+  (percent) => Number(percent.toFixed(2)) === percent,
+)
 
 const settings = {
   name: field(LevelName, 'The name of the service level, used to assign it to customers'),
@@ -37,6 +49,9 @@ const settings = {
     description:
       'The maximum number of monitors per customer, including paused ones; null or left out for no limit',
   }),
+  uptime_target_percent: Type.Union([Percent, Type.Null()], {
+    description: 'The uptime that reports compare with, in percent; null or left out for no target',
+  }),
   team_policy_id: TeamPolicyId(
     "The policy of the operator's team for the monitors of these customers; null or left out for none",
   ),
@@ -44,6 +59,7 @@ const settings = {
 export const NewServiceLevel = query({
   ...settings,
   monitors_max: Type.Optional(settings.monitors_max),
+  uptime_target_percent: Type.Optional(settings.uptime_target_percent),
   team_policy_id: Type.Optional(settings.team_policy_id),
 })
 export const ServiceLevelChange = partial(settings)

@@ -33,3 +33,9 @@ export function readAsn(typed: string): number | string {
   const digits = /^asn? ?(\d{1,10})$/.exec(plain(typed))?.[1]
   return digits === undefined ? typed : Number(digits)
 }
+
+/** `99.9`, `99,9` or `99.9 %`. */
+export function readPercent(typed: string): number | string {
+  const digits = /^(\d+(?:[.,]\d+)?) ?%?$/.exec(plain(typed))?.[1]
+  return digits === undefined ? typed : Number(digits.replace(',', '.'))
+}

@@ -1,8 +1,9 @@
-/** Always rounded down, so that no outage vanishes in `100 %`. */
+/** Of a percent. Always rounded down, so that no outage vanishes in `100 %`. */
+export const hundredthsOf = (share: number): number => Math.floor(share * 10_000 + 1e-9)
+
 export function percent(min: number, max = min): string {
-  const [low, high] = [min, max].map((share) => {
-    const hundredths = Math.floor(share * 10_000 + 1e-9)
-    return hundredths === 10_000 ? '100' : (hundredths / 100).toFixed(2)
-  })
+  const [low, high] = [min, max]
+    .map(hundredthsOf)
+    .map((hundredths) => (hundredths === 10_000 ? '100' : (hundredths / 100).toFixed(2)))
   return low === high ? `${low}\u00a0%` : `${low}–${high}\u00a0%`
 }

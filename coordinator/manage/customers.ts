@@ -24,9 +24,9 @@ export async function createCustomer(
   input: Static<typeof NewCustomer>,
 ): Promise<CustomerRow> {
   const level = await levelNamed(tx.sql, input.service_level)
-  const { name, country = null } = input
+  const { service_level: _, ...own } = input
   const id = uuidv7(tx.runtime)
-  const row = await insertCustomer(tx.sql, { id, name, service_level_id: level.id, country })
+  const row = await insertCustomer(tx.sql, { id, ...own, service_level_id: level.id })
   await audit(tx, actor, 'customer.create', { id, customer_id: id }, { ...input, service_level: level.name })
   return row
 }

@@ -30,6 +30,7 @@ import { IncidentDetail } from './views/incident-detail.tsx'
 import { IncidentList } from './views/incident-list.tsx'
 import { MonitorDetail } from './views/monitor-detail.tsx'
 import { Overview } from './views/overview.tsx'
+import { ReportsPage } from './views/reports.tsx'
 import { WarningList } from './views/warning-list.tsx'
 
 const everybody = () => true
@@ -65,6 +66,7 @@ const tabsFor = (hasOneCustomer: boolean) =>
       { path: 'incidents', title: 'Incidents', isFor: everybody, View: IncidentList },
       { path: 'warnings', title: 'Warnings', isFor: everybody, View: WarningList },
     ],
+    Reports: [{ path: 'reports', title: 'Reports', isFor: everybody, View: ReportsPage }],
     Alerting: [
       ofCollection(contacts, everybody),
       ofCollection(schedules, everybody),

@@ -11,6 +11,7 @@ import { benchIngest } from './ingest.ts'
 import { benchOrders } from './orders.ts'
 import { benchProbeCpu } from './probe-cpu.ts'
 import { print, type Row } from './report.ts'
+import { benchReport } from './report-time.ts'
 import { benchResponderCpu } from './responder-cpu.ts'
 import { benchServeMemory } from './serve-memory.ts'
 import { serviceBenches } from './services.ts'
@@ -23,6 +24,7 @@ const benches: Record<string, Bench> = {
   'responder-cpu': benchResponderCpu,
   orders: benchOrders,
   apply: benchApply,
+  report: benchReport,
   growth: benchGrowth,
   'probe-connection-memory': benchConnectionMemory,
   'serve-memory': benchServeMemory,

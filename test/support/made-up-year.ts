@@ -18,9 +18,12 @@ const addRollups = (sql: Sql, period: 'day' | 'hour', count: number, testsEach: 
       date_trunc(${period}, rolled_up_until - n * ${`1 ${period}`}::interval, 'UTC') at),
   bins as (select at, id, bin, count(*) from tests group by 1, 2, 3),
   by_probe as (select at, id, jsonb_object_agg(bin, count) as histogram from bins group by 1, 2),
-  made as materialized (select at, jsonb_object_agg(id, histogram) as histograms from by_probe group by 1)
-  insert into rollups (customer_id, monitor_id, period, start_at, histograms)
-  select m.customer_id, m.id, ${period}, at, histograms
+  made as materialized (
+    select at, jsonb_object_agg(id, histogram) as histograms, jsonb_object_agg(id, 9876.5) as slowest
+    from by_probe group by 1)
+  insert into rollups (customer_id, monitor_id, period, start_at, histograms, slowest, covered)
+  select m.customer_id, m.id, ${period}, at, histograms, slowest,
+    tstzmultirange(tstzrange(at, at + ${`1 ${period}`}::interval + interval '20 minutes'))
   -- Period by period, as they are written: the rows of one monitor lie far apart.
   from made cross join lateral (select customer_id, id from monitors where at is not null offset 0) m
   on conflict do nothing`

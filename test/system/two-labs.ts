@@ -1,4 +1,4 @@
-/** The cases mostly wait for mail and timers, so two labs side by side take little more than half the time. */
+/** The cases mostly wait for mail and timers, so two labs at once take little more than half the time. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { basename, join } from 'node:path'

@@ -1,6 +1,7 @@
 /** From a request to a desired configuration. Each entry is checked by itself, to find all faults. */
 import { MailscoutError } from '../../../common/errors.ts'
 import { entrySchemas } from '../../contract/config.ts'
+import { NewCustomer } from '../../contract/customers.ts'
 import { unheardOf } from '../../contract/expectation.ts'
 import {
   type Desired,
@@ -23,7 +24,7 @@ const checkers = Object.fromEntries(
 ) as Record<List, ReturnType<typeof partChecker<Fields>>>
 
 const sections = ['service_levels', 'team', 'customers']
-const customerFields = ['name', 'id', 'service_level', 'country']
+const customerFields = ['id', ...Object.keys(NewCustomer.properties)]
 /** A request with thousands of unknown fields is not answered with thousands of faults. */
 const unknownMax = 20
 

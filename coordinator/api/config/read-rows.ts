@@ -9,7 +9,13 @@ import { query } from '../../contract/schemas.ts'
 import { Target } from '../../contract/target.ts'
 import { nameKey } from '../../core/config/entries.ts'
 import type { Cells } from '../../core/imports/columns.ts'
-import { noOutcome, type RowMonitor, type RowRequest, serviceTypes } from '../../core/imports/rows.ts'
+import {
+  customerSettings,
+  noOutcome,
+  type RowMonitor,
+  type RowRequest,
+  serviceTypes,
+} from '../../core/imports/rows.ts'
 import { inUnicode } from '../../core/international-domains.ts'
 import { countries } from '../../core/sms/phone-numbers.ts'
 import type { ImportRow } from '../../store/config/imports.ts'
@@ -71,15 +77,16 @@ const countryCodes = new Map<string, string>([
 
 /** The rows of a customer share one object, so that it does not matter which of them gives a setting. */
 function readCustomer(cells: Cells, earlier: Map<string, RowRequest['customer']>): RowRequest['customer'] {
-  const { customer: name = '', service_level, country } = cells
+  const { customer: name = '', service_level, country, time_zone } = cells
   const given = {
     name,
     ...(service_level && { service_level }),
     ...(country && { country: countryCodes.get(nameKey(country)) ?? country }),
+    ...(time_zone && { time_zone }),
   }
   const customer = valid(checkCustomer(given), { name: 'customer' })
   const shared = earlier.get(nameKey(name)) ?? customer
-  for (const setting of ['service_level', 'country'] as const)
+  for (const setting of customerSettings)
     if (shared[setting] && customer[setting] && nameKey(shared[setting]) !== nameKey(customer[setting]))
       throw new RowFault(
         `The ${setting.replace('_', ' ')} differs from ${shared[setting]} in the customer's earlier row.`,

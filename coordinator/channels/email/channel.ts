@@ -1,5 +1,5 @@
 /** E-mail, through the operator's SMTP account. */
-import { createTransport } from 'nodemailer'
+import { createTransport, type SendMailOptions } from 'nodemailer'
 import { errorMessage } from '../../../common/errors.ts'
 import { isMailAddress } from '../../../common/mail/headers.ts'
 import { mailboxFault, readMailbox } from '../../../common/typed.ts'
@@ -29,21 +29,27 @@ export const email: Channel = {
       read: readAddress,
     },
   },
-  async send({ address }, parcel, { outlets: { smtp } }) {
-    if (smtp === null) return { outcome: 'unavailable', said: 'the operator has not set up an SMTP account' }
-    let isSent = false
-    const transport = transportFor(smtp, () => {
-      isSent = true
-    })
-    try {
-      const { response, messageId } = await transport.sendMail(mailOf(smtp.from, address, parcel))
-      return { outcome: 'accepted', said: response, providerId: messageId }
-    } catch (error) {
-      return failureOf(error, isSent)
-    } finally {
-      transport.close()
-    }
-  },
+  send: async ({ address }, parcel, { outlets: { smtp } }) =>
+    smtp === null ? noAccount : await sendMail(smtp, mailOf(smtp.from, address, parcel)),
+}
+
+export const noAccount: Sent = { outcome: 'unavailable', said: 'the operator has not set up an SMTP account' }
+
+export async function sendMail(smtp: SmtpAccount, mail: SendMailOptions): Promise<Sent> {
+  let isSent = false
+  const transport = transportFor(smtp, () => {
+    isSent = true
+  })
+  try {
+    const { response, messageId, rejected } = await transport.sendMail(mail)
+    const said =
+      rejected.length === 0 ? response : `rejected for ${rejected.join(', ')}; otherwise ${response}`
+    return { outcome: 'accepted', said, providerId: messageId }
+  } catch (error) {
+    return failureOf(error, isSent)
+  } finally {
+    transport.close()
+  }
 }
 
 const transportFor = ({ host, port, tls, user, password }: SmtpAccount, onData: () => void) =>

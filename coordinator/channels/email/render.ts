@@ -2,18 +2,22 @@ import { domainOf } from '../../../common/mail/headers.ts'
 import { detailLines } from '../../core/alerts/message.ts'
 import type { Parcel } from '../channel.ts'
 
+/** No out-of-office replies. */
+export const automaticHeaders = { 'Auto-Submitted': 'auto-generated', 'X-Auto-Response-Suppress': 'All' }
+
+/** For a header: a mail program would decode `=?utf-8?…?=` in a name. */
+export const literal = (text: string): string => text.replaceAll('=?', '=\u200b?')
+
 export function mailOf(from: string, to: string, { id, alert, message, incident, link }: Parcel) {
   const thread = 'finding_id' in alert ? alert.finding_id : incident?.id
   const messageId = (name: string) => `<${name}@${domainOf(from)}>`
   return {
     from: { name: 'Mailscout', address: from },
     to: { name: '', address: to },
-    // A mail program would decode `=?utf-8?…?=` in a monitor's name.
-    subject: message.title.replaceAll('=?', '=\u200b?'),
+    subject: literal(message.title),
     text: `${message.title}\n\n${detailLines(message)}\n${link === null ? '' : `\nAcknowledge: ${link}\n`}`,
     messageId: messageId(id),
     ...(thread === undefined ? {} : { references: messageId(thread) }),
-    // No out-of-office replies.
-    headers: { 'Auto-Submitted': 'auto-generated', 'X-Auto-Response-Suppress': 'All' },
+    headers: automaticHeaders,
   }
 }

@@ -9,6 +9,7 @@ const headings = {
   port: ['port'],
   types: ['types', 'type', 'monitor types', 'monitor type', 'monitors'],
   country: ['country', 'country code'],
+  time_zone: ['time zone'],
   contact: ['contact', 'contact name'],
   contact_email: ['contact email', 'contact mail', 'contact address'],
   contact_phone: ['contact phone', 'contact mobile', 'contact sms'],

@@ -19,8 +19,10 @@ export type ServiceType = (typeof serviceTypes)[number]
 
 export type RowMonitor = { name: string; kind: Kind; target: object }
 
+export const customerSettings = ['service_level', 'country', 'time_zone'] as const
+
 export type RowRequest = {
-  customer: { name: string; service_level?: string; country?: string }
+  customer: { name: string } & Partial<Record<(typeof customerSettings)[number], string>>
   contact?: { name: string; methods: { kind: 'sms' | 'email'; address: string }[] }
   monitors: RowMonitor[]
   /** No `types`: whatever is recommended. */

@@ -31,7 +31,7 @@ export type Surroundings = {
 export type Comparison = { fields: Fields; differences: Difference[] }
 
 export const defaults: Partial<Record<List, Fields>> = {
-  service_levels: { monitors_max: null, team_policy_id: null },
+  service_levels: { monitors_max: null, uptime_target_percent: null, team_policy_id: null },
   schedules: { hours: null, overrides: [] },
   escalation_policies: {
     repeat: 0,

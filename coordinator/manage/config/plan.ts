@@ -1,4 +1,5 @@
 /** From a desired and a stored configuration to the steps between them. No I/O. */
+import { isDeepStrictEqual } from 'node:util'
 import type { Difference } from '../../core/config/differences.ts'
 import { Directory } from '../../core/config/directory.ts'
 import { type Fault, type Fields, type List, nameKey, type Stored } from '../../core/config/entries.ts'
@@ -112,7 +113,7 @@ function withIds(fields: Fields, owner: string | null, directory: Directory): Fi
 
 /** A file may name a customer only to list its monitors, so what it leaves out is kept. */
 function completeCustomer(given: Fields, before: Fields | undefined, levels: Levels): Fields {
-  const fields: Fields = { country: null, ...before, ...given }
+  const fields: Fields = { country: null, time_zone: 'UTC', report_recipients: [], ...before, ...given }
   const asked = fields.service_level
   if (typeof asked !== 'string') throw fieldFault('service_level', 'is missing: a new customer needs one')
   const names = [...levels.keys()]
@@ -127,7 +128,9 @@ function withinRights(list: List, given: Fields, before: Fields | undefined): Fi
   if (list === 'monitors') return { ...given, team_policy_id: before?.team_policy_id ?? null }
   if (list !== 'customers') return given
   if (before === undefined) throw fieldFault('name', 'is not the customer that this key belongs to')
-  const changed = ['service_level', 'country'].find((name) => given[name] !== before[name])
+  const changed = ['service_level', 'country', 'time_zone', 'report_recipients'].find(
+    (name) => !isDeepStrictEqual(given[name], before[name]),
+  )
   if (changed !== undefined) throw fieldFault(changed, 'can only be changed by the operator')
   return before
 }

@@ -10,7 +10,7 @@ import {
   nouns,
   type Stored,
 } from '../../core/config/entries.ts'
-import type { RowMonitor, RowRequest } from '../../core/imports/rows.ts'
+import { customerSettings, type RowMonitor, type RowRequest } from '../../core/imports/rows.ts'
 import { goesElsewhere } from '../target-identity.ts'
 
 const nameLengthMax = 120
@@ -62,7 +62,7 @@ export function desiredOf(
       added.push(entry(`monitors.${added.length}`, { ...named, escalation_policy_id: policy?.name ?? null }))
     }
   }
-  const left_out = (['service_level', 'country'] as const)
+  const left_out = customerSettings
     .filter((name) => known && customer[name] && nameKey(customer[name]) !== nameKey(`${known.fields[name]}`))
     .map((name) => `The customer exists, so its ${name.replace('_', ' ')} is not changed.`)
   if (policy && added.length < monitors.length && alerting?.escalation_policies.length)

@@ -4,13 +4,18 @@ import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/listing.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
 
-export type CustomerRow = {
-  id: string
+type Settings = {
   name: string
-  /** The name of the level. */
-  service_level: string
   /** Where its phone numbers are dialled without a country code. */
   country: Country | null
+  time_zone: string
+  report_recipients: string[]
+}
+
+export type CustomerRow = Settings & {
+  id: string
+  /** The name of the level. */
+  service_level: string
   created_at: number
   monitors: number
   /** How many of them were paused together. */
@@ -18,7 +23,8 @@ export type CustomerRow = {
 }
 
 const columns = (sql: Sql) => sql`
-  customers.id, customers.name, customers.country, customers.created_at,
+  customers.id, customers.name, customers.country, customers.time_zone, customers.report_recipients,
+  customers.created_at,
   coalesce((select monitors from monitor_counts where customer_id = customers.id), 0) as monitors,
   (select count(*) from monitors
     where customer_id = customers.id and pause is not null and pause->>'with_customer' = 'true'
@@ -47,7 +53,7 @@ export async function findCustomer(sql: Sql, whose: Whose, id: string): Promise<
 
 export async function insertCustomer(
   sql: Sql,
-  customer: { id: string; name: string; service_level_id: string; country: Country | null },
+  customer: Partial<Settings> & { id: string; name: string; service_level_id: string },
 ): Promise<CustomerRow> {
   return only(
     await sql<CustomerRow[]>`insert into customers ${sql({ ...customer })} returning ${columns(sql)}`,
@@ -57,11 +63,13 @@ export async function insertCustomer(
 export async function updateCustomer(
   sql: Sql,
   id: string,
-  change: { name?: string; service_level_id?: string; country?: Country | null },
+  change: Partial<Settings> & { service_level_id?: string },
 ): Promise<CustomerRow | undefined> {
   if (Object.keys(change).length === 0) return findCustomer(sql, null, id)
+  // Whoever is added later must not get the reports of the months in between.
+  const stopped = change.report_recipients?.length === 0 && { report_due_at: null }
   const [row] = await sql<CustomerRow[]>`
-    update customers set ${sql({ ...change })}
+    update customers set ${sql({ ...change, ...stopped })}
     where id = ${id} and deleted_at is null
     returning ${columns(sql)}`
   return row
@@ -81,7 +89,9 @@ export async function lockCustomer(sql: Sql, id: string): Promise<void> {
 /** Ends its contract and revokes its keys. Its monitors and `deleteSetup` follow. */
 export async function deleteCustomer(sql: Sql, id: string): Promise<void> {
   await sql`update api_keys set revoked_at = now() where customer_id = ${id} and revoked_at is null`
-  await sql`update customers set deleted_at = now(), service_level_id = null where id = ${id}`
+  await sql`
+    update customers set deleted_at = now(), service_level_id = null, report_recipients = '{}'
+    where id = ${id}`
 }
 
 /** The row of a deleted monitor stays, so it must not refer to what `deleteSetup` removes. */

@@ -14,13 +14,14 @@ export type ServiceLevel = {
   sms_per_day: number
   /** How many monitors a customer may have; null: unlimited. */
   monitors_max: number | null
+  uptime_target_percent?: number | null
   team_policy_id?: string | null
 }
-export type ServiceLevelRow = ServiceLevel & { id: string; team_policy_id: string | null; created_at: number }
+export type ServiceLevelRow = Required<ServiceLevel> & { id: string; created_at: number }
 
 const columns = (sql: Sql) =>
   sql`id, name, vantages, quorum, period_min_s, mode, channels, sms_per_day, monitors_max,
-    team_policy_id, created_at`
+    uptime_target_percent, team_policy_id, created_at`
 
 export async function listServiceLevels(
   sql: Sql,

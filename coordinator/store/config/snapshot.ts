@@ -2,6 +2,7 @@
 import type { ShownDestination } from '../../channels/stored-destination.ts'
 import type { MonitorSettings } from '../../contract/monitor-settings.ts'
 import type { Schedule } from '../../core/maintenance.ts'
+import type { CustomerRow } from '../access/customers.ts'
 import type { ServiceLevel } from '../access/service-levels.ts'
 import type { EscalationPolicyRow } from '../alerts/escalation-policies.ts'
 import type { StoredSchedule } from '../alerts/schedules.ts'
@@ -21,12 +22,13 @@ export async function tryLockConfig(sql: Sql, whose: Whose): Promise<boolean> {
 }
 
 export const readLevels = (sql: Sql) => sql<(ServiceLevel & Named)[]>`
-  select id, name, vantages, quorum, period_min_s, mode, channels, sms_per_day, monitors_max, team_policy_id
+  select id, name, vantages, quorum, period_min_s, mode, channels, sms_per_day, monitors_max,
+    uptime_target_percent, team_policy_id
   from service_levels order by name`
 
 export const readCustomers = (sql: Sql, whose: Whose) =>
-  sql<(Named & { service_level: string; country: string | null })[]>`
-    select c.id, c.name, l.name as service_level, c.country
+  sql<(Named & Pick<CustomerRow, 'service_level' | 'country' | 'time_zone' | 'report_recipients'>)[]>`
+    select c.id, c.name, l.name as service_level, c.country, c.time_zone, c.report_recipients
     from customers c join service_levels l on l.id = c.service_level_id
     where ${ofCustomer(sql, whose, 'c.id')} and c.deleted_at is null order by c.name, c.id`
 

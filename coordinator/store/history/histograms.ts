@@ -1,5 +1,6 @@
 /** Reading the past of a monitor: days and hours as far as they are rolled up, and results from there on. */
 import { dayMs, hourMs } from '../../../common/durations.ts'
+import type { Sources } from '../../core/history.ts'
 import type { Histogram, Sample } from '../../core/percentiles.ts'
 import type { Span } from '../../core/spans.ts'
 import type { Sql } from '../db/connection.ts'
@@ -9,9 +10,6 @@ import { binOf, passedMs } from './rollups.ts'
 
 /** The tests of a monitor in a stretch of time, by probe. */
 export type Tested = { monitor_id: string; start_ms: number; samples: Map<string, Sample> }
-
-/** Where each stretch is read from. Results are added up in steps of `step_ms`. */
-export type Sources = { days: Span; hours: Span[]; results: Span; step_ms: number }
 
 export const rolledUpUntil = async (sql: Sql): Promise<number> =>
   only(await sql<{ until: number }[]>`select rolled_up_until as until from history`).until

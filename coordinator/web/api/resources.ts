@@ -27,6 +27,7 @@ import type * as pages from '../../contract/pages.ts'
 import type * as probeRecords from '../../contract/probe-records.ts'
 import type * as probes from '../../contract/probes.ts'
 import type * as readiness from '../../contract/readiness.ts'
+import type * as reports from '../../contract/reports.ts'
 import type * as responder from '../../contract/responder.ts'
 import type * as results from '../../contract/results.ts'
 import type * as rollout from '../../contract/rollout.ts'
@@ -51,6 +52,8 @@ export type Me = NonNullable<Entrance['me']>
 export type ApiKey = Static<typeof keys.ApiKey> & Partial<Static<typeof keys.CreatedApiKey>>
 export type AuditLine = Static<typeof audit.AuditLine>
 export type Customer = Static<typeof customers.Customer>
+export type Report = reports.Report
+export type CustomerUsage = reports.CustomerUsage
 export type ServiceLevel = Static<typeof levels.ShownServiceLevel>
 
 /** The API's type of a target has only the members that all kinds share. */

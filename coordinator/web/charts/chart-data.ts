@@ -1,7 +1,8 @@
 /** Results as the columns of a chart. Pure: no DOM, no uPlot. */
+
+import { several } from '../../core/number-words.ts'
 import type { History, Incident, Monitor, Outcome, Probe, Result } from '../api/resources.ts'
 import { resultTimeMs } from '../state/reduce.ts'
-import { several } from '../words/numbers.ts'
 import { timeOf } from '../words/time.ts'
 import { outcomeMark } from '../words/verdicts.ts'
 import type { YScale } from './ticks.ts'

@@ -15,6 +15,7 @@ const labels: Record<string, string> = {
   period_min_s: 'Minimum interval',
   sms_per_day: 'SMS per day',
   monitors_max: 'Monitor limit',
+  uptime_target_percent: 'Uptime target (%)',
   after_s: 'Delay',
   remind_after_s: 'Reminder after acknowledgement',
   channels: 'Paid channels',

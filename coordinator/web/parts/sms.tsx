@@ -1,8 +1,10 @@
 /** Notifications on any channel, and what became of them. */
+
+import { measured } from '../../core/number-words.ts'
 import type { Page } from '../api/resources.ts'
 import { incidentHref } from '../links.ts'
 import { channelName } from '../words/destinations.ts'
-import { measured, timeOf } from '../words/time.ts'
+import { timeOf } from '../words/time.ts'
 import { deliveryMark, pageMark, pageWord } from '../words/verdicts.ts'
 import { Mark } from './mark.tsx'
 import { Moment } from './time.tsx'

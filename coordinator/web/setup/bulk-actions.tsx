@@ -2,6 +2,7 @@
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { isoTime } from '../../../common/durations.ts'
+import { several } from '../../core/number-words.ts'
 import { teamId } from '../../core/team.ts'
 import { errorSentence } from '../api/problem.ts'
 import type { EscalationPolicy, Monitor } from '../api/resources.ts'
@@ -12,7 +13,6 @@ import { Select } from '../parts/select.tsx'
 import { useAction } from '../state/hooks.ts'
 import { useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
-import { several } from '../words/numbers.ts'
 import { seconds } from '../words/time.ts'
 
 type Selected = { monitors: readonly Monitor[] }

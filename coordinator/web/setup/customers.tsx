@@ -1,21 +1,25 @@
 import { useMemo } from 'preact/hooks'
 import { withoutNull } from '../../contract/expectation.ts'
+import { several } from '../../core/number-words.ts'
 import type { Customer, ServiceLevel } from '../api/resources.ts'
 import { countryOptions } from '../forms/countries.ts'
 import { Field } from '../forms/fields.tsx'
 import { useForm } from '../forms/form.tsx'
+import { ListField } from '../forms/list-field.tsx'
 import { nodeAt } from '../forms/values.ts'
 import { withQuery } from '../links.ts'
 import { Loaded, Panel } from '../parts/panel.tsx'
 import { useLoad, useSettled } from '../state/hooks.ts'
 import { useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
-import { several } from '../words/numbers.ts'
 import type { Collection } from './collection.tsx'
 import { PauseButtons } from './pause.tsx'
 import { levelWords } from './service-levels.tsx'
 
-export const blankCustomer = { service_level: 'standard' }
+export const blankCustomer = {
+  service_level: 'standard',
+  time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
+}
 
 export const customers: Collection<Customer> = {
   path: 'customers',
@@ -29,6 +33,12 @@ export const customers: Collection<Customer> = {
     <>
       <CustomerFields />
       {!isNew && <Field name="adjust_monitors" none="No" options={[{ id: 'true', name: 'Yes' }]} />}
+      <Field name="time_zone" hint="For reports and status pages" />
+      <ListField
+        name="report_recipients"
+        label="E-mail the monthly report to"
+        hint="Sent on the first day of each month, through the SMTP account in the settings"
+      />
     </>
   ),
   Summary: ({ item }) => `Service level “${item.service_level}”, ${monitorWords(item)}`,
@@ -37,6 +47,9 @@ export const customers: Collection<Customer> = {
       <div class="actions">
         <a class="button" href={withQuery('#/', { customer: item.id })}>
           Show monitors
+        </a>
+        <a class="button" href={withQuery('#/reports', { customer: item.id })}>
+          Show reports
         </a>
         {item.monitors > 0 && (
           <PauseButtons

@@ -1,4 +1,5 @@
 import { hourMs, isoTime, minuteMs } from '../../../common/durations.ts'
+import { several } from '../../core/number-words.ts'
 import type { MaintenanceWindow, Monitor } from '../api/resources.ts'
 import { Choices, Field } from '../forms/fields.tsx'
 import { useForm } from '../forms/form.tsx'
@@ -8,7 +9,6 @@ import { useNow } from '../state/hooks.ts'
 import { useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 import { dayNames, nextWords, scheduleWords } from '../words/maintenance.ts'
-import { several } from '../words/numbers.ts'
 import type { Collection, FieldsProps } from './collection.tsx'
 
 export const maintenanceWindows: Collection<MaintenanceWindow> = {

@@ -1,3 +1,4 @@
+import { several } from '../../core/number-words.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Contact, EscalationPolicy, Schedule } from '../api/resources.ts'
 import { Choices, Entries, Field } from '../forms/fields.tsx'
@@ -5,7 +6,6 @@ import { withQuery } from '../links.ts'
 import { Empty, Loaded } from '../parts/panel.tsx'
 import { optionsFrom } from '../parts/select.tsx'
 import { useAll } from '../state/lists.ts'
-import { several } from '../words/numbers.ts'
 import { warningChannelNames } from '../words/warnings.ts'
 import type { Collection, FieldsProps } from './collection.tsx'
 

@@ -1,5 +1,6 @@
 /** What the settings in a monitor's form would promise, and what the contract grants. */
 
+import { several } from '../../core/number-words.ts'
 import type { MonitorPreview } from '../api/resources.ts'
 import { useForm } from '../forms/form.tsx'
 import { choiceLabel, faultSentence } from '../forms/labels.ts'
@@ -10,7 +11,6 @@ import { SettingWarnings } from '../parts/setting-warnings.tsx'
 import { useLoad, useSettled } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
 import { volumeWords } from '../words/configuration.ts'
-import { several } from '../words/numbers.ts'
 import { seconds } from '../words/time.ts'
 import { targetQuery } from './target-query.ts'
 

@@ -1,9 +1,9 @@
 import { paidChannels } from '../../core/alerts/channels.ts'
+import { several } from '../../core/number-words.ts'
 import type { ServiceLevel } from '../api/resources.ts'
 import { Choices, Field } from '../forms/fields.tsx'
 import { channelTitle } from '../words/destinations.ts'
 import { modeNames } from '../words/kinds.ts'
-import { several } from '../words/numbers.ts'
 import { seconds } from '../words/time.ts'
 import type { Collection } from './collection.tsx'
 import { TeamPolicyField } from './team-policy-field.tsx'
@@ -31,6 +31,7 @@ export const serviceLevels: Collection<ServiceLevel> = {
       {['name', 'period_min_s', 'vantages', 'quorum', 'mode', 'sms_per_day', 'monitors_max'].map((name) => (
         <Field key={name} name={name} />
       ))}
+      <Field name="uptime_target_percent" />
       <TeamPolicyField none="None" hint="Alerts your team for all monitors of customers on this level." />
       <Choices name="channels" options={paidChannels.map((id) => ({ id, name: channelTitle(id) }))} />
     </>

@@ -1,5 +1,6 @@
 /** A period of a monitor: its percentiles by region, and its gaps. */
 import { isoTime, minuteMs } from '../../../common/durations.ts'
+import { amount, measured } from '../../core/number-words.ts'
 import type { Gap, History, Monitor } from '../api/resources.ts'
 import { HistoryChart } from '../charts/history-chart.tsx'
 import type { YScale } from '../charts/ticks.ts'
@@ -9,8 +10,7 @@ import { Moment } from '../parts/time.tsx'
 import { useLoad, useNow } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
 import { gapMarks } from '../words/history.ts'
-import { amount } from '../words/numbers.ts'
-import { howLong, measured, timeOf } from '../words/time.ts'
+import { howLong, timeOf } from '../words/time.ts'
 
 export function useHistory(monitor: Monitor, lengthS: number) {
   const { api, state } = useSession()

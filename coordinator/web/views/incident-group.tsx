@@ -1,4 +1,6 @@
 /** Open incidents at one server, which are acknowledged together. */
+
+import { amount, several } from '../../core/number-words.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Incident } from '../api/resources.ts'
 import { incidentHref } from '../links.ts'
@@ -8,7 +10,6 @@ import { useAction, useNow } from '../state/hooks.ts'
 import { acknowledgementFor } from '../state/incident-groups.ts'
 import { useSession } from '../state/session.tsx'
 import { incidentSpan } from '../words/incidents.ts'
-import { amount, several } from '../words/numbers.ts'
 import { standingMark } from '../words/verdicts.ts'
 
 export function IncidentGroup({ incidents }: { incidents: readonly Incident[] }) {

@@ -1,5 +1,6 @@
 /** How long mails took out and back, as far as two clocks can tell. Hidden until somebody asks. */
 import { useState } from 'preact/hooks'
+import { measured } from '../../core/number-words.ts'
 import { asSentence } from '../api/problem.ts'
 import type { LegsOfTest, LegsReading, Monitor } from '../api/resources.ts'
 import { StateShape } from '../parts/mark.tsx'
@@ -8,7 +9,6 @@ import { Moment } from '../parts/time.tsx'
 import { useLoad, useNow } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
 import { clockWords, intervalWords, legsExplanation } from '../words/legs.ts'
-import { measured } from '../words/time.ts'
 
 const shownMax = 12
 const renewMs = 60_000

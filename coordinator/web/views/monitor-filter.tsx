@@ -1,10 +1,10 @@
 /** How a person finds monitors: by words, or by their standing. */
 
+import { amount } from '../../core/number-words.ts'
 import type { Counts } from '../api/resources.ts'
 import { Segments } from '../parts/segments.tsx'
 import { useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
-import { amount } from '../words/numbers.ts'
 import { type Standing, standingMark } from '../words/verdicts.ts'
 
 export function MonitorSearch() {

@@ -1,6 +1,7 @@
 /** All monitors, the worst first, or those that match a search. */
 
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { amount } from '../../core/number-words.ts'
 import type { Monitor, Result } from '../api/resources.ts'
 import { monitorHref, withQuery } from '../links.ts'
 import { CustomerFilter } from '../parts/filters.tsx'
@@ -14,7 +15,6 @@ import { type MonitorList as List, pageRows, useMonitorList } from '../state/mon
 import { byCustomer, bySystem, isAsked, isTroubled, showsCustomers, troubledCount } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 import { targetName } from '../words/kinds.ts'
-import { amount } from '../words/numbers.ts'
 import { unpagedMark } from '../words/promise.ts'
 import { decisionReason } from '../words/reasons.ts'
 import { standingMark, standingOf } from '../words/verdicts.ts'

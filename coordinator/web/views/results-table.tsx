@@ -1,5 +1,6 @@
 /** The latest tests, one row each, with their stages and the server's words. */
 import { useState } from 'preact/hooks'
+import { measured, several } from '../../core/number-words.ts'
 import type { Monitor, Result, Stage } from '../api/resources.ts'
 import { Hops } from '../parts/hops.tsx'
 import { Mark } from '../parts/mark.tsx'
@@ -7,10 +8,8 @@ import { Empty, Panel, Waiting } from '../parts/panel.tsx'
 import { Moment } from '../parts/time.tsx'
 import { useSession } from '../state/session.tsx'
 import { type Kind, labels, say } from '../words/kinds.ts'
-import { several } from '../words/numbers.ts'
 import { placeBeside, placeMeaning } from '../words/places.ts'
 import { causeWord, explanation, relayNote, stageWord } from '../words/results.ts'
-import { measured } from '../words/time.ts'
 import { outcomeMark } from '../words/verdicts.ts'
 
 const rowsStep = 10

@@ -1,8 +1,8 @@
 /** A monitor's configuration in words that its owner would use. */
 import { calendarDay, dayMs } from '../../../common/durations.ts'
+import { amount, several } from '../../core/number-words.ts'
 import type { Monitor, MonitorCertificate } from '../api/resources.ts'
 import { isService, modeNames, say, targetName, tlsNote } from './kinds.ts'
-import { amount, several } from './numbers.ts'
 import { seconds, timeOf } from './time.ts'
 
 export type Fact = { term: string; value: string; note: string | null }

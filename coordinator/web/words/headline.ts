@@ -1,7 +1,8 @@
 /** The headline of the overview, the facts below it, and the title of the tab. */
+
+import { amount, several } from '../../core/number-words.ts'
 import type { Counts, Incident, Monitor, Probe } from '../api/resources.ts'
 import { untilWords } from './maintenance.ts'
-import { amount, several } from './numbers.ts'
 import { ago, howLong, moment, timeOf } from './time.ts'
 import { type Standing, standingMark, type Tone } from './verdicts.ts'
 

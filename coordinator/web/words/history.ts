@@ -1,8 +1,8 @@
 /** The past of a monitor in words, and day by day. */
 import { dayMs } from '../../../common/durations.ts'
+import { amount, measured, several } from '../../core/number-words.ts'
 import type { Figures, Gap, History } from '../api/resources.ts'
-import { amount, several } from './numbers.ts'
-import { dayOf, dayStart, howLong, measured, timeOf } from './time.ts'
+import { dayOf, dayStart, howLong, timeOf } from './time.ts'
 import type { Mark, Tone } from './verdicts.ts'
 
 export const gapMarks: Record<Gap['reason'], Mark> = {

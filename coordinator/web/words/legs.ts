@@ -1,7 +1,8 @@
 /** The server's clock and the legs in words: never a bare number, always with its error. */
 import { minuteMs, secondMs } from '../../../common/durations.ts'
+import { measured } from '../../core/number-words.ts'
 import type { Interval, LegsReading } from '../api/resources.ts'
-import { howLong, measured } from './time.ts'
+import { howLong } from './time.ts'
 
 /** `94 s ahead, ± 600 ms`; null as long as no mail has been stamped. */
 export function clockWords({ offset_ms, error_ms }: LegsReading): string | null {

@@ -2,6 +2,7 @@
  * Times as the dashboard writes them: with their distance from UTC, and short enough to compare at a glance.
  */
 import { dayMs, formatDuration, hourMs, minuteMs, secondMs } from '../../../common/durations.ts'
+import { measured } from '../../core/number-words.ts'
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec']
 const two = (amount: number): string => String(amount).padStart(2, '0')
@@ -88,15 +89,6 @@ function oneUnit(durationMs: number): string {
   if (durationMs < hourMs) return `${Math.floor(durationMs / minuteMs)} min`
   if (durationMs < 2 * dayMs) return `${Math.floor(durationMs / hourMs)} h`
   return `${Math.floor(durationMs / dayMs)} d`
-}
-
-/** A measured time with two to three digits: `840 ms`, `4.2 s`, `42 s`, `2 min 5 s`. */
-export function measured(durationMs: number | null | undefined): string {
-  if (durationMs === null || durationMs === undefined || !Number.isFinite(durationMs)) return '–'
-  if (durationMs < 10) return `${Math.max(0, durationMs).toFixed(durationMs < 1 ? 1 : 0)} ms`
-  if (durationMs < 999.5) return `${Math.round(durationMs)} ms`
-  if (durationMs < 9950) return `${(durationMs / secondMs).toFixed(1)} s`
-  return formatDuration(Math.round(durationMs / secondMs) * secondMs)
 }
 
 /** Like `measured`, but always in one unit, for a column five characters wide. */

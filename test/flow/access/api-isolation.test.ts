@@ -54,6 +54,7 @@ async function populate(name: string, code: string, probe: { id: string; region:
     discoveries: discovery.id,
     findings: finding,
     customers: id,
+    reports: id,
     contacts: contact.id,
     'escalation-policies': policy.id,
     monitors: monitor.id,
@@ -111,6 +112,7 @@ test('the same reads show each customer its own', async () => {
         collection,
       ) ||
       collection === 'imports' ||
+      url === '/v1/reports' ||
       /\/(availability|counts|history|preview|progress)$/.test(url)
     )
       continue

@@ -1,5 +1,6 @@
 /** What the dashboard says. */
 import { describe, expect, it } from 'vitest'
+import { measured } from '../../../coordinator/core/number-words.ts'
 import { asSentence, problemSentence, readProblem } from '../../../coordinator/web/api/problem.ts'
 import type { Decision, Monitor, MonitorRoute, Probe } from '../../../coordinator/web/api/resources.ts'
 import { keyFromHash, monitorHref, parseRoute } from '../../../coordinator/web/links.ts'
@@ -23,14 +24,7 @@ import { clockWords, healthWords } from '../../../coordinator/web/words/probe-he
 import { boundSentence, unpagedMark } from '../../../coordinator/web/words/promise.ts'
 import { decisionReason } from '../../../coordinator/web/words/reasons.ts'
 import { explanation } from '../../../coordinator/web/words/results.ts'
-import {
-  ago,
-  clockOffset,
-  howLong,
-  measured,
-  measuredShort,
-  moment,
-} from '../../../coordinator/web/words/time.ts'
+import { ago, clockOffset, howLong, measuredShort, moment } from '../../../coordinator/web/words/time.ts'
 import {
   decisionMark,
   humanise,

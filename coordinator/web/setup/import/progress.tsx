@@ -1,11 +1,11 @@
 /** An uploaded import: its preview, its progress and its result. It is stored, so a reload loses nothing. */
 import { useEffect } from 'preact/hooks'
 import type { Import } from '../../../contract/imports.ts'
+import { several } from '../../../core/number-words.ts'
 import { browser } from '../../browser.ts'
 import { ActionFault, Loaded, Panel } from '../../parts/panel.tsx'
 import { useAction, useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
-import { several } from '../../words/numbers.ts'
 
 type Row = Import['rows'][number]
 

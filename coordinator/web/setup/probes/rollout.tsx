@@ -1,6 +1,7 @@
 /** After a location was added: the responders to update, a test from there, and then a quorum of two. */
 import { useState } from 'preact/hooks'
 import { inUnicode } from '../../../core/international-domains.ts'
+import { several } from '../../../core/number-words.ts'
 import type { Api } from '../../api/client.ts'
 import type { Outcome, Rollout } from '../../api/resources.ts'
 import { monitorHref, settingsHref, withQuery } from '../../links.ts'
@@ -8,7 +9,6 @@ import { CopyBlock } from '../../parts/copy.tsx'
 import { ActionFault, Failure, Panel } from '../../parts/panel.tsx'
 import { useAction, useLoad, useNow } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
-import { several } from '../../words/numbers.ts'
 import { outcomeMark } from '../../words/verdicts.ts'
 
 type Step = Rollout['data'][number]

@@ -1,0 +1,113 @@
+import { Readable } from 'node:stream'
+import type { FastifyReply } from 'fastify'
+import { hourMs } from '../../../common/durations.ts'
+import { type AskedDays, CustomerUsage, Report, ReportQuery, UsageQuery } from '../../contract/reports.ts'
+import { CustomerId, field, listOf, query } from '../../contract/schemas.ts'
+import { reportLimits } from '../../core/reports/limits.ts'
+import { addMonths, countDays, type Days, dateAt, daysOfMonth, monthAt } from '../../core/reports/period.ts'
+import { periodName } from '../../core/reports/words.ts'
+import { fieldFault, found } from '../../manage/faults.ts'
+import { buildReport } from '../../reports/build.ts'
+import { csvType, reportCsv, usageCsv } from '../../reports/csv.ts'
+import { pageHeaders, renderReport } from '../../reports/page.ts'
+import { usageOf } from '../../reports/usage.ts'
+import { readBranding } from '../../store/access/branding.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Paging } from '../../store/db/listing.ts'
+import { findReportCustomer, listReportCustomers } from '../../store/reports/customers.ts'
+import { type ApiContext, type ApiServer, read } from '../context.ts'
+import { pageOf, pagingOf } from '../cursor.ts'
+import { RateLimited } from '../problem.ts'
+import { TokenBuckets } from '../rate-limit.ts'
+
+/** Per customer, as a large report takes seconds. The operator's keys have only their usual limit. */
+const customerRate = { burst: 30, perSecond: 1 / 10 }
+/** The zone whose days begin first is this far ahead of UTC. */
+const aheadMsMax = 14 * hourMs
+const csvRowsAtOnce = 200
+
+export function registerReports(app: ApiServer, context: ApiContext): void {
+  const rates = new TokenBuckets(customerRate)
+  const { system } = context.database
+
+  const ofAll = {
+    tags: ['reports'],
+    summary: 'List the uptime and usage of all customers',
+    description: "For billing. Each customer's days are those of its own time zone.",
+    querystring: UsageQuery,
+    response: { 200: listOf(CustomerUsage) },
+  }
+  app.get('/reports', { config: { needs: 'operator' }, schema: ofAll }, async ({ query }, reply) => {
+    const days = daysOf(query, 'UTC', await databaseNowMs(system))
+    if (query.format === 'csv')
+      return sendCsv(reply, `customers-${periodName(days)}`, Readable.from(usageAsCsv(system, days)))
+    return await usagePage(system, days, pagingOf(query))
+  })
+
+  const ofOne = {
+    tags: ['reports'],
+    summary: 'Show the report on a customer',
+    description: "Uptime, delivery times, incidents and maintenance in the customer's time zone.",
+    params: query({ id: field(CustomerId, 'The id of the customer') }),
+    querystring: ReportQuery,
+    response: { 200: Report },
+  }
+  app.get('/reports/:id', { config: { needs: 'read' }, schema: ofOne }, async (request, reply) => {
+    const whose = request.identity.customer_id
+    const { format, table = 'monitors' } = request.query
+    const readIts = <T>(work: (sql: Sql) => Promise<T>) => read(context, whose, work)
+    const customer = found(
+      await readIts((sql) => findReportCustomer(sql, whose, request.params.id)),
+      'customer',
+    )
+    const days = daysOf(request.query, customer.time_zone, customer.now_ms)
+    const allowed = whose === null ? null : rates.take(whose, context.runtime.monotonicMs())
+    if (allowed?.taken === false)
+      throw new RateLimited('This customer asks for too many reports', allowed.retryAfterS)
+    const report = await buildReport(readIts, customer, days)
+    if (format === 'csv') return sendCsv(reply, `${table}-${periodName(days)}`, reportCsv(report, table))
+    if (format === 'html') return send(reply, pageHeaders, renderReport(report, await readBranding(system)))
+    return report
+  })
+}
+
+/** Past the schema of the response, which describes the JSON. */
+const send = (reply: FastifyReply, headers: Record<string, string>, body: string | Readable): never =>
+  reply.headers(headers).send(body) as never
+
+const sendCsv = (reply: FastifyReply, name: string, body: string | Readable): never =>
+  send(reply, { 'content-type': csvType, 'content-disposition': `attachment; filename="${name}.csv"` }, body)
+
+function daysOf({ month, first_day, last_day }: AskedDays, timeZone: string, nowMs: number): Days {
+  if (month !== undefined && (first_day ?? last_day) !== undefined)
+    throw fieldFault('month', 'cannot be combined with first_day or last_day')
+  if (first_day === undefined && last_day !== undefined)
+    throw fieldFault('first_day', 'is required with last_day')
+  const days =
+    first_day === undefined
+      ? daysOfMonth(month ?? addMonths(monthAt(timeZone, nowMs), -1))
+      : { first_day, last_day: last_day ?? dateAt(timeZone, nowMs) }
+  const asked = month === undefined ? 'first_day' : 'month'
+  if (days.first_day > dateAt('UTC', nowMs + aheadMsMax)) throw fieldFault(asked, 'must not be in the future')
+  if (days.first_day < '2000') throw fieldFault(asked, 'must not be before the year 2000')
+  if (days.first_day > days.last_day) throw fieldFault('first_day', 'must not be after last_day')
+  if (countDays(days) > reportLimits.days)
+    throw fieldFault('first_day', `is too early: a report covers at most ${reportLimits.days} days`)
+  return days
+}
+
+async function usagePage(sql: Sql, days: Days, paging: Paging) {
+  const customers = await listReportCustomers(sql, paging, Date.parse(days.first_day) - aheadMsMax)
+  const { data, next_cursor } = pageOf(customers, paging.limit, (customer) => customer)
+  return { data: await usageOf(sql, data, days), next_cursor }
+}
+
+async function* usageAsCsv(sql: Sql, days: Days): AsyncGenerator<string> {
+  let cursor: string | null = null
+  do {
+    const page = await usagePage(sql, days, pagingOf({ limit: csvRowsAtOnce, ...(cursor && { cursor }) }))
+    yield usageCsv(page.data, cursor === null)
+    cursor = page.next_cursor
+  } while (cursor !== null)
+}

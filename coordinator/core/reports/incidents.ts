@@ -1,0 +1,34 @@
+/** Which incidents a report lists, and how long each counts. */
+import { outageBounds } from '../availability.ts'
+import { type Past, type PastIncident, uptimeIn } from '../gaps.ts'
+import type { Span } from '../spans.ts'
+
+/** `end_ms` is infinite while it is open. */
+export type Listed = Span & { incident: PastIncident }
+
+/** The outages, each at its longest, and the unconfirmed incidents in which every test failed. */
+export function incidentsIn(period: Span, past: Past): Listed[] {
+  return past.incidents
+    .filter(({ kind, every_test_failed }) => kind === 'down' || every_test_failed)
+    .map((incident) => ({ ...longestSpan(incident), incident }))
+    .filter(({ start_ms, end_ms }) => start_ms < period.end_ms && end_ms > period.start_ms)
+}
+
+function longestSpan(incident: PastIncident): Span {
+  const open = Number.POSITIVE_INFINITY
+  if (incident.kind === 'unconfirmed')
+    return { start_ms: incident.since_ms, end_ms: incident.resolved_ms ?? open }
+  const { earliest_start_ms, latest_start_ms, latest_end_ms } = outageBounds(incident)
+  return { start_ms: earliest_start_ms ?? latest_start_ms, end_ms: latest_end_ms ?? open }
+}
+
+/** Its part within the period, outside maintenance and other excluded time. */
+export const downtimeMsOf = (incident: PastIncident, period: Span, past: Past): number =>
+  uptimeIn(period, { ...past, incidents: [incident] }).down_max_ms
+
+export const acknowledgedAfterMs = ({
+  acknowledged_ms,
+  confirmed_ms,
+  opened_ms,
+}: PastIncident): number | null =>
+  acknowledged_ms === null ? null : Math.max(0, acknowledged_ms - (confirmed_ms ?? opened_ms))

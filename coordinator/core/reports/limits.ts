@@ -1,0 +1,10 @@
+export const reportLimits = {
+  days: 366,
+  /** Monitors times days: a month of 16,000 monitors, or a year of 1,300. */
+  monitorDays: 500_000,
+  /** A report lists the longest, and counts the rest. */
+  incidents: 1000,
+  /** Of maintenance periods, and of open warnings. */
+  listed: 200,
+  recipients: 10,
+}

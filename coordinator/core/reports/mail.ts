@@ -1,0 +1,32 @@
+/** When a monthly report is queued, and what becomes of it after an attempt to send it. */
+import { dayMs, minuteMs } from '../../../common/durations.ts'
+import { addMonths, mailDueMs, monthAt } from './period.ts'
+
+/** `unknown`: the mail server may have accepted it. It is not sent again. */
+export const mailStates = ['pending', 'sent', 'unknown', 'failed'] as const
+export type MailState = (typeof mailStates)[number]
+
+export const retryMs = 30 * minuteMs
+const triedForMs = 7 * dayMs
+
+/** `dueMs`: what this returned before; null at first. `month`: the report to queue now, if any. */
+export function nextMail(
+  dueMs: number | null,
+  timeZone: string,
+  nowMs: number,
+): { month: string | null; due_ms: number } {
+  // Three days earlier is the month before in every zone, so the zone may have changed since.
+  const month = dueMs === null ? monthAt(timeZone, nowMs) : monthAt('UTC', dueMs - 3 * dayMs)
+  const due_ms = mailDueMs(month, timeZone)
+  return due_ms > nowMs
+    ? { month: null, due_ms }
+    : { month, due_ms: mailDueMs(addMonths(month, 1), timeZone) }
+}
+
+type Outcome = 'accepted' | 'unavailable' | 'unknown' | 'refused' | 'gone'
+
+export function stateAfter(outcome: Outcome, waitedMs: number): MailState {
+  if (outcome === 'accepted') return 'sent'
+  if (outcome === 'unknown') return 'unknown'
+  return outcome === 'unavailable' && waitedMs < triedForMs ? 'pending' : 'failed'
+}

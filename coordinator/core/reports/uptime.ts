@@ -1,0 +1,27 @@
+/** The uptime of several monitors as one figure, and whether it meets a target. */
+import type { Availability } from '../availability.ts'
+import { hundredthsOf } from '../uptime-words.ts'
+
+/** Each monitor weighs as much as it was observed, and each outage counts as long as it can have been. */
+export function uptimeOfAll(parts: readonly Availability[], targetPercent: number | null) {
+  const sum = (of: Exclude<keyof Availability, 'min' | 'max'>) =>
+    parts.reduce((total, part) => total + part[of], 0)
+  const uptime = sum('observed_ms') === 0 ? null : 1 - sum('down_max_ms') / sum('observed_ms')
+  return {
+    uptime,
+    // By the figure as it is shown, so that nobody reads "99.89 %, target 99.9 % met".
+    target_met:
+      uptime === null || targetPercent === null
+        ? null
+        : hundredthsOf(uptime) >= Math.round(targetPercent * 100),
+    outages: sum('outages'),
+    down_s: sum('down_max_ms') / 1000,
+    observed_s: sum('observed_ms') / 1000,
+    maintenance_s: sum('maintenance_ms') / 1000,
+    paused_s: sum('paused_ms') / 1000,
+    pending_s: sum('pending_ms') / 1000,
+    unobserved_s: sum('unobserved_ms') / 1000,
+    unconfirmed_s: sum('unconfirmed_ms') / 1000,
+    unconfirmed_failing_s: sum('unconfirmed_failing_ms') / 1000,
+  }
+}

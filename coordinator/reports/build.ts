@@ -1,0 +1,148 @@
+/** Computes the report on one customer. Every format is made from its result. */
+import { isoTime } from '../../common/durations.ts'
+import { MailscoutError } from '../../common/errors.ts'
+import type { Report } from '../contract/reports.ts'
+import { textOf } from '../core/findings/finding.ts'
+import { isMailArriving } from '../core/findings/kind.ts'
+import { maintenanceSpans } from '../core/maintenance.ts'
+import { acknowledgedAfterMs, downtimeMsOf, incidentsIn } from '../core/reports/incidents.ts'
+import { reportLimits } from '../core/reports/limits.ts'
+import { countDays, type Days, pastOf, spanOf } from '../core/reports/period.ts'
+import { sourcesFor } from '../core/reports/sources.ts'
+import { uptimeOfAll } from '../core/reports/uptime.ts'
+import { type Span, within } from '../core/spans.ts'
+import type { Sql } from '../store/db/connection.ts'
+import { listFindings } from '../store/findings/findings.ts'
+import { readTested, rolledUpUntil, samplesOf } from '../store/history/histograms.ts'
+import { incidentsMax } from '../store/history/outages.ts'
+import { isCutOff } from '../store/history/past.ts'
+import { windowVersions } from '../store/monitors/maintenance.ts'
+import { monitorsDuring, type ReportCustomer, type ReportMonitor } from '../store/reports/customers.ts'
+import { DailyDurations, timesOf } from './durations.ts'
+import { inBatches, type Measured, measure, type Read } from './pasts.ts'
+
+export const monitorsMaxFor = (days: Days): number => Math.floor(reportLimits.monitorDays / countDays(days))
+
+const tooLarge = (why: string) => new MailscoutError('CONFLICT', `${why}: choose a shorter period`)
+
+export const contractOf = ({
+  id,
+  name,
+  service_level,
+  uptime_target_percent,
+  time_zone,
+}: ReportCustomer) => ({
+  ...{ customer_id: id, customer_name: name, service_level, uptime_target_percent, time_zone },
+})
+
+/** @throws MailscoutError CONFLICT if the period is too long for this customer. */
+export async function buildReport(read: Read, customer: ReportCustomer, days: Days): Promise<Report> {
+  const { id, time_zone, now_ms, uptime_target_percent: target } = customer
+  const period = pastOf(days, time_zone, now_ms)
+  const limit = monitorsMaxFor(days)
+  const monitors = await read((sql) => monitorsDuring(sql, [id], period, limit + 1))
+  if (monitors.length > limit)
+    throw tooLarge(
+      `A report on ${countDays(days)} days can cover ${limit} monitors, and this customer has more`,
+    )
+  const sources = sourcesFor(period, await read(rolledUpUntil), now_ms)
+  const [delivery, response] = [new DailyDurations(days, time_zone), new DailyDurations(days, time_zone)]
+  const all: Measured[] = []
+  const rows: Report['monitors'] = []
+  for (const batch of inBatches(monitors, countDays(days))) {
+    const [measured, tested] = await Promise.all([
+      measure(read, batch, period),
+      read((sql) => readTested(sql, batch, sources)),
+    ])
+    const byMonitor = Map.groupBy(tested, ({ monitor_id }) => monitor_id)
+    const testsOf = (monitor: ReportMonitor) => byMonitor.get(monitor.id) ?? []
+    delivery.add(batch.filter(sendsMail).flatMap(testsOf), sources)
+    response.add(batch.filter((monitor) => !sendsMail(monitor)).flatMap(testsOf), sources)
+    for (const { monitor, past, uptime } of measured) {
+      if (isCutOff(past)) throw tooLarge(`${monitor.name} has more than ${incidentsMax} incidents`)
+      rows.push({
+        ...{ id: monitor.id, name: monitor.name, kind: monitor.kind, deleted: monitor.deleted_ms !== null },
+        ...uptimeOfAll([uptime], target),
+        ...timesOf(samplesOf(testsOf(monitor))),
+      })
+    }
+    all.push(...measured)
+  }
+  return {
+    ...contractOf(customer),
+    ...days,
+    from: isoTime(period.start_ms),
+    to: isoTime(period.end_ms),
+    complete: spanOf(days, time_zone).end_ms <= now_ms,
+    created_at: isoTime(now_ms),
+    ...uptimeOfAll(
+      all.map(({ uptime }) => uptime),
+      target,
+    ),
+    delivery: delivery.series(),
+    response: response.series(),
+    monitors: rows,
+    ...incidentsOf(all, now_ms),
+    maintenance: await read((sql) => readMaintenance(sql, id, period)),
+    findings: await read((sql) => readFindings(sql, id)),
+  }
+}
+
+const sendsMail = ({ kind }: ReportMonitor): boolean => kind === 'roundtrip' || kind === 'mailbox'
+
+function incidentsOf(all: readonly Measured[], nowMs: number): Pick<Report, 'incidents' | 'incidents_total'> {
+  const found = all.flatMap((of) =>
+    incidentsIn(of.lifetime, of.past).map((one) => ({
+      ...one,
+      of,
+      durationMs: Math.min(one.end_ms, nowMs) - one.start_ms,
+    })),
+  )
+  const longest = found.sort((a, b) => b.durationMs - a.durationMs).slice(0, reportLimits.incidents)
+  const incidents = longest
+    .sort((a, b) => a.start_ms - b.start_ms)
+    .map(({ incident, of: { monitor, lifetime, past }, start_ms, end_ms, durationMs }) => {
+      const afterMs = acknowledgedAfterMs(incident)
+      return {
+        id: incident.id,
+        monitor_id: monitor.id,
+        monitor_name: monitor.name,
+        confirmed: incident.kind === 'down',
+        cause: incident.cause,
+        started_at: isoTime(start_ms),
+        ended_at: Number.isFinite(end_ms) ? isoTime(end_ms) : null,
+        duration_s: durationMs / 1000,
+        down_s: downtimeMsOf(incident, lifetime, past) / 1000,
+        acknowledged_after_s: afterMs === null ? null : afterMs / 1000,
+      }
+    })
+  return { incidents, incidents_total: found.length }
+}
+
+async function readMaintenance(sql: Sql, customerId: string, period: Span): Promise<Report['maintenance']> {
+  const windows = await windowVersions(sql, [customerId], period.start_ms, period.end_ms)
+  return windows
+    .flatMap((window) =>
+      within(maintenanceSpans([window], period), period).map((span) => ({ ...span, window })),
+    )
+    .sort((a, b) => a.start_ms - b.start_ms)
+    .slice(0, reportLimits.listed)
+    .map(({ start_ms, end_ms, window: { name, monitor_ids } }) => ({
+      name,
+      from: isoTime(start_ms),
+      to: isoTime(end_ms),
+      monitors: monitor_ids?.length ?? null,
+    }))
+}
+
+async function readFindings(sql: Sql, customerId: string): Promise<Report['findings']> {
+  const paging = { before: undefined, limit: reportLimits.listed }
+  const rows = await listFindings(sql, customerId, paging, { state: 'open', muted: false })
+  return rows.slice(0, paging.limit).map((row) => ({
+    monitor_id: row.monitor_id,
+    monitor_name: row.monitor_name,
+    kind: row.kind,
+    text: textOf(row, { now_ms: row.now_ms, mail_arrives: isMailArriving(row.decision) }),
+    since: isoTime(row.since_ms),
+  }))
+}

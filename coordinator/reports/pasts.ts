@@ -1,0 +1,38 @@
+/** Reads a report's monitors a few at a time, so that it holds neither a connection nor the CPU for long. */
+import type { Availability } from '../core/availability.ts'
+import { type Past, uptimeIn } from '../core/gaps.ts'
+import { clipped, type Span } from '../core/spans.ts'
+import type { Sql } from '../store/db/connection.ts'
+import { readPasts } from '../store/history/past.ts'
+import type { ReportMonitor } from '../store/reports/customers.ts'
+
+/** Each call is a transaction of its own, with the rights of whoever asks. */
+export type Read = <T>(work: (sql: Sql) => Promise<T>) => Promise<T>
+
+/** `lifetime`: the part of the period in which it existed. */
+export type Measured = { monitor: ReportMonitor; lifetime: Span; past: Past; uptime: Availability }
+
+const monitorDaysAtOnce = 1500
+const monitorsAtOnce = 50
+
+export function inBatches<T>(monitors: readonly T[], days: number): T[][] {
+  const size = Math.min(monitorsAtOnce, Math.ceil(monitorDaysAtOnce / days))
+  const count = Math.ceil(monitors.length / size)
+  return Array.from({ length: count }, (_, n) => monitors.slice(n * size, (n + 1) * size))
+}
+
+export async function measure(
+  read: Read,
+  monitors: readonly ReportMonitor[],
+  period: Span,
+): Promise<Measured[]> {
+  const pasts = await read((sql) => readPasts(sql, monitors, period))
+  return monitors.flatMap((monitor) => {
+    const past = pasts.get(monitor.id)
+    const lifetime = clipped(period, {
+      start_ms: monitor.created_ms,
+      end_ms: monitor.deleted_ms ?? period.end_ms,
+    })
+    return past === undefined ? [] : { monitor, lifetime, past, uptime: uptimeIn(lifetime, past) }
+  })
+}

@@ -1,0 +1,71 @@
+/**
+ * Sends the monthly reports. They stay out of the outbox, where a message in doubt is sent twice and a report
+ * that takes seconds to compute would hold a place that an alert needs.
+ */
+import { errorMessage } from '../../common/errors.ts'
+import type { Sent } from '../channels/channel.ts'
+import { email, noAccount, sendMail } from '../channels/email/channel.ts'
+import { fitToStore } from '../channels/kinds.ts'
+import { hideSecrets } from '../channels/secrets.ts'
+import { nextMail, stateAfter } from '../core/reports/mail.ts'
+import { daysOfMonth } from '../core/reports/period.ts'
+import type { DatabaseContext } from '../flow/context.ts'
+import { startWorker, type Worker } from '../flow/worker.ts'
+import { found } from '../manage/faults.ts'
+import { readBranding } from '../store/access/branding.ts'
+import { findReportCustomer } from '../store/reports/customers.ts'
+import { type ClaimedMail, claimMail, lockDueCustomer, planMail, recordMail } from '../store/reports/mails.ts'
+import { buildReport } from './build.ts'
+import { reportMail } from './mail.ts'
+
+type Context = Pick<DatabaseContext, 'database' | 'settings' | 'runtime' | 'logger'>
+
+export const startReportWorker = (context: Context): Worker =>
+  startWorker({
+    ...{ name: 'reports', concurrency: 1, runtime: context.runtime, logger: context.logger },
+    runOne: () => advanceReports(context),
+    nextDue: async () => null,
+  })
+
+/** Does the next piece; false if there is none. */
+export const advanceReports = async (context: Context): Promise<boolean> =>
+  (await queueNext(context)) || (await sendNext(context))
+
+const queueNext = ({ database }: Context): Promise<boolean> =>
+  database.system.begin(async (sql) => {
+    const due = await lockDueCustomer(sql)
+    if (due !== undefined) await planMail(sql, due.id, nextMail(due.due_ms, due.time_zone, due.now_ms))
+    return due !== undefined
+  })
+
+async function sendNext(context: Context): Promise<boolean> {
+  const { database, logger, settings } = context
+  const claimed = await claimMail(database.system)
+  if (claimed === undefined) return false
+  const { outcome, said } = await attempt(context, claimed).catch(
+    (error: unknown): Sent => ({ outcome: 'unavailable', said: errorMessage(error) }),
+  )
+  const state = stateAfter(outcome, claimed.waited_ms)
+  const response = fitToStore(
+    hideSecrets(said, email, { kind: 'email', address: '' }, { link: null }, settings),
+  )
+  await recordMail(database.system, claimed, state, response)
+  const facts = { customer_id: claimed.customer_id, month: claimed.month, state, response }
+  if (state === 'sent') logger.info(facts, 'a monthly report was sent')
+  else logger.warn(facts, 'a monthly report was not sent')
+  return true
+}
+
+async function attempt({ database, settings: { smtp } }: Context, claimed: ClaimedMail): Promise<Sent> {
+  const { customer_id: id, month, recipients } = claimed
+  if (recipients.length === 0) return { outcome: 'refused', said: 'the customer no longer has recipients' }
+  if (smtp === null) return noAccount
+  const customer = found(await findReportCustomer(database.system, id, id), 'customer')
+  const report = await buildReport((work) => database.asCustomer(id, work), customer, daysOfMonth(month))
+  const mail = reportMail(report, await readBranding(database.system), smtp.from, recipients)
+  // Stored first, so that a coordinator that dies from here on leaves nothing for another one to repeat.
+  const isOurs = await recordMail(database.system, claimed, 'unknown', 'no response was recorded')
+  return isOurs
+    ? await sendMail(smtp, mail)
+    : { outcome: 'unavailable', said: 'another coordinator took over' }
+}

@@ -1,0 +1,57 @@
+/** The customers and monitors that reports cover. Deleted ones count for the time in which they existed. */
+import type { Kind } from '../../../common/wire/assignment.ts'
+import type { Span } from '../../core/spans.ts'
+import { teamId } from '../../core/team.ts'
+import type { Sql } from '../db/connection.ts'
+import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import type { MonitorKey } from '../monitors/pauses.ts'
+
+export type ReportCustomer = {
+  id: string
+  name: string
+  time_zone: string
+  deleted: boolean
+  /** Null for a deleted customer. */
+  service_level: string | null
+  uptime_target_percent: number | null
+  now_ms: number
+}
+
+const customers = (sql: Sql) => sql`
+  select c.id, c.name, c.time_zone, c.deleted_at is not null as deleted, l.name as service_level,
+    l.uptime_target_percent, clock_timestamp() as now_ms
+  from customers c left join service_levels l on l.id = c.service_level_id
+  where c.id <> ${teamId}`
+
+export async function findReportCustomer(
+  sql: Sql,
+  whose: Whose,
+  id: string,
+): Promise<ReportCustomer | undefined> {
+  const [row] = await sql<ReportCustomer[]>`
+    ${customers(sql)} and c.id = ${id} and ${ofCustomer(sql, whose, 'c.id')}`
+  return row
+}
+
+/** Without those that were deleted before `sinceMs`. */
+export const listReportCustomers = (sql: Sql, paging: Paging, sinceMs: number) => sql<ReportCustomer[]>`
+  ${customers(sql)} and (c.deleted_at is null or c.deleted_at > ${sinceMs})
+    and ${olderThan(sql, paging, 'c.id')}
+  order by c.id desc limit ${paging.limit + 1}`
+
+export type ReportMonitor = MonitorKey & {
+  name: string
+  kind: Kind
+  created_ms: number
+  deleted_ms: number | null
+}
+
+/** Of a row `m` of `monitors`. */
+export const existedIn = (sql: Sql, { start_ms, end_ms }: Span) =>
+  sql`m.created_at < ${end_ms} and (m.deleted_at is null or m.deleted_at > ${start_ms})`
+
+export const monitorsDuring = (sql: Sql, customerIds: string[], period: Span, limit: number) =>
+  sql<ReportMonitor[]>`
+    select customer_id, id, name, kind, created_at as created_ms, deleted_at as deleted_ms from monitors m
+    where customer_id = any(${customerIds}::uuid[]) and ${existedIn(sql, period)}
+    order by lower(name), id limit ${limit}`

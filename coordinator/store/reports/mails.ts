@@ -1,0 +1,63 @@
+/** The monthly reports that are sent by e-mail. */
+import { type MailState, retryMs } from '../../core/reports/mail.ts'
+import type { Sql } from '../db/connection.ts'
+
+type DueCustomer = { id: string; time_zone: string; due_ms: number | null; now_ms: number }
+
+export async function lockDueCustomer(sql: Sql): Promise<DueCustomer | undefined> {
+  const [row] = await sql<DueCustomer[]>`
+    select id, time_zone, report_due_at as due_ms, now() as now_ms from customers
+    where report_recipients <> '{}' and (report_due_at is null or report_due_at <= now())
+    order by report_due_at nulls first limit 1 for no key update skip locked`
+  return row
+}
+
+export async function planMail(
+  sql: Sql,
+  customerId: string,
+  { month, due_ms }: { month: string | null; due_ms: number },
+): Promise<void> {
+  await sql`update customers set report_due_at = ${due_ms} where id = ${customerId}`
+  if (month !== null)
+    await sql`
+      insert into report_mails (customer_id, month) values (${customerId}, ${month}) on conflict do nothing`
+}
+
+export type ClaimedMail = {
+  customer_id: string
+  month: string
+  attempts: number
+  waited_ms: number
+  recipients: string[]
+}
+
+/** It is due again later by itself, in case this coordinator dies before it has sent anything. */
+export async function claimMail(sql: Sql): Promise<ClaimedMail | undefined> {
+  const [row] = await sql<ClaimedMail[]>`
+    update report_mails r set attempts = attempts + 1, due_at = now() + ${retryMs} * interval '1 millisecond'
+    where (customer_id, month) = (
+      select customer_id, month from report_mails where state = 'pending' and due_at <= now()
+      order by due_at limit 1 for update skip locked)
+    returning customer_id, month, attempts, date_part('epoch', now() - created_at) * 1000 as waited_ms,
+      (select report_recipients from customers where id = r.customer_id) as recipients`
+  return row
+}
+
+/** False if another coordinator has claimed it since. */
+export async function recordMail(
+  sql: Sql,
+  { customer_id, month, attempts }: ClaimedMail,
+  state: MailState,
+  response: string,
+): Promise<boolean> {
+  const { count } = await sql`
+    update report_mails set state = ${state}, response = ${response}
+    where customer_id = ${customer_id} and month = ${month} and attempts = ${attempts}`
+  return count > 0
+}
+
+export type ReportMail = { customer_id: string; state: MailState; response: string | null }
+
+export const readMails = (sql: Sql, customerIds: string[], month: string) => sql<ReportMail[]>`
+  select customer_id, state, response from report_mails
+  where customer_id = any(${customerIds}::uuid[]) and month = ${month}`

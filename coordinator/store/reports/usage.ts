@@ -1,0 +1,35 @@
+/** What customers have used in a period, for billing. */
+import type { Span } from '../../core/spans.ts'
+import type { Sql } from '../db/connection.ts'
+import { existedIn } from './customers.ts'
+
+export type Usage = {
+  customer_id: string
+  monitors: number
+  monitors_at_end: number
+  sms: number
+  test_sms: number
+  team_sms: number
+  calls: number
+}
+
+export function readUsage(sql: Sql, customerIds: string[], period: Span): Promise<Usage[]> {
+  const { start_ms, end_ms } = period
+  // What a summary stood for was not sent itself.
+  const wasSent = (channel: string) => sql`
+    p.channel = ${channel} and p.accepted_at >= ${start_ms} and p.accepted_at < ${end_ms}
+      and p.recipient <> 'operator' and p.merged_into is null`
+  return sql<Usage[]>`
+    select c.id as customer_id,
+      (select count(*) from monitors m where m.customer_id = c.id and ${existedIn(sql, period)}) as monitors,
+      (select count(*) from monitors m
+        where m.customer_id = c.id and ${existedIn(sql, { start_ms: end_ms, end_ms })}) as monitors_at_end,
+      (select count(*) from pages p where p.customer_id = c.id and ${wasSent('sms')}) as sms,
+      (select count(*) from sms_tests
+        where customer_id = c.id and state = 'accepted'
+          and created_at >= ${start_ms} and created_at < ${end_ms}) as test_sms,
+      (select count(*) from incidents i join pages p on p.team_incident_id = i.id
+        where i.customer_id = c.id and ${wasSent('sms')}) as team_sms,
+      (select count(*) from pages p where p.customer_id = c.id and ${wasSent('voice')}) as calls
+    from unnest(${customerIds}::uuid[]) c (id)`
+}

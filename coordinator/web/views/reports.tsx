@@ -1,0 +1,180 @@
+/** Choosing a report: all customers in one table, or one customer's main figures and its files. */
+import { amount } from '../../core/number-words.ts'
+import { addMonths, daysOfMonth, monthAt } from '../../core/reports/period.ts'
+import { doubtWords, lengthWords, periodWords, targetWords, uptimeWords } from '../../core/reports/words.ts'
+import type { CustomerUsage, Report } from '../api/resources.ts'
+import { type Params, withQuery } from '../links.ts'
+import { CustomerFilter, TextFilter } from '../parts/filters.tsx'
+import { Page, PagedList } from '../parts/page.tsx'
+import { Empty, Loaded, Panel } from '../parts/panel.tsx'
+import { Select } from '../parts/select.tsx'
+import { useLoad, useNow } from '../state/hooks.ts'
+import { useCustomers } from '../state/lists.ts'
+import { useSession } from '../state/session.tsx'
+
+const monthsOffered = 36
+const range = 'range'
+
+export function ReportsPage() {
+  const { me, route, setParams, hasOneCustomer } = useSession()
+  const customers = useCustomers()
+  const thisMonth = monthAt(Intl.DateTimeFormat().resolvedOptions().timeZone, useNow())
+  const { month = addMonths(thisMonth, -1), first_day, last_day, customer } = route.params
+  const asked = month === range ? { first_day, last_day } : { month }
+  const months = Array.from({ length: monthsOffered }, (_, n) => addMonths(thisMonth, -n)).map((id) => ({
+    id,
+    name: periodWords(daysOfMonth(id)) + (id === thisMonth ? ' so far' : ''),
+  }))
+  const isOfAll = me.customer_id === null && !hasOneCustomer && customer === undefined
+  const customerId = me.customer_id ?? customer ?? customers[0]?.id
+  return (
+    <Page title="Reports" about="Uptime, delivery times and incidents, in each customer’s time zone.">
+      <div class="filters">
+        <CustomerFilter customers={customers} />
+        <Select
+          label="Period"
+          options={[...months, { id: range, name: 'Other dates…' }]}
+          value={month}
+          onChange={(chosen) => setParams({ month: chosen })}
+        />
+        {month === range && <TextFilter name="first_day" label="First day" type="date" />}
+        {month === range && <TextFilter name="last_day" label="Last day" type="date" />}
+      </div>
+      {month === range && !first_day ? (
+        <Empty title="Choose the first day." />
+      ) : isOfAll ? (
+        <AllCustomers asked={asked} />
+      ) : (
+        customerId && <OneCustomer id={customerId} asked={asked} />
+      )}
+    </Page>
+  )
+}
+
+const fileHref = (path: string, params: Params) => withQuery(`./v1/reports${path}`, params)
+
+function OneCustomer({ id, asked }: { id: string; asked: Params }) {
+  const { api } = useSession()
+  const own = `/${encodeURIComponent(id)}`
+  const path = withQuery(`/reports${own}`, asked)
+  const href = (params: Params) => fileHref(own, { ...asked, ...params })
+  return (
+    <Loaded of={useLoad(() => api.get<Report>(path), path)} what="the report">
+      {(report) => (
+        <Panel title={`${report.customer_name}, ${periodWords(report)}`} note={report.time_zone}>
+          <Figures report={report} />
+          <div class="actions">
+            <a class="button button-primary" href={href({ format: 'html' })} target="_blank" rel="noopener">
+              Open the report
+            </a>
+            <a class="button" href={href({ format: 'csv' })}>
+              Monitors as CSV
+            </a>
+            <a class="button" href={href({ format: 'csv', table: 'incidents' })}>
+              Incidents as CSV
+            </a>
+            <a class="button" href={href({})} download="report.json">
+              JSON
+            </a>
+          </div>
+          <p class="quiet">For a PDF, open the report and print it.</p>
+        </Panel>
+      )}
+    </Loaded>
+  )
+}
+
+function Figures({ report }: { report: Report }) {
+  const { uptime, outages, down_s, monitors } = report
+  if (monitors.length === 0) return <Empty title="There were no monitors in this period." />
+  const doubt = doubtWords(report)
+  return (
+    <>
+      <dl class="report-figures num">
+        <Figure term="Uptime" value={uptimeWords(uptime)} />
+        <Figure term="Outages" value={amount(outages)} />
+        <Figure term="Downtime" value={down_s === 0 ? 'None' : lengthWords(down_s)} />
+        <Figure term="Monitors" value={amount(monitors.length)} />
+      </dl>
+      <Target of={report} />
+      {doubt && <p class="tone-unsure strong">{doubt}</p>}
+    </>
+  )
+}
+
+const Figure = ({ term, value }: { term: string; value: string }) => (
+  <div>
+    <dt class="quiet">{term}</dt>
+    <dd>{value}</dd>
+  </div>
+)
+
+function Target({ of }: { of: Report | CustomerUsage }) {
+  const words = targetWords(of)
+  return words === null ? null : <p class={of.target_met === false ? 'tone-bad strong' : 'quiet'}>{words}</p>
+}
+
+const mailWords: Record<string, string> = {
+  pending: 'Not e-mailed yet',
+  sent: 'E-mailed',
+  unknown: 'Perhaps e-mailed',
+  failed: 'E-mail failed',
+}
+
+function AllCustomers({ asked }: { asked: Params }) {
+  const { route } = useSession()
+  const path = withQuery('/reports', asked)
+  const row = (one: CustomerUsage) => (
+    <tr key={one.customer_id}>
+      <th scope="row">
+        <a href={withQuery('#/reports', { ...route.params, customer: one.customer_id })}>
+          {one.customer_name}
+        </a>
+        {one.deleted && <span class="quiet"> deleted</span>}
+        {one.mail_state && (
+          <p class="quiet">
+            {mailWords[one.mail_state]}
+            {one.mail_response && !/^2\d\d\b/.test(one.mail_response) && `: ${one.mail_response}`}
+          </p>
+        )}
+      </th>
+      <td>
+        {uptimeWords(one.uptime)}
+        {one.target_met === false && <Target of={one} />}
+      </td>
+      {[one.outages, one.monitors, one.sms + one.test_sms, one.team_sms, one.calls].map((count, n) => (
+        <td key={n}>{count === null ? '–' : amount(count)}</td>
+      ))}
+    </tr>
+  )
+  return (
+    <>
+      <PagedList<CustomerUsage> key={path} path={path} atOnce={100} empty="No customers yet.">
+        {(rows) => (
+          // biome-ignore lint/a11y/noNoninteractiveTabindex: on a phone it scrolls sideways, also by keyboard
+          <section class="usage" aria-label="All customers" tabIndex={0}>
+            <table class="monitor-table num">
+              <thead>
+                <tr>
+                  {['Customer', 'Uptime', 'Outages', 'Monitors', 'SMS', 'Team SMS', 'Calls'].map((name) => (
+                    <th key={name} scope="col" class="quiet">
+                      {name}
+                    </th>
+                  ))}
+                </tr>
+              </thead>
+              <tbody>
+                {rows.toSorted((a, b) => a.customer_name.localeCompare(b.customer_name)).map(row)}
+              </tbody>
+            </table>
+          </section>
+        )}
+      </PagedList>
+      <div class="actions">
+        <a class="button" href={fileHref('', { ...asked, format: 'csv' })}>
+          All customers as CSV
+        </a>
+      </div>
+    </>
+  )
+}

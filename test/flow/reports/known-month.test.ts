@@ -1,0 +1,94 @@
+/** One month with everything in it gives the same figures everywhere, however its past is stored. */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { isoTime } from '../../../common/durations.ts'
+import { startTestApi, type TestApi } from '../../support/api.ts'
+import {
+  addKnownMonth,
+  at,
+  durations,
+  expected,
+  month,
+  monthEndMs,
+  outages,
+  rollUp,
+} from '../../support/known-month.ts'
+
+let api: TestApi
+let acme: Awaited<ReturnType<typeof addKnownMonth>>
+beforeAll(async () => {
+  api = await startTestApi()
+  acme = await addKnownMonth(api)
+})
+afterAll(() => api.stop())
+
+const report = async () => (await acme.ask('GET', `/v1/reports/${acme.id}?month=${month}`)).body
+const [from, to] = [isoTime(at(0)), isoTime(monthEndMs)]
+const uptime = expect.closeTo(expected.uptime, 12)
+
+async function agreesEverywhere(): Promise<void> {
+  const { down_s, uptime: _, ...times } = expected
+  expect(
+    (await acme.ask('GET', `/v1/monitors/${acme.monitor.id}/availability?from=${from}&to=${to}`)).body,
+  ).toMatchObject({ ...times, availability_min: uptime, down_max_s: down_s, outages: 3 })
+
+  const figures = { ...expected, uptime, outages: 3 }
+  expect(await report()).toMatchObject({ from, to, complete: true, ...figures, monitors: [figures] })
+  expect((await api.operator('GET', `/v1/reports?month=${month}`)).body.data).toMatchObject([{ uptime }])
+}
+
+test('the model has the story that it was meant to have', () => {
+  expect(expected).toMatchObject({ down_s: 200 * 60, paused_s: 12 * 3600, unobserved_s: 338 * 60 })
+})
+
+test('from results', agreesEverywhere)
+
+test('the delivery times are those of its tests, and each test is on one day', async () => {
+  const passed = durations.filter((ms) => ms !== null).sort((a, b) => a - b)
+  const { delivery } = await report()
+  expect(delivery).toMatchObject({ tests: durations.length, failed: durations.length - passed.length })
+  for (const percent of [50, 95]) {
+    const exactMs = passed[Math.ceil((passed.length * percent) / 100) - 1] ?? 0
+    expect(Math.abs(delivery[`p${percent}_ms`] / exactMs - 1)).toBeLessThan(0.045)
+  }
+  expect(delivery.days).toHaveLength(31)
+  // The day on which the clocks change has 25 hours.
+  expect(Math.max(...delivery.days.map(({ tests }: { tests: number }) => tests))).toBe(75)
+})
+
+test('from roll-ups, after the results have expired', async () => {
+  await rollUp(api)
+  await api.admin`delete from results`
+  await agreesEverywhere()
+})
+
+test('after the roll-ups of hours have expired too', async () => {
+  await api.admin`delete from rollups where period = 'hour'`
+  await agreesEverywhere()
+})
+
+test('incidents have their longest duration, the part that counts, and the time to acknowledge', async () => {
+  const { incidents, maintenance } = await report()
+  const facts = [
+    { duration_s: 80 * 60, down_s: 40 * 60, acknowledged_after_s: null },
+    { duration_s: 140 * 60, down_s: 40 * 60, acknowledged_after_s: null },
+    { duration_s: 120 * 60, down_s: 120 * 60, acknowledged_after_s: 240 },
+  ]
+  expect(incidents).toMatchObject(
+    outages.map(([start, end], n) => ({
+      ...{ started_at: isoTime(at(start)), ended_at: isoTime(at(end)), ...facts[n] },
+      cause: 'no connection to mx.acme.example',
+    })),
+  )
+  expect(maintenance.slice(0, 2)).toMatchObject([{ name: 'Weekly updates' }, { name: 'Postfix upgrade' }])
+})
+
+test('deleting the monitor, and then the customer, changes no figure', async () => {
+  await acme.ask('DELETE', `/v1/monitors/${acme.monitor.id}`)
+  const figures = { ...expected, uptime, monitors: [{ deleted: true }] }
+  expect(await report()).toMatchObject(figures)
+  await api.operator('DELETE', `/v1/customers/${acme.id}`)
+  expect((await api.operator('GET', `/v1/reports/${acme.id}?month=${month}`)).body).toMatchObject(figures)
+  expect((await api.operator('GET', `/v1/reports?month=${month}`)).body.data).toMatchObject([
+    { customer_name: 'Acme', deleted: true, monitors: 1, uptime },
+  ])
+})
