@@ -49,7 +49,7 @@ ${warnings(report)}
 <footer>
 <p>Uptime is the share of the observed time in which a monitor was up. An outage starts and ends between two
 tests: it is counted from the last passed test to the next one, and uptime is rounded down.
-${report.monitors.length > 1 ? 'Totals add up the times of all monitors.' : null}</p>
+${report.monitors.length > 1 ? 'Outages and downtime are added up over all monitors.' : null}</p>
 <p>Times are in ${time_zone}. Created on ${momentWords(created_at, time_zone)}.</p>
 </footer>
 </main>
@@ -67,7 +67,8 @@ function summary(report: Report): Html {
   const tone = target_met === null ? '' : target_met ? 'good' : 'bad'
   const [what, { p50_ms }] = delivery.p50_ms === null ? ['response', response] : ['delivery', delivery]
   return html`<section class="summary" aria-label="Summary">
-<div><p class="quiet">Uptime</p><p class="uptime">${uptimeWords(uptime)}</p>
+<div><p class="quiet">${monitors.length > 1 ? 'Average uptime' : 'Uptime'}</p>
+<p class="uptime">${uptimeWords(uptime)}</p>
 ${target && html`<p class="target ${tone}">${target}</p>`}</div>
 <dl>
 ${figure('Outages', amount(outages))}

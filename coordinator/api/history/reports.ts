@@ -29,7 +29,6 @@ const csvRowsAtOnce = 200
 
 export function registerReports(app: ApiServer, context: ApiContext): void {
   const rates = new TokenBuckets(customerRate)
-  const { system } = context.database
 
   const ofAll = {
     tags: ['reports'],
@@ -39,6 +38,7 @@ export function registerReports(app: ApiServer, context: ApiContext): void {
     response: { 200: listOf(CustomerUsage) },
   }
   app.get('/reports', { config: { needs: 'operator' }, schema: ofAll }, async ({ query }, reply) => {
+    const { system } = context.database
     const days = daysOf(query, 'UTC', await databaseNowMs(system))
     if (query.format === 'csv')
       return sendCsv(reply, `customers-${periodName(days)}`, Readable.from(usageAsCsv(system, days)))
@@ -67,7 +67,7 @@ export function registerReports(app: ApiServer, context: ApiContext): void {
       throw new RateLimited('This customer asks for too many reports', allowed.retryAfterS)
     const report = await buildReport(readIts, customer, days)
     if (format === 'csv') return sendCsv(reply, `${table}-${periodName(days)}`, reportCsv(report, table))
-    if (format === 'html') return send(reply, pageHeaders, renderReport(report, await readBranding(system)))
+    if (format === 'html') return send(reply, pageHeaders, renderReport(report, await readIts(readBranding)))
     return report
   })
 }

@@ -77,7 +77,8 @@ describe('each fault says what is expected', () => {
       for (const { field, message } of faults) {
         expect(message, field).toMatch(sentence)
         expect(message, field).toMatch(helpful)
-        expect(message, field).not.toMatch(jargon)
+        // A field may be called `format`.
+        expect(message.replace(/the fields are [\w, ]+$/, ''), field).not.toMatch(jargon)
       }
     }
   })

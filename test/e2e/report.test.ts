@@ -1,0 +1,54 @@
+/** From the dashboard to a report and its files, in a real browser on the real API. */
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import axe from 'axe-core'
+import { expect, onTestFinished, test } from 'vitest'
+import { buildWeb } from '../../bin/build-web.ts'
+import { startTestApi } from '../support/api.ts'
+import { chromiumPath, launchChromium } from '../support/chromium.ts'
+import { addKnownMonth, expected, month } from '../support/known-month.ts'
+
+test.skipIf(chromiumPath === undefined)(
+  'a report is opened from the table of customers, and printed',
+  async () => {
+    const webRoot = await mkdtemp(join(tmpdir(), 'mailscout-web-'))
+    await buildWeb(webRoot)
+    const [api, browser] = await Promise.all([startTestApi({ webRoot }), launchChromium(chromiumPath ?? '')])
+    onTestFinished(async () => {
+      await Promise.all([browser.close(), api.stop(), rm(webRoot, { recursive: true })])
+    })
+    await addKnownMonth(api, 'Acme')
+    await api.customer('Other')
+    const context = await browser.newContext({ viewport: { width: 390, height: 800 } })
+    await context.addInitScript(axe.source)
+    const dashboard = await context.newPage()
+    const isFit = async (page = dashboard) => {
+      const violations = await page.evaluate<axe.Result[]>('axe.run().then((found) => found.violations)')
+      expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([])
+      expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390)
+    }
+    const uptime = `${(Math.floor(expected.uptime * 10_000) / 100).toFixed(2)} %`
+
+    await dashboard.goto(`${await api.app.listen({ host: '127.0.0.1', port: 0 })}/#key=${api.operatorKey}`)
+    await dashboard.getByRole('link', { name: 'Reports' }).click()
+    await dashboard.getByLabel('Period').selectOption(month)
+    await dashboard.getByRole('row', { name: `Acme ${uptime}` }).waitFor()
+    await isFit()
+    await dashboard.getByRole('link', { name: 'Acme' }).click()
+    const [file] = await Promise.all([
+      dashboard.waitForEvent('download'),
+      dashboard.getByRole('link', { name: 'Incidents as CSV' }).click(),
+    ])
+    expect(file.suggestedFilename()).toBe(`incidents-${month}.csv`)
+
+    const [report] = await Promise.all([
+      context.waitForEvent('page'),
+      dashboard.getByRole('link', { name: 'Open the report' }).click(),
+    ])
+    await report.getByRole('region', { name: 'Summary' }).getByText(uptime).waitFor()
+    await isFit(report)
+    const pages = (await report.pdf({ format: 'A4' })).toString('latin1').match(/\/Type \/Page\b/g)
+    expect(pages).toHaveLength(2)
+  },
+)
