@@ -10,6 +10,7 @@ import { open, seal } from '../../common/wire/seal.ts'
 import { agreedKey, createBoxKeyPair, decrypt } from '../../common/wire/secret-box.ts'
 import type { CoordinatorKeys } from './coordinator-keys.ts'
 import type { Identity } from './identity.ts'
+import { fromCoordinator, toCoordinator } from './parties.ts'
 
 type Options = {
   runtime: Runtime
@@ -74,8 +75,7 @@ export class AccessTokens {
   async accept(jws: string): Promise<void> {
     const { runtime, identity, keys } = this.#options
     const nowMs = runtime.wallMs()
-    const signer = { trustedKey: keys.trustedAt(nowMs), issuer: identity.installation }
-    const { body } = await open('token', jws, { ...signer, audience: identity.probeId, nowMs })
+    const { body } = await open('token', jws, fromCoordinator(identity, keys, nowMs))
     const entry = this.#entries.get(body.secret)
     if (entry === undefined) return
     entry.refusal = 'box' in body ? undefined : body
@@ -101,11 +101,10 @@ export class AccessTokens {
     const { runtime, identity, send } = this.#options
     entry.askAtMs = runtime.monotonicMs() + answerMsMax
     entry.answer ??= Promise.withResolvers()
-    const signer = { key: identity.keyPair, issuer: identity.probeId, audience: identity.installation }
     const request = await seal(
       'token_request',
       { x: this.#boxKeys.x, secret },
-      { ...signer, issuedAtMs: runtime.wallMs() },
+      toCoordinator(identity, runtime.wallMs()),
     )
     if (this.#canAsk) send({ v: wireVersion, type: 'want_token', request })
   }

@@ -11,6 +11,7 @@ import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { open, seal } from '../../common/wire/seal.ts'
 import type { CoordinatorKeys } from './coordinator-keys.ts'
 import type { Identity } from './identity.ts'
+import { fromCoordinator, toCoordinator } from './parties.ts'
 
 export type Discover = (request: DiscoveryRequest, signal: AbortSignal) => Promise<DiscoveryReport>
 
@@ -35,12 +36,7 @@ export class Discoveries {
   async accept(jws: string): Promise<void> {
     const { runtime, identity, keys, logger } = this.#options
     const nowMs = runtime.wallMs()
-    const { body: request } = await open('discovery_request', jws, {
-      trustedKey: keys.trustedAt(nowMs),
-      issuer: identity.installation,
-      audience: identity.probeId,
-      nowMs,
-    })
+    const { body: request } = await open('discovery_request', jws, fromCoordinator(identity, keys, nowMs))
     const { id } = request
     if (this.#running.has(id)) return
     if (this.#running.size >= discoveriesPerProbeMax)
@@ -68,12 +64,7 @@ export class Discoveries {
 
   async #answer(body: DiscoveryReport): Promise<void> {
     const { runtime, identity, send } = this.#options
-    const report = await seal('discovery_report', body, {
-      key: identity.keyPair,
-      issuer: identity.probeId,
-      audience: identity.installation,
-      issuedAtMs: runtime.wallMs(),
-    })
+    const report = await seal('discovery_report', body, toCoordinator(identity, runtime.wallMs()))
     send({ v: wireVersion, type: 'discovered', report })
   }
 }

@@ -13,6 +13,7 @@ import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { open, seal } from '../../common/wire/seal.ts'
 import type { CoordinatorKeys } from './coordinator-keys.ts'
 import type { Identity } from './identity.ts'
+import { fromCoordinator, toCoordinator } from './parties.ts'
 
 /** Undefined: there is nothing to report. */
 export type CheckDomain = (request: DomainCheckRequest) => Promise<DomainCheckReport | undefined>
@@ -34,12 +35,7 @@ export type DomainChecks = {
 
 export function createDomainChecks(options: DomainChecksOptions): DomainChecks {
   const { runtime, identity, keys, checkDomain, send, logger } = options
-  const signing = () => ({
-    key: identity.keyPair,
-    issuer: identity.probeId,
-    audience: identity.installation,
-    issuedAtMs: runtime.wallMs(),
-  })
+  const signing = () => toCoordinator(identity, runtime.wallMs())
   const answer = async (request: DomainCheckRequest): Promise<void> => {
     const body = await checkDomain(request)
     if (body === undefined) return
@@ -53,12 +49,11 @@ export function createDomainChecks(options: DomainChecksOptions): DomainChecks {
   return {
     async accept(jws) {
       const nowMs = runtime.wallMs()
-      const { body: request } = await open('domain_check_request', jws, {
-        trustedKey: keys.trustedAt(nowMs),
-        issuer: identity.installation,
-        audience: identity.probeId,
-        nowMs,
-      })
+      const { body: request } = await open(
+        'domain_check_request',
+        jws,
+        fromCoordinator(identity, keys, nowMs),
+      )
       answer(request).catch((error: unknown) =>
         logger.error({ err: error }, 'a domain check was not reported'),
       )

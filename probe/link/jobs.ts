@@ -8,6 +8,7 @@ import { open } from '../../common/wire/seal.ts'
 import type { Store } from '../store.ts'
 import type { CoordinatorKeys } from './coordinator-keys.ts'
 import type { Identity } from './identity.ts'
+import { fromCoordinator } from './parties.ts'
 
 /** Longer than any difference between clocks at which a job could still pass as timely. */
 const rememberMs = 10 * 60_000
@@ -46,16 +47,7 @@ export function createJobs(options: {
   return {
     async accept(jws) {
       const nowMs = runtime.wallMs()
-      const {
-        body: job,
-        id,
-        issuedAtMs,
-      } = await open('job', jws, {
-        trustedKey: keys.trustedAt(nowMs),
-        issuer: identity.installation,
-        audience: identity.probeId,
-        nowMs,
-      })
+      const { body: job, id, issuedAtMs } = await open('job', jws, fromCoordinator(identity, keys, nowMs))
       const { exp } = decodeJwt(jws)
       if (exp === undefined || id === undefined || issuedAtMs === undefined)
         throw new MailscoutError('DOCUMENT_MALFORMED', 'A test request must have iat, exp and jti')

@@ -16,6 +16,7 @@ import type { Health } from '../../common/wire/results.ts'
 import { seal } from '../../common/wire/seal.ts'
 import { healthFor, type Receiver, sortRecords, understoodBy } from './batch.ts'
 import type { Identity } from './identity.ts'
+import { toCoordinator } from './parties.ts'
 import type { Spool } from './spool.ts'
 
 /** Records of one moment travel together. No person notices the delay. */
@@ -155,13 +156,7 @@ export class Reporter {
     const batch = await seal(
       'result_batch',
       { boot_id: runtime.bootId, health: healthFor(session, health()), ...understoodBy(session, body) },
-      {
-        key: identity.keyPair,
-        issuer: identity.probeId,
-        audience: identity.installation,
-        issuedAtMs: runtime.wallMs(),
-        id,
-      },
+      { ...toCoordinator(identity, runtime.wallMs()), id },
     )
     if (session !== this.#session) return true
     const cancelTimeout = runtime.setTimer(acknowledgementMsMax, () =>

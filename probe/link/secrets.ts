@@ -17,6 +17,7 @@ import { agreedKey, createBoxKeyPair, decrypt } from '../../common/wire/secret-b
 import type { Orders } from './assignments.ts'
 import type { CoordinatorKeys } from './coordinator-keys.ts'
 import type { Identity } from './identity.ts'
+import { fromCoordinator, toCoordinator } from './parties.ts'
 
 /** The re-tests of a job need its password too, and no order may name it. */
 const jobMsMax = hourMs
@@ -89,12 +90,7 @@ export class Secrets {
   async accept(jws: string): Promise<void> {
     const { runtime, identity, keys, logger } = this.#options
     const nowMs = runtime.wallMs()
-    const { body } = await open('secrets', jws, {
-      trustedKey: keys.trustedAt(nowMs),
-      issuer: identity.installation,
-      audience: identity.probeId,
-      nowMs,
-    })
+    const { body } = await open('secrets', jws, fromCoordinator(identity, keys, nowMs))
     const key = agreedKey(this.#boxKeys, body.x)
     for (const { secret, box } of body.boxes) {
       this.#passwords.set(secret, decrypt(key, Buffer.from(box, 'base64url'), [identity.probeId, secret]))
@@ -149,12 +145,7 @@ export class Secrets {
     const request = await seal(
       'secrets_request',
       { x: this.#boxKeys.x, secrets },
-      {
-        key: identity.keyPair,
-        issuer: identity.probeId,
-        audience: identity.installation,
-        issuedAtMs: runtime.wallMs(),
-      },
+      toCoordinator(identity, runtime.wallMs()),
     )
     // The next session may be with a coordinator that does not know this frame.
     if (asked === this.#asked) send({ v: wireVersion, type: 'want_secrets', request })

@@ -1,0 +1,27 @@
+/** Who signs a document on the link, and for whom: the arguments of `open` and `seal`. */
+import type { OpenOptions, SealOptions } from '../../common/wire/seal.ts'
+import type { CoordinatorKeys } from './coordinator-keys.ts'
+import type { Identity } from './identity.ts'
+
+/** For a document that a coordinator of our installation has signed for this probe. */
+export const fromCoordinator = (
+  identity: Pick<Identity, 'probeId' | 'installation'>,
+  keys: Pick<CoordinatorKeys, 'trustedAt'>,
+  nowMs: number,
+): OpenOptions => ({
+  trustedKey: keys.trustedAt(nowMs),
+  issuer: identity.installation,
+  audience: identity.probeId,
+  nowMs,
+})
+
+/** For a document that this probe signs for its installation. */
+export const toCoordinator = (
+  identity: Pick<Identity, 'probeId' | 'installation' | 'keyPair'>,
+  issuedAtMs: number,
+): SealOptions => ({
+  key: identity.keyPair,
+  issuer: identity.probeId,
+  audience: identity.installation,
+  issuedAtMs,
+})
