@@ -2,9 +2,9 @@
  * What the operator can change while a coordinator runs. Read a member when it is needed, and keep no copy.
  */
 
+import type { BlocklistSetting } from '../../common/deliverability/blocklists.ts'
 import type { Reference } from '../../common/wire/assignment.ts'
 import type { ChannelKind } from '../core/alerts/channels.ts'
-import type { BlocklistSetting } from '../core/domains/blocklists.ts'
 import type { Destination, Outlets } from './channel.ts'
 
 /** `address`: as it may be shown. */

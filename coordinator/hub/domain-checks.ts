@@ -1,9 +1,10 @@
 /** Sends a probe the domain checks that wait for it, and takes its reports and message samples. */
+
+import { blocklistOf } from '../../common/deliverability/blocklists.ts'
 import { minuteMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { open, seal } from '../../common/wire/seal.ts'
-import { blocklistOf } from '../core/domains/blocklists.ts'
 import { takeDomainReport, takeSample } from '../flow/domains/take-reports.ts'
 import { takeRequests } from '../store/domains/schedule.ts'
 import type { HubContext, Session } from './context.ts'

@@ -1,13 +1,14 @@
 /**
  * The settings that are kept in the database. Each is one encrypted document, as most of them hold secrets.
  */
+
+import type { BlocklistSetting } from '../../common/deliverability/blocklists.ts'
 import type { Reference } from '../../common/wire/assignment.ts'
 import type { Destination } from '../channels/channel.ts'
 import type { SmtpAccount } from '../channels/email/account.ts'
 import type { GatewaySettings } from '../channels/sms/gateways/config.ts'
 import type { ShownDestination } from '../channels/stored-destination.ts'
 import type { VoiceAccount } from '../channels/voice/account.ts'
-import type { BlocklistSetting } from '../core/domains/blocklists.ts'
 import type { SecretKeys } from '../secret-keys.ts'
 import type { SettingRow } from '../store/access/settings.ts'
 import type { MailAccount } from './mail-account.ts'

@@ -1,5 +1,6 @@
 /** Reads the options that tell the deliverability checks what DNS cannot: selectors, addresses and lists. */
 import { isIP } from 'node:net'
+import { blocklistOf, withKeyApart, zoneFault } from '../../common/deliverability/blocklists.ts'
 import { domainCheckLimits as limits } from '../../common/deliverability/limits.ts'
 import { isHostName } from '../../common/smtp/mx.ts'
 import type { Blocklist, SendingAddress } from '../../common/wire/deliverability.ts'
@@ -31,7 +32,7 @@ export function parseDomainOptions(values: Values): DomainOptions | undefined {
     throw new UsageError(`--services-only leaves out the checks that --${given[0]} is for.`)
   const selectors = itemsOf(values, 'dkim', limits.selectors).map(selectorOf)
   const addresses = itemsOf(values, 'ip', limits.addresses).map(addressOf)
-  const blocklists = itemsOf(values, 'blocklist', limits.blocklists).map(blocklistOf)
+  const blocklists = itemsOf(values, 'blocklist', limits.blocklists).map(listOf)
   if (given.includes('ip') !== given.includes('blocklist'))
     throw new UsageError(
       'Give --ip and --blocklist together: the address that sends mail, and the list to ask.',
@@ -61,10 +62,11 @@ function addressOf(address: string): SendingAddress {
   throw new UsageError('--ip must be an IPv4 or IPv6 address.')
 }
 
-function blocklistOf(zone: string): Blocklist {
-  if (!isHostName(zone) || !zone.includes('.') || isIP(zone) !== 0)
-    throw new UsageError('--blocklist must be a DNS zone, such as zen.spamhaus.org.')
-  // A zone of Spamhaus's Data Query Service begins with the access key, which must not be printed.
-  const name = /[^.]+\.dq\.spamhaus\.net$/.exec(zone)?.[0] ?? zone
-  return { name, zone, codes: /(^|\.)spamhaus\.(org|net)$/.test(zone) ? 'spamhaus' : 'standard' }
+function listOf(text: string): Blocklist {
+  if (!isHostName(text)) throw new UsageError('--blocklist must be a DNS zone, like zen.spamhaus.org.')
+  // A zone may begin with an access key, which must not be printed.
+  const setting = withKeyApart({ zone: text })
+  const fault = zoneFault(setting.zone)
+  if (fault !== undefined) throw new UsageError(`The zone given with --blocklist ${fault}.`)
+  return blocklistOf(setting)
 }

@@ -1,6 +1,6 @@
 /** Switching blocklists on, and listings of the probes' own addresses. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { blocklistOf } from '../../../coordinator/core/domains/blocklists.ts'
+import { blocklistOf } from '../../../common/deliverability/blocklists.ts'
 import { reviewListedProbes } from '../../../coordinator/flow/domains/listed-probes.ts'
 import { orderDomainChecks } from '../../../coordinator/flow/domains/order-checks.ts'
 import { takeDomainReport } from '../../../coordinator/flow/domains/take-reports.ts'

@@ -66,6 +66,11 @@ test.each([
   ['acme.test --ip 192.0.2.1', 'together'],
   ['acme.test --ip mx.acme.test --blocklist bl.test', '--ip must be'],
   ['acme.test --ip 192.0.2.1 --blocklist spamhaus', '--blocklist must be'],
+  ['acme.test --ip 192.0.2.1 --blocklist 192.0.2.2', '--blocklist must be'],
+  ['acme.test --ip 192.0.2.1 --blocklist a/b.zen.dq.spamhaus.net', '--blocklist must be'],
+  ['acme.test --ip 192.0.2.1 --blocklist list.dnswl.org', 'is an allow list'],
+  ['acme.test --ip 192.0.2.1 --blocklist KEY.dbl.dq.spamhaus.net', 'lists domain names'],
+  ['acme.test --ip 192.0.2.1 --blocklist dnsbl.sorbs.net', 'has been shut down'],
   ['acme.test --services-only --dkim s1', 'leaves out'],
   ['imap://acme.test --dkim s1', 'need a domain'],
 ])('%s is a usage error', async (line, message) => {

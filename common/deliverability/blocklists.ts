@@ -1,5 +1,5 @@
-/** The blocklists that the operator has switched on. */
-import type { Blocklist } from '../../../common/wire/deliverability.ts'
+/** Blocklists as people name them, in the settings or to `mailscout check`. */
+import type { Blocklist } from '../wire/deliverability.ts'
 
 /** `secret`: an access key, which goes in front of the zone. */
 export type BlocklistSetting = { zone: string; secret?: string }
