@@ -132,14 +132,29 @@ export class Scheduler {
     this.#wakeAtMs = Number.NaN
     if (!this.#running) return
     const { wallMs, monotonicMs } = this.#now()
-    for (const { assignment, slot, slotAtMs } of this.#timetable.due(wallMs)) {
-      this.begin(slotOrder(this.#newId(), assignment, slot, slotAtMs))
-    }
+    this.#startSlots({ wallMs, monotonicMs })
     this.#startRetests()
     this.#options.trips.wake(monotonicMs)
     this.#startControlTrips()
     this.#prune()
     this.sleep()
+  }
+
+  #startSlots({ wallMs, monotonicMs }: Instant): void {
+    const { trips, routing } = this.#options
+    const slots = this.#timetable.due(wallMs)
+    try {
+      const due = slots.map(({ assignment, slot, slotAtMs }) =>
+        routing.test(slotOrder(this.#newId(), assignment, slot, slotAtMs), monotonicMs),
+      )
+      trips.beginAll(due, ({ order, refusal: unrouted }) => {
+        const refusal = unrouted ?? this.#findPlace(order)
+        this.#count(refusal)
+        return refusal
+      })
+    } catch (error) {
+      this.#logUnwritten(error)
+    }
   }
 
   #startRetests(): void {
@@ -189,7 +204,10 @@ export class Scheduler {
     if (!this.#running) return
     const { order, refusal: unrouted } = this.#options.routing.test(given, this.#now().monotonicMs)
     const refusal = options.refusal ?? unrouted ?? this.#findPlace(order)
-    if (!this.#options.trips.begin(order, { ...options, refusal })) return
+    if (this.#options.trips.begin(order, { ...options, refusal })) this.#count(refusal)
+  }
+
+  #count(refusal: string | undefined): void {
     if (refusal === undefined) this.#started += 1
     else this.#refused += 1
   }

@@ -17,7 +17,7 @@ export const slotLateMsMax = 30_000
  * the bound: an outage meanwhile is found by the other vantages, or counts from the return of this one.
  */
 const lateMsInBudget = 5000
-/** Each slot is written to disk before it starts, so only this many are handed out at a time. */
+/** Slots are written to disk and started in one go, so only this many are handed out at a time. */
 const slotsAtOnceMax = 50
 /**
  * Mails start together, at whole multiples of this. Beside others a round trip costs a third less CPU time,

@@ -45,6 +45,9 @@ export type TripsOptions = {
   logger: Pick<Logger, 'error'>
 }
 
+/** A trip that is to begin. `alongside` writes in the same transaction. */
+type Due = { order: TripOrder; alongside?: ((afterCommit: AfterCommit) => void) | undefined }
+
 /** `isWait`: it looks for a mail, which may take minutes, and may be cut off at any time. */
 type Dialogue = { abort: AbortController; done: PromiseLike<void>; isWait: boolean }
 
@@ -114,19 +117,33 @@ export class Trips {
     order: TripOrder,
     options: { refusal?: string | undefined; alongside?: (afterCommit: AfterCommit) => void } = {},
   ): boolean {
-    const { store, journal } = this.#options
-    const first = begin(courseOf(order), this.#now())
-    const began = store.transaction((afterCommit) => {
-      if (!journal.begin({ order, state: first.state })) return false
-      options.alongside?.(afterCommit)
-      return true
-    })
-    if (!began) return false
-    const trip = this.#add({ order, state: first.state })
-    if (options.refusal === undefined) this.#perform(trip, first.effects)
-    else this.dispatch(order.id, { kind: 'refuse', reason: options.refusal })
-    this.#options.onChange()
-    return true
+    return this.beginAll([{ order, alongside: options.alongside }], () => options.refusal) === 1
+  }
+
+  /**
+   * As `begin`, for trips that are due together: they share one commit, and so one wait for the disk. Then
+   * `refusalOf` is asked about each whose slot was free, once those before it have taken their places.
+   * Returns how many those were.
+   */
+  beginAll<T extends Due>(due: readonly T[], refusalOf: (one: T) => string | undefined): number {
+    if (due.length === 0) return 0
+    const { store, journal, onChange } = this.#options
+    const firsts = due.map((one) => ({ one, first: begin(courseOf(one.order), this.#now()) }))
+    const began = store.transaction((afterCommit) =>
+      firsts.filter(({ one, first }) => {
+        const isFree = journal.begin({ order: one.order, state: first.state })
+        if (isFree) one.alongside?.(afterCommit)
+        return isFree
+      }),
+    )
+    for (const { one, first } of began) {
+      const refusal = refusalOf(one)
+      const trip = this.#add({ order: one.order, state: first.state })
+      if (refusal === undefined) this.#perform(trip, first.effects)
+      else this.dispatch(one.order.id, { kind: 'refuse', reason: refusal })
+    }
+    onChange()
+    return began.length
   }
 
   /** Takes up what was under way before a restart. */

@@ -74,7 +74,8 @@ export const probeMutants: Mutant[] = [
     name: 'mail-before-its-slot-is-written-down',
     file: 'probe/trips/trips.ts',
     find: '    const began',
-    replace: `    this.#perform({ order, state: first.state }, first.effects.splice(0))
+    replace: `    for (const { one, first } of firsts)
+      this.#perform({ order: one.order, state: first.state }, first.effects.splice(0))
     const began`,
     why: 'A slot is written down before its mail is sent, so that it never runs twice.',
     caughtBy: deaths,

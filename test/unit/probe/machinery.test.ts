@@ -55,6 +55,9 @@ function probe(assignments: Assignment[], options: { references?: Reference[]; t
     lastId: '',
     orders,
     broken: false,
+    /** For each commit of the tester, how many mails had been sent before it. */
+    commits: [] as number[],
+    failsCommit: false,
   }
   const now = () => ({ wallMs: runtime.wallMs(), monotonicMs: runtime.monotonicMs() })
   const epochMs = runtime.wallMs() + 1000
@@ -93,7 +96,16 @@ function probe(assignments: Assignment[], options: { references?: Reference[]; t
       config: { dnsServers: [], ntpServers: [], allowTargets: [] },
       identity,
       passwordOf: noPassword,
-      store,
+      store: {
+        ...store,
+        transaction: (work, through) =>
+          store.transaction((afterCommit) => {
+            const value = work(afterCommit)
+            if (world.failsCommit) throw new Error('the disk is full')
+            world.commits.push(world.sends.length)
+            return value
+          }, through),
+      },
       spool: {
         put(record) {
           if (world.broken) throw new Error('the disk is full')
@@ -320,6 +332,28 @@ describe('the machinery of a probe', () => {
     const at = { wallMs: runtime.wallMs(), monotonicMs: runtime.monotonicMs() }
     expect(await machinery().receive(inInbox('Subject: buy this\r\n\r\nnow\r\n', at))).toBe('not_ours')
     expect(machinery().counts().mails).toEqual({ foreign: 1 })
+  })
+
+  const three = [1, 2, 3].map((n) =>
+    assignmentOf({ id: uuidOf(100 + n) }, { ...plan, monitor_id: uuidOf(n) }),
+  )
+
+  it('writes slots that are due together down in one commit, before the first mail is sent', async () => {
+    const { runtime, world } = probe(three)
+    world.fate = 'hangs'
+    await runtime.advanceAsync(2000)
+    expect(world.sends).toHaveLength(3)
+    expect(world.commits).toEqual([0])
+  })
+
+  it('sends none of them if that commit fails, and runs their next slots', async () => {
+    const { runtime, world, outcomes, machinery } = probe(three)
+    world.failsCommit = true
+    await runtime.advanceAsync(2000)
+    expect([world.sends, machinery().health().tests_running]).toEqual([[], 0])
+    world.failsCommit = false
+    await runtime.advanceAsync(minutes(21))
+    expect(outcomes()).toEqual(three.map(() => '20:01 slot 1 ok'))
   })
 
   it('refuses a returned mail while it cannot be written down, and takes it later', async () => {
