@@ -305,7 +305,7 @@ async function serve(
     responderPath: join(built, 'mailscout-responder.cjs'),
   })
   stops.push(() => server.close())
-  const hub = await startHub({ ...context, keys, secretKeys }, server.server)
+  const hub = await startHub({ ...context, keys, secretKeys }, server.server, server.isForStatusHost)
   stops.push(() => hub.close())
   metrics.watch(hub)
   await server.listen({ port: config.port, host: config.host }).catch((error: unknown) => {

@@ -45,6 +45,8 @@ declare module 'fastify' {
     needs?: Needs
     /** The body is a whole file, and the route limits the size of its parts itself. */
     takesFile?: true
+    /** This member of the body holds a file as text, and the route limits its size itself. */
+    fileField?: string
   }
 }
 

@@ -18,9 +18,16 @@ const longTexts: readonly (string | undefined)[] = ['ca', 'private_key', 'refres
 
 export function limitRequestSize(app: ApiServer): void {
   app.addHook('preValidation', async ({ query, body, routeOptions }) => {
-    const fault = sizeFault(query, 'query') ?? sizeFault(routeOptions.config.takesFile ? {} : body, 'body')
+    const { takesFile, fileField } = routeOptions.config
+    const fault =
+      sizeFault(query, 'query') ?? sizeFault(takesFile ? {} : withoutFile(body, fileField), 'body')
     if (fault !== undefined) throw new RequestFault([fault])
   })
+}
+
+function withoutFile(body: unknown, field: string | undefined): unknown {
+  const members = body as Record<string, unknown> | null | undefined
+  return field !== undefined && typeof members?.[field] === 'string' ? { ...members, [field]: '' } : body
 }
 
 /** The first place where `whole` exceeds a limit. `name` is what a fault of the whole is called. */

@@ -25,6 +25,7 @@ import type { SingleSignOn } from '../settings/single-sign-on.ts'
 import { registerApiKeys } from './access/api-keys.ts'
 import { registerAuditLog } from './access/audit-log.ts'
 import { createAuthenticator, requireRights } from './access/auth.ts'
+import { registerBranding } from './access/branding.ts'
 import { registerCustomers } from './access/customers.ts'
 import { registerMe } from './access/me.ts'
 import { registerServiceLevels } from './access/service-levels.ts'
@@ -82,6 +83,8 @@ import { describeProblem, handleError, RateLimited, sendProblem } from './proble
 import { TokenBuckets } from './rate-limit.ts'
 import { limitRequestSize } from './request-size.ts'
 import { addSecurityHeaders } from './security-headers.ts'
+import { serveStatusPages } from './status/serve.ts'
+import { registerStatusPages } from './status/status-pages.ts'
 import { validatorCompiler } from './validation.ts'
 
 export type ServerOptions = DatabaseContext & {
@@ -132,6 +135,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
   app.server.on('request', ({ socket }) => socket.setTimeout(socketIdleMsMax))
   app.setValidatorCompiler(validatorCompiler)
   app.setErrorHandler(handleError)
+  await serveStatusPages(app, context)
   refuseUnknownRoutes(app)
   takeJsonOnly(app, bodyBytesMax)
   limitRequestSize(app)
@@ -192,6 +196,8 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerDomainChanges(app, context)
   registerPages(app, context)
   registerMaintenanceWindows(app, context)
+  registerStatusPages(app, context)
+  registerBranding(app, context)
   registerProbes(app, context)
   registerProbeRecords(app, context)
   registerRollout(app, context)

@@ -24,7 +24,12 @@ const strangersMax = 500
 /** A stopping coordinator waits no longer for a probe to close its side: the host may be gone. */
 const goodbyeMsMax = 2_000
 
-export async function startHub(context: HubContext, httpServer: Server): Promise<Hub> {
+/** `isForOtherHost`: the request names a host that does not offer the probe link. */
+export async function startHub(
+  context: HubContext,
+  httpServer: Server,
+  isForOtherHost: (request: IncomingMessage) => boolean = () => false,
+): Promise<Hub> {
   const { database, logger, runtime } = context
   const sockets = new WebSocketServer({
     WebSocket: ProbeSocket,
@@ -45,7 +50,8 @@ export async function startHub(context: HubContext, httpServer: Server): Promise
   const onUpgrade = (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     // Node leaves this socket to us. Without a listener, a reset by a stranger would end the coordinator.
     socket.on('error', note)
-    if (request.url?.split('?', 1)[0] !== '/probe') return dismiss(socket, '404 Not Found')
+    if (request.url?.split('?', 1)[0] !== '/probe' || isForOtherHost(request))
+      return dismiss(socket, '404 Not Found')
     if (open.strangers.size >= strangersMax)
       return dismiss(socket, '503 Service Unavailable\r\nRetry-After: 10')
     // From here on `ws` listens.

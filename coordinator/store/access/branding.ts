@@ -8,3 +8,9 @@ export async function readBranding(sql: Sql): Promise<Branding> {
   const [row] = await sql<Branding[]>`select name, logo from branding`
   return row ?? { name: null, logo: null }
 }
+
+/** What is left out stays as it is. */
+export async function saveBranding(sql: Sql, change: Partial<Branding>): Promise<void> {
+  if (Object.keys(change).length === 0) return
+  await sql`insert into branding ${sql(change)} on conflict (id) do update set ${sql(change)}`
+}

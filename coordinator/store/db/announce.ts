@@ -16,6 +16,8 @@ export type Channels = {
   pages: undefined
   /** The operator has changed the settings. */
   settings: undefined
+  /** This status page or its updates have changed; null: the branding of all. */
+  status_page: { id: string | null }
   /** Monitors need assignments. */
   assign: undefined
   /** A probe or its jobs have changed, with `orders` its assignments too: its session reads them again. */

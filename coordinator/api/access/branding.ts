@@ -1,0 +1,24 @@
+/** The operator's name and logo. Any key may read them, because reports and status pages show them. */
+import { Branding, BrandingChange } from '../../contract/branding.ts'
+import { changeBranding } from '../../manage/branding.ts'
+import { readBranding } from '../../store/access/branding.ts'
+import { change } from '../change.ts'
+import type { ApiContext, ApiServer } from '../context.ts'
+
+export function registerBranding(app: ApiServer, context: ApiContext): void {
+  const common = { tags: ['branding'], response: { 200: Branding } }
+  app.get(
+    '/branding',
+    { config: { needs: 'read' }, schema: { ...common, summary: "Show the operator's name and logo" } },
+    () => readBranding(context.database.system),
+  )
+  app.patch(
+    '/branding',
+    {
+      config: { needs: 'operator', fileField: 'logo' },
+      schema: { ...common, summary: "Change the operator's name or logo", body: BrandingChange },
+    },
+    (request, reply) =>
+      change(context, { request, reply }, (tx) => changeBranding(tx, request.identity, request.body)),
+  )
+}

@@ -1,0 +1,118 @@
+/**
+ * The rendered pages. A page is read again only while it has visitors, and at most once in `refreshMs`. All
+ * pages share one line for that, so they use one database connection, and rest between reads.
+ */
+import { type Runtime, sleep } from '../../../common/runtime.ts'
+
+export const refreshMs = 15_000
+/** An older copy says nothing about the present. */
+export const trustedMs = 60_000
+/** How long visitors wait for a page that has no recent copy. */
+export const patienceMs = 3_000
+export const copiesBytesMax = 64 * 1024 * 1024
+
+/** `whenStale` renders the copy without its claims about the present. */
+export type Copy<Files> = { files: Files; bytes: number; whenStale: () => Files }
+
+type Entry<Files> = {
+  copy: (Copy<Files> & { readMs: number; stale?: Files }) | null
+  /** When the last read ended, well or not. */
+  triedMs: number
+  /** While a read is under way: settles when it ends, or when visitors have waited long enough. */
+  awaited: Promise<void> | null
+  /** The page has changed since that read began. */
+  isOutdated: boolean
+}
+
+export class Copies<Files> {
+  /** The one that was read longest ago comes first. */
+  readonly #entries = new Map<string, Entry<Files>>()
+  readonly #runtime: Runtime
+  readonly #read: (id: string) => Promise<Copy<Files> | null>
+  #bytes = 0
+  #line = Promise.resolve()
+
+  /** `read` gives null for a page that must no longer be shown. If it throws, the old copy stays. */
+  constructor(runtime: Runtime, read: (id: string) => Promise<Copy<Files> | null>) {
+    this.#runtime = runtime
+    this.#read = read
+  }
+
+  /** Null: there is no copy, and none could be made in time. */
+  get(id: string): Files | Promise<Files | null> {
+    const entry = this.#entries.get(id) ?? this.#add(id)
+    if (entry.awaited === null && this.#ageOf(entry.triedMs) >= refreshMs) this.#refresh(id, entry)
+    return this.#trusted(entry) ?? this.#wait(entry)
+  }
+
+  /** The copy is not kept even as a fallback: it may hold what its owner has just withdrawn. */
+  forget(id: string): void {
+    const entry = this.#entries.get(id)
+    if (entry === undefined) return
+    this.#keep(entry, null)
+    entry.isOutdated = true
+    if (entry.awaited === null) this.#entries.delete(id)
+  }
+
+  #add(id: string): Entry<Files> {
+    const entry = { copy: null, triedMs: Number.NEGATIVE_INFINITY, awaited: null, isOutdated: false }
+    this.#entries.set(id, entry)
+    return entry
+  }
+
+  #ageOf(atMs: number): number {
+    return this.#runtime.monotonicMs() - atMs
+  }
+
+  #trusted({ copy }: Entry<Files>): Files | null {
+    return copy !== null && this.#ageOf(copy.readMs) < trustedMs ? copy.files : null
+  }
+
+  async #wait(entry: Entry<Files>): Promise<Files | null> {
+    await entry.awaited
+    const [trusted, { copy }] = [this.#trusted(entry), entry]
+    if (trusted !== null || copy === null) return trusted
+    copy.stale ??= copy.whenStale()
+    return copy.stale
+  }
+
+  #refresh(id: string, entry: Entry<Files>): void {
+    entry.awaited = new Promise((release) => {
+      const cancel = this.#runtime.setTimer(patienceMs, release)
+      const enqueue = () => {
+        this.#line = this.#line.then(async () => {
+          const startedMs = this.#runtime.monotonicMs()
+          await this.#fill(id, entry, startedMs)
+          if (entry.isOutdated) enqueue()
+          else {
+            entry.awaited = null
+            cancel()
+            release()
+          }
+          const restMs = Math.min(this.#ageOf(startedMs), patienceMs / 3)
+          if (restMs > 0) await sleep(this.#runtime, restMs)
+        })
+      }
+      enqueue()
+    })
+  }
+
+  async #fill(id: string, entry: Entry<Files>, readMs: number): Promise<void> {
+    entry.isOutdated = false
+    const copy = await this.#read(id).catch(() => undefined)
+    entry.triedMs = this.#runtime.monotonicMs()
+    if (copy === undefined || entry.isOutdated) return
+    this.#keep(entry, copy && { ...copy, readMs })
+    this.#entries.delete(id)
+    this.#entries.set(id, entry)
+    for (const [otherId, other] of this.#entries) {
+      if (this.#bytes <= copiesBytesMax) break
+      if (other.awaited === null) this.forget(otherId)
+    }
+  }
+
+  #keep(entry: Entry<Files>, copy: Entry<Files>['copy']): void {
+    this.#bytes += (copy?.bytes ?? 0) - (entry.copy?.bytes ?? 0)
+    entry.copy = copy
+  }
+}

@@ -1,0 +1,80 @@
+/** The responses of a status page, prepared once for all visitors: headers and bytes, plain and gzipped. */
+import { hash } from 'node:crypto'
+import { gzipSync } from 'node:zlib'
+import type { PublicStatus } from '../../contract/public-status.ts'
+import { fileNames } from '../../core/status/address.ts'
+import { asUnknown } from '../../core/status/current.ts'
+import { securityHeaders } from '../security-headers.ts'
+import { renderBadge } from './badge.ts'
+import type { Copy } from './copies.ts'
+import { renderFeed } from './feed.ts'
+import { pagePolicy, renderMessage, renderPage } from './page.ts'
+
+type Headers = Record<string, string>
+type Response = { status: number; headers: Headers; body: Buffer }
+export type File = { plain: Response; gzip: Response }
+/** By the name after the page's address. The page itself has the empty name. */
+export type Files = Map<string, File>
+
+const htmlType = 'text/html; charset=utf-8'
+/** Without a script, this is how a tab that is left open keeps up. */
+const pageHeaders = { 'content-security-policy': pagePolicy, refresh: '60' }
+/** Other sites may show the badge and fetch the data. */
+const embeddable = { 'cross-origin-resource-policy': 'cross-origin', 'access-control-allow-origin': '*' }
+
+function prepare(content: string | Buffer, type: string, more: Headers, status = 200): File {
+  const body = Buffer.from(content)
+  const { 'cross-origin-opener-policy': _, ...secure } = securityHeaders
+  const headers = {
+    ...secure,
+    'content-type': type,
+    // A cache must ask each time, or it could show "operational" during an outage.
+    'cache-control': 'no-cache',
+    vary: 'accept-encoding',
+    ...(status === 200 && { etag: `W/"${hash('sha256', body, 'base64url').slice(0, 22)}"` }),
+    ...more,
+  }
+  const plain = { status, headers, body }
+  if (typeof content !== 'string') return { plain, gzip: plain }
+  return {
+    plain,
+    gzip: { status, headers: { ...headers, 'content-encoding': 'gzip' }, body: gzipSync(body) },
+  }
+}
+
+function renderFiles(status: PublicStatus, isPublic: boolean): Files {
+  const hidden = isPublic ? {} : { 'x-robots-tag': 'noindex, nofollow', 'cache-control': 'private, no-cache' }
+  const data = { ...embeddable, ...hidden }
+  return new Map([
+    ['', prepare(renderPage(status), htmlType, { ...pageHeaders, ...hidden })],
+    [fileNames.json, prepare(JSON.stringify(status), 'application/json; charset=utf-8', data)],
+    [fileNames.feed, prepare(renderFeed(status), 'application/atom+xml; charset=utf-8', data)],
+    [fileNames.badge, prepare(renderBadge(status), 'image/svg+xml; charset=utf-8', data)],
+  ])
+}
+
+export function copyOf(status: PublicStatus, isPublic: boolean): Copy<Files> {
+  const files = renderFiles(status, isPublic)
+  const bytes = [...files.values()].reduce(
+    (sum, file) => sum + file.plain.body.length + file.gzip.body.length,
+    0,
+  )
+  // The data and the stale rendering each take about as much again.
+  return { files, bytes: 3 * bytes, whenStale: () => renderFiles(asUnknown(status), isPublic) }
+}
+
+export function logoFile(dataUrl: string): File {
+  const [, type = '', , base64 = ''] = dataUrl.split(/[:;,]/)
+  return prepare(Buffer.from(base64, 'base64'), type, embeddable)
+}
+
+const message = (status: number, title: string, text: string, more: Headers = {}): File =>
+  prepare(renderMessage(title, text), htmlType, { ...pageHeaders, ...more }, status)
+
+export const notFound = message(404, 'No status page here', 'Check the address, or ask for the current link.')
+export const unavailable = message(
+  503,
+  'Status unknown',
+  'The status cannot be read at the moment. This page tries again by itself.',
+  { 'retry-after': '15', refresh: '15', ...embeddable },
+)

@@ -1,0 +1,56 @@
+/** Reads what a status page shows, in the same few statements however many monitors it has. */
+import { Value } from 'typebox/value'
+import { isoTime } from '../../../common/durations.ts'
+import { PublicStatus } from '../../contract/public-status.ts'
+import { maintenanceAt } from '../../core/maintenance.ts'
+import { fileNames, urlOf } from '../../core/status/address.ts'
+import { statusOf, worstOf } from '../../core/status/current.ts'
+import { periodOf, recentDays, uptimeByDay } from '../../core/status/days.ts'
+import { plannedMaintenance, publicIncidents } from '../../core/status/events.ts'
+import type { Branding } from '../../store/access/branding.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import { isCutOff, readPasts } from '../../store/history/past.ts'
+import { windowsOfMonitors } from '../../store/monitors/maintenance.ts'
+import { findStatusPage, type PageAddress } from '../../store/status/pages.ts'
+import { readEvaluated, readLocalClock } from '../../store/status/present.ts'
+import { updatesOfPage } from '../../store/status/updates.ts'
+
+/** Null if the page is no longer published at this address: a new link must not reach holders of the old. */
+export async function readStatus(
+  sql: Sql,
+  address: PageAddress,
+  { publicUrl, branding }: { publicUrl: string; branding: Branding },
+): Promise<PublicStatus | null> {
+  const { customer_id } = address
+  const page = await findStatusPage(sql, customer_id, address.id)
+  const url = urlOf(address, publicUrl)
+  if (!page?.published || urlOf(page, publicUrl) !== url) return null
+  const { time_zone, now_ms } = await readLocalClock(sql, customer_id)
+  const days = recentDays(time_zone, now_ms)
+  const keys = page.monitors.map(({ monitor_id }) => ({ customer_id, id: monitor_id }))
+  const states = await readEvaluated(sql, keys)
+  const pasts = await readPasts(sql, keys, periodOf(days))
+  const windows = await windowsOfMonitors(sql, keys)
+  const known = page.monitors.flatMap(({ monitor_id: id, name }) => {
+    const [state, past] = [states.get(id), pasts.get(id)]
+    return state && past ? [{ name, state, past, windows: windows.get(id) ?? [] }] : []
+  })
+  const monitors = known.map(({ name, state, past, windows: own }) => ({
+    name,
+    status: statusOf(state, maintenanceAt(own, now_ms) !== null, now_ms),
+    ...uptimeByDay(days, past, isCutOff(past)),
+  }))
+  const status: PublicStatus = {
+    title: page.title,
+    url,
+    operator: { name: branding.name, logo_url: branding.logo && url + fileNames.logo },
+    time_zone,
+    updated_at: isoTime(now_ms),
+    status: worstOf(monitors),
+    monitors,
+    incidents: publicIncidents(known, await updatesOfPage(sql, page), periodOf(days)),
+    maintenance: plannedMaintenance(known, now_ms),
+  }
+  // Types allow extra members. This removes them.
+  return Value.Clean(PublicStatus, status) as PublicStatus
+}

@@ -1,0 +1,103 @@
+/** Serves status pages from memory: below `/status`, and on their own hosts, which serve nothing else. */
+import type { IncomingMessage } from 'node:http'
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import { errorMessage } from '../../../common/errors.ts'
+import { fileNames, hostNameOf, isReservedHost, pathOnHost, statusPath } from '../../core/status/address.ts'
+import type { PageAddress } from '../../store/status/pages.ts'
+import type { ApiContext, ApiServer } from '../context.ts'
+import { Copies } from './copies.ts'
+import { Directory } from './directory.ts'
+import { copyOf, type File, type Files, logoFile, notFound, unavailable } from './files.ts'
+import { readStatus } from './read-status.ts'
+
+declare module 'fastify' {
+  interface FastifyInstance {
+    /** For WebSocket upgrades, which bypass the hooks. */
+    isForStatusHost(request: IncomingMessage): boolean
+  }
+}
+
+/** Call it before any other hook is added. */
+export async function serveStatusPages(app: ApiServer, context: ApiContext): Promise<void> {
+  const { directory, fileOf } = createSite(context)
+  app.addHook('onClose', await directory.follow())
+
+  const pageOfHost = ({ headers }: IncomingMessage): PageAddress | undefined => {
+    if (directory.byHost.size === 0) return undefined
+    const host = hostNameOf(headers.host ?? '')
+    const page = directory.byHost.get(host)
+    // The public URL may have moved to this host since.
+    return page && !isReservedHost(host, context.setup.publicUrl) ? page : undefined
+  }
+  app.decorate('isForStatusHost', (request: IncomingMessage) => pageOfHost(request) !== undefined)
+
+  /** `base`: the path of the page, with its final slash. */
+  function answer(request: FastifyRequest, reply: FastifyReply, page: PageAddress | undefined, base: string) {
+    const path = pathOf(request)
+    const isRead = request.method === 'GET' || request.method === 'HEAD'
+    if (!page?.published || !isRead || !`${path}/`.startsWith(base)) return send(request, reply, notFound)
+    // Relative, because a proxy may serve us below a path of its own.
+    if (path.length < base.length) return void reply.redirect(`${path.split('/').at(-1)}/`)
+    const file = fileOf(page, path.slice(base.length))
+    if (!(file instanceof Promise)) return send(request, reply, file)
+    file.then(
+      (found) => send(request, reply, found),
+      (error: unknown) => reply.send(error),
+    )
+  }
+
+  // A hook instead of routes: it comes before every route, and skips the hooks that only the API needs.
+  app.addHook('onRequest', (request, reply, next) => {
+    const page = pageOfHost(request.raw)
+    if (page !== undefined) return answer(request, reply, page, pathOnHost(page))
+    if (!request.url.startsWith(`${statusPath}/`)) return next()
+    const key = pathOf(request).split('/', 3)[2] ?? ''
+    answer(request, reply, directory.byKey.get(key), `${statusPath}/${key}/`)
+  })
+}
+
+function createSite({ database, runtime, logger, setup }: ApiContext) {
+  const directory = new Directory({ database, runtime, logger }, (id) => copies.forget(id))
+  const copies: Copies<Files> = new Copies(runtime, async (id) => {
+    const page = directory.byId.get(id)
+    if (page === undefined) return null
+    const installation = { publicUrl: setup.publicUrl, branding: directory.branding }
+    try {
+      const status = await database.asCustomer(page.customer_id, (sql) => readStatus(sql, page, installation))
+      return status && copyOf(status, page.slug !== null)
+    } catch (error) {
+      logger.warn({ status_page_id: id, reason: errorMessage(error) }, 'could not read a status page')
+      throw error
+    }
+  })
+  /** One logo for all pages. */
+  const logos = new WeakMap<object, File>()
+
+  function fileOf(page: PageAddress, name: string): File | Promise<File> {
+    const { branding } = directory
+    if (name === fileNames.logo) {
+      const logo = logos.get(branding) ?? (branding.logo === null ? notFound : logoFile(branding.logo))
+      logos.set(branding, logo)
+      return logo
+    }
+    const files = copies.get(page.id)
+    if (!(files instanceof Promise)) return files.get(name) ?? notFound
+    return files.then((found) => {
+      // While the visitor waited, the page may have been withdrawn or given a new link.
+      const now = directory.byId.get(page.id)
+      if (!now?.published || now.slug !== page.slug || now.token !== page.token) return notFound
+      return found === null ? unavailable : (found.get(name) ?? notFound)
+    })
+  }
+  return { directory, fileOf }
+}
+
+const pathOf = ({ url }: FastifyRequest): string => url.split('?', 1)[0] ?? ''
+
+function send({ headers }: FastifyRequest, reply: FastifyReply, file: File): void {
+  const takesGzip = /\bgzip\b(?!\s*;\s*q=0(?![.\d]*[1-9]))/.test(headers['accept-encoding'] ?? '')
+  const { status, headers: prepared, body } = takesGzip ? file.gzip : file.plain
+  reply.headers(prepared)
+  if (prepared.etag !== undefined && headers['if-none-match'] === prepared.etag) reply.code(304).send()
+  else reply.code(status).send(body)
+}

@@ -1,0 +1,95 @@
+/** The routes by which status pages and their updates are managed. */
+import type { Static } from 'typebox'
+import { isoTime } from '../../../common/durations.ts'
+import { query } from '../../contract/schemas.ts'
+import {
+  NewStatusPage,
+  NewStatusUpdate,
+  StatusPage,
+  StatusPageChange,
+  StatusUpdate,
+  StatusUpdateChange,
+  StatusUpdateQuery,
+} from '../../contract/status-pages.ts'
+import { fileNames, urlOf } from '../../core/status/address.ts'
+import { changeStatusPage, createStatusPage, removeStatusPage, renewLink } from '../../manage/status-pages.ts'
+import { changeUpdate, postUpdate, removeUpdate } from '../../manage/status-updates.ts'
+import { findStatusPage, listStatusPages, type StatusPageRow } from '../../store/status/pages.ts'
+import { findStatusUpdate, listStatusUpdates, type StatusUpdateRow } from '../../store/status/updates.ts'
+import { change } from '../change.ts'
+import type { ApiContext, ApiServer } from '../context.ts'
+import { resourceRoutes } from '../resource.ts'
+
+export function registerStatusPages(app: ApiServer, context: ApiContext): void {
+  const routes = resourceRoutes(app, context, {
+    path: 'status-pages',
+    name: 'status page',
+    Shown: StatusPage,
+    view: () => (row: StatusPageRow) => showPage(row, context.setup.publicUrl),
+  })
+  routes.list({ summary: 'List status pages' }, listStatusPages)
+  routes.show({ summary: 'Show a status page' }, findStatusPage)
+  routes.create({ summary: 'Create a status page', body: NewStatusPage }, (tx, actor, input) =>
+    createStatusPage(tx, actor, input, context.setup.publicUrl),
+  )
+  routes.change(
+    {
+      summary: 'Change, publish or unpublish a status page',
+      description: '`monitors` replaces the whole list.',
+      body: StatusPageChange,
+    },
+    (tx, actor, input) => changeStatusPage(tx, actor, input, context.setup.publicUrl),
+  )
+  routes.change(
+    {
+      verb: 'renew-link',
+      summary: 'Replace the unguessable link of a status page',
+      description: 'The old link stops working, and so do its feed, JSON and badge.',
+      body: query({}),
+    },
+    renewLink,
+  )
+  routes.remove({ summary: 'Delete a status page and its updates' }, removeStatusPage)
+  registerUpdates(app, context)
+}
+
+function registerUpdates(app: ApiServer, context: ApiContext): void {
+  const routes = resourceRoutes(app, context, {
+    path: 'status-updates',
+    name: 'status update',
+    Shown: StatusUpdate,
+    view: () => showUpdate,
+  })
+  routes.list({ summary: 'List status updates', querystring: StatusUpdateQuery }, listStatusUpdates)
+  routes.show({ summary: 'Show a status update' }, findStatusUpdate)
+  // Not `create`, which would ask an operator for the customer: the page implies it.
+  routes.route<Static<typeof NewStatusUpdate>>(
+    'POST',
+    '',
+    { summary: 'Post an update on a status page', body: NewStatusUpdate, response: { 201: StatusUpdate } },
+    (request, reply) =>
+      change(context, { request, reply: reply.code(201) }, async (tx) =>
+        showUpdate(await postUpdate(tx, request.identity, request.body)),
+      ),
+  )
+  routes.change({ summary: 'Correct a status update', body: StatusUpdateChange }, changeUpdate)
+  routes.remove({ summary: 'Delete a status update' }, removeUpdate)
+}
+
+function showPage(row: StatusPageRow, publicUrl: string): Static<typeof StatusPage> {
+  const { token: _, created_at, ...settings } = row
+  const url = urlOf(row, publicUrl)
+  return {
+    ...settings,
+    url,
+    feed_url: url + fileNames.feed,
+    json_url: url + fileNames.json,
+    badge_url: url + fileNames.badge,
+    created_at: isoTime(created_at),
+  }
+}
+
+const showUpdate = (row: StatusUpdateRow): Static<typeof StatusUpdate> => ({
+  ...row,
+  created_at: isoTime(row.created_at),
+})

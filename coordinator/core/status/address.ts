@@ -1,0 +1,27 @@
+/** Where a status page is. Addresses end in a slash, so that the page's links can be relative. */
+
+export const statusPath = '/status'
+
+export type Addressed = { slug: string | null; token: string; host: string | null }
+
+/** The path segment below `statusPath`. */
+export const keyOf = ({ slug, token }: Addressed): string => slug ?? token
+
+/** On its own host, a page without a slug still needs its token. */
+export const pathOnHost = ({ slug, token }: Addressed): string => (slug === null ? `/${token}/` : '/')
+
+export function urlOf(page: Addressed, publicUrl: string): string {
+  if (page.host === null) return `${publicUrl.replace(/\/$/, '')}${statusPath}/${keyOf(page)}/`
+  const { protocol, port } = new URL(publicUrl)
+  return `${protocol}//${page.host}${port && `:${port}`}${pathOnHost(page)}`
+}
+
+/** The name in a Host header, as hosts are stored. */
+export const hostNameOf = (header: string): string => header.toLowerCase().replace(/\.?(:\d*)?$/, '')
+
+/** Names by which the installation itself is reached. A page that took one would lock everybody out. */
+export const isReservedHost = (host: string, publicUrl: string): boolean =>
+  host === hostNameOf(new URL(publicUrl).hostname) || /(^|\.)(localhost|\d+|0x[\da-f]*)$/.test(host)
+
+/** The files beside the page. */
+export const fileNames = { feed: 'feed.atom', json: 'status.json', badge: 'badge.svg', logo: 'logo' } as const

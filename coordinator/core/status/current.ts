@@ -1,0 +1,52 @@
+/** The status that the public sees now. Whatever is not known to be recent is `unknown`. */
+import type { Decision } from '../judgement/evidence.ts'
+import { lateNewsMs } from '../judgement/past-outage.ts'
+import { staleAfterMs } from '../judgement/verdict.ts'
+
+/** Worst first. */
+export const statuses = ['outage', 'degraded', 'unknown', 'maintenance', 'operational'] as const
+export type Status = (typeof statuses)[number]
+
+export type Evaluated = {
+  decision: Decision
+  /** It works again, and its incident is about to close. */
+  recovering: boolean
+  paused: boolean
+  period_s: number
+  timeout_s: number
+  /** When its next evaluation is due. */
+  judge_ms: number | null
+  /** The end of its newest test, among the probes that still report. */
+  tested_ms: number | null
+}
+
+const byDecision: Record<Decision, Status> = {
+  up: 'operational',
+  slow: 'degraded',
+  partial: 'degraded',
+  down: 'outage',
+  // One failed test is not announced as an outage, but it rules out "operational".
+  suspected: 'unknown',
+  unconfirmed: 'unknown',
+  pending: 'unknown',
+}
+
+export function statusOf(monitor: Evaluated, inMaintenance: boolean, nowMs: number): Status {
+  const { decision, recovering, paused, judge_ms, tested_ms } = monitor
+  if (paused) return 'unknown'
+  if (inMaintenance) return 'maintenance'
+  const isSilent = tested_ms === null || nowMs - tested_ms > staleAfterMs(monitor)
+  const isLagging = judge_ms !== null && nowMs - judge_ms > lateNewsMs
+  if (isSilent || isLagging) return 'unknown'
+  return recovering ? 'degraded' : byDecision[decision]
+}
+
+export const worstOf = (monitors: readonly { status: Status }[]): Status =>
+  statuses.find((status) => monitors.some((monitor) => monitor.status === status)) ?? 'unknown'
+
+/** For a copy that could not be refreshed: its history still holds, its present does not. */
+export const asUnknown = <Page extends { monitors: { status: Status }[] }>(page: Page): Page => ({
+  ...page,
+  status: 'unknown',
+  monitors: page.monitors.map((monitor) => ({ ...monitor, status: 'unknown' })),
+})

@@ -1,0 +1,110 @@
+/** The incidents, notices and planned maintenance of a status page, under the monitors' public names. */
+import { dayMs, isoTime } from '../../../common/durations.ts'
+import { outageBounds } from '../availability.ts'
+import type { Past } from '../gaps.ts'
+import { type MaintenanceWindow, nextOccurrence } from '../maintenance.ts'
+import { type Span, without } from '../spans.ts'
+import { noticesOf, type Update } from './updates.ts'
+
+export const incidentsShownMax = 50
+export const maintenanceAheadDays = 30
+const maintenanceShownMax = 10
+
+type Named = { name: string; past: Past; windows: readonly MaintenanceWindow[] }
+/** `end_ms` is infinite while it lasts. */
+type Event = Span & {
+  kind: 'outage' | 'notice'
+  title: string
+  monitors: string[]
+  updates: readonly Update[]
+}
+
+/** Those that last come first, then the newest. `updates`: oldest first. */
+export function publicIncidents(monitors: readonly Named[], updates: readonly Update[], period: Span) {
+  const isOver = ({ end_ms }: Span) => Number.isFinite(end_ms)
+  return [...detected(monitors, updates, period.end_ms), ...noticesOf(updates).map(asNotice)]
+    .filter(({ end_ms }) => end_ms >= period.start_ms)
+    .toSorted((a, b) => Number(isOver(a)) - Number(isOver(b)) || b.start_ms - a.start_ms)
+    .slice(0, incidentsShownMax)
+    .map((event) => ({
+      kind: event.kind,
+      title: event.title,
+      monitors: event.monitors,
+      started_at: isoTime(event.start_ms),
+      ended_at: isOver(event) ? isoTime(event.end_ms) : null,
+      updates: event.updates
+        .toSorted((a, b) => b.created_at - a.created_at)
+        .map(({ created_at, state, text }) => ({ at: isoTime(created_at), state, text })),
+    }))
+}
+
+function asNotice(updates: readonly Update[]): Event {
+  const [first, last] = [updates[0], updates.at(-1)]
+  return {
+    kind: 'notice',
+    title: first?.title ?? '',
+    monitors: [],
+    start_ms: first?.created_at ?? 0,
+    end_ms: last?.state === 'resolved' ? last.created_at : Number.POSITIVE_INFINITY,
+    updates,
+  }
+}
+
+/** One server that fails takes several monitors with it, so incidents that overlap are shown as one. */
+function detected(monitors: readonly Named[], updates: readonly Update[], nowMs: number): Event[] {
+  const written = Map.groupBy(updates, ({ incident_id }) => incident_id)
+  const parts = monitors.flatMap(({ name, past }) =>
+    past.incidents.flatMap((incident) => {
+      const start_ms = incident.since_ms
+      const end_ms = outageBounds(incident).latest_end_ms ?? Number.POSITIVE_INFINITY
+      const soFar = { start_ms, end_ms: Math.max(Math.min(end_ms, nowMs), start_ms + 1) }
+      const isOutage = incident.kind === 'down' && without([soFar], past.maintenance).length > 0
+      const own = written.get(incident.id) ?? []
+      // What was planned or never confirmed is only shown if somebody has written about it.
+      return isOutage || own.length > 0 ? [{ start_ms, end_ms, name, isOutage, updates: own }] : []
+    }),
+  )
+  const groups: (Span & { parts: typeof parts })[] = []
+  for (const part of parts.toSorted((a, b) => a.start_ms - b.start_ms)) {
+    const last = groups.at(-1)
+    if (last === undefined || part.start_ms > last.end_ms) groups.push({ ...part, parts: [part] })
+    else {
+      last.end_ms = Math.max(last.end_ms, part.end_ms)
+      last.parts.push(part)
+    }
+  }
+  return groups.map(({ start_ms, end_ms, parts: own }) => {
+    const names = monitors.map(({ name }) => name).filter((name) => own.some((part) => part.name === name))
+    const isOutage = own.some((part) => part.isOutage)
+    const subject = names.length === 1 ? names[0] : `${names.length} services`
+    return {
+      kind: isOutage ? 'outage' : 'notice',
+      title: `${isOutage ? 'Outage' : 'Notice'}: ${subject}`,
+      monitors: names,
+      start_ms,
+      end_ms,
+      updates: own.flatMap((part) => part.updates),
+    }
+  })
+}
+
+/** The current or next occurrence of each window, soonest first. */
+export function plannedMaintenance(monitors: readonly Named[], nowMs: number) {
+  const windows = new Map(monitors.flatMap((monitor) => monitor.windows.map((one) => [one.id, one] as const)))
+  return [...windows.values()]
+    .flatMap((window) => {
+      const next = nextOccurrence(window, nowMs)
+      const isNear = next !== null && next.start_ms < nowMs + maintenanceAheadDays * dayMs
+      return isNear ? [{ ...next, window }] : []
+    })
+    .toSorted((a, b) => a.start_ms - b.start_ms)
+    .slice(0, maintenanceShownMax)
+    .map(({ start_ms, end_ms, window }) => ({
+      starts_at: isoTime(start_ms),
+      ends_at: isoTime(end_ms),
+      announced_at: isoTime(window.valid_from_ms),
+      monitors: monitors
+        .filter((one) => one.windows.some(({ id }) => id === window.id))
+        .map(({ name }) => name),
+    }))
+}

@@ -1,0 +1,33 @@
+/** What a status page needs to know of the present. It reads no target, cause or private name. */
+import type { Evaluated } from '../../core/status/current.ts'
+import type { Sql } from '../db/connection.ts'
+import { eachMonitor, only } from '../db/listing.ts'
+import { isLost } from '../fleet/probes.ts'
+import { asDecided } from '../monitors/monitor-search.ts'
+import type { MonitorKey } from '../monitors/pauses.ts'
+
+export async function readLocalClock(sql: Sql, customerId: string) {
+  return only(
+    await sql<{ time_zone: string; now_ms: number }[]>`
+      select time_zone, clock_timestamp() as now_ms from customers where id = ${customerId}`,
+  )
+}
+
+/** By monitor id. */
+export async function readEvaluated(sql: Sql, keys: readonly MonitorKey[]): Promise<Map<string, Evaluated>> {
+  const rows = await sql<(Evaluated & { id: string })[]>`
+    select m.id, s.decision, ${asDecided(sql).recovering} as recovering, own.pause is not null as paused,
+      own.period_s, own.timeout_s, s.judge_at as judge_ms, (
+        select max(r.finished_at)
+        from assignments a
+        join probes p on p.id = a.probe_id and not ${isLost(sql)}
+        cross join lateral (
+          select finished_at, outcome from results
+          where customer_id = m.customer_id and monitor_id = m.id and probe_id = p.id
+          order by started_at desc limit 1) r
+        where a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null
+          and r.outcome <> 'not_run') as tested_ms
+    from ${eachMonitor(sql, keys)} join monitors own using (customer_id, id)
+    join monitor_states s on (s.customer_id, s.monitor_id) = (m.customer_id, m.id)`
+  return new Map(rows.map((row) => [row.id, row]))
+}
