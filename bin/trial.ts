@@ -18,6 +18,7 @@ import {
   returnAddress,
   setUpMonitor,
   setUpProbe,
+  setUpStatusPage,
 } from './demo.ts'
 import { startDemoDns } from './demo-dns.ts'
 import { type Child, startChild } from './trial-child.ts'
@@ -76,11 +77,12 @@ async function start(): Promise<void> {
   const customer = await startMailSystems(api, state)
   const dns = await startDemoDns(readDnsServers(new SettingsReader(process.env)))
   const started = await Promise.all(demoRegions.map((region) => startProbe(api, region, state, dns)))
-  await setUpMonitor(api, { host: '127.0.0.1', port: state.ports.customer ?? 0 })
+  const monitorId = await setUpMonitor(api, { host: '127.0.0.1', port: state.ports.customer ?? 0 })
   controlCustomer(customer)
   greet(
     state,
     demoRegions.filter((_, at) => started[at]),
+    await setUpStatusPage(api, monitorId),
   )
 }
 
@@ -165,13 +167,14 @@ function controlCustomer(customer: Child): void {
   }
 }
 
-function greet(state: TrialState, regions: readonly DemoRegion[]): void {
+function greet(state: TrialState, regions: readonly DemoRegion[], statusUrl: string): void {
   // The other commands find the trial by its data folder.
   const theSame = process.env.DATA_DIR === undefined ? '' : `DATA_DIR='${dataDir}' `
   console.log(`
   Mailscout is running.
 
     Dashboard       ${address}/#key=${encodeURIComponent(state.operatorKey)}
+    Status page     ${statusUrl}
     API reference   ${address}/docs
     Operator's key  ${state.operatorKey}
     Logs            ${join(dataDir, 'logs')}

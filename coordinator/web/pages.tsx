@@ -19,6 +19,7 @@ import { probes } from './setup/probes.tsx'
 import { schedules } from './setup/schedules/schedules.tsx'
 import { serviceLevels } from './setup/service-levels.tsx'
 import { SettingsPages } from './setup/settings/pages.tsx'
+import { statusPages } from './setup/status/status-pages.tsx'
 import { TeamPage } from './setup/team.tsx'
 import { WhoIsWoken } from './setup/who-is-woken.tsx'
 import { useMonitor } from './state/monitors.ts'
@@ -36,10 +37,7 @@ const everybody = () => true
 const operators = (me: Me) => me.customer_id === null
 const admins = (me: Me) => operators(me) || me.scope !== 'read'
 
-const ofCollection = <T extends { id: string; name: string | null }>(
-  of: Collection<T>,
-  isFor: (me: Me) => boolean,
-) => ({
+const ofCollection = <T extends { id: string }>(of: Collection<T>, isFor: (me: Me) => boolean) => ({
   path: of.path,
   title: of.title,
   isFor,
@@ -60,6 +58,7 @@ const tabsFor = (hasOneCustomer: boolean) =>
       { path: 'domains', title: 'Domains', isFor: everybody, View: DomainList },
       ofCollection(mailSystems, everybody),
       ofCollection(maintenanceWindows, everybody),
+      ofCollection(statusPages, everybody),
     ],
     Incidents: [
       { path: 'incidents', title: 'Incidents', isFor: everybody, View: IncidentList },

@@ -8,6 +8,7 @@ import type { MonitorTarget } from '../../../common/wire/assignment.ts'
 import type { Progress, ResultDetail } from '../../../common/wire/results.ts'
 import type * as keys from '../../contract/api-keys.ts'
 import type * as audit from '../../contract/audit-log.ts'
+import type * as branding from '../../contract/branding.ts'
 import type * as contacts from '../../contract/contacts.ts'
 import type * as customers from '../../contract/customers.ts'
 import type * as destinations from '../../contract/destinations.ts'
@@ -35,6 +36,7 @@ import type * as levels from '../../contract/service-levels.ts'
 import type * as settings from '../../contract/settings.ts'
 import type * as smsGateways from '../../contract/sms-gateways.ts'
 import type * as smsTests from '../../contract/sms-tests.ts'
+import type * as status from '../../contract/status-pages.ts'
 import type * as testMessages from '../../contract/test-messages.ts'
 
 /** For members that the schema leaves open, or that the dashboard reads in another way. */
@@ -87,6 +89,10 @@ export type Incident = With<Static<typeof incidents.Incident>, { monitor_kind: M
 export type IncidentVantage = Static<typeof incidents.IncidentVantage>
 export type IncidentEvent = Static<typeof incidents.IncidentEvent>
 export type Outage = Static<typeof incidents.Outage>
+
+export type StatusPage = Static<typeof status.StatusPage>
+export type StatusUpdate = Static<typeof status.StatusUpdate>
+export type Branding = Static<typeof branding.Branding>
 
 export type Finding = Static<typeof findings.Finding>
 

@@ -14,7 +14,7 @@ import { useLoad, useNow, useSettled } from '../state/hooks.ts'
 import { useAll, useCustomers } from '../state/lists.ts'
 import { type Session, useSession } from '../state/session.tsx'
 
-type Item = { id: string; name: string | null; customer_id?: string | null }
+type Item = { id: string; name?: string | null; title?: string; customer_id?: string | null }
 export type FieldsProps = { customerId: string | undefined; isNew: boolean }
 
 export type Collection<T extends Item> = {
@@ -51,7 +51,7 @@ export function CollectionPages<T extends Item>({ of }: Of<T>) {
   return id === '' ? <List of={of} /> : id === 'new' ? <New of={of} /> : <One of={of} id={id} />
 }
 
-const nameOf = ({ name, id }: Item): string => name ?? `Unnamed (…${id.slice(-6)})`
+const nameOf = ({ name, title, id }: Item): string => name ?? title ?? `Unnamed (…${id.slice(-6)})`
 
 /** The chosen customer goes along. */
 function useHref({ path }: { path: string }) {

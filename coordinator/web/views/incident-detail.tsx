@@ -9,6 +9,7 @@ import { Badge } from '../parts/mark.tsx'
 import { Empty, Failure, Panel, Waiting } from '../parts/panel.tsx'
 import { SmsList } from '../parts/sms.tsx'
 import { VoteChips } from '../parts/votes.tsx'
+import { IncidentUpdates } from '../setup/status/updates.tsx'
 import { useLoad, useNow } from '../state/hooks.ts'
 import { pagesOf, showsCustomers } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
@@ -83,6 +84,7 @@ function LoadedIncident({ incident }: { incident: Incident }) {
             <Timeline incident={incident} />
           </Panel>
           <IncidentChanges incident={incident} />
+          <IncidentUpdates incident={incident} />
         </div>
         <div class="column column-side">
           <Panel title="Cause">

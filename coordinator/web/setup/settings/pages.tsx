@@ -9,6 +9,7 @@ import { Loaded, Panel } from '../../parts/panel.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { blocklists } from './blocklists.tsx'
+import { BrandingPage, BrandingPanel, brandingPath } from './branding.tsx'
 import { destinations } from './destinations.tsx'
 import { EditLink } from './edit-link.tsx'
 import { Locked } from './locked.tsx'
@@ -42,6 +43,7 @@ const isUnset = ({ member }: Section, settings: Settings): boolean =>
 export function SettingsPages() {
   const { api, route } = useSession()
   const [loading, reload] = useLoad(() => api.get<Settings>('/settings'), '')
+  if (route.id === brandingPath) return <BrandingPage />
   const edited = sections.find(({ path }) => path === route.id)
   if (edited !== undefined && loading.state === 'ready' && lockOf(edited, loading.value) === null)
     return <Edit section={edited} settings={loading.value} />
@@ -60,6 +62,7 @@ export function SettingsPages() {
               .map((section) => (
                 <Shown key={section.path} section={section} settings={settings} reload={reload} />
               ))}
+            <BrandingPanel />
           </>
         )}
       </Loaded>

@@ -1,0 +1,114 @@
+/** The operator's name and logo. */
+import { useState } from 'preact/hooks'
+import { logoBytesMax, logoPixelsMax, logoTooLarge, readLogo } from '../../../core/logo.ts'
+import type { Branding } from '../../api/resources.ts'
+import { Field, useField } from '../../forms/fields.tsx'
+import { Form } from '../../forms/form.tsx'
+import { settingsHref } from '../../links.ts'
+import { Page } from '../../parts/page.tsx'
+import { Loaded, Panel } from '../../parts/panel.tsx'
+import { useLoad } from '../../state/hooks.ts'
+import { useSession } from '../../state/session.tsx'
+import { EditLink } from './edit-link.tsx'
+
+export const brandingPath = 'branding'
+const title = 'Name and logo'
+const about = 'Shown on reports and status pages.'
+
+function useBranding() {
+  const { api } = useSession()
+  return useLoad(() => api.get<Branding>('/branding'), '')
+}
+
+const Logo = ({ src }: { src: string }) => <img class="logo-preview" src={src} alt="The logo" />
+
+export function BrandingPanel() {
+  const edit = useSession().mayAct && <EditLink path={brandingPath} title={title} add="" isUnset={false} />
+  return (
+    <Panel title={title} tools={edit} class="setting">
+      <p class="quiet">{about}</p>
+      <Loaded of={useBranding()} what="the name and logo">
+        {({ name, logo }) => (
+          <p class="actions">
+            {logo !== null && <Logo src={logo} />}
+            {name ?? (logo === null && 'None set.')}
+          </p>
+        )}
+      </Loaded>
+    </Panel>
+  )
+}
+
+export function BrandingPage() {
+  return (
+    <Page title={title} about={about}>
+      <div class="panel">
+        <Loaded of={useBranding()} what="the name and logo">
+          {(branding) => (
+            <Form
+              request="PATCH /branding"
+              initial={branding}
+              submit="Save"
+              onDone={() => location.assign(settingsHref())}
+              beside={
+                <a class="button" href={settingsHref()}>
+                  Cancel
+                </a>
+              }
+            >
+              <Field name="name" hint="Your organization, as your customers know it" />
+              <LogoField />
+            </Form>
+          )}
+        </Loaded>
+      </div>
+    </Page>
+  )
+}
+
+async function readFile(file: File): Promise<ReturnType<typeof readLogo>> {
+  if (file.size > logoBytesMax) return { fault: logoTooLarge(file.size) }
+  const bytes = Array.from(new Uint8Array(await file.arrayBuffer()), (byte) => String.fromCharCode(byte))
+  return readLogo(`data:;base64,${btoa(bytes.join(''))}`)
+}
+
+function LogoField() {
+  const hint = `PNG or JPEG, at most ${logoBytesMax / 1024} KiB and ${logoPixelsMax} pixels in each direction`
+  const { id, label, value, set, attributes, note } = useField({ name: 'logo', hint })
+  const [refusal, setRefusal] = useState('')
+  const choose = async (input: HTMLInputElement) => {
+    const [file] = input.files ?? []
+    if (file === undefined) return
+    const read = await readFile(file).catch(() => ({ fault: 'could not be read' }))
+    setRefusal('fault' in read ? `${file.name} ${read.fault}.` : '')
+    if ('logo' in read) set(read.logo)
+    // So that the same file can be chosen again.
+    input.value = ''
+  }
+  return (
+    <div class="field field-wide">
+      <label for={id}>{label}</label>
+      {typeof value === 'string' && (
+        <p class="actions">
+          <Logo src={value} />
+          <button type="button" class="button button-small" onClick={() => set(undefined)}>
+            Remove logo
+          </button>
+        </p>
+      )}
+      <input
+        id={id}
+        {...attributes}
+        type="file"
+        accept="image/png,image/jpeg"
+        onChange={(event) => choose(event.currentTarget)}
+      />
+      {note}
+      {refusal !== '' && (
+        <p class="field-fault" role="alert">
+          {refusal}
+        </p>
+      )}
+    </div>
+  )
+}
