@@ -9,7 +9,7 @@ const onePixel =
 const branding = {
   name: field(Type.Union([Name, Type.Null()]), "The operator's name; null for none", 'Northwind IT'),
   logo: field(
-    Type.Union([Type.String({ verbatim: true, expects: 'a data URL' }), Type.Null()]),
+    Type.Union([Type.String({ verbatim: true, expects: 'a data URL', examples: [onePixel] }), Type.Null()]),
     `The logo as a data URL: a PNG or JPEG of at most ${logoBytesMax / 1024} KiB and ${logoPixelsMax} ` +
       'pixels in each direction; null for none',
     onePixel,

@@ -14,6 +14,7 @@ import { print, type Row } from './report.ts'
 import { benchResponderCpu } from './responder-cpu.ts'
 import { benchServeMemory } from './serve-memory.ts'
 import { serviceBenches } from './services.ts'
+import { benchStatusPage } from './status-page.ts'
 
 /** Its rows, or the reason why they cannot be measured here. */
 type Bench = () => Promise<Row | Row[] | string>
@@ -29,6 +30,7 @@ const benches: Record<string, Bench> = {
   ingest: benchIngest,
   'dashboard-queries': benchDashboardQueries,
   'decision-to-gateway': benchDecisionToGateway,
+  'status-page': benchStatusPage,
   ...serviceBenches,
 }
 

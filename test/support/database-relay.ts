@@ -18,6 +18,8 @@ export class DatabaseRelay {
   target: DatabaseAddress
   /** Startup parameters that new connections lose, as with PgBouncer's `ignore_startup_parameters`. */
   ignoredParameters: readonly string[] = []
+  /** How many statements have passed, told by the Sync message that ends each. */
+  statements = 0
 
   private constructor(target: DatabaseAddress, statement: string | null) {
     this.target = target
@@ -71,6 +73,7 @@ export class DatabaseRelay {
     }
     client.on('data', (bytes: Buffer) => {
       if (this.#silenced.has(client)) return
+      this.statements += bytes.toString('latin1').split('S\0\0\0\x04').length - 1
       if (!this.#startups.has(client)) {
         this.#startups.set(client, bytes.toString())
         server.write(this.#rewriteStartup(bytes))

@@ -46,10 +46,15 @@ async function populate(name: string, code: string, probe: { id: string; region:
     insert into domain_changes select gen_random_uuid(), ${id}, ${domain.id}, 'mx', ${domain.name}, '[]', '[]',
       since_at, since_at
     from incidents where id = ${incident.id}`
+  const monitors = [{ monitor_id: monitor.id, name: 'Mail' }]
+  const statusPage = (await ask('POST', '/v1/status-pages', { title: `${name} status`, monitors })).body
+  const written = { status_page_id: statusPage.id, incident_id: incident.id, state: 'info', text: name }
   const csv = `customer,domain\n${name},${name}.example`
   const ids = {
     imports: (await api.operator('POST', '/v1/imports', { csv })).body.id,
     domains: domain.id,
+    'status-pages': statusPage.id,
+    'status-updates': (await ask('POST', '/v1/status-updates', written)).body.id,
     schedules: schedule.id,
     discoveries: discovery.id,
     findings: finding,
@@ -111,6 +116,7 @@ test('the same reads show each customer its own', async () => {
         collection,
       ) ||
       collection === 'imports' ||
+      collection === 'branding' ||
       /\/(availability|counts|history|preview|progress)$/.test(url)
     )
       continue
@@ -131,6 +137,8 @@ test('lists cannot be turned to the other customer', async () => {
     'incidents',
     'findings',
     'domains',
+    'status-pages',
+    'status-updates',
     'schedules',
     'pages',
     'maintenance-windows',
@@ -148,6 +156,7 @@ test('lists cannot be turned to the other customer', async () => {
     `domains?monitor_id=${other.ids.monitors}`,
     `incidents?monitor_id=${other.ids.monitors}`,
     `maintenance-windows?monitor_id=${other.ids.monitors}`,
+    `status-updates?status_page_id=${other.ids['status-pages']}`,
     `pages?incident_id=${other.ids.incidents}`,
   ]
   for (const list of narrowed) expect((await acme.ask('GET', `/v1/${list}`)).body.data).toEqual([])
@@ -206,6 +215,8 @@ async function snapshot(): Promise<unknown> {
     'monitors',
     'incidents',
     'domains',
+    'status-pages',
+    'status-updates',
     'schedules',
     'pages',
     'maintenance-windows',
@@ -236,6 +247,27 @@ test('a configuration reaches no other customer, by name or by id', async () => 
   expect(await snapshot()).toEqual(before)
 })
 
+test('a status page takes nothing of the other customer, and no update from it', async () => {
+  const before = await snapshot()
+  const monitors = [{ monitor_id: other.ids.monitors, name: 'x' }]
+  const [own, foreign] = [acme.ids['status-pages'], other.ids['status-pages']]
+  const update = { state: 'info', text: 'x' }
+  const answers = [
+    await acme.ask('POST', '/v1/status-pages', { customer_id: other.id, title: 'x', monitors }),
+    await acme.ask('POST', '/v1/status-pages', { title: 'x', monitors }),
+    await acme.ask('PATCH', `/v1/status-pages/${own}`, { monitors }),
+    await acme.ask('POST', '/v1/status-updates', { ...update, status_page_id: foreign, title: 'x' }),
+    await acme.ask('POST', '/v1/status-updates', {
+      ...update,
+      status_page_id: own,
+      incident_id: other.ids.incidents,
+    }),
+    await acme.ask('PATCH', '/v1/branding', { name: 'x' }),
+  ]
+  expect(answers.map(({ status }) => status)).toEqual([403, 400, 400, 404, 400, 403])
+  expect(await snapshot()).toEqual(before)
+})
+
 test('only the operator has imports', async () => {
   expect((await acme.ask('POST', '/v1/imports', { csv: 'customer,host\nx,x.example' })).status).toBe(403)
   expect((await acme.ask('GET', `/v1/imports/${acme.ids.imports}`)).status).toBe(403)
@@ -260,6 +292,8 @@ test('even a query without a condition shows a customer nothing foreign', async 
     'pages',
     'maintenance_windows',
     'mail_systems',
+    'status_pages',
+    'status_updates',
     'sms_tests',
   ]
   for (const table of tables) {
