@@ -28,9 +28,12 @@ export const html = (strings: TemplateStringsArray, ...parts: Part[]): Html =>
   new Html(String.raw({ raw: strings }, ...parts.map(written)))
 
 /** The `style` element of a page, and the policy that allows it. `more`: the policy's other sources. */
-export function inlineStyle(file: string, ...more: string[]): { style: Html; policy: string } {
+export function inlineStyle(files: string | string[], ...more: string[]): { style: Html; policy: string } {
   // Browsers hash it with plain line ends, but a checkout may have changed them.
-  const text = readFileSync(file, 'utf8').replaceAll('\r\n', '\n')
+  const text = [files]
+    .flat()
+    .map((file) => readFileSync(file, 'utf8').replaceAll('\r\n', '\n'))
+    .join('')
   const own = `style-src 'sha256-${createHash('sha256').update(text).digest('base64')}'`
   return {
     style: new Html(`<style>${text}</style>`),

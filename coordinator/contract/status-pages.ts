@@ -63,7 +63,7 @@ const optional = {
   host: field(
     Type.Union([Host, Type.Null()]),
     'A host name that serves this page and nothing else. Only an operator can change it',
-    null,
+    'status.acme.example',
   ),
 }
 
@@ -75,7 +75,7 @@ export const NewStatusPage = query({
 })
 export const StatusPageChange = partial({ title, monitors, ...optional })
 
-const url = 'https://mailscout.example/status/acme/'
+const url = 'https://status.acme.example/'
 export const StatusPage = Type.Object({
   id: PageId,
   customer_id: CustomerId,

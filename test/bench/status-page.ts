@@ -1,4 +1,4 @@
-/** A status page against a static Fastify response of the same size, and the database load of its visitors. */
+/** A status page against a static Fastify response of the same size, and its load on the database. */
 import { chmodSync } from 'node:fs'
 import { connect as connectTcp } from 'node:net'
 import { createApi } from '../../bin/api.ts'
@@ -23,7 +23,7 @@ const countedMs = 2 * refreshMs
 
 type Target = { port: number; path: (n: number) => string }
 
-/** Asks again as soon as an answer is complete. It parses next to nothing, so that the server is the limit. */
+/** Asks again as soon as an answer is complete. It parses little, so that the server is the limit. */
 async function requestsPerSecond({ port, path }: Target, durationMs: number): Promise<number> {
   const endMs = runtime.monotonicMs() + durationMs
   let answers = 0

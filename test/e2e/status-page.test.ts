@@ -1,7 +1,7 @@
 /** A status page in a phone's browser, behind a proxy that serves the coordinator below a path. */
 import axe from 'axe-core'
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { startTestApi, type TestApi } from '../support/api.ts'
 import { chromiumPath, launchChromium, noChromium } from '../support/chromium.ts'
 import { addStatusStory } from '../support/status-story.ts'
@@ -19,7 +19,10 @@ describe.skipIf(chromiumPath === undefined)('a status page', () => {
     const { page } = await addStatusStory(api.admin, post, id, { slug: 'acme', published: true })
     const notice = { title: 'W'.repeat(120), state: 'investigating', text: 'w'.repeat(300) }
     await post('/v1/status-updates', { status_page_id: page.id, ...notice })
-    await expect.poll(async () => (await api.as('')('GET', '/status/acme/')).body).toContain(notice.title)
+    await vi.waitUntil(
+      async () => (await api.as('')('GET', '/status/acme/')).body.includes(notice.title),
+      20_000,
+    )
   })
   afterAll(() => Promise.all([browser?.close(), api?.stop()]))
 

@@ -22,9 +22,11 @@ const pageHeaders = { 'content-security-policy': pagePolicy, refresh: '60' }
 /** Other sites may show the badge and fetch the data. */
 const embeddable = { 'cross-origin-resource-policy': 'cross-origin', 'access-control-allow-origin': '*' }
 
+// Over plain http, browsers log an error for this one, and these pages have no script to protect.
+const { 'cross-origin-opener-policy': _, ...secure } = securityHeaders
+
 function prepare(content: string | Buffer, type: string, more: Headers, status = 200): File {
   const body = Buffer.from(content)
-  const { 'cross-origin-opener-policy': _, ...secure } = securityHeaders
   const headers = {
     ...secure,
     'content-type': type,
@@ -34,12 +36,14 @@ function prepare(content: string | Buffer, type: string, more: Headers, status =
     ...(status === 200 && { etag: `W/"${hash('sha256', body, 'base64url').slice(0, 22)}"` }),
     ...more,
   }
-  const plain = { status, headers, body }
-  if (typeof content !== 'string') return { plain, gzip: plain }
-  return {
-    plain,
-    gzip: { status, headers: { ...headers, 'content-encoding': 'gzip' }, body: gzipSync(body) },
-  }
+  const response = (bytes: Buffer, encoding: Headers = {}): Response => ({
+    status,
+    headers: { ...headers, ...encoding, 'content-length': String(bytes.length) },
+    body: bytes,
+  })
+  const plain = response(body)
+  const isText = typeof content === 'string'
+  return { plain, gzip: isText ? response(gzipSync(body), { 'content-encoding': 'gzip' }) : plain }
 }
 
 function renderFiles(status: PublicStatus, isPublic: boolean): Files {

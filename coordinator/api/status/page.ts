@@ -11,7 +11,7 @@ import { bars, legend } from './bars.ts'
 import { affects, headline, incidentTimes, spanWords, statusNames, timeWords, zoneWords } from './words.ts'
 
 const { style, policy } = inlineStyle(
-  join(import.meta.dirname, 'status.css'),
+  ['status.css', 'bars.css'].map((file) => join(import.meta.dirname, file)),
   "img-src 'self' data:",
   "form-action 'none'",
 )

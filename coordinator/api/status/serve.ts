@@ -97,7 +97,10 @@ const pathOf = ({ url }: FastifyRequest): string => url.split('?', 1)[0] ?? ''
 function send({ headers }: FastifyRequest, reply: FastifyReply, file: File): void {
   const takesGzip = /\bgzip\b(?!\s*;\s*q=0(?![.\d]*[1-9]))/.test(headers['accept-encoding'] ?? '')
   const { status, headers: prepared, body } = takesGzip ? file.gzip : file.plain
-  reply.headers(prepared)
-  if (prepared.etag !== undefined && headers['if-none-match'] === prepared.etag) reply.code(304).send()
-  else reply.code(status).send(body)
+  const isCached = prepared.etag !== undefined && headers['if-none-match'] === prepared.etag
+  // Everything is prepared, so Fastify has nothing to add but time.
+  reply
+    .hijack()
+    .raw.writeHead(isCached ? 304 : status, prepared)
+    .end(isCached ? undefined : body)
 }

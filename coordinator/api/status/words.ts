@@ -16,8 +16,8 @@ export function headline({ status, monitors }: PublicStatus): string {
   const isAll = monitors.every((monitor) => monitor.status === status)
   return {
     operational: 'All services are operational',
-    degraded: isAll ? 'Service is degraded' : 'Some services are degraded',
-    outage: isAll ? 'There is an outage' : 'Some services have an outage',
+    degraded: 'Degraded service',
+    outage: isAll ? 'Outage' : 'Partial outage',
     maintenance: 'Maintenance is in progress',
     unknown: isAll ? 'The current status is unknown' : 'The status of some services is unknown',
   }[status]

@@ -29,6 +29,7 @@ const names = {
   escalation_policies: 'name',
   mail_systems: 'name',
   maintenance_windows: 'name',
+  status_pages: 'title',
   service_levels: 'name',
   probes: 'name',
   api_keys: 'name',

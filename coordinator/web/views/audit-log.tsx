@@ -34,15 +34,16 @@ const irregular: Record<string, string> = {
   send: 'sent',
   enrolment_token: 'created an enrollment token for',
   call_next: 'escalated',
+  renew_link: 'renewed the link of',
 }
 
 function Line({ at, actor, action, object, object_name, detail }: AuditLine) {
   const [kind = '', id = ''] = object.split(' ')
   const verb = action.split('.')[1] ?? action
   const isWarning = kind === 'finding'
-  const isSettings = kind === 'settings'
+  const isSettings = kind === 'settings' || kind === 'branding'
   const what = isSettings
-    ? 'the settings'
+    ? `the ${kind}`
     : `${isWarning ? 'a warning of' : spoken(kind)} ${object_name ?? `…${id.slice(-6)}`}`
   const href = isWarning
     ? monitorHref(String(detail.monitor_id))
@@ -53,7 +54,7 @@ function Line({ at, actor, action, object, object_name, detail }: AuditLine) {
     <li>
       <div>
         <strong>{actor}</strong> {irregular[verb] ?? verb.replace(/e?$/, 'ed')}{' '}
-        {verb === 'delete' || ['sms_test', 'test_message', 'discovery'].includes(kind) ? (
+        {verb === 'delete' || ['sms_test', 'test_message', 'discovery', 'status_update'].includes(kind) ? (
           what
         ) : (
           <a href={href}>{what}</a>

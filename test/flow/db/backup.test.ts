@@ -57,6 +57,10 @@ let source: TestDatabase
 beforeAll(async () => {
   source = await freshDatabase()
   await fill(source.admin)
+  const id = uuidOf(1)
+  await source.admin`insert into branding (name, logo) values (${awkward}, 'data:')`
+  await source.admin`insert into status_pages values (${id}, ${id}, 'Acme', true, null, 'p_1', null, '[]')`
+  await source.admin`insert into status_updates values (${id}, ${id}, ${id}, null, 'x', 'info', ${awkward})`
   rootOf('source')
   await backUp(site('source', source), file)
 })

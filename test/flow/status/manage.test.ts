@@ -4,6 +4,9 @@ import { Branding } from '../../../coordinator/contract/branding.ts'
 import { updatesKeptMax } from '../../../coordinator/store/status/updates.ts'
 import { type Answer, type Ask, type Json, startTestApi, type TestApi } from '../../support/api.ts'
 
+/** Changes reach the public side by notification. */
+const soon = { interval: 5, timeout: 10_000 }
+
 let api: TestApi
 let ask: Ask
 let page: Json
@@ -100,7 +103,7 @@ test('the logo may fill its limit, is served beside the page, and stays out of t
   await set({ name: 'Northwind IT' })
   expect((await ask('GET', '/v1/branding')).body).toEqual({ name: 'Northwind IT', logo })
   const visit = (file: string) => api.as('')('GET', `/status/acme/${file}`)
-  await expect.poll(async () => (await visit('')).body, { interval: 5 }).toContain('Northwind IT')
+  await expect.poll(async () => (await visit('')).body, soon).toContain('Northwind IT')
   expect((await visit('logo')).headers).toMatchObject({
     'content-type': 'image/png',
     'content-length': '131072',

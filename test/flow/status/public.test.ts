@@ -14,6 +14,9 @@ import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
 import { testSettings } from '../../support/settings.ts'
 import { addOutage, addStatusStory, addWatched } from '../../support/status-story.ts'
 
+/** Changes reach the public side by notification. */
+const soon = { interval: 5, timeout: 10_000 }
+
 let api: TestApi
 /** A second coordinator on the same database. Visitors come here, and changes are made at the first. */
 let other: TestApi
@@ -28,7 +31,7 @@ const change = (body: object, page = story.page) => api.operator('PATCH', `/v1/s
 const visit = (url: string, headers = {}) => other.as('')('GET', url, undefined, headers)
 const pathOf = ({ url }: { url: string }) => new URL(url).pathname
 const answers = (url: string, status: number, headers = {}) =>
-  expect.poll(async () => (await visit(url, headers)).status, { interval: 5 }).toBe(status)
+  expect.poll(async () => (await visit(url, headers)).status, soon).toBe(status)
 const files = ['', 'status.json', 'feed.atom', 'badge.svg']
 
 /** After so long that the cached copy is not used. */
@@ -181,16 +184,14 @@ test('what people write stays text, and appears and disappears at once', async (
   const notice = { status_page_id: page.id, title: text, state: 'info', text: `${text}\nsecond line` }
   const { id } = await post('/v1/status-updates', notice)
   const incidents = async () => (await visit('/status/text/status.json')).body.incidents
-  await expect
-    .poll(incidents, { interval: 5 })
-    .toMatchObject([{ title: text, updates: [{ text: notice.text }] }])
+  await expect.poll(incidents, soon).toMatchObject([{ title: text, updates: [{ text: notice.text }] }])
   for (const file of ['', 'feed.atom', 'badge.svg']) {
     const { body } = await visit(`/status/text/${file}`)
     expect(body).toContain(`&lt;b&gt;&amp;&quot;${file === '' ? '\uffff' : '\ufffd'}`)
     expect(body).not.toContain('<b>&')
   }
   await api.operator('DELETE', `/v1/status-updates/${id}`)
-  await expect.poll(incidents, { interval: 5 }).toEqual([])
+  await expect.poll(incidents, soon).toEqual([])
 })
 
 test('a link replaces the slug, can be renewed, and is kept from search engines', async () => {

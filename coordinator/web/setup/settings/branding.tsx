@@ -29,7 +29,7 @@ export function BrandingPanel() {
       <p class="quiet">{about}</p>
       <Loaded of={useBranding()} what="the name and logo">
         {({ name, logo }) => (
-          <p class="actions">
+          <p class="logo-row">
             {logo !== null && <Logo src={logo} />}
             {name ?? (logo === null && 'None set.')}
           </p>
@@ -89,7 +89,7 @@ function LogoField() {
     <div class="field field-wide">
       <label for={id}>{label}</label>
       {typeof value === 'string' && (
-        <p class="actions">
+        <p class="logo-row">
           <Logo src={value} />
           <button type="button" class="button button-small" onClick={() => set(undefined)}>
             Remove logo

@@ -105,7 +105,7 @@ function UpdateList({ updates, reload }: { updates: StatusUpdate[]; reload: () =
       </div>
     </li>
   )
-  return updates.length === 0 ? null : <ul class="rows">{updates.map(row)}</ul>
+  return updates.length === 0 ? null : <ul class="rows updates">{updates.map(row)}</ul>
 }
 
 const dialogs = {
