@@ -1,8 +1,14 @@
 /** Serves status pages from memory: below `/status`, and on their own hosts, which serve nothing else. */
-import type { IncomingMessage } from 'node:http'
-import type { FastifyReply, FastifyRequest } from 'fastify'
+import type { IncomingMessage, ServerResponse } from 'node:http'
 import { errorMessage } from '../../../common/errors.ts'
-import { fileNames, hostNameOf, isReservedHost, pathOnHost, statusPath } from '../../core/status/address.ts'
+import {
+  fileNames,
+  hostNameOf,
+  isReservedHost,
+  keyOf,
+  pathOnHost,
+  statusPath,
+} from '../../core/status/address.ts'
 import type { PageAddress } from '../../store/status/pages.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { Copies } from './copies.ts'
@@ -31,28 +37,34 @@ export async function serveStatusPages(app: ApiServer, context: ApiContext): Pro
   }
   app.decorate('isForStatusHost', (request: IncomingMessage) => pageOfHost(request) !== undefined)
 
-  /** `base`: the path of the page, with its final slash. */
-  function answer(request: FastifyRequest, reply: FastifyReply, page: PageAddress | undefined, base: string) {
-    const path = pathOf(request)
+  /** False if the request is for the rest of the server. */
+  function answer(request: IncomingMessage, response: ServerResponse): boolean {
+    const [hosted, url = ''] = [pageOfHost(request), request.url]
+    if (hosted === undefined && !url.startsWith(`${statusPath}/`)) return false
+    const [path = ''] = url.split('?', 1)
+    const key = path.split('/', 3)[2] ?? ''
+    const page = hosted ?? directory.byKey.get(key)
+    const base = hosted ? pathOnHost(hosted) : `${statusPath}/${key}/`
     const isRead = request.method === 'GET' || request.method === 'HEAD'
-    if (!page?.published || !isRead || !`${path}/`.startsWith(base)) return send(request, reply, notFound)
+    if (!page?.published || !isRead || !`${path}/`.startsWith(base)) send(request, response, notFound)
     // Relative, because a proxy may serve us below a path of its own.
-    if (path.length < base.length) return void reply.redirect(`${path.split('/').at(-1)}/`)
-    const file = fileOf(page, path.slice(base.length))
-    if (!(file instanceof Promise)) return send(request, reply, file)
-    file.then(
-      (found) => send(request, reply, found),
-      (error: unknown) => reply.send(error),
-    )
+    else if (path.length < base.length) response.writeHead(302, { location: `${keyOf(page)}/` }).end()
+    else {
+      const file = fileOf(page, path.slice(base.length))
+      if (file instanceof Promise) void file.then((found) => send(request, response, found))
+      else send(request, response, file)
+    }
+    return true
   }
 
-  // A hook instead of routes: it comes before every route, and skips the hooks that only the API needs.
+  // Ahead of Fastify: its request id, logger and metrics cost more than sending a prepared page.
+  app.server.off('request', app.routing).on('request', (request, response) => {
+    if (!answer(request, response)) app.routing(request, response)
+  })
+  // For requests that do not come through that server: injected ones, and those to a second address.
   app.addHook('onRequest', (request, reply, next) => {
-    const page = pageOfHost(request.raw)
-    if (page !== undefined) return answer(request, reply, page, pathOnHost(page))
-    if (!request.url.startsWith(`${statusPath}/`)) return next()
-    const key = pathOf(request).split('/', 3)[2] ?? ''
-    answer(request, reply, directory.byKey.get(key), `${statusPath}/${key}/`)
+    if (answer(request.raw, reply.raw)) reply.hijack()
+    else next()
   })
 }
 
@@ -82,25 +94,21 @@ function createSite({ database, runtime, logger, setup }: ApiContext) {
     }
     const files = copies.get(page.id)
     if (!(files instanceof Promise)) return files.get(name) ?? notFound
-    return files.then((found) => {
-      // While the visitor waited, the page may have been withdrawn or given a new link.
-      const now = directory.byId.get(page.id)
-      if (!now?.published || now.slug !== page.slug || now.token !== page.token) return notFound
-      return found === null ? unavailable : (found.get(name) ?? notFound)
-    })
+    return files
+      .catch(() => null)
+      .then((found) => {
+        // While the visitor waited, the page may have been withdrawn or given a new link.
+        const now = directory.byId.get(page.id)
+        if (!now?.published || now.slug !== page.slug || now.token !== page.token) return notFound
+        return found === null ? unavailable : (found.get(name) ?? notFound)
+      })
   }
   return { directory, fileOf }
 }
 
-const pathOf = ({ url }: FastifyRequest): string => url.split('?', 1)[0] ?? ''
-
-function send({ headers }: FastifyRequest, reply: FastifyReply, file: File): void {
+function send({ headers }: IncomingMessage, response: ServerResponse, file: File): void {
   const takesGzip = /\bgzip\b(?!\s*;\s*q=0(?![.\d]*[1-9]))/.test(headers['accept-encoding'] ?? '')
   const { status, headers: prepared, body } = takesGzip ? file.gzip : file.plain
   const isCached = prepared.etag !== undefined && headers['if-none-match'] === prepared.etag
-  // Everything is prepared, so Fastify has nothing to add but time.
-  reply
-    .hijack()
-    .raw.writeHead(isCached ? 304 : status, prepared)
-    .end(isCached ? undefined : body)
+  response.writeHead(isCached ? 304 : status, prepared).end(isCached ? undefined : body)
 }

@@ -177,6 +177,13 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'GET /v1/imports/{id}',
       'POST /v1/imports/{id}/start',
       'DELETE /v1/imports/{id}',
+      ...['status-pages', 'status-updates'].flatMap((path) => [
+        ...['GET', 'POST'].map((method) => `${method} /v1/${path}`),
+        ...['GET', 'PATCH', 'DELETE'].map((method) => `${method} /v1/${path}/{id}`),
+      ]),
+      'POST /v1/status-pages/{id}/renew-link',
+      'GET /v1/branding',
+      'PATCH /v1/branding',
       'GET /v1/probes/{id}/dns',
       'GET /v1/rollout',
       'POST /v1/rollout/tests',

@@ -1,5 +1,6 @@
 /** What visitors of a status page get, and what they cost. */
 import { once } from 'node:events'
+import { get } from 'node:http'
 import { gunzipSync } from 'node:zlib'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { WebSocket } from 'ws'
@@ -242,6 +243,16 @@ test('its own host serves nothing else, also while the page is not published', a
   const address = (await other.app.listen({ host: '127.0.0.1', port: 0 })).replace('http', 'ws')
   await expect(once(new WebSocket(`${address}/probe`, { headers }), 'open')).rejects.toThrow('404')
   await hub.close()
+  const overSocket = async (path: string, host: string) => {
+    const [response] = await once(
+      get(address.replace('ws', 'http') + path, { headers: { host } }),
+      'response',
+    )
+    return response.resume().statusCode
+  }
+  expect(await overSocket('/', headers.host)).toBe(200)
+  expect(await overSocket('/healthz', headers.host)).toBe(404)
+  expect(await overSocket('/healthz', 'mailscout.example')).toBe(200)
   const linked = (await change({ slug: null }, page)).body
   await answers(pathOf(linked), 200, headers)
   expect((await visit('/', headers)).status).toBe(404)
