@@ -1,6 +1,5 @@
 /** Many monitors, one line each, to sort and to select. */
 import { useEffect, useState } from 'preact/hooks'
-import { percent } from '../../core/uptime-words.ts'
 import type { Monitor } from '../api/resources.ts'
 import { monitorHref, withQuery } from '../links.ts'
 import { Mark } from '../parts/mark.tsx'
@@ -11,6 +10,7 @@ import type { MonitorList } from '../state/monitors.ts'
 import { showsCustomers } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 import { useUptimes } from '../state/uptimes.ts'
+import { percent } from '../../core/uptime-words.ts'
 import { targetName } from '../words/kinds.ts'
 import { maintenanceMark } from '../words/maintenance.ts'
 import { amount } from '../words/numbers.ts'
@@ -125,7 +125,9 @@ function Cells({ monitor, uptime, withCustomer }: CellProps) {
         {monitor.maintenance !== null && <InMaintenance monitor={monitor} />}
         {unpaged !== null && <Mark mark={{ ...unpaged, word: 'No alerts', meaning: unpaged.word }} />}
       </td>
-      <td class="of-uptime num">{uptime === undefined ? '…' : uptime === null ? '–' : percent(uptime)}</td>
+      <td class="of-uptime num">
+        {uptime === undefined ? '…' : uptime === null ? '–' : percent(uptime)}
+      </td>
       <td class="of-latency num">{latency === null ? '–' : measured(latency)}</td>
     </>
   )
