@@ -15,6 +15,7 @@ import { benchReport } from './report-time.ts'
 import { benchResponderCpu } from './responder-cpu.ts'
 import { benchServeMemory } from './serve-memory.ts'
 import { serviceBenches } from './services.ts'
+import { benchStatusPage } from './status-page.ts'
 
 /** Its rows, or the reason why they cannot be measured here. */
 type Bench = () => Promise<Row | Row[] | string>
@@ -31,6 +32,7 @@ const benches: Record<string, Bench> = {
   ingest: benchIngest,
   'dashboard-queries': benchDashboardQueries,
   'decision-to-gateway': benchDecisionToGateway,
+  'status-page': benchStatusPage,
   ...serviceBenches,
 }
 
