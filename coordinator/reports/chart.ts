@@ -1,8 +1,9 @@
 /** The median and 95th percentile of each day as inline SVG. Its labels are HTML, so they do not shrink. */
-import { type Html, html } from '../api/html.ts'
+
 import type { Report } from '../contract/reports.ts'
 import { measured } from '../core/number-words.ts'
 import { dayWords } from '../core/reports/words.ts'
+import { type Html, html } from '../html.ts'
 
 type Day = Report['delivery']['days'][number]
 

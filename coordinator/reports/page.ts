@@ -1,6 +1,5 @@
 /** A report as one HTML file, for screen and print. It loads nothing, so it can be saved or attached. */
 import { join } from 'node:path'
-import { type Html, html, inlineStyle } from '../api/html.ts'
 import type { Report } from '../contract/reports.ts'
 import { kindName } from '../core/mail-system.ts'
 import { amount, measured, several } from '../core/number-words.ts'
@@ -12,6 +11,7 @@ import {
   targetWords,
   uptimeWords,
 } from '../core/reports/words.ts'
+import { type Html, html, inlineStyle } from '../html.ts'
 import type { Branding } from '../store/access/branding.ts'
 import { chart } from './chart.ts'
 

@@ -300,7 +300,7 @@ export const journey: Steps = {
 
   async 'each role has its pages, and is signed out when its key is revoked'({ ann, another }) {
     const common =
-      'Monitors: Overview, Domains, Mail systems, Maintenance; Incidents: Incidents, Warnings; Reports; Alerting: Contacts, Schedules, Escalation policies'
+      'Monitors: Overview, Domains, Mail systems, Maintenance, Status pages; Incidents: Incidents, Warnings; Reports; Alerting: Contacts, Schedules, Escalation policies'
     for (const [role, pages, adds] of [
       [
         'Operator, read-only',

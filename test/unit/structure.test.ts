@@ -83,6 +83,7 @@ const layers = [
   ['settings', 'self-monitoring'],
   ['flow'],
   ['manage'],
+  ['reports'],
   ['api', 'hub'],
 ]
 

@@ -1,6 +1,6 @@
 /** The page as HTML in one answer: without scripts, and with nothing loaded from elsewhere. */
 import { join } from 'node:path'
-import { type Html, html, inlineStyle } from '../html.ts'
+import { type Html, html, inlineStyle } from '../../html.ts'
 import type { Screen } from './words.ts'
 
 const { style, policy } = inlineStyle(

@@ -1,7 +1,7 @@
 /** The status as a small image for other sites. */
 import type { PublicStatus } from '../../contract/public-status.ts'
 import type { Status } from '../../core/status/current.ts'
-import { html } from '../html.ts'
+import { html } from '../../html.ts'
 import { fitForXml, statusNames } from './words.ts'
 
 const colors: Record<Status, string> = {

@@ -1,7 +1,7 @@
 /** One bar for each day. Bars differ in height and pattern too, and the bad days are also listed as text. */
 import type { PublicDay, PublicMonitor } from '../../contract/public-status.ts'
 import { percent } from '../../core/uptime-words.ts'
-import { type Html, html } from '../html.ts'
+import { type Html, html } from '../../html.ts'
 import { dateWords, lengthWords } from './words.ts'
 
 const legendWords = {

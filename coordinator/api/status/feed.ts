@@ -3,7 +3,7 @@ import { hash } from 'node:crypto'
 import type { PublicIncident, PublicStatus } from '../../contract/public-status.ts'
 import { fileNames } from '../../core/status/address.ts'
 import { updateStateNames } from '../../core/status/updates.ts'
-import { html } from '../html.ts'
+import { html } from '../../html.ts'
 import { affects, fitForXml, incidentTimes, spanWords, zoneWords } from './words.ts'
 
 const entriesMax = 50

@@ -6,7 +6,7 @@ import type { Status } from '../../core/status/current.ts'
 import { daysShown } from '../../core/status/days.ts'
 import { incidentsShownMax } from '../../core/status/events.ts'
 import { updateStateNames } from '../../core/status/updates.ts'
-import { type Html, html, inlineStyle } from '../html.ts'
+import { type Html, html, inlineStyle } from '../../html.ts'
 import { bars, legend } from './bars.ts'
 import { affects, headline, incidentTimes, spanWords, statusNames, timeWords, zoneWords } from './words.ts'
 

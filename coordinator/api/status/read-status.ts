@@ -12,7 +12,7 @@ import type { Sql } from '../../store/db/connection.ts'
 import { isCutOff, readPasts } from '../../store/history/past.ts'
 import { windowsOfMonitors } from '../../store/monitors/maintenance.ts'
 import { findStatusPage, type PageAddress } from '../../store/status/pages.ts'
-import { readEvaluated, readLocalClock } from '../../store/status/present.ts'
+import { readEvaluated, readTimeZone } from '../../store/status/present.ts'
 import { updatesOfPage } from '../../store/status/updates.ts'
 
 /** Null if the page is no longer published at this address: a new link must not reach holders of the old. */
@@ -20,13 +20,14 @@ export async function readStatus(
   sql: Sql,
   address: PageAddress,
   { publicUrl, branding }: { publicUrl: string; branding: Branding },
+  nowMs: number,
 ): Promise<PublicStatus | null> {
   const { customer_id } = address
   const page = await findStatusPage(sql, customer_id, address.id)
   const url = urlOf(address, publicUrl)
   if (!page?.published || urlOf(page, publicUrl) !== url) return null
-  const { time_zone, now_ms } = await readLocalClock(sql, customer_id)
-  const days = recentDays(time_zone, now_ms)
+  const time_zone = await readTimeZone(sql, customer_id)
+  const days = recentDays(time_zone, nowMs)
   const keys = page.monitors.map(({ monitor_id }) => ({ customer_id, id: monitor_id }))
   const states = await readEvaluated(sql, keys)
   const pasts = await readPasts(sql, keys, periodOf(days))
@@ -37,7 +38,7 @@ export async function readStatus(
   })
   const monitors = known.map(({ name, state, past, windows: own }) => ({
     name,
-    status: statusOf(state, maintenanceAt(own, now_ms) !== null, now_ms),
+    status: statusOf(state, maintenanceAt(own, nowMs) !== null, nowMs),
     ...uptimeByDay(days, past, isCutOff(past)),
   }))
   const status: PublicStatus = {
@@ -45,11 +46,11 @@ export async function readStatus(
     url,
     operator: { name: branding.name, logo_url: branding.logo && url + fileNames.logo },
     time_zone,
-    updated_at: isoTime(now_ms),
+    updated_at: isoTime(nowMs),
     status: worstOf(monitors),
     monitors,
     incidents: publicIncidents(known, await updatesOfPage(sql, page), periodOf(days)),
-    maintenance: plannedMaintenance(known, now_ms),
+    maintenance: plannedMaintenance(known, nowMs),
   }
   // Types allow extra members. This removes them.
   return Value.Clean(PublicStatus, status) as PublicStatus

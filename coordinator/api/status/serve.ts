@@ -9,6 +9,7 @@ import {
   pathOnHost,
   statusPath,
 } from '../../core/status/address.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
 import type { PageAddress } from '../../store/status/pages.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { Copies } from './copies.ts'
@@ -75,7 +76,9 @@ function createSite({ database, runtime, logger, setup }: ApiContext) {
     if (page === undefined) return null
     const installation = { publicUrl: setup.publicUrl, branding: directory.branding }
     try {
-      const status = await database.asCustomer(page.customer_id, (sql) => readStatus(sql, page, installation))
+      const status = await database.asCustomer(page.customer_id, async (sql) =>
+        readStatus(sql, page, installation, await databaseNowMs(sql)),
+      )
       return status && copyOf(status, page.slug !== null)
     } catch (error) {
       logger.warn({ status_page_id: id, reason: errorMessage(error) }, 'could not read a status page')

@@ -6,12 +6,8 @@ import { isLost } from '../fleet/probes.ts'
 import { asDecided } from '../monitors/monitor-search.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
 
-export async function readLocalClock(sql: Sql, customerId: string) {
-  return only(
-    await sql<{ time_zone: string; now_ms: number }[]>`
-      select time_zone, clock_timestamp() as now_ms from customers where id = ${customerId}`,
-  )
-}
+export const readTimeZone = async (sql: Sql, customerId: string): Promise<string> =>
+  only(await sql<{ time_zone: string }[]>`select time_zone from customers where id = ${customerId}`).time_zone
 
 /** By monitor id. */
 export async function readEvaluated(sql: Sql, keys: readonly MonitorKey[]): Promise<Map<string, Evaluated>> {

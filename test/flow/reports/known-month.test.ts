@@ -1,6 +1,8 @@
 /** One month with everything in it gives the same figures everywhere, however its past is stored. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { isoTime } from '../../../common/durations.ts'
+import { dayMs, isoTime } from '../../../common/durations.ts'
+import { readStatus } from '../../../coordinator/api/status/read-status.ts'
+import { readAddresses } from '../../../coordinator/store/status/pages.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import {
   addKnownMonth,
@@ -18,6 +20,8 @@ let acme: Awaited<ReturnType<typeof addKnownMonth>>
 beforeAll(async () => {
   api = await startTestApi()
   acme = await addKnownMonth(api)
+  const monitors = [{ monitor_id: acme.monitor.id, name: 'Mail' }]
+  await acme.ask('POST', '/v1/status-pages', { title: 'Acme', slug: 'acme', published: true, monitors })
 })
 afterAll(() => api.stop())
 
@@ -34,6 +38,23 @@ async function agreesEverywhere(): Promise<void> {
   const figures = { ...expected, uptime, outages: 3 }
   expect(await report()).toMatchObject({ from, to, complete: true, ...figures, monitors: [figures] })
   expect((await api.operator('GET', `/v1/reports?month=${month}`)).body.data).toMatchObject([{ uptime }])
+
+  const days = await daysOnStatusPage()
+  const sum = (of: 'observed_s' | 'down_s') => days.reduce((total, day) => total + day[of], 0)
+  expect([days.length, sum('observed_s'), sum('down_s')]).toEqual([31, expected.observed_s, down_s])
+  // The last outage is on the day that has 25 hours, half an hour of which is maintenance.
+  expect(days.findLast((day) => day.down_s > 0)?.uptime).toBeCloseTo(1 - 2 / 24.5, 12)
+}
+
+/** As of the day after the month: for most of the year, October is not among a page's 90 days. */
+async function daysOnStatusPage() {
+  const [address] = await readAddresses(api.admin, null)
+  const installation = { publicUrl: 'https://mailscout.example', branding: { name: null, logo: null } }
+  const status = await api.database.asCustomer(
+    acme.id,
+    async (sql) => address && readStatus(sql, address, installation, monthEndMs + dayMs),
+  )
+  return status?.monitors[0]?.days.filter(({ date }) => date.startsWith(month)) ?? []
 }
 
 test('the model has the story that it was meant to have', () => {
