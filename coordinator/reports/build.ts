@@ -48,19 +48,17 @@ export async function buildReport(read: Read, customer: ReportCustomer, days: Da
   const sources = sourcesFor(period, await read(rolledUpUntil), now_ms)
   const [delivery, response] = [new DailyDurations(days, time_zone), new DailyDurations(days, time_zone)]
   const all: Measured[] = []
-  const rows: Report['monitors'] = []
-  for (const batch of inBatches(monitors, countDays(days))) {
-    const [measured, tested] = await Promise.all([
-      measure(read, batch, period),
-      read((sql) => readTested(sql, batch, sources)),
-    ])
+  const rows = new Map<string, Report['monitors'][number]>()
+  const addBatch = async (batch: ReportMonitor[]) => {
+    const measured = await measure(read, batch, period)
+    const tested = await read((sql) => readTested(sql, batch, sources))
     const byMonitor = Map.groupBy(tested, ({ monitor_id }) => monitor_id)
     const testsOf = (monitor: ReportMonitor) => byMonitor.get(monitor.id) ?? []
     delivery.add(batch.filter(sendsMail).flatMap(testsOf), sources)
     response.add(batch.filter((monitor) => !sendsMail(monitor)).flatMap(testsOf), sources)
     for (const { monitor, past, uptime } of measured) {
       if (isCutOff(past)) throw tooLarge(`${monitor.name} has more than ${incidentsMax} incidents`)
-      rows.push({
+      rows.set(monitor.id, {
         ...{ id: monitor.id, name: monitor.name, kind: monitor.kind, deleted: monitor.deleted_ms !== null },
         ...uptimeOfAll([uptime], target),
         ...timesOf(samplesOf(testsOf(monitor))),
@@ -68,6 +66,12 @@ export async function buildReport(read: Read, customer: ReportCustomer, days: Da
     }
     all.push(...measured)
   }
+  // Two lanes, so that the database reads one batch while the other is added up.
+  const batches = inBatches(monitors, countDays(days))
+  const lane = async () => {
+    for (let batch = batches.pop(); batch !== undefined; batch = batches.pop()) await addBatch(batch)
+  }
+  await Promise.all([lane(), lane()]).finally(() => batches.splice(0))
   return {
     ...contractOf(customer),
     ...days,
@@ -81,7 +85,7 @@ export async function buildReport(read: Read, customer: ReportCustomer, days: Da
     ),
     delivery: delivery.series(),
     response: response.series(),
-    monitors: rows,
+    monitors: monitors.flatMap(({ id }) => rows.get(id) ?? []),
     ...incidentsOf(all, now_ms),
     maintenance: await read((sql) => readMaintenance(sql, id, period)),
     findings: await read((sql) => readFindings(sql, id)),
@@ -100,7 +104,7 @@ function incidentsOf(all: readonly Measured[], nowMs: number): Pick<Report, 'inc
   )
   const longest = found.sort((a, b) => b.durationMs - a.durationMs).slice(0, reportLimits.incidents)
   const incidents = longest
-    .sort((a, b) => a.start_ms - b.start_ms)
+    .sort((a, b) => a.start_ms - b.start_ms || a.of.monitor.name.localeCompare(b.of.monitor.name))
     .map(({ incident, of: { monitor, lifetime, past }, start_ms, end_ms, durationMs }) => {
       const afterMs = acknowledgedAfterMs(incident)
       return {

@@ -69,11 +69,12 @@ const showSpan = ({ start_ms, end_ms }: Span) => ({ from: isoTime(start_ms), to:
 const ofAll = (rows: readonly Tested[]) => figuresOf(samplesOf(rows))
 
 async function byRegion(sql: Sql, rows: readonly Tested[]) {
-  const probes = await findProbes(sql, [...new Set(rows.flatMap(({ samples }) => [...samples.keys()]))])
+  const byProbe = Map.groupBy(samplesOf(rows), ({ probe_id }) => probe_id)
+  const probes = await findProbes(sql, [...byProbe.keys()])
   return [...Map.groupBy(probes, ({ region }) => region)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([region, its]) => ({
       region,
-      ...figuresOf(its.flatMap(({ id }) => rows.flatMap(({ samples }) => samples.get(id) ?? []))),
+      ...figuresOf(its.flatMap(({ id }) => byProbe.get(id) ?? [])),
     }))
 }

@@ -9,7 +9,7 @@ import type { MonitorKey } from '../monitors/pauses.ts'
 import { binOf, passedMs } from './rollups.ts'
 
 /** The tests of a monitor in a stretch of time, by probe. */
-export type Tested = { monitor_id: string; start_ms: number; samples: Map<string, Sample> }
+export type Tested = { monitor_id: string; start_ms: number; samples: (Sample & { probe_id: string })[] }
 
 export const rolledUpUntil = async (sql: Sql): Promise<number> =>
   only(await sql<{ until: number }[]>`select rolled_up_until as until from history`).until
@@ -45,11 +45,13 @@ export async function readTested(
 ): Promise<Tested[]> {
   const its = sql`customer_id = m.customer_id and monitor_id = m.id`
   const rolledUp = (unit: string, { start_ms, end_ms }: Span) => sql`
-    select start_at as start_ms, histograms, slowest from rollups
+    select start_at, histograms, slowest from rollups
     where ${its} and period = ${unit} and start_at >= ${start_ms} and start_at < ${end_ms}
     union all`
   const rows = await sql<Row[]>`
-    select m.id as monitor_id, t.* from ${eachMonitor(sql, monitors)} cross join lateral (
+    -- As a number, which is read much faster than a time.
+    select m.id as monitor_id, date_part('epoch', start_at) * 1000 as start_ms, histograms, slowest
+    from ${eachMonitor(sql, monitors)} cross join lateral (
       ${rolledUp('day', days)} ${hours.map((span) => rolledUp('hour', span))}
       select at, jsonb_build_object(probe_id, jsonb_object_agg(bin, count)),
         jsonb_build_object(probe_id, max(slowest))
@@ -61,13 +63,15 @@ export async function readTested(
           and started_at >= ${results.start_ms} and started_at < ${results.end_ms}
         group by 1, 2, 3) bins
       group by at, probe_id) t`
-  return rows.map(({ monitor_id, start_ms, histograms, slowest }) => {
-    const samples = new Map<string, Sample>()
-    for (const [id, histogram] of Object.entries(histograms))
-      samples.set(id, { histogram, slowest_ms: slowest?.[id] ?? null })
-    return { monitor_id, start_ms, samples }
-  })
+  return rows.map(({ monitor_id, start_ms, histograms, slowest }) => ({
+    monitor_id,
+    start_ms,
+    samples: Object.entries(histograms).map(([probe_id, histogram]) => ({
+      probe_id,
+      histogram,
+      slowest_ms: slowest?.[probe_id] ?? null,
+    })),
+  }))
 }
 
-export const samplesOf = (rows: readonly Tested[]): Sample[] =>
-  rows.flatMap(({ samples }) => [...samples.values()])
+export const samplesOf = (rows: readonly Tested[]) => rows.flatMap(({ samples }) => samples)
