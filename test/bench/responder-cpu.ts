@@ -8,6 +8,8 @@ import { median, type Row } from './report.ts'
 
 const runs = 5
 const mailsPerRun = 20
+/** What any responder in Node must do, to verify a signature and to send a reply. */
+const leastProgram = "require('node:crypto'); require('node:child_process').spawnSync('./sendmail')"
 
 export async function benchResponderCpu(): Promise<Row[]> {
   const site = new BuiltResponder()
@@ -17,14 +19,17 @@ export async function benchResponderCpu(): Promise<Row[]> {
     writeFileSync(site.at('sendmail'), '#!/bin/sh\nexec cat >/dev/null\n', { mode: 0o755 })
     writeFileSync(site.at('mail'), makeTestMail())
     writeFileSync(site.at('empty.cjs'), '')
+    writeFileSync(site.at('least.cjs'), leastProgram)
     const measured = Array.from({ length: runs }, () => ({
       empty: cpuMs(site, process.execPath, '--jitless', 'empty.cjs'),
+      least: cpuMs(site, process.execPath, '--jitless', 'least.cjs'),
       node: cpuMs(site, process.execPath, '--jitless', 'mailscout-responder.cjs'),
       sh: cpuMs(site, 'sh', shProgramPath),
     }))
     if (site.journal().filter(({ msg }) => msg === 'answered').length !== 2 * runs * mailsPerRun)
       throw new Error('not every mail was answered')
-    const of = (form: 'empty' | 'node' | 'sh') => median(measured.map((run) => run[form]))
+    const of = (form: 'empty' | 'least' | 'node' | 'sh') => median(measured.map((run) => run[form]))
+    console.error(`responder-cpu: loading crypto and running sendmail alone take ${of('least').toFixed(1)} ms`)
     return [
       rowOf('responder-cpu', of('node'), of('empty'), 1.5),
       rowOf('responder-cpu sh', of('sh'), of('node'), 1),
