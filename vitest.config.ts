@@ -12,9 +12,9 @@ const withDatabase = {
   hookTimeout: 60_000,
 }
 
-/** These spend 10 s or more each waiting for real processes and timers. */
+/** These spend most of their time waiting for real processes and timers. */
 const slowFlows = [
-  'test/flow/db/{coordinator-start,embedded}.test.ts',
+  'test/flow/db/{coordinator-start,dial-hosts,dial-tls,embedded,pgbouncer}.test.ts',
   'test/flow/fleet/serve.test.ts',
   'test/flow/monitors/{logins,oauth}.test.ts',
   'test/flow/probe/{inbox-imap,mailbox,process,round-trip}.test.ts',

@@ -19,6 +19,7 @@ import { defaultGateways, type GatewaySettings, parseGateways } from './channels
 import { readPhone } from './core/sms/phone-numbers.ts'
 import { parsePublicUrl } from './settings/public-url.ts'
 import { readSingleSignOn, type SingleSignOn } from './settings/single-sign-on.ts'
+import { readDatabaseUrl, withDefaults } from './store/db/dial/url.ts'
 
 export type CoordinatorConfig = {
   port: number
@@ -69,7 +70,7 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
     host: settings.parsed('HOST', '0.0.0.0', parseHost),
     logLevel: settings.oneOf('LOG_LEVEL', logLevels, 'info'),
     dataDir: resolve(settings.verbatim('DATA_DIR') ?? './data'),
-    databaseUrl: settings.parsed('DATABASE_URL', null, parseDatabaseUrl),
+    databaseUrl: settings.parsed('DATABASE_URL', null, (url) => parseDatabaseUrl(url, environment)),
     programPath: environment.PATH ?? '',
     publicUrl: settings.parsed('PUBLIC_URL', `http://localhost:${port}`, parsePublicUrl),
     hasPublicUrl: settings.text('PUBLIC_URL') !== undefined,
@@ -108,9 +109,23 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
   return config
 }
 
-function parseDatabaseUrl(text: string): string {
-  if (/^postgres(ql)?:$/.test(URL.canParse(text) ? new URL(text).protocol : '')) return text
-  throw new Error('must look like postgres://user:password@host:5432/database')
+/** libpq's variables fill in what the URL leaves out. */
+function parseDatabaseUrl(text: string, environment: Environment): string {
+  const url = withDefaults(text, {
+    host: environment.PGHOST,
+    port: environment.PGPORT,
+    user: environment.PGUSERNAME ?? environment.PGUSER,
+    password: environment.PGPASSWORD,
+    dbname: environment.PGDATABASE,
+    sslmode: environment.PGSSLMODE ?? environment.PGSSL,
+    sslrootcert: environment.PGSSLROOTCERT,
+    sslcert: environment.PGSSLCERT,
+    sslkey: environment.PGSSLKEY,
+    channel_binding: environment.PGCHANNELBINDING,
+    target_session_attrs: environment.PGTARGETSESSIONATTRS,
+  })
+  readDatabaseUrl(url)
+  return url
 }
 
 /** Late results are taken for a week, and their roll-ups are made anew from the others. */

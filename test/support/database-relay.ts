@@ -4,6 +4,8 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { join } from 'node:path'
 import type { DatabaseAddress } from '../../coordinator/store/db/connection.ts'
 
+const sslRequestBytes = 8
+
 /** The first time its statement passes, the database goes away, also for the connections that come next. */
 export class DatabaseRelay {
   readonly #server: Server
@@ -16,7 +18,7 @@ export class DatabaseRelay {
   refusing: number | null = null
   /** Where new connections go. */
   target: DatabaseAddress
-  /** Startup parameters that new connections lose, as with PgBouncer's `ignore_startup_parameters`. */
+  /** Settings that new connections lose, as behind a pooler that hands out another session. */
   ignoredParameters: readonly string[] = []
 
   private constructor(target: DatabaseAddress, statement: string | null) {
@@ -71,13 +73,15 @@ export class DatabaseRelay {
     }
     client.on('data', (bytes: Buffer) => {
       if (this.#silenced.has(client)) return
-      if (!this.#startups.has(client)) {
+      // TLS would hide the statements.
+      if (!this.#startups.has(client) && bytes.length === sslRequestBytes) client.write('N')
+      else if (!this.#startups.has(client)) {
         this.#startups.set(client, bytes.toString())
         server.write(this.#rewriteStartup(bytes))
       } else if (this.#statement !== null && this.refusing === null && bytes.includes(this.#statement)) {
         this.refusing = 1
         this.#cut()
-      } else server.write(bytes)
+      } else server.write(this.#loseSettings(bytes))
     })
     server.on('data', (bytes) => this.#silenced.has(client) || client.write(bytes))
     client.on('close', () => server.destroy())
@@ -86,12 +90,21 @@ export class DatabaseRelay {
 
   /** The message is its length, the protocol version, and names and values that each end with a zero. */
   #rewriteStartup(message: Buffer): Buffer {
-    const pairs = [...message.toString('utf8', 8).matchAll(/([^\0]+)\0([^\0]*)\0/g)]
-      .filter(([, name = '']) => !this.ignoredParameters.includes(name))
-      .map(([, name, value]) => `${name}\0${name === 'database' ? nameOf(this.target) : value}\0`)
+    const pairs = [...message.toString('utf8', 8).matchAll(/([^\0]+)\0([^\0]*)\0/g)].map(
+      ([, name, value]) => `${name}\0${name === 'database' ? nameOf(this.target) : value}\0`,
+    )
     const rewritten = Buffer.concat([message.subarray(0, 8), Buffer.from(`${pairs.join('')}\0`)])
     rewritten.writeUInt32BE(rewritten.length)
     return rewritten
+  }
+
+  /** Gives them meaningless names of the same length. */
+  #loseSettings(bytes: Buffer): Buffer {
+    for (const name of this.ignoredParameters) {
+      const at = bytes.indexOf(`E'${name}'`)
+      if (at >= 0) bytes.write('x.x', at + 2)
+    }
+    return bytes
   }
 
   #cut(): void {

@@ -15,8 +15,10 @@
  */
 import postgres from 'postgres'
 import { isoTime } from '../../../common/durations.ts'
+import { dial } from './dial/dial.ts'
+import { type Destination, describeServer, readDatabaseUrl, readDestination } from './dial/url.ts'
 import { Driver } from './driver.ts'
-import { type SessionSettings, startupParameters } from './session.ts'
+import { type SessionSettings, sessionParameters } from './session.ts'
 import type { Begin } from './transaction.ts'
 
 /** Runs statements, on a pool or inside a transaction. */
@@ -49,6 +51,7 @@ export type Session = SessionSettings & {
   listener?: { onNotification(channel: string, payload: string): void; onLost(): void }
 }
 
+/** For postgres.js to load the array types, once the session is ready. */
 const connectSecondsMax = 10
 /** After a lost connection. At most a second, because due pages wait. */
 const reconnectSeconds = (retries: number) => Math.min(0.05 * 2 ** retries, 1)
@@ -56,9 +59,15 @@ const reconnectSeconds = (retries: number) => Math.min(0.05 * 2 ** retries, 1)
 const keepAliveSeconds = 10
 
 export function connect(address: DatabaseAddress, session: Session): SqlPool {
+  const destination = destinationOf(address)
   const open = (): Driver => {
-    const opened: Driver = new Driver(session, () =>
-      openPostgres(address, session, () => opened === current && !isEnded && session.listener?.onLost()),
+    const opened: Driver = new Driver(session, (signal) =>
+      openPostgres(
+        destination,
+        session,
+        signal,
+        () => opened === current && !isEnded && session.listener?.onLost(),
+      ),
     )
     return opened
   }
@@ -87,9 +96,37 @@ export function connect(address: DatabaseAddress, session: Session): SqlPool {
   }) as unknown as SqlPool
 }
 
-function openPostgres(address: DatabaseAddress, session: Session, onClose: () => void): postgres.Sql {
+const destinationOf = (address: DatabaseAddress): Destination =>
+  typeof address === 'string'
+    ? readDatabaseUrl(address)
+    : readDestination(
+        new Map(
+          Object.entries({
+            host: address.host,
+            port: String(address.port),
+            user: address.user,
+            dbname: address.database,
+          }),
+        ),
+      )
+
+const describeServers = ({ servers }: Destination): string => servers.map(describeServer).join(', ')
+
+function openPostgres(
+  destination: Destination,
+  session: Session,
+  signal: AbortSignal,
+  onClose: () => void,
+): postgres.Sql {
   const { listener } = session
-  const options: postgres.Options<Record<never, never>> = {
+  const settings = sessionParameters(session, destination.settings)
+  const options = {
+    ...destination.driver,
+    socket: () => dial({ destination, name: String(settings.application_name), signal }, settings),
+    // Given these, it takes no hosts and no TLS from the environment. The path appears in its messages.
+    host: 'unused',
+    path: describeServers(destination),
+    ssl: false,
     max: session.connectionsMax,
     connect_timeout: connectSecondsMax,
     idle_timeout: 300,
@@ -98,10 +135,10 @@ function openPostgres(address: DatabaseAddress, session: Session, onClose: () =>
     onnotice: () => {},
     onclose: onClose,
     types: columnTypes,
-    connection: startupParameters(session),
+    connection: settings,
     ...(listener && { onnotify: listener.onNotification, idle_timeout: 0, max_lifetime: null }),
   }
-  return typeof address === 'string' ? postgres(address, options) : postgres({ ...options, ...address })
+  return postgres(options as postgres.Options<Record<never, never>>)
 }
 
 /** The object identifiers of PostgreSQL's own types (pg_type.dat) never change. */
@@ -141,8 +178,6 @@ function parseInt8(text: string): number {
 
 /** The address without its password, for messages. */
 export function describeAddress(address: DatabaseAddress): string {
-  if (typeof address !== 'string') return `${address.host} (database ${address.database})`
-  if (!URL.canParse(address)) return 'DATABASE_URL'
-  const { hostname, port, pathname } = new URL(address)
-  return `${hostname}:${port === '' ? '5432' : port} (database ${pathname.slice(1)})`
+  const destination = destinationOf(address)
+  return `${describeServers(destination)} (database ${destination.database})`
 }

@@ -11,7 +11,7 @@ import type { Logger } from '../../../common/log.ts'
 import { type Runtime, sleep } from '../../../common/runtime.ts'
 import type { DatabaseProblem } from '../../core/self-monitoring.ts'
 import { connect, type DatabaseAddress, describeAddress, type Sql, type SqlPool } from './connection.ts'
-import { isConnectionLost, isParameterRejected } from './faults.ts'
+import { isConnectionLost, isPoolerRefusal } from './faults.ts'
 import { Listener } from './listener.ts'
 import { migrate } from './migrate.ts'
 import { appRole, prepareRoles } from './roles.ts'
@@ -101,12 +101,6 @@ export async function asAdministrator<T>(
   work: (pool: SqlPool) => Promise<T>,
 ): Promise<T> {
   const { address } = options
-  if (typeof address === 'string' && !URL.canParse(address)) {
-    throw new MailscoutError(
-      'CONFIG_INVALID',
-      'DATABASE_URL must look like postgres://user:password@host:5432/database',
-    )
-  }
   const preparing = connect(address, {
     name: 'migration',
     connectionsMax: 1,
@@ -179,7 +173,8 @@ async function asCustomer<T>(pool: SqlPool, customerId: string, work: (sql: Sql)
   return await pool.begin(async (sql) => {
     // `true`: only for this transaction. A setting for the session would apply to the next user of the
     // connection.
-    await sql`select set_config('app.customer', ${customerId}, true)`
+    // The role too, in case a pooler is switched to transaction mode and hands out another pool's session.
+    await sql`select set_config('app.customer', ${customerId}, true), set_config('role', ${appRole}, true)`
     return await work(sql)
   })
 }
@@ -200,8 +195,7 @@ async function waitUntilThere(
       await pool.begin(async () => {})
       return
     } catch (error) {
-      if (isParameterRejected(error)) throw refusal(address, new WrongSessionError(errorMessage(error)))
-      if (!isConnectionLost(error)) throw refusal(address, error)
+      if (!isConnectionLost(error) || isPoolerRefusal(error)) throw refusal(address, error)
       if (runtime.monotonicMs() + pauseMs > deadlineMs) throw unavailable(address, error, 'does not answer')
       logger.warn({ reason: errorMessage(error) }, `waiting for the database at ${describeAddress(address)}`)
       await sleep(runtime, pauseMs)
@@ -214,7 +208,7 @@ const refusal = (address: DatabaseAddress, cause: unknown) =>
     'CONFIG_INVALID',
     cause instanceof WrongSessionError
       ? cause.message
-      : `The database at ${describeAddress(address)} rejected the connection: ${errorMessage(cause)}`,
+      : `The database at ${describeAddress(address)} cannot be used: ${errorMessage(cause)}`,
     { cause },
   )
 

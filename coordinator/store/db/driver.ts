@@ -18,17 +18,22 @@ export class Driver {
   readonly #session: SessionSettings
   readonly #begin: Begin
   readonly #verified = new WeakMap<Backend, string>()
+  /** Stops the connections that are still being made. */
+  readonly #ended = new AbortController()
   #latestUnsafe: unknown
   #fault: unknown = null
 
-  constructor(session: SessionSettings & { connectionsMax: number }, open: () => postgres.Sql) {
+  constructor(
+    session: SessionSettings & { connectionsMax: number },
+    open: (ended: AbortSignal) => postgres.Sql,
+  ) {
     this.#session = session
     this.deadlines = new Deadlines(session.statementMsMax)
-    this.statements = open()
+    this.statements = open(this.#ended.signal)
     // postgres.js 3.4.9 does not reserve the connection for a `begin` that fills its pipeline. That
     // transaction would stay open, and swallow the statements of others. In a pool of its own no `begin` has
     // any ahead.
-    this.#transactions = session.connectionsMax === 1 ? this.statements : open()
+    this.#transactions = session.connectionsMax === 1 ? this.statements : open(this.#ended.signal)
     this.#begin = careful(this.#transactions.begin, this.deadlines)
     // postgres.js sends `begin` through `unsafe`, so this is the only way to see that statement.
     for (const sql of this.#instances()) {
@@ -82,6 +87,7 @@ export class Driver {
 
   async end(how?: { timeout?: number | undefined }): Promise<void> {
     await Promise.all(this.#instances().map((sql) => sql.end(how)))
+    this.#ended.abort()
   }
 
   #instances(): postgres.Sql[] {

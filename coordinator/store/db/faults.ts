@@ -48,9 +48,9 @@ export const isServerUnusable = (error: unknown): boolean => problemOf(error) !=
 export const isConnectionFault = (error: unknown): boolean =>
   isConnectionLost(error) || isServerUnusable(error)
 
-/** How PgBouncer answers a startup parameter that it neither knows nor ignores. */
-export const isParameterRejected = (error: unknown): boolean =>
-  errorCode(error) === '08P01' && String((error as Error).message).includes('startup parameter')
+/** PgBouncer has one code for everything, including `options` that it does not know and a wrong password. */
+export const isPoolerRefusal = (error: unknown): boolean =>
+  errorCode(error) === '08P01' && /startup parameter|authentication failed/.test((error as Error).message)
 
 /** Among errors of any origin: the codes of the system mean the database only if a statement has them. */
 export const isDatabaseAway = (error: unknown): boolean =>

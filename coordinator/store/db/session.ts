@@ -1,7 +1,4 @@
-/**
- * The settings that every connection asks for when it starts, and the check that they took effect. PgBouncer
- * drops those in its `ignore_startup_parameters` without telling the client.
- */
+/** The settings that every connection gets when it starts, and the check that they took effect. */
 import type postgres from 'postgres'
 import { MailscoutError } from '../../../common/errors.ts'
 
@@ -19,7 +16,11 @@ export type SessionSettings = {
 /** A transaction whose program is gone must not hold its locks for long. */
 const idleInTransactionMsMax = 30_000
 
-export const startupParameters = (session: SessionSettings) => ({
+/** `ofUrl` takes the place of ours, except for what keeps customers apart. */
+export const sessionParameters = (
+  session: SessionSettings,
+  ofUrl: Readonly<Record<string, string>>,
+): Record<string, string | number> => ({
   application_name: `mailscout ${session.name}`,
   TimeZone: 'UTC',
   DateStyle: 'ISO',
@@ -28,18 +29,20 @@ export const startupParameters = (session: SessionSettings) => ({
   statement_timeout: session.statementMsMax,
   lock_timeout: session.lockMsMax,
   idle_in_transaction_session_timeout: idleInTransactionMsMax,
+  ...ofUrl,
+  'app.customer': session.customer ?? '',
+  // Last, because the role may not be allowed to change the others.
   ...(session.role === undefined ? {} : { role: session.role }),
-  ...(session.customer === undefined ? {} : { 'app.customer': session.customer }),
 })
 
 export class WrongSessionError extends MailscoutError {
   constructor(finding: string) {
     super(
       'DATABASE_UNAVAILABLE',
-      `The database connection lacks the session settings that Mailscout asks for (${finding}). ` +
-        'A connection pooler such as PgBouncer rejects them, or drops them if they are listed in its ' +
-        'ignore_startup_parameters. Without them, the role above all, customers are not isolated. ' +
-        'Point DATABASE_URL directly at PostgreSQL, or at a plain TCP proxy.',
+      `The database connection does not keep its own session (${finding}). ` +
+        'This happens behind a pooler such as PgBouncer in transaction or statement mode. Mailscout needs ' +
+        'the session for its role, its timeouts and LISTEN. Set pool_mode = session, or point DATABASE_URL ' +
+        "directly at PostgreSQL (your provider's direct or session address).",
     )
   }
 }
@@ -52,8 +55,8 @@ type Effective = Record<
 > & { statement_ms: number }
 
 /**
- * Throws WrongSessionError, or returns the statement timeout in ms. `sent`: the startup parameters with those
- * of DATABASE_URL, which may set other timeouts.
+ * Throws WrongSessionError, or returns the statement timeout in ms. `sent`: our settings with those of
+ * DATABASE_URL, which may set other timeouts.
  */
 export async function verifySession(
   sql: postgres.ISql,

@@ -277,10 +277,6 @@ describe('opening', () => {
     expect(String(error)).not.toContain('secret')
   })
 
-  test.each(['nonsense', 'localhost/db'])('%s is no address', async (address) => {
-    await expect(openDatabase({ address, ...fast })).rejects.toMatchObject({ code: 'CONFIG_INVALID' })
-  })
-
   test('the database answers a ping and tells its time', async () => {
     await own.database.ping()
     expect(Math.abs((await own.database.nowMs()) - systemRuntime.wallMs())).toBeLessThan(5_000)

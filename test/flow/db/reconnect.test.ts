@@ -163,7 +163,7 @@ describe('a server that cannot write', () => {
   })
 })
 
-describe('a pooler that drops startup parameters', () => {
+describe('a pooler that loses session settings', () => {
   test.each([
     'role',
     'app.customer',
@@ -176,7 +176,7 @@ describe('a pooler that drops startup parameters', () => {
     const refusal = await outcomeOf(openDatabase({ address: relay.url, logger, runtime: systemRuntime }))
     expect(refusal).toMatchObject({ code: 'CONFIG_INVALID' })
     expect(String(refusal)).toContain(`(${parameter} is `)
-    expect(String(refusal)).toMatch(/PgBouncer.*Point DATABASE_URL directly at PostgreSQL/)
+    expect(String(refusal)).toMatch(/PgBouncer.*point DATABASE_URL directly at PostgreSQL/)
   })
 
   test('a backup, which would see no rows, is refused too', async () => {

@@ -16,6 +16,7 @@ const ofTheLab: readonly Wanted[] = [
   ['postfix', '/usr/sbin/postfix'],
   ['dovecot-imapd', '/usr/lib/dovecot/imap'],
   ['dovecot-pop3d', '/usr/lib/dovecot/pop3'],
+  ['pgbouncer', '/usr/sbin/pgbouncer'],
   ['postgresql', '/usr/lib/postgresql/*/bin/initdb'],
 ]
 

@@ -1,0 +1,75 @@
+/**
+ * Makes the connections of postgres.js, through its option `socket`. On its own, version 3.4.9 knows no
+ * `sslrootcert`, client certificate, channel binding or IPv6 address, and it sends settings in a way that
+ * poolers refuse. So it gets a session that is ready: on the right server, logged in, with our settings.
+ */
+import { Socket } from 'node:net'
+import { errorMessage } from '../../../../common/errors.ts'
+import { isConnectionLost } from '../faults.ts'
+import { chooseServer, withinTimeout } from './choose.ts'
+import type { Caller, Login } from './login.ts'
+import { refuseSharedSessions } from './pooler.ts'
+import { encode } from './wire.ts'
+
+type Settings = Readonly<Record<string, string | number>>
+
+/** Never throws, because postgres.js would lose that place in its pool. The socket reports the error. */
+export async function dial(caller: Caller, settings: Settings): Promise<Socket> {
+  try {
+    const { wire, key } = await openSession(caller, settings)
+    const socket = wire.release()
+    return onStartup(socket, () => socket.emit('data', Buffer.concat([encode('K', key), encode('Z', 'I')])))
+  } catch (error) {
+    const socket = new Socket()
+    return onStartup(socket, () => {
+      socket.emit('error', error)
+      socket.emit('close', true)
+    })
+  }
+}
+
+/** Drops the startup message of postgres.js, which is its first write, and answers in the server's place. */
+function onStartup(socket: Socket, answer: () => void): Socket {
+  socket.write = () => {
+    Reflect.deleteProperty(socket, 'write')
+    process.nextTick(answer)
+    return true
+  }
+  return socket
+}
+
+async function openSession(caller: Caller, settings: Settings): Promise<Login> {
+  const login = await chooseServer(caller)
+  // A pooler lets everybody log in, and then makes them wait.
+  return await withinTimeout(caller, "no session (is the pooler's pool_size too small?)", async (signal) => {
+    signal.addEventListener('abort', login.wire.close)
+    try {
+      await refuseSharedSessions(login, caller)
+      await applySettings(login, settings)
+      return login
+    } catch (error) {
+      login.wire.close()
+      throw error
+    } finally {
+      signal.removeEventListener('abort', login.wire.close)
+    }
+  })
+}
+
+const literal = (text: string) => `E'${text.replace(/['\\]/g, '$&$&')}'`
+
+async function applySettings({ wire }: Login, settings: Settings): Promise<void> {
+  const calls = Object.entries(settings).map(
+    ([name, value]) => `set_config(${literal(name)}, ${literal(String(value))}, false)`,
+  )
+  // A pooler may pass on a session that it has not cleaned.
+  await wire.ask(`reset role; select ${calls.join(', ')}`).catch((error: unknown) => {
+    if (isConnectionLost(error)) throw error
+    // Without the server's code, which callers would take for a verdict on their own statement.
+    const isUnknown = (error as { code?: unknown }).code === '42704'
+    const what = isUnknown
+      ? 'the URL has a parameter that neither Mailscout nor PostgreSQL knows'
+      : 'a session setting was refused'
+    throw new Error(`${what}: ${errorMessage(error)}`)
+  })
+}
