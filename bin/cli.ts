@@ -28,12 +28,15 @@ const ofCoordinator = { program: 'coordinator/main.ts', named: true, data: 'coor
 const ofConfig = { program: 'bin/config.ts', named: true } as const
 const databaseUrl =
   '  DATABASE_URL               postgres://user:password@host/database (default: embedded database)'
+const passphrase = '  MAILSCOUT_BACKUP_PASSPHRASE  encrypts and decrypts the file (default: not encrypted)'
 
 const commands: Record<string, Command> = {
   serve: {
     summary: 'runs an installation on one host: dashboard, database and a built-in probe',
     help: `  PORT, HOST                 where to listen (default: port 8080 on all addresses)
   PUBLIC_URL                 public URL (default: confirmed in the browser)
+  MAILSCOUT_BACKUP_DIR       folder for daily backups (default: DATA_DIR/backups)
+  MAILSCOUT_BACKUP_KEEP      how many are kept (default: 7; 0 makes none)
 ${databaseUrl}`,
     program: 'bin/serve.ts',
     frugal: true,
@@ -93,13 +96,13 @@ mailscout doctor probe ADDRESS …  also tests other probes' inboxes from here`,
   backup: {
     usage: 'FILE',
     summary: 'saves the database and keys to one file; the coordinator can keep running',
-    help: databaseUrl,
+    help: `${databaseUrl}\n${passphrase}`,
     ...ofCoordinator,
   },
   restore: {
     usage: 'FILE',
     summary: 'restores a backup into an installation with no customers or probes',
-    help: databaseUrl,
+    help: `${databaseUrl}\n${passphrase}`,
     ...ofCoordinator,
   },
   move: {

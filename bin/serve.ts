@@ -5,6 +5,7 @@
 
 import { systemRuntime } from '../common/runtime.ts'
 import { startCoordinator } from '../coordinator/app.ts'
+import { DailyBackup } from '../coordinator/backup/daily.ts'
 import { readCoordinatorConfig } from '../coordinator/config.ts'
 import { outageInOneLine } from '../coordinator/outage-log.ts'
 import { runProcess } from '../coordinator/process.ts'
@@ -18,9 +19,11 @@ await runProcess({ isCommand: false }, async (prepare) => {
   const probe = createProbeHost(config, environment)
   const options = prepare(config, terminalLogger('', config.logLevel, outageInOneLine(systemRuntime)))
   options.write('Starting Mailscout …\n')
+  const backups =
+    config.backups.keep > 0 ? new DailyBackup(config.backups, { ...options, environment }) : undefined
   const running = await startCoordinator({
     ...options,
-    oneHost: { probe, isWatched: process.stdout.isTTY === true },
+    oneHost: { probe, isWatched: process.stdout.isTTY === true, backups },
   })
   options.write(greeting(config, running))
   return running

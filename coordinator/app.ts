@@ -13,6 +13,7 @@ import { type Runtime, sleep, uuidv7 } from '../common/runtime.ts'
 import { ensureOperatorKey } from './api/access/auth.ts'
 import { ensureServiceLevels } from './api/access/presets.ts'
 import { buildServer } from './api/server.ts'
+import type { DailyBackup } from './backup/daily.ts'
 import type { ProbeHost } from './built-in/host.ts'
 import { BuiltInProbe } from './built-in/supervisor.ts'
 import { CallbackUrls } from './channels/callback-urls.ts'
@@ -63,7 +64,7 @@ export type CoordinatorOptions = {
   /** Called when the coordinator cannot go on. */
   onFatal: (error: Error) => void
   /** For `mailscout serve`. `isWatched`: a person reads the output, which is then not a lasting log. */
-  oneHost?: { probe: ProbeHost; isWatched: boolean }
+  oneHost?: { probe: ProbeHost; isWatched: boolean; backups?: DailyBackup | undefined }
 }
 
 const startPauseMs = 500
@@ -189,8 +190,10 @@ async function startOnce(options: CoordinatorOptions, settings: InstallationSett
     })
     stops.push(workers.stop, startImportWorker(managing).stop, startReportWorker(context).stop)
     const builtIn = options.oneHost && new BuiltInProbe(options.oneHost.probe, managing)
-    await serve(context, { config, keys, secretKeys, settings, publicUrl, builtIn }, stops)
+    const backups = options.oneHost?.backups
+    await serve(context, { config, keys, secretKeys, settings, publicUrl, builtIn, backups }, stops)
     if (builtIn) stops.push(builtIn.start())
+    if (backups) stops.push(backups.start())
     const findProblem = (): Problem | null => {
       const [kind, nowMs] = [database.problem(), runtime.monotonicMs()]
       return kind === null ? stalledWorker(workers.progress(), nowMs) : { kind, since_ms: nowMs }
@@ -270,12 +273,13 @@ type Serving = {
   settings: InstallationSettings
   publicUrl: () => string
   builtIn: BuiltInProbe | undefined
+  backups: DailyBackup | undefined
 }
 
 /** Opens the port that the API, the dashboard and the probe link share. */
 async function serve(
   context: DatabaseContext,
-  { config, keys, secretKeys, settings, publicUrl, builtIn }: Serving,
+  { config, keys, secretKeys, settings, publicUrl, builtIn, backups }: Serving,
   stops: Stop[],
 ): Promise<void> {
   // Field by field: the other settings hold secrets, and API answers are made of this.
@@ -289,6 +293,7 @@ async function serve(
     trial,
     unread,
     ...(builtIn && { builtIn }),
+    ...(backups && { backups: backups.status }),
   }
   const readiness = { ...context, setup, secretKeys, rootKey: keys.rootX }
   const metrics = createMetrics(context.database, () => readReadiness(readiness))

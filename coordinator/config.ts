@@ -14,6 +14,7 @@ import { type UnreadSetting, unreadSettings } from '../common/setting-names.ts'
 import { createAddressPolicy } from '../common/smtp/address-policy.ts'
 import { mailboxFault, readMailbox, readServer } from '../common/typed.ts'
 import type { Reference } from '../common/wire/assignment.ts'
+import { type BackupSettings, readBackupSettings } from './backup/settings.ts'
 import { directNetwork, type Network } from './channels/http/network.ts'
 import { defaultGateways, type GatewaySettings, parseGateways } from './channels/sms/gateways/config.ts'
 import { readPhone } from './core/sms/phone-numbers.ts'
@@ -54,6 +55,7 @@ export type CoordinatorConfig = {
   heartbeatUrl: URL | null
   /** For how long results are kept; null: the installation's default. */
   retentionDays: number | null
+  backups: BackupSettings
   /** Somebody watches the terminal, as with `npm start`, so SMS that the console prints reach a person. */
   trial: boolean
   unread: UnreadSetting[]
@@ -65,11 +67,12 @@ const secretKeyLengthMin = 32
 export function readCoordinatorConfig(environment: Environment): CoordinatorConfig {
   const settings = new SettingsReader(environment)
   const port = settings.integer('PORT', 8080, { min: 1, max: 65_535 })
+  const dataDir = resolve(settings.verbatim('DATA_DIR') ?? './data')
   const config: CoordinatorConfig = {
     port,
     host: settings.parsed('HOST', '0.0.0.0', parseHost),
     logLevel: settings.oneOf('LOG_LEVEL', logLevels, 'info'),
-    dataDir: resolve(settings.verbatim('DATA_DIR') ?? './data'),
+    dataDir,
     databaseUrl: settings.parsed('DATABASE_URL', null, (url) => parseDatabaseUrl(url, environment)),
     programPath: environment.PATH ?? '',
     publicUrl: settings.parsed('PUBLIC_URL', `http://localhost:${port}`, parsePublicUrl),
@@ -100,6 +103,7 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
     operatorWaitMs: settings.integer('MAILSCOUT_OPERATOR_WAIT_S', 600, { min: 0, max: 3600 }) * 1000,
     heartbeatUrl: settings.parsed('MAILSCOUT_HEARTBEAT_URL', null, parseHeartbeatUrl),
     retentionDays: settings.parsed<number | null>('MAILSCOUT_RETENTION_DAYS', null, parseRetention),
+    backups: readBackupSettings(settings, dataDir),
     trial: settings.oneOf('MAILSCOUT_TRIAL', ['on', 'off'], 'off') === 'on',
     unread: unreadSettings(environment),
   }

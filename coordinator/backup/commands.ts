@@ -13,11 +13,14 @@ import { asAdministrator } from '../store/db/database.ts'
 import { prepareRoles } from '../store/db/roles.ts'
 import { runningConnection, startEmbeddedPostgres } from '../store/embedded/embedded.ts'
 import { type Backup, readBackup, writeBackup } from './file.ts'
+import { type ShowProgress, withProgress } from './progress.ts'
 
 export type BackupOptions = Pick<CoordinatorOptions, 'logger' | 'runtime' | 'write'> & {
   config: Pick<CoordinatorConfig, 'dataDir' | 'programPath' | 'secretKeys' | 'secretKeyFile'> & {
     databaseUrl: DatabaseAddress | null
+    backups: Pick<CoordinatorConfig['backups'], 'passphrase'>
   }
+  progress?: ShowProgress
 }
 
 /** A person waits, and can ask again. */
@@ -28,13 +31,25 @@ export async function backUp(options: BackupOptions, path: string): Promise<void
   const { config, write } = options
   const keys = installedKeys(config.dataDir)
   await atInstalledDatabase(options, (address) => save(options, address, keys, path))
-  write(`${path} contains the database and the keys. Keep it secret: it gives full access.\n`)
+  const advice =
+    config.backups.passphrase === null
+      ? 'Keep it secret: it gives full access. Set MAILSCOUT_BACKUP_PASSPHRASE to encrypt it.'
+      : 'It is encrypted, and cannot be restored without the passphrase.'
+  write(`${path} contains the database and the keys. ${advice}\n`)
   if ((config.secretKeys ?? config.secretKeyFile) !== null)
     write('The password encryption key comes from a setting and is not included: back it up separately.\n')
 }
 
 export async function restore(options: BackupOptions, path: string): Promise<void> {
-  const backup = await readBackup(path)
+  await load(options, path)
+  options.write(
+    'Warning: API keys, sessions, probes and status page links that were revoked after this backup ' +
+      'was made work again. Revoke them once more.\n',
+  )
+}
+
+async function load(options: BackupOptions, path: string): Promise<void> {
+  const backup = withProgress(await readBackup(path, options.config.backups.passphrase), 'Restoring', options)
   await atDatabase(options, (address) =>
     asAdministrator({ ...options, address, waitMs }, async (pool) => {
       await prepareRoles(pool)
@@ -57,7 +72,7 @@ export async function move(options: BackupOptions): Promise<void> {
   const path = join(config.dataDir, 'before-move.backup')
   await atEmbedded(options, async (address) => {
     await save(options, address, keys, path)
-    await restore(options, path)
+    await load(options, path)
   })
   options.write(`Once that works, ${path} and ${join(config.dataDir, 'postgres')} can be deleted.\n`)
 }
@@ -65,7 +80,10 @@ export async function move(options: BackupOptions): Promise<void> {
 async function save(options: BackupOptions, address: DatabaseAddress, keys: Backup['keys'], path: string) {
   const made_at = isoTime(options.runtime.wallMs())
   await asAdministrator({ ...options, address, waitMs }, (pool) =>
-    pool.begin(async (sql) => writeBackup(path, { made_at, keys, ...(await openSnapshot(sql)) })),
+    pool.begin(async (sql) => {
+      const snapshot = withProgress(await openSnapshot(sql), 'Saving', options)
+      await writeBackup(path, { made_at, keys, ...snapshot }, options.config.backups.passphrase)
+    }),
   )
 }
 

@@ -29,7 +29,9 @@ export async function benchResponderCpu(): Promise<Row[]> {
     if (site.journal().filter(({ msg }) => msg === 'answered').length !== 2 * runs * mailsPerRun)
       throw new Error('not every mail was answered')
     const of = (form: 'empty' | 'least' | 'node' | 'sh') => median(measured.map((run) => run[form]))
-    console.error(`responder-cpu: loading crypto and running sendmail alone take ${of('least').toFixed(1)} ms`)
+    console.error(
+      `responder-cpu: loading crypto and running sendmail alone take ${of('least').toFixed(1)} ms`,
+    )
     return [
       rowOf('responder-cpu', of('node'), of('empty'), 1.5),
       rowOf('responder-cpu sh', of('sh'), of('node'), 1),

@@ -2,6 +2,7 @@
 
 import type { ChannelKind } from '../alerts/channels.ts'
 import type { BuiltInStatus } from '../built-in.ts'
+import type { DailyBackups } from '../daily-backups.ts'
 import type { TripToReference } from '../promise/promise.ts'
 import type { MailboxUse } from '../quotas/monitor-quota.ts'
 import type { LoadedProbe } from '../quotas/probe-quota.ts'
@@ -36,6 +37,7 @@ export type ReadinessFacts = {
   trial: boolean
   /** Null: this coordinator has no built-in probe. */
   built_in: BuiltInStatus | null
+  backups: DailyBackups | null
   unread: readonly { name: string; meant: string | null }[]
   gateways: readonly GatewayName[]
   references: readonly { address: string; domain: string }[]

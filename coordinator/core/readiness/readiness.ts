@@ -4,6 +4,7 @@
  * what to do.
  */
 
+import { dailyBackups } from './backups.ts'
 import { builtInProbe } from './built-in-probe.ts'
 import { destinations } from './destinations.ts'
 import type { ReadinessFacts } from './facts.ts'
@@ -34,6 +35,7 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   monitors,
   pendingMonitors,
   passwords,
+  dailyBackups,
   silentPolicies,
   onCallGaps,
   contacts,

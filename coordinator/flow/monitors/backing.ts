@@ -8,6 +8,7 @@ import type { UnreadSetting } from '../../../common/setting-names.ts'
 import type { ProbeHost } from '../../built-in/host.ts'
 import { channelsWithoutAccount, type LiveSettings, operatorPhoneOf } from '../../channels/live-settings.ts'
 import type { BuiltInStatus } from '../../core/built-in.ts'
+import type { DailyBackups } from '../../core/daily-backups.ts'
 import type { Backing } from '../../core/promise/promise.ts'
 import { smsWay } from '../../core/sms/way.ts'
 import {
@@ -24,6 +25,7 @@ export type Setup = {
   readonly publicUrl: string
   /** Only under `mailscout serve`. */
   builtIn?: { readonly status: BuiltInStatus; readonly host: ProbeHost }
+  backups?: Readonly<DailyBackups>
   /** Where test mails return to, named before the probes are there. */
   returnDomains: readonly string[]
   /** MAILSCOUT_DNS; without any, the system's are asked. */

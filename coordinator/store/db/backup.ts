@@ -17,7 +17,8 @@ import {
 import { ownerRole } from './roles.ts'
 
 export type Rows = { table: string; rows: string[] }
-export type Snapshot = { migrations: Recorded[]; rows: AsyncIterable<Rows> }
+/** `rows_estimate`: by the database's statistics. Backups of version 0.2 have none. */
+export type Snapshot = { migrations: Recorded[]; rows_estimate?: number; rows: AsyncIterable<Rows> }
 
 const rowsPerBatch = 2000
 
@@ -33,7 +34,10 @@ export async function openSnapshot(sql: Sql): Promise<Snapshot> {
       for await (const batch of all.cursor(rowsPerBatch)) yield { table, rows: batch.map(({ line }) => line) }
     }
   }
-  return { migrations: await readRecorded(sql), rows: rows() }
+  const [estimate] = await sql<{ rows: number }[]>`
+    select sum(greatest(reltuples, 0))::int8 as rows from pg_class
+    where pg_get_userbyid(relowner) = ${ownerRole} and relkind = 'r'`
+  return { rows_estimate: estimate?.rows ?? 0, migrations: await readRecorded(sql), rows: rows() }
 }
 
 /**

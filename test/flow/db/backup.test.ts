@@ -17,8 +17,19 @@ import { temporaryDirectory } from '../../support/probe-parts.ts'
 const directory = temporaryDirectory()
 const at = (name: string) => join(directory.path, name)
 const file = at('backup')
-const site = (name: string, { address }: { address: DatabaseAddress }): BackupOptions => ({
-  config: { dataDir: at(name), databaseUrl: address, programPath: '', secretKeys: null, secretKeyFile: null },
+const site = (
+  name: string,
+  { address }: { address: DatabaseAddress },
+  passphrase: string | null = null,
+): BackupOptions => ({
+  config: {
+    dataDir: at(name),
+    databaseUrl: address,
+    programPath: '',
+    secretKeys: null,
+    secretKeyFile: null,
+    backups: { passphrase },
+  },
   logger,
   runtime,
   write: () => {},
@@ -93,14 +104,14 @@ test('an installation that was only started is replaced once it has stopped, and
   await expect(restore(site('started', target), file)).rejects.toThrow('has customers or probes')
 })
 
-test('a database of the first release is backed up as it is, and opens whole', async () => {
-  for (const name of readdirSync(migrationsFolder).sort().slice(0, 18))
+test.each([18, 35])('a release with %i migrations is backed up as it is, and opens whole', async (count) => {
+  for (const name of readdirSync(migrationsFolder).sort().slice(0, count))
     cpSync(join(migrationsFolder, name), at(`released/${name}`))
   const [old, target] = [await made(emptyDatabase), await made(emptyDatabase)]
   await (await openDatabase({ address: old.address, logger, runtime, migrations: at('released') })).close()
   await fill(old.admin)
   await backUp(site('source', old), at('old'))
-  expect(await old.admin`select from schema_migrations`).toHaveLength(18)
+  expect(await old.admin`select from schema_migrations`).toHaveLength(count)
   await restore(site('upgraded', target), at('old'))
   const database = await openDatabase({ address: target.address, logger, runtime })
   const names = (n: number) => database.asCustomer(uuidOf(n), (sql) => sql`select name from monitors`)
@@ -130,4 +141,40 @@ test('a backup that cannot be made says why, and leaves the last one alone', asy
   await expect(backUp(site('source', await made(emptyDatabase)), file)).rejects.toThrow('no installation')
   await expect(backUp(site('source', source), at('no/folder'))).rejects.toThrow('was not written: ENOENT')
   expect(readFileSync(file).equals(before)).toBe(true)
+})
+
+test('an encrypted backup shows nothing, and needs its passphrase and its last byte', async () => {
+  const [target, passphrase] = [await made(emptyDatabase), 'correct hörse battery']
+  await backUp(site('source', source, passphrase), at('encrypted'))
+  const bytes = readFileSync(at('encrypted'))
+  expect(bytes.toString('latin1')).toMatch(/^age-encryption\.org\/v1\n-> scrypt /)
+  writeFileSync(at('cut'), bytes.subarray(0, -1))
+  const restoring = (name: string, given: string | null) => restore(site('opened', target, given), at(name))
+  await expect(restoring('encrypted', null)).rejects.toThrow('set MAILSCOUT_BACKUP_PASSPHRASE')
+  await expect(restoring('encrypted', 'another long phrase')).rejects.toThrow('with another passphrase')
+  await expect(restoring('cut', passphrase)).rejects.toThrow('not a complete backup')
+  await restoring('encrypted', passphrase)
+  expect([(await target.admin`select from audit_log`).length, rootOf('opened')]).toEqual([
+    4500,
+    rootOf('source'),
+  ])
+})
+
+test('a restore shows its progress and warns, and a passphrase does not hinder a plain file', async () => {
+  const said: string[] = []
+  const say = (text: string) => void said.push(text)
+  await restore(
+    { ...site('shown', await made(emptyDatabase), 'a passphrase not needed'), write: say, progress: say },
+    file,
+  )
+  expect(said[0]).toMatch(/^Restoring audit_log: 2,000 rows so far/)
+  expect(said.slice(-3)).toEqual([
+    '',
+    expect.stringContaining('Restored'),
+    expect.stringMatching(/revoked.*work again/),
+  ])
+})
+
+test('a file that is not there is named', async () => {
+  await expect(restore(site('none', source), at('absent'))).rejects.toThrow(/absent.*ENOENT/)
 })

@@ -1,8 +1,12 @@
 /** One installation of `mailscout serve`, from its first start on. Each test builds on the one before. */
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { silentLogger } from '../../../common/log.ts'
+import { systemRuntime } from '../../../common/runtime.ts'
+import { DailyBackup } from '../../../coordinator/backup/daily.ts'
+import { readBackup } from '../../../coordinator/backup/file.ts'
 import { builtInProbeId, ownCustomerId as customer_id } from '../../../coordinator/core/built-in.ts'
 import type { Json } from '../../support/api.ts'
 import { makeCertificate } from '../../support/certificate.ts'
@@ -48,6 +52,41 @@ test('its probe enrolls by itself, and readiness is not failing', async () => {
   const ids = (isOne: (item: Json) => boolean) => items.filter(isOne).map(({ id }: Json) => id)
   expect(ids(({ status }) => status === 'failing')).toEqual([])
   expect(ids(({ suggestion }) => suggestion)).toEqual(['independent_probes', 'outgoing_mail', 'references'])
+})
+
+test('a daily backup replaces the oldest, and a failed one removes nothing and says why', async () => {
+  const backups = join(folder, 'backups')
+  const old = ['2020-01-01.backup', '2020-01-02.backup', '2020-01-03.backup.7.unfinished', 'own.backup']
+  mkdirSync(backups)
+  for (const name of old) writeFileSync(join(backups, `mailscout-${name}`), '')
+  const runWith = async (environment: Record<string, string>) => {
+    const options = { runtime: systemRuntime, logger: silentLogger, environment }
+    const daily = new DailyBackup({ folder: backups, keep: 2, passphrase: null }, options)
+    await daily.makeIfDue()
+    return daily.status
+  }
+  const failed = await runWith({ DATA_DIR: backups })
+  expect(failed).toMatchObject({
+    newest: 'mailscout-2020-01-02.backup',
+    problem: expect.stringContaining('has no keys'),
+  })
+  expect(readdirSync(backups)).toHaveLength(3)
+
+  const passphrase = 'correct horse battery'
+  writeFileSync(join(folder, 'passphrase'), `\ufeff${passphrase}\r\n`)
+  const environment = {
+    PATH: process.env.PATH ?? '',
+    MAILSCOUT_BACKUP_PASSPHRASE_FILE: join(folder, 'passphrase'),
+  }
+  const { newest, problem } = await runWith({ ...settings, ...environment })
+  expect(problem).toBeNull()
+  expect(readdirSync(backups).sort()).toEqual(['mailscout-2020-01-02.backup', newest, 'mailscout-own.backup'])
+  const path = join(backups, newest ?? '')
+  await expect(readBackup(path, null)).rejects.toThrow('is encrypted')
+  expect((await readBackup(path, passphrase)).keys).toHaveProperty(['root.pem'])
+  expect((await get('/readiness')).items).toContainEqual(
+    expect.objectContaining({ id: 'backups', status: 'ok' }),
+  )
 })
 
 test('a network that is allowed for monitors stays closed to webhooks', async () => {

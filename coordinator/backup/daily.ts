@@ -1,0 +1,100 @@
+/**
+ * The daily backups of `mailscout serve`. Each is `mailscout backup` in a process of its own, so that neither
+ * its work nor its memory burdens the one that alerts.
+ */
+import { execFile } from 'node:child_process'
+import { mkdirSync, readdirSync, rmSync, statfsSync, statSync } from 'node:fs'
+import { constants, setPriority } from 'node:os'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { hourMs } from '../../common/durations.ts'
+import { errorMessage } from '../../common/errors.ts'
+import type { Logger } from '../../common/log.ts'
+import type { Runtime } from '../../common/runtime.ts'
+import {
+  type BackupFile,
+  backupsAmong,
+  bytesNeeded,
+  type DailyBackups,
+  dueBackup,
+  leftovers,
+  outdated,
+} from '../core/daily-backups.ts'
+import { repeat, type Stop } from '../repeat.ts'
+import type { BackupSettings } from './settings.ts'
+
+type Options = { runtime: Runtime; logger: Logger; environment: NodeJS.ProcessEnv }
+
+const program = join(import.meta.dirname, '../main.ts')
+const backupMsMax = 6 * hourMs
+
+export class DailyBackup {
+  readonly status: DailyBackups
+  readonly #keep: number
+  readonly #options: Options
+  readonly #stopping = new AbortController()
+
+  constructor({ folder, keep }: BackupSettings, options: Options) {
+    this.status = { folder, newest: null, problem: null }
+    this.#keep = keep
+    this.#options = options
+  }
+
+  start(): Stop {
+    const stop = repeat(this.#options.runtime, hourMs, () => this.makeIfDue())
+    return () => {
+      this.#stopping.abort()
+      return stop()
+    }
+  }
+
+  /** Never throws. */
+  async makeIfDue(): Promise<void> {
+    try {
+      mkdirSync(this.status.folder, { recursive: true, mode: 0o700 })
+      this.#remove(leftovers(this.#list()))
+      const name = dueBackup(this.#list(), this.#options.runtime.wallMs())
+      if (name !== null) await this.#make(name)
+      this.status.problem = null
+    } catch (error) {
+      if (this.#stopping.signal.aborted) return
+      this.status.problem = errorMessage(error).replace(/\.$/, '')
+      this.#options.logger.error({ reason: this.status.problem }, 'the daily backup failed')
+    }
+  }
+
+  async #make(name: string): Promise<void> {
+    const { folder } = this.status
+    const { bavail, bsize } = statfsSync(folder)
+    const [freeMb, neededMb] = [
+      Math.floor((bavail * bsize) / 1e6),
+      Math.ceil(bytesNeeded(this.#list()) / 1e6),
+    ]
+    if (freeMb < neededMb) throw new Error(`the disk has ${freeMb} MB free, and ${neededMb} MB are needed`)
+    const running = promisify(execFile)(process.execPath, [program, 'backup', join(folder, name)], {
+      env: this.#options.environment,
+      signal: this.#stopping.signal,
+      timeout: backupMsMax,
+    })
+    if (running.child.pid !== undefined)
+      setPriority(running.child.pid, constants.priority.PRIORITY_BELOW_NORMAL)
+    await running.catch((error: { stderr?: string; signal?: string }) => {
+      throw new Error(error.stderr?.trim().slice(0, 300) || `it was ended by ${error.signal}`)
+    })
+    this.#remove(outdated(this.#list(), name, this.#keep))
+  }
+
+  #list(): BackupFile[] {
+    const { folder } = this.status
+    const files = readdirSync(folder).map((name) => ({
+      name,
+      bytes: statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0,
+    }))
+    this.status.newest = backupsAmong(files).at(-1)?.name ?? null
+    return files
+  }
+
+  #remove(names: readonly string[]): void {
+    for (const name of names) rmSync(join(this.status.folder, name), { force: true })
+  }
+}

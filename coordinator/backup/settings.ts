@@ -1,0 +1,35 @@
+/** The settings of backups. */
+import { readFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import type { SettingsReader } from '../../common/config.ts'
+import { decodeJson } from '../../common/encoding.ts'
+
+/** `folder` and `keep` are for the daily backups of `mailscout serve`. */
+export type BackupSettings = { passphrase: string | null; folder: string; keep: number }
+
+const passphraseLengthMin = 12
+
+export function readBackupSettings(settings: SettingsReader, dataDir: string): BackupSettings {
+  const [name, fileName] = ['MAILSCOUT_BACKUP_PASSPHRASE', 'MAILSCOUT_BACKUP_PASSPHRASE_FILE']
+  const given = settings.parsed<string | null>(name, null, readPassphrase, settings.verbatim(name))
+  const filed = settings.parsed<string | null>(
+    fileName,
+    null,
+    (path) => readPassphrase(decodeJson(readFileSync(path))),
+    settings.verbatim(fileName),
+  )
+  if (given !== null && filed !== null)
+    settings.fault(fileName, `cannot be combined with ${name}: set only one`)
+  return {
+    passphrase: given ?? filed,
+    folder: resolve(settings.verbatim('MAILSCOUT_BACKUP_DIR') ?? join(dataDir, 'backups')),
+    keep: settings.integer('MAILSCOUT_BACKUP_KEEP', 7, { min: 0, max: 1000 }),
+  }
+}
+
+/** The same words must open the file, whichever editor or keyboard they come from. */
+function readPassphrase(text: string): string {
+  const passphrase = text.trim().normalize('NFC')
+  if (passphrase.length >= passphraseLengthMin) return passphrase
+  throw new Error(`must be a passphrase of at least ${passphraseLengthMin} characters`)
+}
