@@ -185,6 +185,8 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'GET /v1/branding',
       'PATCH /v1/branding',
       'GET /v1/probes/{id}/dns',
+      'GET /v1/reports',
+      'GET /v1/reports/{id}',
       'GET /v1/rollout',
       'POST /v1/rollout/tests',
       'POST /v1/rollout/quorum',
