@@ -39,6 +39,7 @@ export const prefixedSettings: readonly string[] = [
   'MAILSCOUT_TRIAL',
 ]
 const plainSettings: readonly string[] = [
+  'DATABASE_READ_URL',
   'DATABASE_URL',
   'DATA_DIR',
   'HOST',

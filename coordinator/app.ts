@@ -42,6 +42,7 @@ import { hasOperatorSignedIn } from './store/access/sign-in-links.ts'
 import type { DatabaseAddress } from './store/db/connection.ts'
 import { type Database, openDatabase } from './store/db/database.ts'
 import { isDatabaseAway, problemOf } from './store/db/faults.ts'
+import { openReplica } from './store/db/replica.ts'
 import { startEmbeddedPostgres } from './store/embedded/embedded.ts'
 import { flowStore } from './store/flow-store.ts'
 import { version } from './version.ts'
@@ -282,6 +283,8 @@ async function serve(
   { config, keys, secretKeys, settings, publicUrl, builtIn, backups }: Serving,
   stops: Stop[],
 ): Promise<void> {
+  const replica = config.databaseReadUrl === null ? undefined : openReplica(config.databaseReadUrl, context)
+  if (replica) stops.push(replica.close)
   // Field by field: the other settings hold secrets, and API answers are made of this.
   const { returnDomains, dnsServers, trial, unread } = config
   const setup: Setup = {
@@ -293,6 +296,7 @@ async function serve(
     trial,
     unread,
     ...(builtIn && { builtIn }),
+    ...(replica && { replica: { problem: replica.problem } }),
     ...(backups && { backups: backups.status }),
   }
   const readiness = { ...context, setup, secretKeys, rootKey: keys.rootX }
@@ -307,6 +311,7 @@ async function serve(
     setup,
     settings,
     singleSignOn: config.singleSignOn,
+    replica,
     webRoot: join(built, 'web'),
     responderPath: join(built, 'mailscout-responder.cjs'),
   })

@@ -29,6 +29,8 @@ export type CoordinatorConfig = {
   dataDir: string
   /** Null: the embedded PostgreSQL in `dataDir`. */
   databaseUrl: string | null
+  /** A standby for charts and reports. */
+  databaseReadUrl: string | null
   /** As the shell has it: where a PostgreSQL may be installed. */
   programPath: string
   /** Without a trailing slash. */
@@ -74,6 +76,9 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
     logLevel: settings.oneOf('LOG_LEVEL', logLevels, 'info'),
     dataDir,
     databaseUrl: settings.parsed('DATABASE_URL', null, (url) => parseDatabaseUrl(url, environment)),
+    databaseReadUrl: settings.parsed('DATABASE_READ_URL', null, (url) =>
+      parseDatabaseUrl(withDefaults(url, { target_session_attrs: 'prefer-standby' }), environment),
+    ),
     programPath: environment.PATH ?? '',
     publicUrl: settings.parsed('PUBLIC_URL', `http://localhost:${port}`, parsePublicUrl),
     hasPublicUrl: settings.text('PUBLIC_URL') !== undefined,
@@ -109,6 +114,8 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
   }
   if (config.secretKeys !== null && config.secretKeyFile !== null)
     settings.fault('MAILSCOUT_SECRET_KEY_FILE', 'cannot be combined with MAILSCOUT_SECRET_KEY: set only one')
+  if (config.databaseReadUrl !== null && settings.text('DATABASE_URL') === undefined)
+    settings.fault('DATABASE_READ_URL', 'needs DATABASE_URL: the embedded database has no standby')
   settings.finish()
   return config
 }

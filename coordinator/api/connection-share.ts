@@ -9,7 +9,7 @@ const waitingMax = 2000
 
 type Line = { running: number; waiting: (() => void)[] }
 
-export function withConnectionShares(database: Database): Database {
+export function withConnectionShares<D extends Pick<Database, 'asCustomer'>>(database: D): D {
   const lines = new Map<string, Line>()
   const asCustomer: Database['asCustomer'] = async (customerId, work) => {
     const line = lines.get(customerId) ?? { running: 0, waiting: [] }

@@ -8,6 +8,7 @@ import { customerOf, type ManageContext } from '../manage/actor.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
 import type { Sql } from '../store/db/connection.ts'
 import type { Paging, Whose } from '../store/db/listing.ts'
+import type { Replica } from '../store/db/replica.ts'
 import type { Authenticator, Identity, Needs } from './access/auth.ts'
 import { type PageQuery, pageOf, pagingOf } from './cursor.ts'
 import type { LiveHub } from './incidents/live.ts'
@@ -23,6 +24,7 @@ export type ApiContext = ManageContext & {
   /** The built responder. */
   responderPath: string
   backing: ReadBacking
+  replica?: Replica | undefined
   /** Limits tests on demand, per monitor: each sends its mail system a mail from every vantage. */
   testNow: TokenBuckets
 }
@@ -58,6 +60,22 @@ export const whoseList = ({ identity }: Caller, customerId: string | undefined):
 
 export const read = <T>(context: ApiContext, whose: Whose, work: (sql: Sql) => Promise<T>): Promise<T> =>
   readAs(context.database, whose, work)
+
+/**
+ * For charts and reports, which may be a few seconds old. Any failure at the standby is repeated at the
+ * primary, including "not found": the monitor may be new.
+ */
+export function readHistory<T>(
+  context: ApiContext,
+  whose: Whose,
+  work: (sql: Sql) => Promise<T>,
+): Promise<T> {
+  const { replica } = context
+  const fromPrimary = () => read(context, whose, work)
+  return replica?.problem() === null
+    ? replica.asCustomer(whose ?? '*', work).catch(fromPrimary)
+    : fromPrimary()
+}
 
 /** One part of a list, as far as the caller's key sees it. */
 export async function showList<Row extends { id: string }, View>(

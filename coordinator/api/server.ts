@@ -22,6 +22,7 @@ import type { CoordinatorKeys } from '../keys.ts'
 import type { ReadSecretKeys } from '../secret-keys.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
 import type { SingleSignOn } from '../settings/single-sign-on.ts'
+import type { Replica } from '../store/db/replica.ts'
 import { registerApiKeys } from './access/api-keys.ts'
 import { registerAuditLog } from './access/audit-log.ts'
 import { createAuthenticator, requireRights } from './access/auth.ts'
@@ -100,6 +101,7 @@ export type ServerOptions = DatabaseContext & {
   setup: Setup
   settings: InstallationSettings
   singleSignOn?: SingleSignOn | null
+  replica?: Replica | undefined
   /** Per key. The default is enough for an onboarding script and a dozen dashboards. */
   requestRate?: { burst: number; perSecond: number }
 }
@@ -120,7 +122,11 @@ const testNowRate = { burst: 5, perSecond: 1 / 60 }
 
 /** The caller makes it listen: `await server.listen({ host, port })`. */
 export async function buildServer(given: ServerOptions): Promise<ApiServer> {
-  const options = { ...given, database: withConnectionShares(given.database) }
+  const options = {
+    ...given,
+    database: withConnectionShares(given.database),
+    replica: given.replica && withConnectionShares(given.replica),
+  }
   const { runtime, database } = options
   const backing = createBacking(options, options.setup)
   const live = await startLive(options, liveReaders(backing))

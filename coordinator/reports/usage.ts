@@ -2,39 +2,38 @@
 import type { CustomerUsage } from '../contract/reports.ts'
 import { countDays, type Days, monthOf, pastOf } from '../core/reports/period.ts'
 import { uptimeOfAll } from '../core/reports/uptime.ts'
-import type { Sql } from '../store/db/connection.ts'
 import { isCutOff } from '../store/history/past.ts'
 import { monitorsDuring, type ReportCustomer } from '../store/reports/customers.ts'
 import { readMails } from '../store/reports/mails.ts'
 import { readUsage } from '../store/reports/usage.ts'
 import { contractOf, monitorsMaxFor } from './build.ts'
-import { inBatches, type Measured, measure } from './pasts.ts'
+import { inBatches, type Measured, measure, type Read } from './pasts.ts'
 
 /** In the order of `customers`. */
 export async function usageOf(
-  sql: Sql,
+  read: Read,
   customers: readonly ReportCustomer[],
   days: Days,
 ): Promise<CustomerUsage[]> {
   const rows: CustomerUsage[] = []
   for (const [zone, theirs] of Map.groupBy(customers, ({ time_zone }) => time_zone))
-    rows.push(...(await usageInZone(sql, theirs, days, zone)))
+    rows.push(...(await usageInZone(read, theirs, days, zone)))
   const byId = Map.groupBy(rows, ({ customer_id }) => customer_id)
   return customers.flatMap(({ id }) => byId.get(id) ?? [])
 }
 
-async function usageInZone(sql: Sql, customers: readonly ReportCustomer[], days: Days, timeZone: string) {
+async function usageInZone(read: Read, customers: readonly ReportCustomer[], days: Days, timeZone: string) {
   const period = pastOf(days, timeZone, customers[0]?.now_ms ?? 0)
   const ids = customers.map(({ id }) => id)
-  const usage = await readUsage(sql, ids, period)
+  const usage = await read((sql) => readUsage(sql, ids, period))
   const month = monthOf(days)
-  const mails = month === null ? [] : await readMails(sql, ids, month)
+  const mails = month === null ? [] : await read((sql) => readMails(sql, ids, month))
   const limit = monitorsMaxFor(days)
   const small = usage.filter(({ monitors }) => monitors <= limit).map(({ customer_id }) => customer_id)
   const measured: Measured[] = []
-  const monitors = await monitorsDuring(sql, small, period, limit * small.length)
+  const monitors = await read((sql) => monitorsDuring(sql, small, period, limit * small.length))
   for (const batch of inBatches(monitors, countDays(days)))
-    measured.push(...(await measure((work) => work(sql), batch, period)))
+    measured.push(...(await measure(read, batch, period)))
   const byCustomer = Map.groupBy(measured, ({ monitor }) => monitor.customer_id)
 
   return customers.flatMap((customer): CustomerUsage[] => {

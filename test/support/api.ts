@@ -50,8 +50,11 @@ export const testSetup = (changes: Partial<Setup> = {}): Setup => ({
 export const secretKeysOf = (first: string, ...others: string[]): ReadSecretKeys =>
   secretKeysFrom({ dataDir: '', secretKeys: [first, ...others], secretKeyFile: null }, systemRuntime)
 
-export async function startTestApi(options: Partial<ServerOptions> = {}): Promise<TestApi> {
-  const prepared = await freshDatabase()
+export async function startTestApi(
+  options: Partial<ServerOptions> = {},
+  given?: TestDatabase,
+): Promise<TestApi> {
+  const prepared = given ?? (await freshDatabase())
   const { database } = prepared
   const runtime: Runtime = options.runtime ?? systemRuntime
   const installation = new Installation()

@@ -6,7 +6,7 @@ import type { Availability as Found, Period } from '../../core/availability.ts'
 import { uptimeIn } from '../../core/gaps.ts'
 import { found } from '../../manage/faults.ts'
 import { findBareMonitor } from '../../store/monitors/monitors.ts'
-import { type ApiContext, type ApiServer, read } from '../context.ts'
+import { type ApiContext, type ApiServer, readHistory } from '../context.ts'
 import { PeriodQuery, periodOf, readPast } from './past.ts'
 
 export function registerAvailability(app: ApiServer, context: ApiContext): void {
@@ -27,7 +27,7 @@ export function registerAvailability(app: ApiServer, context: ApiContext): void 
     },
     async (request) => {
       const whose = request.identity.customer_id
-      return read(context, whose, async (sql) => {
+      return readHistory(context, whose, async (sql) => {
         const monitor = found(await findBareMonitor(sql, whose, request.params.id), 'monitor')
         const period = periodOf(request.query, monitor.now_ms)
         return show(period, uptimeIn(period, await readPast(sql, monitor, period)))

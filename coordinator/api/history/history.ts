@@ -11,7 +11,7 @@ import type { Sql } from '../../store/db/connection.ts'
 import { findProbes } from '../../store/fleet/probes.ts'
 import { readHistograms, samplesOf, type Tested } from '../../store/history/histograms.ts'
 import { findBareMonitor } from '../../store/monitors/monitors.ts'
-import { type ApiContext, type ApiServer, read } from '../context.ts'
+import { type ApiContext, type ApiServer, readHistory } from '../context.ts'
 import { PeriodQuery, periodOf, readPast } from './past.ts'
 
 const HistoryQuery = query({
@@ -39,7 +39,7 @@ export function registerHistory(app: ApiServer, context: ApiContext): void {
   }
   app.get('/monitors/:id/history', { config: { needs: 'read' }, schema }, async (request) => {
     const whose = request.identity.customer_id
-    return read(context, whose, async (sql) => {
+    return readHistory(context, whose, async (sql) => {
       const monitor = found(await findBareMonitor(sql, whose, request.params.id), 'monitor')
       const asked = periodOf(request.query, monitor.now_ms)
       const stepMs = request.query.daily ? dayMs : stepFor(asked, monitor.now_ms)

@@ -6,7 +6,7 @@ import { errorAt, type Legs } from '../../core/legs.ts'
 import { knownMonitor } from '../../manage/monitors.ts'
 import { readTime } from '../../manage/read-time.ts'
 import type { StampedTestRow } from '../../store/history/legs.ts'
-import { type ApiContext, type ApiServer, read } from '../context.ts'
+import { type ApiContext, type ApiServer, readHistory } from '../context.ts'
 import { isoOrNull } from '../views.ts'
 import { loadLegs, type MonitorLegs } from './monitor-legs.ts'
 
@@ -35,7 +35,7 @@ export function registerLegs(app: ApiServer, context: ApiContext): void {
       const { since, limit = 50 } = request.query
       const whose = request.identity.customer_id
       const sinceMs = since === undefined ? 0 : readTime('since', since)
-      return read(context, whose, async (sql) => {
+      return readHistory(context, whose, async (sql) => {
         const monitor = await knownMonitor(sql, whose, request.params.id)
         const found = await loadLegs(sql, monitor)
         const shown = found.tests.filter((test) => test.started_at >= sinceMs).slice(0, limit)

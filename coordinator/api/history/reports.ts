@@ -10,13 +10,12 @@ import { fieldFault, found } from '../../manage/faults.ts'
 import { buildReport } from '../../reports/build.ts'
 import { csvType, reportCsv, usageCsv } from '../../reports/csv.ts'
 import { pageHeaders, renderReport } from '../../reports/page.ts'
+import type { Read } from '../../reports/pasts.ts'
 import { usageOf } from '../../reports/usage.ts'
 import { readBranding } from '../../store/access/branding.ts'
-import { databaseNowMs } from '../../store/db/clock.ts'
-import type { Sql } from '../../store/db/connection.ts'
 import type { Paging } from '../../store/db/listing.ts'
 import { findReportCustomer, listReportCustomers } from '../../store/reports/customers.ts'
-import { type ApiContext, type ApiServer, read } from '../context.ts'
+import { type ApiContext, type ApiServer, read, readHistory } from '../context.ts'
 import { pageOf, pagingOf } from '../cursor.ts'
 import { RateLimited } from '../problem.ts'
 import { TokenBuckets } from '../rate-limit.ts'
@@ -38,11 +37,11 @@ export function registerReports(app: ApiServer, context: ApiContext): void {
     response: { 200: listOf(CustomerUsage) },
   }
   app.get('/reports', { config: { needs: 'operator' }, schema: ofAll }, async ({ query }, reply) => {
-    const { system } = context.database
-    const days = daysOf(query, 'UTC', await databaseNowMs(system))
+    const days = daysOf(query, 'UTC', await context.database.nowMs())
+    const readAll: Read = (work) => readHistory(context, null, work)
     if (query.format === 'csv')
-      return sendCsv(reply, `customers-${periodName(days)}`, Readable.from(usageAsCsv(system, days)))
-    return await usagePage(system, days, pagingOf(query))
+      return sendCsv(reply, `customers-${periodName(days)}`, Readable.from(usageAsCsv(readAll, days)))
+    return await usagePage(readAll, days, pagingOf(query))
   })
 
   const ofOne = {
@@ -56,7 +55,7 @@ export function registerReports(app: ApiServer, context: ApiContext): void {
   app.get('/reports/:id', { config: { needs: 'read' }, schema: ofOne }, async (request, reply) => {
     const whose = request.identity.customer_id
     const { format, table = 'monitors' } = request.query
-    const readIts = <T>(work: (sql: Sql) => Promise<T>) => read(context, whose, work)
+    const readIts: Read = (work) => read(context, whose, work)
     const customer = found(
       await readIts((sql) => findReportCustomer(sql, whose, request.params.id)),
       'customer',
@@ -65,7 +64,7 @@ export function registerReports(app: ApiServer, context: ApiContext): void {
     const allowed = whose === null ? null : rates.take(whose, context.runtime.monotonicMs())
     if (allowed?.taken === false)
       throw new RateLimited('This customer asks for too many reports', allowed.retryAfterS)
-    const report = await buildReport(readIts, customer, days)
+    const report = await buildReport((work) => readHistory(context, whose, work), customer, days)
     if (format === 'csv') return sendCsv(reply, `${table}-${periodName(days)}`, reportCsv(report, table))
     if (format === 'html') return send(reply, pageHeaders, renderReport(report, await readIts(readBranding)))
     return report
@@ -97,16 +96,18 @@ function daysOf({ month, first_day, last_day }: AskedDays, timeZone: string, now
   return days
 }
 
-async function usagePage(sql: Sql, days: Days, paging: Paging) {
-  const customers = await listReportCustomers(sql, paging, Date.parse(days.first_day) - aheadMsMax)
+async function usagePage(readAll: Read, days: Days, paging: Paging) {
+  const customers = await readAll((sql) =>
+    listReportCustomers(sql, paging, Date.parse(days.first_day) - aheadMsMax),
+  )
   const { data, next_cursor } = pageOf(customers, paging.limit, (customer) => customer)
-  return { data: await usageOf(sql, data, days), next_cursor }
+  return { data: await usageOf(readAll, data, days), next_cursor }
 }
 
-async function* usageAsCsv(sql: Sql, days: Days): AsyncGenerator<string> {
+async function* usageAsCsv(readAll: Read, days: Days): AsyncGenerator<string> {
   let cursor: string | null = null
   do {
-    const page = await usagePage(sql, days, pagingOf({ limit: csvRowsAtOnce, ...(cursor && { cursor }) }))
+    const page = await usagePage(readAll, days, pagingOf({ limit: csvRowsAtOnce, ...(cursor && { cursor }) }))
     yield usageCsv(page.data, cursor === null)
     cursor = page.next_cursor
   } while (cursor !== null)

@@ -37,6 +37,7 @@ export type ReadinessFacts = {
   trial: boolean
   /** Null: this coordinator has no built-in probe. */
   built_in: BuiltInStatus | null
+  replica: { problem: string | null } | null
   backups: DailyBackups | null
   unread: readonly { name: string; meant: string | null }[]
   gateways: readonly GatewayName[]

@@ -16,6 +16,7 @@ import { pendingMonitors } from './pending-monitors.ts'
 import { clocks, inboxes, independentProbes, references } from './probes.ts'
 import { providerLimits } from './quotas.ts'
 import { rejectedProbes } from './rejected-probes.ts'
+import { readReplica } from './replica.ts'
 import { returnDomains } from './return-domains.ts'
 import { monitors, passwords, publicAddress, settingNames } from './setup.ts'
 import { contacts, operatorPhone, silentPolicies, smsGateways, smsPerDay } from './sms.ts'
@@ -36,6 +37,7 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   pendingMonitors,
   passwords,
   dailyBackups,
+  readReplica,
   silentPolicies,
   onCallGaps,
   contacts,

@@ -119,6 +119,7 @@ async function readFacts({
     public_url: setup.publicUrl,
     trial: setup.trial,
     built_in: setup.builtIn?.status ?? null,
+    replica: setup.replica ? { problem: setup.replica.problem() } : null,
     backups: setup.backups ?? null,
     unread: setup.unread,
     gateways: settings.gateways,

@@ -25,6 +25,7 @@ export type Setup = {
   readonly publicUrl: string
   /** Only under `mailscout serve`. */
   builtIn?: { readonly status: BuiltInStatus; readonly host: ProbeHost }
+  replica?: { problem(): string | null }
   backups?: Readonly<DailyBackups>
   /** Where test mails return to, named before the probes are there. */
   returnDomains: readonly string[]

@@ -170,7 +170,12 @@ async function asCustomer<T>(pool: SqlPool, customerId: string, work: (sql: Sql)
     throw new MailscoutError('REQUEST_INVALID', 'customer_id must be a lowercase UUID', {
       field: 'customer_id',
     })
-  return await pool.begin(async (sql) => {
+  return await withRowsOf(pool, customerId, work)
+}
+
+/** `customerId` may be `*`, for all. */
+export function withRowsOf<T>(pool: SqlPool, customerId: string, work: (sql: Sql) => Promise<T>): Promise<T> {
+  return pool.begin(async (sql) => {
     // `true`: only for this transaction. A setting for the session would apply to the next user of the
     // connection.
     // The role too, in case a pooler is switched to transaction mode and hands out another pool's session.
