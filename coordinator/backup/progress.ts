@@ -1,6 +1,6 @@
 /** One line on a terminal that says how far a backup or a restore is. */
 import type { Runtime } from '../../common/runtime.ts'
-import { amount } from '../core/number-words.ts'
+import { several } from '../core/number-words.ts'
 import type { Rows, Snapshot } from '../store/db/backup.ts'
 
 const everyMs = 200
@@ -26,7 +26,7 @@ export function withProgress<S extends Snapshot>(
         if (runtime.monotonicMs() - shownMs >= everyMs) {
           shownMs = runtime.monotonicMs()
           const share = total && total >= count ? `, about ${Math.floor((count / total) * 100)} %` : ''
-          progress(`${verb} ${batch.table}: ${amount(count)} rows so far${share}`)
+          progress(`${verb} ${batch.table}: ${several(count, 'row')} so far${share}`)
         }
         yield batch
       }
