@@ -9,13 +9,18 @@ import { sendDiscoveries } from './discoveries.ts'
 import { sendDomainChecks } from './domain-checks.ts'
 import { sendJobs, sendManifest } from './orders.ts'
 
+type Also = Pick<Channels['probe'], 'discoveries' | 'domains'>
+
+const retryMs = 2_000
+
 /** Returns how to stop it. */
 export async function wakeSessions(
   context: HubContext,
   sessions: ReadonlyMap<string, Session>,
 ): Promise<() => Promise<void>> {
-  const { database, logger } = context
+  const { database, logger, runtime } = context
   const stale = new WeakMap<Session, Spots>()
+  const retrying = new WeakSet<Session>()
   const stopping = new AbortController()
   const updateManifest = manifestUpdates(context, stale, stopping.signal)
   const fail = (error: unknown) => logger.error({ err: error }, `probe link: ${errorMessage(error)}`)
@@ -26,9 +31,9 @@ export async function wakeSessions(
     // Another coordinator may hold its session.
     if (session === undefined) return
     if (orders !== undefined) stale.set(session, joined(stale.get(session) ?? [], orders))
-    await wake(session, also)
+    wakeOrRetry(session, also)
   }
-  const wake = async (session: Session, also: Pick<Channels['probe'], 'discoveries' | 'domains'> = {}) => {
+  const wake = async (session: Session, also: Also) => {
     // The probe was retired, or its key was taken away so that it can enrol again.
     if ((await findProbe(database.system, session.probe.id))?.key_id !== session.probe.key_id)
       return session.socket.close(closeCodes.policy, 'PROBE_UNKNOWN')
@@ -37,12 +42,23 @@ export async function wakeSessions(
     if (also.domains) await sendDomainChecks(context, session)
     await updateManifest(session)
   }
+  // No second notification comes, and the manifest is renewed only once an hour.
+  const wakeOrRetry = (session: Session, also: Also = {}) =>
+    void wake(session, also).catch(async (error: unknown) => {
+      fail(error)
+      if (retrying.has(session)) return
+      retrying.add(session)
+      await sleep(runtime, retryMs, AbortSignal.any([stopping.signal])).catch(() => {})
+      retrying.delete(session)
+      if (!stopping.signal.aborted && sessions.get(session.probe.id) === session) catchUp(session)
+    })
+  const catchUp = (session: Session) => {
+    stale.set(session, 'all')
+    wakeOrRetry(session, { discoveries: true, domains: true })
+  }
   // Notifications may have been missed before the connection that listens was made.
   const onListening = () => {
-    for (const session of sessions.values()) {
-      stale.set(session, 'all')
-      wake(session, { discoveries: true, domains: true }).catch(fail)
-    }
+    for (const session of sessions.values()) catchUp(session)
   }
   const unlisten = await database.listen(
     'probe',
@@ -53,7 +69,7 @@ export async function wakeSessions(
   const unsubscribe = context.settings.subscribe(() => {
     for (const session of sessions.values()) {
       stale.set(session, stale.get(session) ?? [])
-      wake(session).catch(fail)
+      wakeOrRetry(session)
     }
   })
   return async () => {

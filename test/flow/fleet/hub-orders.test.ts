@@ -17,6 +17,7 @@ import { wakeSessions } from '../../../coordinator/hub/wake.ts'
 import { loadCoordinatorKeys } from '../../../coordinator/keys.ts'
 import { sealSetting } from '../../../coordinator/settings/stored.ts'
 import { saveSetting } from '../../../coordinator/store/access/settings.ts'
+import type { SqlPool } from '../../../coordinator/store/db/connection.ts'
 import { findProbe, testsNowAtOnce } from '../../../coordinator/store/fleet/probe-link.ts'
 import { insertJob, insertJobs } from '../../../coordinator/store/incidents/judging.ts'
 import { type Enrolled, enrolProbes, SimulatedProbe } from '../../bench/simulated-probe.ts'
@@ -141,6 +142,24 @@ test('a burst of new monitors reaches the probe whole, though its pages are spre
   await vi.waitFor(() => expect(assignments()).toHaveLength(2 * many + 1), 40_000)
   await stop()
   expect(new Set(assignments().map(({ plan }) => plan.monitor_id)).size).toBe(2 * many + 1)
+})
+
+test('orders that could not be read after a reconnect are sent without a further notice', async () => {
+  const { session, assignments } = await connect()
+  const before = assignments().length
+  await addMonitors(1)
+  const runtime = new FakeRuntime()
+  // The listener is back, but the first statement still meets the former primary.
+  const system = new Proxy<SqlPool>(context.database.system, {
+    apply: vi.fn(Reflect.apply).mockImplementationOnce(() => {
+      throw new Error('the database connection was abandoned')
+    }),
+  })
+  const failing = { ...context, runtime, database: { ...context.database, system } }
+  const stop = await wakeSessions(failing, new Map([[session.probe.id, session]]))
+  await runtime.advanceAsync(2_000)
+  await expect.poll(() => assignments().length, { timeout: 5_000 }).toBe(before + 1)
+  await stop()
 })
 
 test("another customer's job overtakes a backlog, and only probes that know the member learn whose it is", async () => {
