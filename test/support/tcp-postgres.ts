@@ -37,10 +37,14 @@ export class TcpPostgres {
     return this
   }
 
-  /** As the superuser, through the socket. */
-  administer(statements: string): Promise<unknown[]> {
+  /** For the superuser. */
+  get socket(): DatabaseAddress {
     if (this.#server === undefined) throw new Error('the server is not running')
-    return ask({ ...this.#server.connection, port: this.port }, statements)
+    return { ...this.#server.connection, port: this.port }
+  }
+
+  administer(statements: string): Promise<unknown[]> {
+    return ask(this.socket, statements)
   }
 
   /** Into the data folder, where relative paths in the settings lead. */

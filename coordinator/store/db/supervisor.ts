@@ -32,6 +32,8 @@ export class Supervisor {
   #uncheckedForMs = 0
   #diskFull: { error: unknown; untilMs: number } | null = null
   #isSuspended = false
+  /** The one that the latest successful check has reached. */
+  #server: string | null = null
 
   constructor(supervised: Supervised, runtime: Runtime, logger: Logger) {
     this.#supervised = supervised
@@ -115,9 +117,10 @@ export class Supervisor {
   }
 
   async #write(): Promise<void> {
-    const { workPools, checkPool } = this.#supervised
+    const { workPools, checkPool, listener } = this.#supervised
+    const former = this.#server
     try {
-      await checkWrite(checkPool)
+      this.#server = await checkWrite(checkPool)
     } catch (error) {
       this.#checkFault = error
       if (problemOf(error) !== 'wrong_session' || this.#isSuspended) return
@@ -129,6 +132,9 @@ export class Supervisor {
     }
     this.#checkFault = null
     this.#uncheckedForMs = 0
+    // The others may still be connected to the former primary, where they would wait or hear nothing.
+    if (former !== null && former !== this.#server)
+      this.#reconnect([listener.pool, ...workPools], 'the primary has changed or was restarted')
     if (this.#isSuspended) for (const pool of workPools) pool.reconnect()
     this.#isSuspended = false
   }

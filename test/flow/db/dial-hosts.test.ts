@@ -1,10 +1,10 @@
-/** Several hosts in one URL, against a real primary and standby. The last tests promote the standby. */
+/** Several hosts in one URL, against a real primary and standby. The last tests change their roles. */
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { silentLogger as logger } from '../../../common/log.ts'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
-import { asAdministrator } from '../../../coordinator/store/db/database.ts'
+import { asAdministrator, openDatabase } from '../../../coordinator/store/db/database.ts'
 import { freePort } from '../../support/free-port.ts'
 import { ask, TcpPostgres } from '../../support/tcp-postgres.ts'
 
@@ -16,6 +16,7 @@ type Name = keyof typeof ports
 
 beforeAll(async () => {
   await first.start()
+  await (await openDatabase({ address: first.socket, logger, runtime })).close()
   await first.stop()
   first.write({ 'pg_hba.conf': 'local all all trust\nhost all all all trust' })
   second = first.standby()
@@ -55,7 +56,41 @@ test('without a primary, the error says what each host answered', async () => {
   })
 })
 
-test('a former primary that still takes writes loses to its successor', async () => {
+test('a former primary that still takes writes is left for its successor, by all connections', async () => {
+  const database = await openDatabase({ address: urlOf(['first', 'second']), logger, runtime })
+  onTestFinished(() => database.close())
+  const heard: string[] = []
+  const note = (event: string) => void heard.push(event)
+  await database.listen('news', note, () => note('listening'))
+  await database.ping()
+  const port = () => database.system.unsafe(whichPort).then(([row]) => row?.port, String)
+  expect(await port()).toBe(ports.first)
+
   await second.administer('select pg_promote()')
   expect(await ask(urlOf(['first', 'second']), whichPort)).toEqual([{ port: ports.second }])
+  // Only the check has a reason to connect again, and it then finds nothing wrong.
+  await first.administer(`
+    select pg_terminate_backend(pid) from pg_stat_activity where application_name = 'mailscout write check'`)
+  await expect.poll(port, { timeout: 5_000 }).toBe(ports.second)
+  await expect.poll(() => heard, { timeout: 5_000 }).toEqual(['listening', 'listening'])
+  await second.administer(`notify news, 'hello'`)
+  await expect.poll(() => heard.at(-1)).toBe('hello')
+})
+
+test('a primary that has lost its synchronous standby is not ready, and can still shut down', async () => {
+  const database = await openDatabase({ address: urlOf(['first']), logger, runtime })
+  onTestFinished(() => database.close())
+  await database.ping()
+  await first.administer(`alter system set synchronous_standby_names = 'gone'`)
+  await first.administer('select pg_reload_conf()')
+  onTestFinished(async () => {
+    await first.administer('alter system reset all')
+    await first.administer('select pg_reload_conf()')
+  })
+  await expect.poll(() => database.problem(), { timeout: 10_000 }).toBe('unavailable')
+  // What a shutdown does to each session, and waits for.
+  const ended = await first.administer(`
+    select pg_terminate_backend(pid, 3000) as has_ended from pg_stat_activity
+    where application_name = 'mailscout write check'`)
+  expect(ended).toEqual([{ has_ended: true }])
 })
