@@ -48,6 +48,12 @@ export class Api {
   get = <T>(path: string, withinMs?: number): Promise<T> => this.call('GET', path, undefined, withinMs)
   post = <T>(path: string, body: unknown): Promise<T> => this.call('POST', path, body)
 
+  /** Whether every coordinator can write to the database. Throws if one does not answer. */
+  async areReady(): Promise<boolean> {
+    const ask = (address: string) => fetch(`${address}/readyz`, { signal: AbortSignal.timeout(answerMsMax) })
+    return (await Promise.all(this.#addresses.map(ask))).every(({ ok }) => ok)
+  }
+
   /** A whole list, in the API's order. */
   async all<T>(path: string): Promise<T[]> {
     const found: T[] = []

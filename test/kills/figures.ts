@@ -6,7 +6,7 @@ import { stepsOf } from './steps.ts'
 
 export type Spread = { count: number; p50: number | null; p99: number | null; max: number | null }
 
-const spread = (values: readonly number[]): Spread => ({
+export const spread = (values: readonly number[]): Spread => ({
   count: values.length,
   p50: round(quantile(values, 0.5)),
   p99: round(quantile(values, 0.99)),
@@ -17,7 +17,7 @@ const round = (value: number | null): number | null => (value === null ? null : 
 const startTimes = (lives: readonly Life[]): number[] =>
   lives.flatMap(({ startedMs, readyMs }) => (readyMs === null ? [] : [readyMs - startedMs]))
 
-export function figuresOf({ history, killed, batches, acknowledgementsMs }: Ran, faults: readonly Fault[]) {
+export function figuresOf({ history, batches, acknowledgementsMs }: Ran, faults: readonly Fault[]) {
   const service = serviceTimes(history)
   const steps = stepsOf(history)
   const sms = history.sms.filter(({ sent }) => sent)
@@ -25,7 +25,6 @@ export function figuresOf({ history, killed, batches, acknowledgementsMs }: Ran,
   const firstMs = service[0]?.fromMs ?? 0
   const down = history.incidents.filter(({ kind }) => kind === 'down')
   return {
-    kills: killed,
     monitors: history.monitors.length,
     seconds: round((history.endedMs - firstMs) / 1000),
     served_percent: round(100 * servedShare(history)),

@@ -9,7 +9,7 @@ import type { Sms } from './history.ts'
 
 export type Gateway = { url: string; record: Sms[]; close(): Promise<void> }
 
-export async function startGateway(random: Random): Promise<Gateway> {
+export async function startGateway(random: Random, host: string): Promise<Gateway> {
   const record: Sms[] = []
   const server = createServer((request, response) => {
     const query = new URL(request.url ?? '/', 'http://gateway').searchParams
@@ -25,11 +25,11 @@ export async function startGateway(random: Random): Promise<Gateway> {
     if (behaviour === 'accept') response.writeHead(202).end('0: Accepted for delivery\n')
     if (behaviour === 'refuse') response.writeHead(403).end('out of order\n')
   })
-  server.listen(0, '127.0.0.1')
+  server.listen(0, host)
   await once(server, 'listening')
   const { port } = server.address() as { port: number }
   return {
-    url: `http://127.0.0.1:${port}/send?to={to}&page={reference}&text={text}`,
+    url: `http://${host}:${port}/send?to={to}&page={reference}&text={text}`,
     record,
     async close() {
       server.closeAllConnections()

@@ -1,20 +1,18 @@
 /**
- * An installation of real processes on the loopback: two coordinators on one PostgreSQL, three probes behind
- * a recording relay, mail systems made of the responder, a recording SMS gateway and a webhook receiver.
- * It needs no root.
+ * An installation of real processes: two coordinators on one database, three probes behind a recording
+ * relay, mail systems made of the responder, a recording SMS gateway and a webhook receiver.
  */
 
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { join } from 'node:path'
-import type { Logger } from '../../common/log.ts'
 import type { Random } from '../sim/random.ts'
 import { Api } from './api.ts'
-import { Database } from './database.ts'
 import { type Gateway, startGateway } from './gateway.ts'
-import type { Policy, WatchedMonitor } from './history.ts'
+import type { Life, WatchedMonitor } from './history.ts'
 import { Part, type PartOptions } from './part.ts'
+import { freePort } from './ports.ts'
+import { Customer } from './watch.ts'
 import { type Receiver, startReceiver } from './webhook.ts'
 import { type Relay, startRelay, WireRecord } from './wire.ts'
 
@@ -22,25 +20,17 @@ export const regions = ['eu', 'us', 'ap'] as const
 type Region = (typeof regions)[number]
 const references = ['reference-1', 'reference-2'] as const
 
-const level = {
-  name: 'kills',
-  vantages: 3,
-  quorum: 2,
-  period_min_s: 1,
-  mode: 'seed',
-  channels: ['sms'],
-  sms_per_day: 100_000,
+/** Where an installation runs, and its database. */
+export type Site = {
+  /** The range of all its hosts. */
+  addresses: string
+  /** Of a coordinator, a region, or anything else. Without a namespace: the host of this process. */
+  hostOf(name: string): { address: string; namespace?: string }
+  database: { lives: readonly Life[] }
+  databaseUrl(coordinator: 'a' | 'b'): string
+  start(): Promise<void>
+  stop(): Promise<void>
 }
-/** Short times, so that an incident can open, escalate and resolve between two bursts of kills. */
-const timing = {
-  period_s: 15,
-  timeout_s: 8,
-  slow_s: 4,
-  retest_wait_s: 2,
-  hard_confirm_s: 4,
-  open_period_s: 10,
-}
-const waits = [0, 6] as const
 
 export type InstallationOptions = {
   directory: string
@@ -49,13 +39,13 @@ export type InstallationOptions = {
   healthy: number
   monitorsEach: number
   random: Random
-  logger: Logger
+  site: Site
   onUnexpectedEnd: PartOptions['onUnexpectedEnd']
 }
 
 export class Installation {
   readonly api: Api
-  readonly database: Database
+  readonly database: Site['database']
   readonly coordinators: Readonly<Record<'a' | 'b', Part>>
   readonly wire = new WireRecord()
   readonly gateway: Gateway
@@ -64,20 +54,23 @@ export class Installation {
   readonly mailSystems = new Map<string, Part>()
   /** By probe id. */
   readonly probes = new Map<string, Part>()
-  readonly monitors: WatchedMonitor[] = []
+  readonly monitors: readonly WatchedMonitor[]
+  readonly #customer: Customer
   readonly #options: InstallationOptions
   readonly #relays: Relay[] = []
-  readonly #ports: ReadonlyMap<string, number>
+  readonly #ports: Map<string, number>
 
   static async start(options: InstallationOptions): Promise<Installation> {
     mkdirSync(join(options.directory, 'logs'))
     const systems = [...named('broken', options.breakable), ...named('well', options.healthy)]
-    const ports = await freePorts(['a', 'b', 'database', ...systems, ...references, ...regions])
+    const ports = new Map<string, number>()
+    for (const name of ['a', 'b', ...systems, ...references, ...regions]) ports.set(name, await freePort())
+    const { address } = options.site.hostOf('recorders')
     const installation = new Installation(
       options,
       ports,
-      await startGateway(options.random.stream('gateway')),
-      await startReceiver(options.random.stream('webhook')),
+      await startGateway(options.random.stream('gateway'), address),
+      await startReceiver(options.random.stream('webhook'), address),
     )
     try {
       await installation.#start(systems)
@@ -90,7 +83,7 @@ export class Installation {
 
   private constructor(
     options: InstallationOptions,
-    ports: ReadonlyMap<string, number>,
+    ports: Map<string, number>,
     gateway: Gateway,
     receiver: Receiver,
   ) {
@@ -98,34 +91,43 @@ export class Installation {
     this.#ports = ports
     this.gateway = gateway
     this.receiver = receiver
-    this.database = new Database(options.directory, this.#port('database'), options.logger)
+    this.database = options.site.database
     const key = randomBytes(32).toString('base64url')
     this.api = new Api([`http://${this.#listen('a')}`, `http://${this.#listen('b')}`], key)
+    this.#customer = new Customer(this.api, receiver.url)
+    this.monitors = this.#customer.monitors
     this.coordinators = { a: this.#coordinator('a', key), b: this.#coordinator('b', key) }
   }
 
   async #start(systems: readonly string[]): Promise<void> {
-    await this.database.start()
+    const { site, monitorsEach } = this.#options
+    await site.start()
     // One after the other, because the first makes the keys that both use.
     for (const coordinator of Object.values(this.coordinators)) {
       coordinator.start()
       await coordinator.mustBeReady()
     }
-    this.#relays.push(
-      await startRelay(this.#port('a'), this.wire),
-      await startRelay(this.#port('b'), this.wire),
-    )
-    const { root_key } = await this.api.get<{ root_key: string }>('/v1/me')
-    await Promise.all([...systems, ...references].map((name) => this.#startMailSystem(name, root_key)))
+    for (const name of ['a', 'b'])
+      this.#relays.push(await startRelay(this.#listen(name), this.wire, site.hostOf('recorders').address))
+    await Promise.all([...systems, ...references].map((name) => this.#startMailSystem(name)))
     await Promise.all(regions.map((region) => this.#startProbe(region)))
-    await this.#watch(systems)
+    await this.#customer.create()
+    for (const system of systems)
+      for (let number = 1; number <= monitorsEach; number++) await this.#watch(system, number)
+  }
+
+  /** Starts one more mail system, with one monitor. */
+  async addWatched(system: string): Promise<WatchedMonitor> {
+    this.#ports.set(system, await freePort())
+    await this.#startMailSystem(system)
+    return await this.#watch(system, 1)
   }
 
   /** Stops everything at once. */
   async stop(): Promise<void> {
     const parts = [...this.probes.values(), ...this.mailSystems.values(), ...Object.values(this.coordinators)]
     await Promise.all(parts.map((part) => part.kill()))
-    await this.database.stop()
+    await this.#options.site.stop()
     await Promise.all([
       ...this.#relays.map((relay) => relay.close()),
       this.gateway.close(),
@@ -139,8 +141,9 @@ export class Installation {
     args: readonly string[],
     environment: Record<string, string>,
   ): Part {
-    const { directory, onUnexpectedEnd } = this.#options
-    return new Part({ name, readyWords, args, environment, directory, onUnexpectedEnd })
+    const { directory, onUnexpectedEnd, site } = this.#options
+    const { namespace } = site.hostOf(name.replace(/^(coordinator|probe)-/, ''))
+    return new Part({ name, namespace, readyWords, args, environment, directory, onUnexpectedEnd })
   }
 
   #port(name: string): number {
@@ -150,19 +153,19 @@ export class Installation {
   }
 
   #listen(name: string): string {
-    return `127.0.0.1:${this.#port(name)}`
+    return `${this.#options.site.hostOf(name).address}:${this.#port(name)}`
   }
 
   #coordinator(name: 'a' | 'b', key: string): Part {
     return this.#part(`coordinator-${name}`, 'coordinator ready', ['coordinator/main.ts'], {
-      HOST: '127.0.0.1',
+      HOST: this.#options.site.hostOf(name).address,
       PORT: String(this.#port(name)),
-      DATABASE_URL: this.database.url,
+      DATABASE_URL: this.#options.site.databaseUrl(name),
       // Both share one folder, which holds the keys of the installation.
       DATA_DIR: join(this.#options.directory, 'coordinators'),
       MAILSCOUT_OPERATOR_KEY: key,
       MAILSCOUT_OPERATOR_PHONE: '+61400000999',
-      MAILSCOUT_ALLOW_TARGETS: '127.0.0.0/8',
+      MAILSCOUT_ALLOW_TARGETS: this.#options.site.addresses,
       MAILSCOUT_SMS_GATEWAYS: JSON.stringify([{ name: 'recording', kind: 'http', url: this.gateway.url }]),
       MAILSCOUT_REFERENCES: references
         .map((reference) => `scout@${reference}.example=${this.#listen(reference)}`)
@@ -170,7 +173,8 @@ export class Installation {
     })
   }
 
-  async #startMailSystem(name: string, rootKey: string): Promise<void> {
+  async #startMailSystem(name: string): Promise<void> {
+    const { root_key } = await this.api.get<{ root_key: string }>('/v1/me')
     const routes = Object.fromEntries(
       regions.map((region) => [`${region}.probe.example`, this.#listen(region)]),
     )
@@ -180,7 +184,7 @@ export class Installation {
     writeFileSync(
       file,
       JSON.stringify({
-        root_keys: [rootKey],
+        root_keys: [root_key],
         return_domains: Object.keys(routes),
         submit: { routes },
         state_dir: nowhere,
@@ -214,7 +218,7 @@ export class Installation {
       MAILSCOUT_ENROLMENT_TOKEN: enrolment_token,
       MAILSCOUT_RETURN_ADDRESS: `rt@${region}.probe.example`,
       MAILSCOUT_INBOX: `smtp://${this.#listen(region)}`,
-      MAILSCOUT_ALLOW_TARGETS: '127.0.0.0/8',
+      MAILSCOUT_ALLOW_TARGETS: this.#options.site.addresses,
       // Nothing listens there, so the domain checks find nothing out and ask nobody outside.
       MAILSCOUT_DNS: '127.0.0.1:1',
       MAILSCOUT_NTP: 'off',
@@ -224,89 +228,11 @@ export class Installation {
     await probe.mustBeReady()
   }
 
-  /** Two steps and a repeat. Each monitor has its own phones: shared ones would get summaries, which wait. */
-  async #makePolicy(owned: { customer_id: string }): Promise<Policy & { id: string }> {
-    const { api } = this
-    const steps = []
-    for (const [index, after_s] of waits.entries()) {
-      const webhook = index === 0 ? [{ kind: 'webhook', address: this.receiver.url }] : []
-      const methods = [
-        { kind: 'sms', address: `+6140001${String(this.monitors.length).padStart(3, '0')}${index}` },
-        ...webhook,
-      ]
-      const contact = await api.post<{ id: string }>('/v1/contacts', {
-        ...owned,
-        name: `Step ${index}`,
-        methods,
-      })
-      steps.push({ after_s, contact_ids: [contact.id] })
-    }
-    return await api.post('/v1/escalation-policies', {
-      ...owned,
-      name: 'Both',
-      steps,
-      repeat: 1,
-    })
-  }
-
-  /** A customer and the monitors. */
-  async #watch(systems: readonly string[]): Promise<void> {
-    const { api } = this
-    await api.post('/v1/service-levels', level)
-    const customer = await api.post<{ id: string }>('/v1/customers', {
-      name: 'Kills',
-      service_level: level.name,
-    })
-    const owned = { customer_id: customer.id }
-    for (const system of systems) {
-      for (let number = 1; number <= this.#options.monitorsEach; number++) {
-        const name = `${system} ${number}`
-        const policy = await this.#makePolicy(owned)
-        const { id, detection_bound_s } = await api.post<{ id: string; detection_bound_s: number }>(
-          '/v1/monitors',
-          {
-            ...owned,
-            ...timing,
-            name,
-            kind: 'roundtrip',
-            target: { address: `scout@${system}.example`, host: '127.0.0.1', port: this.#port(system) },
-            vantages: level.vantages,
-            quorum: level.quorum,
-            mode: level.mode,
-            escalation_policy_id: policy.id,
-          },
-        )
-        this.monitors.push({
-          id,
-          name,
-          system,
-          policy,
-          periodMs: timing.period_s * 1000,
-          boundMs: detection_bound_s * 1000,
-        })
-      }
-    }
+  #watch(system: string, number: number): Promise<WatchedMonitor> {
+    const server = { host: this.#options.site.hostOf(system).address, port: this.#port(system) }
+    return this.#customer.watch(`${system} ${number}`, system, server)
   }
 }
 
 const named = (word: string, count: number): string[] =>
   Array.from({ length: count }, (_, index) => `${word}-${index + 1}`)
-
-/** Below the range for outgoing connections: one of those could take the port while its server is down. */
-const portRange = { low: 20_000, high: 32_000 }
-
-async function freePorts(names: readonly string[]): Promise<Map<string, number>> {
-  const found = new Set<number>()
-  while (found.size < names.length) {
-    const port = portRange.low + Math.floor(Math.random() * (portRange.high - portRange.low))
-    if (await isFree(port)) found.add(port)
-  }
-  return new Map([...found].map((port, index) => [names[index] ?? '', port]))
-}
-
-function isFree(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer().once('error', () => resolve(false))
-    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)))
-  })
-}

@@ -6,15 +6,18 @@
  * the seed, and keeps the logs and the whole history. SIGTERM or Ctrl-C ends it early and stops everything it
  * started.
  */
-import { randomBytes } from 'node:crypto'
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { createLogger } from '../../common/log.ts'
 import { Random } from '../sim/random.ts'
 import { judge } from './checks.ts'
+import { commonOptions, positive, report, say, seedOf } from './command.ts'
+import { Database } from './database.ts'
 import { figuresOf } from './figures.ts'
+import { Kills } from './kills.ts'
+import { freePort } from './ports.ts'
 import { run } from './run.ts'
 
 const systems = { breakable: 8, healthy: 2 }
@@ -22,23 +25,18 @@ const systems = { breakable: 8, healthy: 2 }
 const { values } = parseArgs({
   options: {
     kills: { type: 'string', default: '20' },
-    seed: { type: 'string' },
     every: { type: 'string', default: '5' },
     monitors: { type: 'string', default: '40' },
-    json: { type: 'boolean', default: false },
-    keep: { type: 'boolean', default: false },
+    ...commonOptions,
   },
 })
 const kills = positive('kills', values.kills)
 const everyS = positive('every', values.every)
 const monitorsEach = Math.ceil(positive('monitors', values.monitors) / (systems.breakable + systems.healthy))
-const seed = BigInt(values.seed ?? randomBytes(6).readUIntBE(0, 6))
+const seed = seedOf(values.seed)
 const directory = mkdtempSync(join(tmpdir(), 'mailscout-kills-'))
 // As root, the database runs as another user, who needs access to the folder.
 chmodSync(directory, 0o755)
-const startedMs = Date.now()
-const say = (line: string) =>
-  process.stderr.write(`${((Date.now() - startedMs) / 1000).toFixed(0).padStart(5)} s  ${line}\n`)
 const replay =
   `npm run test:kills -- --kills ${kills} --seed ${seed} --every ${everyS} ` +
   `--monitors ${monitorsEach * 10}`
@@ -48,22 +46,25 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => in
 
 say(`seed ${seed}: ${replay}`)
 try {
+  const [random, { signal }] = [new Random(seed), interrupted]
+  const database = new Database(directory, await freePort(), createLogger('kills', 'fatal'))
+  const blows = new Kills(database, { kills, everyMs: everyS * 1000, random, signal })
   const ran = await run({
-    directory,
-    ...systems,
-    monitorsEach,
-    random: new Random(seed),
-    logger: createLogger('kills', 'fatal'),
-    kills,
-    everyMs: everyS * 1000,
-    signal: interrupted.signal,
-    say,
+    ...{ directory, ...systems, monitorsEach, random, signal },
+    site: {
+      addresses: '127.0.0.0/8',
+      hostOf: () => ({ address: '127.0.0.1' }),
+      database,
+      databaseUrl: () => database.url,
+      start: () => database.start(),
+      stop: () => database.stop(),
+    },
+    hasLongOutage: kills >= 500,
+    strike: ({ installation }) => blows.strike(installation),
   })
   const faults = judge(ran.history)
-  for (const { check, what } of faults.slice(0, 100)) say(`FAULT ${check}: ${what}`)
-  const report = { seed: String(seed), ...figuresOf(ran, faults) }
-  process.stdout.write(`${JSON.stringify(report, null, values.json ? 0 : 2)}\n`)
-  writeFileSync(join(directory, 'history.json'), JSON.stringify(ran.history))
+  const figures = { seed: String(seed), kills: blows.killed, ...figuresOf(ran, faults) }
+  report({ directory, history: ran.history, faults, figures, isCompact: values.json })
   end(faults.length > 0)
 } catch (error) {
   if (interrupted.signal.aborted) say(`ended early by ${interrupted.signal.reason}: nothing was judged`)
@@ -75,11 +76,4 @@ function end(failed: boolean): never {
   if (failed || values.keep) say(`seed ${seed}; logs and history are kept in ${directory}`)
   else rmSync(directory, { recursive: true, force: true })
   process.exit(failed ? 1 : 0)
-}
-
-function positive(name: string, text: string): number {
-  const number = Number(text)
-  if (number > 0) return number
-  process.stderr.write(`--${name} must be a number above 0, not ${text}\n`)
-  process.exit(2)
 }

@@ -13,6 +13,8 @@ const stopMsMax = 20_000
 
 export type PartOptions = {
   name: string
+  /** The network namespace to run in; that of this process if undefined. */
+  namespace: string | undefined
   args: readonly string[]
   environment: Readonly<Record<string, string>>
   directory: string
@@ -47,7 +49,10 @@ export class Part {
     if (this.#running !== undefined) throw new Error(`${this.name} is running already`)
     this.#expectedToEnd = false
     const life: Life = { startedMs: Date.now(), readyMs: null, endedMs: null }
-    const child = spawn(process.execPath, ['--import', leash, ...this.#options.args], {
+    const { namespace, args } = this.#options
+    const inside = namespace === undefined ? [] : ['ip', 'netns', 'exec', namespace]
+    const [program = '', ...words] = [...inside, process.execPath, '--import', leash, ...args]
+    const child = spawn(program, words, {
       cwd: root,
       env: { PATH: process.env.PATH, HOME: process.env.HOME, ...this.#options.environment },
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],

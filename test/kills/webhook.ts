@@ -15,7 +15,7 @@ type Event = { type: string; data: { incident: { id: string } } }
 
 const behaviours = [...Array<'accept'>(18).fill('accept'), 'accept-then-hang', 'fail'] as const
 
-export async function startReceiver(random: Random): Promise<Receiver> {
+export async function startReceiver(random: Random, host: string): Promise<Receiver> {
   const record: Hook[] = []
   const server = createServer(async (request, response) => {
     // A sender that is killed leaves half a request.
@@ -26,9 +26,9 @@ export async function startReceiver(random: Random): Promise<Receiver> {
     record.push({ id, type: event.type, incidentId: event.data.incident.id, taken: behaviour !== 'fail' })
     if (behaviour !== 'accept-then-hang') response.writeHead(behaviour === 'accept' ? 204 : 503).end()
   })
-  await once(server.listen(0, '127.0.0.1'), 'listening')
+  await once(server.listen(0, host), 'listening')
   return {
-    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/events`,
+    url: `http://${host}:${(server.address() as AddressInfo).port}/events`,
     record,
     async close() {
       server.closeAllConnections()

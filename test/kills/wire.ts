@@ -53,16 +53,16 @@ export type Relay = { url: string; close(): Promise<void> }
 /** Close codes that an endpoint may not send itself (RFC 6455 §7.4.1). */
 const unsendable = new Set([1005, 1006, 1015])
 
-export async function startRelay(coordinatorPort: number, record: WireRecord): Promise<Relay> {
+export async function startRelay(target: string, record: WireRecord, host: string): Promise<Relay> {
   const server = new WebSocketServer({
-    host: '127.0.0.1',
+    host,
     port: 0,
     perMessageDeflate: false,
     maxPayload: frameBytesMax * 2,
   })
   await once(server, 'listening')
   server.on('connection', (probe) => {
-    const coordinator = new WebSocket(`ws://127.0.0.1:${coordinatorPort}/probe`, { perMessageDeflate: false })
+    const coordinator = new WebSocket(`ws://${target}/probe`, { perMessageDeflate: false })
     const waiting: string[] = []
     coordinator.on('open', () => {
       for (const text of waiting.splice(0)) coordinator.send(text)
@@ -83,7 +83,7 @@ export async function startRelay(coordinatorPort: number, record: WireRecord): P
   })
   const { port } = server.address() as { port: number }
   return {
-    url: `ws://127.0.0.1:${port}/probe`,
+    url: `ws://${host}:${port}/probe`,
     async close() {
       for (const socket of server.clients) socket.terminate()
       server.close()

@@ -17,11 +17,7 @@ export class Database {
   readonly #program: Program
 
   constructor(programs: Programs, host: Host, directory: string) {
-    const newest = globSync('/usr/lib/postgresql/*/bin')
-      .sort((a, b) => Number(a.split('/')[4]) - Number(b.split('/')[4]))
-      .at(-1)
-    if (newest === undefined) throw new Error('no PostgreSQL server is installed in /usr/lib/postgresql')
-    this.#bin = newest
+    this.#bin = postgresPrograms()
     this.#host = host
     this.#sockets = join(directory, 'sockets')
     const data = join(directory, 'data')
@@ -99,7 +95,16 @@ export class Database {
   }
 }
 
-function idsOfPostgres(): { uid: number; gid: number } {
+/** The folder of the newest installed version. */
+export function postgresPrograms(): string {
+  const newest = globSync('/usr/lib/postgresql/*/bin')
+    .sort((a, b) => Number(a.split('/')[4]) - Number(b.split('/')[4]))
+    .at(-1)
+  if (newest === undefined) throw new Error('no PostgreSQL server is installed in /usr/lib/postgresql')
+  return newest
+}
+
+export function idsOfPostgres(): { uid: number; gid: number } {
   const found = /^postgres:[^:]*:(\d+):(\d+):/m.exec(readFileSync('/etc/passwd', 'utf8'))
   if (found === null) throw new Error('this machine has no user postgres, although PostgreSQL is installed')
   return { uid: Number(found[1]), gid: Number(found[2]) }

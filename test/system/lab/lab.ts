@@ -150,12 +150,12 @@ export function removeLeftovers(): void {
   }
 }
 
-function namespacePrefix(runId: string): string {
+export function namespacePrefix(runId: string): string {
   return `ms${runId}-`
 }
 
 /** A zombie has no command line, and another program that got the same id later has a different one. */
 function usesLab(pid: number): boolean {
   const file = `/proc/${pid}/cmdline`
-  return existsSync(file) && /(system|bench)\/main\.ts/.test(readFileSync(file, 'utf8'))
+  return existsSync(file) && /(system|bench|cluster)\/main\.ts/.test(readFileSync(file, 'utf8'))
 }

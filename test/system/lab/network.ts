@@ -25,7 +25,8 @@ export type Host = {
   etc: string
 }
 
-export type HostPlan = { name: string; delayMs?: number }
+/** `hasThisProcess`: only for a process that was started in an empty namespace, which becomes the host. */
+export type HostPlan = { name: string; delayMs?: number; hasThisProcess?: boolean }
 
 const python = '/usr/bin/python3'
 const delayTable = 100
@@ -79,7 +80,7 @@ export class Network {
     return host
   }
 
-  addHost({ name, delayMs = 0 }: HostPlan): Host {
+  addHost({ name, delayMs = 0, hasThisProcess = false }: HostPlan): Host {
     const number = this.#hosts.size + 1
     const namespace = `${this.prefix}${name}`
     const addresses = { address: addressOf(number), otherAddress: `10.77.${number}.3` }
@@ -90,7 +91,7 @@ export class Network {
       join(host.etc, 'resolv.conf'),
       `nameserver ${this.#nameserver}\noptions timeout:2 attempts:2\n`,
     )
-    makeNamespace(namespace)
+    makeNamespace(namespace, hasThisProcess)
     ip(namespace, [`link add eth0 type veth peer name h${number} netns ${this.routerNamespace}`])
     ip(namespace, [
       `address add ${host.address}/24 dev eth0`,
@@ -153,7 +154,7 @@ export function processesIn(namespace: string): number[] {
  * Kills the processes in a namespace of the lab: only the lab can have put them, or their parents, there.
  * Returns how many were found.
  */
-function killAllIn(namespace: string): number {
+export function killAllIn(namespace: string): number {
   const pids = processesIn(namespace)
   for (const pid of pids) {
     try {
@@ -165,8 +166,9 @@ function killAllIn(namespace: string): number {
   return pids.length
 }
 
-function makeNamespace(namespace: string): void {
-  execFileSync('ip', ['netns', 'add', namespace])
+function makeNamespace(namespace: string, hasThisProcess = false): void {
+  const how = hasThisProcess ? ['attach', namespace, String(process.pid)] : ['add', namespace]
+  execFileSync('ip', ['netns', ...how])
   setKernel(namespace, [
     'net/ipv6/conf/all/disable_ipv6=1',
     'net/ipv4/conf/all/rp_filter=0',
