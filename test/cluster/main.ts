@@ -1,0 +1,24 @@
+/**
+ * npm run test:cluster -- [--failures N] [--seed S] [--json] [--keep]
+ *
+ * Installs what is missing, runs trial.ts in a network namespace of its own, and removes the lab however
+ * that ends.
+ */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { join } from 'node:path'
+import { install } from '../system/lab/install.ts'
+import { directoryOf, removeLeftovers, removeRun } from '../system/lab/lab.ts'
+import { clusterPackages } from './packages.ts'
+
+install(clusterPackages)
+removeLeftovers()
+const runId = String(process.pid)
+const command = [process.execPath, join(import.meta.dirname, 'trial.ts'), '--run', runId]
+const trial = spawn('unshare', ['--net', ...command, ...process.argv.slice(2)], { stdio: 'inherit' })
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => trial.kill('SIGKILL'))
+const [status] = await once(trial, 'exit')
+const keepFiles = status === 1 || process.argv.includes('--keep')
+removeRun(runId, keepFiles)
+if (keepFiles) console.error(`logs and history are kept in ${directoryOf(runId)}`)
+process.exit(status ?? 1)
