@@ -9,11 +9,12 @@ import type { Sms } from './history.ts'
 
 export type Gateway = { url: string; record: Sms[]; close(): Promise<void> }
 
-export async function startGateway(random: Random, host: string): Promise<Gateway> {
+/** Without `random`, it accepts everything. */
+export async function startGateway(random: Random | null, host: string): Promise<Gateway> {
   const record: Sms[] = []
   const server = createServer((request, response) => {
     const query = new URL(request.url ?? '/', 'http://gateway').searchParams
-    const behaviour = random.pick(behaviours)
+    const behaviour = random?.pick(behaviours) ?? 'accept'
     record.push({
       atMs: Date.now(),
       pageId: query.get('page') ?? '',

@@ -38,6 +38,8 @@ export type InstallationOptions = {
   breakable: number
   healthy: number
   monitorsEach: number
+  /** Now and then the gateway and the webhook receiver fail or hang. */
+  hasFaultyReceivers: boolean
   random: Random
   site: Site
   onUnexpectedEnd: PartOptions['onUnexpectedEnd']
@@ -66,11 +68,12 @@ export class Installation {
     const ports = new Map<string, number>()
     for (const name of ['a', 'b', ...systems, ...references, ...regions]) ports.set(name, await freePort())
     const { address } = options.site.hostOf('recorders')
+    const faults = options.hasFaultyReceivers ? options.random : null
     const installation = new Installation(
       options,
       ports,
-      await startGateway(options.random.stream('gateway'), address),
-      await startReceiver(options.random.stream('webhook'), address),
+      await startGateway(faults?.stream('gateway') ?? null, address),
+      await startReceiver(faults?.stream('webhook') ?? null, address),
     )
     try {
       await installation.#start(systems)

@@ -59,6 +59,7 @@ try {
       start: () => database.start(),
       stop: () => database.stop(),
     },
+    hasFaultyReceivers: true,
     hasLongOutage: kills >= 500,
     strike: ({ installation }) => blows.strike(installation),
   })

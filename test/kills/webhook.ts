@@ -15,13 +15,14 @@ type Event = { type: string; data: { incident: { id: string } } }
 
 const behaviours = [...Array<'accept'>(18).fill('accept'), 'accept-then-hang', 'fail'] as const
 
-export async function startReceiver(random: Random, host: string): Promise<Receiver> {
+/** Without `random`, it accepts everything. */
+export async function startReceiver(random: Random | null, host: string): Promise<Receiver> {
   const record: Hook[] = []
   const server = createServer(async (request, response) => {
     // A sender that is killed leaves half a request.
     const event = (await json(request).catch(() => null)) as Event | null
     if (event === null) return
-    const behaviour = random.pick(behaviours)
+    const behaviour = random?.pick(behaviours) ?? 'accept'
     const id = String(request.headers['webhook-id'])
     record.push({ id, type: event.type, incidentId: event.data.incident.id, taken: behaviour !== 'fail' })
     if (behaviour !== 'accept-then-hang') response.writeHead(behaviour === 'accept' ? 204 : 503).end()

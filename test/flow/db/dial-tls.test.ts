@@ -27,8 +27,10 @@ describe.skipIf(chain === undefined || client === undefined)('connecting', () =>
     if (chain === undefined || client === undefined) return
     server = await new TcpPostgres().start()
     const roles = ['by_certificate', 'tls_only', 'plain_only', 'by_scram', 'by_text', 'trusted']
-    await server.administer(`${roles.map((role) => `create role ${role} login password '${password}';`).join('')}
-      set password_encryption = md5; create role by_md5 login password '${password}'`)
+    const create = (role: string) => `create role ${role} login password '${password}';`
+    await server.administer(
+      `${roles.map(create).join('')} set password_encryption = md5; ${create('by_md5')}`,
+    )
     await server.stop()
     server.write({
       'server.crt': chain.leaf + chain.intermediate,
