@@ -29,6 +29,7 @@ export class Wire {
   readonly #signal: AbortSignal
   #received = Buffer.alloc(0)
   #wake = () => {}
+  #hasSession = false
 
   /** `signal` closes the connection, until `release`. */
   constructor(socket: Socket, signal: AbortSignal) {
@@ -47,6 +48,7 @@ export class Wire {
   async next(): Promise<Message> {
     for (;;) {
       const message = this.#take()
+      if (message?.type === 'Z') this.#hasSession = true
       if (message?.type === 'E') throw serverError(message.body)
       if (message !== null && !'NS'.includes(message.type)) return message
       if (message !== null) continue
@@ -73,8 +75,8 @@ export class Wire {
   }
 
   readonly close = (): void => {
-    // Without the goodbye, the server would log a broken connection.
-    if (this.socket.writable) this.send('X')
+    // The server logs a session that ends without a goodbye, and a login that ends with one.
+    if (this.#hasSession && this.socket.writable) this.send('X')
     this.socket.destroy()
   }
 
