@@ -2,7 +2,9 @@
 # See docs/guides/database-cluster.md.
 scope: mailscout
 
-etcd3:
+# Not etcd3: with it, Patroni 3.0.2 (Debian 12) renews its leader key without checking that it still owns it.
+# A primary that returns from a partition can then take over again, and its successor's commits are lost.
+etcd:
   hosts: [db1:2379, db2:2379, db3:2379]
 
 restapi:
