@@ -1,8 +1,8 @@
 /**
  * `ingest`: results per second from signed frames to committed rows, handled as by the probe link. The floor
- * is a bare batched INSERT by postgres.js of the same rows into the same table, with the same indexes, ON
- * CONFLICT, batch size and concurrency. Each lane is a separate probe, because the frames of one probe are
- * handled one after the other.
+ * is a bare batched INSERT by postgres.js of the same results into `full_results`, with the same ON CONFLICT,
+ * batch size and concurrency. Each lane is a separate probe, because the frames of one probe are handled one
+ * after the other.
  */
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -160,7 +160,7 @@ async function bareInsert(
     stages: sql.json(result.stages),
     detail: sql.json(result.detail),
   }))
-  await sql`insert into results ${sql(rows as never)} on conflict do nothing`
+  await sql`insert into full_results ${sql(rows as never)} on conflict do nothing`
 }
 
 /** Ten thousand monitors of one customer, all held by every probe, quiet. */

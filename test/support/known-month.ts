@@ -132,8 +132,8 @@ async function addTests({ admin }: TestApi, { id, customer_id }: RecordedMonitor
   const probe = await addProbe(admin, 'eu', `probe of ${id}`)
   await admin`update history set rolled_up_until = ${at(-day)}`
   await admin`
-    insert into results (customer_id, id, monitor_id, probe_id, region, generation, cause, attempt, slot_at,
-      started_at, finished_at, outcome, rtt_ms, stages, detail)
+    insert into full_results (customer_id, id, monitor_id, probe_id, region, generation, cause, attempt,
+      slot_at, started_at, finished_at, outcome, rtt_ms, stages, detail)
     select ${customer_id}, gen_random_uuid(), ${id}, ${probe.id}, 'eu', 1, 'slot', 1, at, at, at,
       case when rtt_ms is null then 'timeout' else 'ok' end, rtt_ms, '[]', '{}'
     from jsonb_to_recordset(${admin.json(tests)}) as t (minute int, rtt_ms int),

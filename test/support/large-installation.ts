@@ -84,8 +84,8 @@ async function addResults(
       from monitors`
     const started = sql`now() - (r * ${periodS} + ${place * 400} * random()) * interval '1 second'`
     await sql`
-      insert into results (customer_id, id, monitor_id, probe_id, region, generation, cause, attempt, slot_at,
-        started_at, sent_at, returned_at, finished_at, outcome, rtt_ms, boot_id, started_uptime_ms,
+      insert into full_results (customer_id, id, monitor_id, probe_id, region, generation, cause, attempt,
+        slot_at, started_at, sent_at, returned_at, finished_at, outcome, rtt_ms, boot_id, started_uptime_ms,
         finished_uptime_ms, stages, detail)
       select customer_id, gen_random_uuid(), m.id, ${id}, ${region}, 1, 'slot', 1, at, at, at,
         at + interval '1 second', at + interval '1 second', 'ok', 700 + random() * 600, 'boot', uptime_ms,
@@ -176,7 +176,7 @@ async function addTrouble(
     const times = { last_good_at: since_at - 5 * minuteMs, opened_at: since_at + 11 * minuteMs }
     await insertIncident(sql, { ...incident, ...times, flapping: backMs !== undefined, cause, vantages })
     await sql`
-      update results set outcome = 'timeout', returned_at = null, rtt_ms = null,
+      update full_results set outcome = 'timeout', returned_at = null, rtt_ms = null,
         finished_at = least(now(), started_at + interval '10 minutes'),
         boot_id = ${unproven ? null : 'boot'}
       where customer_id = ${monitor.customer_id} and monitor_id = ${monitor.monitor_id}

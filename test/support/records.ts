@@ -13,9 +13,9 @@ import { insertPage } from '../../coordinator/store/alerts/outbox.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'
 import { saveFinding } from '../../coordinator/store/findings/findings.ts'
 import { insertAssignments } from '../../coordinator/store/fleet/assignments.ts'
-import { insertResults } from '../../coordinator/store/fleet/ingest.ts'
 import { openSession, saveEnrolment } from '../../coordinator/store/fleet/probe-link.ts'
 import { insertProbe } from '../../coordinator/store/fleet/probes.ts'
+import { insertResults } from '../../coordinator/store/history/insert-results.ts'
 import { insertIncident, insertIncidentEvent } from '../../coordinator/store/incidents/incident-log.ts'
 import { testPlan } from './plans.ts'
 import { uptimeOf } from './uptime.ts'
@@ -85,6 +85,13 @@ export async function addResult(
     },
   ])
   return id
+}
+
+/** Moves the compact results to `full_results`, where a test can change or delete them. */
+export async function unpackResults(admin: Sql): Promise<void> {
+  await admin`
+    with moved as (delete from compact_results)
+    insert into full_results select * from results except select * from full_results`
 }
 
 /**

@@ -21,7 +21,6 @@ import type { Database } from '../../store/db/database.ts'
 import { requestReviews } from '../../store/findings/reviews.ts'
 import { recordFailures } from '../../store/fleet/fleet.ts'
 import {
-  type AdmittedResult,
   type Answered,
   findGivenJobs,
   findHoldings,
@@ -29,12 +28,13 @@ import {
   insertControlTrips,
   insertLateReturns,
   insertOverdues,
-  insertResults,
   markForJudging,
   type Proof,
   recordGreetings,
   recordProofs,
 } from '../../store/fleet/ingest.ts'
+import type { AdmittedResult } from '../../store/history/compact-form.ts'
+import { insertResults } from '../../store/history/insert-results.ts'
 import { noteJunkReturns } from '../monitors/junk-returns.ts'
 import { ingestRouteTests } from '../monitors/route-tests.ts'
 

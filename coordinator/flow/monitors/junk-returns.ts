@@ -3,7 +3,7 @@ import type { Logger } from '../../../common/log.ts'
 import type { ReportingProbe } from '../../core/fleet/admission.ts'
 import { type Filing, filingOf } from '../../core/junk-returns.ts'
 import type { Database } from '../../store/db/database.ts'
-import type { AdmittedResult } from '../../store/fleet/ingest.ts'
+import type { AdmittedResult } from '../../store/history/compact-form.ts'
 import { endJunkReturns, insertJunkReturns } from '../../store/monitors/junk-returns.ts'
 
 /** `results`: committed ones of the monitors' present targets. They may be told again. */

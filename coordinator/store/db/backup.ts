@@ -62,7 +62,7 @@ export async function loadSnapshot(sql: Sql, snapshot: Snapshot): Promise<void> 
   // What triggers keep is in the snapshot too.
   for (const table of tables.keys()) await sql`alter table ${sql(table)} disable trigger user`
   for await (const { table, rows } of snapshot.rows) {
-    if (table === 'results' && tables.has('rollups')) await addWeeksOf(sql, rows)
+    if (weekly.includes(table) && tables.has('rollups')) await addWeeksOf(sql, table, rows)
     const columns = sql.unsafe(tables.get(table) ?? '')
     await sql`
       insert into ${sql(table)} (${columns})
@@ -78,11 +78,16 @@ export async function loadSnapshot(sql: Sql, snapshot: Snapshot): Promise<void> 
     update probes set manifest_version = greatest(manifest_version, extract(epoch from now()) * 1000)`
 }
 
-async function addWeeksOf(sql: Sql, results: string[]): Promise<void> {
+/** `results` was a table until migration 0059. */
+const weekly = ['results', 'full_results', 'compact_results']
+
+async function addWeeksOf(sql: Sql, table: string, results: string[]): Promise<void> {
+  // A compact result needs the week of its id. A full one whose id is far off may do without.
+  const time = table === 'compact_results' ? sql`time_of_id(id)` : sql`started_at`
   await sql`
     select add_result_week(week)
-    from (select distinct date_trunc('week', started_at) as week
-      from unnest(${results}::text[]::results[])) w`
+    from (select distinct date_trunc('week', ${time}, 'UTC') as week
+      from unnest(${results}::text[]::${sql(table)}[])) w`
 }
 
 async function becomeOwner(sql: Sql): Promise<void> {

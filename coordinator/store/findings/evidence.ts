@@ -9,6 +9,7 @@ import { type Maintenance, maintenanceAt } from '../../core/maintenance.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { domainsOfMonitors } from '../domains/links.ts'
+import { newestResults, vantageOf } from '../history/result-rows.ts'
 import { isBackedOff } from '../history/results.ts'
 import { blocksOfMonitors } from '../monitors/blocks.ts'
 import { junkOfMonitors } from '../monitors/junk-returns.ts'
@@ -92,6 +93,7 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
 }
 
 async function latestTests(sql: Sql, monitorIds: string[]) {
+  const counts = sql`not ${isBackedOff(sql, 'r')} and ${ofTarget(sql, sql`r`, sql`m.target_generation`)}`
   const rows = await sql<(FindingEvidence['tests'][number] & { monitor_id: string; started_ms: number })[]>`
     select a.monitor_id, a.probe_id, p.region, r.outcome, r.detail, r.started_at as started_ms,
       r.finished_at as finished_ms
@@ -99,11 +101,7 @@ async function latestTests(sql: Sql, monitorIds: string[]) {
     join assignments a on a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null
       and a.last_slot is null
     join probes p on p.id = a.probe_id
-    cross join lateral (
-      select * from results t
-      where t.customer_id = m.customer_id and t.monitor_id = m.id and t.probe_id = p.id
-        and not ${isBackedOff(sql, 't')} and ${ofTarget(sql, sql`t`, sql`m.target_generation`)}
-      order by t.started_at desc limit 1) r
+    cross join lateral ${newestResults(sql, vantageOf(sql, 'm', 'p'), 1, counts)} r
     where m.id = any(${monitorIds}::uuid[])
     order by p.region, p.id`
   return Map.groupBy(rows, ({ monitor_id }) => monitor_id)

@@ -6,6 +6,7 @@ import type { CountsByCustomer } from '../../core/fleet/system-counts.ts'
 import type { ProbeFailure } from '../../core/judgement/contradiction.ts'
 import { clockLacks } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
+import { newestResults } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
 import { isIgnoredNewcomer } from '../incidents/unanswered.ts'
 import { ofTarget, targetDomain } from '../monitors/monitors.ts'
@@ -75,24 +76,31 @@ const failuresMax = 100
 
 type FailureOfCustomer = ProbeFailure & { customer_id: string }
 
+/** The monitor of `probe_failures f`, as tested by this row of `probes`. */
+const failedMonitorAt = (sql: Sql, probe: string) => ({
+  customer_id: sql`f.customer_id`,
+  monitor_id: sql`f.monitor_id`,
+  probe_id: sql`${sql(probe)}.id`,
+})
+
+/** A test of `probes q` has passed since `probe_failures f`. */
+function hasPassedSince(sql: Sql) {
+  const passed = sql`r.started_at > f.started_at and ${isPassed(sql, 'r')}`
+  return sql`exists (select from ${newestResults(sql, failedMonitorAt(sql, 'q'), 1, passed)} r)`
+}
+
 /** Each probe's newest failures within the window, and the last result of every vantage of those monitors. */
 export async function loadFailures(sql: Sql, windowMs: number): Promise<FailureOfCustomer[]> {
   const rightStart = (test: string, probe: string) => sql`${sql(test)}.started_at + ${clockLacks(sql, probe)}`
   return await sql<FailureOfCustomer[]>`
     select q.id as probe_id, q.region, f.customer_id, f.domain, ${rightStart('f', 'q')} as started_ms,
-      exists (
-        select from results r
-        where r.customer_id = f.customer_id and r.monitor_id = f.monitor_id and r.probe_id = q.id
-          and r.started_at > f.started_at and ${isPassed(sql, 'r')}) as returned_since,
+      ${hasPassedSince(sql)} as returned_since,
       coalesce((
         select jsonb_agg(jsonb_build_object('region', o.region, 'outcome', n.outcome, 'started_ms',
           (extract(epoch from ${rightStart('n', 'o')}) * 1000)::float8))
         from assignments a
         join probes o on o.id = a.probe_id
-        cross join lateral (
-          select r.started_at, r.outcome from results r
-          where r.customer_id = f.customer_id and r.monitor_id = f.monitor_id and r.probe_id = a.probe_id
-          order by r.started_at desc limit 1) n
+        cross join lateral ${newestResults(sql, failedMonitorAt(sql, 'o'), 1)} n
         where a.customer_id = f.customer_id and a.monitor_id = f.monitor_id and a.withdrawn_at is null), '[]')
         as others
     from probes q
@@ -121,10 +129,7 @@ export function loadRejections(
       where f.probe_id = q.id and f.started_at > now() - ${windowMs} * interval '1 millisecond'
         and f.outcome = 'blocked' and s.decision <> 'pending'
       order by f.started_at desc limit ${failuresMax}) f
-    where q.retired_at is null and not exists (
-      select from results r
-      where r.customer_id = f.customer_id and r.monitor_id = f.monitor_id and r.probe_id = q.id
-        and r.started_at > f.started_at and ${isPassed(sql, 'r')})`
+    where q.retired_at is null and not ${hasPassedSince(sql)}`
 }
 
 type Counts = { contradicted: number; rejected_by: number; monitors_held: number }

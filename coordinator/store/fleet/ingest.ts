@@ -1,14 +1,11 @@
 /** Writing what probes report, each record once, and marking the monitors that must be judged. */
-import type { ControlTrip, LateReturn, Overdue, Reach, TestResult } from '../../../common/wire/results.ts'
+import type { ControlTrip, LateReturn, Overdue, Reach } from '../../../common/wire/results.ts'
 import type { GivenJob, Holding } from '../../core/fleet/admission.ts'
 import { referenceAnswers, sameMomentMs } from '../../core/fleet/probe-health.ts'
-import { lateAfterMs } from '../../core/history.ts'
 import { isPass } from '../../core/judgement/verdict.ts'
 import type { Sql } from '../db/connection.ts'
 import { domainOf, ofTarget, servicePort, targetDomain } from '../monitors/monitors.ts'
 import { isJobOf } from './probe-link.ts'
-
-export type AdmittedResult = TestResult & { customer_id: string }
 
 /** Every assignment of these monitors that the probe has or had. */
 export function findHoldings(sql: Sql, probeId: string, monitorIds: string[]): Promise<Holding[]> {
@@ -53,49 +50,6 @@ export async function findMonitorOwners(
       select monitor_id, customer_id from jobs
       where probe_id = ${probeId} and monitor_id = any(${monitorIds}::uuid[]) and cause <> 'routes') as told`
   return new Map(rows.map((row) => [row.monitor_id, row.customer_id]))
-}
-
-/** Inserts the results that are new, and returns their monitors. */
-export async function insertResults(
-  sql: Sql,
-  probe: { id: string; region: string },
-  results: AdmittedResult[],
-): Promise<{ customer_id: string; monitor_id: string }[]> {
-  if (results.length === 0) return []
-  // Arrays in PostgreSQL's own notation, which saves the driver from looking for characters to quote. These
-  // ids, numbers and words are validated and need no quotes.
-  const column = (name: Exclude<keyof AdmittedResult, 'stages' | 'detail' | 'reached'>) =>
-    `{${results.map((result) => result[name] ?? 'null').join(',')}}`
-  return await sql<{ customer_id: string; monitor_id: string }[]>`
-    with added as (
-    insert into results (customer_id, id, monitor_id, probe_id, region, generation, cause, job_id, attempt,
-      first_test_id, slot_at, started_at, sent_at, returned_at, finished_at, outcome, rtt_ms, stages,
-      stamp_at, clock_offset_ms, boot_id, started_uptime_ms, finished_uptime_ms, detail)
-    select customer_id, id, monitor_id, ${probe.id}, ${probe.region}, generation, cause, job_id, attempt,
-      first_test_id, to_timestamp(slot_at / 1000), to_timestamp(started_at / 1000),
-      to_timestamp(sent_at / 1000), to_timestamp(returned_at / 1000), to_timestamp(finished_at / 1000),
-      outcome, rtt_ms, stages::jsonb, to_timestamp(stamp_at / 1000), clock_offset_ms, boot_id,
-      started_uptime_ms, finished_uptime_ms, detail::jsonb
-    from unnest(${column('customer_id')}::uuid[], ${column('id')}::uuid[], ${column('monitor_id')}::uuid[],
-      ${column('generation')}::int[], ${column('cause')}::text[], ${column('job_id')}::uuid[],
-      ${column('attempt')}::int[], ${column('first_test_id')}::uuid[], ${column('slot_at')}::float8[],
-      ${column('started_at')}::float8[], ${column('sent_at')}::float8[], ${column('returned_at')}::float8[],
-      ${column('finished_at')}::float8[], ${column('outcome')}::text[], ${column('rtt_ms')}::float8[],
-      ${results.map((result) => JSON.stringify(result.stages))}::text[], ${column('stamp_at')}::float8[],
-      ${column('clock_offset_ms')}::float8[], ${column('boot_id')}::text[],
-      ${column('started_uptime_ms')}::float8[], ${column('finished_uptime_ms')}::float8[],
-      ${results.map((result) => JSON.stringify(result.detail))}::text[])
-      as told (customer_id, id, monitor_id, generation, cause, job_id, attempt, first_test_id, slot_at,
-      started_at, sent_at, returned_at, finished_at, outcome, rtt_ms, stages, stamp_at, clock_offset_ms,
-      boot_id, started_uptime_ms, finished_uptime_ms, detail)
-    on conflict do nothing
-    returning customer_id, id, monitor_id, started_at),
-    stale as (
-      insert into stale_rollups (customer_id, monitor_id, hour)
-      select distinct customer_id, monitor_id, date_trunc('hour', started_at) from added
-      where started_at < (select date_trunc('hour', now() - ${lateAfterMs} * interval '1 millisecond'))
-        or is_stray(id, started_at))
-    select customer_id, monitor_id from added`
 }
 
 /** Returns those that are new. */

@@ -1,7 +1,8 @@
 /** Monitors that may not be using all locations yet, with what each connected probe has seen of them. */
 import type { RolloutMonitor } from '../../core/fleet/rollout.ts'
 import type { Sql } from '../db/connection.ts'
-import { isResultOf, isUnanswered, lastPassOf } from '../incidents/unanswered.ts'
+import { newestResults, vantageOf } from '../history/result-rows.ts'
+import { isCurrent, isUnanswered, lastPassOf } from '../incidents/unanswered.ts'
 import { isConnected, relayOf, skillsOf } from './probes.ts'
 
 export type RolloutRow = RolloutMonitor & { id: string; customer_id: string; name: string }
@@ -22,9 +23,9 @@ export function readRollout(sql: Sql, scope: RolloutScope, named: readonly strin
       select json_agg(location order by name) from (
         select p.id as probe_id, p.name, p.version, p.region, p.asn, ${relayOf(sql)} as relay,
           lower(split_part(p.return_address, '@', 2)) as return_domain, ${skillsOf(sql)} as abilities,
-          ${lastPassOf(sql, 'p')} is not null as passed, ${isUnanswered(sql, named)} as unanswered, (
-            select r.outcome from results r where ${isResultOf(sql, 'p')}
-            order by r.started_at desc limit 1) as last_outcome
+          ${lastPassOf(sql, 'p')} is not null as passed, ${isUnanswered(sql, named)} as unanswered,
+          (select outcome from ${newestResults(sql, vantageOf(sql, 'm', 'p'), 1, isCurrent(sql, 'p'))} r)
+            as last_outcome
         from probes p where p.retired_at is null and p.health is not null and ${isConnected(sql)}
       ) location), '[]') as locations
     from (

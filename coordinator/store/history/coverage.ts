@@ -8,6 +8,7 @@ import type { Span } from '../../core/spans.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { eachMonitor, only } from '../db/listing.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
+import { resultsOfMonitor } from './result-rows.ts'
 
 /** The longest interval and its slack. */
 const coveredMsMax = 27 * hourMs
@@ -59,15 +60,15 @@ export async function readCoverage(
     select ${coverageOfRollup(sql)} as covered from rollups u
     where ${its} and period = ${unit}
       and start_at >= ${Math.max(fromMs, startMs)} and start_at < ${Math.min(toMs, endMs)}`
+  const recent = sql`r.started_at >= ${Math.max(fromMs, until)} and r.started_at < ${toMs}`
   const covered = await sql<Coverage['covered']>`
     select m.id as monitor_id, lower(span) as start_ms, upper(span) as end_ms
     from ${eachMonitor(sql, monitors)} cross join lateral unnest((select range_agg(covered) from (
       ${rolledUp('day', fromMs, startOfDay(until))}
       union all ${rolledUp('hour', startOfDay(until), until)}
       union all
-      select ${coverageOfResult(sql)} from results r
-      where ${its} and probe_id = any(array(select id from probes))
-        and started_at >= ${Math.max(fromMs, until)} and started_at < ${toMs}
+      select ${coverageOfResult(sql)}
+      from ${resultsOfMonitor(sql, { customer_id: customerId, monitor_id: monitorId }, recent)} r
       union all
       -- The schedule begins again at these moments, and its first test may be a whole interval away.
       select tstzmultirange(tstzrange(s.at, ${coveredUntil(sql, customerId, monitorId, sql`s.at`)}))

@@ -6,6 +6,7 @@ import type { Span } from '../../core/spans.ts'
 import type { Sql } from '../db/connection.ts'
 import { eachMonitor, only } from '../db/listing.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
+import { resultsOfMonitor } from './result-rows.ts'
 import { binOf, passedMs } from './rollups.ts'
 
 /** The tests of a monitor in a stretch of time, by probe. */
@@ -48,6 +49,7 @@ export async function readTested(
     select start_at, histograms, slowest from rollups
     where ${its} and period = ${unit} and start_at >= ${start_ms} and start_at < ${end_ms}
     union all`
+  const recent = sql`r.started_at >= ${results.start_ms} and r.started_at < ${results.end_ms}`
   const rows = await sql<Row[]>`
     -- As a number, which is read much faster than a time.
     select m.id as monitor_id, date_part('epoch', start_at) * 1000 as start_ms, histograms, slowest
@@ -58,9 +60,7 @@ export async function readTested(
       from (
         select date_bin(${step_ms} * interval '1 millisecond', started_at, 'epoch') as at, probe_id,
           ${binOf(sql)} as bin, count(*), max(${passedMs(sql)}) as slowest
-        from results r
-        where ${its} and probe_id = any(array(select id from probes))
-          and started_at >= ${results.start_ms} and started_at < ${results.end_ms}
+        from ${resultsOfMonitor(sql, { customer_id: sql`m.customer_id`, monitor_id: sql`m.id` }, recent)} r
         group by 1, 2, 3) bins
       group by at, probe_id) t`
   return rows.map(({ monitor_id, start_ms, histograms, slowest }) => ({

@@ -2,6 +2,7 @@
 import type { StampedTest } from '../../core/legs.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofTarget } from '../monitors/monitors.ts'
+import { latestOfMonitor } from './result-rows.ts'
 
 export type StampedTestRow = StampedTest & { probe_id: string; region: string }
 
@@ -20,6 +21,7 @@ export function listStampedTests(
   const generation = sql`(
     select target_generation from monitors
     where customer_id = ${monitor.customer_id} and id = ${monitor.id})`
+  const recent = sql`r.started_at >= ${sinceMs} and ${ofTarget(sql, sql`r`, generation)}`
   return sql<StampedTestRow[]>`
     select r.id, r.probe_id, r.region, r.started_at, r.sent_at, r.clock_offset_ms,
       (r.detail->>'clock_error_ms')::float8 as clock_error_ms,
@@ -29,16 +31,7 @@ export function listStampedTests(
       -- Of all tests together, because a late return does not say who stamped it.
       bool_or(r.detail ? 'mailbox_wait_ms' or r.detail @> '{"responder_version": "sh"}') over ()
         as may_be_in_seconds
-    from (
-      select newest.*
-      from probes
-      cross join lateral (
-        select * from results
-        where customer_id = ${monitor.customer_id} and monitor_id = ${monitor.id} and probe_id = probes.id
-          and started_at >= ${sinceMs}
-          and ${ofTarget(sql, sql`results`, generation)}
-        order by started_at desc, id desc limit ${testsMax}) newest
-      order by newest.started_at desc, newest.id desc limit ${testsMax}) r
+    from ${latestOfMonitor(sql, monitor, testsMax, recent)} r
     left join late_returns late on late.customer_id = r.customer_id and late.test_id = r.id
     where r.sent_at is not null
       and ((r.stamp_at is not null and r.returned_at is not null and r.rtt_ms is not null)

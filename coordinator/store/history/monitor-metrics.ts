@@ -1,9 +1,10 @@
 /** What a customer's own monitoring is told of his monitors: two queries, however many there are. */
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { MonitorSettings } from '../../contract/monitor-settings.ts'
-import type { Sql } from '../db/connection.ts'
+import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
 import { ofTarget } from '../monitors/monitors.ts'
+import { newestResults, vantageOf } from './result-rows.ts'
 import { isPassed } from './results.ts'
 
 export type MeasuredMonitor = Pick<MonitorSettings, 'name' | 'target'> & {
@@ -42,6 +43,9 @@ export async function readMeasuredMonitors(
     join customers c on c.id = m.customer_id
     where ${ofCustomer(sql, whose, 'm.customer_id')} and m.deleted_at is null
     order by m.id limit ${limit}`
+  const current = ofTarget(sql, sql`r`, sql`m.target_generation`)
+  const newest = (where: Part) =>
+    newestResults(sql, vantageOf(sql, 'm', 'p'), 1, sql`${current} and ${where}`)
   const vantages = await sql<(MeasuredVantage & { monitor_id: string })[]>`
     select m.id as monitor_id, p.id as probe_id, p.region, newest.started_at as started_ms, newest.outcome,
       newest.rtt_ms,
@@ -54,15 +58,8 @@ export async function readMeasuredMonitors(
     join assignments a on a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null
       and a.last_slot is null
     join probes p on p.id = a.probe_id
-    cross join lateral (
-      select * from results r where r.customer_id = m.customer_id and r.monitor_id = m.id
-        and r.probe_id = p.id and ${ofTarget(sql, sql`r`, sql`m.target_generation`)}
-      order by r.started_at desc limit 1) newest
-    left join lateral (
-      select finished_at from results r where r.customer_id = m.customer_id and r.monitor_id = m.id
-        and r.probe_id = p.id and ${ofTarget(sql, sql`r`, sql`m.target_generation`)} and ${isPassed(sql, 'r')}
-        and not ${isPassed(sql, 'newest')}
-      order by r.started_at desc limit 1) passed on true
+    cross join lateral ${newest(sql`true`)} newest
+    left join lateral ${newest(sql`${isPassed(sql, 'r')} and not ${isPassed(sql, 'newest')}`)} passed on true
     order by p.region, newest.started_at`
   const byMonitor = Map.groupBy(vantages, ({ monitor_id }) => monitor_id)
   return monitors.map((monitor) => ({ ...monitor, vantages: byMonitor.get(monitor.id) ?? [] }))

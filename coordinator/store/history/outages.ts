@@ -9,6 +9,7 @@ import { clockLacks } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { eachMonitor } from '../db/listing.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
+import { newestResults, resultsOf } from './result-rows.ts'
 import { isPassed } from './results.ts'
 
 /**
@@ -28,11 +29,14 @@ export async function recordOutageEnd(
 ): Promise<void> {
   const clockOffset = clockLacks(sql, 'r')
   const rightStart = sql`(r.started_at + ${clockOffset})`
-  const ofVantage = sql`r.customer_id = ${customerId} and r.monitor_id = o.monitor_id
-    and r.probe_id = v.probe_id`
+  const vantage = { customer_id: customerId, monitor_id: sql`o.monitor_id`, probe_id: sql`v.probe_id` }
   // The index holds the uncorrected start. This margin covers the error, and then the corrected start
   // decides.
   const margin = sql`interval '5 minutes'`
+  const failed = sql`r.started_at >= o.since_at - ${margin} and ${rightStart} >= o.since_at
+    and r.outcome not in ('ok', 'slow', 'blocked', 'not_run')`
+  const passed = sql`r.started_at >= last_fail.at - ${margin} and ${rightStart} > last_fail.at
+    and ${isPassed(sql, 'r')}`
   await sql`
     with outage as (
       select monitor_id, since_at,
@@ -42,22 +46,16 @@ export async function recordOutageEnd(
       from incidents
       where customer_id = ${customerId} and id = ${incidentId} and kind = 'down'),
     last_fail as (
-      select coalesce(max(t.at), min(o.since_at)) as at
+      select coalesce(max(${rightStart}), min(o.since_at)) as at
       from outage o
       left join lateral unnest(o.probe_ids) as v (probe_id) on true
-      left join lateral (
-        select ${rightStart} as at from results r
-        where ${ofVantage} and r.started_at >= o.since_at - ${margin} and ${rightStart} >= o.since_at
-          and r.outcome not in ('ok', 'slow', 'blocked', 'not_run')
-        order by r.started_at desc limit 1) t on true),
+      left join lateral ${newestResults(sql, vantage, 1, failed)} r on true),
     first_pass as (
       select min(coalesce(r.sent_at, r.started_at) + ${clockOffset}) as at
       from outage o
       cross join last_fail
       cross join lateral unnest(o.probe_ids) as v (probe_id)
-      join results r on ${ofVantage}
-      where r.started_at >= last_fail.at - ${margin} and ${rightStart} > last_fail.at
-        and ${isPassed(sql, 'r')})
+      cross join lateral ${resultsOf(sql, vantage, passed)} r)
     update incidents i set last_fail_at = last_fail.at, first_pass_at = first_pass.at
     from last_fail, first_pass
     where i.customer_id = ${customerId} and i.id = ${incidentId} and i.kind = 'down'`

@@ -1,4 +1,4 @@
-/** The weekly tables of results. Migration 0029 has the two functions that may make and drop them. */
+/** The weekly tables of results. Migration 0059 has the two functions that may make and drop them. */
 import type { Sql, SqlPool } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import { setStatementTimeout } from '../db/transaction.ts'

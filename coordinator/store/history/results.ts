@@ -4,6 +4,7 @@ import type { TestEvidence } from '../../core/alerts/diagnosis.ts'
 import { expiredCertificate } from '../../core/fleet/probe-health.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
+import { latestOfMonitor, resultById } from './result-rows.ts'
 
 export type ResultRow = {
   id: string
@@ -75,15 +76,7 @@ export async function listResults(
         and (started_at, id) < (${before.started_at}::timestamptz, ${before.id}::uuid)`
   return sql<ResultRow[]>`
     select ${columns(sql)}
-    from (
-      select newest.*
-      from probes
-      cross join lateral (
-        select * from results
-        where customer_id = ${monitor.customer_id} and monitor_id = ${monitor.id} and probe_id = probes.id
-          and ${since} and ${older}
-        order by started_at desc, id desc limit ${limit + 1}) newest
-      order by newest.started_at desc, newest.id desc limit ${limit + 1}) r
+    from ${latestOfMonitor(sql, monitor, limit + 1, sql`${since} and ${older}`)} r
     ${joinLate(sql)}
     order by r.started_at desc, r.id desc`
 }
@@ -95,7 +88,7 @@ export async function findResults(sql: Sql, whose: Whose, keys: ResultKey[]): Pr
     select ${columns(sql)}
     from unnest(${keys.map((key) => key.customer_id)}::uuid[], ${keys.map((key) => key.id)}::uuid[])
       as wanted (customer_id, id)
-    join results r on r.customer_id = wanted.customer_id and r.id = wanted.id
+    cross join lateral ${resultById(sql, sql`wanted.customer_id`, sql`wanted.id`)} r
     ${joinLate(sql)}
     where ${ofCustomer(sql, whose, 'r.customer_id')}`
 }
@@ -109,10 +102,10 @@ export async function readTestEvidence(
   const rows = await sql<(Omit<TestEvidence, 'late'> & { id: string; late_rtt_ms: number | null })[]>`
     select r.id, r.outcome, r.detail, late.rtt_ms as late_rtt_ms,
       case when m.kind = 'mailbox' then m.kind when m.kind <> 'roundtrip' then upper(m.kind) end as service
-    from results r
+    from unnest(${testIds}::uuid[]) as wanted (id)
+    cross join lateral ${resultById(sql, customerId, sql`wanted.id`)} r
     join monitors m on m.customer_id = r.customer_id and m.id = r.monitor_id
-    ${joinLate(sql)}
-    where r.customer_id = ${customerId} and r.id = any(${testIds}::uuid[])`
+    ${joinLate(sql)}`
   return new Map(
     rows.map(({ id, late_rtt_ms, ...test }) => {
       const late = late_rtt_ms === null ? null : { rtt_ms: late_rtt_ms, legs: null }

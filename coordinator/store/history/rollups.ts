@@ -4,6 +4,7 @@ import { keptMs, type Period, rolledUpAfterMs, stepsPerDoubling } from '../../co
 import type { Part, Sql } from '../db/connection.ts'
 import { setStatementTimeout } from '../db/transaction.ts'
 import { coverageOfResult, coverageOfRollup } from './coverage.ts'
+import { resultsOfCustomers, resultsOfMonitor } from './result-rows.ts'
 import { isPassed } from './results.ts'
 
 export type Progress = { until_ms: number; customer_id: string | null; is_due: boolean }
@@ -58,14 +59,17 @@ async function write(sql: Sql, period: Period, tests: Part): Promise<void> {
     do update set histograms = excluded.histograms, slowest = excluded.slowest, covered = excluded.covered`
 }
 
-const writeHours = (sql: Sql, which: Part, fromMs: number, toMs: number) =>
+const startedIn = (sql: Sql, fromMs: number, toMs: number): Part =>
+  sql`r.started_at >= ${fromMs} and r.started_at < ${toMs}`
+
+const writeHours = (sql: Sql, results: Part) =>
   write(
     sql,
     'hour',
     sql`
       select customer_id, monitor_id, started_at as at, probe_id, ${binOf(sql)} as bin, 1 as count,
         ${passedMs(sql)} as slowest, ${coverageOfResult(sql)} as covered
-      from results r where ${which} and started_at >= ${fromMs} and started_at < ${toMs}`,
+      from ${results} r`,
   )
 
 /** The roll-ups `u` of some monitors, by the key of each. `offset 0` keeps the planner from reading all. */
@@ -88,12 +92,11 @@ const writeDay = (sql: Sql, monitors: Part, fromMs: number) =>
       cross join jsonb_each(p.value) with ordinality b`,
   )
 
-/** Results are found by their ids. Strays are missed, and follow as stale. */
+/** Full results are found by their ids. Strays among them are missed, and follow as stale. */
 export async function rollUpHour(sql: Sql, customerIds: string[], fromMs: number): Promise<void> {
   const toMs = fromMs + hourMs
-  const which = sql`customer_id = any(${customerIds}::uuid[])
-    and id >= first_id_at(${fromMs - minuteMs}) and id < first_id_at(${toMs + minuteMs})`
-  await writeHours(sql, which, fromMs, toMs)
+  const ids = sql`r.id >= first_id_at(${fromMs - minuteMs}) and r.id < first_id_at(${toMs + minuteMs})`
+  await writeHours(sql, resultsOfCustomers(sql, customerIds, ids, startedIn(sql, fromMs, toMs)))
 }
 
 /** Also removes the roll-ups that are too old from then on. */
@@ -119,8 +122,7 @@ export const takeStaleDays = (sql: Sql, untilMs: number, limit: number): Promise
 
 export async function rollUpAnew(sql: Sql, day: MonitorDay, untilMs: number): Promise<void> {
   const { customer_id, monitor_id, day_ms } = day
-  const its = sql`customer_id = ${customer_id} and monitor_id = ${monitor_id}
-    and probe_id = any(array(select id from probes))`
-  await writeHours(sql, its, day_ms, Math.min(day_ms + dayMs, untilMs))
+  const thatDay = startedIn(sql, day_ms, Math.min(day_ms + dayMs, untilMs))
+  await writeHours(sql, resultsOfMonitor(sql, { customer_id, monitor_id }, thatDay))
   await writeDay(sql, sql`customer_id = ${customer_id} and id = ${monitor_id}`, day_ms)
 }

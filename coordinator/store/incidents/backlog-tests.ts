@@ -4,15 +4,22 @@ import { resultAgeMsMax } from '../../../common/limits.ts'
 import type { MonitorRules } from '../../core/judgement/evidence.ts'
 import { decisionWindowMs } from '../../core/judgement/replay.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import { resultsOfMonitor } from '../history/result-rows.ts'
 
 /**
- * A subquery for the keys of the rows of `results r` that match `ofMonitor`, without the middle of long
+ * A subquery for the keys of the monitor's results `r` that match `where`, without the middle of long
  * stretches in which no location's outcome changes. Nothing can be decided there that was not decided at
  * their start, so three days of backlog with one outage are a few dozen rows.
  */
-export function backlogKeys(sql: Sql, ofMonitor: Part, rules: MonitorRules): Part {
+export function backlogKeys(
+  sql: Sql,
+  monitor: { customer_id: string; monitor_id: string },
+  where: Part,
+  rules: MonitorRules,
+): Part {
   const window = sql`${decisionWindowMs(rules)} * interval '1 millisecond'`
   const outcome = sql`case when outcome = 'slow' then 'ok' else outcome end`
+  const recent = sql`r.started_at > now() - ${resultAgeMsMax + dayMs} * interval '1 millisecond'`
   return sql`
     select probe_id, started_at from (
       select probe_id, started_at,
@@ -23,7 +30,6 @@ export function backlogKeys(sql: Sql, ofMonitor: Part, rules: MonitorRules): Par
           case when ${outcome} is distinct from
             lag(${outcome}) over (partition by probe_id order by started_at)
           then started_at end as changed_at
-        from results r
-        where ${ofMonitor} and started_at > now() - ${resultAgeMsMax + dayMs} * interval '1 millisecond') t) t
+        from ${resultsOfMonitor(sql, monitor, sql`${where} and ${recent}`)} r) t) t
     where started_at <= change_before + ${window} or started_at >= change_after - ${window}`
 }

@@ -15,6 +15,7 @@ import { clockLacks } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { isConnected, isLost, relayOf, skillsOf } from '../fleet/probes.ts'
 import { readProbeRecords } from '../fleet/proofs.ts'
+import { newestResults } from '../history/result-rows.ts'
 import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
 import { ofTarget } from '../monitors/monitors.ts'
 import { backlogKeys } from './backlog-tests.ts'
@@ -189,27 +190,23 @@ async function loadTests(
     ${failedStage(sql)} as stage, detail->>'mx' as mx, coalesce((detail->>'port')::int, ${port}::int) as port,
     ingested_at as reported_ms, detail->>'login_skipped' as login_skipped,
     (detail->>'login_delay_s')::int as login_delay_s, detail->>'address' as address`
-  const ofMonitor = sql`r.customer_id = ${customer_id} and r.monitor_id = ${monitor_id}
-    and ${ofTarget(sql, sql`r`, sql`${target_generation}`)}`
-  const ofVantage = sql`${ofMonitor} and r.probe_id = v.probe_id`
+  const current = ofTarget(sql, sql`r`, sql`${target_generation}`)
+  const vantage = { customer_id, monitor_id, probe_id: sql`v.probe_id` }
   const ran = sql`not ${isBackedOff(sql, 'r')}`
   const newest = (count: number, since: Part) =>
-    sql`(
-      select ${columns} from results r
-      where ${ofVantage} and ${since}
-      order by started_at desc limit ${count})`
+    sql`(select ${columns} from ${newestResults(sql, vantage, count, sql`${current} and ${since}`)} r)`
   const lacks = clockLacks(sql, 'p')
   const probeNow = sql`now() - ${lacks} + ${clockMarginS} * interval '1 second'`
   const slotBefore = (atMs: number) =>
     sql`${atMs}::timestamptz - ${rules.period_s + 300} * interval '1 second'`
   const asked = sql`${slotBefore(sinceMs)} - greatest(${lacks}, interval '0')`
   const ofBacklog = (fromMs: number) =>
-    sql`${ofMonitor} and r.probe_id = any(${probeIds}::uuid[]) and r.started_at >= ${slotBefore(fromMs)}`
+    sql`${current} and r.probe_id = any(${probeIds}::uuid[]) and r.started_at >= ${slotBefore(fromMs)}`
   const backlog =
     late_since_ms === null
       ? sql``
       : sql`union
-        select t.* from (${backlogKeys(sql, sql`${ofBacklog(late_since_ms)} and ${ran}`, rules)}) v
+        select t.* from (${backlogKeys(sql, monitor, sql`${ofBacklog(late_since_ms)} and ${ran}`, rules)}) v
         cross join lateral (${newest(2, sql`r.started_at = v.started_at`)}) t`
   const rows = await sql<TestRow[]>`
     select t.*
@@ -249,15 +246,13 @@ async function loadPasses(
   { customer_id, monitor_id, target_generation }: ClaimedMonitor,
   probeIds: string[],
 ): Promise<Map<string, number>> {
+  const vantage = { customer_id, monitor_id, probe_id: sql`v.probe_id` }
+  const passed = sql`${ofTarget(sql, sql`r`, sql`${target_generation}`)} and ${isPassed(sql, 'r')}`
   const rows = await sql<{ probe_id: string; started_ms: number }[]>`
     select v.probe_id, pass.started_at + ${clockLacks(sql, 'p')} as started_ms
     from unnest(${probeIds}::uuid[]) as v (probe_id)
     join probes p on p.id = v.probe_id
-    cross join lateral (
-      select r.started_at from results r
-      where r.customer_id = ${customer_id} and r.monitor_id = ${monitor_id} and r.probe_id = v.probe_id
-        and ${ofTarget(sql, sql`r`, sql`${target_generation}`)} and ${isPassed(sql, 'r')}
-      order by r.started_at desc limit 1) pass`
+    cross join lateral ${newestResults(sql, vantage, 1, passed)} pass`
   return new Map(rows.map((row) => [row.probe_id, row.started_ms]))
 }
 

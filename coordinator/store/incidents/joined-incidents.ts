@@ -5,6 +5,7 @@ import type { Member } from '../../core/mail-system.ts'
 import { isToPerson } from '../alerts/heard.ts'
 import { clockLacks } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import { newestResults, vantageOf } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
 
 type IncidentKey = { customer_id: string; id: string }
@@ -12,14 +13,13 @@ type IncidentKey = { customer_id: string; id: string }
 /** The monitors of the system that are not paused, by name. */
 export async function readMembers(sql: Sql, customerId: string, systemId: string): Promise<Member[]> {
   const ms = (time: Part) => sql`floor(extract(epoch from ${time}) * 1000)`
+  const passed = sql`r.started_at > now() - interval '2 days'
+    and (${isPassed(sql, 'r')} or (m.accept_echo and r.outcome = 'echo'))`
   return sql<Member[]>`
     select m.id as monitor_id, m.name, m.kind, m.escalation_policy_id, s.decision,
-      (select max(newest.at) from probes p cross join lateral (
-        select r.started_at + ${clockLacks(sql, 'r')} as at from results r
-        where r.customer_id = m.customer_id and r.monitor_id = m.id and r.probe_id = p.id
-          and r.started_at > now() - interval '2 days'
-          and (${isPassed(sql, 'r')} or (m.accept_echo and r.outcome = 'echo'))
-        order by r.started_at desc limit 1) newest) as passed_ms,
+      (select max(r.started_at + ${clockLacks(sql, 'r')})
+        from probes p cross join lateral ${newestResults(sql, vantageOf(sql, 'm', 'p'), 1, passed)} r)
+        as passed_ms,
       case when i.id is not null then jsonb_build_object('id', i.id, 'code', i.code, 'kind', i.kind,
         'acknowledged', i.acknowledged_at is not null,
         'returns', s.state #>> '{incident,well_since_ms}' is not null,

@@ -2,12 +2,14 @@
 import type { VoteView } from '../../core/judgement/evidence.ts'
 import { type Contacted, serverOf } from '../../core/servers.ts'
 import type { Sql } from '../db/connection.ts'
+import { resultById } from '../history/result-rows.ts'
 
 export async function readServer(sql: Sql, customerId: string, votes: readonly VoteView[]) {
   const ids = votes.flatMap(({ vote, test_id }) => (vote === 'pass' ? [] : (test_id ?? [])))
   const rows = await sql<{ test: Contacted }[]>`
     select r.detail || jsonb_build_object('port', coalesce(r.detail->'port', m.target->'port')) as test
-    from results r join monitors m on m.customer_id = r.customer_id and m.id = r.monitor_id
-    where r.customer_id = ${customerId} and r.id = any(${ids}::uuid[])`
+    from unnest(${ids}::uuid[]) as wanted (id)
+    cross join lateral ${resultById(sql, customerId, sql`wanted.id`)} r
+    join monitors m on m.customer_id = r.customer_id and m.id = r.monitor_id`
   return serverOf(rows.map(({ test }) => test))
 }

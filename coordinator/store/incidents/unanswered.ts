@@ -1,5 +1,6 @@
 /** Whether the responder of a round trip is known to answer a probe (core/judgement/unanswered.ts). */
 import type { Part, Sql } from '../db/connection.ts'
+import { newestResults, resultsOf, vantageOf } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
 
 const domainOf = (sql: Sql, probe: string): Part =>
@@ -9,17 +10,16 @@ const domainOf = (sql: Sql, probe: string): Part =>
 const isWithin = (sql: Sql, domain: Part, parent: Part): Part =>
   sql`right('.' || ${domain}, length(${parent}) + 1) = '.' || ${parent}`
 
-/** The `results r` of the current target of `monitors m`, from this probe at its current return address. */
-export const isResultOf = (sql: Sql, probe: string): Part => sql`
-  r.customer_id = m.customer_id and r.monitor_id = m.id and r.probe_id = ${sql(probe)}.id
-  and coalesce(r.generation, 1) >= m.target_generation
+/** The result `r` is of the current target of `monitors m`, and of this probe's current return address. */
+export const isCurrent = (sql: Sql, probe: string): Part => sql`
+  coalesce(r.generation, 1) >= m.target_generation
   and r.started_at >= coalesce(${sql(probe)}.return_address_since, '-infinity')`
 
 /** When the probe's newest passing test of `monitors m` began; null: none is known. */
-export const lastPassOf = (sql: Sql, probe: string): Part => sql`(
-  select r.started_at from results r
-  where ${isResultOf(sql, probe)} and ${isPassed(sql, 'r')}
-  order by r.started_at desc limit 1)`
+export function lastPassOf(sql: Sql, probe: string): Part {
+  const passed = sql`${isCurrent(sql, probe)} and ${isPassed(sql, 'r')}`
+  return sql`(select started_at from ${newestResults(sql, vantageOf(sql, 'm', probe), 1, passed)} r)`
+}
 
 /**
  * For `monitors m` and `probes p`. A responder is known to answer a return domain once it has replied to that
@@ -36,9 +36,9 @@ export function isUnanswered(sql: Sql, named: readonly string[]): Part {
       select from probes q
       where ${isAbove} and greatest(q.enrolled_at, q.return_address_since) <= m.created_at
         and coalesce(q.retired_at > m.created_at, true)))`
-  const firstLost = sql`(
-    select r.started_at from results r
-    where ${isResultOf(sql, 'p')} and r.outcome = 'timeout' order by r.started_at limit 1)`
+  const lost = sql`${isCurrent(sql, 'p')} and r.outcome = 'timeout'`
+  const oldest = resultsOf(sql, vantageOf(sql, 'm', 'p'), lost, sql`order by started_at limit 1`)
+  const firstLost = sql`(select started_at from ${oldest} r)`
   return sql`case
     when m.kind <> 'roundtrip' then false
     when exists (select from probes q where ${isAbove} and ${lastPassOf(sql, 'q')} is not null) then false

@@ -2,6 +2,7 @@
 import type { BlockedLocation } from '../../core/findings/kind.ts'
 import type { MonitorState } from '../../core/judgement/evidence.ts'
 import type { Sql } from '../db/connection.ts'
+import { resultById } from '../history/result-rows.ts'
 
 type BlockRow = BlockedLocation & { test_id: string }
 
@@ -21,7 +22,7 @@ export async function blocksOfMonitors(
       coalesce(r.detail->>'dsn_words', r.detail->>'server_words') as words
     from unnest(${standing.map((block) => block.customer_id)}::uuid[],
       ${standing.map((block) => block.test_id)}::uuid[]) as w (customer_id, id)
-    join results r on r.customer_id = w.customer_id and r.id = w.id
+    cross join lateral ${resultById(sql, sql`w.customer_id`, sql`w.id`)} r
     join probes p on p.id = r.probe_id
     order by p.region, p.id`
   const sinceOf = new Map(standing.map((block) => [block.test_id, block]))

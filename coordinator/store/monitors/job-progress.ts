@@ -2,6 +2,7 @@
 import type { Progress } from '../../../common/wire/results.ts'
 import type { Sql } from '../db/connection.ts'
 import { isJobOf } from '../fleet/probe-link.ts'
+import { newestResults, vantageOf } from '../history/result-rows.ts'
 import { ofTarget } from './monitors.ts'
 import type { MonitorKey } from './pauses.ts'
 
@@ -14,6 +15,10 @@ export async function saveJobProgress(
   await sql`update jobs set progress = ${sql.json(progress)} where id = ${jobId} and ${isJobOf(sql, probeId)}`
 }
 
+/** The result `r` is of the job `j`, or of a later test. */
+const endsJob = (sql: Sql) =>
+  sql`r.started_at > j.created_at - interval '1 hour' and (r.job_id = j.id or r.started_at > j.created_at)`
+
 /** The newest of each probe, unless a test that began with it or later has ended. */
 export const readJobProgress = (sql: Sql, { customer_id, id }: MonitorKey) =>
   sql<(Progress & { region: string })[]>`
@@ -25,8 +30,5 @@ export const readJobProgress = (sql: Sql, { customer_id, id }: MonitorKey) =>
         and expires_at > now() - m.timeout_s * interval '1 second'
       order by id desc limit 1) j
     where m.customer_id = ${customer_id} and m.id = ${id} and not exists (
-      select from results r
-      where r.customer_id = m.customer_id and r.monitor_id = m.id and r.probe_id = p.id
-        and r.started_at > j.created_at - interval '1 hour'
-        and (r.job_id = j.id or r.started_at > j.created_at))
+      select from ${newestResults(sql, vantageOf(sql, 'm', 'p'), 1, endsJob(sql))} r)
     order by p.region`

@@ -1,6 +1,7 @@
 /** Vantages whose returned mail is filed as junk, by monitor. */
 import type { JunkLocation } from '../../core/findings/kind.ts'
 import type { Sql } from '../db/connection.ts'
+import { newestResults } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
 
 type Named = { customer_id: string; monitor_id: string }
@@ -24,16 +25,16 @@ export async function insertJunkReturns(
 ): Promise<Named[]> {
   if (tests.length === 0) return []
   const { customers, monitors, starts } = columns(tests)
+  const vantage = { customer_id: sql`told.customer_id`, monitor_id: sql`told.monitor_id`, probe_id: probeId }
+  const inInboxSince = sql`r.started_at > told.started_at and ${isPassed(sql, 'r')}
+    and not r.detail ? 'filed_as_junk'`
   // A row that was updated, not inserted, has the transaction of the update in `xmax`.
   const rows = await sql<(Named & { is_first: boolean })[]>`
     insert into junk_returns as j (customer_id, monitor_id, probe_id, since, newest_at)
     select customer_id, monitor_id, ${probeId}, min(started_at), max(started_at)
     from unnest(${customers}::uuid[], ${monitors}::uuid[], ${starts}::timestamptz[])
       as told (customer_id, monitor_id, started_at)
-    where not exists (
-      select from results r
-      where r.customer_id = told.customer_id and r.monitor_id = told.monitor_id and r.probe_id = ${probeId}
-        and r.started_at > told.started_at and ${isPassed(sql, 'r')} and not r.detail ? 'filed_as_junk')
+    where not exists (select from ${newestResults(sql, vantage, 1, inInboxSince)} r)
     group by customer_id, monitor_id
     on conflict (customer_id, monitor_id, probe_id) do update
       set newest_at = greatest(j.newest_at, excluded.newest_at)

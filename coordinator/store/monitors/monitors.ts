@@ -22,7 +22,8 @@ import { linkDomain, unlinkDomain } from '../domains/links.ts'
 import { closeFindings, observedFindings } from '../findings/findings.ts'
 import { isLost, relayOf } from '../fleet/probes.ts'
 import { type HealthRecord, readProbeRecords } from '../fleet/proofs.ts'
-import { failedStage, isBackedOff } from '../history/results.ts'
+import { newestResults, vantageOf } from '../history/result-rows.ts'
+import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
 import { type Recovery, readRecovery } from '../incidents/customer-told.ts'
 import { readUnanswered } from '../incidents/unanswered.ts'
 import { routesOfMonitors } from './mail-routes.ts'
@@ -197,6 +198,8 @@ export async function findBareMonitor(sql: Sql, whose: Whose, id: string): Promi
 /** The newest test of every vantage comes by one index look-up each, however many results there are. */
 async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise<MonitorRow[]> {
   if (monitors.length === 0) return []
+  const current = ofTarget(sql, sql`r`, sql`m.target_generation`)
+  const newest = (where: Part) => newestResults(sql, vantageOf(sql, 'm', 'p'), 1, where)
   const rows = await sql<StandingColumns[]>`
     select a.monitor_id, a.probe_id, a.phase_ms, p.name as probe_name, p.region, p.asn,
       ${relayOf(sql)} as relay,
@@ -206,26 +209,17 @@ async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise
       r.finished_at as finished_ms, r.outcome, r.rtt_ms, r.boot_id, r.started_uptime_ms, r.finished_uptime_ms,
       r.detail, ${failedStage(sql)} as stage, r.detail->>'mx' as mx, p.counts_by_customer,
       case when r.outcome = 'auth' then (
-        select b.finished_at from results b where b.customer_id = m.customer_id and b.monitor_id = m.id
-          and b.probe_id = p.id
-        order by b.started_at desc limit 1) end as skipped_until_ms,
+        select finished_at from ${newest(sql`true`)} b) end as skipped_until_ms,
       coalesce((r.detail->>'port')::int, ${servicePort(sql, sql`m.kind`, sql`m.target`)}) as port,
       case when r.outcome = 'deferred' then (
-        select b.started_at from results b where b.customer_id = m.customer_id and b.monitor_id = m.id
-          and b.probe_id = p.id
-          and ${ofTarget(sql, sql`b`, sql`m.target_generation`)} and b.outcome in ('ok', 'slow')
-        order by b.started_at desc limit 1) end as passed_ms
+        select started_at from ${newest(sql`${current} and ${isPassed(sql, 'r')}`)} b) end as passed_ms
     from unnest(${monitors.map((row) => row.customer_id)}::uuid[],
       ${monitors.map((row) => row.id)}::uuid[]) as wanted (customer_id, id)
     join monitors m on m.customer_id = wanted.customer_id and m.id = wanted.id
     join assignments a on a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null
       and a.last_slot is null
     join probes p on p.id = a.probe_id
-    left join lateral (
-      select * from results t where t.customer_id = m.customer_id and t.monitor_id = m.id
-        and t.probe_id = p.id and not ${isBackedOff(sql, 't')}
-        and ${ofTarget(sql, sql`t`, sql`m.target_generation`)}
-      order by t.started_at desc limit 1) r on true
+    left join lateral ${newest(sql`not ${isBackedOff(sql, 'r')} and ${current}`)} r on true
     order by p.region, p.id`
   const byMonitor = Map.groupBy(rows, (row) => row.monitor_id)
   const recordOf = await readProbeRecords(sql, rows.filter(isTold))

@@ -135,7 +135,7 @@ test('a probe sends no such text, so an older coordinator can store its reports'
 })
 
 test('a record that the database rejects is set aside and counted, and the others are stored', async () => {
-  await own.admin`alter table results add constraint no_poison check (detail->>'reason' <> 'poison')`
+  await own.admin`alter table full_results add constraint no_poison check (detail->>'reason' <> 'poison')`
   const results = ['a', 'poison', 'b', 'c', 'poison'].map((reason) => failure({ reason }))
   const trip = monitor.controlTrip(0)
   expect(await report({ results, controls: [trip] })).toMatchObject([

@@ -5,7 +5,7 @@ import { dayMs, hourMs, isoTime } from '../../../common/durations.ts'
 import { rollUpNext } from '../../../coordinator/flow/history/history.ts'
 import { saveJobProgress } from '../../../coordinator/store/monitors/job-progress.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
-import { addResult } from '../../support/records.ts'
+import { addResult, unpackResults } from '../../support/records.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let api: TestApi
@@ -30,7 +30,9 @@ test('the history is the same from results, from roll-ups, and from both', async
         startedMs: fromMs + hour * hourMs,
         rttMs: hour === 0 ? 4095 : 1023,
       })
-  await api.admin`update results set id = overlay(id::text placing left(first_id_at(started_at)::text, 13) from 1)::uuid`
+  await unpackResults(api.admin)
+  await api.admin`
+    update full_results set id = overlay(id::text placing left(first_id_at(started_at)::text, 13) from 1)::uuid`
   const path = `monitors/${id}/history?from=${isoTime(fromMs - 2 * dayMs)}&to=${isoTime(fromMs + 3 * dayMs)}`
   const both = async () => [await get(path), await get(`${path}&daily=true`)]
   const [hourly, daily] = await both()
@@ -45,7 +47,7 @@ test('the history is the same from results, from roll-ups, and from both', async
   })
   for (let hour = 0; hour < 30; hour++) await rollUpNext(context)
   expect(await both()).toEqual([hourly, daily])
-  await api.admin`delete from results where started_at < ${fromMs + 30 * hourMs}`
+  await api.admin`delete from full_results where started_at < ${fromMs + 30 * hourMs}`
   expect(await both()).toEqual([hourly, daily])
 })
 

@@ -35,12 +35,16 @@ async function addMonitor(sql: Sql): Promise<void> {
       60, 30, 10, 5, 5, 60, 3, 2, 'seed', false, null, now())`
 }
 
-const addTest = (sql: Sql, atMs: number, rttMs: number | null, testId = idAt(atMs)) => sql`
-  insert into results (customer_id, id, monitor_id, probe_id, region, cause, attempt, started_at, finished_at,
-    outcome, rtt_ms, stages, detail)
+const addTestTo =
+  (table: string) =>
+  (sql: Sql, atMs: number, rttMs: number | null, testId = idAt(atMs)) =>
+    sql`
+  insert into ${sql(table)} (customer_id, id, monitor_id, probe_id, region, cause, attempt, started_at,
+    finished_at, outcome, rtt_ms, stages, detail)
   values (${id}, ${testId}, ${id}, ${id}, 'eu', 'slot', 1, ${atMs}, ${atMs},
     ${rttMs === null ? 'timeout' : 'ok'}, ${rttMs}, '[]', '{}')
   on conflict do nothing`
+const [addOldTest, addTest] = [addTestTo('results'), addTestTo('full_results')]
 
 async function rollUp({ database }: TestDatabase): Promise<void> {
   while (await rollUpNext({ database, logger })) {}
@@ -50,7 +54,7 @@ const rollups = async ({ admin }: TestDatabase, period: string) =>
     ({ histograms }) => histograms[id],
   )
 const places = async (sql: Sql) =>
-  (await sql`select tableoid::regclass::text as place from results order by started_at, id`).map(
+  (await sql`select tableoid::regclass::text as place from full_results order by started_at, id`).map(
     ({ place }) => (place === 'results_apart' ? 'apart' : 'week'),
   )
 
@@ -69,9 +73,9 @@ beforeAll(async () => {
   directory.remove()
   await addMonitor(old.admin)
   await old.admin`update monitors set generation = 2`
-  await addTest(old.admin, daysAgo(2), 1023, first)
-  await addTest(old.admin, daysAgo(2) + 1, 1023, idAt(daysAgo(-4000)))
-  await addTest(old.admin, daysAgo(2) + hourMs, null)
+  await addOldTest(old.admin, daysAgo(2), 1023, first)
+  await addOldTest(old.admin, daysAgo(2) + 1, 1023, idAt(daysAgo(-4000)))
+  await addOldTest(old.admin, daysAgo(2) + hourMs, null)
   oldFile = await old.admin`select pg_relation_filenode('results') as file`
   upgraded = { ...old, database: await openDatabase(options) }
   fresh = await freshDatabase()
@@ -87,7 +91,7 @@ test('the old table is attached as it is, a wrong clock has its place, and no te
   await addTest(system, daysAgo(2), 1023, first)
   expect(await places(system)).toEqual(['week', 'apart', 'week'])
   expect(
-    await system`select pg_relation_filenode(tableoid) as file from results where id = ${first}`,
+    await system`select pg_relation_filenode(tableoid) as file from full_results where id = ${first}`,
   ).toEqual(oldFile)
 })
 
@@ -177,7 +181,8 @@ test('the time that those tests covered outlasts them, also in a restore', async
 
 test('the program can remove results in no other way', async () => {
   const { system, asCustomer } = fresh.database
-  await expect(system`delete from results`).rejects.toThrow('permission denied')
+  for (const table of ['full_results', 'compact_results', 'result_shapes'])
+    await expect(system`delete from ${system(table)}`).rejects.toThrow('permission denied')
   await expect(system`select from results_apart`).rejects.toThrow('permission denied')
   await expect(system`select drop_result_week(1)`).rejects.toThrow('14 days at least')
   await expect(asCustomer(id, (sql) => sql`select drop_result_week(90)`)).rejects.toThrow('all customers')

@@ -67,7 +67,7 @@ test('six minutes without any test are unobserved, also when only roll-ups are l
   }
   await isUnobserved()
   await rollUp()
-  await api.admin`delete from results`
+  await api.admin`truncate full_results, compact_results`
   await isUnobserved()
   await api.admin`delete from rollups where period = 'hour' and start_at < ${at(10)}`
   await isUnobserved()

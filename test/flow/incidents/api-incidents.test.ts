@@ -10,6 +10,7 @@ import {
   addProbe,
   addResult,
   type RecordedMonitor,
+  unpackResults,
 } from '../../support/records.ts'
 import { startUptimeOf } from '../../support/uptime.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
@@ -96,7 +97,8 @@ test('a proof from the same mail system is no proof, and an old verdict is none'
   await prove(probe.id, 'x.example', nowMs - minuteMs)
   const verdict = async () => (await ask('GET', `/v1/monitors/${monitor.id}`)).body.verdicts[0]
   expect(await verdict()).toMatchObject({ verdict: 'abstain', reason: 'probe_unproven' })
-  await api.admin`update results set finished_at = now() - interval '2 hours'
+  await unpackResults(api.admin)
+  await api.admin`update full_results set finished_at = now() - interval '2 hours'
     where monitor_id = ${monitor.id}`
   expect(await verdict()).toMatchObject({ verdict: 'no_data', reason: 'stale' })
 })

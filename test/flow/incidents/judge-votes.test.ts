@@ -233,7 +233,7 @@ describe('what is not taken', () => {
     await own.admin.unsafe(`
       create function full_disk() returns trigger language plpgsql as $$
         begin raise 'no space left on device'; end $$;
-      create trigger full_disk before insert on results for each row execute function full_disk()`)
+      create trigger full_disk before insert on full_results for each row execute function full_disk()`)
     const acknowledged = monitor.report('eu', [lostAtSlot])
     await expect(acknowledged).rejects.toThrow('no space left')
     await own.admin`drop function full_disk cascade`

@@ -2,12 +2,14 @@
  * A monitor with a new target starts anew: nothing known of the old target votes, passes or pages anybody
  * for the new one.
  */
+
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
 import { assignNext } from '../../../coordinator/flow/fleet/assign.ts'
 import { openSession, readJobsToSend, saveEnrolment } from '../../../coordinator/store/fleet/probe-link.ts'
 import { forgetProbeKey } from '../../../coordinator/store/fleet/probes.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
+import { unpackResults } from '../../support/records.ts'
 import { type Told, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let api: TestApi
@@ -178,12 +180,13 @@ describe('a mail that is deferred until the deadline', () => {
   const deferred: Told = { outcome: 'deferred', agoS: 0, tookS: 0 }
   const verdictOfEu = async () =>
     (await shown()).verdicts.find(({ region }: { region: string }) => region === 'eu')
-  const passedDaysAgo = (days: number) =>
-    monitor.report('eu', [{ outcome: 'ok', agoS: 1230 }]).then(
-      () => api.admin`
-    update results set started_at = now() - ${days} * interval '1 day'
-    where monitor_id = ${monitor.id} and outcome = 'ok'`,
-    )
+  async function passedDaysAgo(days: number) {
+    await monitor.report('eu', [{ outcome: 'ok', agoS: 1230 }])
+    await unpackResults(api.admin)
+    await api.admin`
+      update full_results set started_at = now() - ${days} * interval '1 day'
+      where monitor_id = ${monitor.id} and outcome = 'ok'`
+  }
 
   test('counts where mail of the same vantage has passed within 30 days, and suspects', async () => {
     await passedDaysAgo(29.99)

@@ -43,7 +43,7 @@ test('a percentile never exceeds the slowest test, in a report or in the history
   }
   await isCapped()
   await rollUp(api)
-  await api.admin`delete from results`
+  await api.admin`truncate full_results, compact_results`
   await isCapped()
 })
 

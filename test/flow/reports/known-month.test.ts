@@ -78,7 +78,7 @@ test('the delivery times are those of its tests, and each test is on one day', a
 
 test('from roll-ups, after the results have expired', async () => {
   await rollUp(api)
-  await api.admin`delete from results`
+  await api.admin`truncate full_results, compact_results`
   await agreesEverywhere()
 })
 

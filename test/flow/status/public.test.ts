@@ -1,4 +1,5 @@
 /** What visitors of a status page get, and what they cost. */
+
 import { once } from 'node:events'
 import { get } from 'node:http'
 import { gunzipSync } from 'node:zlib'
@@ -12,6 +13,7 @@ import type { HubContext } from '../../../coordinator/hub/context.ts'
 import { startHub } from '../../../coordinator/hub/server.ts'
 import type { Database } from '../../../coordinator/store/db/database.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
+import { unpackResults } from '../../support/records.ts'
 import { testSettings } from '../../support/settings.ts'
 import { addOutage, addStatusStory, addWatched } from '../../support/status-story.ts'
 
@@ -122,10 +124,11 @@ test('stale data reads unknown', async () => {
   const { page, monitor, probe } = await publishOne('stale')
   const status = async () => (await readAfresh(pathOf(page))).status
   const { admin } = api
+  await unpackResults(admin)
   const cases = [
     (ago: string) => admin`update probes set last_seen_at = now() - ${ago}::interval where id = ${probe.id}`,
     (ago: string) =>
-      admin`update results set finished_at = now() - ${ago}::interval where probe_id = ${probe.id}`,
+      admin`update full_results set finished_at = now() - ${ago}::interval where probe_id = ${probe.id}`,
     (ago: string) =>
       admin`update monitor_states set judge_at = now() - ${ago}::interval where monitor_id = ${monitor.id}`,
   ]

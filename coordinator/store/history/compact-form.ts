@@ -1,0 +1,143 @@
+/**
+ * Splits a passing result into its shape, which repeats, and the values of a row of `compact_results`. The
+ * view `unpacked_results` of migration 0059 is the inverse.
+ */
+import { hash } from 'node:crypto'
+import { dayMs } from '../../../common/durations.ts'
+import { storable } from '../../../common/storable.ts'
+import type { ResultDetail, TestResult } from '../../../common/wire/results.ts'
+
+export type AdmittedResult = TestResult & { customer_id: string }
+
+export type Shape = {
+  customer_id: string
+  monitor_id: string
+  week_until: number
+  /** Hexadecimal. */
+  digest: string
+  id: number
+  /** The other columns of `result_shapes` that the digest covers, as JSON. */
+  fields: string
+  words: string | null
+}
+
+export type Packed = { result: AdmittedResult; shape: Shape; values: ReturnType<typeof valuesOf> }
+
+/**
+ * The fields of `detail` that change only when the server or its setup does. Any other stays in the row, so
+ * that it cannot cause a new shape for every test.
+ */
+const lasting: ReadonlySet<string> = new Set<keyof ResultDetail>([
+  'mx',
+  'address',
+  'port',
+  'attempts',
+  'via',
+  'responder_version',
+  'certificate',
+  'relay',
+  'direction',
+  'filed_as_junk',
+  'clock_suspect',
+  'login_delay_s',
+])
+
+const weekMs = 7 * dayMs
+/** 1970 began on a Thursday, and weeks begin on Monday. */
+const firstMondayMs = 4 * dayMs
+/** Together with the weeks that take compact results, this keeps `ingested_ms` within its 24 days. */
+const idErrorMsMax = 2 * dayMs
+
+/** Null: the result is stored in full, because it is no plain pass or would not read back exactly. */
+export function pack(result: AdmittedResult, region: string): Packed | null {
+  if (result.outcome !== 'ok' || result.job_id !== null || result.first_test_id !== null) return null
+  const idMs = Number.parseInt(result.id.slice(0, 8) + result.id.slice(9, 13), 16)
+  if (Math.abs(idMs - result.started_at) > idErrorMsMax) return null
+  // The database would take it as text, and fail only when it is read as JSON.
+  if (storable(result.detail) !== result.detail) return null
+
+  const { words, shared, own } = splitDetail(result.detail)
+  const stageTimes = result.stages.map(({ ms }) => microseconds(ms))
+  if (stageTimes.some(Number.isNaN)) return null
+  const values = valuesOf(result, stageTimes, own)
+  if (Object.values(values).some(Number.isNaN)) return null
+  const weekUntil = firstMondayMs + (Math.floor((idMs - firstMondayMs) / weekMs) + 1) * weekMs
+  return { result, shape: shapeOf({ ...result, region, detail: shared }, weekUntil, words), values }
+}
+
+function splitDetail({ server_words, clock_error_ms: _, ...detail }: ResultDetail) {
+  const shared: Record<string, unknown> = {}
+  const own: Record<string, unknown> = {}
+  for (const [name, value] of Object.entries(detail)) (lasting.has(name) ? shared : own)[name] = value
+  if (server_words === undefined) return { words: null, shared, own }
+  // Only the characters of ASCII are counted alike in every encoding that a database may have.
+  const isAscii = Buffer.byteLength(server_words) === server_words.length
+  return isAscii
+    ? { words: server_words, shared, own }
+    : { words: null, shared, own: { ...own, server_words } }
+}
+
+function shapeOf(
+  result: AdmittedResult & { region: string },
+  week_until: number,
+  words: string | null,
+): Shape {
+  const { customer_id, monitor_id, region, generation, cause, attempt, boot_id, detail } = result
+  const stage_names = result.stages.map(({ name }) => name)
+  const fields = JSON.stringify({ region, generation, cause, attempt, boot_id, stage_names, detail })
+  const hashed = `${customer_id} ${monitor_id} ${week_until} ${words === null} ${fields}`
+  const digest = hash('sha256', hashed).slice(0, 32)
+  const id = Number.parseInt(digest.slice(0, 8), 16) | 0
+  return { customer_id, monitor_id, week_until, digest, id, fields, words }
+}
+
+/** A value that its column cannot hold exactly is NaN. */
+function valuesOf(result: TestResult, stageTimes: number[], own: object) {
+  const since = (at: number | null, fromMs: number, bits: number) =>
+    at === null ? null : signed(at - fromMs, bits)
+  const { started_at, finished_at, rtt_ms } = result
+  const started_uptime_us = microseconds(result.started_uptime_ms)
+  const ownJson = JSON.stringify(own)
+  return {
+    started_uptime_us,
+    clock_error_ms: result.detail.clock_error_ms ?? null,
+    rtt_us: rtt_ms === null ? null : signed(microseconds(rtt_ms), 32),
+    uptime_us: signed(microseconds(result.finished_uptime_ms) - started_uptime_us, 32),
+    sent_ms: since(result.sent_at, started_at, 32),
+    stamp_ms: since(result.stamp_at, started_at, 32),
+    finished_ms: since(finished_at, started_at, 32),
+    slot_ms: since(result.slot_at, started_at, 16),
+    returned_ms: since(result.returned_at, finished_at, 16),
+    stage_times: leb128(stageTimes),
+    own_detail: ownJson === '{}' ? '' : ownJson,
+  }
+}
+
+function microseconds(ms: number): number {
+  const us = Math.round(ms * 1000)
+  return us >= 0 && us / 1000 === ms ? us : Number.NaN
+}
+
+const signed = (value: number, bits: number): number =>
+  Number.isInteger(value) && Math.abs(value) < 2 ** (bits - 1) ? value : Number.NaN
+
+/** Hexadecimal. By division, because the numbers may not fit the 32 bits of a shift. */
+function leb128(numbers: number[]): string {
+  const bytes: number[] = []
+  for (let rest of numbers) {
+    for (; rest >= 128; rest = Math.floor(rest / 128)) bytes.push(128 + (rest % 128))
+    bytes.push(rest)
+  }
+  return Buffer.from(bytes).toString('hex')
+}
+
+/** The column `words_change`, hexadecimal. A queue id or a clock usually is all that differs. */
+export function changeOfWords(stored: string | null, words: string | null): string {
+  if (stored === null || words === null || stored === words) return ''
+  const shorter = Math.min(stored.length, words.length)
+  let [head, tail] = [0, 0]
+  while (head < Math.min(shorter, 255) && stored[head] === words[head]) head++
+  while (tail < Math.min(shorter - head, 255) && stored.at(-1 - tail) === words.at(-1 - tail)) tail++
+  const between = Buffer.from(words.slice(head, words.length - tail))
+  return Buffer.from([head, tail, ...between]).toString('hex')
+}

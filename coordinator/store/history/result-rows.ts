@@ -1,0 +1,71 @@
+/**
+ * Subqueries that find results by index. The view `results` has the same rows, but the two forms have
+ * different indexes, so a query of the view by monitor would read every compact result.
+ *
+ * Conditions are about a row `r`. Columns of the outer query need their table's name.
+ */
+import type { Part, Sql } from '../db/connection.ts'
+
+type Id = string | Part
+export type Vantage = { customer_id: Id; monitor_id: Id; probe_id: Id }
+
+/** Of a row `monitor` of `monitors`, and a row `probe` of `probes`. */
+export const vantageOf = (sql: Sql, monitor: string, probe: string): Vantage => ({
+  customer_id: sql`${sql(monitor)}.customer_id`,
+  monitor_id: sql`${sql(monitor)}.id`,
+  probe_id: sql`${sql(probe)}.id`,
+})
+
+/** `ending`: an order and a limit, which each form follows by its own index before they are merged. */
+export function resultsOf(sql: Sql, vantage: Vantage, where: Part, ending: Part = sql`offset 0`): Part {
+  const { customer_id, monitor_id, probe_id } = vantage
+  // The key is a subquery so that the planner cannot look up how common it is (see `add_result_week`).
+  return sql`(
+    (select *, null::int8 as vantage from full_results r
+      where r.customer_id = ${customer_id} and r.monitor_id = ${monitor_id} and r.probe_id = ${probe_id}
+        and ${where} ${ending})
+    union all
+    (select * from unpacked_results r
+      where r.vantage = (select vantage_key(${customer_id}, ${monitor_id}, ${probe_id}))
+        and ${where} ${ending})
+    ${ending})`
+}
+
+export const newestResults = (sql: Sql, vantage: Vantage, count: number, where: Part = sql`true`): Part =>
+  resultsOf(sql, vantage, where, sql`order by started_at desc limit ${count}`)
+
+/** From all probes. `ending` applies to each of them. */
+export const resultsOfMonitor = (
+  sql: Sql,
+  monitor: Omit<Vantage, 'probe_id'>,
+  where: Part,
+  ending?: Part,
+): Part => sql`(
+  select its.* from probes tester
+  cross join lateral ${resultsOf(sql, { ...monitor, probe_id: sql`tester.id` }, where, ending)} its)`
+
+/** The newest from all probes together. The id tells results apart that started at the same instant. */
+export function latestOfMonitor(
+  sql: Sql,
+  { customer_id, id }: { customer_id: string; id: string },
+  count: number,
+  where: Part,
+): Part {
+  const ending = sql`order by started_at desc, id desc limit ${count}`
+  const ofEachProbe = resultsOfMonitor(sql, { customer_id, monitor_id: id }, where, ending)
+  return sql`(select * from ${ofEachProbe} r ${ending})`
+}
+
+/** `ids` narrows down the full form, whose key it can use. It may let more rows pass than `where`. */
+export const resultsOfCustomers = (sql: Sql, customerIds: string[], ids: Part, where: Part): Part => sql`(
+  select *, null::int8 as vantage from full_results r
+  where r.customer_id = any(${customerIds}::uuid[]) and ${ids} and ${where}
+  union all
+  select its.*
+  from (select distinct vantage from result_shapes where customer_id = any(${customerIds}::uuid[])) v
+  cross join lateral (
+    select * from unpacked_results r where r.vantage = v.vantage and ${where} offset 0) its)`
+
+/** For a lateral join. In a plain join the planner could not pass the key on to the compact form. */
+export const resultById = (sql: Sql, customerId: Id, id: Id): Part =>
+  sql`(select * from results r where r.customer_id = ${customerId} and r.id = ${id} offset 0)`
