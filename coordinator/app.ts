@@ -279,7 +279,7 @@ async function serve(
   stops: Stop[],
 ): Promise<void> {
   // Field by field: the other settings hold secrets, and API answers are made of this.
-  const { returnDomains, dnsServers, trial, unread } = config
+  const { returnDomains, dnsServers, trial, unread, dataDir, retentionDays } = config
   const setup: Setup = {
     get publicUrl() {
       return publicUrl()
@@ -289,6 +289,7 @@ async function serve(
     trial,
     unread,
     ...(builtIn && { builtIn }),
+    ...(config.databaseUrl === null && { embedded: { dataDir, retentionDays } }),
   }
   const readiness = { ...context, setup, secretKeys, rootKey: keys.rootX }
   const metrics = createMetrics(context.database, () => readReadiness(readiness))

@@ -13,6 +13,7 @@ export const bareFacts: ReadinessFacts = {
   public_url: 'http://localhost:8080',
   trial: false,
   built_in: null,
+  disk: null,
   unread: [],
   gateways: [{ name: 'console', kind: 'console' }],
   references: [],

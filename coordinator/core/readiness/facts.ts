@@ -6,6 +6,7 @@ import type { TripToReference } from '../promise/promise.ts'
 import type { MailboxUse } from '../quotas/monitor-quota.ts'
 import type { LoadedProbe } from '../quotas/probe-quota.ts'
 import type { GatewayName, StuckPages, TestOfWay } from '../sms/way.ts'
+import type { DiskUse } from './disk.ts'
 import type { Named, Some } from './item.ts'
 import type { OnCallGap } from './on-call.ts'
 
@@ -36,6 +37,8 @@ export type ReadinessFacts = {
   trial: boolean
   /** Null: this coordinator has no built-in probe. */
   built_in: BuiltInStatus | null
+  /** Null: the database is not the embedded one. */
+  disk: DiskUse | null
   unread: readonly { name: string; meant: string | null }[]
   gateways: readonly GatewayName[]
   references: readonly { address: string; domain: string }[]

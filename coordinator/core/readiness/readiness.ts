@@ -6,6 +6,7 @@
 
 import { builtInProbe } from './built-in-probe.ts'
 import { destinations } from './destinations.ts'
+import { diskSpace } from './disk.ts'
 import type { ReadinessFacts } from './facts.ts'
 import type { ReadinessItem, Status } from './item.ts'
 import { listedProbes } from './listed-probes.ts'
@@ -44,6 +45,7 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   clocks,
   providerLimits,
   smsPerDay,
+  diskSpace,
 ]
 
 export function judgeReadiness(facts: ReadinessFacts): Readiness {

@@ -21,6 +21,7 @@ import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Database } from '../../store/db/database.ts'
 import { listListedProbes } from '../../store/domains/listed-probes.ts'
+import { readDiskUse } from '../../store/embedded/disk-use.ts'
 import { listLoadedProbes } from '../../store/fleet/probes.ts'
 import {
   listOtherMethods,
@@ -119,6 +120,7 @@ async function readFacts({
     public_url: setup.publicUrl,
     trial: setup.trial,
     built_in: setup.builtIn?.status ?? null,
+    disk: setup.embedded === undefined ? null : await readDiskUse(sql, setup.embedded),
     unread: setup.unread,
     gateways: settings.gateways,
     references: settings.references.map(({ address }) => ({ address, domain: domainOf(address) })),

@@ -31,6 +31,8 @@ export type Setup = {
   /** Somebody is watching the terminal, so an SMS printed there has arrived. */
   trial: boolean
   unread: readonly UnreadSetting[]
+  /** Only with the embedded database. `retentionDays`: null where the operator has not said. */
+  embedded?: { dataDir: string; retentionDays: number | null }
 }
 
 const freshMs = 5_000

@@ -33,6 +33,7 @@ export const sharedFolder = '/var/lib/mailscout'
 
 /** sockaddr_un holds 108 bytes with the closing zero; on macOS 104. */
 const socketPathBytesMax = 103
+const pointerName = 'LOCATION'
 const socketName = '.s.PGSQL.5432'
 
 /** Throws CONFIG_INVALID if there is no usable place. The message says what to set. */
@@ -49,6 +50,12 @@ export async function choosePlace(options: {
   const runAs = await userFor(data)
   if (runAs === undefined) await refuseForeignData(data)
   return { folder, data, runAs, ...(await socketFolder(folder, runAs)) }
+}
+
+/** The folder that `choosePlace` has chosen, without changing anything. */
+export async function chosenFolder(dataDir: string): Promise<string> {
+  const home = join(resolve(dataDir), 'postgres')
+  return (await readFile(join(home, pointerName), 'utf8').catch(() => home)).trim()
 }
 
 const isRoot = () => process.getuid?.() === 0
@@ -88,7 +95,7 @@ async function folderForRoot(
   home: string,
   { logger, runtime }: { logger: Logger; runtime: Runtime },
 ): Promise<string> {
-  const pointer = join(home, 'LOCATION')
+  const pointer = join(home, pointerName)
   const elsewhere = await readFile(pointer, 'utf8').catch(() => undefined)
   if (elsewhere !== undefined) return existingElsewhere(elsewhere.trim(), pointer)
 
