@@ -62,13 +62,18 @@ export function pack(result: AdmittedResult, region: string): Packed | null {
   const values = valuesOf(result, stageTimes, own)
   if (Object.values(values).some(Number.isNaN)) return null
   const weekUntil = firstMondayMs + (Math.floor((idMs - firstMondayMs) / weekMs) + 1) * weekMs
-  return { result, shape: shapeOf({ ...result, region, detail: shared }, weekUntil, words), values }
+  return { result, shape: shapeOf(result, region, weekUntil, shared, words), values }
 }
 
-function splitDetail({ server_words, clock_error_ms: _, ...detail }: ResultDetail) {
+/** `clock_error_ms` has a column. */
+function splitDetail(detail: ResultDetail) {
   const shared: Record<string, unknown> = {}
   const own: Record<string, unknown> = {}
-  for (const [name, value] of Object.entries(detail)) (lasting.has(name) ? shared : own)[name] = value
+  for (const name of Object.keys(detail) as (keyof ResultDetail)[]) {
+    if (lasting.has(name)) shared[name] = detail[name]
+    else if (name !== 'server_words' && name !== 'clock_error_ms') own[name] = detail[name]
+  }
+  const { server_words } = detail
   if (server_words === undefined) return { words: null, shared, own }
   // Only the characters of ASCII are counted alike in every encoding that a database may have.
   const isAscii = Buffer.byteLength(server_words) === server_words.length
@@ -78,11 +83,13 @@ function splitDetail({ server_words, clock_error_ms: _, ...detail }: ResultDetai
 }
 
 function shapeOf(
-  result: AdmittedResult & { region: string },
+  result: AdmittedResult,
+  region: string,
   week_until: number,
+  detail: object,
   words: string | null,
 ): Shape {
-  const { customer_id, monitor_id, region, generation, cause, attempt, boot_id, detail } = result
+  const { customer_id, monitor_id, generation, cause, attempt, boot_id } = result
   const stage_names = result.stages.map(({ name }) => name)
   const fields = JSON.stringify({ region, generation, cause, attempt, boot_id, stage_names, detail })
   const hashed = `${customer_id} ${monitor_id} ${week_until} ${words === null} ${fields}`

@@ -1,7 +1,9 @@
 /** Writing results, each once: passes in the compact form where they fit it, and all others in full. */
 import { lateAfterMs } from '../../core/history.ts'
+import { arrayOf, linesOf } from '../db/arrays.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { type AdmittedResult, changeOfWords, type Packed, pack, type Shape } from './compact-form.ts'
+import { type AdmittedResult, changeOfWords, type Packed, pack } from './compact-form.ts'
+import { storeShapes } from './result-shapes.ts'
 
 type Probe = { id: string; region: string }
 type Added = { customer_id: string; monitor_id: string }
@@ -9,28 +11,17 @@ type Added = { customer_id: string; monitor_id: string }
 /** Inserts the results that are new, and returns their monitors. */
 export async function insertResults(sql: Sql, probe: Probe, results: AdmittedResult[]): Promise<Added[]> {
   if (results.length === 0) return []
+  const packed = results.flatMap((result) => pack(result, probe.region) ?? [])
   // No key spans both forms. So a batch that a probe sends again to another coordinator waits for the first.
-  await sql`select pg_advisory_xact_lock(hashtext('results of a probe'), hashtext(${probe.id}))`
-  const compact = await insertCompact(
-    sql,
-    probe,
-    results.flatMap((result) => pack(result, probe.region) ?? []),
-  )
+  // Naming `full_results` locks it before `compact_results`, the order in which a week is dropped.
+  const lock = sql`
+    select pg_advisory_xact_lock(hashtext('results'), hashtext(${probe.id})),
+      exists (select from full_results limit 0)`.execute()
+  const [, compact] = await Promise.all([lock, insertCompact(sql, probe, packed)])
   const isStored = new Set(compact)
   const rest = results.filter((result) => !isStored.has(result))
   return [...compact, ...(await insertFull(sql, probe, rest))]
 }
-
-/**
- * An array in PostgreSQL's own notation, which saves the driver from looking for characters to quote. Only
- * for ids, numbers and words that are validated and need no quotes.
- */
-const arrayOf = <T>(rows: T[], read: (row: T) => string | number | null): string =>
-  `{${rows.map((row) => read(row) ?? 'null').join(',')}}`
-
-/** A text array of JSON or hexadecimal texts, which have no line breaks. One of them may be empty. */
-const linesOf = <T>(sql: Sql, rows: T[], read: (row: T) => string): Part =>
-  sql`trim_array(string_to_array(${`${rows.map(read).join('\n')}\n`}, chr(10)), 1)`
 
 /** Marks the hours of the rows `added` that came too late for their roll-up, or that it would not find. */
 const markStale = (sql: Sql, monitorId: Part): Part => sql`
@@ -39,64 +30,22 @@ const markStale = (sql: Sql, monitorId: Part): Part => sql`
   where started_at < (select date_trunc('hour', now() - ${lateAfterMs} * interval '1 millisecond'))
     or is_stray(id, started_at)`
 
-/**
- * Stores the shapes that are new, and returns by digest the words of those that may be used. Nothing is
- * cached, so a rollback, a restore or a failover cannot leave a result without its shape.
- *
- * A shape is left out if its week has no table or could soon be dropped, or if another shape has its id.
- */
-async function storeShapes(sql: Sql, probe: Probe, all: Shape[]): Promise<Map<string, string | null>> {
-  const shapes = [...new Map(all.map((shape) => [shape.digest, shape])).values()]
-  const column = (name: Exclude<keyof Shape, 'fields' | 'words'>) => arrayOf(shapes, (shape) => shape[name])
-  const weeks = [...new Set(shapes.map(({ week_until }) => week_until))]
-  const rows = await sql<{ digest: string; words: string | null }[]>`
-    with told as (
-      select *, vantage_key(customer_id, monitor_id, ${probe.id}) as vantage
-      from unnest(${column('customer_id')}::uuid[], ${column('monitor_id')}::uuid[], ${column('id')}::int[],
-        ${column('digest')}::text[], ${column('week_until')}::float8[],
-        ${linesOf(sql, shapes, ({ fields }) => fields)},
-        ${linesOf(sql, shapes, ({ words }) => JSON.stringify(words))})
-        as t (customer_id, monitor_id, id, digest, week_ms, fields, words)
-      where week_ms = any(array(
-        select ms from unnest(${weeks}::float8[]) ms, to_timestamp(ms / 1000) until
-        where until between now() - interval '13 days' and now() + interval '15 days' and to_regclass(
-          'compact_results_until_' || to_char(until at time zone 'UTC', 'YYYYMMDD')) is not null))),
-    looked_up as (
-      select t.*, s.digest as stored_digest, s.words as stored_words
-      from told t left join lateral (
-        select digest, words from result_shapes s
-        where s.customer_id = t.customer_id and s.vantage = t.vantage and s.id = t.id offset 0) s on true),
-    added as (
-      insert into result_shapes (customer_id, vantage, id, digest, week_until, monitor_id, probe_id, region,
-        generation, cause, attempt, boot_id, stage_names, detail, words)
-      select customer_id, vantage, id, decode(digest, 'hex'), to_timestamp(week_ms / 1000), monitor_id,
-        ${probe.id}, f.*, words::jsonb #>> '{}'
-      from (select * from looked_up where stored_digest is null offset 0) missing,
-        jsonb_to_record(fields::jsonb) as f (region text, generation int, cause text, attempt int,
-          boot_id text, stage_names text[], detail jsonb)
-      on conflict do nothing
-      returning digest, words)
-    select digest, stored_words as words from looked_up where stored_digest = decode(digest, 'hex')
-    union all select encode(digest, 'hex'), words from added`
-  return new Map(rows.map(({ digest, words }) => [digest, words]))
-}
-
 /** Returns those that were stored. */
 async function insertCompact(sql: Sql, probe: Probe, all: Packed[]): Promise<AdmittedResult[]> {
   if (all.length === 0) return []
-  const wordsOf = await storeShapes(
+  const stored = await storeShapes(
     sql,
-    probe,
+    probe.id,
     all.map(({ shape }) => shape),
   )
   // Another customer's result with the same id is left to the full form, whose key has the customer.
   const byId = Map.groupBy(all, ({ result }) => result.id)
-  const rows = [...byId.values()].flatMap(([row]) => (row && wordsOf.has(row.shape.digest) ? row : []))
+  const rows = [...byId.values()].flatMap(([row]) => (row && stored.has(row.shape.digest) ? row : []))
   if (rows.length === 0) return []
-  const told = (name: 'id' | 'customer_id' | 'monitor_id' | 'started_at' | 'clock_offset_ms') =>
+  const told = (name: 'id' | 'customer_id' | 'started_at' | 'clock_offset_ms') =>
     arrayOf(rows, ({ result }) => result[name])
   const value = (name: keyof Packed['values']) => arrayOf(rows, ({ values }) => values[name])
-  const change = ({ shape }: Packed) => changeOfWords(wordsOf.get(shape.digest) ?? null, shape.words)
+  const change = ({ shape }: Packed) => changeOfWords(stored.get(shape.digest)?.words ?? null, shape.words)
   const monitorId = sql`(
     select monitor_id from result_shapes s
     where s.customer_id = added.customer_id and s.vantage = added.vantage and s.id = added.shape)`
@@ -105,12 +54,12 @@ async function insertCompact(sql: Sql, probe: Probe, all: Packed[]): Promise<Adm
       insert into compact_results (id, customer_id, vantage, started_at, started_uptime_us, clock_offset_ms,
         clock_error_ms, shape, rtt_us, uptime_us, sent_ms, stamp_ms, finished_ms, ingested_ms, slot_ms,
         returned_ms, stage_times, words_change, own_detail)
-      select id, customer_id, vantage_key(customer_id, monitor_id, ${probe.id}),
-        to_timestamp(started_ms / 1000), started_uptime_us, clock_offset_ms, clock_error_ms, shape, rtt_us,
-        uptime_us, sent_ms, stamp_ms, finished_ms,
+      select id, customer_id, vantage, to_timestamp(started_ms / 1000), started_uptime_us, clock_offset_ms,
+        clock_error_ms, shape, rtt_us, uptime_us, sent_ms, stamp_ms, finished_ms,
         (select floor(extract(epoch from now()) * 1000)::float8) - started_ms, slot_ms, returned_ms,
         decode(stage_times, 'hex'), decode(words_change, 'hex'), own_detail
-      from unnest(${told('id')}::uuid[], ${told('customer_id')}::uuid[], ${told('monitor_id')}::uuid[],
+      from unnest(${told('id')}::uuid[], ${told('customer_id')}::uuid[],
+        ${arrayOf(rows, ({ shape }) => stored.get(shape.digest)?.vantage ?? null)}::int8[],
         ${told('started_at')}::float8[], ${value('started_uptime_us')}::int8[],
         ${told('clock_offset_ms')}::float8[], ${value('clock_error_ms')}::float8[],
         ${arrayOf(rows, ({ shape }) => shape.id)}::int[], ${value('rtt_us')}::int[],
@@ -118,7 +67,7 @@ async function insertCompact(sql: Sql, probe: Probe, all: Packed[]): Promise<Adm
         ${value('finished_ms')}::int[], ${value('slot_ms')}::int2[], ${value('returned_ms')}::int2[],
         ${linesOf(sql, rows, ({ values }) => values.stage_times)}, ${linesOf(sql, rows, change)},
         ${linesOf(sql, rows, ({ values }) => values.own_detail)})
-        as t (id, customer_id, monitor_id, started_ms, started_uptime_us, clock_offset_ms, clock_error_ms,
+        as t (id, customer_id, vantage, started_ms, started_uptime_us, clock_offset_ms, clock_error_ms,
           shape, rtt_us, uptime_us, sent_ms, stamp_ms, finished_ms, slot_ms, returned_ms, stage_times,
           words_change, own_detail)
       where not exists (
@@ -150,7 +99,7 @@ async function insertFull(sql: Sql, probe: Probe, results: AdmittedResult[]): Pr
         ${column('started_at')}::float8[], ${column('sent_at')}::float8[], ${column('returned_at')}::float8[],
         ${column('finished_at')}::float8[], ${column('outcome')}::text[], ${column('rtt_ms')}::float8[],
         ${linesOf(sql, results, ({ stages }) => JSON.stringify(stages))}, ${column('stamp_at')}::float8[],
-        ${column('clock_offset_ms')}::float8[], ${column('boot_id')}::text[],
+        ${column('clock_offset_ms')}::float8[], ${linesOf(sql, results, ({ boot_id }) => boot_id)},
         ${column('started_uptime_ms')}::float8[], ${column('finished_uptime_ms')}::float8[],
         ${linesOf(sql, results, ({ detail }) => JSON.stringify(detail))})
         as t (customer_id, id, monitor_id, generation, cause, job_id, attempt, first_test_id, slot_at,

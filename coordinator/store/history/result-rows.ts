@@ -16,33 +16,39 @@ export const vantageOf = (sql: Sql, monitor: string, probe: string): Vantage => 
   probe_id: sql`${sql(probe)}.id`,
 })
 
-/** `ending`: an order and a limit, which each form follows by its own index before they are merged. */
-export function resultsOf(sql: Sql, vantage: Vantage, where: Part, ending: Part = sql`offset 0`): Part {
+/** The first `count` rows in that order. */
+type First = { order: Part; count: number }
+
+const ending = (sql: Sql, first: First | undefined, count?: Part): Part =>
+  first === undefined ? sql`offset 0` : sql`order by ${first.order} limit ${count ?? first.count}`
+
+export function resultsOf(sql: Sql, vantage: Vantage, where: Part, first?: First): Part {
   const { customer_id, monitor_id, probe_id } = vantage
-  // The key is a subquery so that the planner cannot look up how common it is (see `add_result_week`).
+  // Subqueries hide these from the planner. It then expects one row in each week (see `add_result_week`) and
+  // a limit below that, and so follows the index instead of reading and sorting all rows of the vantage.
+  const key = sql`(select vantage_key(${customer_id}, ${monitor_id}, ${probe_id}))`
+  const count = first && sql`(select ${first.count}::int)`
   return sql`(
     (select *, null::int8 as vantage from full_results r
       where r.customer_id = ${customer_id} and r.monitor_id = ${monitor_id} and r.probe_id = ${probe_id}
-        and ${where} ${ending})
+        and ${where} ${ending(sql, first)})
     union all
-    (select * from unpacked_results r
-      where r.vantage = (select vantage_key(${customer_id}, ${monitor_id}, ${probe_id}))
-        and ${where} ${ending})
-    ${ending})`
+    (select * from unpacked_results r where r.vantage = ${key} and ${where} ${ending(sql, first, count)})
+    ${ending(sql, first)})`
 }
 
 export const newestResults = (sql: Sql, vantage: Vantage, count: number, where: Part = sql`true`): Part =>
-  resultsOf(sql, vantage, where, sql`order by started_at desc limit ${count}`)
+  resultsOf(sql, vantage, where, { order: sql`started_at desc`, count })
 
-/** From all probes. `ending` applies to each of them. */
+/** From all probes. `first` applies to each of them. */
 export const resultsOfMonitor = (
   sql: Sql,
   monitor: Omit<Vantage, 'probe_id'>,
   where: Part,
-  ending?: Part,
+  first?: First,
 ): Part => sql`(
   select its.* from probes tester
-  cross join lateral ${resultsOf(sql, { ...monitor, probe_id: sql`tester.id` }, where, ending)} its)`
+  cross join lateral ${resultsOf(sql, { ...monitor, probe_id: sql`tester.id` }, where, first)} its)`
 
 /** The newest from all probes together. The id tells results apart that started at the same instant. */
 export function latestOfMonitor(
@@ -51,9 +57,9 @@ export function latestOfMonitor(
   count: number,
   where: Part,
 ): Part {
-  const ending = sql`order by started_at desc, id desc limit ${count}`
-  const ofEachProbe = resultsOfMonitor(sql, { customer_id, monitor_id: id }, where, ending)
-  return sql`(select * from ${ofEachProbe} r ${ending})`
+  const first = { order: sql`started_at desc, id desc`, count }
+  const ofEachProbe = resultsOfMonitor(sql, { customer_id, monitor_id: id }, where, first)
+  return sql`(select * from ${ofEachProbe} r ${ending(sql, first)})`
 }
 
 /** `ids` narrows down the full form, whose key it can use. It may let more rows pass than `where`. */

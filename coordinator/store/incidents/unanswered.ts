@@ -37,7 +37,7 @@ export function isUnanswered(sql: Sql, named: readonly string[]): Part {
       where ${isAbove} and greatest(q.enrolled_at, q.return_address_since) <= m.created_at
         and coalesce(q.retired_at > m.created_at, true)))`
   const lost = sql`${isCurrent(sql, 'p')} and r.outcome = 'timeout'`
-  const oldest = resultsOf(sql, vantageOf(sql, 'm', 'p'), lost, sql`order by started_at limit 1`)
+  const oldest = resultsOf(sql, vantageOf(sql, 'm', 'p'), lost, { order: sql`started_at`, count: 1 })
   const firstLost = sql`(select started_at from ${oldest} r)`
   return sql`case
     when m.kind <> 'roundtrip' then false

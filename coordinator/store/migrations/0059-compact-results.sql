@@ -19,9 +19,10 @@ $$;
 create table result_shapes (
   customer_id uuid not null,
   vantage int8 not null,
-  -- The start of `digest`, which is a hash of the week and of everything below it except `words`.
+  -- The start of `digest`.
   id int not null,
-  digest bytea not null,
+  -- A hash of the week and of all that follows, except `words`.
+  digest text not null,
   week_until timestamptz not null,
   monitor_id uuid not null,
   probe_id uuid not null,

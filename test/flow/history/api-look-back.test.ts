@@ -32,7 +32,8 @@ test('the history is the same from results, from roll-ups, and from both', async
       })
   await unpackResults(api.admin)
   await api.admin`
-    update full_results set id = overlay(id::text placing left(first_id_at(started_at)::text, 13) from 1)::uuid`
+    update full_results
+    set id = overlay(id::text placing left(first_id_at(started_at)::text, 13) from 1)::uuid`
   const path = `monitors/${id}/history?from=${isoTime(fromMs - 2 * dayMs)}&to=${isoTime(fromMs + 3 * dayMs)}`
   const both = async () => [await get(path), await get(`${path}&daily=true`)]
   const [hourly, daily] = await both()
