@@ -4,9 +4,6 @@
  * batch size and concurrency. Each lane is a separate probe, because the frames of one probe are handled one
  * after the other.
  */
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { silentLogger } from '../../common/log.ts'
 import { publicKeyFromX } from '../../common/mail/jws.ts'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
@@ -16,11 +13,11 @@ import type { TestResult } from '../../common/wire/results.ts'
 import { open, seal } from '../../common/wire/seal.ts'
 import { initialMonitorState } from '../../coordinator/core/judgement/judgement.ts'
 import { ingestBatch } from '../../coordinator/flow/fleet/ingest.ts'
-import { connect, type DatabaseAddress } from '../../coordinator/store/db/connection.ts'
-import { type Database, openDatabase } from '../../coordinator/store/db/database.ts'
-import { startEmbeddedPostgres } from '../../coordinator/store/embedded/embedded.ts'
+import type { Sql } from '../../coordinator/store/db/connection.ts'
+import type { Database } from '../../coordinator/store/db/database.ts'
 import { passedTest } from './passed-test.ts'
 import { median, type Row } from './report.ts'
+import { withScratchDatabase } from './scratch-database.ts'
 
 const batchSize = 200
 const batchesPerLane = 20
@@ -31,50 +28,38 @@ const monitors = 10_000
 const installation = 'mailscout:bench'
 const audience = { issuer: 'probe', audience: installation }
 
-export async function benchIngest(): Promise<Row> {
-  const folder = mkdtempSync(join(tmpdir(), 'mailscout-bench-'))
-  // Otherwise the database of root would go elsewhere, and be left there.
-  chmodSync(folder, 0o755)
-  const embedded =
-    process.env.DATABASE_URL === undefined
-      ? await startEmbeddedPostgres({ dataDir: folder, logger: silentLogger, runtime: systemRuntime })
-      : null
-  const address = process.env.DATABASE_URL ?? embedded?.connection ?? ''
-  const database = await openDatabase({ address, logger: silentLogger, runtime: systemRuntime })
-  try {
-    const world = await seed(database)
-    await analyze(address)
-    const ours: number[] = []
-    const floor: number[] = []
-    // In turn, so that a drift of the machine affects both alike. The first round is a warm-up.
-    for (let run = 0; run <= runs; run++) {
-      const frames = await Promise.all(
-        world.probes.map((probe) => Promise.all(eachBatch(() => sealedFrame(world, probe)))),
-      )
-      const oursPerSecond = await perSecond(world, frames, (probe, frame) => receive(database, probe, frame))
-      const rows = world.probes.map(() => eachBatch(() => makeResults(world)))
-      const floorPerSecond = await perSecond(world, rows, (probe, results) =>
-        bareInsert(database, world, probe, results),
-      )
-      if (run === 0) continue
-      ours.push(oursPerSecond)
-      floor.push(floorPerSecond)
-    }
-    const ratio = median(ours.map((value, index) => value / (floor[index] ?? Number.NaN)))
-    return {
-      row: 'ingest',
-      ours: median(ours),
-      floor: median(floor),
-      ratio,
-      goal: 'at least 0.70 of it, and 2,500/s',
-      met: ratio >= 0.7 && median(ours) >= 2500,
-      unit: 'results/s',
-      runs,
-    }
-  } finally {
-    await database.close()
-    await embedded?.stop()
-    rmSync(folder, { recursive: true, force: true })
+export const benchIngest = (): Promise<Row> => withScratchDatabase(process.env.DATABASE_URL, measure)
+
+async function measure(database: Database, admin: Sql): Promise<Row> {
+  const world = await seed(database)
+  // As autovacuum would do within minutes.
+  await admin`analyze`
+  const ours: number[] = []
+  const floor: number[] = []
+  // In turn, so that a drift of the machine affects both alike. The first round is a warm-up.
+  for (let run = 0; run <= runs; run++) {
+    const frames = await Promise.all(
+      world.probes.map((probe) => Promise.all(eachBatch(() => sealedFrame(world, probe)))),
+    )
+    const oursPerSecond = await perSecond(world, frames, (probe, frame) => receive(database, probe, frame))
+    const rows = world.probes.map(() => eachBatch(() => makeResults(world)))
+    const floorPerSecond = await perSecond(world, rows, (probe, results) =>
+      bareInsert(database, world, probe, results),
+    )
+    if (run === 0) continue
+    ours.push(oursPerSecond)
+    floor.push(floorPerSecond)
+  }
+  const ratio = median(ours.map((value, index) => value / (floor[index] ?? Number.NaN)))
+  return {
+    row: 'ingest',
+    ours: median(ours),
+    floor: median(floor),
+    ratio,
+    goal: 'at least 0.70 of it, and 2,500/s',
+    met: ratio >= 0.7 && median(ours) >= 2500,
+    unit: 'results/s',
+    runs,
   }
 }
 
@@ -195,11 +180,4 @@ async function seed(database: Database): Promise<World> {
     from unnest(${monitorIds}::uuid[]) as made (monitor_id),
       unnest(${probes.map((probe) => probe.id)}::uuid[]) as held (probe_id)`
   return { customerId, probes, monitorIds, epochMs, next: 0 }
-}
-
-/** As autovacuum would do within minutes. Only the owner of the tables may do it. */
-async function analyze(address: DatabaseAddress): Promise<void> {
-  const sql = connect(address, { name: 'bench', connectionsMax: 1, statementMsMax: 0, lockMsMax: 0 })
-  await sql`analyze`
-  await sql.end()
 }

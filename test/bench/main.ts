@@ -3,6 +3,7 @@
  */
 
 import { benchApply } from './apply.ts'
+import { benchBytesPerResult } from './bytes-per-result.ts'
 import { benchConnectionMemory } from './connection-memory.ts'
 import { benchDashboardQueries } from './dashboard-queries.ts'
 import { benchDecisionToGateway } from './decision-to-gateway.ts'
@@ -30,6 +31,7 @@ const benches: Record<string, Bench> = {
   'probe-connection-memory': benchConnectionMemory,
   'serve-memory': benchServeMemory,
   ingest: benchIngest,
+  'bytes-per-result': benchBytesPerResult,
   'dashboard-queries': benchDashboardQueries,
   'decision-to-gateway': benchDecisionToGateway,
   'status-page': benchStatusPage,

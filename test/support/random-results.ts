@@ -33,8 +33,9 @@ export function randomResult(random: Random, monitor_id: string, nowMs: number):
   const near = (ms: number) =>
     rarely(() => random.pick([0, timeMsMax, ...oddDistances.map((by) => ms + by)]), ms + whole(-9, 9000))
   const started_at = nowMs - whole(0, 60_000)
-  const finished_at = near(started_at)
-  const uptimeUs = Math.round(random.spread(1, 9e14))
+  const tookUs = rarely(() => random.pick([-1500, 499, 500, 2 ** 31 - 1, 2 ** 31]), whole(0, 1e8))
+  const finished_at = rarely(() => near(started_at), started_at + Math.round(tookUs / 1000))
+  const uptimeUs = Math.round(random.spread(1500, 9e14))
   return {
     id: id(),
     monitor_id,
@@ -59,7 +60,7 @@ export function randomResult(random: Random, monitor_id: string, nowMs: number):
     clock_offset_ms: orNull(rarely(() => random.pick([-1e12, ...oddNumbers]), random.between(-50, 50))),
     boot_id: rarely(() => random.pick(['null', 'NULL', 'a.b:c-d']), 'boot'),
     started_uptime_ms: rarely(duration, uptimeUs / 1000),
-    finished_uptime_ms: rarely(() => random.pick([1e12, ...oddNumbers]), (uptimeUs + whole(0, 1e8)) / 1000),
+    finished_uptime_ms: rarely(() => random.pick([1e12, ...oddNumbers]), (uptimeUs + tookUs) / 1000),
     detail: randomDetail(random),
   }
 }

@@ -104,15 +104,17 @@ function valuesOf(result: TestResult, stageTimes: number[], own: object) {
     at === null ? null : signed(at - fromMs, bits)
   const { started_at, finished_at, rtt_ms } = result
   const started_uptime_us = microseconds(result.started_uptime_ms)
+  const uptimeUs = microseconds(result.finished_uptime_ms) - started_uptime_us
+  // A probe computes `finished_at` from its uptime, so it needs no column.
+  const endsAlike = uptimeUs >= 0 && finished_at === started_at + Math.round(uptimeUs / 1000)
   const ownJson = JSON.stringify(own)
   return {
     started_uptime_us,
     clock_error_ms: result.detail.clock_error_ms ?? null,
     rtt_us: rtt_ms === null ? null : signed(microseconds(rtt_ms), 32),
-    uptime_us: signed(microseconds(result.finished_uptime_ms) - started_uptime_us, 32),
-    sent_ms: since(result.sent_at, started_at, 32),
+    uptime_us: endsAlike ? signed(uptimeUs, 32) : Number.NaN,
+    sent_ms: since(result.sent_at, started_at, 16),
     stamp_ms: since(result.stamp_at, started_at, 32),
-    finished_ms: since(finished_at, started_at, 32),
     slot_ms: since(result.slot_at, started_at, 16),
     returned_ms: since(result.returned_at, finished_at, 16),
     stage_times: leb128(stageTimes),

@@ -52,10 +52,10 @@ async function insertCompact(sql: Sql, probe: Probe, all: Packed[]): Promise<Adm
   const added = await sql<{ id: string }[]>`
     with added as (
       insert into compact_results (id, customer_id, vantage, started_at, started_uptime_us, clock_offset_ms,
-        clock_error_ms, shape, rtt_us, uptime_us, sent_ms, stamp_ms, finished_ms, ingested_ms, slot_ms,
+        clock_error_ms, shape, rtt_us, uptime_us, sent_ms, stamp_ms, ingested_ms, slot_ms,
         returned_ms, stage_times, words_change, own_detail)
       select id, customer_id, vantage, to_timestamp(started_ms / 1000), started_uptime_us, clock_offset_ms,
-        clock_error_ms, shape, rtt_us, uptime_us, sent_ms, stamp_ms, finished_ms,
+        clock_error_ms, shape, rtt_us, uptime_us, sent_ms, stamp_ms,
         (select floor(extract(epoch from now()) * 1000)::float8) - started_ms, slot_ms, returned_ms,
         decode(stage_times, 'hex'), decode(words_change, 'hex'), own_detail
       from unnest(${told('id')}::uuid[], ${told('customer_id')}::uuid[],
@@ -63,12 +63,12 @@ async function insertCompact(sql: Sql, probe: Probe, all: Packed[]): Promise<Adm
         ${told('started_at')}::float8[], ${value('started_uptime_us')}::int8[],
         ${told('clock_offset_ms')}::float8[], ${value('clock_error_ms')}::float8[],
         ${arrayOf(rows, ({ shape }) => shape.id)}::int[], ${value('rtt_us')}::int[],
-        ${value('uptime_us')}::int[], ${value('sent_ms')}::int[], ${value('stamp_ms')}::int[],
-        ${value('finished_ms')}::int[], ${value('slot_ms')}::int2[], ${value('returned_ms')}::int2[],
+        ${value('uptime_us')}::int[], ${value('sent_ms')}::int2[], ${value('stamp_ms')}::int[],
+        ${value('slot_ms')}::int2[], ${value('returned_ms')}::int2[],
         ${linesOf(sql, rows, ({ values }) => values.stage_times)}, ${linesOf(sql, rows, change)},
         ${linesOf(sql, rows, ({ values }) => values.own_detail)})
         as t (id, customer_id, vantage, started_ms, started_uptime_us, clock_offset_ms, clock_error_ms,
-          shape, rtt_us, uptime_us, sent_ms, stamp_ms, finished_ms, slot_ms, returned_ms, stage_times,
+          shape, rtt_us, uptime_us, sent_ms, stamp_ms, slot_ms, returned_ms, stage_times,
           words_change, own_detail)
       where not exists (
         select from full_results f where f.customer_id = t.customer_id and f.id = t.id offset 0)

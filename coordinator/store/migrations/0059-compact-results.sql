@@ -49,13 +49,12 @@ create table compact_results (
   clock_error_ms float8,
   shape int not null,
   rtt_us int,
-  -- Since the start.
+  -- Since the start. Rounded to milliseconds, the first is also the time of the finish.
   uptime_us int not null,
-  sent_ms int,
   stamp_ms int,
-  finished_ms int not null,
   ingested_ms int not null,
   slot_ms int2,
+  sent_ms int2,
   -- Since the finish.
   returned_ms int2,
   -- The microseconds of each stage, as unsigned LEB128.
@@ -111,8 +110,9 @@ create view unpacked_results with (security_invoker) as
     c.started_at + c.slot_ms * interval '1 millisecond' as slot_at,
     c.started_at,
     c.started_at + c.sent_ms * interval '1 millisecond' as sent_at,
-    c.started_at + (c.finished_ms::int8 + c.returned_ms) * interval '1 millisecond' as returned_at,
-    c.started_at + c.finished_ms * interval '1 millisecond' as finished_at,
+    c.started_at + ((c.uptime_us + 500::int8) / 1000 + c.returned_ms) * interval '1 millisecond'
+      as returned_at,
+    c.started_at + (c.uptime_us + 500::int8) / 1000 * interval '1 millisecond' as finished_at,
     'ok'::text as outcome,
     c.rtt_us / 1000::float8 as rtt_ms,
     unpack_stages(s.stage_names, c.stage_times) as stages,
