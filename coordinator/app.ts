@@ -286,7 +286,7 @@ async function serve(
   const replica = config.databaseReadUrl === null ? undefined : openReplica(config.databaseReadUrl, context)
   if (replica) stops.push(replica.close)
   // Field by field: the other settings hold secrets, and API answers are made of this.
-  const { returnDomains, dnsServers, trial, unread } = config
+  const { returnDomains, dnsServers, trial, unread, dataDir, retentionDays } = config
   const setup: Setup = {
     get publicUrl() {
       return publicUrl()
@@ -298,6 +298,7 @@ async function serve(
     ...(builtIn && { builtIn }),
     ...(replica && { replica: { problem: replica.problem } }),
     ...(backups && { backups: backups.status }),
+    ...(config.databaseUrl === null && { embedded: { dataDir, retentionDays } }),
   }
   const readiness = { ...context, setup, secretKeys, rootKey: keys.rootX }
   const metrics = createMetrics(context.database, () => readReadiness(readiness))

@@ -15,6 +15,7 @@ export const bareFacts: ReadinessFacts = {
   built_in: null,
   replica: null,
   backups: null,
+  disk: null,
   unread: [],
   gateways: [{ name: 'console', kind: 'console' }],
   references: [],

@@ -7,6 +7,7 @@ import type { TripToReference } from '../promise/promise.ts'
 import type { MailboxUse } from '../quotas/monitor-quota.ts'
 import type { LoadedProbe } from '../quotas/probe-quota.ts'
 import type { GatewayName, StuckPages, TestOfWay } from '../sms/way.ts'
+import type { DiskUse } from './disk.ts'
 import type { Named, Some } from './item.ts'
 import type { OnCallGap } from './on-call.ts'
 
@@ -39,6 +40,8 @@ export type ReadinessFacts = {
   built_in: BuiltInStatus | null
   replica: { problem: string | null } | null
   backups: DailyBackups | null
+  /** Null: the database is not the embedded one. */
+  disk: DiskUse | null
   unread: readonly { name: string; meant: string | null }[]
   gateways: readonly GatewayName[]
   references: readonly { address: string; domain: string }[]

@@ -7,6 +7,7 @@
 import { dailyBackups } from './backups.ts'
 import { builtInProbe } from './built-in-probe.ts'
 import { destinations } from './destinations.ts'
+import { diskSpace } from './disk.ts'
 import type { ReadinessFacts } from './facts.ts'
 import type { ReadinessItem, Status } from './item.ts'
 import { listedProbes } from './listed-probes.ts'
@@ -48,6 +49,7 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   clocks,
   providerLimits,
   smsPerDay,
+  diskSpace,
 ]
 
 export function judgeReadiness(facts: ReadinessFacts): Readiness {

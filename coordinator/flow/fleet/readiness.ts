@@ -21,6 +21,7 @@ import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Database } from '../../store/db/database.ts'
 import { listListedProbes } from '../../store/domains/listed-probes.ts'
+import { readDiskUse } from '../../store/embedded/disk-use.ts'
 import { listLoadedProbes } from '../../store/fleet/probes.ts'
 import {
   listOtherMethods,
@@ -121,6 +122,7 @@ async function readFacts({
     built_in: setup.builtIn?.status ?? null,
     replica: setup.replica ? { problem: setup.replica.problem() } : null,
     backups: setup.backups ?? null,
+    disk: setup.embedded === undefined ? null : await readDiskUse(sql, setup.embedded),
     unread: setup.unread,
     gateways: settings.gateways,
     references: settings.references.map(({ address }) => ({ address, domain: domainOf(address) })),
