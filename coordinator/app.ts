@@ -7,12 +7,11 @@
 
 import { hostname } from 'node:os'
 import { join } from 'node:path'
-import { errorMessage, isMailscoutError, MailscoutError } from '../common/errors.ts'
+import { errorMessage, isMailscoutError } from '../common/errors.ts'
 import type { Logger } from '../common/log.ts'
 import { type Runtime, sleep, uuidv7 } from '../common/runtime.ts'
 import { ensureOperatorKey } from './api/access/auth.ts'
 import { ensureServiceLevels } from './api/access/presets.ts'
-import { buildServer } from './api/server.ts'
 import type { DailyBackup } from './backup/daily.ts'
 import type { ProbeHost } from './built-in/host.ts'
 import { BuiltInProbe } from './built-in/supervisor.ts'
@@ -21,31 +20,26 @@ import { createGateways, defaultGateways } from './channels/sms/gateways/config.
 import type { CoordinatorConfig } from './config.ts'
 import { type Problem, stalledWorker } from './core/self-monitoring.ts'
 import type { DatabaseContext } from './flow/context.ts'
-import { readReadiness, tellReadiness } from './flow/fleet/readiness.ts'
-import type { Setup } from './flow/monitors/backing.ts'
 import { tellUnreadableSecrets } from './flow/monitors/secrets.ts'
-import { startHub } from './hub/server.ts'
-import { type CoordinatorKeys, loadCoordinatorKeys } from './keys.ts'
+import { loadCoordinatorKeys } from './keys.ts'
 import type { ManageContext } from './manage/actor.ts'
 import { setUpFirstStart } from './manage/first-start.ts'
 import { startImportWorker } from './manage/imports/worker.ts'
 import { createSignInLink } from './manage/sign-in-links.ts'
-import { createMetrics } from './metrics.ts'
 import type { Stop } from './repeat.ts'
 import { startReportWorker } from './reports/worker.ts'
-import { type ReadSecretKeys, secretKeysFrom } from './secret-keys.ts'
+import { secretKeysFrom } from './secret-keys.ts'
 import { GatewayReach } from './self-monitoring/gateway-reach.ts'
 import { startWatchdog } from './self-monitoring/watchdog.ts'
+import { serve } from './serving.ts'
 import { followSettings } from './settings/follow.ts'
 import { InstallationSettings } from './settings/installation-settings.ts'
 import { hasOperatorSignedIn } from './store/access/sign-in-links.ts'
 import type { DatabaseAddress } from './store/db/connection.ts'
 import { type Database, openDatabase } from './store/db/database.ts'
 import { isDatabaseAway, problemOf } from './store/db/faults.ts'
-import { openReplica } from './store/db/replica.ts'
 import { startEmbeddedPostgres } from './store/embedded/embedded.ts'
 import { flowStore } from './store/flow-store.ts'
-import { version } from './version.ts'
 import { startHeartbeat, startWorkers } from './workers.ts'
 
 export type RunningCoordinator = {
@@ -265,70 +259,4 @@ async function setUpOneHost(context: ManageContext, { oneHost }: CoordinatorOpti
     const isWanted = oneHost.isWatched || !(await hasOperatorSignedIn(sql))
     return isWanted ? await createSignInLink(sql, context.runtime) : null
   })
-}
-
-type Serving = {
-  config: CoordinatorConfig
-  keys: CoordinatorKeys
-  secretKeys: ReadSecretKeys
-  settings: InstallationSettings
-  publicUrl: () => string
-  builtIn: BuiltInProbe | undefined
-  backups: DailyBackup | undefined
-}
-
-/** Opens the port that the API, the dashboard and the probe link share. */
-async function serve(
-  context: DatabaseContext,
-  { config, keys, secretKeys, settings, publicUrl, builtIn, backups }: Serving,
-  stops: Stop[],
-): Promise<void> {
-  const replica = config.databaseReadUrl === null ? undefined : openReplica(config.databaseReadUrl, context)
-  if (replica) stops.push(replica.close)
-  // Field by field: the other settings hold secrets, and API answers are made of this.
-  const { returnDomains, dnsServers, trial, unread, dataDir, retentionDays } = config
-  const setup: Setup = {
-    get publicUrl() {
-      return publicUrl()
-    },
-    returnDomains,
-    dnsServers,
-    trial,
-    unread,
-    ...(builtIn && { builtIn }),
-    ...(replica && { replica: { problem: replica.problem } }),
-    ...(backups && { backups: backups.status }),
-    ...(config.databaseUrl === null && { embedded: { dataDir, retentionDays } }),
-  }
-  const readiness = { ...context, setup, secretKeys, rootKey: keys.rootX }
-  const metrics = createMetrics(context.database, () => readReadiness(readiness))
-  const built = join(import.meta.dirname, '../dist')
-  const server = await buildServer({
-    ...context,
-    version,
-    keys,
-    secretKeys,
-    registry: metrics.registry,
-    setup,
-    settings,
-    singleSignOn: config.singleSignOn,
-    replica,
-    webRoot: join(built, 'web'),
-    responderPath: join(built, 'mailscout-responder.cjs'),
-  })
-  stops.push(() => server.close())
-  const hub = await startHub({ ...context, keys, secretKeys }, server.server, server.isForStatusHost)
-  stops.push(() => hub.close())
-  metrics.watch(hub)
-  await server.listen({ port: config.port, host: config.host }).catch((error: unknown) => {
-    throw new MailscoutError('CONFLICT', `PORT ${config.port} cannot be used: ${errorMessage(error)}`)
-  })
-  context.logger.info(
-    { port: config.port, url: publicUrl(), version, root_key: keys.rootX },
-    'coordinator ready',
-  )
-  // `mailscout serve` leads to the dashboard, which has the list.
-  if (builtIn) return
-  const stopTelling = tellReadiness(readiness)
-  stops.push(async () => stopTelling())
 }
