@@ -3,7 +3,6 @@
  * with what to search for in the logs.
  */
 
-import { dueMs } from './held.ts'
 import {
   type History,
   type Interval,
@@ -150,6 +149,28 @@ export function handovers(history: History): Handover[] {
     if (atMs === null && page.state === 'cancelled') return []
     return [{ page, atMs, servedMs: longestServed(service, dueMs(page, history), atMs ?? history.endedMs) }]
   })
+}
+
+/**
+ * An all-clear waits this long if the alarm was still on its way to the same phone: otherwise it could
+ * overtake the alarm.
+ */
+const behindMsMax = 45_000
+/** A coordinator gives up on a gateway sooner than this, and a killed one is replaced sooner. */
+const onItsWayMsMax = 20_000
+
+function dueMs({ kind, incidentId, to, writtenMs }: SeenPage, { pages, sms }: History): number {
+  if (kind !== 'resolved' && kind !== 'unconfirmed_resolved') return writtenMs
+  const isOnItsWay = (trouble: SeenPage): boolean => {
+    const requests = sms.filter(({ pageId }) => pageId === trouble.id)
+    return requests.length === 0 || requests.some(({ atMs }) => atMs > writtenMs - onItsWayMsMax)
+  }
+  const troubles = pages.filter(
+    (page) => page.incidentId === incidentId && page.to === to && page.kind !== kind,
+  )
+  return troubles.some((page) => page.writtenMs <= writtenMs && isOnItsWay(page))
+    ? writtenMs + behindMsMax
+    : writtenMs
 }
 
 const firstRequests = (sms: readonly Sms[]): Map<string, Sms> => {

@@ -23,7 +23,7 @@ export const maySummarize = (page: { kind: PageKind; channel: ChannelKind; recip
 export type Neighbours = {
   /** When the ones that are held are due. */
   held_until_ms: number | null
-  /** The latest that has gone out, or is about to. */
+  /** The latest that has gone out, or is about to, of an incident that is still open. */
   last: { at_ms: number; was_summary: boolean } | null
   /** It was alerted to another incident there, which is still open. */
   others_open: boolean

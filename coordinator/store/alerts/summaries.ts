@@ -46,6 +46,7 @@ export async function placeOf(sql: Sql, page: NewPage): Promise<Place> {
           'at_ms', (extract(epoch from coalesce(accepted_at, now())) * 1000)::bigint, 'was_summary', is_held)
         ${theirs} and ${recent} and not (${isWaiting}) and p.merged_into is null
           and p.state not in ('cancelled', 'failed')
+          and exists (select from incidents o where o.id = ${incidentOf(sql, 'p')} and o.resolved_at is null)
         order by p.accepted_at desc nulls first limit 1) as last,
       ${kind === 'resolved'}::boolean and exists (select ${theirs} and ${awaitsRecovery(sql)}) as others_open
     from incidents i where id = ${incidentId} and server is not null`

@@ -102,6 +102,16 @@ test('the team is no customer, is listed only when asked for, and keeps what is 
   for (const path of deletions) expect((await api.operator('DELETE', `/v1/${path}`)).status, path).toBe(409)
 })
 
+test('an alert does not wait behind one whose incident is over', async () => {
+  const [a, b] = [await team.watch('a'), await team.watch('b')]
+  await fail(a)
+  await team.sentAfter(0)
+  await a.recover()
+  expect(lines(await team.sentAfter(0))).toEqual([expect.stringContaining('UP a')])
+  await fail(b)
+  expect(lines(await team.sentAfter(0))).toEqual([expect.stringContaining('DOWN b since')])
+})
+
 test('one server: the first alert at once, one summary, one acknowledgement, one recovery', async () => {
   const hook = await team.add('contacts', {
     name: 'Hook',
