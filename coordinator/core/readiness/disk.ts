@@ -1,20 +1,8 @@
 /** Whether the disk of the embedded database will be full soon. */
 import { dayMs, hourMs } from '../../../common/durations.ts'
 import { keptMs } from '../history.ts'
-import type { ReadinessFacts } from './facts.ts'
+import type { DiskUse, ReadinessFacts } from './facts.ts'
 import { item, plural, type ReadinessItem, step } from './item.ts'
-
-export type DiskUse = {
-  folder: string
-  free_bytes: number
-  /** The tables of results, oldest first. Each covers the time from the end of the one before it. */
-  weeks: readonly { until_ms: number; bytes: number }[]
-  rollup_bytes: number
-  /** When the first probe enrolled; null: none has, so there are no results. */
-  began_ms: number | null
-  /** May be infinite. */
-  retention_days: number
-}
 
 const horizonMs = 14 * dayMs
 /** Empty tables take some space too, which would look like fast growth in the first hours. */

@@ -6,7 +6,6 @@ import type { TripToReference } from '../promise/promise.ts'
 import type { MailboxUse } from '../quotas/monitor-quota.ts'
 import type { LoadedProbe } from '../quotas/probe-quota.ts'
 import type { GatewayName, StuckPages, TestOfWay } from '../sms/way.ts'
-import type { DiskUse } from './disk.ts'
 import type { Named, Some } from './item.ts'
 import type { OnCallGap } from './on-call.ts'
 
@@ -29,6 +28,18 @@ export type ProbeFact = Named & {
   trips: readonly (TripToReference & { outcome: string })[]
   /** When mail of each domain last came back. */
   returned_ms: Readonly<Record<string, number>>
+}
+
+export type DiskUse = {
+  folder: string
+  free_bytes: number
+  /** The tables of results, oldest first. Each covers the time from the end of the one before it. */
+  weeks: readonly { until_ms: number; bytes: number }[]
+  rollup_bytes: number
+  /** When the first probe enrolled; null: none has, so there are no results. */
+  began_ms: number | null
+  /** May be infinite. */
+  retention_days: number
 }
 
 export type ReadinessFacts = {

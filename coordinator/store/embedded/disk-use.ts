@@ -1,6 +1,6 @@
 /** How much room the embedded database has, and what its growing tables take. */
 import { statfs } from 'node:fs/promises'
-import type { DiskUse } from '../../core/readiness/disk.ts'
+import type { DiskUse } from '../../core/readiness/facts.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import { defaultRetentionDays } from '../history/result-weeks.ts'
