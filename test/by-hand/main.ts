@@ -13,7 +13,19 @@ import { Skipped, type Steps } from './world.ts'
 
 assert.ok(chromiumPath, noChromium)
 const [shots, only] = process.argv.slice(2)
+/** The longest step may take five minutes. */
+const stepMsMax = 330_000
 const browser = await launchChromium(chromiumPath)
+
+/** Playwright's `evaluate` has no timeout, so a page that stalls would hang the run without a word. */
+async function withinDeadline(name: string, step: Promise<void>): Promise<void> {
+  const late = Promise.withResolvers<void>()
+  const timer = setTimeout(
+    () => late.reject(new Error(`no end after ${stepMsMax / 1000} s: ${name}`)),
+    stepMsMax,
+  )
+  await Promise.race([step, late.promise]).finally(() => clearTimeout(timer))
+}
 
 async function walk(site: Site, steps: Steps): Promise<void> {
   const another = () => Person.at(browser, site.port, shots)
@@ -23,7 +35,7 @@ async function walk(site: Site, steps: Steps): Promise<void> {
     for (const [name, step] of Object.entries(steps)) {
       const startedMs = performance.now()
       try {
-        await step(world)
+        await withinDeadline(name, step(world))
         console.log(`ok ${((performance.now() - startedMs) / 1000).toFixed(1).padStart(5)} s  ${name}`)
       } catch (error) {
         if (!(error instanceof Skipped)) throw error
@@ -32,7 +44,8 @@ async function walk(site: Site, steps: Steps): Promise<void> {
     }
     assert.deepEqual(ann.faults, [])
   } catch (error) {
-    console.error(error, ann.faults, ann.page.url(), await ann.page.locator('body').innerText())
+    console.error(error, ann.faults, ann.page.url())
+    console.error(await ann.page.locator('body').innerText().catch(String))
     process.exitCode = 1
   } finally {
     await ann.page.close()
