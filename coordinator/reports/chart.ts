@@ -1,8 +1,8 @@
 /** The median and 95th percentile of each day as inline SVG. Its labels are HTML, so they do not shrink. */
 
 import type { Report } from '../contract/reports.ts'
+import { dateWords } from '../core/date-words.ts'
 import { measured } from '../core/number-words.ts'
-import { dayWords } from '../core/reports/words.ts'
 import { type Html, html } from '../html.ts'
 
 type Day = Report['delivery']['days'][number]
@@ -46,6 +46,6 @@ export function chart({ days }: Report['delivery'], title: string): Html {
 <path class="p95" d="${pathOf(days, 'p95_ms', topMs)}"/>
 <path class="p50" d="${pathOf(days, 'p50_ms', topMs)}"/>
 </svg>
-<div class="dates">${dates.map((date) => html`<span>${dayWords(date).replace(/ \d+$/, '')}</span>`)}</div>
+<div class="dates">${dates.map((date) => html`<span>${dateWords(date).replace(/ \d+$/, '')}</span>`)}</div>
 </figure>`
 }

@@ -1,16 +1,10 @@
 /** A report as one HTML file, for screen and print. It loads nothing, so it can be saved or attached. */
 import { join } from 'node:path'
 import type { Report } from '../contract/reports.ts'
+import { timeWords } from '../core/date-words.ts'
 import { kindName } from '../core/mail-system.ts'
 import { amount, measured, several } from '../core/number-words.ts'
-import {
-  doubtWords,
-  lengthWords,
-  momentWords,
-  periodWords,
-  targetWords,
-  uptimeWords,
-} from '../core/reports/words.ts'
+import { doubtWords, lengthWords, periodWords, targetWords, uptimeWords } from '../core/reports/words.ts'
 import { type Html, html, inlineStyle } from '../html.ts'
 import type { Branding } from '../store/access/branding.ts'
 import { chart } from './chart.ts'
@@ -33,7 +27,7 @@ ${style}
 <main>
 <header>
 <div><p class="quiet">Mail service report</p><h1 dir="auto">${customer_name}</h1>
-<p class="period">${periodWords(report)}${complete ? null : `, until ${momentWords(to, time_zone)}`}</p>
+<p class="period">${periodWords(report)}${complete ? null : `, until ${timeWords(to, time_zone)}`}</p>
 </div>
 <p class="brand">${logo && html`<img src="${logo}" alt="">`}
 ${name && html`<span dir="auto">${name}</span>`}</p>
@@ -50,7 +44,7 @@ ${warnings(report)}
 <p>Uptime is the share of the observed time in which a monitor was up. An outage starts and ends between two
 tests: it is counted from the last passed test to the next one, and uptime is rounded down.
 ${report.monitors.length > 1 ? 'Outages and downtime are added up over all monitors.' : null}</p>
-<p>Times are in ${time_zone}. Created on ${momentWords(created_at, time_zone)}.</p>
+<p>Times are in ${time_zone}. Created on ${timeWords(created_at, time_zone)}.</p>
 </footer>
 </main>
 </html>
@@ -130,7 +124,7 @@ function incidents({ incidents, incidents_total, time_zone }: Report): Html {
   if (incidents.length === 0) return section('Incidents', remark('None in this period.'))
   const rows = incidents.map(({ monitor_name, cause, confirmed, started_at, ended_at, ...one }) => [
     withNote(monitor_name, confirmed ? cause : `Unconfirmed: ${cause}`),
-    html`<time>${momentWords(started_at, time_zone)}</time>`,
+    html`<time>${timeWords(started_at, time_zone)}</time>`,
     `${lengthWords(one.duration_s)}${ended_at === null ? ', ongoing' : ''}`,
     lengthOrDash(one.down_s),
     one.acknowledged_after_s === null ? '–' : lengthWords(one.acknowledged_after_s),
@@ -152,7 +146,7 @@ function maintenance({ maintenance, time_zone }: Report): Html | null {
   if (maintenance.length === 0) return null
   const rows = maintenance.map(({ name, monitors, from, to }) => [
     withNote(name, monitors === null ? 'all monitors' : several(monitors, 'monitor')),
-    html`<time>${momentWords(from, time_zone)}</time>`,
+    html`<time>${timeWords(from, time_zone)}</time>`,
     lengthWords((Date.parse(to) - Date.parse(from)) / 1000),
   ])
   return section('Maintenance', table(['Window', 'Started', '>Duration'], rows))
@@ -181,7 +175,7 @@ function excluded(report: Report): Html | null {
 function warnings({ findings, time_zone }: Report): Html {
   const rows = findings.map(({ monitor_name, text, since }) => [
     withNote(monitor_name, text),
-    html`<time>${momentWords(since, time_zone)}</time>`,
+    html`<time>${timeWords(since, time_zone)}</time>`,
   ])
   return section(
     'Open warnings',

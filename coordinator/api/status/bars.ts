@@ -1,8 +1,9 @@
 /** One bar for each day. Bars differ in height and pattern too, and the bad days are also listed as text. */
 import type { PublicDay, PublicMonitor } from '../../contract/public-status.ts'
+import { dateWords } from '../../core/date-words.ts'
 import { percent } from '../../core/uptime-words.ts'
 import { type Html, html } from '../../html.ts'
-import { dateWords, lengthWords } from './words.ts'
+import { lengthWords } from './words.ts'
 
 const legendWords = {
   up: 'No downtime',

@@ -1,10 +1,11 @@
 /** The Atom feed (RFC 4287). Each event is an entry of its own, because readers only announce new entries. */
 import { hash } from 'node:crypto'
 import type { PublicIncident, PublicStatus } from '../../contract/public-status.ts'
+import { spanWords } from '../../core/date-words.ts'
 import { fileNames } from '../../core/status/address.ts'
 import { updateStateNames } from '../../core/status/updates.ts'
 import { html } from '../../html.ts'
-import { affects, fitForXml, incidentTimes, spanWords, zoneWords } from './words.ts'
+import { affects, fitForXml, incidentTimes, zoneWords } from './words.ts'
 
 const entriesMax = 50
 

@@ -1,6 +1,7 @@
 /** The status page as HTML, without scripts. Its links are relative, so it works below any path. */
 import { join } from 'node:path'
 import type { PublicIncident, PublicMonitor, PublicStatus } from '../../contract/public-status.ts'
+import { spanWords, timeWords } from '../../core/date-words.ts'
 import { fileNames } from '../../core/status/address.ts'
 import type { Status } from '../../core/status/current.ts'
 import { daysShown } from '../../core/status/days.ts'
@@ -8,7 +9,7 @@ import { incidentsShownMax } from '../../core/status/events.ts'
 import { updateStateNames } from '../../core/status/updates.ts'
 import { type Html, html, inlineStyle } from '../../html.ts'
 import { bars, legend } from './bars.ts'
-import { affects, headline, incidentTimes, spanWords, statusNames, timeWords, zoneWords } from './words.ts'
+import { affects, headline, incidentTimes, statusNames, zoneWords } from './words.ts'
 
 const { style, policy } = inlineStyle(
   ['status.css', 'bars.css'].map((file) => join(import.meta.dirname, file)),

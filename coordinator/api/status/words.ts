@@ -1,7 +1,7 @@
 /** The wording that the page, the feed and the badge share. */
 import { formatDuration, minuteMs } from '../../../common/durations.ts'
 import type { PublicIncident, PublicStatus } from '../../contract/public-status.ts'
-import { offsetMs } from '../../core/local-time.ts'
+import { spanWords, timeWords } from '../../core/date-words.ts'
 import type { Status } from '../../core/status/current.ts'
 
 export const statusNames: Record<Status, string> = {
@@ -21,28 +21,6 @@ export function headline({ status, monitors }: PublicStatus): string {
     maintenance: 'Maintenance is in progress',
     unknown: isAll ? 'The current status is unknown' : 'The status of some services is unknown',
   }[status]
-}
-
-const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec']
-
-/** `2026-11-23…` → `23 Nov 2026`. */
-export const dateWords = (date: string): string =>
-  `${Number(date.slice(8, 10))} ${months[Number(date.slice(5, 7)) - 1]} ${date.slice(0, 4)}`
-
-function localOf(time: string, timeZone: string): { day: string; clock: string } {
-  const atMs = Date.parse(time)
-  const local = new Date(atMs + offsetMs(timeZone, atMs)).toISOString()
-  return { day: dateWords(local), clock: local.slice(11, 16) }
-}
-
-export function timeWords(time: string, timeZone: string): string {
-  const { day, clock } = localOf(time, timeZone)
-  return `${day}, ${clock}`
-}
-
-export function spanWords(from: string, to: string, timeZone: string): string {
-  const [start, end] = [localOf(from, timeZone), localOf(to, timeZone)]
-  return `${timeWords(from, timeZone)} to ${start.day === end.day ? end.clock : timeWords(to, timeZone)}`
 }
 
 /** Rounded up to minutes, so that an outage never looks shorter than it was. */

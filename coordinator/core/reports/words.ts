@@ -1,28 +1,20 @@
 /** What the page, the e-mail and the dashboard all say of a report. */
-import { calendarDay, formatDuration, isoTime } from '../../../common/durations.ts'
-import { offsetMs } from '../local-time.ts'
+import { formatDuration } from '../../../common/durations.ts'
+import { dateWords } from '../date-words.ts'
 import { percent } from '../uptime-words.ts'
 import { type Days, monthOf } from './period.ts'
 
 const monthName = new Intl.DateTimeFormat('en', { month: 'long', year: 'numeric', timeZone: 'UTC' })
 
-export const dayWords = (date: string): string => calendarDay(Date.parse(date))
-
 /** `November 2026`, or `3 Nov 2026 to 9 Nov 2026`. */
 export function periodWords(days: Days): string {
   const { first_day, last_day } = days
   if (monthOf(days) !== null) return monthName.format(Date.parse(first_day))
-  return first_day === last_day ? dayWords(first_day) : `${dayWords(first_day)} to ${dayWords(last_day)}`
+  return first_day === last_day ? dateWords(first_day) : `${dateWords(first_day)} to ${dateWords(last_day)}`
 }
 
 /** For file names: `2026-11`, or `2026-11-03_2026-11-09`. */
 export const periodName = (days: Days): string => monthOf(days) ?? `${days.first_day}_${days.last_day}`
-
-/** `23 Nov 2026, 15:33` on the customer's clocks. */
-export function momentWords(time: string, timeZone: string): string {
-  const localMs = Date.parse(time) + offsetMs(timeZone, Date.parse(time))
-  return `${calendarDay(localMs)}, ${isoTime(localMs).slice(11, 16)}`
-}
 
 /** Any time at all is at least a second, so that downtime never reads as none. */
 export const lengthWords = (lengthS: number): string => formatDuration(Math.ceil(lengthS) * 1000)
