@@ -70,3 +70,9 @@ export function whenSent<T>(value: T, onSent: (request: Request, outcome: Promis
   }
   return value
 }
+
+/** Makes a query of postgres.js fail where it would be sent. Anything else is returned as it is. */
+export function neverSent<T>(value: T, error: Error): T {
+  if (value instanceof Promise) (value as unknown as Query).handler = (query) => query.reject(error)
+  return value
+}

@@ -9,7 +9,7 @@
  * If the work lost another connection than this one, the transaction stays open until its deadline.
  */
 import type postgres from 'postgres'
-import { type Deadlines, type Wait, whenSent } from './deadlines.ts'
+import { type Deadlines, neverSent, type Wait, whenSent } from './deadlines.ts'
 import { isConnectionLost } from './faults.ts'
 
 export type Begin = <T>(work: (sql: postgres.TransactionSql) => Promise<T>) => Promise<T>
@@ -68,8 +68,10 @@ function untilGone(sql: postgres.TransactionSql, isGone: () => boolean, wait: Wa
   }
   const guarded = new Proxy(sql, {
     apply(target, self, parts) {
-      if (isGone()) throw new Error('this transaction lost its connection')
-      return whenSent(Reflect.apply(target, self, parts), (_, outcome) => outcome.then(answered, answered))
+      const query = Reflect.apply(target, self, parts)
+      // Not thrown here: within `Promise.all([…])`, the failure of an earlier member would go unhandled.
+      if (isGone()) return neverSent(query, new Error('this transaction lost its connection'))
+      return whenSent(query, (_, outcome) => outcome.then(answered, answered))
     },
   })
   waits.set(guarded, wait)
