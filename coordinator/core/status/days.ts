@@ -1,7 +1,7 @@
 /** The uptime of a monitor on a status page: over the whole period, and for each local day. */
-import { dayMs, isoTime } from '../../../common/durations.ts'
+import { dayMs } from '../../../common/durations.ts'
 import { type Past, uptimeIn } from '../gaps.ts'
-import { instantOf, localDayMs } from '../local-time.ts'
+import { dateAt, datesOf, pastOf } from '../reports/period.ts'
 import type { Span } from '../spans.ts'
 
 export const daysShown = 90
@@ -10,15 +10,12 @@ export type Day = Span & { date: string }
 
 /** Oldest first. The last one is today, and ends now. */
 export function recentDays(timeZone: string, nowMs: number): Day[] {
-  const firstMs = localDayMs(timeZone, nowMs) - (daysShown - 1) * dayMs
-  return Array.from({ length: daysShown }, (_, index) => {
-    const midnightMs = firstMs + index * dayMs
-    return {
-      date: isoTime(midnightMs).slice(0, 10),
-      start_ms: instantOf(timeZone, midnightMs, 0),
-      end_ms: Math.min(instantOf(timeZone, midnightMs + dayMs, 0), nowMs),
-    }
-  })
+  const last_day = dateAt(timeZone, nowMs)
+  const first_day = dateAt('UTC', Date.parse(last_day) - (daysShown - 1) * dayMs)
+  return datesOf({ first_day, last_day }).map((date) => ({
+    date,
+    ...pastOf({ first_day: date, last_day: date }, timeZone, nowMs),
+  }))
 }
 
 export const periodOf = (days: readonly Day[]): Span => ({

@@ -8,7 +8,7 @@ import type { Span } from '../../core/spans.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { eachMonitor, only } from '../db/listing.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
-import { resultsOfMonitor } from './result-rows.ts'
+import { resultsOfMonitor, startedIn } from './result-rows.ts'
 
 /** The longest interval and its slack. */
 const coveredMsMax = 27 * hourMs
@@ -60,7 +60,7 @@ export async function readCoverage(
     select ${coverageOfRollup(sql)} as covered from rollups u
     where ${its} and period = ${unit}
       and start_at >= ${Math.max(fromMs, startMs)} and start_at < ${Math.min(toMs, endMs)}`
-  const recent = sql`r.started_at >= ${Math.max(fromMs, until)} and r.started_at < ${toMs}`
+  const recent = startedIn(sql, Math.max(fromMs, until), toMs)
   const covered = await sql<Coverage['covered']>`
     select m.id as monitor_id, lower(span) as start_ms, upper(span) as end_ms
     from ${eachMonitor(sql, monitors)} cross join lateral unnest((select range_agg(covered) from (

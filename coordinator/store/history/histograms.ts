@@ -6,7 +6,7 @@ import type { Span } from '../../core/spans.ts'
 import type { Sql } from '../db/connection.ts'
 import { eachMonitor, only } from '../db/listing.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
-import { resultsOfMonitor } from './result-rows.ts'
+import { resultsOfMonitor, startedIn } from './result-rows.ts'
 import { binOf, passedMs } from './rollups.ts'
 
 /** The tests of a monitor in a stretch of time, by probe. */
@@ -49,7 +49,7 @@ export async function readTested(
     select start_at, histograms, slowest from rollups
     where ${its} and period = ${unit} and start_at >= ${start_ms} and start_at < ${end_ms}
     union all`
-  const recent = sql`r.started_at >= ${results.start_ms} and r.started_at < ${results.end_ms}`
+  const recent = startedIn(sql, results.start_ms, results.end_ms)
   const rows = await sql<Row[]>`
     -- As a number, which is read much faster than a time.
     select m.id as monitor_id, date_part('epoch', start_at) * 1000 as start_ms, histograms, slowest

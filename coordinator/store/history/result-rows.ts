@@ -16,6 +16,9 @@ export const vantageOf = (sql: Sql, monitor: string, probe: string): Vantage => 
   probe_id: sql`${sql(probe)}.id`,
 })
 
+export const startedIn = (sql: Sql, fromMs: number, toMs: number): Part =>
+  sql`r.started_at >= ${fromMs} and r.started_at < ${toMs}`
+
 /** The first `count` rows in that order. */
 type First = { order: Part; count: number }
 

@@ -4,7 +4,7 @@ import { keptMs, type Period, rolledUpAfterMs, stepsPerDoubling } from '../../co
 import type { Part, Sql } from '../db/connection.ts'
 import { setStatementTimeout } from '../db/transaction.ts'
 import { coverageOfResult, coverageOfRollup } from './coverage.ts'
-import { resultsOfCustomers, resultsOfMonitor } from './result-rows.ts'
+import { resultsOfCustomers, resultsOfMonitor, startedIn } from './result-rows.ts'
 import { isPassed } from './results.ts'
 
 export type Progress = { until_ms: number; customer_id: string | null; is_due: boolean }
@@ -58,9 +58,6 @@ async function write(sql: Sql, period: Period, tests: Part): Promise<void> {
     on conflict (customer_id, monitor_id, period, start_at)
     do update set histograms = excluded.histograms, slowest = excluded.slowest, covered = excluded.covered`
 }
-
-const startedIn = (sql: Sql, fromMs: number, toMs: number): Part =>
-  sql`r.started_at >= ${fromMs} and r.started_at < ${toMs}`
 
 const writeHours = (sql: Sql, results: Part) =>
   write(
