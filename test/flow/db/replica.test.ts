@@ -1,4 +1,8 @@
 /** DATABASE_READ_URL, against a real primary and a standby that follows it. Each test builds on the one before. */
+import { execFile, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { silentLogger as logger } from '../../../common/log.ts'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
@@ -10,6 +14,7 @@ import { beat } from '../../../coordinator/store/fleet/probe-link.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import { adminSession } from '../../support/database-address.ts'
 import { DatabaseRelay } from '../../support/database-relay.ts'
+import { freePort } from '../../support/free-port.ts'
 import { uuidOf } from '../../support/plans.ts'
 import { addProbe, addResult, type RecordedMonitor } from '../../support/records.ts'
 import { TcpPostgres } from '../../support/tcp-postgres.ts'
@@ -125,6 +130,32 @@ test('a request outlives a standby that goes silent or stops', async () => {
   await standby.stop()
   expect(await testsShown()).toEqual([5, 5])
   await problem().toContain('cannot be read')
+})
+
+test('coordinator, doctor and backup take a URL that lists the standby first', async ({ onTestFinished }) => {
+  await standby.start({ ...streaming, primary_conninfo: urlOf(primary) })
+  const url = `postgres://postgres@127.0.0.1:${standby.port},127.0.0.1:${primary.port}/postgres`
+  const env = {
+    ...{ PATH: process.env.PATH, NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE },
+    ...{
+      HOST: '127.0.0.1',
+      PORT: String(await freePort()),
+      DATA_DIR: join(primary.directory, 'coordinator'),
+    },
+    ...{ DATABASE_URL: url, DATABASE_READ_URL: url, MAILSCOUT_OPERATOR_KEY: 'k'.repeat(32) },
+  }
+  const program = join(import.meta.dirname, '../../../bin/cli.ts')
+  const coordinator = spawn(process.execPath, [program, 'coordinator'], { env, stdio: 'ignore' })
+  const exited = once(coordinator, 'exit')
+  onTestFinished(async () => void (coordinator.kill() && (await exited)))
+  const run = (...words: string[]) => promisify(execFile)(process.execPath, [program, ...words], { env })
+
+  // Its exit status tells that this installation has no probes.
+  const doctor = async (): Promise<string> =>
+    (await run('doctor', 'coordinator').catch((exit) => exit)).stdout
+  await expect.poll(doctor, { timeout: 40_000 }).toContain('Charts and reports are read from it.')
+  const { stdout } = await run('backup', join(primary.directory, 'backup'))
+  expect(stdout).toContain('contains the database and the keys')
 })
 
 test('the setting prefers a standby among several hosts, and needs DATABASE_URL', () => {
