@@ -60,7 +60,7 @@ export const noticeMutants: Mutant[] = [
     why: 'An outage that is reported in several batches is one outage.',
     caughtBy: {
       file: 'test/flow/incidents/judge-past.test.ts',
-      test: 'what was over before we heard of it, told a result at a time beside a region that was there > is one outage with one notice where one vantage is the quorum',
+      test: 'what was over before we heard of it, told a result at a time beside a region that was there > is two outages where mail returned once in between',
     },
   },
   {

@@ -37,10 +37,10 @@ export const commitMutants: Mutant[] = [
   },
   {
     name: 'page-not-unique',
-    file: 'coordinator/store/migrations/0001-foundation.sql',
-    find: '  unique (customer_id, incident_id, kind, step, round, recipient),\n',
-    replace: '',
-    why: 'A page is unique by incident, kind, step, round and recipient.',
+    file: 'coordinator/store/migrations/0042-channels.sql',
+    find: 'unique (customer_id, incident_id, kind, step, round, recipient, address)',
+    replace: 'check (true)',
+    why: 'An alert is unique by incident, kind, step, round, recipient and address.',
     caughtBy: {
       file: 'test/flow/alerts/store-outbox.test.ts',
       test: 'a page is written once, however often its step is taken',

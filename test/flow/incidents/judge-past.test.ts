@@ -105,6 +105,24 @@ describe('what was over before we heard of it, told a result at a time beside a 
     expect(await count(monitor, 'opened')).toBe(1)
   })
 
+  test('is two outages where mail returned once in between', async () => {
+    const monitor = await WatchedMonitor.create(own, { settings: { mode: 'fast' } })
+    await monitor.report('ap', spooled(monitor, '.....................', 13))
+    await monitor.judge()
+    await tellByTurns(
+      monitor,
+      ['eu', spooled(monitor, 'xxxxx.xxxxxxxxx......', 0)],
+      ['us', spooled(monitor, 'xxxxx.xxxxxxxxx......', 6)],
+    )
+    const times = (await monitor.incidents()).map(({ since_at, first_pass_at }) =>
+      [since_at, first_pass_at].map((atMs) => Math.round(minuteOf(monitor, atMs))),
+    )
+    expect(times).toEqual([
+      [0, 100],
+      [120, 300],
+    ])
+  })
+
   test('and was many outages wakes nobody more than twice an hour; the log has the others', async () => {
     const monitor = await WatchedMonitor.create(own, {
       regions: ['eu', 'us'],
