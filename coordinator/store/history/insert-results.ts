@@ -14,9 +14,10 @@ export async function insertResults(sql: Sql, probe: Probe, results: AdmittedRes
   const packed = results.flatMap((result) => pack(result, probe.region) ?? [])
   // No key spans both forms. So a batch that a probe sends again to another coordinator waits for the first.
   // Naming `full_results` locks it before `compact_results`, the order in which a week is dropped.
+  // A plan from when a table was small would scan all of it for every result, until it is analyzed again.
   const lock = sql`
     select pg_advisory_xact_lock(hashtext('results'), hashtext(${probe.id})),
-      exists (select from full_results limit 0)`.execute()
+      exists (select from full_results limit 0), set_config('enable_seqscan', 'off', true)`.execute()
   const [, compact] = await Promise.all([lock, insertCompact(sql, probe, packed)])
   const isStored = new Set(compact)
   const rest = results.filter((result) => !isStored.has(result))
@@ -71,7 +72,9 @@ async function insertCompact(sql: Sql, probe: Probe, all: Packed[]): Promise<Adm
           shape, rtt_us, uptime_us, sent_ms, stamp_ms, slot_ms, returned_ms, stage_times,
           words_change, own_detail)
       where not exists (
-        select from full_results f where f.customer_id = t.customer_id and f.id = t.id offset 0)
+        -- Ordered, or the planner may take another index that starts with the customer.
+        select from full_results f where f.customer_id = t.customer_id and f.id between t.id and t.id
+        order by f.id offset 0)
       on conflict do nothing
       returning customer_id, id, vantage, shape, started_at),
     stale as (${markStale(sql, monitorId)})

@@ -175,6 +175,29 @@ test('the newest results are found without reading the others', async () => {
   expect(Math.max(...rowsRead)).toBe(60)
 })
 
+test('a batch reads no other results, also with plans from when the tables were empty', async () => {
+  await own.admin`truncate full_results, compact_results, result_shapes`
+  await own.admin`analyze full_results, compact_results, result_shapes`
+  const { customer_id } = newMonitor()
+  const batch = (size: number) =>
+    Array.from({ length: size }, (_, n) =>
+      pass({ customer_id, id: newId() }, { outcome: n % 2 === 0 ? 'ok' : 'timeout' }),
+    )
+  await own.database.system.begin(async (sql) => {
+    const rowsRead = async () => {
+      const [stats] = await sql`
+        select sum(seq_tup_read + idx_tup_fetch)::int as count from pg_stat_xact_user_tables
+        where relname like '%result%'`
+      return stats?.count
+    }
+    // PostgreSQL keeps a statement's plan from its sixth use on.
+    for (const size of [...Array(8).fill(2), 400]) await insertResults(sql, probe, batch(size))
+    const before = await rowsRead()
+    await insertResults(sql, probe, batch(20))
+    expect((await rowsRead()) - before).toBeLessThan(20)
+  })
+})
+
 test('the use of the disk is read for this week and the next', async () => {
   const directory = temporaryDirectory()
   mkdirSync(join(directory.path, 'postgres'))
