@@ -17,5 +17,9 @@ export function storable<T>(value: T): T {
 
 function hasUnstorableText(value: unknown): boolean {
   if (typeof value === 'string') return !isStorable(value)
-  return typeof value === 'object' && value !== null && Object.values(value).some(hasUnstorableText)
+  if (typeof value !== 'object' || value === null) return false
+  if (Array.isArray(value)) return value.some(hasUnstorableText)
+  // Without `Object.values`, which would allocate for every object of every result.
+  for (const name in value) if (hasUnstorableText(value[name as keyof object])) return true
+  return false
 }

@@ -3,6 +3,7 @@ import type { ControlTrip, LateReturn, Overdue, Reach } from '../../../common/wi
 import type { GivenJob, Holding } from '../../core/fleet/admission.ts'
 import { referenceAnswers, sameMomentMs } from '../../core/fleet/probe-health.ts'
 import { isPass } from '../../core/judgement/verdict.ts'
+import { arrayOf } from '../db/arrays.ts'
 import type { Sql } from '../db/connection.ts'
 import { domainOf, ofTarget, servicePort, targetDomain } from '../monitors/monitors.ts'
 import { isJobOf } from './probe-link.ts'
@@ -14,7 +15,7 @@ export function findHoldings(sql: Sql, probeId: string, monitorIds: string[]): P
       ${servicePort(sql, sql`(plan->>'kind')`, sql`(plan->'target')`)} as port,
       generation, epoch_ms, (plan->>'period_s')::int as period_s, phase_ms, first_slot, last_slot
     from assignments
-    where probe_id = ${probeId} and monitor_id = any(${monitorIds}::uuid[])`
+    where probe_id = ${probeId} and monitor_id = any(${arrayOf(monitorIds, (id) => id)}::uuid[])`
 }
 
 export async function findGivenJobs(
@@ -203,7 +204,7 @@ export async function markForJudging(
   { probeId, told, troubled, returned, late, proved }: News,
 ): Promise<number> {
   const concerned = [...told, ...troubled, ...returned]
-  const monitorIds = concerned.map((monitor) => monitor.monitor_id)
+  const monitorIds = arrayOf(concerned, (monitor) => monitor.monitor_id)
   const customerIds = [...new Set(concerned.map((monitor) => monitor.customer_id))]
   const troubledIds = troubled.map((monitor) => monitor.monitor_id)
   const { count } = await sql`
