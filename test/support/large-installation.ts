@@ -9,8 +9,10 @@ import { initialMonitorState } from '../../coordinator/core/judgement/judgement.
 import { newIncident } from '../../coordinator/core/judgement/suspicion.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'
 import { recordProofs } from '../../coordinator/store/fleet/ingest.ts'
+import { insertResults } from '../../coordinator/store/history/insert-results.ts'
 import { insertIncident } from '../../coordinator/store/incidents/incident-log.ts'
 import { insertMaintenanceWindow } from '../../coordinator/store/monitors/maintenance.ts'
+import { passedTest } from '../bench/passed-test.ts'
 import { addProbe } from './records.ts'
 import { startUptimeOf } from './uptime.ts'
 
@@ -75,6 +77,7 @@ async function addResults(
   probes: readonly { id: string; region: string }[],
   nowMs: number,
 ): Promise<void> {
+  const monitors = await sql<{ customer_id: string; id: string }[]>`select customer_id, id from monitors`
   for (const [place, { id, region }] of probes.entries()) {
     await sql`
       insert into assignments (customer_id, id, monitor_id, probe_id, generation, phase_ms, first_slot,
@@ -82,18 +85,18 @@ async function addResults(
       select customer_id, gen_random_uuid(), id, ${id}, 1, ${place * 400_000}, 0, ${nowMs},
         jsonb_build_object('period_s', period_s, 'target', target)
       from monitors`
-    const started = sql`now() - (r * ${periodS} + ${place * 400} * random()) * interval '1 second'`
-    await sql`
-      insert into full_results (customer_id, id, monitor_id, probe_id, region, generation, cause, attempt,
-        slot_at, started_at, sent_at, returned_at, finished_at, outcome, rtt_ms, boot_id, started_uptime_ms,
-        finished_uptime_ms, stages, detail)
-      select customer_id, gen_random_uuid(), m.id, ${id}, ${region}, 1, 'slot', 1, at, at, at,
-        at + interval '1 second', at + interval '1 second', 'ok', 700 + random() * 600, 'boot', uptime_ms,
-        uptime_ms + 1000, '[]', '{}'
-      from monitors m cross join generate_series(0, ${size.resultsPerVantage - 1}::int) as r cross
-        join lateral (select ${started} as at) as t
-      cross join lateral (select extract(epoch
-        from at) * 1000 - ${nowMs - startUptimeOf(nowMs).started_uptime_ms}::float8 as uptime_ms) as u`
+    for (let age = size.resultsPerVantage - 1; age >= 0; age--) {
+      const results = monitors.map(({ customer_id, id: monitorId }) => {
+        const startedMs = nowMs - 1000 - Math.round((age * periodS + place * 400 * Math.random()) * 1000)
+        return {
+          ...passedTest(monitorId, 0, startedMs),
+          id: uuidv7({ ...systemRuntime, wallMs: () => startedMs }),
+          customer_id,
+          rtt_ms: Math.round(700 + Math.random() * 600),
+        }
+      })
+      await insertResults(sql, { id, region }, results)
+    }
     const proof = {
       started_at: nowMs,
       returned_at: nowMs,
@@ -103,6 +106,8 @@ async function addResults(
     }
     await recordProofs(sql, id, [{ domain: 'reference.example', ...proof }])
   }
+  // They stand for results that arrived on time.
+  await sql`delete from stale_rollups`
 }
 
 /** Outages of long ago. */
@@ -175,6 +180,7 @@ async function addTrouble(
     const cause = { outcome: 'timeout', place: unproven ? 'our_side' : 'accepted_then_lost', text } as const
     const times = { last_good_at: since_at - 5 * minuteMs, opened_at: since_at + 11 * minuteMs }
     await insertIncident(sql, { ...incident, ...times, flapping: backMs !== undefined, cause, vantages })
+    await storeInFull(sql, monitor.monitor_id)
     await sql`
       update full_results set outcome = 'timeout', returned_at = null, rtt_ms = null,
         finished_at = least(now(), started_at + interval '10 minutes'),
@@ -201,6 +207,15 @@ async function addTrouble(
       decision_since = ${since_at}, incident_id = ${incident?.id ?? null},
       decision_reason = ${reasons[decision] ?? 'all_well'}
     where customer_id = ${monitor.customer_id} and monitor_id = ${monitor.monitor_id}`
+}
+
+/** The compact form holds no failures. */
+async function storeInFull(sql: Sql, monitorId: string): Promise<void> {
+  await sql`
+    with moved as (
+      insert into full_results select * from results where monitor_id = ${monitorId} on conflict do nothing
+      returning id)
+    delete from compact_results where id in (select id from moved)`
 }
 
 const reasons: Record<string, string> = {
