@@ -15,7 +15,7 @@ export async function benchOverview(link: string): Promise<Row[]> {
     const page = await browser.newPage()
     await page.goto(link, { waitUntil: 'commit' })
     await page.waitForFunction(
-      () => Reflect.get(globalThis, 'document').querySelectorAll('.monitor').length >= 50,
+      () => Reflect.get(globalThis, 'document').querySelectorAll('.monitor-table tbody tr').length >= 50,
     )
     // After the next frame the rows are drawn, and keys are heard again.
     usableMs.push(
