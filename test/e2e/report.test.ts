@@ -20,6 +20,7 @@ test.skipIf(chromiumPath === undefined)(
     })
     await addKnownMonth(api, 'Acme')
     await api.customer('Other')
+    await api.admin`update service_levels set uptime_target_percent = 99.999`
     const context = await browser.newContext({ viewport: { width: 390, height: 800 } })
     await context.addInitScript(axe.source)
     const dashboard = await context.newPage()
@@ -35,6 +36,10 @@ test.skipIf(chromiumPath === undefined)(
     await dashboard.getByLabel('Period').selectOption(month)
     await dashboard.getByRole('row', { name: `Acme ${uptime}` }).waitFor()
     await isFit()
+    const cell = await dashboard.getByRole('cell', { name: `${uptime} Target` }).boundingBox()
+    const visible = await dashboard.getByRole('region', { name: 'All customers' }).last().boundingBox()
+    const rightOf = (box: typeof cell) => (box === null ? Number.NaN : box.x + box.width)
+    expect(rightOf(cell)).toBeLessThanOrEqual(rightOf(visible))
     await dashboard.getByRole('link', { name: 'Acme' }).click()
     const [file] = await Promise.all([
       dashboard.waitForEvent('download'),
