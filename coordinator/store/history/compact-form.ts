@@ -130,16 +130,14 @@ function microseconds(ms: number): number {
 const signed = (value: number, bits: number): number =>
   Number.isInteger(value) && Math.abs(value) < 2 ** (bits - 1) ? value : Number.NaN
 
-const hexBytes = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'))
-
 /** Hexadecimal. By division, because the numbers may not fit the 32 bits of a shift. */
 function leb128(numbers: number[]): string {
-  let hex = ''
+  const bytes: number[] = []
   for (let rest of numbers) {
-    for (; rest >= 128; rest = Math.floor(rest / 128)) hex += hexBytes[128 + (rest % 128)]
-    hex += hexBytes[rest]
+    for (; rest >= 128; rest = Math.floor(rest / 128)) bytes.push(128 + (rest % 128))
+    bytes.push(rest)
   }
-  return hex
+  return Buffer.from(bytes).toString('hex')
 }
 
 /** The column `words_change`, hexadecimal. A queue id or a clock usually is all that differs. */

@@ -14,7 +14,7 @@ export async function insertResults(sql: Sql, probe: Probe, results: AdmittedRes
   const packed = results.flatMap((result) => pack(result, probe.region) ?? [])
   // No key spans both forms. So a batch that a probe sends again to another coordinator waits for the first.
   // Naming `full_results` locks it before `compact_results`, the order in which a week is dropped.
-  // A plan from when a table was small would scan all of it for every result, until it is analyzed again.
+  // Sequential scans are off, or a plan from when a table was small would read all of it for every result.
   const lock = sql`
     select pg_advisory_xact_lock(hashtext('results'), hashtext(${probe.id})),
       exists (select from full_results limit 0), set_config('enable_seqscan', 'off', true)`.execute()
