@@ -3,6 +3,7 @@
  */
 import assert from 'node:assert/strict'
 import { demoRegions } from '../../bin/demo.ts'
+import { dayMs } from '../../common/durations.ts'
 import { addMadeUpYear } from '../support/made-up-year.ts'
 import { channelSteps } from './channels.ts'
 import { discoverySteps } from './discovery.ts'
@@ -210,9 +211,11 @@ export const journey: Steps = {
     await ann.see('Acme mail is in maintenance until')
     await ann.press('Maintenance', 'New disks')
     await ann.choose('Repeat', 'Every week')
-    await ann.field('Sunday').press('Space')
+    // The window stays, so on a fixed day it would silence the later steps for one hour in every week.
+    const day = new Date(Date.now() + 3 * dayMs).toLocaleDateString('en', { weekday: 'long' })
+    await ann.field(day).press('Space')
     await ann.press('Save')
-    await ann.see('Every Sunday at 02:00 for 1 h, Australia/Sydney')
+    await ann.see(`Every ${day} at 02:00 for 1 h, Australia/Sydney`)
   },
 
   async 'a year is drawn from roll-ups, with the reasons for its gaps'({ ann, site: { admin } }) {
