@@ -7,6 +7,7 @@ import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
 import { TestResult } from '../../../common/wire/results.ts'
 import { checker } from '../../../common/wire/schema.ts'
 import type { Sql } from '../../../coordinator/store/db/connection.ts'
+import { only } from '../../../coordinator/store/db/listing.ts'
 import { readDiskUse } from '../../../coordinator/store/embedded/disk-use.ts'
 import { type AdmittedResult, pack } from '../../../coordinator/store/history/compact-form.ts'
 import { insertResults } from '../../../coordinator/store/history/insert-results.ts'
@@ -205,5 +206,9 @@ test('the use of the disk is read for this week and the next', async () => {
   directory.remove()
   expect(use).toMatchObject({ retention_days: 90, began_ms: expect.any(Number) })
   expect(use.free_bytes).toBeGreaterThan(0)
-  expect(use.weeks.map(({ until_ms }) => Math.ceil((until_ms - Date.now()) / (7 * dayMs)))).toEqual([1, 2])
+  // A new week may have begun since the tables were made.
+  const { madeMs } = only(
+    await own.admin<{ madeMs: number }[]>`select min(applied_at) as "madeMs" from schema_migrations`,
+  )
+  expect(use.weeks.map(({ until_ms }) => Math.ceil((until_ms - madeMs) / (7 * dayMs)))).toEqual([1, 2])
 })
