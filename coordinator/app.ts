@@ -205,8 +205,8 @@ export async function openCoordinatorDatabase(
   stops: Stop[],
   patience: { waitMs?: number } = {},
 ): Promise<Database> {
-  const open = async (address: DatabaseAddress): Promise<Database> => {
-    const database = await openDatabase({ address, logger, runtime, ...patience })
+  const open = async (address: DatabaseAddress, limits: { systemConnectionsMax?: number } = {}) => {
+    const database = await openDatabase({ address, logger, runtime, ...patience, ...limits })
     stops.push(() => database.close())
     return database
   }
@@ -222,7 +222,8 @@ export async function openCoordinatorDatabase(
       onFatal(new Error('The embedded PostgreSQL has stopped. Its data is safe: restart the coordinator.')),
   })
   stops.push(() => embedded.stop())
-  return open(embedded.connection)
+  // Each connection is a process with about 13 MB of its own caches.
+  return open(embedded.connection, oneHost && { systemConnectionsMax: 4 })
 }
 
 const createContext = (

@@ -56,7 +56,6 @@ export type DatabaseOptions = {
   /** How long to wait for a server that is not up yet, for example if both are started together. */
   waitMs?: number
   systemConnectionsMax?: number
-  customerConnectionsMax?: number
 }
 
 const waitMsDefault = 60_000
@@ -131,7 +130,7 @@ function assemble({ address, runtime, logger, ...limits }: DatabaseOptions, syst
   const customers = connect(address, {
     name: 'customer',
     role: appRole,
-    connectionsMax: limits.customerConnectionsMax ?? 5,
+    connectionsMax: 5,
     statementMsMax: customerStatementMsMax,
     lockMsMax,
   })

@@ -8,8 +8,10 @@ import { systemRuntime } from '../../../common/runtime.ts'
 import { DailyBackup } from '../../../coordinator/backup/daily.ts'
 import { readBackup } from '../../../coordinator/backup/file.ts'
 import { builtInProbeId, ownCustomerId as customer_id } from '../../../coordinator/core/built-in.ts'
+import { connect } from '../../../coordinator/store/db/connection.ts'
 import type { Json } from '../../support/api.ts'
 import { makeCertificate } from '../../support/certificate.ts'
+import { adminSession } from '../../support/database-address.ts'
 import { whyNoDovecot } from '../../support/dovecot.ts'
 import { mailProvider } from '../../support/mail-provider.ts'
 import { pop3Server } from '../../support/pop3-server.ts'
@@ -52,6 +54,18 @@ test('its probe enrolls by itself, and readiness is not failing', async () => {
   const ids = (isOne: (item: Json) => boolean) => items.filter(isOne).map(({ id }: Json) => id)
   expect(ids(({ status }) => status === 'failing')).toEqual([])
   expect(ids(({ suggestion }) => suggestion)).toEqual(['independent_probes', 'outgoing_mail', 'references'])
+})
+
+test('a burst of requests starts only a few database processes, which take most of the memory', async () => {
+  const burst = Array.from({ length: 40 }, () => ['/readiness', '/monitors']).flat()
+  const answers = await Promise.all(burst.map((path) => served.ask('GET', `/v1${path}`)))
+  expect(new Set(answers.map(({ status }) => status))).toEqual(new Set([200]))
+  const host = join(settings.DATA_DIR, 'postgres/sockets')
+  const admin = connect({ host, port: 5432, user: 'postgres', database: 'postgres' }, adminSession)
+  onTestFinished(() => admin.end())
+  const processes = await admin`select from pg_stat_activity where application_name = 'mailscout system'`
+  expect(processes.length).toBeGreaterThan(0)
+  expect(processes.length).toBeLessThanOrEqual(8)
 })
 
 test('a daily backup replaces the oldest, and a failed one removes nothing and says why', async () => {
