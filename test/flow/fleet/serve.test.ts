@@ -56,7 +56,7 @@ test('its probe enrolls by itself, and readiness is not failing', async () => {
   expect(ids(({ suggestion }) => suggestion)).toEqual(['independent_probes', 'outgoing_mail', 'references'])
 })
 
-test('a burst of requests starts only a few database processes, which take most of the memory', async () => {
+test('a burst of requests starts only a few database processes, because each keeps its own caches', async () => {
   const burst = Array.from({ length: 40 }, () => ['/readiness', '/monitors']).flat()
   const answers = await Promise.all(burst.map((path) => served.ask('GET', `/v1${path}`)))
   expect(new Set(answers.map(({ status }) => status))).toEqual(new Set([200]))
