@@ -3,7 +3,7 @@
  * Mailscout. It needs the ports of probes and coordinator, so cases that start Mailscout must sort after it.
  */
 import assert from 'node:assert/strict'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { useLab } from '../lab/current.ts'
@@ -207,6 +207,14 @@ describe('the lab: servers', () => {
     assert.equal((await send('eu', address, 'to the second')).ok, true)
     await lab.customer.start()
     await until('the mail', () => second.mails('scout').length === 1, { withinMs: arrivesWithinMs })
+  })
+
+  test('DNS restarts without touching the machine’s pid file, which two labs would compete for', async () => {
+    const changed = () => statSync('/run/dnsmasq.pid', { throwIfNoEntry: false })?.ctimeMs
+    const before = changed()
+    await lab.dns.stop()
+    await lab.dns.start()
+    assert.equal(changed(), before)
   })
 
   test('the database takes the connection that its URL describes, inside the coordinator’s host only', async () => {

@@ -69,6 +69,8 @@ function dnsmasqConfiguration(domains: readonly MailDomain[], blocked: readonly 
   })
   const fixed = [
     'user=root',
+    // No pid file: there is one for the whole machine, and of two servers that start at once, one would fail.
+    'pid-file',
     'no-resolv',
     'no-hosts',
     'local=/#/',
