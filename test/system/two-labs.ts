@@ -7,24 +7,30 @@ import { createInterface } from 'node:readline'
 /** About half of the time. The last two both pack the checkout, so they must share a lab. */
 const ofFirstLab = ['outages.ts', 'survival.ts', 'one-host.ts', 'package.ts']
 
+const repeatedLines = 80
+
 /** Returns the exit status. All packages must be installed already (lab/case-packages.ts). */
 export async function runInTwoLabs(files: readonly string[], flags: readonly string[]): Promise<number> {
   const others = files.map((file) => basename(file)).filter((name) => !ofFirstLab.includes(name))
   const ends = await Promise.all([run('1', [...flags, ...ofFirstLab]), run('2', [...flags, ...others])])
-  for (const { lastLine } of ends) console.log(lastLine)
+  // The other lab's output may have buried why one failed, and CI services often show only the end.
+  for (const { status, lines } of ends) if (status !== 0) console.log(lines.slice(-repeatedLines).join('\n'))
+  for (const { status, lines } of ends) if (status === 0) console.log(lines.at(-1))
   return ends.every(({ status }) => status === 0) ? 0 : 1
 }
 
-async function run(lab: string, words: string[]): Promise<{ status: unknown; lastLine: string }> {
+async function run(lab: string, words: string[]): Promise<{ status: unknown; lines: string[] }> {
   const child = spawn(process.execPath, [join(import.meta.dirname, 'main.ts'), ...words], {
-    stdio: ['ignore', 'pipe', 'inherit'],
+    stdio: ['ignore', 'pipe', 'pipe'],
   })
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => child.kill(signal))
-  let lastLine = ''
-  createInterface(child.stdout).on('line', (line) => {
-    lastLine = `[lab ${lab}] ${line}`
-    console.log(lastLine)
-  })
+  const lines: string[] = []
+  for (const output of [child.stdout, child.stderr]) {
+    createInterface(output).on('line', (line) => {
+      lines.push(`[lab ${lab}] ${line}`)
+      console.log(lines.at(-1))
+    })
+  }
   const [status] = await once(child, 'close')
-  return { status, lastLine }
+  return { status, lines }
 }
