@@ -157,7 +157,7 @@ export const journey: Steps = {
     await ann.press('Contacts', 'Night shift')
     await ann.fill({ 'Phone number': '0491 570 157' })
     await ann.press('Save', 'Send test SMS to Night shift, +61491570157')
-    await ann.see(/Accepted|printed/)
+    await ann.see('Accepted for +61491570157')
     assert.match(site.printed.join(), /\+61491570157/)
     await ann.press('Escalation policies', 'Night shift', 'Add step', 'Save')
     await ann.isRefused('Contacts must not be empty.')
@@ -264,8 +264,10 @@ export const journey: Steps = {
     await ann.see('Waiting for the first test…')
     await ann.page.goto('/#/?search=imap')
     await ann.see('1 of 2')
-    await ann.press('<b>IMAP</b>', 'Edit monitor', 'Delete', 'Delete now')
-    await ann.see('No matching monitors.')
+    await ann.whileHolding(/\/(availability|results)\b/, async () => {
+      await ann.press('<b>IMAP</b>', 'Edit monitor', 'Delete', 'Delete now')
+      await ann.see('No matching monitors.')
+    })
   },
 
   ...discoverySteps,

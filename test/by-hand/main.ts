@@ -36,13 +36,13 @@ async function walk(site: Site, steps: Steps): Promise<void> {
       const startedMs = performance.now()
       try {
         await withinDeadline(name, step(world))
+        assert.deepEqual(ann.faults, [], name)
         console.log(`ok ${((performance.now() - startedMs) / 1000).toFixed(1).padStart(5)} s  ${name}`)
       } catch (error) {
         if (!(error instanceof Skipped)) throw error
         console.log(`SKIPPED     ${name}: ${error.message}`)
       }
     }
-    assert.deepEqual(ann.faults, [])
   } catch (error) {
     console.error(error, ann.faults, ann.page.url())
     console.error(await ann.page.locator('body').innerText().catch(String))

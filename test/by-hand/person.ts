@@ -3,6 +3,8 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import axe from 'axe-core'
 import type { Browser, Page } from 'playwright-core'
+import { watchFaults } from './faults.ts'
+import { slowDown } from './slow-network.ts'
 
 const looks = { light: ['light', 1280], dark: ['dark', 1280], phone: ['light', 390] } as const
 
@@ -17,7 +19,7 @@ const tabs = Object.entries({
 
 export class Person {
   readonly page: Page
-  /** Errors on the console, requests to others, and what `look` found. */
+  /** What `watchFaults` and `look` found. */
   readonly faults: string[] = []
   readonly #shots: string | undefined
 
@@ -34,9 +36,8 @@ export class Person {
     const baseURL = `http://${host}:${port}`
     const page = await browser.newPage({ baseURL, timezoneId: 'Australia/Sydney', reducedMotion: 'reduce' })
     const person = new Person(page, shots)
-    page.on('pageerror', (error) => person.faults.push(error.message))
-    page.on('console', (message) => message.type() === 'error' && person.faults.push(message.text()))
-    page.on('request', (request) => request.url().startsWith(baseURL) || person.faults.push(request.url()))
+    watchFaults(page, baseURL, (fault) => person.faults.push(fault))
+    if (process.env.TEST_DELAY_MS) await slowDown(page, Number(process.env.TEST_DELAY_MS))
     await page.addInitScript(axe.source)
     return person
   }
@@ -65,10 +66,18 @@ export class Person {
     for (const [label, value] of Object.entries(values)) await this.field(label).fill(value)
   }
 
-  /** The browser itself logs each refusal of the coordinator. This one is meant. */
+  /** Each refusal of the coordinator counts as a fault. This one is meant. */
   async isRefused(words: string): Promise<void> {
     await this.see(words)
-    assert.match(this.faults.pop() ?? '', /status of 4\d\d/)
+    assert.match(this.faults.pop() ?? '', /^4\d\d for /)
+  }
+
+  /** Requests to a matching URL reach the coordinator only after `act`. */
+  async whileHolding(url: RegExp, act: () => Promise<void>): Promise<void> {
+    const acted = Promise.withResolvers<void>()
+    await this.page.route(url, (route) => acted.promise.then(() => route.fallback()))
+    await act().finally(acted.resolve)
+    await this.page.unrouteAll({ behavior: 'wait' })
   }
 
   /** Examines the page as it stands: light, dark, and as narrow as a phone. */
