@@ -192,7 +192,7 @@ function ForCustomer({ children }: { children: (customerId: string) => Component
 }
 
 function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
-  const { api, reload: reloadAll } = useSession()
+  const { api, dispatch, reload: reloadAll } = useSession()
   const showSecrets = useShowSecrets()
   const href = useHref(of)
   const path = `/${of.path}/${encodeURIComponent(id)}`
@@ -213,6 +213,7 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
   const { verb, isDone } = of.deletion ?? { verb: 'Delete' }
   const remove = async () => {
     await api.send('DELETE', path)
+    dispatch({ type: 'deleted', id })
     location.replace(href())
     reloadAll()
   }

@@ -24,7 +24,7 @@ export function MonitorSettings({ monitor }: { monitor: Monitor }) {
   const remove = async () => {
     await api.send('DELETE', `/monitors/${id}`)
     // Not before this page is left, which would ask for it again.
-    addEventListener('hashchange', () => dispatch({ type: 'monitor_deleted', id }), { once: true })
+    addEventListener('hashchange', () => dispatch({ type: 'deleted', id }), { once: true })
     location.replace(backHref)
     reload()
   }

@@ -10,7 +10,17 @@ export const resultsPerMonitorMax = 17_280
 /** Older pages are dropped. The view of an incident loads its own. */
 export const pagesMax = 200
 
-export function reduce(state: State, action: Action): State {
+export const reduce = (state: State, action: Action): State => withoutDeleted(applyAction(state, action))
+
+/** After every action, because an event or a response that was under way may still hold such a monitor. */
+function withoutDeleted(state: State): State {
+  const { deleted, monitors } = state
+  if (deleted.size === 0) return state
+  const kept = [...monitors.values()].filter((one) => !deleted.has(one.id) && !deleted.has(one.customer_id))
+  return kept.length === monitors.size ? state : { ...state, monitors: byId(kept) }
+}
+
+function applyAction(state: State, action: Action): State {
   switch (action.type) {
     case 'connecting':
       return { ...state, link: { state: 'connecting', liveAtMs: state.link.liveAtMs } }
@@ -44,8 +54,8 @@ export function reduce(state: State, action: Action): State {
     }
     case 'monitors_loaded':
       return { ...state, monitors: withAll(state.monitors, action.monitors) }
-    case 'monitor_deleted':
-      return { ...state, monitors: new Map([...state.monitors].filter(([id]) => id !== action.id)) }
+    case 'deleted':
+      return { ...state, deleted: new Set(state.deleted).add(action.id) }
     case 'results_loaded':
       return { ...state, results: withResults(state.results, action.monitorId, action.results) }
     case 'incidents_loaded':

@@ -41,6 +41,8 @@ export type State = {
   monitors: ReadonlyMap<string, Monitor>
   /** How much of the list of all monitors is loaded, worst first. */
   listed: { ids: ReadonlySet<string>; next: string | null }
+  /** The ids of what this page has deleted. */
+  deleted: ReadonlySet<string>
   incidents: ReadonlyMap<string, Incident>
   /** More incidents are open than are loaded. */
   moreOpen: boolean
@@ -70,7 +72,7 @@ export type Action =
   | { type: 'list_continued'; page: MonitorPage }
   /** For a view that shows them, whether listed or not. */
   | { type: 'monitors_loaded'; monitors: readonly Monitor[] }
-  | { type: 'monitor_deleted'; id: string }
+  | { type: 'deleted'; id: string }
   | { type: 'results_loaded'; monitorId: string; results: readonly Result[] }
   | { type: 'incidents_loaded'; incidents: readonly Incident[] }
   | { type: 'pages_loaded'; pages: readonly Page[] }
@@ -82,6 +84,7 @@ export const initialState: State = {
   counts: { monitors: 0, standings: [] },
   monitors: new Map(),
   listed: { ids: new Set(), next: null },
+  deleted: new Set(),
   incidents: new Map(),
   moreOpen: false,
   findings: new Map(),

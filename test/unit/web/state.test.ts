@@ -87,6 +87,22 @@ describe('the picture', () => {
     expect(play(loaded(), loaded({ monitors: [] })).monitors.size).toBe(0)
   })
 
+  describe.each([
+    ['a monitor', sampleMonitor().id],
+    ['the customer of a monitor', sampleMonitor().customer_id],
+  ])('after %s is deleted', (_, id) => {
+    const other = sampleMonitor({ id: 'm2', customer_id: 'another' })
+    const monitors = [sampleMonitor(), other]
+    it.each<[string, Action]>([
+      ['an event', events({ kind: 'monitor', resource: sampleMonitor() })],
+      ['a load', loaded({ monitors })],
+      ['a read', { type: 'monitors_loaded', monitors }],
+      ['a page of the list', { type: 'list_continued', page: { monitors, next: null } }],
+    ])('%s that was under way does not bring the monitor back', (_, late) => {
+      expect(listedMonitors(play(loaded({ monitors }), { type: 'deleted', id }, late))).toEqual([other])
+    })
+  })
+
   it('keeps old incidents that a view has loaded', () => {
     const state = play(
       loaded(),
