@@ -144,6 +144,19 @@ export function calmly(
   return ask
 }
 
+/** Of reads that overlap, only the last to start is applied. The others succeed or fail with it. */
+export function lastWins<T>(read: () => Promise<T>, apply: (answer: T) => void): () => Promise<void> {
+  let last = Promise.resolve()
+  return () => {
+    const own: Promise<void> = read().then(
+      (answer) => (own === last ? void apply(answer) : last),
+      (error: unknown) => (own === last ? Promise.reject(error) : last),
+    )
+    last = own
+    return own
+  }
+}
+
 /** Skips unknown events and broken JSON: a newer coordinator may send more than this page knows. */
 export function readStreamMessage(message: { event: string; data: string }): StreamEvent[] {
   if (!eventNames.has(message.event)) return []

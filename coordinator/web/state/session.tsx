@@ -4,7 +4,7 @@ import { createContext } from 'preact'
 import { useContext, useEffect, useMemo, useReducer, useRef, useState } from 'preact/hooks'
 import { standings } from '../../core/monitor-standing.ts'
 import { type Api, type ApiOptions, createApi } from '../api/client.ts'
-import { calmly, runLive } from '../api/live.ts'
+import { calmly, lastWins, runLive } from '../api/live.ts'
 import { errorSentence } from '../api/problem.ts'
 import type { Counts, Entrance, Incident, Me, Monitor, Page, Probe } from '../api/resources.ts'
 import { browser } from '../browser.ts'
@@ -85,18 +85,20 @@ export function useLiveSession(opening: Opening): Session {
   const api = useMemo(() => createBrowserApi(onServerClock), [])
   useEffect(() => {
     let loadedAtMs = 0
+    const loadLast = lastWins(
+      () => Promise.all([loadPicture(api, me, latest.current.state), api.entrance()]),
+      ([picture, entrance]) => {
+        loadedAtMs = browser.wallMs()
+        dispatch({ type: 'loaded', picture })
+        if (entrance.me !== null) onRead(entrance)
+      },
+    )
     const load = async () => {
       dispatch({ type: 'load_started' })
-      const [picture, entrance] = await Promise.all([
-        loadPicture(api, me, latest.current.state),
-        api.entrance(),
-      ]).catch((error: unknown) => {
+      await loadLast().catch((error: unknown) => {
         dispatch({ type: 'load_failed' })
         throw error
       })
-      loadedAtMs = browser.wallMs()
-      dispatch({ type: 'loaded', picture })
-      if (entrance.me !== null) onRead(entrance)
     }
     const recount = async (): Promise<Counts> => {
       const counts = await api.get<Counts>('/monitors/counts')

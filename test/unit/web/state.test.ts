@@ -2,7 +2,13 @@
 import { describe, expect, it } from 'vitest'
 import { type Api, serverClockOffsetMs } from '../../../coordinator/web/api/client.ts'
 import { createStreamParser } from '../../../coordinator/web/api/event-stream.ts'
-import { calmly, readStreamMessage, retryDelayMs, runLive } from '../../../coordinator/web/api/live.ts'
+import {
+  calmly,
+  lastWins,
+  readStreamMessage,
+  retryDelayMs,
+  runLive,
+} from '../../../coordinator/web/api/live.ts'
 import type { Incident, Monitor, Page } from '../../../coordinator/web/api/resources.ts'
 import {
   mergeResults,
@@ -368,6 +374,39 @@ describe('what is done calmly', () => {
     expect(done).toEqual([startMs, startMs + 2000])
     ask()
     expect(done).toHaveLength(3)
+  })
+})
+
+describe('of loads that overlap', () => {
+  function twoLoads() {
+    const answers = [Promise.withResolvers<string>(), Promise.withResolvers<string>()] as const
+    const waiting = [...answers]
+    const applied: unknown[] = []
+    const load = lastWins(
+      async () => await waiting.shift()?.promise,
+      (answer) => applied.push(answer),
+    )
+    return { answers, applied, ends: Promise.allSettled([load(), load()]) }
+  }
+
+  it.each([
+    ['first', [0, 1]],
+    ['last', [1, 0]],
+  ] as const)('only the newer is applied when the older is answered %s', async (_, order) => {
+    const { answers, applied, ends } = twoLoads()
+    for (const index of order) answers[index].resolve(index === 0 ? 'older' : 'newer')
+    await ends
+    expect(applied).toEqual(['newer'])
+  })
+
+  it.each([
+    ['older', 0, 1, 'fulfilled'],
+    ['newer', 1, 0, 'rejected'],
+  ] as const)('both end like the newer when the %s fails', async (_, failing, passing, status) => {
+    const { answers, ends } = twoLoads()
+    answers[failing].reject(new Error('no answer'))
+    answers[passing].resolve('picture')
+    expect(await ends).toMatchObject([{ status }, { status }])
   })
 })
 
