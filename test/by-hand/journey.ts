@@ -12,8 +12,12 @@ import type { Person } from './person.ts'
 import type { Steps } from './world.ts'
 
 async function addKey(ann: Person, name: string, role: string): Promise<string> {
-  await ann.press('API keys', 'Add API key')
-  await ann.fill({ Name: name })
+  await ann.whileHolding(/\/v1\/customers/, async () => {
+    await ann.press('API keys', 'Add API key')
+    await ann.fill({ Name: name })
+    // A customer's role that is chosen now would have no customer.
+    assert.equal(await ann.page.getByRole('combobox', { name: 'Role' }).count(), 0)
+  })
   await ann.choose('Role', role)
   await ann.press('Add API key')
   return await ann.copy('key')
@@ -125,9 +129,11 @@ export const journey: Steps = {
   },
 
   async 'a setting shows what the contract grants, and what it does to the detection time'({ ann }) {
-    await ann.press('Acme mail', 'Edit monitor')
-    await ann.fill({ Interval: '10' })
-    await ann.see('Interval must be a duration with a unit, from 1 s to 1 d, like 20 min.')
+    await ann.whileHolding(/\/monitors\/preview/, async () => {
+      await ann.press('Acme mail', 'Edit monitor')
+      await ann.fill({ Interval: '10' })
+      await ann.see('Interval must be a duration with a unit, from 1 s to 1 d, like 20 min.')
+    })
     await ann.fill({ Interval: '10 s' })
     await ann.see('Interval must be at least 5 min in the service level standard.')
     await ann.press('Service levels', 'Add service level')

@@ -1,13 +1,13 @@
 import { useLayoutEffect } from 'preact/hooks'
 import { roleOf, roles } from '../../core/roles.ts'
-import type { ApiKey } from '../api/resources.ts'
+import type { ApiKey, Customer } from '../api/resources.ts'
 import { Field } from '../forms/fields.tsx'
 import { useForm } from '../forms/form.tsx'
 import { CopyBlock } from '../parts/copy.tsx'
-import { Panel } from '../parts/panel.tsx'
+import { Loaded, Panel } from '../parts/panel.tsx'
 import { Select } from '../parts/select.tsx'
 import { Age, Moment } from '../parts/time.tsx'
-import { useCustomers } from '../state/lists.ts'
+import { useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 import type { Collection } from './collection.tsx'
 
@@ -64,14 +64,23 @@ export const apiKeys: Collection<ApiKey> = {
 
 function Role() {
   const { values, set } = useForm()
-  const { me, hasOneCustomer } = useSession()
-  const isOperator = me.customer_id === null
-  const customers = useCustomers()
-  const only = hasOneCustomer ? customers[0]?.id : undefined
+  const { hasOneCustomer } = useSession()
   // With no customer to choose, a new key starts as the operator's read-only one.
   useLayoutEffect(() => {
     if (hasOneCustomer && values.customer_id === undefined) set('customer_id', null)
   }, [hasOneCustomer])
+  return (
+    <Loaded of={useAll<Customer>('/customers')} what="the roles">
+      {(customers) => <RoleFields customers={customers} />}
+    </Loaded>
+  )
+}
+
+function RoleFields({ customers }: { customers: readonly Customer[] }) {
+  const { values, set } = useForm()
+  const { me, hasOneCustomer } = useSession()
+  const isOperator = me.customer_id === null
+  const only = hasOneCustomer ? customers[0]?.id : undefined
   const choose = (chosen: string) => {
     const role = roles.find(({ name }) => name === chosen)
     set('scope', role?.scope)

@@ -4,7 +4,7 @@ import { several } from '../../core/number-words.ts'
 import type { MonitorPreview } from '../api/resources.ts'
 import { useForm } from '../forms/form.tsx'
 import { choiceLabel, faultSentence } from '../forms/labels.ts'
-import { faultsOf, settable } from '../forms/values.ts'
+import { type Fault, faultsOf, settable } from '../forms/values.ts'
 import { type Params, withQuery } from '../links.ts'
 import { Loaded } from '../parts/panel.tsx'
 import { SettingWarnings } from '../parts/setting-warnings.tsx'
@@ -29,12 +29,17 @@ export function Preview({ customerId, beforeS, monitorId }: Props) {
   const faults = faultsOf(schema, asked)
   const path = useSettled(faults.length > 0 ? '' : withQuery('/monitors/preview', asked as Params), 200)
   const within = (boundS: number) => seconds(Math.ceil(boundS))
+  const preview = useLoad(() => api.get<MonitorPreview>(path), path || null)
+  // Invalid settings are not sent, so there is no response to wait for.
+  if (faults.length > 0 && preview[0].state !== 'ready')
+    return (
+      <div class="promise field-wide" role="status">
+        <Faults of={faults} />
+      </div>
+    )
   return (
     <div class="promise field-wide" role="status">
-      <Loaded
-        of={useLoad(() => api.get<MonitorPreview>(path), path || null)}
-        what="the maximum time to alert"
-      >
+      <Loaded of={preview} what="the maximum time to alert">
         {({
           detection_bound_s: boundS,
           errors = [],
@@ -46,9 +51,7 @@ export function Preview({ customerId, beforeS, monitorId }: Props) {
         }) => (
           <>
             {boundS === null || faults.length > 0 ? (
-              <p class="field-fault">
-                {(faults.length > 0 ? faults : errors).map((fault) => faultSentence(fault)).join(' ')}
-              </p>
+              <Faults of={faults.length > 0 ? faults : errors} />
             ) : (
               <p>
                 Maximum time to alert: {within(boundS)}
@@ -71,4 +74,8 @@ export function Preview({ customerId, beforeS, monitorId }: Props) {
       </Loaded>
     </div>
   )
+}
+
+function Faults({ of }: { of: readonly Fault[] }) {
+  return <p class="field-fault">{of.map((fault) => faultSentence(fault)).join(' ')}</p>
 }
