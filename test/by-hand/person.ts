@@ -106,6 +106,12 @@ export class Person {
     const control = (role: 'button' | 'link') => this.page.getByRole(role, { name, exact: true })
     await control('button').or(control('link')).first().press('Enter')
     await this.#drawn()
+    // A page moves on once it has saved, which would undo the next press.
+    await this.page
+      .locator(':is(form, dialog) [aria-disabled=true]')
+      .first()
+      .waitFor({ state: 'detached', timeout: 120_000 })
+    await this.#drawn()
   }
 
   #drawn = () =>

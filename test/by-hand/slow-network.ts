@@ -14,7 +14,8 @@ function delayResponses(delayMsMax: number): void {
 export async function slowDown(page: Page, delayMsMax: number): Promise<void> {
   await page.context().route(/\/v1\//, async (route) => {
     await new Promise((done) => setTimeout(done, Math.random() ** 4 * delayMsMax))
-    await route.continue()
+    // The end of a hold may have sent it on already.
+    await route.continue().catch(() => {})
   })
   await page.addInitScript(delayResponses, delayMsMax)
 }
