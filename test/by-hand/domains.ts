@@ -1,10 +1,12 @@
 /** The steps of the journey that are about deliverability. */
 import type { Steps, World } from './world.ts'
 
-async function checkNow({ ann, site }: World): Promise<void> {
+async function checkNow({ ann, site }: World, outcome: string | RegExp): Promise<void> {
   // Otherwise it would wait for half a minute after the last check.
   await site.admin`update domains set asked_at = null`
   await ann.press('Check now')
+  // It still waits if an earlier request has started a check meanwhile.
+  await ann.see(outcome, 90_000)
 }
 
 export const domainSteps: Steps = {
@@ -32,11 +34,9 @@ export const domainSteps: Steps = {
 
     publish('mx.acme.example', spf)
     await ann.press('Overview', 'Acme mail', 'acme.example')
-    await checkNow(world)
-    await ann.see('No problems')
+    await checkNow(world, 'No problems')
     publish('mx2.acme.example', spf, 'v=spf1 include:newsletter.example -all')
-    await checkNow(world)
-    await ann.see(/^Problem$/)
+    await checkNow(world, /^Problem$/)
     await ann.see('Merge the records into one.')
     await ann.see('10 mx2.acme.example')
     await ann.look('domain')
@@ -51,7 +51,6 @@ export const domainSteps: Steps = {
     await ann.see('acknowledged by Ann Lee')
     publish('mx2.acme.example', spf)
     await ann.press('Domains', 'acme.example')
-    await checkNow(world)
-    await ann.see('No problems')
+    await checkNow(world, 'No problems')
   },
 }
