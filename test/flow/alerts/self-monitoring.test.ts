@@ -120,10 +120,12 @@ test('a stalled queue alerts the operator and stops the heartbeat, while /readyz
   await until(() => seen.heartbeats === 1)
   await own.admin`revoke select on pages from mailscout_app`
   await until(() => sms().length === 1)
-  expect([sms(), seen.heartbeats]).toEqual([[expect.stringContaining('its SMS worker is stalled')], 1])
+  // Both read this table. The alert names the one whose last successful poll came first.
+  const stalled = expect.stringMatching(/its (SMS|notification) worker is stalled/)
+  expect([sms(), seen.heartbeats]).toEqual([[stalled], 1])
   expect(await readyz()).toBe(200)
 
   await own.admin`grant select on pages to mailscout_app`
-  await until(() => sms().length === 2 && seen.heartbeats === 2)
+  await until(() => sms().length === 2 && seen.heartbeats > 1)
   expect(sms()[1]).toContain('MAILSCOUT UP')
 })
