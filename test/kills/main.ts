@@ -12,12 +12,12 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { createLogger } from '../../common/log.ts'
 import { Random } from '../sim/random.ts'
+import { freePort } from '../support/free-port.ts'
 import { judge } from './checks.ts'
 import { commonOptions, positive, report, say, seedOf } from './command.ts'
 import { Database } from './database.ts'
 import { figuresOf } from './figures.ts'
 import { Kills } from './kills.ts'
-import { freePort } from './ports.ts'
 import { run } from './run.ts'
 
 const systems = { breakable: 8, healthy: 2 }

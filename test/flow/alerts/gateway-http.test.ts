@@ -10,6 +10,7 @@ import { createGateways, parseGateways } from '../../../coordinator/channels/sms
 import { sendThrough, unknownLast } from '../../../coordinator/channels/sms/gateways/failover.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
+import { freePort } from '../../support/free-port.ts'
 
 const sms = {
   to: '+61400000000',
@@ -307,11 +308,7 @@ describe('the time', () => {
 
 describe('the connection', () => {
   test('refused: nothing was sent, and the password in the address is not told', async () => {
-    const closed = createTcpServer().listen(0, '127.0.0.1')
-    await once(closed, 'listening')
-    const { port } = closed.address() as AddressInfo
-    closed.close()
-    await once(closed, 'close')
+    const port = await freePort()
     const url = `http://user:secret@127.0.0.1:${port}/?password=hidden&to={to}&text={text}`
     const error = await gatewayOf({ url })
       .send(sms)

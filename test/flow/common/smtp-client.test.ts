@@ -1,5 +1,4 @@
 import { once } from 'node:events'
-import { createServer } from 'node:net'
 import { createSecureContext } from 'node:tls'
 import { SMTPServer, type SMTPServerOptions } from 'smtp-server'
 import { describe, expect, it } from 'vitest'
@@ -8,6 +7,7 @@ import { systemRuntime } from '../../../common/runtime.ts'
 import { type SendOptions, sendMail, smtpStages } from '../../../common/smtp/client.ts'
 import { makeCertificate } from '../../support/certificate.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
+import { freePort } from '../../support/free-port.ts'
 import {
   acceptingScript,
   type ScriptStep,
@@ -204,12 +204,7 @@ describe('a refusal', () => {
   })
 
   it('by nobody listening names the connection', async () => {
-    const server = createServer().listen(0, '127.0.0.1')
-    await once(server, 'listening')
-    const address = server.address()
-    const port = typeof address === 'object' && address !== null ? address.port : 0
-    await new Promise((resolve) => server.close(resolve))
-    const failure = await failing(sendMail(options(port)))
+    const failure = await failing(sendMail(options(await freePort())))
     expect(failure).toMatchObject({
       stage: 'connect',
       category: 'connection',

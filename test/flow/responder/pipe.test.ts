@@ -4,12 +4,12 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { buildResponder } from '../../../bin/build-responder.ts'
 import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
+import { freePort } from '../../support/free-port.ts'
 import {
   makeKeys,
   makeTestMail,
@@ -61,15 +61,6 @@ function writeConfig(changes: object): void {
     ...changes,
   }
   writeFileSync(at('responder.json'), JSON.stringify(config))
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  const bound = server.address()
-  server.close()
-  await once(server, 'close')
-  return typeof bound === 'object' && bound !== null ? bound.port : 0
 }
 
 type Ended = { status: number | null; stdout: string; stderr: string }
