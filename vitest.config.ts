@@ -4,7 +4,12 @@ import { defineConfig } from 'vitest/config'
 // What Node has compiled once, types stripped, is read by all workers and by the processes that tests start.
 process.env.NODE_COMPILE_CACHE ??= join(import.meta.dirname, '.vitest/compiled')
 
-const shared = { setupFiles: ['test/support/seeded.setup.ts'], isolate: false }
+const shared = {
+  setupFiles: ['test/support/seeded.setup.ts'],
+  isolate: false,
+  // The default of 1 s is too short for a busy machine, and only a failing test waits this long.
+  expect: { poll: { timeout: 15_000 } },
+}
 const withDatabase = {
   ...shared,
   globalSetup: ['test/support/embedded-postgres.global.ts'],

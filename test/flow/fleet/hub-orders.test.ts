@@ -116,7 +116,7 @@ test('locations take turns on one mailbox: the next job is sent 5 s later', asyn
   await own.admin`update jobs set turn_at = now() where id = ${uuidOf(12)}`
   session.capabilities = ['login_backoff']
   runtime.advance(5100)
-  await vi.waitFor(() => expect(jobs).toMatchObject([{}, { id: uuidOf(12), retry_login: true }]))
+  await expect.poll(() => jobs).toMatchObject([{}, { id: uuidOf(12), retry_login: true }])
   await own.admin`delete from jobs where monitor_id = ${pop3.id}`
   await own.admin`update assignments set withdrawn_at = now() where monitor_id = ${pop3.id}`
 })

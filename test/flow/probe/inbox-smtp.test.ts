@@ -258,7 +258,7 @@ describe("the probe's own inbox", () => {
         tls: selfSigned('eu.probe.example', systemRuntime),
       })
       await dialogue(port, ['EHLO mx.customer.example', 'STARTTLS', 'this is no TLS'])
-      await vi.waitUntil(() => inbox.counters().failed_tls === 1)
+      await expect.poll(() => inbox.counters().failed_tls).toBe(1)
       return { inbox, send }
     }
 
@@ -273,7 +273,7 @@ describe("the probe's own inbox", () => {
     it('offers TLS again once it has left without a mail, because it insists', async () => {
       const { send } = await afterFailure()
       await expect(send({ tls: 'required' })).rejects.toMatchObject({ stage: 'starttls' })
-      await vi.waitUntil(async () => (await send()).tls !== undefined)
+      await expect.poll(async () => (await send()).tls).toBeDefined()
     })
   })
 

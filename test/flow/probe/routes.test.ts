@@ -1,7 +1,7 @@
 /**
  * A survey through real sockets: each mail server of a domain gets its own mail, and none covers for another.
  */
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { createAddressPolicy } from '../../../common/smtp/address-policy.ts'
 import type { MailResolver } from '../../../common/smtp/mx.ts'
 import { RouteTest } from '../../../common/wire/results.ts'
@@ -142,7 +142,7 @@ describe('a survey of two mail servers', () => {
     second.mode = 'hold'
     survey()
     await told(2)
-    await vi.waitUntil(() => second.taken.length > 0)
+    await expect.poll(() => second.taken).not.toHaveLength(0)
     await restart()
     await second.release(0)
     expect((await told())['mx2 ipv4']).toMatchObject({ outcome: 'ok' })
