@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
+import { sessionsWaitingForLocks } from '../../support/locks.ts'
 
 let api: TestApi
 beforeAll(async () => {
@@ -15,13 +16,7 @@ test("a customer's blocked requests leave database connections for the others", 
   const { blocked } = await api.admin.begin(async (sql) => {
     await sql`select from customers where id = ${busy.id} for update`
     const blocked = Array.from({ length: 12 }, () => busy.ask('POST', '/v1/contacts', contact))
-    const waiting = async () =>
-      (
-        await sql`select from pg_locks where not granted and pid in (
-      select pid from pg_locks where relation = 'customers'::regclass
-        and database = (select oid from pg_database where datname = current_database()))`
-      ).length
-    await expect.poll(waiting, { timeout: 4000 }).toBeGreaterThanOrEqual(2)
+    await expect.poll(() => sessionsWaitingForLocks(sql)).toBeGreaterThanOrEqual(2)
     expect((await other.ask('POST', '/v1/contacts', contact)).status).toBe(201)
     return { blocked }
   })

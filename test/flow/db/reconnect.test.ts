@@ -9,6 +9,7 @@ import { setStatementTimeout } from '../../../coordinator/store/db/transaction.t
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import { DatabaseRelay } from '../../support/database-relay.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
+import { sessionsWaitingForLocks } from '../../support/locks.ts'
 
 const customer = uuidv7(systemRuntime)
 let primary: TestDatabase
@@ -155,7 +156,7 @@ describe('a server that cannot write', () => {
         outcomeOf(count(database.system)),
         outcomeOf(database.system.begin(count)),
       ])
-      await expect.poll(() => sql`select from pg_locks where not granted`).toHaveLength(14)
+      await expect.poll(() => sessionsWaitingForLocks(sql)).toBe(14)
       expect(await outcomeOf(database.ping())).toBe('succeeded')
       return blocked.flat()
     })

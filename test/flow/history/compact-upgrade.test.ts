@@ -15,6 +15,7 @@ import { listResults } from '../../../coordinator/store/history/results.ts'
 import { rollUpHour } from '../../../coordinator/store/history/rollups.ts'
 import { passedTest } from '../../bench/passed-test.ts'
 import { emptyDatabase, freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { sessionsWaitingForLocks } from '../../support/locks.ts'
 import { uuidOf } from '../../support/plans.ts'
 import { temporaryDirectory } from '../../support/probe-parts.ts'
 
@@ -91,8 +92,7 @@ test('a batch that waits for a week to be dropped does not stand in its way', as
   const { waiting } = await admin.begin(async (sql) => {
     await sql`lock table only full_results`
     const waiting = database.system.begin((other) => insertResults(other, probe, [newPass]))
-    const blocked = () => sql`select from pg_locks where relation = 'full_results'::regclass and not granted`
-    await expect.poll(blocked).not.toHaveLength(0)
+    await expect.poll(() => sessionsWaitingForLocks(sql)).toBe(1)
     await sql`lock table only compact_results nowait`
     return { waiting }
   })

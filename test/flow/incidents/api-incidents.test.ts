@@ -4,6 +4,7 @@ import { hourMs, isoTime } from '../../../common/durations.ts'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
 import { insertControlTrips, recordProofs } from '../../../coordinator/store/fleet/ingest.ts'
 import { type Ask, startTestApi, type TestApi } from '../../support/api.ts'
+import { sessionsWaitingForLocks } from '../../support/locks.ts'
 import {
   addAssignment,
   addIncident,
@@ -317,9 +318,7 @@ test('deleting a monitor ends also the incident that opens at the very moment', 
   const incident = await api.admin.begin(async (sql) => {
     await sql`select from monitor_states where monitor_id = ${monitor.id} for update`
     ask('DELETE', `/v1/monitors/${monitor.id}`).then(deletion.resolve, deletion.reject)
-    await expect
-      .poll(async () => (await api.admin`select from pg_locks where not granted`).length)
-      .toBeGreaterThan(0)
+    await expect.poll(() => sessionsWaitingForLocks(sql)).toBeGreaterThan(0)
     return addIncident(sql, monitor, probes[1]?.id ?? '', 'DEL3')
   })
   expect((await deletion.promise).status).toBe(204)

@@ -16,6 +16,7 @@ import {
   reviewHeldPaging,
 } from '../../../coordinator/store/monitors/maintenance.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { sessionsWaitingForLocks } from '../../support/locks.ts'
 import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let own: TestDatabase
@@ -278,9 +279,7 @@ test('a window that is deleted at the very moment in which it holds an incident 
     if (window?.schedule.kind !== 'once') throw new Error('the story has a window for once')
     const removed = remove()
     removed.then(removal.resolve, removal.reject)
-    await expect
-      .poll(async () => (await own.admin`select 1 from pg_locks where not granted`).length)
-      .toBeGreaterThan(0)
+    await expect.poll(() => sessionsWaitingForLocks(own.admin)).toBeGreaterThan(0)
     await holdStep(sql, monitor.customerId, id, { step: 0, round: 0 }, window.schedule.ends_ms)
   })
   await removal.promise

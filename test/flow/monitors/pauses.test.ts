@@ -9,6 +9,7 @@ import { readJobsToSend } from '../../../coordinator/store/fleet/probe-link.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import { copyMonitor } from '../../support/copy-monitor.ts'
 import { addCoverage } from '../../support/coverage.ts'
+import { sessionsWaitingForLocks } from '../../support/locks.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let api: TestApi
@@ -181,9 +182,7 @@ test('no key is made for a customer who is just being deleted', async () => {
   const { making } = await api.database.system.begin(async (sql) => {
     await lockCustomer(sql, id)
     const making = api.operator('POST', '/v1/api-keys', { customer_id: id, scope: 'read' })
-    const waiting = () => api.admin`
-      select from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'`
-    await expect.poll(waiting, { timeout: 4000 }).toHaveLength(1)
+    await expect.poll(() => sessionsWaitingForLocks(api.admin)).toBe(1)
     await deleteCustomer(sql, id)
     return { making }
   })
