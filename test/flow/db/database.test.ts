@@ -200,9 +200,11 @@ describe('statements that fail', () => {
     const both = new Promise<void>((resolve) => {
       bothHold = resolve
     })
-    const raise = (first: number, second: number) =>
+    const raise = (first: number, second: number): Promise<void> =>
       withRetry(systemRuntime, () =>
         system.begin(async (sql) => {
+          // A loser that took its row again before the winner woke up would cause a second deadlock.
+          if (holding >= 2) await Promise.race(raising)
           await sql`update counters set value = value + 1 where id = ${first}`
           if (++holding >= 2) bothHold()
           await both
@@ -210,7 +212,8 @@ describe('statements that fail', () => {
         }),
       )
     await system`update counters set value = 0`
-    await Promise.all([raise(1, 2), raise(2, 1)])
+    const raising = [raise(1, 2), raise(2, 1)]
+    await Promise.all(raising)
     expect(await system`select value from counters order by id`).toEqual([{ value: 2 }, { value: 2 }])
     expect(holding).toBe(3)
   })
