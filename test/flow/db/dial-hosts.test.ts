@@ -1,6 +1,7 @@
 /** Several hosts in one URL, against a real primary and standby. The last tests change their roles. */
 import { once } from 'node:events'
-import { type AddressInfo, createServer } from 'node:net'
+import { type AddressInfo, connect, createServer } from 'node:net'
+import { pipeline } from 'node:stream'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { silentLogger as logger } from '../../../common/log.ts'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
@@ -11,7 +12,7 @@ import { ask, TcpPostgres } from '../../support/tcp-postgres.ts'
 const first = new TcpPostgres()
 let second: TcpPostgres
 const silent = createServer((socket) => socket.resume())
-const ports = { first: 0, second: 0, silent: 0, closed: 0 }
+const ports = { first: 0, second: 0, silent: 0, closed: 0, relayed: 0 }
 type Name = keyof typeof ports
 
 beforeAll(async () => {
@@ -67,14 +68,31 @@ test('a former primary that still takes writes is left for its successor, by all
   expect(await port()).toBe(ports.first)
 
   await second.administer('select pg_promote()')
-  expect(await ask(urlOf(['first', 'second']), whichPort)).toEqual([{ port: ports.second }])
+  await expect.poll(() => ask(urlOf(['first', 'second']), whichPort)).toEqual([{ port: ports.second }])
   // Only the check has a reason to connect again, and it then finds nothing wrong.
   await first.administer(`
     select pg_terminate_backend(pid) from pg_stat_activity where application_name = 'mailscout write check'`)
-  await expect.poll(port, { timeout: 5_000 }).toBe(ports.second)
-  await expect.poll(() => heard, { timeout: 5_000 }).toEqual(['listening', 'listening'])
+  await expect.poll(port).toBe(ports.second)
+  await expect.poll(() => heard).toEqual(['listening', 'listening'])
   await second.administer(`notify news, 'hello'`)
   await expect.poll(() => heard.at(-1)).toBe('hello')
+})
+
+test('a known successor is waited for when it is slow, and given up when it is gone', async () => {
+  let delayMs = 0
+  const relay = createServer((client) => {
+    setTimeout(() => pipeline(client, connect(ports.second, '127.0.0.1'), client, () => {}), delayMs)
+  })
+  await once(relay.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void relay.close())
+  ports.relayed = (relay.address() as AddressInfo).port
+  const found = () => ask(urlOf(['first', 'relayed'], 'connect_timeout=20'), whichPort)
+  await expect.poll(found).toEqual([{ port: ports.second }])
+
+  delayMs = 1_000
+  expect(await found()).toEqual([{ port: ports.second }])
+  relay.close()
+  expect(await found()).toEqual([{ port: ports.first }])
 })
 
 test('a primary that has lost its synchronous standby is not ready, and can still shut down', async () => {

@@ -13,8 +13,15 @@ const othersMsMax = 500
 
 type Candidate = Login & { rank: number }
 
+/**
+ * The rank of the server chosen last, shared by all pools with the same hosts. Without it, a connection made
+ * while the new primary is slow would go to the former one, and its writes would be lost.
+ */
+const chosenRanks = new Map<string, number>()
+
 export async function chooseServer(caller: Caller): Promise<Login> {
-  const { servers } = caller.destination
+  const { servers, target } = caller.destination
+  const choice = [target, ...servers.map(describeServer)].join()
   let timer: NodeJS.Timeout | undefined
   const attempts = servers.map((server) => ({ server, late: new AbortController(), isDone: false }))
   const dropLate = () => {
@@ -25,7 +32,7 @@ export async function chooseServer(caller: Caller): Promise<Login> {
       const signal = AbortSignal.any([caller.signal, attempt.late.signal])
       const candidate = await examine(attempt.server, { ...caller, signal })
       attempt.isDone = true
-      timer ??= setTimeout(dropLate, othersMsMax)
+      if (candidate.rank >= (chosenRanks.get(choice) ?? 0)) timer ??= setTimeout(dropLate, othersMsMax)
       return candidate
     }),
   )
@@ -34,11 +41,13 @@ export async function chooseServer(caller: Caller): Promise<Login> {
     .flatMap((outcome) => (outcome.status === 'fulfilled' ? [outcome.value] : []))
     .toSorted((one, other) => other.rank - one.rank)
   for (const { wire } of others) wire.close()
-  if (best !== undefined) return best
-  throw summarize(
-    servers,
-    outcomes.map((outcome) => (outcome as PromiseRejectedResult).reason),
-  )
+  if (best === undefined)
+    throw summarize(
+      servers,
+      outcomes.map((outcome) => (outcome as PromiseRejectedResult).reason),
+    )
+  chosenRanks.set(choice, best.rank)
+  return best
 }
 
 /** Gives up after the connect timeout. The time of a suitable server's session is not limited. */
