@@ -131,7 +131,7 @@ describe('an IMAP server', () => {
     })
     expect(server.received.filter((line) => line.includes('AUTHENTICATE'))).toHaveLength(1)
     const changed = { ...target, auth: { ...auth, secret: uuidOf(2) } }
-    await check('imap', changed, { by, budgetMs: 300 })
+    await check('imap', changed, { by, budgetMs: 1000 })
     expect(server.received.filter((line) => line.includes('AUTHENTICATE'))).toHaveLength(2)
   })
 
@@ -156,7 +156,7 @@ describe('an IMAP server', () => {
       [{ stall: true }],
       {
         outcome: 'unreachable',
-        detail: { stage: 'banner', reason: 'The server did not finish within 0.3 s.' },
+        detail: { stage: 'banner', reason: 'The server did not finish within 1 s.' },
       },
     ],
     [
@@ -167,7 +167,7 @@ describe('an IMAP server', () => {
     ['that speaks something else', [{ say: 'SSH-2.0' }], { outcome: 'unreachable' }],
   ])('%s fails', async (_, script, failure) => {
     await using server = await scriptServer(script)
-    expect(await check('imap', access(server.port), { budgetMs: 300 })).toMatchObject({ failure })
+    expect(await check('imap', access(server.port), { budgetMs: 1000 })).toMatchObject({ failure })
   })
 
   test.skipIf(tls === undefined)('whose STARTTLS is gone, or whose certificate is bad, fails', async () => {

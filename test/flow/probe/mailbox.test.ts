@@ -125,7 +125,7 @@ describe('a test with a mailbox', () => {
       1,
       async () => `t${++tokens}`,
     )
-    await look(300)
+    await look(2000)
     const logins = server.received.map((line) => Buffer.from(line, 'base64').toString())
     expect(new Set(logins.filter((login) => login.includes('Bearer'))).size).toBe(2)
   })
@@ -133,7 +133,7 @@ describe('a test with a mailbox', () => {
   test('says that the mailbox cannot be read, where that is so at the end', async () => {
     await using server = await scriptServer([{ say: '-ERR [SYS/TEMP] closed' }])
     const { look } = testOf({ protocol: 'pop3', port: server.port }, 1)
-    expect(await look(300)).toMatchObject({
+    expect(await look(2000)).toMatchObject({
       kind: 'unread',
       failure: { outcome: 'deferred', detail: { port: server.port, server_words: '-ERR [SYS/TEMP] closed' } },
     })

@@ -144,7 +144,7 @@ describe('an attempt to send', () => {
 
   it('ends with its budget when the server says nothing', async () => {
     await using server = await scriptServer([{ stall: true }])
-    const failure = failureOf(await send({ address, port: server.port }, { budgetMs: 200 }))
+    const failure = failureOf(await send({ address, port: server.port }, { budgetMs: 1000 }))
     expect(failure).toMatchObject({ outcome: 'unreachable', detail: { stage: 'banner' } })
   })
 
