@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
+import { isUnheardFault } from './coordinator/store/db/faults.ts'
 
 // What Node has compiled once, types stripped, is read by all workers and by the processes that tests start.
 process.env.NODE_COMPILE_CACHE ??= join(import.meta.dirname, '.vitest/compiled')
@@ -33,6 +34,8 @@ const slowFlows = [
 export default defineConfig({
   test: {
     maxWorkers: 2,
+    // A coordinator's process ignores this one too. Tests run coordinators without that process.
+    onUnhandledError: (error) => !isUnheardFault(error),
     // Node runs the sources themselves, as in production, and faster than what vite makes of them.
     experimental: { viteModuleRunner: false, nodeLoader: false },
     projects: [
