@@ -49,6 +49,8 @@ async function run(args: string[], input = ''): Promise<Ended> {
       output[name] += text
     })
   }
+  // Most commands read nothing, and may have ended already.
+  child.stdin.on('error', () => {})
   child.stdin.end(input)
   const [status] = await once(child, 'close')
   return { status, ...output }
