@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { isUnheardFault } from './coordinator/store/db/faults.ts'
+import { ciReporter } from './test/support/ci-reporter.ts'
 
 // What Node has compiled once, types stripped, is read by all workers and by the processes that tests start.
 process.env.NODE_COMPILE_CACHE ??= join(import.meta.dirname, '.vitest/compiled')
@@ -18,6 +19,9 @@ const withDatabase = {
   hookTimeout: 60_000,
 }
 
+/** These keep both cores busy, which would make the slow flows late. */
+const last = { sequence: { groupOrder: 1 } }
+
 /** These spend most of their time waiting for real processes and timers. */
 const slowFlows = [
   'test/flow/db/{backup,coordinator-start,dial-hosts,dial-tls,embedded,pgbouncer,replica}.test.ts',
@@ -34,6 +38,7 @@ const slowFlows = [
 export default defineConfig({
   test: {
     maxWorkers: 2,
+    reporters: ['default', ciReporter],
     // A coordinator's process ignores this one too. Tests run coordinators without that process.
     onUnhandledError: (error) => !isUnheardFault(error),
     // Node runs the sources themselves, as in production, and faster than what vite makes of them.
@@ -49,8 +54,8 @@ export default defineConfig({
       },
       { test: { name: 'flow', include: ['test/flow/**/*.test.ts'], exclude: slowFlows, ...withDatabase } },
       { test: { name: 'slow-flow', include: slowFlows, ...withDatabase } },
-      { test: { name: 'sim', include: ['test/sim/**/*.test.ts'], testTimeout: 20_000, ...shared } },
-      { test: { name: 'browser', include: ['test/e2e/**/*.test.ts'], ...withDatabase } },
+      { test: { name: 'sim', include: ['test/sim/**/*.test.ts'], testTimeout: 20_000, ...shared, ...last } },
+      { test: { name: 'browser', include: ['test/e2e/**/*.test.ts'], ...withDatabase, ...last } },
     ],
   },
 })

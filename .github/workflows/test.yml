@@ -1,4 +1,4 @@
-# The README's test command. The system tests need root on Debian: see .ci/run.
+# The README's test command and the slow tests. nightly.yml runs the rest.
 name: test
 
 on:

@@ -1,36 +1,42 @@
 /**
  * The system tests: install what is missing, start the lab, run the cases in this process, remove the lab.
  *
- *   node test/system/main.ts [--keep] [part of the name of a case file …]
+ *   node test/system/main.ts [--keep] [--core | part of the name of a case file …]
  *
- * Without names, all cases run, in two labs at once. A failed run, or one with --keep, leaves its logs and
- * mailboxes behind and prints where they are.
+ * Without names, all cases run, or with --core those of `.ci/run`, in two labs at once. A failed run, or one
+ * with --keep, leaves its logs and mailboxes behind and prints where they are.
  */
 import { globSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { run } from 'node:test'
 import { spec } from 'node:test/reporters'
+import { noteFailedFiles, refusesSkips } from '../support/ci-reporter.ts'
 import { casePackages } from './lab/case-packages.ts'
 import { setLab } from './lab/current.ts'
 import { install } from './lab/install.ts'
 import { kannelPackages } from './lab/kannel.ts'
 import { directoryOf, Lab, removeLeftovers, removeRun } from './lab/lab.ts'
 import { smsdPackages } from './lab/smsd.ts'
-import { runInTwoLabs } from './two-labs.ts'
+import { allLabs, coreLabs, runInTwoLabs } from './two-labs.ts'
 
 const caseTimeoutMs = 15 * 60_000
+
+const isNamed = (file: string, part: string): boolean =>
+  part.endsWith('.ts') ? file === basename(part) : file.includes(part)
 
 const started = performance.now()
 const runId = String(process.pid)
 const keep = process.argv.includes('--keep')
-const chosen = process.argv.slice(2).filter((argument) => argument !== '--keep')
-const all = globSync(join(import.meta.dirname, 'cases/*.ts')).sort()
-const files =
-  chosen.length === 0 ? all : all.filter((file) => chosen.some((part) => basename(file).includes(part)))
+const chosen = process.argv.slice(2).filter((argument) => !['--keep', '--core'].includes(argument))
+const labs = process.argv.includes('--core') ? coreLabs : allLabs
+const names = chosen.length === 0 ? labs.flat() : chosen
+const files = globSync(join(import.meta.dirname, 'cases/*.ts'))
+  .filter((file) => names.some((part) => isNamed(basename(file), part)))
+  .sort()
 
 install([...kannelPackages, ...smsdPackages, ...files.flatMap((file) => casePackages[basename(file)] ?? [])])
 removeLeftovers()
-if (chosen.length === 0) process.exit(await runInTwoLabs(files, keep ? ['--keep'] : []))
+if (chosen.length === 0) process.exit(await runInTwoLabs(labs, keep ? ['--keep'] : []))
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   process.on(signal, () => end(1, `stopped by ${signal}`))
 await startLab()
@@ -42,8 +48,10 @@ tests.on('test:summary', ({ counts, success }) => {
   const { tests: total, passed, skipped } = counts
   const failed = total - passed - skipped
   const words = `system tests: ${passed} of ${total} passed, ${failed} failed, ${skipped} skipped`
-  verdict = [success && total > 0 ? 0 : 1, words]
+  verdict = [success && total > 0 && !(refusesSkips && skipped > 0) ? 0 : 1, words]
 })
+// A failure outside the cases has no file of its own, so nothing is rerun for it.
+tests.on('test:fail', ({ file = '' }) => noteFailedFiles(files.includes(file) ? [file] : ['unknown']))
 const report = tests.compose(spec)
 report.pipe(process.stdout)
 // The reporter prints why tests failed after their summary.
@@ -58,6 +66,7 @@ async function startLab(): Promise<void> {
     console.log(`lab: up after ${elapsedSeconds()} s in ${lab.directory}`)
   } catch (error) {
     console.error(error)
+    noteFailedFiles(['unknown'])
     end(1, 'system tests: the lab did not start, no case was run')
   }
 }

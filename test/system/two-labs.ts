@@ -1,25 +1,34 @@
 /** The cases mostly wait for mail and timers, so two labs at once take little more than half the time. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { basename, join } from 'node:path'
+import { readdirSync } from 'node:fs'
+import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 
 /** About half of the time. The last two both pack the checkout, so they must share a lab. */
 const ofFirstLab = ['outages.ts', 'survival.ts', 'one-host.ts', 'package.ts']
+const cases = readdirSync(join(import.meta.dirname, 'cases'))
+
+type Labs = readonly (readonly string[])[]
+export const allLabs: Labs = [ofFirstLab, cases.filter((name) => !ofFirstLab.includes(name))]
+/** From a test message to an alert, on each path that most installations depend on. */
+export const coreLabs: Labs = [
+  ['round-trips.ts', 'gateways.ts', 'sms-replies.ts'],
+  ['services.ts', 'smtp-alerts.ts'],
+]
 
 const repeatedLines = 80
 
 /** Returns the exit status. All packages must be installed already (lab/case-packages.ts). */
-export async function runInTwoLabs(files: readonly string[], flags: readonly string[]): Promise<number> {
-  const others = files.map((file) => basename(file)).filter((name) => !ofFirstLab.includes(name))
-  const ends = await Promise.all([run('1', [...flags, ...ofFirstLab]), run('2', [...flags, ...others])])
+export async function runInTwoLabs(labs: Labs, flags: readonly string[]): Promise<number> {
+  const ends = await Promise.all(labs.map((names, index) => run(index + 1, [...flags, ...names])))
   // The other lab's output may have buried why one failed, and CI services often show only the end.
   for (const { status, lines } of ends) if (status !== 0) console.log(lines.slice(-repeatedLines).join('\n'))
   for (const { status, lines } of ends) if (status === 0) console.log(lines.at(-1))
   return ends.every(({ status }) => status === 0) ? 0 : 1
 }
 
-async function run(lab: string, words: string[]): Promise<{ status: unknown; lines: string[] }> {
+async function run(lab: number, words: string[]): Promise<{ status: unknown; lines: string[] }> {
   const child = spawn(process.execPath, [join(import.meta.dirname, 'main.ts'), ...words], {
     stdio: ['ignore', 'pipe', 'pipe'],
   })

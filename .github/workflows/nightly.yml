@@ -1,0 +1,29 @@
+# Every suite, with random seeds. It fails if a test is skipped.
+name: nightly
+
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  all:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    # Root on Debian. The labs make network namespaces, and need an init that reaps their daemons.
+    container:
+      image: node:24-bookworm
+      options: --privileged --init --shm-size 2g --sysctl net.ipv6.conf.all.disable_ipv6=0
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # For ntfy and PostgreSQL 18.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+      - run: npm run test:all
