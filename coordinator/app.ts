@@ -39,7 +39,6 @@ import type { DatabaseAddress } from './store/db/connection.ts'
 import { type Database, openDatabase } from './store/db/database.ts'
 import { isDatabaseAway, problemOf } from './store/db/faults.ts'
 import { startEmbeddedPostgres } from './store/embedded/embedded.ts'
-import { flowStore } from './store/flow-store.ts'
 import { startHeartbeat, startWorkers } from './workers.ts'
 
 export type RunningCoordinator = {
@@ -232,7 +231,6 @@ const createContext = (
   settings: InstallationSettings,
 ): DatabaseContext => ({
   database,
-  store: flowStore(database.system),
   runtime,
   logger,
   coordinatorId: uuidv7(runtime),

@@ -62,25 +62,31 @@ function addBacklog(registry: Registry, database: Database): void {
   const gauge = (
     name: string,
     help: string,
-    label: string,
-    values: (backlog: Backlog) => [string, number][],
+    label: string | string[],
+    values: (backlog: Backlog) => [string | string[], number][],
   ) =>
     new Gauge({
       name: `mailscout_${name}`,
       help,
-      labelNames: [label],
+      labelNames: [label].flat(),
       registers: [registry],
       async collect() {
         const backlog = await read()
         this.reset()
-        for (const [key, value] of values(backlog)) this.inc({ [label]: key }, value)
+        for (const [key, value] of values(backlog)) this.labels(...[key].flat()).inc(value)
       },
     })
   gauge('monitors', 'Monitors by status', 'decision', ({ monitors }) =>
     monitors.map((count) => [count.decision, count.monitors]),
   )
   gauge('pages', 'SMS in the last 24 h, by state', 'state', ({ pages }) =>
-    pages.map(({ state, count }) => [state, count]),
+    pages.flatMap(({ channel, state, count }) => (channel === 'sms' ? [[state, count]] : [])),
+  )
+  gauge(
+    'notifications',
+    'Notifications in the last 24 h, by channel and state',
+    ['channel', 'state'],
+    ({ pages }) => pages.map(({ channel, state, count }) => [[channel, state], count]),
   )
   gauge(
     'blocked_monitors',

@@ -2,14 +2,12 @@
 
 import { errorMessage } from '../common/errors.ts'
 import { continueCustomerAction } from './flow/access/customer-actions.ts'
-import { startDispatcher, startSmsDispatcher } from './flow/alerts/dispatcher.ts'
-import { escalateNext } from './flow/alerts/escalate.ts'
-import { Outgoing } from './flow/alerts/outgoing.ts'
+import { startDispatcher } from './flow/alerts/dispatcher.ts'
+import { reviewAlertsNext } from './flow/alerts/engine.ts'
 import { evaluateNextReceipt } from './flow/alerts/receipts.ts'
-import { sendReminders } from './flow/alerts/reminders.ts'
-import { sendNextPage } from './flow/alerts/send-sms.ts'
-import type { ChannelContext } from './flow/alerts/send-to-channel.ts'
+import type { ChannelContext } from './flow/alerts/send.ts'
 import { reviewSmsAllowances } from './flow/alerts/sms-allowance.ts'
+import { reportUnreached } from './flow/alerts/unreached.ts'
 import type { DatabaseContext } from './flow/context.ts'
 import { reviewListedProbes } from './flow/domains/listed-probes.ts'
 import { orderDomainChecks } from './flow/domains/order-checks.ts'
@@ -21,11 +19,9 @@ import { rollUpNext, turnWeeks } from './flow/history/history.ts'
 import { judgeNext } from './flow/incidents/judge.ts'
 import { resumeNext } from './flow/monitors/pause.ts'
 import { surveyNext } from './flow/monitors/surveys.ts'
-import { escalateTeamNext } from './flow/team/escalate.ts'
 import { startWorker, type Worker } from './flow/worker.ts'
 import { repeat, type Stop } from './repeat.ts'
-import { nextStepDue } from './store/alerts/incident-steps.ts'
-import { releaseRecoveries } from './store/alerts/summaries.ts'
+import { nextReviewDue, openEscalations } from './store/alerts/reviews.ts'
 import type { Due } from './store/db/clock.ts'
 import type { Database } from './store/db/database.ts'
 import { tidyUp } from './store/db/housekeeping.ts'
@@ -34,7 +30,6 @@ import { hastenChecksForIncidents } from './store/domains/schedule.ts'
 import { nextAssignmentDue } from './store/fleet/assignments.ts'
 import { beat, signOff } from './store/fleet/probe-link.ts'
 import { nextJudgementDue } from './store/incidents/judging.ts'
-import { involveTeam, nextTeamIncidentDue } from './store/incidents/team.ts'
 
 /**
  * A silent coordinator counts as gone after 5 s (store/alerts/claim.ts) and 10 s
@@ -91,25 +86,17 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
     })
   const turns = {
     assign: new Turns(shares.assignments, runtime),
+    judge: new Turns(shares.judgements, runtime),
+    alerts: new Turns(shares.looks, runtime),
     resume: new Turns(shares.resumes, runtime),
     findings: new Turns(shares.findings, runtime),
     domains: new Turns(shares.domains, runtime),
   }
-  const sms = { ...context, outgoing: new Outgoing() }
   const workers = {
     assign: start('assign', 1, () => assignNext(context, turns.assign), nextAssignmentDue),
-    judge: start('judge', 2, judgeNext, nextJudgementDue),
-    escalate: start('escalate', 1, escalateNext, nextStepDue),
-    team: start('team', 1, escalateTeamNext, nextTeamIncidentDue),
-    pages: startSmsDispatcher(sms),
-    channels: startDispatcher(context),
-    // Free even while customers' pages hold all the others. It polls, and is woken along with them.
-    operatorPages: start(
-      'operator pages',
-      1,
-      () => sendNextPage(sms, 'operator'),
-      async () => null,
-    ),
+    judge: start('judge', 2, () => judgeNext(context, turns.judge), nextJudgementDue),
+    alerts: start('escalate', 1, () => reviewAlertsNext(context, turns.alerts), nextReviewDue),
+    pages: startDispatcher(context),
     // These can wait for the next poll, and then share a transaction.
     receipts: start('receipts', 1, evaluateNextReceipt, async () => null),
     surveys: start('surveys', 1, surveyNext, async () => null),
@@ -135,14 +122,11 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
     rollups: start('rollups', 1, rollUpNext, async () => null),
   }
   const stopWorkers = () => stopAll(Object.values(workers).map((worker) => worker.stop))
-  const wakeOnNotice = (channel: 'assign' | 'judge' | 'pages'): Promise<Stop> => {
-    const wake = () => {
-      if (channel === 'pages') for (const other of [workers.channels, workers.operatorPages]) other.wake()
-      workers[channel].wake()
-    }
-    return database.listen(channel, wake, wake)
-  }
-  const listening = Promise.all([wakeOnNotice('assign'), wakeOnNotice('judge'), wakeOnNotice('pages')])
+  const listening = Promise.all(
+    (['assign', 'judge', 'alerts', 'pages'] as const).map((channel) =>
+      database.listen(channel, workers[channel].wake, workers[channel].wake),
+    ),
+  )
   const unlisten = await listening.catch(async (error: unknown) => {
     // The start is tried again and then has workers of its own.
     await stopWorkers()
@@ -153,10 +137,8 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
     progress: () => ({
       assignment: workers.assign.progressMs(),
       evaluation: workers.judge.progressMs(),
-      escalation: workers.escalate.progressMs(),
-      'team escalation': workers.team.progressMs(),
-      SMS: workers.pages.progressMs(),
-      notification: workers.channels.progressMs(),
+      escalation: workers.alerts.progressMs(),
+      notification: workers.pages.progressMs(),
     }),
     async stop() {
       await stopReviews()
@@ -178,9 +160,8 @@ function startReviews(context: WorkContext): Stop {
     every(reviewMs, 'alerting of rejected probes', () => alertOfRejectedProbes(context)),
     every(reviewMs, 'reviewing listed probes', () => reviewListedProbes(context)),
     every(reviewMs, 'checking the domains of incidents', () => hastenChecksForIncidents(database.system)),
-    every(reviewMs, 'involving the team', () => involveTeam(database.system)),
-    every(reviewMs, 'releasing recoveries', () => releaseRecoveries(database.system)),
-    every(reviewMs, 'sending reminders', () => sendReminders(context)),
+    every(reviewMs, 'involving the team', () => openEscalations(database.system)),
+    every(reviewMs, 'reporting alerts that reach nobody', () => reportUnreached(context)),
     every(reviewMs, 'counting SMS', () => reviewSmsAllowances(context)),
     every(tidyMs, 'turning the weeks of results', () => turnWeeks(context, context.retentionDays)),
     every(tidyMs, 'tidying up', async () =>

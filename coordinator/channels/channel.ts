@@ -1,11 +1,15 @@
 /** What a channel consists of. Each has a folder of its own, and a line in `kinds.ts`. */
+
 import type { Runtime } from '../../common/runtime.ts'
 import type { Alert } from '../core/alerts/alert.ts'
 import type { ChannelKind } from '../core/alerts/channels.ts'
 import type { Message } from '../core/alerts/message.ts'
+import type { Receipts } from '../core/alerts/receipts.ts'
 import type { Country } from '../core/sms/phone-numbers.ts'
+import type { CallbackUrls } from './callback-urls.ts'
 import type { SmtpAccount } from './email/account.ts'
 import type { Network } from './http/network.ts'
+import type { Attempt } from './sms/gateways/failover.ts'
 import type { Gateway } from './sms/gateways/gateway.ts'
 import type { VoiceAccount } from './voice/account.ts'
 
@@ -40,6 +44,13 @@ export type Parcel = {
   escalated: boolean
   /** For a call: where the provider shall report back. */
   receiptUrl?: string | undefined
+  /** For an SMS: what earlier attempts have left at the gateways, and how to note more of that. */
+  earlier?: {
+    doubts: number
+    queued_by?: readonly string[]
+    receipts?: Receipts
+    noteQueued(gateway: string): Promise<void>
+  }
 }
 
 /** The operator's accounts, and the way out to the network. */
@@ -52,7 +63,12 @@ export type Outlets = {
 }
 
 /** `isCustomers`: a customer chose the address, so it may not lead into a private network. */
-export type Way = { outlets: Outlets; runtime: Runtime; isCustomers: boolean }
+export type Way = {
+  outlets: Outlets
+  runtime: Runtime
+  isCustomers: boolean
+  callbackUrls?: CallbackUrls | undefined
+}
 
 export type Sent = {
   /**
@@ -66,6 +82,12 @@ export type Sent = {
   /** The provider has agreed to report the delivery. */
   givesReceipt?: boolean | undefined
   retryAfterMs?: number | null | undefined
+  /** Of an SMS: the gateway that took it, those that were tried, and the text without its link. */
+  gateway?: string
+  attempts?: Attempt[]
+  text?: string
+  /** Part of this attempt may have arrived, although the `outcome` is not `unknown`. */
+  inDoubt?: boolean
 }
 
 export type ChannelForm = {

@@ -5,7 +5,7 @@ import { storableText } from '../../common/storable.ts'
 import type { Alert } from '../core/alerts/alert.ts'
 import type { ChannelKind } from '../core/alerts/channels.ts'
 import { describeAlert } from '../core/alerts/message.ts'
-import type { Channel, ChannelForm, Destination, Parcel, Sent, Way } from './channel.ts'
+import type { Channel, Destination, Parcel, Sent, Way } from './channel.ts'
 import { discord } from './discord/channel.ts'
 import { email } from './email/channel.ts'
 import { printable } from './http/printable.ts'
@@ -19,28 +19,33 @@ import { telegram } from './telegram/channel.ts'
 import { voice } from './voice/channel.ts'
 import { webhook } from './webhook/channel.ts'
 
-/**
- * One attempt is one request. An SMS may pass through several gateways, which flow/alerts/send-sms.ts tracks.
- */
-const direct = { voice, email, ntfy, telegram, slack, teams, discord, pagerduty, webhook }
-
-export const channels: Record<ChannelKind, ChannelForm> = { sms, ...direct }
+export const channels: Record<ChannelKind, Channel> = {
+  sms,
+  voice,
+  email,
+  ntfy,
+  telegram,
+  slack,
+  teams,
+  discord,
+  pagerduty,
+  webhook,
+}
 
 const saidLengthMax = 300
 
-/** Never throws. For every channel but SMS. */
+/** Never throws. */
 export async function sendTo(destination: Destination, parcel: Parcel, way: Way): Promise<Sent> {
-  if (destination.kind === 'sms') return { outcome: 'refused', said: 'an SMS needs a gateway' }
-  const channel: Channel = direct[destination.kind]
+  const channel = channels[destination.kind]
   const sent = await channel
     .send(destination, parcel, way)
     .catch((error: unknown): Sent => ({ outcome: 'unknown', said: errorMessage(error) }))
   const providerId = sent.providerId && storableText(sent.providerId.slice(0, 200))
-  return {
-    ...sent,
-    providerId,
-    said: fitToStore(hideSecrets(sent.said, channel, destination, parcel, way.outlets)),
-  }
+  const hide = (text: string) => fitToStore(hideSecrets(text, channel, destination, parcel, way.outlets))
+  const attempts = sent.attempts?.map((one) =>
+    one.error === undefined ? one : { ...one, error: hide(one.error) },
+  )
+  return { ...sent, providerId, said: hide(sent.said), ...(attempts && { attempts }) }
 }
 
 export const fitToStore = (said: string): string =>

@@ -3,6 +3,8 @@ import type { ChannelForm, Destination, FieldName, Outlets, Parcel } from './cha
 
 /** Shorter pieces would also remove parts of ordinary words. */
 const pieceLengthMin = 4
+/** Also one that was cut off. */
+const quotedLink = /(\/a\/|%2Fa%2F)[\w-]+/gi
 
 export function hideSecrets(
   text: string,
@@ -19,7 +21,7 @@ export function hideSecrets(
     .filter((piece): piece is string => piece !== undefined && piece.length >= pieceLengthMin)
     .flatMap((piece) => [piece, encodeURIComponent(piece.toWellFormed())])
     .toSorted((a, b) => b.length - a.length)
-  return pieces.reduce((rest, piece) => rest.replaceAll(piece, '…'), text)
+  return pieces.reduce((rest, piece) => rest.replaceAll(piece, '…'), text).replaceAll(quotedLink, '$1…')
 }
 
 /** Of a URL, any part after the host may be the secret one. Plain words such as `hooks` are not. */

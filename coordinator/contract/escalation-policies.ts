@@ -51,6 +51,12 @@ const settings = {
     examples: [2],
     description: 'How many times to repeat all steps if nobody acknowledges the incident',
   }),
+  repeat_until_acknowledged: field(
+    Truth,
+    'Whether the steps repeat for as long as nobody acknowledges, once an hour after four rounds. `repeat` ' +
+      'then has no effect. Default: false',
+    false,
+  ),
   remind_after_s: Type.Union([Seconds(60, 604_800, 3600), Type.Null()], {
     description:
       'If the incident is still open this many seconds after it was acknowledged, everyone who ' +
@@ -69,11 +75,13 @@ const settings = {
     false,
   ),
 }
-const { repeat, remind_after_s, warnings, escalate_warnings, ...required } = settings
+const { repeat, repeat_until_acknowledged, remind_after_s, warnings, escalate_warnings, ...required } =
+  settings
 export const NewPolicy = query({
   customer_id: NewOwnerOrTeam,
   ...required,
   repeat: Type.Optional(repeat),
+  repeat_until_acknowledged: Type.Optional(repeat_until_acknowledged),
   remind_after_s: Type.Optional(remind_after_s),
   warnings: Type.Optional(warnings),
   escalate_warnings: Type.Optional(escalate_warnings),

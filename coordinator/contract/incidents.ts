@@ -59,7 +59,11 @@ export const Outage = Type.Object(
 )
 
 const Team = Type.Object({
-  alerted_at: field(orNull(Time), 'When it was first alerted; null if not yet', at('15:54:21.114')),
+  alerted_at: field(
+    orNull(Time),
+    'When an alert to it was first accepted for delivery; null if none was',
+    at('15:54:21.114'),
+  ),
   acknowledged_at: field(orNull(Time), 'When it acknowledged; null if not yet', at('15:57:02.460')),
   acknowledged_by: field(orNull(Text), "Who did. Always null for a customer's key", 'Ann Lee'),
 })
@@ -94,15 +98,16 @@ export const Incident = Type.Object({
   resolved_at: field(orNull(Time), 'When it was resolved; null while it is open', at('16:10:05.870')),
   joined_incident_id: field(
     orNull(Id),
-    'The incident in the same mail system whose alerts also cover this one; null if it has its own alerts',
+    'The incident in the same mail system whose escalation this one follows; null if it has its own',
     null,
   ),
   server: field(
     orNull(Text),
-    'The IP address or the provider that the failed tests contacted. Open incidents with the same one are ' +
-      'a group. Null if the tests contacted none',
+    'The IP address or the provider that the failed tests contacted, or through a relay the MX. Open ' +
+      'incidents with the same one are a group. Null if the tests contacted none',
     '192.0.2.25',
   ),
+  server_name: field(orNull(Text), 'The host name of that server, if the tests show one', 'mx.acme.example'),
   team: Type.Union([Team, Type.Null()], {
     description: "The escalation by the operator's team; null if none of its policies applies",
   }),

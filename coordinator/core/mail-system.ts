@@ -1,11 +1,4 @@
-/**
- * Monitors of one mail system belong together. While somebody has been paged about one of them and nobody has
- * acknowledged it, the pages of that incident speak for the others that failed with it.
- *
- * One fact decides both what an SMS says and what may join: whether a monitor has passed a test since the
- * outage began. Only then is it reported as healthy, and then its failure is news.
- */
-import { hourMs } from '../../common/durations.ts'
+/** How the other monitors of a mail system stand, for an alert about one of them. */
 import type { Kind } from '../../common/wire/assignment.ts'
 import type { Decision } from './judgement/evidence.ts'
 
@@ -13,31 +6,20 @@ export type Member = {
   monitor_id: string
   name: string
   kind: Kind
-  escalation_policy_id: string | null
   decision: Decision
   /** When its newest test that passed began; null: none did in the last two days. */
   passed_ms: number | null
   /** Its open incident. */
   incident: {
-    id: string
-    code: string
     kind: 'down' | 'unconfirmed'
-    acknowledged: boolean
     /** Mail is back, and only the all-clear waits. */
     returns: boolean
-    flapping: boolean
     /** When its first failing test began. */
     since_ms: number
     /** When it was confirmed; null: it is unconfirmed. */
     down_ms: number | null
-    /** When its escalation first and last paged somebody; null: it has paged nobody. */
-    first_paged_ms: number | null
-    paged_ms: number | null
   } | null
 }
-
-/** Whoever was paged longer ago may take no notice any more. */
-const pageAgeMsMax = hourMs
 
 /** The services of a server that shuts down stop one after the other, and the clocks of probes differ. */
 const shutdownMs = 60_000
@@ -49,42 +31,6 @@ function hasPassedDuring({ passed_ms }: Member, { since_ms, down_ms }: Outage): 
   if (passed_ms === null || down_ms === null) return false
   return passed_ms > since_ms + Math.min(shutdownMs, (down_ms - since_ms) / 2)
 }
-
-/**
- * The incidents that may speak for a new one of this monitor, the last paged first. Only one with the same
- * escalation policy reaches everybody who must hear of it.
- */
-export function leadersFor(
-  monitorId: string,
-  members: readonly Member[],
-  nowMs: number,
-): { monitor_id: string; incident_id: string; code: string }[] {
-  const own = members.find(({ monitor_id }) => monitor_id === monitorId)
-  if (own === undefined || own.escalation_policy_id === null) return []
-  const paged = members.flatMap(({ monitor_id, escalation_policy_id, incident }) => {
-    if (monitor_id === monitorId || incident?.kind !== 'down') return []
-    const { paged_ms } = incident
-    const isRecent = paged_ms !== null && paged_ms > nowMs - pageAgeMsMax
-    return isRecent ? [{ ...incident, monitor_id, escalation_policy_id, paged_ms }] : []
-  })
-  // Everything passes between the outages of a flapping server, and each of them must not alert for all.
-  const mayBeReportedWell = paged.some((other) => !other.flapping && hasPassedDuring(own, other))
-  const downMs = own.incident?.down_ms ?? nowMs
-  const speaksForOwn = (other: Outage): boolean =>
-    // Its first SMS listed this monitor as down already.
-    (other.first_paged_ms ?? 0) > downMs || !(mayBeReportedWell || hasPassedDuring(own, other))
-  return paged
-    .filter((other) => other.escalation_policy_id === own.escalation_policy_id)
-    .filter((other) => !other.acknowledged && !other.returns && speaksForOwn(other))
-    .toSorted((a, b) => b.paged_ms - a.paged_ms)
-    .map(({ monitor_id, id, code, paged_ms }) => ({ monitor_id, incident_id: id, code, paged_ms }))
-}
-
-/**
- * After a leading incident has ended, what had joined it gets so long to come back as well: the services of a
- * server that starts again do so one after the other.
- */
-export const comebackMs = 60_000
 
 /** How the monitors of a mail system stand, for a page about one of them. */
 export type SystemFacts = {

@@ -1,17 +1,18 @@
-/** What the flows work with: a context outside a transaction, and inside it the transaction itself. */
-
+/** What the flows work with. */
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { CallbackUrls } from '../channels/callback-urls.ts'
 import type { LiveSettings } from '../channels/live-settings.ts'
+import type { Sql } from '../store/db/connection.ts'
 import type { Database } from '../store/db/database.ts'
-import type { Operations, Store } from '../store/flow-store.ts'
 
-/** What every flow needs beside the rows. */
-type Surroundings = {
+export type DatabaseContext = {
+  database: Database
   runtime: Runtime
   logger: Logger
   settings: LiveSettings
+  /** This coordinator among those that share the database. */
+  coordinatorId: string
   /** How long the operator has an outage that nobody can confirm to himself, before its customer is told. */
   operatorWaitMs: number
   /** The base of acknowledge links while the settings have no public URL; null: there are none. */
@@ -22,22 +23,11 @@ type Surroundings = {
   returnDomains?: readonly string[]
 }
 
-export type FlowContext = Surroundings & {
-  store: Store
-  /** This coordinator among those that share the database. */
-  coordinatorId: string
-}
+/** The context with an open transaction. */
+export type Transaction = DatabaseContext & { sql: Sql }
 
-/** For flows that work in bulk, such as ingest: they call the statements of `store/` themselves. */
-export type DatabaseContext = FlowContext & { database: Database }
-
-/**
- * One open transaction and the surroundings, so that a flow function takes both as `tx`. Whoever opens the
- * transaction puts them together: `{ ...context, ...operations }`.
- */
-export type Transaction = Surroundings & Operations
-
-/** Runs `work` in a transaction of its own: all of it is committed, or none if it throws. */
-export function inTransaction<T>(context: FlowContext, work: (tx: Transaction) => Promise<T>): Promise<T> {
-  return context.store.transaction((operations) => work({ ...context, ...operations }))
-}
+/** Runs `work` in a transaction that sees all customers: all of it is committed, or none if it throws. */
+export const inTransaction = <T>(
+  context: DatabaseContext,
+  work: (tx: Transaction) => Promise<T>,
+): Promise<T> => context.database.system.begin((sql) => work({ ...context, sql }))

@@ -17,8 +17,8 @@ import {
   readMethodSecrets,
   replaceContact,
 } from '../store/alerts/contacts.ts'
-import { monitorIdsWithContact, policiesWithContact } from '../store/alerts/escalation-policies.ts'
-import { amendPaging } from '../store/alerts/incident-steps.ts'
+import { policiesWithContact } from '../store/alerts/escalation-policies.ts'
+import { reviewAfterEdit } from '../store/alerts/reviews.ts'
 import { schedulesWithContact } from '../store/alerts/schedules.ts'
 import type { Sql } from '../store/db/connection.ts'
 import { deleteSecrets, insertSecret } from '../store/monitors/secrets.ts'
@@ -68,9 +68,7 @@ export async function changeContact(
   const { customer_id } = before
   const known = change.methods === undefined ? [] : await openMethods(tx, before)
   const methods = change.methods && (await readMethods(tx, customer_id, change.methods, known))
-  // Before the methods change: whoever takes a step locks its incident first, and the methods after it.
-  if (methods !== undefined)
-    await amendPaging(sql, customer_id, await monitorIdsWithContact(sql, customer_id, id))
+  if (methods !== undefined) await reviewAfterEdit(sql, customer_id)
   const contact = { ...before, name: change.name ?? before.name, methods: methods ?? before.methods }
   await replaceContact(sql, contact)
   await saveSecrets(tx, customer_id, methods ?? [])

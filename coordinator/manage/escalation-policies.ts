@@ -16,7 +16,7 @@ import {
   replaceEscalationPolicy,
   type ShownPolicyRow,
 } from '../store/alerts/escalation-policies.ts'
-import { amendPaging } from '../store/alerts/incident-steps.ts'
+import { reviewAfterEdit } from '../store/alerts/reviews.ts'
 import { lockSchedules } from '../store/alerts/schedules.ts'
 import type { Sql } from '../store/db/connection.ts'
 import { requestReviews } from '../store/findings/reviews.ts'
@@ -32,6 +32,7 @@ export async function createPolicy(
   const {
     name,
     repeat = 0,
+    repeat_until_acknowledged = false,
     remind_after_s = null,
     warnings = 'free_channels',
     escalate_warnings = false,
@@ -44,6 +45,7 @@ export async function createPolicy(
     name,
     steps,
     repeat,
+    repeat_until_acknowledged,
     remind_after_s,
     warnings,
     escalate_warnings,
@@ -66,7 +68,7 @@ export async function changePolicy(
   if (change.steps !== undefined) await checkSteps(sql, policy.customer_id, policy.steps)
   await replaceEscalationPolicy(sql, policy)
   const monitorIds = await monitorIdsWithPolicy(sql, policy.customer_id, id)
-  await amendPaging(sql, policy.customer_id, monitorIds)
+  await reviewAfterEdit(sql, policy.customer_id)
   await requestReviews(sql, { ifOpen: monitorIds })
   await audit(tx, actor, 'escalation_policy.change', policy, change)
   return found(await findEscalationPolicy(tx.sql, policy.customer_id, policy.id), 'escalation policy')

@@ -1,7 +1,7 @@
 import { uuidv7 } from '../../common/runtime.ts'
 import type { NewSystem } from '../contract/mail-systems.ts'
 import { kindName } from '../core/mail-system.ts'
-import { amendPaging } from '../store/alerts/incident-steps.ts'
+import { reviewAfterEdit } from '../store/alerts/reviews.ts'
 import { announce } from '../store/db/announce.ts'
 import type { Sql } from '../store/db/connection.ts'
 import type { Whose } from '../store/db/listing.ts'
@@ -49,7 +49,8 @@ export async function changeMailSystem(
 
 export async function removeMailSystem(tx: Tx, actor: Actor, { id }: ById): Promise<void> {
   const system = await known(tx.sql, actor.customer_id, id)
-  await amendPaging(tx.sql, system.customer_id, await tellOf(tx.sql, system))
+  await tellOf(tx.sql, system)
+  await reviewAfterEdit(tx.sql, system.customer_id)
   await deleteMailSystem(tx.sql, system.customer_id, id)
   await audit(tx, actor, 'mail_system.delete', system)
 }

@@ -3,6 +3,7 @@ import { MailscoutError } from '../../common/errors.ts'
 import { uuidv7 } from '../../common/runtime.ts'
 import type { NewWindow, WindowChange } from '../contract/maintenance-windows.ts'
 import type { Schedule } from '../core/maintenance.ts'
+import { reviewAfterEdit } from '../store/alerts/reviews.ts'
 import { announce } from '../store/db/announce.ts'
 import { databaseNowMs } from '../store/db/clock.ts'
 import type { Sql } from '../store/db/connection.ts'
@@ -15,7 +16,6 @@ import {
   type MaintenanceWindowRow,
   monitorsUnder,
   replaceMaintenanceWindow,
-  reviewHeldPaging,
 } from '../store/monitors/maintenance.ts'
 import { type Actor, audit, type ById, customerOf, readLocked, type Tx } from './actor.ts'
 import { fieldFault, found, RequestFault } from './faults.ts'
@@ -60,7 +60,7 @@ export async function changeWindow(
   const { name = before.name, monitor_ids = before.monitor_ids } = change
   if (change.monitor_ids !== undefined) await checkMonitors(sql, customer_id, monitor_ids)
   await replaceMaintenanceWindow(sql, { id, customer_id, name, monitor_ids, schedule })
-  await reviewHeldPaging(sql, customer_id)
+  await reviewAfterEdit(sql, customer_id)
   await tell(sql, customer_id, before.monitor_ids && monitor_ids && [...before.monitor_ids, ...monitor_ids])
   await audit(tx, actor, 'maintenance_window.change', before, change)
   return await known(sql, actor, id)
@@ -69,7 +69,7 @@ export async function changeWindow(
 export async function removeWindow(tx: Tx, actor: Actor, { id }: ById): Promise<void> {
   const window = await lockedWindow(tx.sql, actor, id)
   await endMaintenanceWindow(tx.sql, window.customer_id, id)
-  await reviewHeldPaging(tx.sql, window.customer_id)
+  await reviewAfterEdit(tx.sql, window.customer_id)
   await tell(tx.sql, window.customer_id, window.monitor_ids)
   await audit(tx, actor, 'maintenance_window.delete', window)
 }

@@ -9,11 +9,10 @@ import type { ApiTarget } from '../contract/target.ts'
 import { removeMonitor as removeWithIncident } from '../flow/monitors/remove-monitor.ts'
 import { moveTarget } from '../flow/monitors/target.ts'
 import { lockEscalationPolicy } from '../store/alerts/escalation-policies.ts'
-import { amendPaging } from '../store/alerts/incident-steps.ts'
+import { reviewAfterEdit } from '../store/alerts/reviews.ts'
 import { announce } from '../store/db/announce.ts'
 import type { Sql } from '../store/db/connection.ts'
 import type { Whose } from '../store/db/listing.ts'
-import { transactionOn } from '../store/flow-store.ts'
 import { insertJob } from '../store/incidents/judging.ts'
 import { keepMailSystem } from '../store/monitors/mail-systems.ts'
 import {
@@ -75,7 +74,7 @@ export async function changeMonitor(
   await keepPassword(tx, customer_id, taken)
   const reassign = needsReassignment(before, after)
   const moved = goesElsewhere(before.target, after.target)
-  if (moved) await moveTarget({ ...tx, ...transactionOn(sql) }, { customer_id, monitor_id: id })
+  if (moved) await moveTarget(tx, { customer_id, monitor_id: id })
   await replaceMonitor(sql, after, { reassign, moved })
   if (team_policy_id !== undefined)
     await changeTeamPolicy(
@@ -87,10 +86,11 @@ export async function changeMonitor(
   const left = secretsOf(before).filter((secret) => !secretsOf(after).includes(secret))
   await deleteSecrets(sql, customer_id, left)
   if (
+    team_policy_id !== undefined ||
     after.escalation_policy_id !== before.escalation_policy_id ||
     after.mail_system_id !== before.mail_system_id
   )
-    await amendPaging(sql, customer_id, [id])
+    await reviewAfterEdit(sql, customer_id)
   if (reassign) await announce(sql, 'assign')
   await announce(sql, 'judge')
   await announce(sql, 'live', { kind: 'monitor', customer_id, id })

@@ -6,8 +6,7 @@ import { type NewSchedule, type Override, overridesMax, type ScheduleChange } fr
 import { isTimeZone } from '../core/local-time.ts'
 import { hashToken } from '../flow/alerts/phone-link.ts'
 import { lockContacts } from '../store/alerts/contacts.ts'
-import { monitorIdsWithPolicy } from '../store/alerts/escalation-policies.ts'
-import { amendPaging } from '../store/alerts/incident-steps.ts'
+import { reviewAfterEdit } from '../store/alerts/reviews.ts'
 import {
   deleteSchedule,
   findSchedule,
@@ -97,9 +96,7 @@ const lockedSchedule = ({ sql }: Tx, actor: Actor, id: string): Promise<Schedule
 
 /** Whoever takes over during an unacknowledged incident is alerted now. */
 async function replace(tx: Tx, schedule: StoredSchedule): Promise<ScheduleRow> {
-  const { customer_id } = schedule
-  for (const { id } of await policiesWithSchedule(tx.sql, schedule))
-    await amendPaging(tx.sql, customer_id, await monitorIdsWithPolicy(tx.sql, customer_id, id))
+  await reviewAfterEdit(tx.sql, schedule.customer_id)
   return await save(tx, schedule)
 }
 

@@ -4,11 +4,8 @@ import { type Runtime, uuidv7 } from '../../common/runtime.ts'
 import type { Destination } from '../channels/channel.ts'
 import { parcelOfOwn, sendTo } from '../channels/kinds.ts'
 import type { LiveSettings } from '../channels/live-settings.ts'
-import { sendThrough } from '../channels/sms/gateways/failover.ts'
 import type { SelfAlert } from '../core/alerts/alert.ts'
 import { carries } from '../core/alerts/carries.ts'
-import { smsText } from '../core/sms/alert-text.ts'
-import { markRepeat } from '../core/sms/text.ts'
 
 type Context = { runtime: Runtime; logger: Logger; settings: LiveSettings }
 type Outcome = 'taken' | 'unknown' | 'failed'
@@ -41,9 +38,7 @@ export class DirectAlert {
     const outcomes = await Promise.all(
       settings.operator
         .filter(({ destination }) => carries(destination.kind, this.#alert))
-        .map(({ address, destination }) =>
-          destination.kind === 'sms' ? this.#bySms(address) : this.#byChannel(address, destination),
-        ),
+        .map(({ address, destination }) => this.#sendTo(address, destination)),
     )
     if (outcomes.length === 0 || outcomes.includes('taken')) return true
     this.#retryAtMs = runtime.monotonicMs() + retryMs
@@ -51,30 +46,22 @@ export class DirectAlert {
     return this.#doubtfulRounds >= doubtfulRoundsMax
   }
 
-  async #bySms(to: string): Promise<Outcome> {
-    const { runtime, logger, settings } = this.#context
-    const outcomes: string[] = []
-    for (const gateway of settings.gateways) {
-      const isRepeat = this.mayHaveArrived || outcomes.some((outcome) => outcome !== 'failed')
-      const text = isRepeat ? markRepeat(smsText(this.#alert)) : smsText(this.#alert)
-      const { outcome, attempts } = await sendThrough(
-        [gateway],
-        { to, text, reference: this.#id },
-        { runtime },
-      )
-      if (outcome === 'accepted') return 'taken'
-      logger.error({ attempts }, 'a gateway has not accepted an SMS to the operator')
-      outcomes.push(outcome)
-    }
-    return outcomes.includes('queued') ? 'taken' : outcomes.includes('unknown') ? 'unknown' : 'failed'
-  }
-
-  async #byChannel(address: string, destination: Destination): Promise<Outcome> {
+  async #sendTo(address: string, destination: Destination): Promise<Outcome> {
     const { runtime, logger, settings: outlets } = this.#context
-    const parcel = parcelOfOwn(this.#id, this.#alert, runtime.wallMs())
-    const { outcome, said } = await sendTo(destination, parcel, { outlets, runtime, isCustomers: false })
-    if (outcome === 'accepted') return 'taken'
+    // A gateway that has queued it will send it, and nothing here remembers not to ask that one again.
+    let isQueued = false
+    const noteQueued = async () => {
+      isQueued = true
+    }
+    const earlier = { doubts: this.#doubtfulRounds, noteQueued }
+    const parcel = { ...parcelOfOwn(this.#id, this.#alert, runtime.wallMs()), earlier }
+    const { outcome, said, inDoubt } = await sendTo(destination, parcel, {
+      outlets,
+      runtime,
+      isCustomers: false,
+    })
+    if (outcome === 'accepted' || isQueued) return 'taken'
     logger.error({ address, reason: said }, 'a notification to the operator was not accepted')
-    return outcome === 'unknown' ? 'unknown' : 'failed'
+    return outcome === 'unknown' || inDoubt ? 'unknown' : 'failed'
   }
 }

@@ -19,7 +19,6 @@ import { keptMs } from '../../coordinator/core/history.ts'
 import { connect } from '../../coordinator/store/db/connection.ts'
 import { openDatabase } from '../../coordinator/store/db/database.ts'
 import { startEmbeddedPostgres } from '../../coordinator/store/embedded/embedded.ts'
-import { flowStore } from '../../coordinator/store/flow-store.ts'
 import { secretKeysOf, testSetup } from '../support/api.ts'
 import { addLargeInstallation, addSetUp } from '../support/large-installation.ts'
 import { addMadeUpYear } from '../support/made-up-year.ts'
@@ -100,7 +99,6 @@ export async function benchDashboardQueries(): Promise<Row[]> {
     database,
     runtime: systemRuntime,
     logger: silentLogger,
-    store: flowStore(database.system),
   }
   try {
     await ensureServiceLevels(context)

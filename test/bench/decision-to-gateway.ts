@@ -1,7 +1,7 @@
 /**
- * From the start of the transaction that decides to alert until the SMS gateway or the webhook has the request.
- * A real coordinator takes an escalation step every 50 ms. The floor is what no sender can do without: one
- * commit that notifies, and one request on a new connection.
+ * From the start of the transaction that decides to alert until the SMS gateway or the webhook has the
+ * request. A real coordinator takes an escalation step every 50 ms. The floor is what no sender can do
+ * without: one commit that notifies, and one request on a new connection.
  */
 import { once } from 'node:events'
 import { createServer, request } from 'node:http'
@@ -101,19 +101,28 @@ async function setUp({ api, admin }: Coordinator, origin: string) {
   const alerting = await monitorsFor([methods], decisions)
   for (const [index, monitorId] of [hanging, ...alerting].entries())
     await admin`
-      insert into incidents (customer_id, id, monitor_id, code, kind, since_at, opened_at, cause, vantages)
+      insert into incidents (customer_id, id, monitor_id, code, kind, since_at, opened_at, down_at, cause,
+        vantages)
       values (${customer.id}, ${uuidv7(systemRuntime)}, ${monitorId}, ${String(index)}, 'down', now(), now(),
-        ${admin.json({ text: 'no connection' })}, '[]')`
+        now(), ${admin.json({ text: 'no connection' })}, '[]')`
+  await admin`
+    insert into escalations (customer_id, subject_id, owner_id, monitor_id, held)
+    select customer_id, id, customer_id, monitor_id, false from incidents`
   return { alerting, hanging }
 }
 
 /** Makes the first step of each monitor's incident due, one after the other. */
 async function decide({ admin }: Coordinator, monitorIds: string[], round: number): Promise<void> {
+  const step = { step: 0, round }
+  const progress = { screened: 'down', last: { ...step, taken_ms: 0 }, hastened: step }
   await admin`
-    update incidents set next_step = 0, next_round = ${round},
-      next_step_at = now() + (1500 + place * ${everyMs}) * interval '1 millisecond'
-    from unnest(${monitorIds}::uuid[]) with ordinality as due (id, place)
-    where monitor_id = due.id`
+    with due as (
+      update escalations set progress = progress || ${admin.json(progress)}, is_live = true
+      from unnest(${monitorIds}::uuid[]) with ordinality as due (id, place)
+      where monitor_id = due.id returning customer_id, subject_id, place)
+    insert into alert_reviews (customer_id, owner_id, subject_id, due_at)
+    select customer_id, customer_id, subject_id, now() + (1500 + place * ${everyMs}) * interval '1 ms'
+    from due`
 }
 
 async function measureFloor({ admin }: Coordinator, origin: string): Promise<number> {

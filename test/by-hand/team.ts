@@ -37,9 +37,11 @@ export function teamJourney() {
     await once(server.listen(site.ports.customer, '127.0.0.1'), 'listening')
   }
   const stopServer = () => new Promise<void>((done) => (server ? server.close(done) : done()))
-  /** Lets the minutes pass for which a summary waits. */
-  const releaseSummaries = (site: Site) =>
-    site.admin`update pages set due_at = due_at - interval '5 min', accepted_at = accepted_at - interval '5 min'`
+  /** Lets the minutes pass for which an update waits. */
+  const releaseUpdates = (site: Site) =>
+    site.admin`
+      with earlier as (update pages set accepted_at = accepted_at - interval '5 min')
+      update alert_reviews set due_at = now()`
 
   const steps: Steps = {
     async 'single sign-on refuses a stranger, and names a member of staff'({ ann, another }) {
@@ -146,17 +148,16 @@ export function teamJourney() {
       await ann.press('Overview')
       await stopServer()
       await ann.see('60 monitors of 60 customers at', 240_000)
-      await until(
-        async () => (await site.admin`select from pages where team_incident_id is not null`).length === 60,
-      )
-      await releaseSummaries(site)
+      const escalating = () =>
+        site.admin`select from escalations where owner_id <> customer_id and progress ? 'screened'`
+      await until(async () => (await escalating()).length === 60)
+      await releaseUpdates(site)
       await until(() => smsTo(site, staff['Ann Lee']).length > 1)
       await ann.look('team-outage')
       await ann.press('Acknowledge all 60')
       await ann.see('All acknowledged.')
       await startServer(site)
       await ann.see('All 60 monitors are up', 240_000)
-      await until(async () => (await site.admin`select from pages where accepted_at is null`).length === 0)
       await until(() => smsTo(site, staff['Ann Lee']).length > 2)
       assert.deepEqual(
         Object.values(staff).map((phone) => smsTo(site, phone).length),

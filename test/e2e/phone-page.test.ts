@@ -103,7 +103,7 @@ describe.skipIf(chromiumPath === undefined)('the link in an SMS', () => {
     expect(await alice.getByRole('button').count()).toBe(0)
 
     await monitor.passTime(86_400)
-    expect(await monitor.incidents()).toMatchObject([{ acknowledged_by: 'Bob', next_step_at: null }])
+    expect(await monitor.incidents()).toMatchObject([{ acknowledged_by: 'Bob' }])
     expect(links()).toHaveLength(2)
   })
 })

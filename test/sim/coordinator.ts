@@ -1,28 +1,28 @@
 /**
- * The core level: one coordinator over the product's judgement. What its store would hold is held here and
+ * One coordinator over the product's judgement. What its store would hold is held here and
  * survives its crashes. A judgement is one transaction.
  */
 import type { MonitorState } from '../../coordinator/core/judgement/evidence.ts'
 import { withNotices } from '../../coordinator/core/judgement/flapping.ts'
 import { initialMonitorState, isQuiet, judge } from '../../coordinator/core/judgement/judgement.ts'
-import type { Coordination, SimBatch, SimJob, Surroundings } from './coordination.ts'
+import type { SimBatch, SimJob, Surroundings } from './coordination.ts'
 import { Jobs } from './jobs.ts'
 import type { SimProbe } from './probe.ts'
 import { Results } from './results.ts'
 import { Seats } from './seats.ts'
 
-export const reviewMs = 10_000
+const reviewMs = 10_000
 /** Long before a stretch begins, so that nothing in it was reported while nobody was there. */
-export const alwaysMs = 86_400_000
+const alwaysMs = 86_400_000
 
-export const wellState = (nowMs: number): MonitorState => ({
+const wellState = (nowMs: number): MonitorState => ({
   ...initialMonitorState(nowMs),
   watched: true,
   decision: 'up',
   reason: 'all_well',
 })
 
-export class SimCoordinator implements Coordination {
+export class SimCoordinator {
   readonly seats: Seats
   isUp = true
   readonly #around: Surroundings
@@ -49,10 +49,6 @@ export class SimCoordinator implements Coordination {
     return this.#state.decision
   }
 
-  get canTell(): boolean {
-    return this.isUp
-  }
-
   get isQuiet(): boolean {
     return isQuiet(this.#state)
   }
@@ -70,6 +66,9 @@ export class SimCoordinator implements Coordination {
     this.reviewSoon()
   }
 
+  /**
+   * Healthy slots are skipped: the newest test of each vantage is good, and older troubles have left nothing.
+   */
   fold(): void {
     this.#jobs.clear()
     this.#results.fold(this.seats)
@@ -85,7 +84,7 @@ export class SimCoordinator implements Coordination {
 
   hasPassed = (probeId: string, sinceMs: number): boolean => this.#results.hasPassed(probeId, sinceMs)
 
-  testsOf: Coordination['testsOf'] = (probeId) => this.#results.testsOf(probeId)
+  testsOf = (probeId: string) => this.#results.testsOf(probeId)
 
   jobsFor = (probeId: string): SimJob[] => this.#jobs.waitingFor(probeId)
 

@@ -1,18 +1,14 @@
 /**
- * npm run sim -- --seeds N --years Y [--seed S] [--level core|flows] [--no-outages] [--away] [--log] [--json]
+ * npm run sim -- --seeds N --years Y [--seed S] [--no-outages] [--away] [--log] [--json]
  *
- * N seeds from S on, Y years of one monitor each, with healthy stretches folded: through the judgement alone
- * (core, the default), or through the whole flows: one to three coordinators on one store that judge,
- * escalate and page, and die in between, gateways that falter, people who answer or do not, maintenance.
+ * N seeds from S on, Y years of one monitor each, with healthy stretches folded.
  * Exits 1 where something happened that must not; each such seed is printed with how to replay it.
  */
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { parseArgs } from 'node:util'
-import { simulateFlows } from './flows/run.ts'
-import { addFlowTotals, emptyFlowTotals, type FlowTotals } from './flows/totals.ts'
 import { seedAt } from './random.ts'
-import { type RunOptions, type RunReport, simulate } from './run.ts'
+import { simulate } from './run.ts'
 import { addRun, emptyTotals, isFault } from './totals.ts'
 
 const { values } = parseArgs({
@@ -20,7 +16,6 @@ const { values } = parseArgs({
     seeds: { type: 'string', default: '20' },
     years: { type: 'string', default: '1' },
     seed: { type: 'string' },
-    level: { type: 'string', default: 'core' },
     'no-outages': { type: 'boolean', default: false },
     away: { type: 'boolean', default: false },
     log: { type: 'boolean', default: false },
@@ -29,8 +24,6 @@ const { values } = parseArgs({
 })
 
 const seeds = whole('seeds', values.seeds)
-const { level } = values
-if (level !== 'core' && level !== 'flows') stop(`--level must be core or flows, not ${level}`)
 const years = Number(values.years)
 if (!(years > 0)) stop(`--years must be a number above 0, not ${values.years}`)
 // Without a seed of its own a run is a new one, printed so that it can be repeated.
@@ -39,7 +32,6 @@ const firstSeed = BigInt(first)
 const commit = commitOf()
 const weather = { outages: !values['no-outages'], away: values.away }
 const totals = emptyTotals(firstSeed, commit)
-const flows = level === 'flows' ? emptyFlowTotals() : null
 const say = (line: string) => process.stderr.write(`${line}\n`)
 
 if (!values.json)
@@ -47,17 +39,15 @@ if (!values.json)
 for (let index = 0; index < seeds; index++) {
   const seed = seedAt(firstSeed, index)
   const options = { seed, years, weather, ...(values.log ? { log: say } : {}) }
-  const report = flows === null ? simulate(options) : await playFlows(flows, options)
+  const report = simulate(options)
   addRun(totals, report)
   for (const { kind, atMs, what } of report.violations.filter(isFault)) {
     say(`seed ${seed}, commit ${commit}: ${kind} at ${new Date(atMs).toISOString()}: ${what}`)
-    const flags = `${level === 'core' ? '' : ` --level ${level}`}${weather.outages ? '' : ' --no-outages'}${weather.away ? ' --away' : ''}`
+    const flags = `${weather.outages ? '' : ' --no-outages'}${weather.away ? ' --away' : ''}`
     say(`  replay: npm run sim -- --seed ${seed} --seeds 1 --years ${years}${flags} --log`)
   }
 }
-process.stdout.write(
-  `${JSON.stringify({ level, ...totals, ...(flows === null ? {} : { flows }) }, null, values.json ? 0 : 2)}\n`,
-)
+process.stdout.write(`${JSON.stringify(totals, null, values.json ? 0 : 2)}\n`)
 const { false_pages, missed, late, duplicate_pages, clock_bounds_wrong, intervals_wrong, other_violations } =
   totals
 const { past_outages_missed } = totals
@@ -71,12 +61,6 @@ const faults =
   intervals_wrong +
   other_violations
 process.exitCode = faults === 0 ? 0 : 1
-
-async function playFlows(into: FlowTotals, options: RunOptions): Promise<RunReport> {
-  const report = await simulateFlows(options)
-  addFlowTotals(into, report.flows)
-  return report
-}
 
 function whole(name: string, text: string): number {
   const number = Number(text)

@@ -167,10 +167,7 @@ function accountOf(
       (page.kind === 'past' && page.atMs > outage.fromMs && page.sinceMs < outage.toMs),
   )
   const must = duty(setting, outage, watches)
-  // At the flows level the moment counts when a gateway took the page. Where none did, there is none.
-  const toldMs = told?.toldMs === undefined ? told?.atMs : told.toldMs
-  const detectionMs =
-    toldMs === undefined || toldMs === null ? null : Math.max(0, toldMs - (must?.fromMs ?? outage.fromMs))
+  const detectionMs = told === undefined ? null : Math.max(0, told.atMs - (must?.fromMs ?? outage.fromMs))
   return { ...outage, must, detectionMs }
 }
 

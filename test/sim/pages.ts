@@ -14,8 +14,6 @@ export type Page = {
   endedMs?: number
   /** Of an unconfirmed incident: when a quorum of witnesses had seen mail fail; null: it has not. */
   witnessedMs?: number | null
-  /** When a phone first rang because of it; null: none did. Absent where no gateway is simulated. */
-  toldMs?: number | null
 }
 
 /** What a judgement causes besides tests. */
@@ -39,7 +37,7 @@ export function carryOut(told: Told, effect: JudgedEffect, votes: VoteView[], at
  * When a quorum confirms an incident and no good test is known any more, the one known at its opening counts,
  * if it was sent before the first failure (coordinator/store/incidents/incident-log.ts).
  */
-export const stillGoodMs = (knownMs: number | null | undefined, sinceMs: number): number | null =>
+const stillGoodMs = (knownMs: number | null | undefined, sinceMs: number): number | null =>
   typeof knownMs === 'number' && knownMs < sinceMs ? knownMs : null
 
 function tell({ pages, withheld }: Told, effect: PagingEffect, votes: VoteView[], atMs: number): string {

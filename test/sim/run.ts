@@ -4,7 +4,6 @@
  */
 import { dayMs, hourMs } from '../../common/durations.ts'
 import { drawSetting, drawTroubles, type Weather } from './draw.ts'
-import type { FlowViolation } from './flows/history.ts'
 import { type Account, judgeHistory, type OutageAccount } from './oracle.ts'
 import {
   addStartCounts,
@@ -38,14 +37,12 @@ export type RunOptions = {
 
 export type Violation =
   | Account['violations'][number]
-  | FlowViolation
   | ProbeViolation
   | ClockViolation
   | StampViolation
   | StartViolation
   | PastViolation
-  /** `flow_fault`: an error that no flow expects. */
-  | { kind: 'stuck' | 'flow_fault'; atMs: number; what: string }
+  | { kind: 'stuck'; atMs: number; what: string }
 
 export type RunReport = {
   seed: bigint
@@ -66,17 +63,17 @@ export type RunReport = {
   violations: Violation[]
 }
 
-export const yearMs = 365.25 * dayMs
+const yearMs = 365.25 * dayMs
 /** Bad stretches a year, each of one trouble or several. */
 const stretchesPerYear = 40
 /** Played before the first trouble of a stretch. */
-export const leadMs = 60_000
+const leadMs = 60_000
 /** After the last trouble everything must have come to rest within this time, whatever happened. */
 export const restMs = ({ rules }: WorldSetting): number =>
   2 * hourMs + 4 * (rules.period_s + rules.timeout_s + rules.retest_wait_s) * 1000
 
 /** Before the first stretch. The remote clock has worlds of its own and is done with here. */
-export function beginReport(
+function beginReport(
   { seed, years, log }: Pick<RunOptions, 'seed' | 'years'> & { log: RunOptions['log'] | undefined },
   random: Random,
   setting: WorldSetting,
@@ -99,10 +96,10 @@ export function beginReport(
 }
 
 /** When the first trouble of the next stretch comes. */
-export const nextStretchMs = ({ events }: World, pacing: Random): number =>
+const nextStretchMs = ({ events }: World, pacing: Random): number =>
   Math.ceil(events.nowMs + leadMs + pacing.exponential(yearMs / stretchesPerYear))
 
-export const stuckSince = ({ coordinator, setting }: World, lastMs: number): Violation => ({
+const stuckSince = ({ coordinator, setting }: World, lastMs: number): Violation => ({
   kind: 'stuck',
   atMs: lastMs,
   what: `still ${coordinator.decision} after ${restMs(setting) / 1000} s`,
@@ -114,7 +111,7 @@ export const stampFaultsIn = (
 ): StampViolation[] => stampFaults({ setting, troubles, deliveries: mail.responder.deliveries, returned })
 
 /** Whether the incidents of a stretch say rightly when their outages began. */
-export function accountForStarts(
+function accountForStarts(
   report: RunReport,
   world: World,
   troubles: readonly Trouble[],
@@ -148,7 +145,7 @@ function accountForPast(
 }
 
 /** What the probes have not kept. */
-export function brokenPromises({ promises }: World, rested: boolean): ProbeViolation[] {
+function brokenPromises({ promises }: World, rested: boolean): ProbeViolation[] {
   if (rested) promises.rested()
   return promises.violations
 }

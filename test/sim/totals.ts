@@ -139,7 +139,7 @@ function addOutage(totals: Totals, { must, detectionMs }: OutageAccount): void {
 }
 
 function addViolation(totals: Totals, { kind }: Violation): void {
-  if (kind === 'false_page' || kind === 'unknown_incident') totals.false_pages += 1
+  if (kind === 'false_page') totals.false_pages += 1
   else if (kind === 'missed') totals.missed += 1
   else if (kind === 'late') totals.late += 1
   else if (kind === 'duplicate_page') totals.duplicate_pages += 1

@@ -5,7 +5,7 @@
  */
 import { slotStartMs } from '../../common/timetable.ts'
 import type { VoteView } from '../../coordinator/core/judgement/evidence.ts'
-import type { Coordination, SimBatch, SimJob, Surroundings } from './coordination.ts'
+import type { SimBatch, SimJob } from './coordination.ts'
 import { SimCoordinator } from './coordinator.ts'
 import { Events } from './events.ts'
 import { KnownTests } from './known-tests.ts'
@@ -27,8 +27,6 @@ export type WorldOptions = {
   log?: (line: string) => void
   /** Besides the troubles, probes die at points between what they write down and what they do. */
   probesDie?: boolean
-  /** The coordinators, if not those of the core level. */
-  coordination?: (around: Surroundings, holders: readonly SimProbe[]) => Coordination
 }
 
 type HasOptions = { atMs?: number; direction?: 'both' | 'orders'; loses?: true }
@@ -41,7 +39,7 @@ export class World {
   readonly events: Events
   readonly setting: WorldSetting
   readonly probes: SimProbe[]
-  readonly coordinator: Coordination
+  readonly coordinator: SimCoordinator
   readonly pages: Page[] = []
   readonly withheld: Span[] = []
   readonly watches: Watch[] = []
@@ -102,8 +100,7 @@ export class World {
       },
       note,
     })
-    const coordination = options.coordination ?? ((...given) => new SimCoordinator(...given))
-    this.coordinator = coordination(
+    this.coordinator = new SimCoordinator(
       {
         events: this.events,
         probes: this.probes,
@@ -120,13 +117,6 @@ export class World {
         onJob: (job) => this.#links.send(job.probeId, () => this.#startJob(job)),
         onOrders: (probe) =>
           this.#links.send(probe.id, () => probe.takeOrders(this.coordinator.seats.ordersOf(probe.id))),
-        onPresence: () => {
-          this.#links.refresh(this.probes)
-          this.#watch()
-        },
-        dropSessions: (ids) => {
-          for (const id of ids) this.#links.restart(id)
-        },
         note,
       },
       this.probes.slice(0, setting.rules.vantages),
@@ -309,7 +299,7 @@ export class World {
       return [{ probeId, startsMs }]
     })
     const healthy = seeing.filter(({ probeId }) => !isImpaired(this.setting, this.#troubles, probeId, nowMs))
-    addWatch(this.watches, { fromMs: nowMs, coordinating: this.coordinator.canTell, healthy, seeing })
+    addWatch(this.watches, { fromMs: nowMs, coordinating: this.coordinator.isUp, healthy, seeing })
   }
 
   #has(

@@ -9,7 +9,6 @@ import type { ApiServer } from '../../coordinator/api/context.ts'
 import { buildServer, type ServerOptions } from '../../coordinator/api/server.ts'
 import type { Setup } from '../../coordinator/flow/monitors/backing.ts'
 import { type ReadSecretKeys, secretKeysFrom } from '../../coordinator/secret-keys.ts'
-import { flowStore } from '../../coordinator/store/flow-store.ts'
 import { freshDatabase, type TestDatabase } from './database.ts'
 import { Installation } from './installation.ts'
 import { testKeys, testSettings } from './settings.ts'
@@ -63,7 +62,6 @@ export async function startTestApi(
   await ensureServiceLevels({ database, runtime })
   const app = await buildServer({
     database,
-    store: flowStore(database.system),
     runtime,
     logger: silentLogger,
     coordinatorId: uuidv7(runtime),

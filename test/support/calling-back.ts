@@ -1,5 +1,7 @@
 /** A coordinator's API with providers that call it back, for tests of receipts, replies and calls. */
+
 import { CallbackUrls } from '../../coordinator/channels/callback-urls.ts'
+import { dropEarlierAlerts } from './alert-time.ts'
 import type { TestApi } from './api.ts'
 import { publicUrl } from './phone-links.ts'
 import type { CallbackRequest } from './provider-callbacks.ts'
@@ -15,7 +17,7 @@ export async function openIncident(
   api: TestApi,
   prepare?: (monitor: WatchedMonitor) => PromiseLike<unknown>,
 ) {
-  await api.admin`update pages set state = 'cancelled' where state in ('pending', 'sending')`
+  await dropEarlierAlerts(api.admin)
   const monitor = await WatchedMonitor.create(api, { regions: ['eu', 'us'] })
   await prepare?.(monitor)
   const id = await monitor.goDown()

@@ -3,7 +3,7 @@
  */
 
 import type { Gateway, Sms } from '../../coordinator/channels/sms/gateways/gateway.ts'
-import { type SendContext, sendNextPage } from '../../coordinator/flow/alerts/send-sms.ts'
+import { type SendContext, sendNextPage } from './sending.ts'
 import { sendingThrough } from './settings.ts'
 import { newId, type WatchedMonitor } from './watched-monitor.ts'
 

@@ -30,6 +30,7 @@ export const bareFacts: ReadinessFacts = {
   loaded_probes: [],
   listed_probes: [],
   on_call_gaps: [],
+  unreached: [],
   long_pending: { count: 0, first: [] },
   operator_phone: null,
   operator_tests: [],

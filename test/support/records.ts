@@ -9,14 +9,14 @@ import { createKeyPair } from '../../common/wire/keys.ts'
 import type { Outcome } from '../../common/wire/results.ts'
 import { initialMonitorState } from '../../coordinator/core/judgement/judgement.ts'
 import { newIncident } from '../../coordinator/core/judgement/suspicion.ts'
-import { insertPage } from '../../coordinator/store/alerts/outbox.ts'
+import { insertPages } from '../../coordinator/store/alerts/outbox.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'
 import { saveFinding } from '../../coordinator/store/findings/findings.ts'
 import { insertAssignments } from '../../coordinator/store/fleet/assignments.ts'
 import { openSession, saveEnrolment } from '../../coordinator/store/fleet/probe-link.ts'
 import { insertProbe } from '../../coordinator/store/fleet/probes.ts'
 import { insertResults } from '../../coordinator/store/history/insert-results.ts'
-import { insertIncident, insertIncidentEvent } from '../../coordinator/store/incidents/incident-log.ts'
+import { insertIncident, insertIncidentEvents } from '../../coordinator/store/incidents/incident-log.ts'
 import { testPlan } from './plans.ts'
 import { uptimeOf } from './uptime.ts'
 
@@ -132,18 +132,20 @@ export async function addIncident(
     cause,
     vantages: [vote],
   })
-  await sql`update incidents set next_step = 1, next_round = 0, next_step_at = ${nowMs + 600_000}
-    where id = ${incident.id}`
-  await insertIncidentEvent(sql, {
-    ...incident,
-    incident_id: incident.id,
-    id: newId(),
-    at_ms: nowMs,
-    type: 'opened',
-    detail: { code },
-  })
+  const progress = {
+    last: { step: 0, round: 0, taken_ms: nowMs },
+    next: { step: 1, round: 0, due_ms: nowMs + 600_000 },
+    screened: 'down',
+  }
+  await sql`
+    insert into escalations (customer_id, subject_id, owner_id, monitor_id, held, progress)
+    values (${customer_id}, ${incident.id}, ${customer_id}, ${monitor_id}, false, ${sql.json(progress)})`
+  await insertIncidentEvents(sql, [
+    { customer_id, incident_id: incident.id, id: newId(), at_ms: nowMs, type: 'opened', detail: { code } },
+  ])
   const page = {
     customer_id,
+    about_id: customer_id,
     incident_id: incident.id,
     kind: 'down' as const,
     step: 0,
@@ -153,11 +155,17 @@ export async function addIncident(
     channel: 'sms' as const,
     facts: null,
   }
-  const shown = { address: '+61412345678', text: `DOWN ${code} since ${isoTime(nowMs)}`, due_at: nowMs }
+  const shown = { address: '+61412345678', text: `DOWN ${code} since ${isoTime(nowMs)}` }
   const pageId = newId()
   const operatorPageId = newId()
-  await insertPage(sql, { ...page, ...shown, id: pageId, recipient: newId() })
-  await insertPage(sql, { ...page, ...shown, id: operatorPageId, recipient: 'operator', kind: 'unconfirmed' })
+  await insertPages(
+    sql,
+    [
+      { ...page, ...shown, id: pageId, recipient: newId() },
+      { ...page, ...shown, id: operatorPageId, recipient: 'operator', kind: 'unconfirmed' },
+    ],
+    nowMs,
+  )
   const state = {
     ...initialMonitorState(nowMs),
     watched: true,
@@ -182,7 +190,7 @@ export async function addFinding(
     facts: { what: 'messages', value: 9, limit: 5, level: 'warn', probe_id: newId(), region: 'eu' },
     ...{ since_ms: Date.now(), opened_ms: Date.now(), unobserved_since_ms: null, flapping: false },
     ...{ closed_ms: null, close_reason: null, muted_ms: null, muted_by: null, notified: false },
-    ...{ acknowledged_ms: null, acknowledged_by: null, escalation: null },
+    ...{ acknowledged_ms: null, acknowledged_by: null, escalates: false },
   })
   return id
 }

@@ -1,4 +1,5 @@
 /** The settings of a coordinator under test. */
+
 import { randomUUID } from 'node:crypto'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -7,10 +8,10 @@ import { systemRuntime } from '../../common/runtime.ts'
 import type { Reference } from '../../common/wire/assignment.ts'
 import { directNetwork, type Network } from '../../coordinator/channels/http/network.ts'
 import type { Gateway } from '../../coordinator/channels/sms/gateways/gateway.ts'
-import { Outgoing } from '../../coordinator/flow/alerts/outgoing.ts'
-import type { FlowContext } from '../../coordinator/flow/context.ts'
+import type { DatabaseContext } from '../../coordinator/flow/context.ts'
 import { type ReadSecretKeys, secretKeysFrom } from '../../coordinator/secret-keys.ts'
 import { InstallationSettings } from '../../coordinator/settings/installation-settings.ts'
+import type { ClaimedPage } from '../../coordinator/store/alerts/outbox.ts'
 
 type Given = {
   gateways?: readonly Gateway[]
@@ -48,12 +49,13 @@ export function testSettings({
 }
 
 /** The context as a coordinator of its own that sends SMS through these gateways. */
-export function sendingThrough<C extends FlowContext>(context: C, gateways: readonly Gateway[]) {
+export function sendingThrough<C extends DatabaseContext>(context: C, gateways: readonly Gateway[]) {
   const { operator, references } = context.settings
   const operatorPhone = operator[0]?.address ?? null
   return {
     ...context,
     settings: testSettings({ gateways, operatorPhone, references: [...references] }),
-    outgoing: new Outgoing(),
+    secretKeys: testKeys,
+    inHand: new Set<ClaimedPage>(),
   }
 }

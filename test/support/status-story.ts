@@ -23,7 +23,7 @@ export async function addOutage(
   const endMs = minutes === null ? null : sinceMs + minutes * minuteMs
   await sql`
     update incidents set since_at = ${sinceMs}, last_good_at = ${sinceMs - minuteMs}, opened_at = ${sinceMs},
-      resolved_at = ${endMs}, first_pass_at = ${endMs}, next_step_at = null,
+      resolved_at = ${endMs}, first_pass_at = ${endMs},
       cause = cause || '{"text": "mx.secret.example said 451 secret reply"}'
     where id = ${id}`
   if (endMs !== null)

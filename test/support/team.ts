@@ -1,6 +1,7 @@
 /** The operator's team with a rota, and customers whose monitors it looks after. */
+
 import { expect } from 'vitest'
-import { escalateTeamNext } from '../../coordinator/flow/team/escalate.ts'
+import { passAlertTime } from './alert-time.ts'
 import type { Json, TestApi } from './api.ts'
 import { publicUrl, sendDue } from './phone-links.ts'
 import { WatchedMonitor } from './watched-monitor.ts'
@@ -51,11 +52,7 @@ export async function startTeam(api: TestApi) {
     /** Lets that time pass for the team's steps and for the outbox, and returns the SMS that are then sent. */
     async sentAfter(seconds: number) {
       if (first === undefined) throw new Error('nothing is watched yet')
-      const time = api.admin`${seconds} * interval '1 s'`
-      await api.admin`update incidents set team_due_at = team_due_at - ${time}`
-      await api.admin`update pages set due_at = due_at - ${time}, accepted_at = accepted_at - ${time}`
-      // The first step is scheduled by a clock that is a moment ahead of the transaction's.
-      for (let pass = 0; pass < 2; pass++) while (await escalateTeamNext(first.context));
+      await passAlertTime(api.admin, seconds)
       return await sendDue(first)
     },
   }

@@ -10,7 +10,7 @@ import { parseTranscripts, rewritten, type Step, type Transcript } from './trans
 const rewrite = process.env.REWRITE === '1'
 type Told = ReadonlyMap<Step, string[]>
 
-/** `folder` within test/scenarios; `play` returns what each step told that is to be compared. */
+/** `folder` is relative to test/scenarios; `play` returns what each step told that is to be compared. */
 export function transcriptsIn(folder: string, play: (transcript: Transcript) => Told | Promise<Told>): void {
   const files = globSync(join(import.meta.dirname, '../scenarios', folder, '*.txt')).sort()
 

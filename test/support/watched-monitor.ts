@@ -9,10 +9,12 @@ import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
 import type { ResultBatch } from '../../common/wire/documents.ts'
 import type { Outcome, TestResult } from '../../common/wire/results.ts'
 import type { MonitorSettings } from '../../coordinator/contract/monitor-settings.ts'
+import type { Progress } from '../../coordinator/core/alerting/inputs.ts'
 import type { Refusal } from '../../coordinator/core/fleet/admission.ts'
 import type { MonitorState } from '../../coordinator/core/judgement/evidence.ts'
 import { initialMonitorState } from '../../coordinator/core/judgement/judgement.ts'
-import type { DatabaseContext } from '../../coordinator/flow/context.ts'
+import { acknowledge } from '../../coordinator/flow/alerts/acknowledge.ts'
+import { type DatabaseContext, inTransaction } from '../../coordinator/flow/context.ts'
 import { reviewFindingsNext } from '../../coordinator/flow/findings/review.ts'
 import { ingestBatch, withClockKnown } from '../../coordinator/flow/fleet/ingest.ts'
 import { judgeNext } from '../../coordinator/flow/incidents/judge.ts'
@@ -20,11 +22,12 @@ import type { SqlPool } from '../../coordinator/store/db/connection.ts'
 import { requestReview } from '../../coordinator/store/findings/reviews.ts'
 import { insertAssignments } from '../../coordinator/store/fleet/assignments.ts'
 import { beat } from '../../coordinator/store/fleet/probe-link.ts'
-import { flowStore } from '../../coordinator/store/flow-store.ts'
 import { insertMonitor } from '../../coordinator/store/monitors/monitors.ts'
+import { passAlertTime } from './alert-time.ts'
 import type { TestDatabase } from './database.ts'
 import { testPlan } from './plans.ts'
 import { addProbe } from './records.ts'
+import { reviewAlerts } from './sending.ts'
 import { testSettings } from './settings.ts'
 import { startUptimeOf, uptimeOf } from './uptime.ts'
 
@@ -61,7 +64,6 @@ export class WatchedMonitor {
     this.policyId = beside?.policyId ?? newId()
     this.context = {
       database,
-      store: flowStore(database.system),
       runtime: systemRuntime,
       logger: silentLogger,
       coordinatorId: newId(),
@@ -231,17 +233,23 @@ export class WatchedMonitor {
     }
   }
 
-  /** Judges until nothing is due, and returns how many judgements that took. */
+  /**
+   * Judges until nothing is due, lets the alerting engine look, and returns how many judgements that took.
+   */
   async judge(): Promise<number> {
     let count = 0
     while (count < 50 && (await judgeNext(this.context))) count += 1
+    await reviewAlerts(this.context)
     return count
   }
 
-  /** Reviews the findings of all monitors that are due. `forced`: of this one too, as the hourly review does. */
+  /**
+   * Reviews the findings of all monitors that are due. `forced`: of this one too, as the hourly review does.
+   */
   async reviewFindings(forced?: 'forced'): Promise<void> {
     if (forced) await requestReview(this.sql, { customer_id: this.customerId, monitor_id: this.id })
     while (await reviewFindingsNext(this.context)) {}
+    await reviewAlerts(this.context)
   }
 
   /** The last job of the region's probe, as the cause of a result. */
@@ -341,6 +349,11 @@ export class WatchedMonitor {
     this.sql<Row[]>`select * from incidents where monitor_id = ${this.id} order by opened_at, id`.then(
       (rows) => [...rows],
     )
+  /** The customer's own, in the order of the incidents. */
+  escalations = (): Promise<{ held: boolean | null; progress: Progress }[]> =>
+    this.sql<{ held: boolean | null; progress: Progress }[]>`
+      select held, progress from escalations where monitor_id = ${this.id} and owner_id = customer_id
+        order by subject_id`.then((rows) => [...rows])
   pages = (): Promise<Row[]> =>
     this.sql<Row[]>`
       select p.* from pages p join incidents i on i.id = p.incident_id where i.monitor_id = ${this.id}
@@ -352,16 +365,26 @@ export class WatchedMonitor {
     return rows.map((row) => row.type)
   }
 
+  /** As the customer, and the engine's look that follows. False if it changed nothing. */
+  async acknowledge(id: string, by: string, as: 'customer' | 'operator' = 'customer'): Promise<boolean> {
+    const { kind } = (await this.incidents()).find((incident) => incident.id === id) ?? {}
+    const incident = {
+      customer_id: this.customerId,
+      id,
+      monitor_id: this.id,
+      kind: kind as 'down' | 'unconfirmed',
+    }
+    const isNew = await inTransaction(this.context, (tx) => acknowledge(tx, incident, by, as))
+    await reviewAlerts(this.context)
+    return isNew
+  }
+
   /** Everything is due that many seconds earlier. */
   async passTime(seconds: number): Promise<void> {
     const by = `${seconds} seconds`
     await this
       .sql`update monitor_states set judge_at = judge_at - ${by}::interval where monitor_id = ${this.id}`
-    await this
-      .sql`update incidents set next_step_at = next_step_at - ${by}::interval where monitor_id = ${this.id}`
-    await this.sql`update pages set due_at = due_at - ${by}::interval,
-        claimed_until = claimed_until - ${by}::interval`
-    await this.sql`update destination_states set held_until = held_until - ${by}::interval`
+    await passAlertTime(this.admin, seconds, this.customerId)
   }
 
   async #onboard(steps: { after_s: number }[], repeat: number): Promise<void> {

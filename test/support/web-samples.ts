@@ -96,7 +96,7 @@ export const sampleIncident = (given: Partial<Incident> = {}): Incident => ({
   monitor_name: 'Head office mail',
   monitor_kind: 'roundtrip',
   joined_incident_id: null,
-  ...{ customer_name: 'Example', server: null, team: null },
+  ...{ customer_name: 'Example', server: null, server_name: null, team: null },
   code: 'K7QX',
   kind: 'down',
   since_at: at(854),

@@ -13,8 +13,8 @@ type Labs = readonly (readonly string[])[]
 export const allLabs: Labs = [ofFirstLab, cases.filter((name) => !ofFirstLab.includes(name))]
 /** From a test message to an alert, on each path that most installations depend on. */
 export const coreLabs: Labs = [
-  ['round-trips.ts', 'gateways.ts', 'sms-replies.ts'],
-  ['services.ts', 'smtp-alerts.ts'],
+  ['round-trips.ts', 'gateways.ts', 'sms-replies.ts', 'smtp-alerts.ts'],
+  ['services.ts'],
 ]
 
 const repeatedLines = 80

@@ -1,36 +1,27 @@
 /** Test SMS to a contact or the operator: does a gateway take it, and does it arrive? */
 
-import type { FastifyReply, FastifyRequest } from 'fastify'
+import type { FastifyRequest } from 'fastify'
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
-import { sleep, uuidv7 } from '../../../common/runtime.ts'
 import { operatorPhoneOf } from '../../channels/live-settings.ts'
 import type { Gateway } from '../../channels/sms/gateways/gateway.ts'
 import { ById, listOf, OwnedListQuery } from '../../contract/schemas.ts'
 import { Answer, NewTest, SmsTest } from '../../contract/sms-tests.ts'
-import { testableAgainMs, testsPerDayMax } from '../../core/sms/test-sms.ts'
-import { sendTestSms } from '../../flow/alerts/test-sms.ts'
-import { audit } from '../../manage/actor.ts'
+import { testsPerAddressMax } from '../../core/alerts/test-limits.ts'
+import type { Tested } from '../../flow/alerts/test-message.ts'
+import { audit, type Tx } from '../../manage/actor.ts'
 import { fieldFault, found } from '../../manage/faults.ts'
 import { findContact } from '../../store/alerts/contacts.ts'
-import { smsLeftForTests } from '../../store/alerts/sms-allowance.ts'
-import {
-  answerSmsTest,
-  findSmsTest,
-  insertSmsTest,
-  listSmsTests,
-  lockTestsOf,
-  type SmsTestRow,
-} from '../../store/alerts/sms-tests.ts'
+import { answerSmsTest, findTest, listSmsTests, type TestRow } from '../../store/alerts/tests.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
-import { RateLimited } from '../problem.ts'
 import { isoOrNull } from '../views.ts'
+import { runTest } from './run-test.ts'
 
-const show = (request: FastifyRequest, row: SmsTestRow): Static<typeof SmsTest> => ({
+const show = (request: FastifyRequest, row: TestRow): Static<typeof SmsTest> => ({
   ...row,
   attempts: request.identity.customer_id === null ? row.attempts : [],
   created_at: isoTime(row.created_at),
@@ -38,8 +29,6 @@ const show = (request: FastifyRequest, row: SmsTestRow): Static<typeof SmsTest> 
 })
 
 const schema = { tags: ['sms-tests'] }
-/** Proxies and browsers give up soon after this. */
-const answerMsMax = 15_000
 
 export function registerSmsTests(app: ApiServer, context: ApiContext): void {
   addReads(app, context)
@@ -53,7 +42,7 @@ export function registerSmsTests(app: ApiServer, context: ApiContext): void {
         summary: 'Send a test SMS',
         description:
           'It is sent once, and the response says whether a gateway accepted it. ' +
-          `A phone gets at most ${testsPerDayMax} within 24 hours. The text is fixed. ` +
+          `A phone gets at most ${testsPerAddressMax.sms} within 24 hours. The text is fixed. ` +
           'It has a link, as alerts do, at which the recipient can confirm that it has arrived.',
         body: NewTest,
         response: { 201: SmsTest },
@@ -61,18 +50,12 @@ export function registerSmsTests(app: ApiServer, context: ApiContext): void {
     },
     async (request, reply) => {
       const gateways = gatewaysFor(context, request)
-      const written = await writeTest(context, request, reply)
-      if (reply.hasHeader('idempotency-replayed'))
-        return show(request, await known(context, request, written.id))
-      const { runtime } = context
-      // Do not wait for a gateway that hangs: the caller can look up later how it ended.
-      return show(
-        request,
-        await Promise.race([
-          sendTestSms(context, gateways, written),
-          sleep(runtime, answerMsMax).then(() => written),
-        ]),
-      )
+      const find = async ({ sql }: Tx): Promise<Tested> => {
+        const { customer_id, address } = await recipientOf(context, sql, request)
+        const customer = customer_id === null ? null : { id: customer_id, name: '' }
+        return { customer, address, destination: { kind: 'sms', address } }
+      }
+      return show(request, await runTest(context, request, reply, find, gateways))
     },
   )
 
@@ -93,7 +76,7 @@ export function registerSmsTests(app: ApiServer, context: ApiContext): void {
       const whose = request.identity.customer_id
       const { arrived = true } = request.body
       return change(context, { request, reply }, async (tx) => {
-        const test = found(await findSmsTest(tx.sql, whose, request.params.id), 'test SMS')
+        const test = smsOnly(await findTest(tx.sql, whose, request.params.id))
         if (test.state === 'not_accepted')
           throw new MailscoutError('CONFLICT', 'No gateway accepted this test SMS: send another one')
         await audit(tx, request.identity, 'sms_test.answer', test, { arrived })
@@ -128,10 +111,13 @@ function addReads(app: ApiServer, context: ApiContext): void {
   )
 }
 
-async function known(context: ApiContext, request: FastifyRequest, id: string): Promise<SmsTestRow> {
+async function known(context: ApiContext, request: FastifyRequest, id: string): Promise<TestRow> {
   const whose = request.identity.customer_id
-  return found(await read(context, whose, (sql) => findSmsTest(sql, whose, id)), 'test SMS')
+  return smsOnly(await read(context, whose, (sql) => findTest(sql, whose, id)))
 }
+
+const smsOnly = (test: TestRow | undefined): TestRow =>
+  found(test?.channel === 'sms' ? test : undefined, 'test SMS')
 
 type Asked = FastifyRequest<{ Body: Static<typeof NewTest> }>
 
@@ -146,38 +132,6 @@ function gatewaysFor({ settings: { gateways } }: ApiContext, { identity, body }:
       `is not one of the SMS gateways: ${gateways.map(({ name }) => name).join(', ')}`,
     )
   return named
-}
-
-/**
- * Commits the test before anything is sent. It uses the system's connection, because the daily limit of a
- * phone counts the tests of all customers.
- */
-async function writeTest(context: ApiContext, request: Asked, reply: FastifyReply): Promise<SmsTestRow> {
-  return await change(context, { request, reply: reply.code(201), whose: null }, async (tx) => {
-    const { sql } = tx
-    const { customer_id, address } = await recipientOf(context, sql, request)
-    const againMs = testableAgainMs(await lockTestsOf(sql, address), context.runtime.wallMs())
-    if (againMs !== null) throw tooMany(address, againMs, context.runtime.wallMs())
-    if (
-      request.identity.customer_id !== null &&
-      (await smsLeftForTests(sql, request.identity.customer_id)) <= 0
-    )
-      throw new MailscoutError(
-        'SERVICE_LEVEL_EXCEEDED',
-        'The daily SMS limit of the service level is reached: test again tomorrow. Alerts are still sent',
-      )
-    const row = await insertSmsTest(sql, { id: uuidv7(context.runtime), customer_id, address })
-    await audit(tx, request.identity, 'sms_test.send', row, { ...request.body, address })
-    return row
-  })
-}
-
-function tooMany(address: string, againMs: number, nowMs: number): RateLimited {
-  const time = isoTime(againMs).slice(0, 16).replace('T', ' ')
-  return new RateLimited(
-    `${address} was sent ${testsPerDayMax} test SMS within 24 hours: try again at ${time} UTC`,
-    Math.ceil((againMs - nowMs) / 1000),
-  )
 }
 
 async function recipientOf(

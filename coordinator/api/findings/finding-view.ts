@@ -3,7 +3,6 @@ import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import type { Finding as Shown } from '../../contract/findings.ts'
 import type { Notice } from '../../contract/monitor-warnings.ts'
-import { isEscalating } from '../../core/findings/escalate.ts'
 import { type Finding, noticesOf, textOf } from '../../core/findings/finding.ts'
 import { isMailArriving, type Situation } from '../../core/findings/kind.ts'
 import type { FindingRow } from '../../store/findings/findings.ts'
@@ -31,7 +30,7 @@ export function showFinding(row: FindingRow): Static<typeof Shown> {
     muted: row.muted_ms !== null,
     muted_at: isoOrNull(row.muted_ms),
     muted_by: row.muted_by,
-    escalating: isEscalating(row),
+    escalating: row.escalating,
     acknowledged_at: isoOrNull(row.acknowledged_ms),
     acknowledged_by: row.acknowledged_by,
   }

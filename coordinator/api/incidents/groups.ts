@@ -1,11 +1,12 @@
 /** Acknowledging the incidents of a group together. */
+
 import { Type } from 'typebox'
 import { Incident } from '../../contract/incidents.ts'
 import { IncidentId, query } from '../../contract/schemas.ts'
-import { acknowledgeFor } from '../../flow/team/acknowledge.ts'
+import { acknowledge } from '../../flow/alerts/acknowledge.ts'
 import { audit } from '../../manage/actor.ts'
 import { found } from '../../manage/faults.ts'
-import { groupMax } from '../../store/alerts/summaries.ts'
+import { groupMax } from '../../store/alerts/phone-links.ts'
 import { findIncidents } from '../../store/incidents/incidents.ts'
 import { rightsOf } from '../access/auth.ts'
 import { change } from '../change.ts'
@@ -34,7 +35,12 @@ export function registerIncidentGroups(app: ApiServer, context: ApiContext): voi
       const known = new Map((await read()).map((incident) => [incident.id, incident]))
       for (const incident of ids.map((id) => found(known.get(id), 'incident')))
         if (
-          await acknowledgeFor(context, tx.sql, incident, { by: identity.name, rights: rightsOf(identity) })
+          await acknowledge(
+            tx,
+            incident,
+            identity.name,
+            rightsOf(identity) === 'operator' ? 'team' : 'customer',
+          )
         )
           await audit(tx, identity, 'incident.acknowledge', incident)
       return { data: (await read()).map(showIncident) }

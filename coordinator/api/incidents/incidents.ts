@@ -15,14 +15,13 @@ import {
   Time,
   Truth,
 } from '../../contract/schemas.ts'
+import { acknowledge } from '../../flow/alerts/acknowledge.ts'
 import { endIncidentByHand } from '../../flow/incidents/incident.ts'
-import { acknowledgeFor } from '../../flow/team/acknowledge.ts'
 import { audit } from '../../manage/actor.ts'
 import { found } from '../../manage/faults.ts'
 import { readTime } from '../../manage/read-time.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
-import { transactionOn } from '../../store/flow-store.ts'
 import {
   findIncident,
   listIncidentEvents,
@@ -142,7 +141,12 @@ function addChanges(app: ApiServer, context: ApiContext): void {
         const { sql } = tx
         const incident = await known(sql, whose, request.params.id)
         const { identity } = request
-        await acknowledgeFor(context, sql, incident, { by: identity.name, rights: rightsOf(identity) })
+        await acknowledge(
+          tx,
+          incident,
+          identity.name,
+          rightsOf(identity) === 'operator' ? 'team' : 'customer',
+        )
         await audit(tx, request.identity, 'incident.acknowledge', incident)
         return showIncident(await known(sql, whose, incident.id))
       })
@@ -167,12 +171,7 @@ function addChanges(app: ApiServer, context: ApiContext): void {
       return change(context, { request, reply }, async (tx) => {
         const { sql } = tx
         const incident = await known(sql, whose, request.params.id)
-        await endIncidentByHand(
-          { ...context, ...transactionOn(sql) },
-          incident,
-          'resolved_by_hand',
-          request.identity.name,
-        )
+        await endIncidentByHand(tx, incident, 'resolved_by_hand', request.identity.name)
         await audit(tx, request.identity, 'incident.resolve', incident)
         return showIncident(await known(sql, whose, incident.id))
       })

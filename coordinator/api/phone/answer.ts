@@ -1,19 +1,20 @@
 /** What the two buttons do. Pressed a second time, or after somebody else, they do nothing. */
+
 import { uuidv7 } from '../../../common/runtime.ts'
 import { channelNames } from '../../core/alerts/channels.ts'
 import { teamId } from '../../core/team.ts'
+import { acknowledge } from '../../flow/alerts/acknowledge.ts'
 import { callNext } from '../../flow/alerts/next-call.ts'
 import { logIncidentEvent } from '../../flow/alerts/write-pages.ts'
-import { acknowledge } from '../../flow/incidents/incident.ts'
-import { acknowledgeFor } from '../../flow/team/acknowledge.ts'
 import { insertAudit } from '../../store/access/audit-log.ts'
-import { listToldEvents, type PhoneLink } from '../../store/alerts/phone-links.ts'
-import { readGroupOf } from '../../store/alerts/summaries.ts'
+import { listToldEvents, type PhoneLink, readListed } from '../../store/alerts/phone-links.ts'
+import { announce } from '../../store/db/announce.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import { transactionOn } from '../../store/flow-store.ts'
+import { readIncident } from '../../store/incidents/incident-log.ts'
 import type { ApiContext } from '../context.ts'
 
-/** `codes`: the incidents that the page showed. Without them, it is about all that the person was told of. */
+/** `codes`: the incidents that the page showed. Without them, it is about all that the message listed. */
 export type Answer = { kind: 'have'; codes?: string[] } | { kind: 'next'; step: number; round: number }
 
 /** `answer=have`, or `answer=next&step=1&round=0` with the step that the person was shown. Null: neither. */
@@ -34,7 +35,7 @@ export async function carryOut(
   by = channelNames[link.channel],
 ): Promise<boolean> {
   if (answer.kind === 'next') {
-    const done = await passOn(context, sql, link, answer)
+    const done = await callNext({ ...context, sql }, link, answer)
     if (done) await auditAnswer(context, sql, link, 'incident.call_next', by)
     return done
   }
@@ -49,12 +50,11 @@ export async function carryOut(
 
 /** The link, as if there were one for each incident that the answer is about. */
 async function answeredBy(sql: Sql, link: PhoneLink, codes: readonly string[] | undefined) {
-  if (codes?.length === 0) return [link]
-  const group = (await readGroupOf(sql, link.page_id))
-    .filter(({ code, is_told }) => codes?.includes(code) ?? is_told)
+  if (codes?.length === 0 || link.is_operator) return [link]
+  return (await readListed(sql, link.page_id, codes !== undefined))
+    .filter(({ code }) => codes?.includes(code) ?? true)
     .toSorted((a, b) => a.id.localeCompare(b.id))
     .map(({ customer_id, id, monitor_id }) => ({ ...link, customer_id, incident_id: id, monitor_id }))
-  return codes === undefined && group.length === 0 ? [link] : group
 }
 
 const auditAnswer = (context: ApiContext, sql: Sql, link: PhoneLink, action: string, by: string) =>
@@ -71,38 +71,26 @@ const auditAnswer = (context: ApiContext, sql: Sql, link: PhoneLink, action: str
 
 async function takeOn(context: ApiContext, sql: Sql, link: PhoneLink): Promise<boolean> {
   const { customer_id, incident_id: id, monitor_id, who } = link
-  const tx = { ...context, ...transactionOn(sql) }
-  const incident = await tx.readIncident(customer_id, id)
+  const tx = { ...context, sql }
+  const incident = await readIncident(tx.sql, customer_id, id)
   if (incident === null) return false
   if (link.kind !== 'fleet') {
     const named = { customer_id, id, monitor_id, kind: incident.kind }
-    if (link.is_team) return await acknowledgeFor(context, sql, named, { by: who, rights: 'operator' })
-    return await acknowledge(tx, named, who, link.is_operator ? 'operator' : 'customer')
+    return await acknowledge(
+      tx,
+      named,
+      who,
+      link.is_team ? 'team' : link.is_operator ? 'operator' : 'customer',
+    )
   }
   // The operator looks for a fault of ours, so the incident is not acknowledged: its customer must still hear
   // of the outage.
   const events = await listToldEvents(sql, link)
   const isOver = incident.resolved_at !== null
   if (isOver || events.some(({ type }) => type === 'fleet_acknowledged')) return false
-  await logIncidentEvent(tx, { customer_id, id }, await tx.nowMs(), 'fleet_acknowledged', {
+  await logIncidentEvent(tx, { customer_id, id }, await databaseNowMs(tx.sql), 'fleet_acknowledged', {
     by: who,
   })
-  await tx.announce('live', { kind: 'incident', customer_id, id })
+  await announce(tx.sql, 'live', { kind: 'incident', customer_id, id })
   return true
-}
-
-async function passOn(
-  context: ApiContext,
-  sql: Sql,
-  { customer_id, incident_id, address, who, is_operator, is_team }: PhoneLink,
-  call: { step: number; round: number },
-): Promise<boolean> {
-  const tx = { ...context, ...transactionOn(sql) }
-  const incident = await tx.readIncident(customer_id, incident_id)
-  return (
-    incident !== null &&
-    !is_operator &&
-    !is_team &&
-    (await callNext(tx, incident, { phone: address, by: who }, call))
-  )
 }

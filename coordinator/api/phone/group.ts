@@ -1,4 +1,4 @@
-/** The page behind a link, if its reader is alerted to several incidents at one server. */
+/** The page behind a link, if its reader is alerted to several incidents of one group. */
 import { fullNameOf } from '../../core/alerts/summary.ts'
 import type { Story } from './story.ts'
 import type { Screen } from './words.ts'
@@ -9,18 +9,19 @@ export function withGroup(screen: Screen, { group, incident, link }: Story): Scr
     const customer = link.is_team ? { customer: { id: customer_id, name: customer_name } } : {}
     return `${fullNameOf({ monitor_name, ...customer })} (${code})`
   })
+  const servers = new Set(group.map(({ server }) => server))
   const isAmong = group.some(({ id }) => id === incident.id)
   const count = `${group.length}${isAmong ? '' : ' more'} monitor${group.length === 1 ? '' : 's'}`
   return {
     tone: 'bad',
     mark: 'DOWN',
-    name: `${count} at ${incident.server}`,
+    name: servers.size === 1 && !servers.has(null) ? `${count} at ${[...servers].join()}` : count,
     settled: null,
     facts: isAmong ? screen.facts : [],
     have: 'Stops the escalation of the incidents that are listed below.',
     codes: group.map(({ code }) => code),
-    next: null,
-    nobody: null,
+    next: isAmong ? screen.next : null,
+    nobody: isAmong ? screen.nobody : null,
     details: [['Not acknowledged', names]],
   }
 }

@@ -1,11 +1,18 @@
 /** All that the page behind a link shows, read at one moment. */
+
 import { fullNameOf } from '../../core/alerts/summary.ts'
 import { findNextCall, type NextCall } from '../../flow/alerts/next-call.ts'
-import { listToldEvents, type PhoneLink, type ToldEvent } from '../../store/alerts/phone-links.ts'
-import { type GroupMember, readGroupOf } from '../../store/alerts/summaries.ts'
+import {
+  type GroupMember,
+  listToldEvents,
+  type PhoneLink,
+  readListed,
+  type ToldEvent,
+} from '../../store/alerts/phone-links.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import { transactionOn } from '../../store/flow-store.ts'
 import type { Recovery } from '../../store/incidents/customer-told.ts'
+import { readIncident } from '../../store/incidents/incident-log.ts'
 import { findIncident, type ReadIncident } from '../../store/incidents/incidents.ts'
 import { findMonitor } from '../../store/monitors/monitors.ts'
 
@@ -17,7 +24,7 @@ export type Story = {
   /** Who is called next; null: nobody is left. */
   next: NextCall | null
   events: ToldEvent[]
-  /** What its reader has yet to acknowledge at the same server. */
+  /** What its reader was told of with it, and has yet to acknowledge. */
   group: GroupMember[]
   /** When the operator took on an unconfirmed incident, which delays the SMS to the customer. */
   put_off_ms: number | null
@@ -36,21 +43,20 @@ const asTeamSeesIt = (incident: ReadIncident): ReadIncident => ({
 
 export async function readStory(sql: Sql, link: PhoneLink): Promise<Story | null> {
   const { customer_id, incident_id, monitor_id } = link
-  const tx = transactionOn(sql)
   const [incident, row] = [
     await findIncident(sql, link.is_team ? null : customer_id, incident_id),
-    await tx.readIncident(customer_id, incident_id),
+    await readIncident(sql, customer_id, incident_id),
   ]
   if (incident === undefined || row === null) return null
   const isOpen = incident.resolved_at === null
   return {
     link,
     incident: link.is_team ? asTeamSeesIt(incident) : incident,
-    group: await readGroupOf(sql, link.page_id),
+    group: link.is_operator ? [] : await readListed(sql, link.page_id, true),
     recovery: isOpen ? ((await findMonitor(sql, customer_id, monitor_id))?.recovery ?? null) : null,
-    next: link.is_operator || link.is_team ? null : await findNextCall(tx, row, link.address),
+    next: await findNextCall(sql, link),
     events: await listToldEvents(sql, link),
     put_off_ms: row.put_off_at,
-    now_ms: await tx.nowMs(),
+    now_ms: await databaseNowMs(sql),
   }
 }

@@ -2,7 +2,7 @@
 import { uuidv7 } from '../../../common/runtime.ts'
 import { hashToken } from '../../flow/alerts/phone-link.ts'
 import { insertAudit } from '../../store/access/audit-log.ts'
-import { answerSmsTest, findTestByLink } from '../../store/alerts/sms-tests.ts'
+import { answerSmsTest, findTestByLink } from '../../store/alerts/tests.ts'
 import type { ApiContext } from '../context.ts'
 import { renderTest } from './html.ts'
 

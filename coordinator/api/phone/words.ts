@@ -128,7 +128,7 @@ function holderOf(story: Story): string | null {
 
 function calling(story: Story): Pick<Screen, 'next' | 'nobody'> {
   const { link, next, recovery, now_ms } = story
-  if (link.is_operator || link.is_team) return { next: null, nobody: null }
+  if (link.is_operator) return { next: null, nobody: null }
   if (next === null) return { next: null, nobody: 'There is nobody else to alert.' }
   const who = next.names.join(', ')
   if (recovery !== null) return { next: null, nobody: `${who} will be alerted only if it fails again.` }

@@ -1,4 +1,4 @@
-import type { Level } from '../../core/alerts/message.ts'
+import type { Level } from '../../core/alerts/alert.ts'
 import type { Parcel } from '../channel.ts'
 import { detailsOf, withLink } from '../plain-text.ts'
 

@@ -1,5 +1,5 @@
-import type { Alert } from '../../core/alerts/alert.ts'
-import { cutTo, type Level } from '../../core/alerts/message.ts'
+import type { Alert, Level } from '../../core/alerts/alert.ts'
+import { cutTo } from '../../core/alerts/message.ts'
 import type { Parcel } from '../channel.ts'
 
 const severities: Record<Level, string> = {
@@ -15,12 +15,14 @@ const endings: readonly Alert['type'][] = [
   'blind_over',
   'warning_cleared',
   'self_up',
+  'unreached_over',
 ]
 
 /** PagerDuty merges events with the same key, so a repeat or a later step opens no second alert. */
 function dedupKeyOf({ id, alert, incident }: Parcel): string {
   if ('finding_id' in alert) return alert.finding_id
   if ('host' in alert) return `mailscout-${alert.host}`
+  if ('newest_ms' in alert) return 'mailscout-not-reached'
   if (incident === null) return id
   if (alert.type === 'blind' || alert.type === 'blind_over') return `${incident.id}-monitoring`
   return 'cause' in alert ? incident.id : id

@@ -1,6 +1,13 @@
-/** SMS. The text is in core/sms, the providers are in `gateways`. */
+/** SMS, through the gateways in their order. The text is in core/sms, the providers are in `gateways`. */
+import { usableGateways } from '../../core/alerts/receipts.ts'
+import { isDoubtfulForLong } from '../../core/alerts/retries.ts'
+import { smsText } from '../../core/sms/alert-text.ts'
 import { readPhone } from '../../core/sms/phone-numbers.ts'
-import type { ChannelForm, Field } from '../channel.ts'
+import { linkedTestSmsText } from '../../core/sms/test-sms.ts'
+import { addLink, markRepeat } from '../../core/sms/text.ts'
+import type { Channel, Field, Parcel, Sent, Way } from '../channel.ts'
+import { type Attempt, type Delivery, inTurn, sendThrough, unknownLast } from './gateways/failover.ts'
+import type { Gateway, Sms } from './gateways/gateway.ts'
 
 export const phoneNumber: Field = {
   title: 'Phone number',
@@ -13,4 +20,81 @@ export const phoneNumber: Field = {
   },
 }
 
-export const sms: ChannelForm = { title: 'SMS', fields: { address: phoneNumber } }
+export const sms: Channel = {
+  title: 'SMS',
+  fields: { address: phoneNumber },
+  async send({ address }, parcel, way): Promise<Sent> {
+    const { earlier } = parcel
+    const { doubts = 0, queued_by = [], receipts = {} } = earlier ?? {}
+    const gateways = usableGateways(way.outlets.gateways, receipts)
+    const attempts: Attempt[] = []
+    const isRepeat = () =>
+      doubts > 0 || attempts.some(({ outcome }) => outcome === 'queued' || outcome === 'unknown')
+    const holders = [...queued_by]
+    const tryAll = async (order: readonly Gateway[]): Promise<Delivery> => {
+      const left = order.filter(({ name }) => !holders.includes(name))
+      const repeated = isRepeat()
+      const delivery = await sendThrough(
+        left,
+        (gateway) => smsOf(address, parcel, way, gateway, repeated),
+        way,
+      )
+      attempts.push(...delivery.attempts)
+      if (delivery.outcome !== 'queued' || parcel.alert.type === 'test') return delivery
+      // Stored first: whoever sends this message after us must not hand it to that gateway again.
+      holders.push(delivery.gateway)
+      await earlier?.noteQueued(delivery.gateway)
+      return await tryAll(left.slice(delivery.attempts.length))
+    }
+    // After doubtful attempts start with another gateway each time, so that one that loses messages does not
+    // always come first.
+    const first = await tryAll(inTurn(gateways, doubts))
+    // A gateway that gave no answer may have it, and cannot be asked. So send it once more, with that gateway
+    // last. Do so too if the next attempt is far off, or will never come. A test that arrives twice proves
+    // nothing.
+    const repeats =
+      first.outcome === 'unknown' &&
+      parcel.alert.type !== 'test' &&
+      (doubts === 0 || isDoubtfulForLong({ doubts }))
+    const last = repeats ? await tryAll(unknownLast(gateways, first.gateway)) : first
+    if (last.outcome === 'accepted') {
+      const { links = true } = gateways.find(({ name }) => name === last.gateway) ?? {}
+      return { ...last, said: last.said ?? '', attempts, text: textOf(parcel, links, isRepeat()) }
+    }
+    const before = queued_by.map((name) => `${name}: queued there by an earlier attempt, but not sent`)
+    const said = [
+      ...before,
+      ...attempts.map(({ gateway, error, outcome }) => `${gateway}: ${error ?? outcome}`),
+    ]
+    // A refusal is no reason to give up. It may be an empty account or a wrong password, which can be fixed
+    // during the outage, and gateways do not tell these from a number that does not exist.
+    const isUnknown = last.outcome !== 'failed'
+    const inDoubt = isUnknown || first.outcome === 'unknown'
+    return { outcome: isUnknown ? 'unknown' : 'unavailable', inDoubt, said: said.join('; '), attempts }
+  },
+}
+
+/** Without the link itself, which is never stored. */
+function textOf({ alert, link }: Parcel, withLink: boolean, isRepeat: boolean): string {
+  // Room for the longest token, so that every attempt has the same text.
+  const room = withLink && link !== null ? link.lastIndexOf('/') + 15 : 0
+  const written = smsText(alert, room)
+  return isRepeat ? markRepeat(written) : written
+}
+
+function smsOf(
+  to: string,
+  parcel: Parcel,
+  { callbackUrls: urls }: Way,
+  gateway: Gateway,
+  isRepeat: boolean,
+): Sms {
+  const { name, links = true, callbacks } = gateway
+  const { id: reference, link, alert } = parcel
+  const plain = textOf(parcel, links, isRepeat)
+  const text =
+    link === null || !links ? plain : alert.type === 'test' ? linkedTestSmsText(link) : addLink(plain, link)
+  return urls && callbacks?.givesReceipts(urls.publicUrl)
+    ? { to, text, reference, receiptUrl: urls.receipt(name, reference) }
+    : { to, text, reference }
+}

@@ -1,5 +1,5 @@
 /** An Adaptive Card. A TextBlock or FactSet would read Markdown; a TextRun does not. */
-import type { Level } from '../../core/alerts/message.ts'
+import type { Level } from '../../core/alerts/alert.ts'
 import type { Parcel } from '../channel.ts'
 
 const colors: Record<Level, string> = {

@@ -5,7 +5,18 @@ import type { Parcel } from '../channel.ts'
 export const acknowledgeKey = '1'
 
 /** A listener cannot skim, so the other details are left to the written channels. */
-const spokenLabels = ['Customer', 'Status', 'Warning', 'Cause', 'Failing from', 'Acknowledged', 'What to do']
+const spokenLabels = [
+  'Customer',
+  'Status',
+  'Warning',
+  'Monitors',
+  'Still down',
+  'Also down',
+  'Cause',
+  'Failing from',
+  'Acknowledged',
+  'What to do',
+]
 const sentenceLengthMax = 200
 /** Twilio takes 4,000 characters of TwiML. That is for two readings, their markup and a URL. */
 const readingLengthMax = 1400

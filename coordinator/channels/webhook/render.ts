@@ -20,14 +20,17 @@ export const eventTypes = {
   destination_disabled: 'destination.disabled',
   probe_rejected: 'installation.probe_rejected',
   probe_listed: 'installation.probe_listed',
+  unreached: 'installation.not_reached',
+  unreached_over: 'installation.not_reached_over',
   fleet: 'installation.mass_outage',
   blind: 'installation.monitoring_outage',
   blind_over: 'installation.monitoring_resumed',
   sms_exceeded: 'installation.sms_limit',
   self_down: 'installation.down',
   self_up: 'installation.up',
-  // Never sent: a webhook gets each incident by itself.
+  // Never sent to a webhook.
   summary: 'incident.summary',
+  text: 'incident.summary',
   test: 'test',
 } satisfies Record<Alert['type'], string>
 

@@ -6,6 +6,9 @@ import type { SystemFacts } from '../mail-system.ts'
 import type { Problem } from '../self-monitoring.ts'
 import type { ChannelKind } from './channels.ts'
 
+/** `alert` should wake somebody. */
+export type Level = 'alert' | 'warning' | 'recovery' | 'info'
+
 /** Only in notifications to the operator's team. The others belong to their customer. */
 type OfCustomer = { customer?: { id: string; name: string } }
 
@@ -35,6 +38,8 @@ export const closings = {
   target_changed: 'the target was changed',
 }
 
+export type Ending = 'resolved' | keyof typeof closings
+
 export type IncidentAlert = PageFacts &
   (
     | { type: 'down' | 'maybe_down' | 'unconfirmed' }
@@ -58,27 +63,42 @@ export type WarningAlert = OfCustomer & {
   escalates?: true
 }
 
-/** Several notifications of one kind about one server (summary.ts). It is made when they are sent. */
-export type SummaryAlert = {
+/** `text` names the first few. */
+export type Monitors = { count: number; text: string }
+
+/** One message about several monitors of a group. */
+export type SummaryAlert = OfCustomer & {
   type: 'summary'
-  of: 'down' | 'acknowledged' | 'reminder' | 'resolved'
-  server: string
-  count: number
-  /** The recipient has had an alert about this server just before. */
-  is_follow_up: boolean
-  /** How many of them ended without a recovery. */
-  closed: number
-  /** Of the first few. */
-  names: string[]
+  of: 'down' | 'maybe_down' | 'acknowledged' | 'reminder' | 'resolved' | 'past'
+  /** The name of the server, or else of the mail system or monitor. */
+  place: string
+  is_server: boolean
+  /** Those that `of` applies to. Recoveries are in `up` and `closed` instead. */
+  named: Monitors
+  still_down: Monitors
+  up: Monitors
+  closed: Monitors
   /** The cause and the code of one of them. */
   reason: string
   code: string
   since_ms: number
+  by?: string
+}
+
+/** For the operator: how many open incidents have not reached somebody who is due, and the newest few. */
+export type UnreachedAlert = {
+  type: 'unreached' | 'unreached_over'
+  count: number
+  newest_ms: number
+  /** A new one has reached nobody at all. */
+  is_urgent: boolean
+  incidents: { name: string; reason: string }[]
 }
 
 /** What belongs to no incident. */
 export type Notice =
   | WarningAlert
+  | UnreachedAlert
   | { type: 'destination_disabled'; owner: string; channel: ChannelKind; address: string; reason: string }
   | { type: 'probe_rejected'; name: string; rejected_by: number }
   | { type: 'probe_listed'; name: string; listings: string }
@@ -97,7 +117,15 @@ export type SelfAlert =
   | { type: 'self_up'; host: string; since_ms: number; until_ms: number }
 
 /** Stored rows outlive a version, so members may be added here but never renamed or removed. */
-export type Alert = IncidentAlert | SummaryAlert | Notice | InstallationAlert | SelfAlert | { type: 'test' }
+export type Alert =
+  | IncidentAlert
+  | SummaryAlert
+  | Notice
+  | InstallationAlert
+  | SelfAlert
+  | { type: 'test' }
+  /** An SMS that was queued before version 0.3, without its facts. */
+  | { type: 'text'; text: string }
 
 /** The role of a notification in the outbox, which the API shows as its `kind`. */
 export type PageKind =

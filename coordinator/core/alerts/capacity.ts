@@ -5,11 +5,12 @@ import { type ChannelKind, isSystem } from './channels.ts'
 
 type InFlight = { channel: ChannelKind; customer_id: string | null; recipient: string; address: string }
 
-/** A silent gateway can hold an SMS for 10 s before the next gateway is tried; others must not wait. */
-export const smsAtOnce = 8
-
-/** These go through the operator's accounts, which limit connections. */
-const perChannelMax: Partial<Record<ChannelKind, number>> = { email: 4, voice: 4 }
+/**
+ * These go through the operator's accounts, which limit connections. They have this room to themselves, so
+ * customers' webhooks cannot use it up.
+ */
+const perChannelMax: Partial<Record<ChannelKind, number>> = { sms: 8, email: 4, voice: 4 }
+export const accountChannels = Object.keys(perChannelMax)
 /** One at a time keeps a chat in order and within its rate limit. */
 const perDestinationMax = (channel: ChannelKind): number => (isSystem(channel) ? 8 : 1)
 const perCustomerMax = 200
@@ -28,6 +29,7 @@ const ownerOf = ({ recipient, customer_id }: InFlight) => (recipient === 'operat
 
 export function saturatedBy(inFlight: readonly InFlight[]): Saturated {
   const ofCustomers = inFlight.filter((page) => ownerOf(page) !== null)
+  const direct = ofCustomers.filter(({ channel }) => !accountChannels.includes(channel))
   return {
     destinations: full(
       inFlight,
@@ -39,8 +41,8 @@ export function saturatedBy(inFlight: readonly InFlight[]): Saturated {
       ({ channel }) => channel,
       ({ channel }) => perChannelMax[channel] ?? allCustomersMax,
     ).map(({ channel }) => channel),
-    customers: full(ofCustomers, ownerOf, () => perCustomerMax).flatMap((page) => ownerOf(page) ?? []),
-    allCustomers: ofCustomers.length >= allCustomersMax,
+    customers: full(direct, ownerOf, () => perCustomerMax).flatMap((page) => ownerOf(page) ?? []),
+    allCustomers: direct.length >= allCustomersMax,
   }
 }
 

@@ -17,10 +17,14 @@ export const notWorthACall: readonly Alert['type'][] = [
   'probe_listed',
   'warning_cleared',
   'self_up',
+  'unreached_over',
 ]
 
-export function carries(channel: ChannelKind, { type }: Pick<Alert, 'type'>): boolean {
-  if (channel === 'voice') return !notWorthACall.includes(type)
+export function carries(
+  channel: ChannelKind,
+  { type, is_urgent = true }: Pick<Alert, 'type'> & { is_urgent?: boolean },
+): boolean {
+  if (channel === 'voice') return is_urgent && !notWorthACall.includes(type)
   if (channel === 'sms') return type !== 'acknowledged'
   // PagerDuty has reminders of its own.
   return channel !== 'pagerduty' || type !== 'reminder'

@@ -2,12 +2,10 @@
 import { formatDuration } from '../../../common/durations.ts'
 import { cutEnd, tidy } from '../sms/room.ts'
 import { causeOfProblem } from '../sms/self-alert-text.ts'
-import { type Alert, closings, type IncidentAlert, type SummaryAlert } from './alert.ts'
+import { type Alert, closings, type IncidentAlert, type Level, type SummaryAlert } from './alert.ts'
 import { shortTime } from './short-time.ts'
-import { subjectOf, wordOf } from './summary.ts'
+import { headlineOf, unreachedSubject } from './summary.ts'
 
-/** `alert` should wake somebody. */
-export type Level = 'alert' | 'warning' | 'recovery' | 'info'
 export type Detail = readonly [label: string, value: string]
 export type Message = { level: Level; title: string; details: Detail[] }
 
@@ -64,6 +62,19 @@ function draftOf(alert: Alert): Draft {
             'It gets no alerts. Enter a new address, or send it a test message to enable it again.',
         },
       ]
+    case 'unreached':
+      return [
+        alert.is_urgent ? 'alert' : 'warning',
+        `NOT REACHED: ${unreachedSubject(alert)}`,
+        {
+          Cause: alert.incidents
+            .map(({ name, reason }) => (alert.count === 1 ? reason : `${name} (${reason})`))
+            .join(', '),
+          'What to do': 'Fix the contacts or the schedule. The alerts are then sent at once.',
+        },
+      ]
+    case 'unreached_over':
+      return ['info', 'NOT REACHED OVER', { Status: 'No alert is waiting for somebody any more.' }]
     case 'probe_rejected':
       return [
         'warning',
@@ -129,6 +140,8 @@ function draftOf(alert: Alert): Draft {
         `MAILSCOUT UP: ${alert.host}`,
         { Status: 'It can send alerts again.', Duration: formatDuration(alert.until_ms - alert.since_ms) },
       ]
+    case 'text':
+      return ['alert', alert.text, {}]
     case 'test':
       return [
         'info',
@@ -149,19 +162,17 @@ function draftOf(alert: Alert): Draft {
 
 const since = ({ since_ms }: { since_ms: number }) => ({ Since: shortTime(since_ms) })
 
-const summaryLevels = {
-  down: 'alert',
-  reminder: 'alert',
-  acknowledged: 'info',
-  resolved: 'recovery',
-} as const
-
 function summaryDraft(alert: SummaryAlert): Draft {
-  const { of, names, count, reason, code } = alert
-  const level = summaryLevels[of]
-  const rest = count > names.length ? ` and ${count - names.length} more` : ''
-  const trouble = level === 'alert' ? { Cause: reason, ...since(alert), Code: code } : {}
-  return [level, `${wordOf(alert)}: ${subjectOf(alert)}`, { Monitors: names.join(', ') + rest, ...trouble }]
+  const { named, still_down, up, closed, reason, code, by } = alert
+  const { level, word, subject } = headlineOf(alert)
+  const lists = {
+    Monitors: named.text,
+    'Still down': still_down.text,
+    Recovered: up.text,
+    Closed: closed.text,
+  }
+  const trouble = named.count + still_down.count === 0 ? {} : { Cause: reason, ...since(alert), Code: code }
+  return [level, `${word}: ${subject}`, { ...lists, 'Acknowledged by': by, ...trouble }]
 }
 
 function incidentDraft(alert: IncidentAlert): Draft {

@@ -22,7 +22,7 @@ export type AcceptedPage = {
   delivery: DeliveryState | null
   /** Since the gateway accepted it. */
   waited_ms: number
-  /** Its incident is acknowledged or over. */
+  /** It is an alert, and its incident is acknowledged or over. */
   is_handled: boolean
 }
 

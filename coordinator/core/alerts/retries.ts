@@ -1,9 +1,13 @@
 /** When a notification that was not accepted is tried again, and when it is given up. */
 import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
+import type { PageKind } from './alert.ts'
 import { type ChannelKind, isSystem } from './channels.ts'
 
 /** `doubts`: how many earlier attempts may have arrived. */
-type Tried = { channel: ChannelKind; attempts: number; doubts: number; age_ms: number; awaited: boolean }
+type Tried = { channel: ChannelKind; attempts: number; doubts: number; age_ms: number; kind: PageKind }
+
+/** The engine cancels these once they no longer matter. */
+const awaitedKinds: readonly PageKind[] = ['down', 'unconfirmed', 'blind']
 
 const firstRetryMs = 2_000
 const retryMsMax = minuteMs
@@ -36,11 +40,12 @@ export const heldForMs = (retryAfterMs: number): number =>
  * somebody is waiting for is given up.
  */
 export function retryInMs(page: Tried, inDoubt: boolean): number | null {
-  const { attempts, doubts, awaited, age_ms } = page
+  const { attempts, doubts, age_ms } = page
+  const awaited = awaitedKinds.includes(page.kind)
   const growingMs = firstRetryMs * 2 ** (attempts - 1)
   // A program recognizes a repeat by its id, so doubt costs nothing.
   if (isSystem(page.channel)) {
-    if (!awaited && age_ms > systemAgeMsMax) return null
+    if (age_ms > systemAgeMsMax) return null
     return Math.min(growingMs, awaited || age_ms < hourMs ? retryMsMax : systemRetryMsMax)
   }
   if (!awaited && (inDoubt ? isDoubtfulForLong(page) : attempts >= attemptsMax)) return null

@@ -1,85 +1,55 @@
-/**
- * When one server takes many monitors down, a person gets the first alert at once and the others in
- * summaries. Each incident still has a notification of its own in the outbox. It is only held for a while,
- * and whichever is sent first takes the waiting ones along.
- */
-import { minuteMs } from '../../../common/durations.ts'
-import type { Alert, IncidentAlert, PageKind, SummaryAlert } from './alert.ts'
-import { type ChannelKind, isSystem } from './channels.ts'
+/** The words that all channels share in a message about several monitors. */
+import type { IncidentAlert, Level, Monitors, SummaryAlert, UnreachedAlert } from './alert.ts'
 
-const firstSummaryAfterMs = 2 * minuteMs
-/** Also the default interval during an incident, so most recoveries fit into one summary. */
-export const summaryEveryMs = 5 * minuteMs
+type Named = Pick<IncidentAlert, 'monitor_name' | 'customer'>
+
 const namesMax = 20
 
-const summarized = ['down', 'acknowledged', 'reminder', 'resolved'] as const
-const isSummarized = (kind: PageKind): kind is SummaryAlert['of'] => summarized.some((one) => one === kind)
-
-/** A program gets every incident by itself. */
-export const maySummarize = (page: { kind: PageKind; channel: ChannelKind; recipient: string }): boolean =>
-  isSummarized(page.kind) && !isSystem(page.channel) && page.recipient !== 'operator'
-
-/** What one address has of the same kind about other incidents at the same server. */
-export type Neighbours = {
-  /** When the ones that are held are due. */
-  held_until_ms: number | null
-  /** The latest that has gone out, or is about to, of an incident that is still open. */
-  last: { at_ms: number; was_summary: boolean } | null
-  /** It was alerted to another incident there, which is still open. */
-  others_open: boolean
-}
-
-/** Null: it is not held. */
-export function heldUntilMs(kind: PageKind, neighbours: Neighbours, nowMs: number): number | null {
-  const { held_until_ms, last, others_open } = neighbours
-  if (kind === 'resolved') return others_open ? (held_until_ms ?? nowMs + summaryEveryMs) : null
-  if (kind === 'acknowledged') return null
-  if (held_until_ms !== null || last === null) return held_until_ms
-  const untilMs = last.at_ms + (last.was_summary ? summaryEveryMs : firstSummaryAfterMs)
-  return untilMs > nowMs ? untilMs : null
-}
-
 /** For the team, which looks after many customers. */
-export const fullNameOf = ({
-  monitor_name,
-  customer,
-}: Pick<IncidentAlert, 'monitor_name' | 'customer'>): string =>
+export const fullNameOf = ({ monitor_name, customer }: Named): string =>
   customer === undefined || monitor_name.toLowerCase().includes(customer.name.toLowerCase())
     ? monitor_name
     : `${customer.name}: ${monitor_name}`
 
-type Leader = { kind: PageKind; facts: Alert | null; server: string; is_held: boolean }
+const firstOf = (names: readonly string[]): string =>
+  names.toSorted().slice(0, namesMax).join(', ') +
+  (names.length > namesMax ? ` and ${names.length - namesMax} more` : '')
 
-/** What `leader` says once it speaks for `others` too. */
-export function summaryOf({ kind, facts, server, is_held }: Leader, others: readonly Alert[]): Alert | null {
-  const all = [facts, ...others].filter((alert) => alert !== null && 'cause' in alert)
-  // Two steps of one incident may both be waiting.
-  const incidents = [...new Map(all.map((alert) => [alert.code, alert])).values()]
-  const [first] = all
-  if (first === undefined || incidents.length < 2 || !isSummarized(kind)) return facts
-  return {
-    type: 'summary',
-    of: kind,
-    server,
-    count: incidents.length,
-    is_follow_up: is_held && kind === 'down',
-    closed: incidents.filter(({ type }) => type === 'closed').length,
-    names: incidents.map(fullNameOf).sort().slice(0, namesMax),
-    reason: first.cause,
-    since_ms: Math.min(...incidents.map(({ since_ms }) => since_ms)),
-    code: first.code,
-  }
+/** A name that many monitors share is said once, and not at all if it only repeats the `place`. */
+export function listOf(monitors: readonly Named[], place: string): Monitors {
+  const byName = [...Map.groupBy(monitors, ({ monitor_name }) => monitor_name)]
+  const names = byName.flatMap(([name, same]) => {
+    if (same.length === 1) return same.map(fullNameOf)
+    const customers = firstOf([...new Set(same.flatMap(({ customer }) => customer?.name ?? []))])
+    return customers !== '' && byName.length === 1 && name.includes(place)
+      ? customers
+      : `${name} (${customers || same.length})`
+  })
+  return { count: monitors.length, text: firstOf(names) }
 }
 
-/** Such as "59 more monitors at 192.0.2.25". */
-export const subjectOf = ({ count, is_follow_up, server }: SummaryAlert): string =>
-  `${count}${is_follow_up ? ' more' : ''} monitors at ${server}`
+const headlines: Record<SummaryAlert['of'], [Level, string]> = {
+  down: ['alert', 'DOWN'],
+  maybe_down: ['alert', 'MAYBE DOWN'],
+  reminder: ['alert', 'STILL DOWN'],
+  acknowledged: ['info', 'ACKNOWLEDGED'],
+  past: ['warning', 'WAS DOWN'],
+  resolved: ['warning', 'STILL DOWN'],
+}
 
-/** Incidents that a person closed are not known to be up. */
-export const wordOf = ({ of, closed, count }: SummaryAlert): string =>
-  ({
-    down: 'DOWN',
-    acknowledged: 'ACKNOWLEDGED',
-    reminder: 'STILL DOWN',
-    resolved: closed === 0 ? 'UP' : closed === count ? 'CLOSED' : 'UP OR CLOSED',
-  })[of]
+/** A recovery reads as one only if nothing is left. Incidents that a person closed are not known to be up. */
+export function headlineOf(alert: SummaryAlert): { level: Level; word: string; subject: string } {
+  const { of, place, is_server, named, still_down, up, closed, customer } = alert
+  const isOver = of === 'resolved' && still_down.count === 0
+  const over: [Level, string] =
+    closed.count === 0 ? ['recovery', 'UP'] : ['info', up.count === 0 ? 'CLOSED' : 'UP OR CLOSED']
+  const [level, word] = isOver ? over : headlines[of]
+  if (!is_server)
+    return { level, word, subject: fullNameOf({ monitor_name: place, ...(customer && { customer }) }) }
+  const count = named.count || still_down.count || up.count + closed.count
+  const more = level === 'alert' && still_down.count > 0 ? ' more' : ''
+  return { level, word, subject: `${count}${more} monitor${count === 1 ? '' : 's'} at ${place}` }
+}
+
+export const unreachedSubject = ({ count, incidents }: UnreachedAlert): string =>
+  `${incidents[0]?.name}${count > 1 ? ` and ${count - 1} more` : ''}`

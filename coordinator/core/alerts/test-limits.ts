@@ -1,21 +1,49 @@
-/** How many test messages may be sent in 24 hours on the channels other than SMS. */
+/** How many test messages may be sent in 24 hours. */
+import { dayMs } from '../../../common/durations.ts'
 import type { ChannelKind } from './channels.ts'
 
 export const testsPerCustomerMax = 100
-
-/** These reach somebody who has not agreed to it, whichever customer asks. A call also costs money. */
-export const testsPerAddressMax: Partial<Record<ChannelKind, number>> = { email: 10, voice: 3 }
+/** These reach somebody who has not agreed to it, whichever customer asks. Some also cost money. */
+export const testsPerAddressMax: Partial<Record<ChannelKind, number>> = { sms: 3, email: 10, voice: 3 }
 export const testCallsPerCustomerMax = 10
+/**
+ * Includes those that no gateway took: correcting a wrong password takes some tries, but not endlessly many.
+ */
+const triesPerPhoneMax = 20
 
-/** In the last 24 hours. `to_address` leaves out the tests that certainly did not arrive. */
-export type EarlierTests = { of_customer: number; calls_of_customer: number; to_address: number }
+/** One of the last 24 hours, by the same customer or to the same address. */
+export type EarlierTest = {
+  created_ms: number
+  channel: ChannelKind
+  is_of_customer: boolean
+  is_to_address: boolean
+  may_have_arrived: boolean
+}
 
-/** Why no further test may be sent now; null if one may. */
-export function testLimitFault(channel: ChannelKind, earlier: EarlierTests): string | null {
-  const addressMax = testsPerAddressMax[channel] ?? Number.POSITIVE_INFINITY
-  if (earlier.to_address >= addressMax) return `This address was sent ${addressMax} test messages`
-  if (earlier.of_customer >= testsPerCustomerMax) return `${testsPerCustomerMax} test messages were sent`
-  if (channel === 'voice' && earlier.calls_of_customer >= testCallsPerCustomerMax)
-    return `${testCallsPerCustomerMax} test calls were made`
-  return null
+/** Why no further test may be sent, and until when; null if one may. `earlier`: newest first. */
+export function testLimitFault(channel: ChannelKind, earlier: readonly EarlierTest[]) {
+  const limits: [max: number | undefined | false, what: string, counts: (test: EarlierTest) => boolean][] = [
+    [
+      testsPerAddressMax[channel],
+      `${channel === 'sms' ? 'test SMS' : 'test messages'} to this address`,
+      (test) => test.is_to_address && test.may_have_arrived,
+    ],
+    [channel === 'sms' && triesPerPhoneMax, 'attempts to test this number', (test) => test.is_to_address],
+    // A customer's SMS count against the service level instead.
+    [
+      channel !== 'sms' && testsPerCustomerMax,
+      'test messages',
+      (test) => test.is_of_customer && test.channel !== 'sms',
+    ],
+    [
+      channel === 'voice' && testCallsPerCustomerMax,
+      'test calls',
+      (test) => test.is_of_customer && test.channel === 'voice' && test.may_have_arrived,
+    ],
+  ]
+  const reached = limits.flatMap(([max, what, counts]) => {
+    const oldest = max ? earlier.filter(counts)[max - 1] : undefined
+    return oldest === undefined ? [] : { what: `${max} ${what}`, again_ms: oldest.created_ms + dayMs }
+  })
+  return reached.toSorted((a, b) => b.again_ms - a.again_ms)[0] ?? null
 }

@@ -1,5 +1,4 @@
 /** A finding is a stored condition that needs attention but is no outage. Users know it as a warning. */
-import type { StepCursor } from '../escalation.ts'
 import type { Condition, LocalNotice, Situation } from './kind.ts'
 import { type FindingKind, kindOf } from './kinds.ts'
 
@@ -26,8 +25,8 @@ export type Finding = Condition<object> & {
   muted_by: string | null
   acknowledged_ms: number | null
   acknowledged_by: string | null
-  /** Null unless it escalates (escalate.ts). `next` is null once the policy is exhausted. */
-  escalation: { next: StepCursor | null } | null
+  /** It runs through the steps of a policy (core/alerting). */
+  escalates: boolean
   /** The opening was sent, and the clearing was not yet. */
   notified: boolean
 }

@@ -1,10 +1,12 @@
 /** When a finding is sent, and by which channels. */
+
 import { minuteMs } from '../../../common/durations.ts'
 import type { WarningAlert } from '../alerts/alert.ts'
 import { type ChannelKind, isPaid } from '../alerts/channels.ts'
 import type { Maintenance } from '../maintenance.ts'
 import { type CloseReason, type Finding, textOf } from './finding.ts'
 import type { Situation } from './kind.ts'
+import { deliverabilityKinds } from './kinds/deliverability.ts'
 import { flappingMs } from './reconcile.ts'
 
 /** The values of an escalation policy's `warnings`. */
@@ -14,8 +16,12 @@ export type WarningChannels = (typeof warningChannels)[number]
 export const sendsWarnings = (setting: WarningChannels, channel: ChannelKind): boolean =>
   setting === 'all_channels' || (setting === 'free_channels' && !isPaid(channel))
 
+/** Such a warning runs through the steps like an outage. It opens no incident, so uptime does not suffer. */
+export const isSevere = ({ kind, urgency, closed_ms }: Finding): boolean =>
+  kind in deliverabilityKinds && urgency !== 'normal' && closed_ms === null
+
 /** A maintenance window can be ended early. */
-export const afterMaintenanceMs = ({ ends_ms }: Maintenance, nowMs: number): number =>
+const afterMaintenanceMs = ({ ends_ms }: Maintenance, nowMs: number): number =>
   Math.min(ends_ms, nowMs + 5 * minuteMs)
 
 export type Step =

@@ -61,7 +61,7 @@ function opened(
     muted_by: isBack ? last.muted_by : null,
     acknowledged_ms: null,
     acknowledged_by: null,
-    escalation: null,
+    escalates: false,
     notified: false,
   }
 }

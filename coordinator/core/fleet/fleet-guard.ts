@@ -18,7 +18,7 @@ export function fleetOf(failing: { domains: number; servers: number }, watchedDo
 /** Outages that opened within this window count as simultaneous. */
 export const fleetWindowMs = 5 * 60_000
 /** No page waits longer than this after the mass failure began. */
-const holdMs = 3 * 60_000
+export const holdMs = 3 * 60_000
 /** A new mass failure, with a hold of its own, can begin only after this long without one. */
 const apartMs = 30 * 60_000
 const failingMin = 5

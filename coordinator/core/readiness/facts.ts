@@ -1,5 +1,6 @@
 /** The facts that the readiness list is made from. */
 
+import type { UnreachedIncident } from '../alerting/unreached.ts'
 import type { ChannelKind } from '../alerts/channels.ts'
 import type { BuiltInStatus } from '../built-in.ts'
 import type { DailyBackups } from '../daily-backups.ts'
@@ -93,6 +94,7 @@ export type ReadinessFacts = {
   password_fault: string | null
   /** The newest customer and what belongs to it, for the next command. */
   newest: { customer_id: string | null; contact_id: string | null; policy_id: string | null }
+  unreached: readonly UnreachedIncident[]
   on_call_gaps: readonly OnCallGap[]
   /** Steps that reach no phone, in policies that monitors use. */
   silent_steps: Some<Named & { customer: string; step: number }>

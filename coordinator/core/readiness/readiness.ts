@@ -21,10 +21,12 @@ import { readReplica } from './replica.ts'
 import { returnDomains } from './return-domains.ts'
 import { monitors, passwords, publicAddress, settingNames } from './setup.ts'
 import { contacts, operatorPhone, silentPolicies, smsGateways, smsPerDay } from './sms.ts'
+import { unreachedAlerts } from './unreached.ts'
 
 export type Readiness = { status: Status; items: ReadinessItem[] }
 
 const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
+  unreachedAlerts,
   settingNames,
   publicAddress,
   builtInProbe,

@@ -1,9 +1,10 @@
 /** Any alert as an SMS. */
-import type { Alert } from '../alerts/alert.ts'
-import { fullNameOf, subjectOf, wordOf } from '../alerts/summary.ts'
+import type { Alert, Monitors, SummaryAlert } from '../alerts/alert.ts'
+import { fullNameOf, headlineOf, unreachedSubject } from '../alerts/summary.ts'
 import { smsExceededText } from './allowance.ts'
-import { causeOf, codeOf, compose, nameOf } from './fit-text.ts'
+import { causeOf, codeOf, compose, nameOf, type Piece } from './fit-text.ts'
 import { selfAlertText, selfRecoveryText } from './self-alert-text.ts'
+import { listed, wholly } from './system-text.ts'
 import { testSmsText } from './test-sms.ts'
 import {
   blindOverText,
@@ -26,10 +27,14 @@ const named = (monitor_name: string) => nameOf({ monitor_name })
 export function smsText(given: Alert, linkRoom = 0): string {
   const alert = 'monitor_name' in given ? { ...given, monitor_name: fullNameOf(given) } : given
   switch (alert.type) {
-    case 'summary': {
-      const head = [`${wordOf(alert)} ${subjectOf(alert)}`, ': ', causeOf({ cause: alert.names.join(', ') })]
-      return alert.of === 'resolved' ? compose(head) : compose([...head, codeOf(alert)], linkRoom)
+    case 'summary':
+      return summaryText(alert, linkRoom)
+    case 'unreached': {
+      const cause = alert.incidents[0]?.reason ?? ''
+      return compose(['NOT REACHED ', named(unreachedSubject(alert)), ': ', causeOf({ cause })])
     }
+    case 'unreached_over':
+      return 'NOT REACHED OVER: no alert is waiting for somebody any more'
     case 'down':
       return downText(alert, linkRoom)
     case 'maybe_down':
@@ -76,7 +81,24 @@ export function smsText(given: Alert, linkRoom = 0): string {
       return selfAlertText(alert.host, alert.problem, alert.since_ms)
     case 'self_up':
       return selfRecoveryText(alert.host, alert.since_ms, alert.until_ms)
+    case 'text':
+      return alert.text
     case 'test':
       return testSmsText
   }
+}
+
+function summaryText(alert: SummaryAlert, linkRoom: number): string {
+  const { word, subject } = headlineOf(alert)
+  const { of, place, named: own, still_down, up, closed, reason } = alert
+  const [main, ...rest] = [own, still_down, up, closed].filter(({ count }) => count > 0)
+  const beside = (list: Monitors, how: string): Piece[] =>
+    rest.includes(list) ? [listed(`; ${list.text} ${how}`, `; ${list.count} more ${how}`)] : []
+  const text = [
+    ...[`${word} `, named(subject), ': ', causeOf({ cause: main?.text ?? '' })],
+    ...[...beside(still_down, 'still down'), ...beside(up, 'up'), ...beside(closed, 'closed')],
+  ]
+  if (own.count + still_down.count === 0) return compose(text)
+  const cause = of === 'resolved' ? [] : [wholly(`. Cause: ${reason.replace(` to ${place}`, '')}`)]
+  return compose([...text, ...cause, codeOf(alert)], linkRoom)
 }

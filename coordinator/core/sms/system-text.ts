@@ -20,13 +20,13 @@ export function partOf({ part }: SystemFacts, { cause }: { cause: string }): Pie
 
 /** `; IMAP down`, `; round trip unknown; POP3 up` */
 export const othersNow = ({ others: { down, unclear, well } }: SystemFacts): Piece[] => [
-  listed(down, 'down'),
+  listedParts(down, 'down'),
   wholly([said(unclear, 'unknown'), said(well, 'up')].join('')),
 ]
 
 /** `; IMAP still down; round trip unknown`. Nothing follows if all are well. */
 export const stillOthers = ({ others: { down, unclear } }: SystemFacts): Piece[] => [
-  listed(down, 'still down'),
+  listedParts(down, 'still down'),
   wholly(said(unclear, 'unknown')),
 ]
 
@@ -36,19 +36,19 @@ export const isAllWell = ({ others: { down, unclear } }: SystemFacts): boolean =
 const said = (parts: readonly string[], how: string): string =>
   parts.length === 0 ? '' : `; ${tidy(parts.join(', '))} ${how}`
 
+const listedParts = (parts: readonly string[], how: string): Piece =>
+  listed(said(parts, how), parts.length === 0 ? '' : `; ${parts.length} more ${how}`)
+
 /** Without room for the names it counts them: a list that is cut would lose how they stand. */
-function listed(parts: readonly string[], how: string): Piece {
-  const count = parts.length === 0 ? '' : `; ${parts.length} more ${how}`
-  return {
-    text: said(parts, how),
-    keeps: [count.length, 40],
-    shorten: (text, room, { size }) => (size(text) <= room ? text : count),
-  }
-}
+export const listed = (names: string, count: string): Piece => ({
+  text: tidy(names),
+  keeps: [count.length, 40],
+  shorten: (text, room, { size }) => (size(text) <= room ? text : count),
+})
 
 /** It is left out if it has no room. */
-const wholly = (text: string): Piece => ({
-  text,
+export const wholly = (text: string): Piece => ({
+  text: tidy(text),
   keeps: [0, 36],
   shorten: (whole, room, { size }) => (size(whole) <= room ? whole : ''),
 })

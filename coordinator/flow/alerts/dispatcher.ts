@@ -1,53 +1,41 @@
 /**
- * Claims one notification after the other and does not wait for their responses. So a destination that hangs
- * costs a connection and no worker, and a new notification is looked for once, not by every idle worker.
+ * Claims one notification after the other and does not wait for their responses, so a destination that hangs
+ * costs a connection and no worker. After a crash between claim and outcome, another coordinator finds the
+ * abandoned claim and sends it again: two alerts are better than none.
  */
 import { errorMessage } from '../../../common/errors.ts'
-import { saturatedBy, smsAtOnce } from '../../core/alerts/capacity.ts'
-import { type Lane, nextPageDue, nextRetryDue } from '../../store/alerts/claim.ts'
-import type { Due } from '../../store/db/clock.ts'
-import type { Sql } from '../../store/db/connection.ts'
+import { type Saturated, saturatedBy } from '../../core/alerts/capacity.ts'
+import { claimDuePage, nextPageDue } from '../../store/alerts/claim.ts'
+import type { ClaimedPage } from '../../store/alerts/outbox.ts'
+import { shares, Turns } from '../../store/db/turns.ts'
 import type { DatabaseContext } from '../context.ts'
 import { startWorker, type Worker } from '../worker.ts'
-import { Outgoing, type PageInHand } from './outgoing.ts'
-import { type SendContext, sendSms } from './send-sms.ts'
-import { type ChannelContext, sendToChannel } from './send-to-channel.ts'
+import { type ChannelContext, sendPage } from './send.ts'
 
-type Queue = {
-  name: string
-  outgoing: Outgoing
-  /** What may be claimed beside those that are being sent; null: nothing. */
-  laneBeside: (inFlight: readonly PageInHand[]) => Lane | null
-  send: (page: PageInHand) => Promise<void>
-  nextDue: (sql: Sql) => Promise<Due | null>
-}
+/** Longer than the time-outs of all gateways together. A claim that is held longer is abandoned. */
+const leaseMs = 120_000
 
-export const startSmsDispatcher = (context: DatabaseContext & SendContext): Worker =>
-  dispatch(context, {
-    name: 'pages',
-    outgoing: context.outgoing,
-    laneBeside: (inFlight) => (inFlight.length < smsAtOnce ? 'all' : null),
-    send: (page) => sendSms(context, page),
-    nextDue: nextPageDue,
-  })
+/** `inHand`: those that this process is sending. It must make only one claim at a time. */
+export const takePage = (
+  { database, coordinatorId }: DatabaseContext,
+  inHand: readonly ClaimedPage[],
+  saturated: Saturated = saturatedBy(inHand),
+  turns?: Turns,
+): Promise<ClaimedPage | undefined> =>
+  claimDuePage(
+    database.system,
+    { coordinatorId, leaseMs, saturated, inHand: inHand.map(({ id }) => id) },
+    turns,
+  )
 
-/** For all channels but SMS. */
-export const startDispatcher = (context: ChannelContext): Worker =>
-  dispatch(context, {
-    name: 'notifications',
-    outgoing: new Outgoing(),
-    laneBeside: saturatedBy,
-    send: (page) => sendToChannel(context, page),
-    nextDue: nextRetryDue,
-  })
-
-function dispatch(context: DatabaseContext, { name, outgoing, laneBeside, send, nextDue }: Queue): Worker {
+export function startDispatcher(context: ChannelContext): Worker {
   const { runtime, logger, database } = context
-  const sending = new Map<PageInHand, Promise<void>>()
-  const laneNow = () => laneBeside([...sending.keys()])
-  const finish = async (page: PageInHand): Promise<void> => {
+  const name = 'notifications'
+  const turns = new Turns(shares.pages, runtime)
+  const sending = new Map<ClaimedPage, Promise<void>>()
+  const finish = async (page: ClaimedPage): Promise<void> => {
     try {
-      await send(page)
+      await sendPage(context, page)
       // There is room for the next one. After an error, the poll paces the retry.
       queueMicrotask(worker.wake)
     } catch (error) {
@@ -56,19 +44,17 @@ function dispatch(context: DatabaseContext, { name, outgoing, laneBeside, send, 
         `${name}: ${errorMessage(error)}; trying again`,
       )
     } finally {
-      outgoing.letGo(page)
       sending.delete(page)
     }
   }
   const worker = startWorker({
     ...{ name, concurrency: 1, runtime, logger },
     async runOne() {
-      const lane = laneNow()
-      const page = lane === null ? undefined : await outgoing.take(context, lane)
+      const page = await takePage(context, [...sending.keys()], undefined, turns)
       if (page !== undefined) sending.set(page, finish(page))
       return page !== undefined
     },
-    nextDue: async () => (laneNow() === null ? null : await nextDue(database.system)),
+    nextDue: () => nextPageDue(database.system),
   })
   return {
     ...worker,

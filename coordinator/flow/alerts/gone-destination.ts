@@ -7,17 +7,16 @@ import {
   listFallbacks,
 } from '../../store/alerts/destinations.ts'
 import type { ClaimedPage } from '../../store/alerts/outbox.ts'
-import type { Sql } from '../../store/db/connection.ts'
 import type { Transaction } from '../context.ts'
 import { writeNotices } from './write-pages.ts'
 
 export async function disableGone(
   tx: Transaction,
-  sql: Sql,
   { channel, address, contact_method_id }: ClaimedPage,
   key: DestinationKey,
   reason: string,
 ): Promise<void> {
+  const { sql } = tx
   if (!(await disableDestination(sql, key, reason))) return
   const { customer_id } = key
   tx.logger.warn(
@@ -34,5 +33,5 @@ export async function disableGone(
     reason,
   } as const
   const others = customer_id === null ? [] : chooseFallbacks(await listFallbacks(sql, key))
-  await writeNotices(tx, customer_id, alert, others.length > 0 ? others : 'operator')
+  await writeNotices(tx, customer_id, alert, others.length > 0 ? others : undefined)
 }

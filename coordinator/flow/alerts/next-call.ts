@@ -1,56 +1,62 @@
-/** "Call the next person": makes the next step of the escalation due now. */
-import type { StepCursor } from '../../core/escalation.ts'
-import { stepsFrom } from '../../core/next-call.ts'
-import type { Operations } from '../../store/flow-store.ts'
-import type { IncidentRow } from '../../store/incidents/incident-log.ts'
+/** "Alert the next person": makes the next step of an escalation due now. */
+import { namesOf, Recipients } from '../../core/alerting/recipients.ts'
+import { type StepCursor, stepAfter } from '../../core/escalation.ts'
+import { teamId } from '../../core/team.ts'
+import { findEscalation, saveProgress } from '../../store/alerts/escalations.ts'
+import type { PhoneLink } from '../../store/alerts/phone-links.ts'
+import { lockOwner, reviewSubjects } from '../../store/alerts/reviews.ts'
+import { readPolicies } from '../../store/alerts/subjects.ts'
+import { announce } from '../../store/db/announce.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
+import type { Sql } from '../../store/db/connection.ts'
 import type { Transaction } from '../context.ts'
-import { recipientsOfStep } from './step-recipients.ts'
+import { readPeople } from './people.ts'
 import { logIncidentEvent } from './write-pages.ts'
 
-/** `due_ms`: when the step is due anyway. */
-export type NextCall = StepCursor & {
-  names: string[]
-  /** Maintenance holds the step, so nobody is called before `due_ms`. */
-  held: boolean
-}
+/** `due_ms`: when the step is due anyway. `held`: maintenance holds it. */
+export type NextCall = StepCursor & { names: string[]; held: boolean }
 
-/** The next step that calls somebody with another phone than this; null if nobody is left. */
-export async function findNextCall(
-  tx: Operations,
-  incident: IncidentRow,
-  phone: string,
-): Promise<NextCall | null> {
-  const { customer_id, monitor_id, next_step, next_round, next_step_at, held } = incident
-  if (next_step === null || next_round === null || next_step_at === null) return null
-  const policy = await tx.readMonitorPolicy(customer_id, monitor_id)
-  if (policy === null) return null
-  const next = { step: next_step, round: next_round, due_ms: next_step_at }
-  for (const { step, round, due_ms, ...targets } of stepsFrom(policy, next)) {
-    const others = (await recipientsOfStep(tx, customer_id, targets)).filter(
-      ({ address }) => address !== phone,
-    )
-    const names = [...new Set(others.map(({ contact_name }) => contact_name))]
-    if (names.length > 0) return { step, round, due_ms, names, held }
+const ownerOf = ({ is_team, customer_id }: PhoneLink): string => (is_team ? teamId : customer_id)
+
+/** The next step that alerts another destination than the link's; null if nobody is left. */
+export async function findNextCall(sql: Sql, link: PhoneLink): Promise<NextCall | null> {
+  const escalation = await findEscalation(sql, ownerOf(link), link.incident_id)
+  const [policy] = await readPolicies(sql, ownerOf(link), [link.incident_id])
+  if (link.is_operator || policy === undefined || escalation === undefined || escalation.is_acknowledged)
+    return null
+  const people = await readPeople(sql, ownerOf(link), [policy])
+  const recipients = new Recipients({ ...people, now_ms: await databaseNowMs(sql) })
+  let next = escalation.progress.next ?? null
+  // After one pass through the steps, the same people come again.
+  for (let left = policy.steps.length; next !== null && left > 0; left--) {
+    const others = recipients
+      .methodsOf(policy.steps[next.step])
+      .filter(({ address }) => address !== link.address)
+    if (others.length > 0) return { ...next, names: namesOf(others), held: escalation.held === true }
+    next = stepAfter(policy, next, next.due_ms)
   }
   return null
 }
 
 /**
- * `call`: the step that the person was shown. False if it was taken since, or if the escalation has
- * stopped.
+ * `shown`: the step that the person saw. False if it is due or taken by now, or the escalation has stopped.
  */
-export async function callNext(
-  tx: Transaction,
-  incident: IncidentRow,
-  { phone, by }: { phone: string; by: string },
-  call: { step: number; round: number },
-): Promise<boolean> {
-  const next = await findNextCall(tx, incident, phone)
-  const { customer_id, id, next_step, next_round } = incident
-  if (next === null || next_step === null || next_round === null) return false
-  if (next.step !== call.step || next.round !== call.round) return false
-  if (!(await tx.hastenStep(customer_id, id, { step: next_step, round: next_round }, call))) return false
-  await logIncidentEvent(tx, incident, await tx.nowMs(), 'next_called', { by, to: next.names })
-  await tx.announce('live', { kind: 'incident', customer_id, id })
+export async function callNext(tx: Transaction, link: PhoneLink, shown: Pick<StepCursor, 'step' | 'round'>) {
+  const { sql } = tx
+  const { customer_id, incident_id: id, who, is_team } = link
+  await lockOwner(sql, ownerOf(link))
+  const [next, nowMs] = [await findNextCall(sql, link), await databaseNowMs(sql)]
+  if (next === null || next.held || next.due_ms <= nowMs) return false
+  const { step, round, names } = next
+  if (step !== shown.step || round !== shown.round) return false
+  const { progress } = (await findEscalation(sql, ownerOf(link), id)) ?? {}
+  await saveProgress(sql, ownerOf(link), id, {
+    ...progress,
+    hastened: { step, round },
+    next: { step, round, due_ms: nowMs },
+  })
+  await reviewSubjects(sql, [id])
+  if (!is_team) await logIncidentEvent(tx, { customer_id, id }, nowMs, 'next_called', { by: who, to: names })
+  await announce(sql, 'live', { kind: 'incident', customer_id, id })
   return true
 }

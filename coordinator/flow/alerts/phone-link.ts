@@ -2,18 +2,18 @@
 
 import { createHash } from 'node:crypto'
 import type { Runtime } from '../../../common/runtime.ts'
-import type { Delivery } from '../../channels/sms/gateways/failover.ts'
 import type { PageKind } from '../../core/alerts/alert.ts'
-import { addLink } from '../../core/sms/text.ts'
 import type { ClaimedPage } from '../../store/alerts/outbox.ts'
-import type { Transaction } from '../context.ts'
+import { insertPhoneLink } from '../../store/alerts/phone-links.ts'
+import type { DatabaseContext } from '../context.ts'
 
 export const phonePath = '/a'
 export const linkedKinds: readonly PageKind[] = ['down', 'unconfirmed', 'fleet', 'blind']
 
 /** Asks for an answer. A customer need not answer the message that his mail is not watched. */
-const isQuestion = ({ kind, recipient }: ClaimedPage): boolean =>
-  linkedKinds.includes(kind) && (kind !== 'unconfirmed' || recipient === 'operator')
+const isQuestion = ({ kind, recipient, listed }: ClaimedPage): boolean =>
+  (listed ?? []).length > 0 ||
+  (linkedKinds.includes(kind) && (kind !== 'unconfirmed' || recipient === 'operator'))
 
 type Linking = {
   publicUrl: string | null
@@ -54,12 +54,16 @@ export function linkRoom(context: Linking): number {
   return url === null ? 0 : ` ${linkOf(url, 'x'.repeat(tokenLengthMax))}`.length
 }
 
-/** Runs in the transaction that claims the page, so that every link that is sent is stored. */
-export async function giveLink(tx: Transaction, page: ClaimedPage): Promise<string | null> {
-  const url = page.channel === 'sms' ? urlForPhones(tx) : baseOfLinks(tx)
+/** Stored before the page is sent, so that every link that arrives works. */
+export async function giveLink(context: DatabaseContext, page: ClaimedPage): Promise<string | null> {
+  const url = page.channel === 'sms' ? urlForPhones(context) : baseOfLinks(context)
   if (url === null || page.customer_id === null || !isQuestion(page)) return null
-  const { link, token_hash } = makeLink(url, tx.runtime)
-  await tx.insertPhoneLink({ token_hash, customer_id: page.customer_id, page_id: page.id })
+  const { link, token_hash } = makeLink(url, context.runtime)
+  await insertPhoneLink(context.database.system, {
+    token_hash,
+    customer_id: page.customer_id,
+    page_id: page.id,
+  })
   return link
 }
 
@@ -67,19 +71,3 @@ export function makeLink(publicUrl: string, runtime: Runtime): { link: string; t
   const token = makeToken(runtime)
   return { link: linkOf(publicUrl, token), token_hash: hashToken(token) }
 }
-
-/** The text as it is sent. The stored text has no link. */
-export const linked = ({ link }: { link: string | null }, text: string): string =>
-  link === null ? text : addLink(text, link)
-
-const quotedLink = /(\/a\/|%2Fa%2F)[\w-]+/gi
-
-export const hideLinks = (text: string): string => text.replaceAll(quotedLink, '$1…')
-
-/** Removes links from the gateways' answers, which may quote the message and are stored and logged. */
-export const withoutLinks = (delivery: Delivery): Delivery => ({
-  ...delivery,
-  attempts: delivery.attempts.map((attempt) =>
-    attempt.error === undefined ? attempt : { ...attempt, error: hideLinks(attempt.error) },
-  ),
-})

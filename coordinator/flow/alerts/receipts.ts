@@ -2,14 +2,15 @@
  * Delivery receipts. One is stored when it comes, and evaluated once its page is accepted: it may overtake
  * the provider's response to the send.
  */
+
 import type { IncidentEventType } from '../../contract/incidents.ts'
 import { type DeliveryChange, evaluateReceipts, type Receipt } from '../../core/alerts/receipts.ts'
 import { addReceipt, changeDelivery, claimDueReceipt, keepWaiting } from '../../store/alerts/receipts.ts'
-import { noteTestReceipt } from '../../store/alerts/sms-tests.ts'
+import { noteTestReceipt } from '../../store/alerts/tests.ts'
+import { announce } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import { transactionOn } from '../../store/flow-store.ts'
 import type { DatabaseContext } from '../context.ts'
-import { logOutcome } from './outgoing.ts'
+import { logOutcome } from './send.ts'
 
 const events = {
   delivered: 'page_delivered',
@@ -48,10 +49,10 @@ async function evaluateDue(context: DatabaseContext, sql: Sql, id?: string): Pro
     return true
   }
   const { delivery, gateway, said, movesOn } = change
-  const tx = { ...context, ...transactionOn(sql) }
+  const tx = { ...context, sql }
   await changeDelivery(sql, page.id, change)
   await logOutcome(tx, page, events[delivery], { gateway, said, ...(movesOn && { moves_on: true }) })
-  if (movesOn) await tx.announce('pages')
+  if (movesOn) await announce(tx.sql, 'pages')
   if (delivery === 'failed')
     context.logger.warn({ page: page.id, gateway, reason: said }, 'a notification was not delivered')
   return true

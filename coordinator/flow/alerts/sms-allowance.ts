@@ -2,17 +2,18 @@
  * Tells the operator, once a day, if a customer had more SMS than its service level grants. No page is held
  * back.
  */
+
 import { dayMs } from '../../../common/durations.ts'
 import { claimOverdrafts } from '../../store/alerts/sms-allowance.ts'
-import { transactionOn } from '../../store/flow-store.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
 import type { DatabaseContext } from '../context.ts'
 import { pageOperator } from './write-pages.ts'
 
 export async function reviewSmsAllowances(context: DatabaseContext): Promise<void> {
   const told = await context.database.system.begin(async (sql) => {
     const overdrafts = await claimOverdrafts(sql)
-    const tx = { ...context, ...transactionOn(sql) }
-    const nowMs = await tx.nowMs()
+    const tx = { ...context, sql }
+    const nowMs = await databaseNowMs(tx.sql)
     // The incident may last for days, and each page is unique by its round.
     const round = Math.floor(nowMs / dayMs)
     for (const { customer_id, incident_id: id, code, ...overdraft } of overdrafts) {

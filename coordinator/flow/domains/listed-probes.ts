@@ -1,6 +1,5 @@
 /** Has the probes' addresses looked up in the blocklists, and tells the operator once a day of a listing. */
 import { addProbeChecks, claimListedProbes } from '../../store/domains/listed-probes.ts'
-import { transactionOn } from '../../store/flow-store.ts'
 import { writeNotices } from '../alerts/write-pages.ts'
 import type { DatabaseContext } from '../context.ts'
 
@@ -10,8 +9,8 @@ export async function reviewListedProbes(context: DatabaseContext): Promise<void
   await addProbeChecks(database.system)
   if (settings.operator.length === 0) return
   await database.system.begin(async (sql) => {
-    const tx = { ...context, ...transactionOn(sql) }
+    const tx = { ...context, sql }
     for (const { name, listings } of await claimListedProbes(sql))
-      await writeNotices(tx, null, { type: 'probe_listed', name, listings }, 'operator')
+      await writeNotices(tx, null, { type: 'probe_listed', name, listings })
   })
 }

@@ -1,20 +1,20 @@
-/** Sends the opening, the next step or the clearing of a finding, in the transaction that stores it. */
+/** Sends the opening or the clearing of a finding, or hands it to the alerting engine if it escalates. */
+
+import { Recipients } from '../../core/alerting/recipients.ts'
 import type { WarningAlert } from '../../core/alerts/alert.ts'
-import { stepAfterTaking } from '../../core/escalation.ts'
-import { escalates, nextTurn } from '../../core/findings/escalate.ts'
 import type { Finding } from '../../core/findings/finding.ts'
 import { kindOf } from '../../core/findings/kinds.ts'
-import { alertOf, nextStep, sendsWarnings } from '../../core/findings/notify.ts'
+import { alertOf, isSevere, nextStep, sendsWarnings } from '../../core/findings/notify.ts'
+import { openWarningEscalation } from '../../store/alerts/reviews.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { ReviewedMonitor, ReviewedPolicy } from '../../store/findings/evidence.ts'
 import { isSentForOtherMonitor, readWarned } from '../../store/findings/notifications.ts'
-import { transactionOn } from '../../store/flow-store.ts'
-import { firstRecipients, recipientsOfStep } from '../alerts/step-recipients.ts'
+import { readPeople } from '../alerts/people.ts'
 import { writeNotices } from '../alerts/write-pages.ts'
 import type { DatabaseContext } from '../context.ts'
 
 /** What changes in the finding, and when to look again if a notification has to wait. */
-type Sent = Partial<Pick<Finding, 'notified' | 'escalation'>> & { wait_ms?: number | undefined }
+type Sent = Partial<Pick<Finding, 'notified' | 'escalates'>> & { wait_ms?: number | undefined }
 
 export async function notifyOf(
   context: DatabaseContext,
@@ -23,11 +23,11 @@ export async function notifyOf(
   finding: Finding,
 ): Promise<Sent> {
   const { policy } = monitor
-  if (policy !== null && escalates(finding, policy))
-    return await escalate(context, sql, monitor, policy, finding)
-  // A closed one keeps its place in the steps, because it may be flapping.
-  const escalation = finding.closed_ms === null ? null : finding.escalation
-  return { escalation, ...(await sendOnce(context, sql, monitor, finding)) }
+  if (!policy?.escalate_warnings || !isSevere(finding))
+    return { escalates: false, ...(await sendOnce(context, sql, monitor, finding)) }
+  if (await isSentElsewhere(sql, monitor, policy, finding)) return { escalates: true }
+  await openWarningEscalation(sql, { ...monitor, id: finding.id }, policy.customer_id)
+  return { escalates: true, notified: finding.notified || finding.muted_ms === null }
 }
 
 /** `ownerId`: the customer or the team that the recipients belong to. */
@@ -53,7 +53,7 @@ async function sendOnce(
     ? await recipientsOf(sql, monitor, finding)
     : await readWarned(sql, { customer_id, id: finding.id })
   if (recipients.length === 0) return { notified: false }
-  const tx = { ...context, ...transactionOn(sql) }
+  const tx = { ...context, sql }
   for (const [ownerId, theirs] of Map.groupBy(recipients, ({ owner_id }) => owner_id))
     await writeNotices(tx, ownerId, alertFor(monitor, finding, ownerId), theirs)
   return { notified: opens }
@@ -62,7 +62,11 @@ async function sendOnce(
 async function recipientsOf(sql: Sql, monitor: ReviewedMonitor, finding: Finding) {
   const { policy } = monitor
   if (policy === null) return []
-  const chosen = (await firstRecipients(transactionOn(sql), policy.customer_id, policy))
+  const chosen = new Recipients({
+    ...(await readPeople(sql, policy.customer_id, [policy])),
+    now_ms: monitor.now_ms,
+  })
+    .first(policy)
     .filter(({ channel }) => sendsWarnings(policy.warnings, channel))
     .map((recipient) => ({ ...recipient, owner_id: policy.customer_id }))
   return chosen.length > 0 && (await isSentElsewhere(sql, monitor, policy, finding)) ? [] : chosen
@@ -77,23 +81,3 @@ const isSentElsewhere = async (
   kindOf(finding.kind).spansMonitors === true &&
   !finding.notified &&
   (await isSentForOtherMonitor(sql, { ...finding, customer_id, monitor_id }, policy.id))
-
-async function escalate(
-  context: DatabaseContext,
-  sql: Sql,
-  monitor: ReviewedMonitor,
-  policy: ReviewedPolicy,
-  finding: Finding,
-): Promise<Sent> {
-  const { customer_id: ownerId } = policy
-  const tx = { ...context, ...transactionOn(sql) }
-  const { take, next, wait_ms } = nextTurn(finding, policy, monitor.maintenance, monitor.now_ms)
-  if (take === null) return { escalation: { next }, wait_ms }
-  if (await isSentElsewhere(sql, monitor, policy, finding)) return { escalation: { next } }
-  const recipients = await recipientsOfStep(tx, ownerId, policy.steps[take.step])
-  const alert = { ...alertFor(monitor, finding, ownerId), escalates: true as const }
-  await writeNotices(tx, ownerId, alert, recipients, take)
-  const following = stepAfterTaking(policy, take, recipients, monitor.now_ms)
-  const notified = finding.notified || recipients.length > 0
-  return { escalation: { next: following }, wait_ms: following?.due_ms, notified }
-}

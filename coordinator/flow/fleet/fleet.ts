@@ -2,8 +2,10 @@
  * The fleet as a whole: holding pages while many mail systems fail at once, and finding probes that fail
  * widely.
  */
+
 import { isoTime } from '../../../common/durations.ts'
-import { type Fleet, fleetWindowMs, guardFleet } from '../../core/fleet/fleet-guard.ts'
+import type { IncidentSubject, Look } from '../../core/alerting/inputs.ts'
+import { fleetWindowMs, guardFleet, holdMs } from '../../core/fleet/fleet-guard.ts'
 import { countByProbe, total } from '../../core/fleet/system-counts.ts'
 import { contradictionWindowMs, isContradicted } from '../../core/judgement/contradiction.ts'
 import { failsWidely, isRejectedWidely } from '../../core/judgement/verdict.ts'
@@ -11,10 +13,12 @@ import {
   countWatchedDomains,
   loadFailures,
   loadRejections,
+  lockFleet,
+  readFleetGuard,
+  saveFleetGuard,
   saveProbeCounts,
 } from '../../store/fleet/fleet.ts'
-import type { IncidentRow } from '../../store/incidents/incident-log.ts'
-import { logIncidentEvent, pageOperator } from '../alerts/write-pages.ts'
+import { pageOperator } from '../alerts/write-pages.ts'
 import type { DatabaseContext, Transaction } from '../context.ts'
 
 /** Runs every few seconds, so that a probe that fails for many monitors is found before its votes decide. */
@@ -45,36 +49,36 @@ export async function reviewFleet({ database, logger }: DatabaseContext): Promis
   }
 }
 
-/**
- * Until when pages wait because many mail systems fail at once; null if they need not wait. The operator is
- * paged as it begins.
- */
-export async function guardedUntil(
-  tx: Transaction,
-  incident: IncidentRow,
-  nowMs: number,
-): Promise<number | null> {
-  const { guard, fleet } = await tx.lockFleet(fleetWindowMs)
-  const { guard: next, holdUntilMs, begins } = guardFleet(guard, fleet, nowMs)
-  if (next.since_ms !== guard.since_ms || next.seen_ms !== guard.seen_ms) await tx.saveFleetGuard(next)
-  if (begins && holdUntilMs !== null) await tellOfFleet(tx, incident, fleet, holdUntilMs, nowMs)
-  if (holdUntilMs !== null)
-    await logIncidentEvent(tx, incident, nowMs, 'page_held_by_fleet_guard', {
-      until: isoTime(holdUntilMs),
-      ...fleet,
-    })
-  return holdUntilMs
-}
+/** In a mass outage, counting for each of thousands of incidents would only delay their alerts. */
+const recountMs = 10_000
 
-async function tellOfFleet(
+/**
+ * The hold that is in force. `fresh`: an outage that has not been counted yet. If it begins a hold, the
+ * operator is alerted.
+ */
+export async function massOutageHold(
   tx: Transaction,
-  incident: IncidentRow,
-  fleet: Fleet,
-  untilMs: number,
+  fresh: IncidentSubject | undefined,
   nowMs: number,
-): Promise<void> {
-  tx.logger.error({ ...fleet, until: isoTime(untilMs) }, 'many domains failing at once: alerts held')
-  const { failing, watched } = fleet
-  const alert = { type: 'fleet', failing, watched, until_ms: untilMs, code: incident.code } as const
-  await pageOperator(tx, incident, nowMs, { kind: 'fleet', alert })
+): Promise<Look['mass_outage']> {
+  const known = await readFleetGuard(tx.sql)
+  if (fresh === undefined || nowMs < (known.seen_ms ?? 0) + recountMs) {
+    const until_ms = (known.since_ms ?? 0) + holdMs
+    return until_ms > nowMs ? { until_ms, ...known.fleet } : null
+  }
+  const { guard, fleet } = await lockFleet(tx.sql, fleetWindowMs)
+  const { guard: next, holdUntilMs: until_ms, begins } = guardFleet(guard, fleet, nowMs)
+  if (next.since_ms !== guard.since_ms || next.seen_ms !== guard.seen_ms)
+    await saveFleetGuard(tx.sql, next, fleet)
+  if (until_ms === null) return null
+  if (begins) {
+    const { code } = fresh.incident
+    tx.logger.error({ ...fleet, until: isoTime(until_ms) }, 'many domains failing at once: alerts held')
+    const incident = { customer_id: fresh.customer.id, id: fresh.id, code }
+    await pageOperator(tx, incident, nowMs, {
+      kind: 'fleet',
+      alert: { type: 'fleet', ...fleet, until_ms, code },
+    })
+  }
+  return { until_ms, ...fleet }
 }

@@ -14,6 +14,7 @@ import { reviewPhones } from '../../core/readiness/rung-phones.ts'
 import { phoneFault } from '../../core/sms/phone-numbers.ts'
 import type { ReadSecretKeys } from '../../secret-keys.ts'
 import { disabledOfOperator } from '../../store/alerts/destinations.ts'
+import { listUnreached } from '../../store/alerts/escalations.ts'
 import { readSchedules } from '../../store/alerts/schedules.ts'
 import { listOverdrafts } from '../../store/alerts/sms-allowance.ts'
 import { countedDomains, listOperatorTests, readStuckPages } from '../../store/alerts/sms-way.ts'
@@ -116,6 +117,7 @@ async function readFacts({
   return {
     ...{ now_ms, probes, monitors, newest, overdrafts, operator_tests, stuck, watched_domains, ...phones },
     ...(await readOperatorFacts(sql, settings)),
+    unreached: await listUnreached(sql),
     password_fault: passwordFault?.message ?? null,
     public_url: setup.publicUrl,
     trial: setup.trial,

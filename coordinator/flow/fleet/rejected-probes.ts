@@ -2,7 +2,6 @@
 import { dayMs } from '../../../common/durations.ts'
 import { isRejectedWidely } from '../../core/judgement/verdict.ts'
 import { claimRejectionAlert, listRejectedProbes } from '../../store/fleet/rejected-probes.ts'
-import { transactionOn } from '../../store/flow-store.ts'
 import { writeNotices } from '../alerts/write-pages.ts'
 import type { DatabaseContext } from '../context.ts'
 
@@ -14,7 +13,7 @@ export async function alertOfRejectedProbes(context: DatabaseContext): Promise<v
   ))
     await database.system.begin(async (sql) => {
       if (!(await claimRejectionAlert(sql, id, dayMs))) return
-      const tx = { ...context, ...transactionOn(sql) }
-      await writeNotices(tx, null, { type: 'probe_rejected', name, rejected_by }, 'operator')
+      const tx = { ...context, sql }
+      await writeNotices(tx, null, { type: 'probe_rejected', name, rejected_by })
     })
 }

@@ -1,29 +1,41 @@
 /** Pages to the operator about monitors that cannot be judged: one page each, or one for many at once. */
+import type { IncidentSubject } from '../../core/alerting/inputs.ts'
+import { factsOf } from '../../core/alerting/wording.ts'
 import { isSpellOver, tellUnjudged } from '../../core/fleet/blind-spell.ts'
-import type { IncidentRow } from '../../store/incidents/incident-log.ts'
-import { factsOf, logIncidentEvent, pageOperator, pageWhoHeard } from '../alerts/write-pages.ts'
+import { withdrawBlind } from '../../store/alerts/outbox.ts'
+import { lockBlindSpell, saveBlindSpell } from '../../store/fleet/fleet.ts'
+import { logIncidentEvent, pageOperator, writePages } from '../alerts/write-pages.ts'
 import type { Transaction } from '../context.ts'
 
-/** For an unconfirmed incident whose page nothing holds. */
-export async function pageUnjudged(tx: Transaction, incident: IncidentRow, nowMs: number): Promise<void> {
-  const { spell, unjudged } = await tx.lockBlindSpell()
-  const { spell: next, telling } = tellUnjudged(spell, unjudged, incident, nowMs)
-  if (next !== null && next !== spell) await tx.saveBlindSpell(next)
-  if (telling === 'alone' || next === null) {
-    const alert = { type: 'unconfirmed', ...factsOf(incident, incident.vantages) } as const
-    return await pageOperator(tx, incident, nowMs, { kind: 'unconfirmed', alert })
+/** For unconfirmed incidents that nothing holds, oldest first. The count includes all of them already. */
+export async function pageUnjudged(tx: Transaction, subjects: readonly IncidentSubject[], nowMs: number) {
+  if (subjects.length === 0) return
+  const locked = await lockBlindSpell(tx.sql, subjects.length)
+  let { spell } = locked
+  for (const [index, subject] of subjects.entries()) {
+    const incident = { customer_id: subject.customer.id, id: subject.id, code: subject.incident.code }
+    const unjudged = locked.unjudged - (subjects.length - 1 - index)
+    const { spell: next, telling } = tellUnjudged(spell, unjudged, incident, nowMs)
+    if (next !== spell) await saveBlindSpell(tx.sql, next)
+    spell = next
+    if (telling === 'alone' || next === null) {
+      await pageOperator(tx, incident, nowMs, {
+        kind: 'unconfirmed',
+        alert: { type: 'unconfirmed', ...factsOf(subject) },
+      })
+      continue
+    }
+    const { customer_id, incident_id: id, code, round } = next
+    if (incident.id !== id)
+      await logIncidentEvent(tx, incident, nowMs, 'page_suppressed_by_blind_spell', { code, unjudged })
+    if (telling === 'not') continue
+    tx.logger.error({ unjudged, code }, 'monitoring outage: many monitors have unknown status')
+    await pageOperator(tx, { customer_id, id, code }, nowMs, {
+      kind: 'blind',
+      alert: { type: 'blind', unjudged, code },
+      round,
+    })
   }
-  const { customer_id, incident_id, code, round } = next
-  if (incident.id !== incident_id)
-    await logIncidentEvent(tx, incident, nowMs, 'page_suppressed_by_blind_spell', { code, unjudged })
-  if (telling === 'not') return
-  tx.logger.error({ unjudged, code }, 'monitoring outage: many monitors have unknown status')
-  const first = { customer_id, id: incident_id, code }
-  await pageOperator(tx, first, nowMs, {
-    kind: 'blind',
-    alert: { type: 'blind', unjudged, code },
-    round,
-  })
 }
 
 /**
@@ -31,14 +43,16 @@ export async function pageUnjudged(tx: Transaction, incident: IncidentRow, nowMs
  * was told of it is told so.
  */
 export async function endBlindSpell(tx: Transaction, nowMs: number): Promise<void> {
-  const { spell, unjudged } = await tx.lockBlindSpell()
+  const { spell, unjudged } = await lockBlindSpell(tx.sql)
   if (spell === null || !isSpellOver(unjudged)) return
-  await tx.saveBlindSpell(null)
-  tx.logger.info({ unjudged, code: spell.code }, 'the monitoring outage is over')
-  const { customer_id, incident_id: id } = spell
-  await pageWhoHeard(tx, { customer_id, id }, 'blind', nowMs, {
-    kind: 'blind_resolved',
-    alert: { type: 'blind_over', code: spell.code, since_ms: spell.since_ms, over_ms: nowMs, unjudged },
-  })
-  await tx.announce('pages')
+  await saveBlindSpell(tx.sql, null)
+  const { customer_id, incident_id: id, code, since_ms } = spell
+  tx.logger.info({ unjudged, code }, 'the monitoring outage is over')
+  const alert = { type: 'blind_over', code, since_ms, over_ms: nowMs, unjudged } as const
+  await writePages(
+    tx,
+    { customer_id, id },
+    { kind: 'blind_resolved', alert },
+    await withdrawBlind(tx.sql, id),
+  )
 }

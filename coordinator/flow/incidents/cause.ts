@@ -4,6 +4,8 @@ import { type Cause, describeCause, leadingFailures } from '../../core/alerts/ca
 import type { TestEvidence } from '../../core/alerts/diagnosis.ts'
 import type { VoteView } from '../../core/judgement/evidence.ts'
 import { legRunOf, readLegs, windowMs } from '../../core/legs.ts'
+import { listStampedTests } from '../../store/history/legs.ts'
+import { readTestEvidence } from '../../store/history/results.ts'
 import type { ClaimedMonitor } from '../../store/incidents/judging.ts'
 import type { Transaction } from '../context.ts'
 
@@ -22,12 +24,13 @@ export async function readEvidence(
   { customer_id, monitor_id, now_ms }: ClaimedMonitor,
   votes: readonly VoteView[],
 ): Promise<Map<string, TestEvidence>> {
-  const found = await tx.readTestEvidence(
+  const found = await readTestEvidence(
+    tx.sql,
     customer_id,
     votes.flatMap(({ test_id }) => test_id ?? []),
   )
   if (![...found.values()].some(({ late }) => late !== null)) return found
-  const tests = await tx.listStampedTests({ customer_id, id: monitor_id }, now_ms - windowMs)
+  const tests = await listStampedTests(tx.sql, { customer_id, id: monitor_id }, now_ms - windowMs)
   const { legs } = readLegs(tests.map(legRunOf), now_ms)
   const withLegs = [...found].map(([id, { late, ...test }]): [string, TestEvidence] => [
     id,

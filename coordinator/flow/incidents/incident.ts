@@ -1,39 +1,45 @@
 /**
- * Opening, confirming and ending incidents, each with its event and its pages in the transaction of the
- * caller.
+ * Opening, confirming and ending incidents, each with its event, in the transaction of the caller. The
+ * alerting engine is only asked to look at them.
  */
+
 import { isoTime } from '../../../common/durations.ts'
+import { jobStartMsMax } from '../../../common/limits.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
-import type { Effect, MonitorState } from '../../core/judgement/evidence.ts'
+import type { Ending } from '../../core/alerts/alert.ts'
+import type { Effect, MonitorState, VoteView } from '../../core/judgement/evidence.ts'
 import { resolveByHand } from '../../core/judgement/judgement.ts'
-import type { IncidentRow } from '../../store/incidents/incident-log.ts'
+import { countQueued } from '../../store/alerts/outbox.ts'
+import { openEscalations, reviewSubjects } from '../../store/alerts/reviews.ts'
+import { announce } from '../../store/db/announce.ts'
+import { recordOutageEnd } from '../../store/history/outages.ts'
+import {
+  closeIncident,
+  codeIsFree,
+  confirmIncident,
+  endIncidentSeries,
+  insertIncident,
+  readIncident,
+} from '../../store/incidents/incident-log.ts'
 import type { ClaimedMonitor } from '../../store/incidents/judging.ts'
-import { noteAcknowledged } from '../alerts/acknowledged.ts'
-import { goOnPaging, pagePastOutage, startPaging } from '../alerts/escalate.ts'
-import { type Ending, logIncidentEvent, pageRecovery } from '../alerts/write-pages.ts'
+import { insertJob, lockMonitor, saveJudgement } from '../../store/incidents/judging.ts'
+import { joinedMonitors } from '../../store/incidents/mail-systems.ts'
+import { witnessIncident } from '../../store/incidents/unconfirmed.ts'
+import { assignedProbes } from '../../store/monitors/monitors.ts'
+import { logIncidentEvent } from '../alerts/write-pages.ts'
 import type { Transaction } from '../context.ts'
 import { endBlindSpell } from './blind-spell.ts'
 import { findCause } from './cause.ts'
-import { awaitJoined, partJoined, tellWithLeaders } from './joined-incidents.ts'
-import { endNotWatched, putOff } from './unconfirmed.ts'
 
 type Opening = Extract<Effect, { kind: 'open_incident' }>
 type Confirmation = Extract<Effect, { kind: 'confirm_incident' }>
 type Past = Extract<Effect, { kind: 'past_incident' }>
-type IncidentEnd = NonNullable<Parameters<Transaction['insertIncident']>[0]['end']>
-type Resolution = Omit<Extract<Effect, { kind: 'resolve_incident' }>, 'kind'>
+type IncidentEnd = NonNullable<Parameters<typeof insertIncident>[1]['end']>
 
-export async function openIncident(
-  tx: Transaction,
-  monitor: ClaimedMonitor,
-  effect: Opening,
-): Promise<string> {
-  const id = await writeIncident(tx, monitor, effect.incident_kind, effect)
-  await page(tx, monitor.customer_id, id, monitor.now_ms)
-  return id
-}
+export const openIncident = (tx: Transaction, monitor: ClaimedMonitor, effect: Opening): Promise<string> =>
+  writeIncident(tx, monitor, effect.incident_kind, effect)
 
-/** An outage that was over before we heard of it: opened and resolved at once, with one notice. */
+/** An outage that was over before we heard of it: opened and resolved at once. */
 export async function recordPastIncident(
   tx: Transaction,
   monitor: ClaimedMonitor,
@@ -46,9 +52,6 @@ export async function recordPastIncident(
     over_before_heard: true,
     ended_at: isoTime(effect.ended_ms),
   })
-  const incident = await tx.readIncident(customer_id, id)
-  if (incident !== null) await pagePastOutage(tx, incident, effect, now_ms)
-  await tx.announce('live', { kind: 'incident', customer_id, id })
 }
 
 async function writeIncident(
@@ -75,9 +78,11 @@ async function writeIncident(
     cause,
     vantages: votes,
   }
-  await tx.insertIncident(end === undefined ? row : { ...row, end })
+  await insertIncident(tx.sql, end === undefined ? row : { ...row, end })
   const told = { kind, code, cause, votes, ...(flapping ? { flapping } : {}) }
   await logIncidentEvent(tx, { customer_id, id }, now_ms, 'opened', told)
+  await openEscalations(tx.sql, id)
+  await announce(tx.sql, 'live', { kind: 'incident', customer_id, id })
   return id
 }
 
@@ -91,21 +96,41 @@ export async function confirmOpenIncident(
   const { since_ms, last_good_ms, flapping, votes } = effect
   const cause = await findCause(tx, monitor, votes)
   const times = { since_at: since_ms, last_good_at: last_good_ms }
-  await tx.confirmIncident({ customer_id, id: incidentId, ...times, flapping, cause, vantages: votes })
+  await confirmIncident(tx.sql, { customer_id, id: incidentId, ...times, flapping, cause, vantages: votes })
   await logIncidentEvent(tx, { customer_id, id: incidentId }, monitor.now_ms, 'confirmed', {
     cause,
     votes,
   })
-  const incident = await tx.readIncident(customer_id, incidentId)
-  if (incident !== null && !(await goOnPaging(tx, incident)))
-    await page(tx, customer_id, incidentId, monitor.now_ms)
+  await noteChange(tx, customer_id, incidentId)
   await endBlindSpell(tx, monitor.now_ms)
+}
+
+async function noteChange(tx: Transaction, customer_id: string, id: string): Promise<void> {
+  await reviewSubjects(tx.sql, [id])
+  await announce(tx.sql, 'live', { kind: 'incident', customer_id, id })
+}
+
+/** A quorum of witnesses has begun to see mail fail, or no longer does. */
+export async function noteWitnesses(
+  tx: Transaction,
+  monitor: ClaimedMonitor,
+  id: string,
+  { witnessed, votes, since_ms }: Extract<Effect, { kind: 'witness_incident' }>,
+): Promise<void> {
+  const { customer_id, now_ms } = monitor
+  const since = since_ms === undefined ? {} : { since_ms }
+  const seen = witnessed
+    ? { at_ms: now_ms, cause: await findCause(tx, monitor, votes), vantages: votes, ...since }
+    : null
+  await witnessIncident(tx.sql, { customer_id, id }, seen)
+  await logIncidentEvent(tx, { customer_id, id }, now_ms, witnessed ? 'witnessed' : 'passes_again', { votes })
+  await noteChange(tx, customer_id, id)
 }
 
 /** From now on the incident is paged like any single outage. */
 export async function endSeries(tx: Transaction, { customer_id }: ClaimedMonitor, id: string): Promise<void> {
-  await tx.endIncidentSeries(customer_id, id)
-  await tx.announce('live', { kind: 'incident', customer_id, id })
+  await endIncidentSeries(tx.sql, customer_id, id)
+  await announce(tx.sql, 'live', { kind: 'incident', customer_id, id })
 }
 
 /**
@@ -114,7 +139,7 @@ export async function endSeries(tx: Transaction, { customer_id }: ClaimedMonitor
  */
 export async function noteReturn(
   tx: Transaction,
-  { customer_id, monitor_id, mail_system_id, state: before, now_ms }: ClaimedMonitor,
+  { customer_id, monitor_id, state: before, now_ms }: ClaimedMonitor,
   incidentId: string | null,
   after: MonitorState,
 ): Promise<void> {
@@ -124,60 +149,43 @@ export async function noteReturn(
   if (isBack === wasBack) return
   const type = isBack ? 'all_clear_waits' : 'fails_again'
   await logIncidentEvent(tx, { customer_id, id: incidentId }, now_ms, type, {})
-  const leads = isBack && mail_system_id !== null ? await tx.readIncident(customer_id, incidentId) : null
-  if (leads !== null) await awaitJoined(tx, leads, now_ms)
-  await tx.announce('live', { kind: 'monitor', customer_id, id: monitor_id })
+  await reviewSubjects(tx.sql, [incidentId])
+  if (isBack) await testJoined(tx, customer_id, incidentId)
+  await announce(tx.sql, 'live', { kind: 'monitor', customer_id, id: monitor_id })
 }
 
 export async function resolveOpenIncident(
   tx: Transaction,
   monitor: Pick<ClaimedMonitor, 'customer_id' | 'now_ms'>,
   incidentId: string,
-  { votes, well_since_ms }: Resolution,
+  { votes }: { votes: VoteView[] },
   by: Ending = 'resolved',
   person?: string,
 ): Promise<void> {
   const { customer_id, now_ms } = monitor
-  if (!(await tx.closeIncident(customer_id, incidentId, now_ms, by !== 'resolved'))) return
+  if (!(await closeIncident(tx.sql, customer_id, incidentId, now_ms, by !== 'resolved'))) return
   const passing = votes.filter(({ vote }) => vote === 'pass').map(({ probe_id }) => probe_id)
-  await tx.recordOutageEnd(customer_id, incidentId, passing)
-  const cancelled = await tx.cancelPendingPages(customer_id, incidentId)
+  await recordOutageEnd(tx.sql, customer_id, incidentId, passing)
   await logIncidentEvent(tx, { customer_id, id: incidentId }, now_ms, by, {
     votes,
-    pages_cancelled: cancelled.length,
+    pages_cancelled: await countQueued(tx.sql, { customer_id, id: incidentId }),
     ...(person !== undefined && { by: person }),
   })
-  for (const id of cancelled) await tx.announce('live', { kind: 'page', customer_id, id })
-  const incident = await tx.readIncident(customer_id, incidentId)
-  const end = { votes, wellSinceMs: well_since_ms ?? now_ms, by }
-  if (incident !== null)
-    await pageRecovery(tx, incident, { ...end, ...(await partSystem(tx, incident, by, now_ms)) }, now_ms)
-  if (incident?.kind === 'unconfirmed') await endBlindSpell(tx, now_ms)
-  await endNotWatched(tx, customer_id, now_ms)
-  await tx.announce('live', { kind: 'incident', customer_id, id: incidentId })
+  if (by === 'resolved') await testJoined(tx, customer_id, incidentId)
+  if ((await readIncident(tx.sql, customer_id, incidentId))?.kind === 'unconfirmed')
+    await endBlindSpell(tx, now_ms)
+  await noteChange(tx, customer_id, incidentId)
 }
 
-/** What the end of the incident means for others of the same mail system, and they for its all-clear. */
-async function partSystem(
-  tx: Transaction,
-  incident: IncidentRow,
-  by: Ending,
-  nowMs: number,
-): Promise<{ dueMs: number; told: string[] }> {
-  if (by === 'resolved')
-    return {
-      dueMs: await awaitJoined(tx, incident, nowMs),
-      told: await tellWithLeaders(tx, incident, nowMs),
+/** What failed with it in its mail system is probably back too. Knowing that soon saves a message. */
+async function testJoined(tx: Transaction, customer_id: string, incidentId: string): Promise<void> {
+  for (const monitor_id of await joinedMonitors(tx.sql, customer_id, incidentId)) {
+    for (const probe_id of await assignedProbes(tx.sql, customer_id, monitor_id)) {
+      const job = { id: uuidv7(tx.runtime), customer_id, monitor_id, probe_id }
+      await insertJob(tx.sql, { ...job, cause: 'open', expires_in_ms: jobStartMsMax })
+      await announce(tx.sql, 'probe', { probe_id })
     }
-  await partJoined(tx, incident, nowMs)
-  return { dueMs: nowMs, told: [] }
-}
-
-async function page(tx: Transaction, customerId: string, incidentId: string, nowMs: number): Promise<void> {
-  const incident = await tx.readIncident(customerId, incidentId)
-  if (incident === null) return
-  await startPaging(tx, incident, nowMs)
-  await tx.announce('live', { kind: 'incident', customer_id: customerId, id: incidentId })
+  }
 }
 
 /** Letters and digits that are not mistaken for one another on the phone. */
@@ -189,29 +197,8 @@ async function freeCode(tx: Transaction): Promise<string> {
       tx.runtime.randomBytes(4),
       (byte) => codeAlphabet[byte % codeAlphabet.length],
     ).join('')
-    if (await tx.codeIsFree(code)) return code
+    if (await codeIsFree(tx.sql, code)) return code
   }
-}
-
-/**
- * Stops the escalation and cancels the pages that no gateway has taken yet. If the operator acknowledges an
- * unconfirmed incident, that only delays the message to the customer. What had joined the incident is
- * acknowledged with it. False if it was acknowledged before, or is over.
- */
-export async function acknowledge(
-  tx: Transaction,
-  incident: { customer_id: string; id: string; monitor_id: string; kind: 'down' | 'unconfirmed' },
-  by: string,
-  rights: 'operator' | 'customer',
-): Promise<boolean> {
-  if (rights === 'operator' && incident.kind === 'unconfirmed') return await putOff(tx, incident, by)
-  if (!(await tx.acknowledgeIncident(incident, by))) return false
-  const { customer_id, id, monitor_id } = incident
-  const cancelled = await tx.cancelUnheardPages(customer_id, id)
-  await noteAcknowledged(tx, incident, await tx.nowMs(), { by, cancelled, told: 'down' })
-  await tx.announce('live', { kind: 'incident', customer_id, id, monitor_id })
-  for (const joined of await tx.lockJoined(incident)) await acknowledge(tx, joined, by, rights)
-  return true
 }
 
 /**
@@ -224,7 +211,7 @@ export async function endOpenIncident(
   by: Exclude<Ending, 'resolved'>,
   person?: string,
 ): Promise<void> {
-  const id = (await tx.lockMonitor(customer_id, monitor_id))?.incident_id ?? null
+  const id = (await lockMonitor(tx.sql, customer_id, monitor_id))?.incident_id ?? null
   if (id !== null) await endIncidentByHand(tx, { customer_id, id, monitor_id }, by, person)
 }
 
@@ -238,18 +225,22 @@ export async function endIncidentByHand(
   by: Exclude<Ending, 'resolved'>,
   person?: string,
 ): Promise<boolean> {
-  const monitor = await tx.lockMonitor(incident.customer_id, incident.monitor_id)
+  const monitor = await lockMonitor(tx.sql, incident.customer_id, incident.monitor_id)
   if (monitor === null || monitor.incident_id !== incident.id) return false
-  await resolveOpenIncident(tx, monitor, incident.id, { votes: [], well_since_ms: null }, by, person)
+  await resolveOpenIncident(tx, monitor, incident.id, { votes: [] }, by, person)
   await startAfresh(tx, monitor, resolveByHand(monitor.state, monitor.now_ms))
-  await tx.announce('judge')
-  await tx.announce('live', { kind: 'monitor', customer_id: incident.customer_id, id: incident.monitor_id })
+  await announce(tx.sql, 'judge')
+  await announce(tx.sql, 'live', {
+    kind: 'monitor',
+    customer_id: incident.customer_id,
+    id: incident.monitor_id,
+  })
   return true
 }
 
 /** Replaces the state of the monitor by one without an incident, and has it judged at once. */
 export const startAfresh = (tx: Transaction, monitor: ClaimedMonitor, state: MonitorState): Promise<void> =>
-  tx.saveJudgement(monitor, {
+  saveJudgement(tx.sql, monitor, {
     state,
     incidentId: null,
     quiet: false,

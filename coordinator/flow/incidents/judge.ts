@@ -1,35 +1,46 @@
 /**
  * Judging one monitor, in one transaction:
  *
- *   claim and lock ─► read all votes ─► core decides ─► incident, jobs and pages ─► commit
+ *   claim and lock ─► read all votes ─► core decides ─► incident and jobs ─► commit
  */
+
 import { jobStartMsMax } from '../../../common/limits.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import type { Effect, Judgement, VoteView } from '../../core/judgement/evidence.ts'
 import { isQuiet, judge } from '../../core/judgement/judgement.ts'
+import { announce } from '../../store/db/announce.ts'
 import { isConnectionFault, isLostRace } from '../../store/db/faults.ts'
+import type { Turns } from '../../store/db/turns.ts'
+import { readTestEvidence } from '../../store/history/results.ts'
+import { loadEvidence } from '../../store/incidents/evidence.ts'
 import type { ClaimedMonitor } from '../../store/incidents/judging.ts'
-import { type FlowContext, inTransaction, type Transaction } from '../context.ts'
+import {
+  claimDueMonitor,
+  insertJob,
+  postponeJudgement,
+  saveJudgement,
+} from '../../store/incidents/judging.ts'
+import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
 import {
   confirmOpenIncident,
   endSeries,
   noteReturn,
+  noteWitnesses,
   openIncident,
   recordPastIncident,
   resolveOpenIncident,
 } from './incident.ts'
 import { noteLateReturns } from './late-returns.ts'
-import { noteWitnesses } from './unconfirmed.ts'
 
 /** After a judgement has failed, so that the monitor does not hold up the others. */
 const pauseAfterFaultMs = 60_000
 
 /** Judges the monitor that has been due longest; false if none is due. */
-export async function judgeNext(context: FlowContext): Promise<boolean> {
+export async function judgeNext(context: DatabaseContext, turns?: Turns): Promise<boolean> {
   let claimed: ClaimedMonitor | null = null
   try {
     return await inTransaction(context, async (tx) => {
-      claimed = await tx.claimDueMonitor()
+      claimed = await claimDueMonitor(tx.sql, turns)
       if (claimed === null) return false
       await judgeMonitor(tx, claimed)
       return true
@@ -39,13 +50,13 @@ export async function judgeNext(context: FlowContext): Promise<boolean> {
     // If the database went away or another transaction was faster, the monitor is fine and stays due.
     const itsOwn = !isConnectionFault(error) && !isLostRace(error)
     if (monitor !== null && itsOwn)
-      await inTransaction(context, (tx) => tx.postponeJudgement(monitor, pauseAfterFaultMs))
+      await inTransaction(context, (tx) => postponeJudgement(tx.sql, monitor, pauseAfterFaultMs))
     throw error
   }
 }
 
 export async function judgeMonitor(tx: Transaction, monitor: ClaimedMonitor): Promise<Judgement> {
-  const evidence = await tx.loadEvidence(monitor, {
+  const evidence = await loadEvidence(tx.sql, monitor, {
     withoutReferences: tx.settings.references.length === 0,
     returnDomains: tx.returnDomains ?? [],
   })
@@ -53,7 +64,7 @@ export async function judgeMonitor(tx: Transaction, monitor: ClaimedMonitor): Pr
   const incidentId = await carryOut(tx, monitor, judgement)
   await noteReturn(tx, monitor, incidentId, judgement.state)
   if (monitor.returned_late && incidentId !== null) await noteLateReturns(tx, monitor, incidentId)
-  await tx.saveJudgement(monitor, {
+  await saveJudgement(tx.sql, monitor, {
     state: judgement.state,
     incidentId,
     quiet: isQuiet(judgement.state),
@@ -73,7 +84,11 @@ export async function judgeMonitor(tx: Transaction, monitor: ClaimedMonitor): Pr
       },
       'decision',
     )
-    await tx.announce('live', { kind: 'monitor', customer_id: monitor.customer_id, id: monitor.monitor_id })
+    await announce(tx.sql, 'live', {
+      kind: 'monitor',
+      customer_id: monitor.customer_id,
+      id: monitor.monitor_id,
+    })
   }
   return judgement
 }
@@ -98,7 +113,7 @@ async function carryOut(
       case 'ask': {
         const id = uuidv7(tx.runtime)
         const { customer_id, monitor_id } = monitor
-        await tx.insertJob({
+        await insertJob(tx.sql, {
           id,
           customer_id,
           monitor_id,
@@ -107,7 +122,7 @@ async function carryOut(
           ...(effect.retry_login ? { retry_login: true } : {}),
           expires_in_ms: jobStartMsMax,
         })
-        await tx.announce('probe', { probe_id: effect.probe_id })
+        await announce(tx.sql, 'probe', { probe_id: effect.probe_id })
         break
       }
       case 'open_incident':
@@ -135,7 +150,7 @@ async function carryOut(
       case 'block_ended': {
         const { customer_id, monitor_id } = monitor
         tx.logger.info({ monitor: monitor_id, probe: effect.probe_id }, 'the probe is no longer rejected')
-        await tx.announce('live', { kind: 'monitor', customer_id, id: monitor_id })
+        await announce(tx.sql, 'live', { kind: 'monitor', customer_id, id: monitor_id })
       }
     }
   }
@@ -148,11 +163,11 @@ async function tellBlocked(
   { customer_id, monitor_id }: ClaimedMonitor,
   { probe_id, test_id }: Extract<Effect, { kind: 'sender_blocked' }>,
 ): Promise<void> {
-  const detail = (await tx.readTestEvidence(customer_id, [test_id])).get(test_id)?.detail
+  const detail = (await readTestEvidence(tx.sql, customer_id, [test_id])).get(test_id)?.detail
   const said = { server: detail?.mx, words: detail?.dsn_words ?? detail?.server_words }
   tx.logger.warn(
     { monitor: monitor_id, probe: probe_id, ...said },
     'a mail server rejects the probe by policy',
   )
-  await tx.announce('live', { kind: 'monitor', customer_id, id: monitor_id })
+  await announce(tx.sql, 'live', { kind: 'monitor', customer_id, id: monitor_id })
 }

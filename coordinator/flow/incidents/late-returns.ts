@@ -2,11 +2,15 @@
  * A mail behind an open incident has come back late. That changes no verdict and ends no incident, but it
  * shows where the mail was held. So it is added to the incident's log and to its cause.
  */
+
 import { isoTime } from '../../../common/durations.ts'
 import { describeCause, leadingFailures } from '../../core/alerts/cause.ts'
 import { diagnose, type TestEvidence } from '../../core/alerts/diagnosis.ts'
+import { announce } from '../../store/db/announce.ts'
+import { readIncident, setIncidentCause } from '../../store/incidents/incident-log.ts'
 import type { ClaimedMonitor } from '../../store/incidents/judging.ts'
 import type { LateReturnRow } from '../../store/incidents/late-returns.ts'
+import { listUnloggedReturns } from '../../store/incidents/late-returns.ts'
 import { logIncidentEvent } from '../alerts/write-pages.ts'
 import type { Transaction } from '../context.ts'
 import { readEvidence } from './cause.ts'
@@ -18,20 +22,21 @@ export async function noteLateReturns(
   incidentId: string,
 ): Promise<void> {
   const { customer_id, now_ms, rules } = monitor
-  const lates = await tx.listUnloggedReturns(customer_id, incidentId)
-  const incident = lates.length === 0 ? null : await tx.readIncident(customer_id, incidentId)
+  const lates = await listUnloggedReturns(tx.sql, customer_id, incidentId)
+  const incident = lates.length === 0 ? null : await readIncident(tx.sql, customer_id, incidentId)
   if (incident === null) return
   const evidence = await readEvidence(tx, monitor, incident.vantages)
   for (const late of lates) {
     const detail = describeReturn(late, evidence.get(late.test_id), rules.timeout_s)
     await logIncidentEvent(tx, incident, now_ms, 'returned_late', detail)
   }
-  await tx.setIncidentCause(
+  await setIncidentCause(
+    tx.sql,
     customer_id,
     incidentId,
     describeCause(leadingFailures(incident.vantages), evidence, rules.timeout_s),
   )
-  await tx.announce('live', { kind: 'incident', customer_id, id: incidentId })
+  await announce(tx.sql, 'live', { kind: 'incident', customer_id, id: incidentId })
 }
 
 /**

@@ -1,8 +1,11 @@
 /** Pausing a monitor and letting it run again. The caller holds the lock of its row. */
+
 import { paused, resumed } from '../../core/judgement/judgement.ts'
+import { announce } from '../../store/db/announce.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Turns } from '../../store/db/turns.ts'
-import { transactionOn } from '../../store/flow-store.ts'
+import { lockMonitor } from '../../store/incidents/judging.ts'
 import {
   beginPause,
   claimDuePause,
@@ -20,19 +23,19 @@ export async function pauseMonitor(
   pause: Omit<Pause, 'since_ms'>,
   untilMs: number | null,
 ): Promise<void> {
-  const tx = { ...context, ...transactionOn(sql) }
+  const tx = { ...context, sql }
   await endOpenIncident(
     tx,
     { customer_id: monitor.customer_id, monitor_id: monitor.id },
     'monitor_paused',
     pause.by,
   )
-  await beginPause(sql, monitor, { ...pause, since_ms: await tx.nowMs() }, untilMs)
+  await beginPause(sql, monitor, { ...pause, since_ms: await databaseNowMs(tx.sql) }, untilMs)
   await changeState(tx, monitor, paused)
 }
 
 export async function resumeMonitor(context: DatabaseContext, sql: Sql, monitor: MonitorKey): Promise<void> {
-  if (await endPause(sql, monitor)) await changeState({ ...context, ...transactionOn(sql) }, monitor, resumed)
+  if (await endPause(sql, monitor)) await changeState({ ...context, sql }, monitor, resumed)
 }
 
 /** Ends one pause whose time is up; false if there is none. */
@@ -48,9 +51,9 @@ async function changeState(
   { customer_id, id }: MonitorKey,
   next: typeof paused,
 ): Promise<void> {
-  const monitor = await tx.lockMonitor(customer_id, id)
+  const monitor = await lockMonitor(tx.sql, customer_id, id)
   if (monitor === null) return
   await startAfresh(tx, monitor, next(monitor.state, monitor.now_ms))
-  await tx.announce('assign')
-  await tx.announce('live', { kind: 'monitor', customer_id, id })
+  await announce(tx.sql, 'assign')
+  await announce(tx.sql, 'live', { kind: 'monitor', customer_id, id })
 }

@@ -1,7 +1,7 @@
 import { secretsOf } from '../../../common/wire/assignment.ts'
 import type { MonitorSettings } from '../../contract/monitor-settings.ts'
+import { announce } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import { transactionOn } from '../../store/flow-store.ts'
 import { deleteMonitor } from '../../store/monitors/monitors.ts'
 import type { MonitorKey } from '../../store/monitors/pauses.ts'
 import { deleteSecrets } from '../../store/monitors/secrets.ts'
@@ -16,9 +16,9 @@ export async function removeMonitor(
   person: string,
 ): Promise<void> {
   const { id, customer_id } = monitor
-  const tx = { ...context, ...transactionOn(sql) }
+  const tx = { ...context, sql }
   await endOpenIncident(tx, { customer_id, monitor_id: id }, 'monitor_deleted', person)
   await deleteMonitor(sql, customer_id, id)
   await deleteSecrets(sql, customer_id, secretsOf(monitor))
-  await tx.announce('assign')
+  await announce(tx.sql, 'assign')
 }

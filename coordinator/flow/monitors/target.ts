@@ -3,7 +3,9 @@
  * mail has come back from there to prove that we may send to it. So the monitor is `pending` again, like a
  * new one.
  */
+
 import { initialMonitorState, isPaused, paused } from '../../core/judgement/judgement.ts'
+import { lockMonitor } from '../../store/incidents/judging.ts'
 import type { Transaction } from '../context.ts'
 import { resolveOpenIncident, startAfresh } from '../incidents/incident.ts'
 
@@ -12,11 +14,11 @@ export async function moveTarget(
   tx: Transaction,
   named: { customer_id: string; monitor_id: string },
 ): Promise<void> {
-  const monitor = await tx.lockMonitor(named.customer_id, named.monitor_id)
+  const monitor = await lockMonitor(tx.sql, named.customer_id, named.monitor_id)
   if (monitor === null) return
   const { incident_id, now_ms } = monitor
   if (incident_id !== null)
-    await resolveOpenIncident(tx, monitor, incident_id, { votes: [], well_since_ms: null }, 'target_changed')
+    await resolveOpenIncident(tx, monitor, incident_id, { votes: [] }, 'target_changed')
   const state = initialMonitorState(now_ms)
   await startAfresh(tx, monitor, isPaused(monitor.state) ? paused(state, now_ms) : state)
   tx.logger.info(

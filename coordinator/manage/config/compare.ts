@@ -35,6 +35,7 @@ export const defaults: Partial<Record<List, Fields>> = {
   schedules: { hours: null, overrides: [] },
   escalation_policies: {
     repeat: 0,
+    repeat_until_acknowledged: false,
     remind_after_s: null,
     warnings: 'free_channels',
     escalate_warnings: false,

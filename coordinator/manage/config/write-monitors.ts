@@ -2,13 +2,14 @@
  * Creates and changes monitors by the thousand. The plan has checked their rules, so this leaves out what
  * `createMonitor` and `changeMonitor` read for each one, and sends the statements without waiting in turn.
  */
+
 import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { secretsOf } from '../../../common/wire/assignment.ts'
 import { type MonitorSettings, settingsOf } from '../../contract/monitor-settings.ts'
 import { differences } from '../../core/config/differences.ts'
 import { setTeamPolicy } from '../../store/access/team.ts'
-import { amendPaging } from '../../store/alerts/incident-steps.ts'
+import { reviewAfterEdit } from '../../store/alerts/reviews.ts'
 import { requestEvaluations, spreadAssignments, writeSettings } from '../../store/config/monitor-changes.ts'
 import { announce, announceAll } from '../../store/db/announce.ts'
 import { insertMonitor, lockMonitorForChange } from '../../store/monitors/monitors.ts'
@@ -104,14 +105,8 @@ export async function finishMonitors({ sql }: Tx, steps: readonly Step[]): Promi
       (name) => fields[name] !== before?.[name],
     ),
   )
-  await inGroups(
-    [...Map.groupBy(alertingOthers.map(keyOf), (key) => key.customer_id)],
-    ([customerId, keys]) =>
-      amendPaging(
-        sql,
-        customerId,
-        keys.map(({ id }) => id),
-      ),
+  await inGroups([...new Set(alertingOthers.map((step) => keyOf(step).customer_id))], (id) =>
+    reviewAfterEdit(sql, id),
   )
 }
 

@@ -1,39 +1,48 @@
-/** Claiming due notifications, with the facts from which core/alerts/relevance.ts judges them. */
-
+/** Claiming due notifications, of all channels. */
 import type { PageKind } from '../../core/alerts/alert.ts'
-import type { Saturated } from '../../core/alerts/capacity.ts'
-import { troubleBefore } from '../../core/alerts/relevance.ts'
+import { accountChannels, type Saturated } from '../../core/alerts/capacity.ts'
 import { type Due, earliestDue } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
-import { isAcknowledged, isHeard, isToldWith } from './heard.ts'
 import type { ClaimedPage } from './outbox.ts'
-import { incidentOf } from './summaries.ts'
 
-/** Whose SMS to claim; or with what is saturated, the notifications of all other channels. */
-export type Lane = 'all' | 'operator' | Saturated
+export type Claim = {
+  coordinatorId: string
+  leaseMs: number
+  inHand: readonly string[]
+  saturated: Saturated
+}
 
 /**
- * Claims up to `limit` due pages. A page that a vanished coordinator was sending may have reached the
- * gateway: it is claimed as well, with one more doubt. So is a page that carries our own claim but is not
- * `inHand`: the database went away before the claim reached us, or before the outcome reached the database.
+ * A page that a vanished coordinator was sending may have reached its provider: it is claimed as well, with
+ * one more doubt. So is one that carries our own claim but is not `inHand`: the database went away before the
+ * claim reached us, or before the outcome reached the database.
  */
-export function claimDuePages(
-  sql: Sql,
-  coordinatorId: string,
-  limit: number,
-  leaseMs: number,
-  inHand: readonly string[],
-  lane: Lane = 'all',
-  turns?: Turns,
-): Promise<ClaimedPage[]> {
-  const claim = (wanted: Part) => claimPagesWhere(sql, wanted, { coordinatorId, limit, leaseMs, inHand })
-  if (lane === 'operator') return claim(sql`channel = 'sms' and recipient = 'operator'`)
-  const inLane = lane === 'all' ? sql`channel = 'sms'` : sql`channel <> 'sms' and ${isFree(sql, lane)}`
-  // Every search starts at the head, so that a page that was committed late keeps its place for its phone.
-  return claimInTurn(sql, turns, { table: 'pages', column: 'due_at', dueMsOf: () => 0 }, (inTurn) =>
-    claim(sql`${inLane} and ${inTurn}`),
-  )
+export async function claimDuePage(sql: Sql, claim: Claim, turns?: Turns): Promise<ClaimedPage | undefined> {
+  const { coordinatorId, leaseMs, inHand, saturated } = claim
+  // Materialized, because the planner may run a plain subquery once per row. Each run would skip the rows
+  // that are locked already, and so claim more pages than the caller learns of.
+  const find = (inTurn: Part) => sql<ClaimedPage[]>`
+    with due as materialized (
+      select id as due_id from pages
+      where state in ('pending', 'sending') and merged_into is null and due_at <= now()
+        and ${inTurn} and ${isFree(sql, saturated)}
+        and (state = 'pending'
+          or claimed_until < now()
+          or claimed_by = ${coordinatorId} and not id = any(${inHand}::uuid[])
+          or claimed_by <> ${coordinatorId} and not exists (
+            select 1 from coordinators c
+            where c.id = claimed_by and c.seen_at > now() - interval '5 seconds'))
+      order by due_at, id limit 1 for no key update skip locked)
+    update pages set doubts = doubts + (state = 'sending')::int, state = 'sending', attempts = attempts + 1,
+      claimed_by = ${coordinatorId}, claimed_until = now() + ${leaseMs} * interval '1 millisecond'
+    from due where id = due_id
+    returning customer_id, id, about_id, incident_id, finding_id, kind, step, round, recipient,
+      contact_method_id, channel, address, facts, text, attempts, doubts, queued_by, receipts, listed[1:1],
+      created_at as created_ms,
+      (extract(epoch from now() - created_at) * 1000)::float8 as age_ms`
+  // Every search starts at the head, so that a page that was committed late keeps its place.
+  return (await claimInTurn(sql, turns, { table: 'pages', column: 'due_at', dueMsOf: () => 0 }, find))[0]
 }
 
 /** By kind, because the times and ids of two transactions need not be in the order of their commits. */
@@ -57,7 +66,8 @@ function isFree(sql: Sql, { channels, customers, destinations, allCustomers }: S
   const waitsFor = (subject: Part) => sql`exists (
     select from pages earlier
     where ${subject} and earlier.address = pages.address and earlier.state in ('pending', 'sending')
-      and ${placeOf(sql, 'earlier')} < ${placeOf(sql, 'pages')})`
+      and earlier.merged_into is null and earlier.customer_id is not distinct from pages.customer_id
+      and ${placeOf(sql, 'earlier')} < ${placeOf(sql, 'pages')} offset 0)`
   return sql`
     (address, ${owner}) not in (
       select address, coalesce(customer_id, ${operatorId}::uuid) from destination_states
@@ -65,83 +75,15 @@ function isFree(sql: Sql, { channels, customers, destinations, allCustomers }: S
       union all
       select address, coalesce(owner, ${operatorId}::uuid)
       from jsonb_to_recordset(${sql.json(destinations)}) as busy (address text, owner uuid))
-    and (recipient = 'operator' or not ${allCustomers}::boolean
-      and channel <> all(${channels}::text[]) and customer_id <> all(${customers}::uuid[]))
+    and (recipient = 'operator' or channel <> all(${channels}::text[]) and (
+      channel = any(${accountChannels}::text[])
+      or not ${allCustomers}::boolean and customer_id <> all(${customers}::uuid[])))
     and not ${waitsFor(sql`earlier.incident_id = pages.incident_id`)}
-    and not ${waitsFor(sql`earlier.team_incident_id = pages.team_incident_id`)}
-    and not ${waitsFor(sql`earlier.finding_id = pages.finding_id`)}`
+    and not ${waitsFor(sql`earlier.finding_id = pages.finding_id`)}
+    and not (kind in ('unreached', 'unreached_over')
+      and ${waitsFor(sql`earlier.kind in ('unreached', 'unreached_over')`)})`
 }
 
-/**
- * True for an all-clear in `pages`, of incident `i`, if its phone has a page about a later outage of the same
- * monitor. `condition` narrows which page counts; it is called `newer` there.
- */
-const hasNewerTrouble = (sql: Sql, condition: Part) => sql`(
-  pages.kind in ('resolved', 'unconfirmed_resolved')
-  and exists (
-    select from incidents later
-    join pages newer on newer.customer_id = later.customer_id and newer.incident_id = later.id
-    where later.customer_id = i.customer_id and later.monitor_id = i.monitor_id
-      and later.opened_at > i.opened_at and newer.kind in ('down', 'unconfirmed')
-      and newer.address = pages.address and ${condition}))`
-
-const isTroubleHeard = (sql: Sql) => sql`(
-  exists (
-    select from pages trouble
-    where (trouble.incident_id = pages.incident_id or trouble.finding_id = pages.finding_id
-        or trouble.team_incident_id = pages.team_incident_id)
-      and trouble.address = pages.address and ${isHeard(sql)}
-      and (${sql.json(troubleBefore as never)}::jsonb -> pages.kind) @> to_jsonb(trouble.kind))
-  or pages.kind = 'resolved' and exists (
-    select from pages trouble
-    where trouble.customer_id = pages.customer_id and trouble.address = pages.address
-      and ${isToldWith(sql)} and ${isHeard(sql)}))`
-
-type Claim = { coordinatorId: string; limit: number; leaseMs: number; inHand: readonly string[] }
-
-function claimPagesWhere(
-  sql: Sql,
-  wanted: Part,
-  { coordinatorId, limit, leaseMs, inHand }: Claim,
-): Promise<ClaimedPage[]> {
-  // Materialized, because the planner may run a plain subquery once per row. Each run would skip the rows
-  // that are locked already, and so claim more pages than the caller learns of.
-  return sql<ClaimedPage[]>`
-    with due as materialized (
-      select id, ${incidentOf(sql, 'pages')} as incident_id from pages
-      where state in ('pending', 'sending') and due_at <= now() and ${wanted}
-        and (state = 'pending'
-          or claimed_until < now()
-          or claimed_by = ${coordinatorId} and not id = any(${inHand}::uuid[])
-          or claimed_by <> ${coordinatorId} and not exists (
-            select 1 from coordinators c
-            where c.id = claimed_by and c.seen_at > now() - interval '5 seconds'))
-      order by due_at limit ${limit} for update skip locked)
-    update pages set doubts = doubts + (state = 'sending')::int, state = 'sending', attempts = attempts + 1,
-      claimed_by = ${coordinatorId}, claimed_until = now() + ${leaseMs} * interval '1 millisecond'
-    from due
-    left join incidents i on i.id = due.incident_id
-    where pages.id = due.id
-    returning pages.customer_id, pages.id, pages.incident_id, finding_id, pages.kind, step, round, recipient,
-      contact_method_id, channel, address, facts, text, due_at, attempts, doubts, queued_by, receipts,
-      team_incident_id, pages.server, is_held, pages.created_at as created_ms,
-      (extract(epoch from now() - pages.created_at) * 1000)::float8 as age_ms,
-      jsonb_build_object(
-        'resolved', i.resolved_at is not null,
-        'acknowledged', ${isAcknowledged(sql, 'pages')},
-        'blind', exists (select from fleet where blind_spell->>'incident_id' = pages.incident_id::text),
-        'trouble_heard', ${isTroubleHeard(sql)},
-        'newer_heard', ${hasNewerTrouble(sql, sql`(newer.state = 'accepted' or newer.doubts > 0)`)},
-        'newer_sending', ${hasNewerTrouble(sql, sql`newer.state = 'sending'`)}) as circumstances`
-}
-
+/** What is due already but could not be claimed waits for the end of a send, or for the next poll. */
 export const nextPageDue = (sql: Sql): Promise<Due | null> =>
-  earliestDue(
-    sql,
-    sql`case state when 'pending' then due_at else claimed_until end`,
-    sql`pages where state in ('pending', 'sending') and channel = 'sms'`,
-  )
-
-/** Of the other channels. What is due already but could not be claimed waits for the next poll. */
-export const nextRetryDue = (sql: Sql): Promise<Due | null> =>
-  earliestDue(sql, sql`due_at`, sql`pages where state = 'pending' and channel <> 'sms' and due_at > now()`)
+  earliestDue(sql, sql`due_at`, sql`pages where state = 'pending' and merged_into is null and due_at > now()`)

@@ -1,7 +1,8 @@
 /**
  * What is known about a destination beyond its settings: whether it may be sent to, and with which secrets.
  */
-import type { ChannelKind } from '../../core/alerts/channels.ts'
+import type { Destination } from '../../core/alerting/inputs.ts'
+import { perDayMax } from '../../core/alerts/channels.ts'
 import type { Sql } from '../db/connection.ts'
 import type { EncryptedSecret } from '../monitors/secrets.ts'
 import type { ClaimedPage } from './outbox.ts'
@@ -35,8 +36,10 @@ export async function disableDestination(sql: Sql, key: DestinationKey, reason: 
   return count > 0
 }
 
-export async function enableDestination(sql: Sql, key: DestinationKey): Promise<void> {
-  await sql`delete from destination_states where ${isState(sql, key)}`
+/** True if it was disabled. */
+export async function enableDestination(sql: Sql, key: DestinationKey): Promise<boolean> {
+  const [row] = await sql`delete from destination_states where ${isState(sql, key)} returning disabled_reason`
+  return Boolean(row?.disabled_reason)
 }
 
 /** Why each disabled destination of the operator is, by address. */
@@ -62,30 +65,26 @@ export async function readSendingFacts(
   page: ClaimedPage,
   key: DestinationKey,
 ): Promise<SendingFacts> {
-  const {
-    customer_id,
-    incident_id,
-    team_incident_id = null,
-    finding_id,
-    kind,
-    step,
-    round,
-    address,
-    channel,
-  } = page
+  const { id, customer_id, incident_id, finding_id, kind, step, round, address, channel } = page
   const [facts] = await sql<SendingFacts[]>`
     select (select name from customers where id = ${customer_id}) as customer_name,
-      (select monitor_id from incidents where id = ${incident_id ?? team_incident_id}) as monitor_id,
+      (select monitor_id from incidents where id = ${incident_id}) as monitor_id,
       ${kind === 'down' || kind === 'warning'}::boolean and exists (
         select from pages
-        where (incident_id = ${incident_id} or finding_id = ${finding_id}
-          or team_incident_id = ${team_incident_id}) and kind = ${kind}
+        where (incident_id = ${incident_id} or finding_id = ${finding_id}) and customer_id = ${customer_id}
+          and kind = ${kind}
           and address = ${address} and state = 'accepted'
           and (round, step) < (${round}, ${step})) as escalated,
       (select disabled_reason from destination_states where ${isState(sql, key)}) as disabled_reason,
-      (select count(*)::int from pages
-        where customer_id = ${key.customer_id} and channel in ('email', 'voice') and channel = ${channel}
-          and accepted_at > now() - interval '24 hours' and recipient <> 'operator' and merged_into is null)
+      -- A message about several customers goes out as long as one of them has room.
+      case when ${perDayMax[channel] !== undefined && key.customer_id !== null}::boolean then (
+        select min((
+          select count(*)::int from pages
+          where about_id = affected.about_id and channel in ('email', 'voice') and channel = ${channel}
+            and accepted_at > now() - interval '24 hours' and merged_into is null
+            and customer_id = ${key.customer_id} and recipient <> 'operator'))
+        from (select distinct about_id from pages
+          where id = ${id} or merged_into = ${id}) affected) else 0 end
         as accepted_today`
   return facts as SendingFacts
 }
@@ -105,10 +104,7 @@ export async function findMethodSecret(
   return (await secretOf(sql`id = ${preferredId}`))[0] ?? (await secretOf(sql`true`))[0]
 }
 
-export type Fallback = {
-  contact_method_id: string
-  channel: ChannelKind
-  address: string
+export type Fallback = Destination & {
   contact_name: string
   /** Its contact also has the disabled destination. */
   is_same_contact: boolean
@@ -117,7 +113,7 @@ export type Fallback = {
 /** The customer's working methods, those of the contacts with this destination first. */
 export function listFallbacks(sql: Sql, { customer_id, address }: DestinationKey): Promise<Fallback[]> {
   return sql<Fallback[]>`
-    select m.id as contact_method_id, m.kind as channel, m.address, c.name as contact_name,
+    select m.id as recipient, m.id as contact_method_id, m.kind as channel, m.address, c.name as contact_name,
       exists (
         select from contact_methods gone
         where gone.customer_id = m.customer_id and gone.contact_id = m.contact_id

@@ -13,6 +13,7 @@ export type EscalationPolicyRow = {
   name: string
   steps: PolicyStep[]
   repeat: number
+  repeat_until_acknowledged: boolean
   remind_after_s: number | null
   warnings: WarningChannels
   escalate_warnings: boolean
@@ -42,7 +43,8 @@ const reach = (sql: Sql) => sql`(
       order by 1)))`
 
 const columns = (sql: Sql) =>
-  sql`id, customer_id, name, steps, repeat, remind_after_s, warnings, escalate_warnings,
+  sql`id, customer_id, name, steps, repeat, repeat_until_acknowledged, remind_after_s, warnings,
+    escalate_warnings,
     ${reach(sql)} as reach`
 
 export async function listEscalationPolicies(
@@ -69,16 +71,18 @@ export async function findEscalationPolicy(
 
 export async function insertEscalationPolicy(sql: Sql, policy: EscalationPolicyRow): Promise<void> {
   await sql`
-    insert into escalation_policies (id, customer_id, name, steps, repeat, remind_after_s, warnings,
-      escalate_warnings)
+    insert into escalation_policies (id, customer_id, name, steps, repeat, repeat_until_acknowledged,
+      remind_after_s, warnings, escalate_warnings)
     values (${policy.id}, ${policy.customer_id}, ${policy.name}, ${sql.json(policy.steps)}, ${policy.repeat},
-      ${policy.remind_after_s}, ${policy.warnings}, ${policy.escalate_warnings})`
+      ${policy.repeat_until_acknowledged}, ${policy.remind_after_s}, ${policy.warnings},
+      ${policy.escalate_warnings})`
 }
 
 export async function replaceEscalationPolicy(sql: Sql, policy: EscalationPolicyRow): Promise<void> {
   await sql`
     update escalation_policies
     set name = ${policy.name}, steps = ${sql.json(policy.steps)}, repeat = ${policy.repeat},
+      repeat_until_acknowledged = ${policy.repeat_until_acknowledged},
       remind_after_s = ${policy.remind_after_s}, warnings = ${policy.warnings},
       escalate_warnings = ${policy.escalate_warnings}
     where customer_id = ${policy.customer_id} and id = ${policy.id}`
@@ -127,24 +131,10 @@ export async function monitorsWithPolicy(sql: Sql, customerId: string, id: strin
   return rows.map((row) => row.name)
 }
 
-/** The monitors that escalate by this policy, and those by any policy that would page this contact. */
+/** The monitors that escalate by this policy. */
 export async function monitorIdsWithPolicy(sql: Sql, customerId: string, id: string): Promise<string[]> {
   const rows = await sql<{ id: string }[]>`
     select id from monitors
     where customer_id = ${customerId} and escalation_policy_id = ${id} and deleted_at is null`
-  return rows.map((row) => row.id)
-}
-
-export async function monitorIdsWithContact(
-  sql: Sql,
-  customerId: string,
-  contactId: string,
-): Promise<string[]> {
-  const rows = await sql<{ id: string }[]>`
-    select m.id
-    from monitors m
-    join escalation_policies p on p.customer_id = m.customer_id and p.id = m.escalation_policy_id
-    where m.customer_id = ${customerId} and m.deleted_at is null
-      and p.steps @> ${sql.json([{ contact_ids: [contactId] }])}`
   return rows.map((row) => row.id)
 }

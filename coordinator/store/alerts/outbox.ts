@@ -1,187 +1,58 @@
+/**
+ * The outbox, which is also the notification log. A message about several subjects has a row for each: the
+ * first is sent, and the others are `merged_into` it and share its outcome.
+ */
 import { storable } from '../../../common/storable.ts'
+import type { Destination } from '../../core/alerting/inputs.ts'
 import type { Alert, PageKind } from '../../core/alerts/alert.ts'
-import type { ChannelKind } from '../../core/alerts/channels.ts'
+import { systemChannels } from '../../core/alerts/channels.ts'
 import { type Receipts, receiptMsMax } from '../../core/alerts/receipts.ts'
-import type { Circumstances } from '../../core/alerts/relevance.ts'
-import type { Sql } from '../db/connection.ts'
-import { isHeard, isToldWith, isToPerson } from './heard.ts'
-import { acceptMerged, placeOf } from './summaries.ts'
+import { announce, announceAll } from '../db/announce.ts'
+import type { Part, Sql } from '../db/connection.ts'
 
-export type NewPage = {
+export type NewPage = Destination & {
   id: string
-  /** Null: for the operator, and about no customer. */
+  /** The owner. Null: for the operator, and about no customer. */
   customer_id: string | null
+  about_id: string | null
   incident_id: string | null
-  /** In the place of `incident_id`, in a notification to the operator's team. */
-  team_incident_id?: string | null
   finding_id: string | null
   kind: PageKind
   step: number
   round: number
-  /** The contact method's id, or `operator`. */
-  recipient: string
-  contact_method_id: string | null
-  channel: ChannelKind
-  /** As it may be shown. Equal addresses are the same destination. */
-  address: string
-  /** Null in rows of versions before 0.3, which are sent as their `text`. */
+  /** Null in merged rows, and in those of versions before 0.3, which are sent as their `text`. */
   facts: Alert | null
   /** The record of what it says. */
   text: string
-  due_at: number
+  merged_into?: string | null
+  listed?: string[] | null
+  is_update?: boolean
 }
 
-/** Adds the page unless its incident has the same one for that recipient. True if it is new. */
-export async function insertPage(sql: Sql, page: NewPage): Promise<boolean> {
-  const facts = page.facts === null ? null : sql.json(storable(page.facts) as never)
-  const { server, is_held, due_at } = await placeOf(sql, page)
-  const { count } = await sql`
-    insert into pages (customer_id, id, incident_id, finding_id, kind, step, round, recipient,
-      contact_method_id, channel, address, facts, text, due_at, team_incident_id, server, is_held)
-    values (${page.customer_id}, ${page.id}, ${page.incident_id}, ${page.finding_id}, ${page.kind},
-      ${page.step}, ${page.round}, ${page.recipient}, ${page.contact_method_id}, ${page.channel},
-      ${page.address}, ${facts}, ${page.text}, ${due_at}, ${page.team_incident_id ?? null}, ${server},
-      ${is_held})
-    on conflict do nothing`
-  return count > 0
-}
+type Changed = { id: string; customer_id: string | null; incident_id: string | null }
 
-/** The page while this coordinator holds the claim on it. */
-const isClaimed = (sql: Sql, { id }: ClaimedPage, coordinatorId: string) => sql`
-  id = ${id} and state = 'sending' and claimed_by = ${coordinatorId}`
+const announcePages = (sql: Sql, pages: readonly Changed[]): Promise<void> =>
+  announceAll(
+    sql,
+    'live',
+    pages.flatMap(({ id, customer_id, incident_id }) =>
+      incident_id === null ? [] : { kind: 'page' as const, customer_id, id },
+    ),
+  )
 
-/** Records that a gateway took the page; false if another coordinator holds the claim by now. */
-export async function acceptPage(
-  sql: Sql,
-  page: ClaimedPage,
-  coordinatorId: string,
-  accepted: { gateway: string; providerId: string | null; text: string; givesReceipt?: boolean | undefined },
-): Promise<boolean> {
-  const { givesReceipt = false } = accepted
-  const { count } = await sql`
-    update pages set state = 'accepted', accepted_at = clock_timestamp(), gateway = ${accepted.gateway},
-      provider_id = ${accepted.providerId}, text = ${accepted.text}, last_error = null, claimed_by = null,
-      claimed_until = null, delivery = ${givesReceipt ? 'awaited' : null},
-      receipt_due_at = case when receipts <> '{}' then now() when ${givesReceipt}::boolean
-        then clock_timestamp() + ${receiptMsMax} * interval '1 millisecond' end
-    where ${isClaimed(sql, page, coordinatorId)}`
-  if (count > 0 && page.server) await acceptMerged(sql, page.id)
-  return count > 0
-}
-
-/**
- * The gateway holds the page but cannot send it yet. It may go out at any time; that gateway is not asked
- * again.
- */
-export async function noteQueued(
-  sql: Sql,
-  page: ClaimedPage,
-  coordinatorId: string,
-  gateway: string,
-): Promise<void> {
-  await sql`
-    update pages set queued_by = array_append(queued_by, ${gateway}), doubts = doubts + 1
-    where ${isClaimed(sql, page, coordinatorId)}`
-}
-
-/** Puts the page back for another attempt after `delayMs`. */
-export async function postponePage(
-  sql: Sql,
-  page: ClaimedPage,
-  coordinatorId: string,
-  postponed: { delayMs: number; error: string; inDoubt: boolean },
-): Promise<void> {
-  await sql`
-    update pages set state = 'pending', due_at = now() + ${postponed.delayMs} * interval '1 millisecond',
-      last_error = ${postponed.error}, doubts = doubts + ${postponed.inDoubt ? 1 : 0}, claimed_by = null,
-      claimed_until = null
-    where ${isClaimed(sql, page, coordinatorId)}`
-}
-
-export async function failPage(
-  sql: Sql,
-  page: ClaimedPage,
-  coordinatorId: string,
-  error: string,
-): Promise<void> {
-  await sql`
-    update pages set state = 'failed', last_error = ${error}, claimed_by = null, claimed_until = null
-    where ${isClaimed(sql, page, coordinatorId)}`
-}
-
-/**
- * The incident is over: cancels its pages that nobody is sending yet. Pages about a mass failure or a blind
- * spell stay, as they are not about this incident alone. Returns the ids.
- */
-export async function cancelPendingPages(
-  sql: Sql,
-  customerId: string,
-  incidentId: string,
-): Promise<string[]> {
-  const rows = await sql<{ id: string }[]>`
-    update pages set state = 'cancelled'
-    where customer_id = ${customerId} and incident_id = ${incidentId} and state = 'pending'
-      and kind in ('down', 'unconfirmed', 'acknowledged', 'reminder') and ${isToPerson(sql)}
-    returning id`
-  return rows.map((row) => row.id)
-}
-
-/**
- * Somebody acknowledged the incident: cancels the pages that cannot have reached a phone yet. A page in doubt
- * is still sent, because its recipient may know of it already. `whose` is `operator` when the operator
- * acknowledges an unconfirmed incident, which cancels no page to the customer. Returns the ids.
- */
-export async function cancelUnheardPages(
-  sql: Sql,
-  customerId: string,
-  incidentId: string,
-  whose: 'all' | 'operator' = 'all',
-): Promise<string[]> {
-  const rows = await sql<{ id: string }[]>`
-    update pages set state = 'cancelled'
-    where customer_id = ${customerId} and incident_id = ${incidentId} and state = 'pending'
-      and kind in ('down', 'unconfirmed') and doubts = 0 and ${isToPerson(sql)}
-      and (${whose === 'all'}::boolean or recipient = 'operator')
-    returning id`
-  return rows.map((row) => row.id)
-}
-
-export async function cancelPage(sql: Sql, page: ClaimedPage, coordinatorId: string): Promise<void> {
-  await sql`
-    update pages set state = 'cancelled', claimed_by = null, claimed_until = null
-    where ${isClaimed(sql, page, coordinatorId)}`
-}
-
-/** `being_told`: the page is being sent right now. */
-export type InformedRecipient = {
-  recipient: string
-  contact_method_id: string | null
-  channel: ChannelKind
-  address: string
-  being_told: boolean
-  /** False: it was told by the pages of another incident of the mail system. */
-  directly: boolean
-}
-
-/** Who was told of the incident, or may have been. They get the all-clear. */
-export function readInformed(
-  sql: Sql,
-  customerId: string,
-  incidentId: string,
-  kind: PageKind,
-): Promise<InformedRecipient[]> {
-  return sql<InformedRecipient[]>`
-    select recipient, contact_method_id, channel, address, bool_or(state = 'sending') as being_told,
-      bool_or(trouble.incident_id = i.id) as directly
-    from incidents i
-    join pages trouble on trouble.customer_id = i.customer_id
-      and trouble.incident_id = any(i.told_with || i.id)
-      and (trouble.incident_id = i.id and trouble.kind = ${kind}
-        or ${kind === 'down'}::boolean and ${isToldWith(sql)})
-    where i.customer_id = ${customerId} and i.id = ${incidentId}
-      and (${isHeard(sql)} or state = 'pending' and not ${isToPerson(sql)})
-    group by recipient, contact_method_id, channel, address
-    order by recipient, address`
+/** They are due at once. */
+export async function insertPages(sql: Sql, pages: NewPage[], nowMs: number): Promise<void> {
+  if (pages.length === 0) return
+  const columns = sql`id, customer_id, about_id, incident_id, finding_id, kind, step, round, recipient,
+    contact_method_id, channel, address, facts, text, merged_into, listed`
+  await Promise.all([
+    sql`
+      insert into pages (${columns}, is_update, created_at, due_at)
+      select ${columns}, is_update is true, ${nowMs}, now()
+      from jsonb_populate_recordset(null::pages, ${sql.json(storable(pages) as never)})`,
+    announcePages(sql, pages),
+    announce(sql, 'pages'),
+  ])
 }
 
 export type ClaimedPage = NewPage & {
@@ -191,11 +62,116 @@ export type ClaimedPage = NewPage & {
   /** The gateways that hold it but have no way to send it. */
   queued_by: string[]
   /** Of earlier attempts. */
-  receipts?: Receipts
-  /** Set if it can speak for others (summaries.ts). */
-  server?: string | null
-  is_held?: boolean
+  receipts: Receipts
   created_ms: number
   age_ms: number
-  circumstances: Circumstances
+}
+
+/** Changes messages and the rows that are merged into them, and has the engine look at their subjects. */
+export async function changePages(sql: Sql, set: Part, where: Part): Promise<Changed[]> {
+  const changed = await sql<Changed[]>`
+    with own as (update pages set ${set} where ${where} returning *),
+    merged as (
+      update pages p set state = own.state, accepted_at = own.accepted_at, gateway = own.gateway,
+        delivery = own.delivery, last_error = own.last_error, doubts = own.doubts
+      from own where p.merged_into = own.id and (own.state <> 'pending' or p.state <> 'pending')
+      returning p.*),
+    -- A look at one subject includes its group, unless that has split since.
+    every as (select * from own union all select * from merged),
+    reviews as (
+      insert into alert_reviews (customer_id, owner_id, subject_id)
+      select e.customer_id, e.owner_id, e.subject_id from every p
+      join escalations e on e.subject_id = coalesce(p.incident_id, p.finding_id)
+        and e.owner_id = p.customer_id)
+    select id, customer_id, incident_id from every`
+  await announcePages(sql, changed)
+  return changed
+}
+
+/** Does nothing if another coordinator holds the claim by now. */
+const endAttempt = (sql: Sql, { id }: ClaimedPage, coordinatorId: string, set: Part) =>
+  changePages(
+    sql,
+    sql`${set}, claimed_by = null, claimed_until = null`,
+    sql`id = ${id} and state = 'sending' and claimed_by = ${coordinatorId}`,
+  )
+
+type Accepted = { gateway: string; providerId: string | null; text: string; givesReceipt: boolean }
+
+export const acceptPage = (sql: Sql, page: ClaimedPage, coordinatorId: string, accepted: Accepted) =>
+  endAttempt(
+    sql,
+    page,
+    coordinatorId,
+    sql`state = 'accepted', accepted_at = clock_timestamp(), gateway = ${accepted.gateway},
+      provider_id = ${accepted.providerId}, text = ${accepted.text}, last_error = null,
+      delivery = ${accepted.givesReceipt ? 'awaited' : null},
+      receipt_due_at = case when receipts <> '{}' then now() when ${accepted.givesReceipt}::boolean
+        then clock_timestamp() + ${receiptMsMax} * interval '1 millisecond' end`,
+  )
+
+/** With `delayMs` it is tried again then; with null it is given up. */
+export const failAttempt = (
+  sql: Sql,
+  page: ClaimedPage,
+  coordinatorId: string,
+  { delayMs, error, inDoubt }: { delayMs: number | null; error: string; inDoubt: boolean },
+) =>
+  endAttempt(
+    sql,
+    page,
+    coordinatorId,
+    sql`state = ${delayMs === null ? 'failed' : 'pending'}, last_error = ${error},
+      due_at = now() + ${delayMs ?? 0} * interval '1 millisecond', doubts = doubts + ${inDoubt ? 1 : 0}`,
+  )
+
+/**
+ * The gateway holds it but cannot send it yet. It may go out at any time; that gateway is not asked again.
+ */
+export async function noteQueued(sql: Sql, { id }: ClaimedPage, coordinatorId: string, gateway: string) {
+  await sql`
+    update pages set queued_by = array_append(queued_by, ${gateway}), doubts = doubts + 1
+    where id = ${id} and state = 'sending' and claimed_by = ${coordinatorId}`
+}
+
+/** Returns those that no dispatcher has claimed meanwhile. */
+export async function cancelPages(sql: Sql, ids: readonly string[]): Promise<Set<string>> {
+  if (ids.length === 0) return new Set()
+  const changed = await changePages(
+    sql,
+    sql`state = 'cancelled'`,
+    sql`id = any(${ids}::uuid[]) and state = 'pending'`,
+  )
+  // A large group's message may be replaced many times while its destination is down.
+  await sql`delete from pages where merged_into = any(${ids}::uuid[]) and state = 'cancelled' and doubts = 0`
+  return new Set(changed.map(({ id }) => id))
+}
+
+/** A program gets every event, so nothing is withdrawn from it. */
+export const isToPerson = (sql: Sql) => sql`channel <> all(${systemChannels as string[]}::text[])`
+
+/** The recipient of the row has been told, may have been, or is being told right now. */
+export const isHeard = (sql: Sql) => sql`(state in ('accepted', 'sending') or doubts > 0)`
+
+/**
+ * The customer's alerts about the incident that are still queued, and will be cancelled once it is handled.
+ */
+export async function countQueued(sql: Sql, { customer_id, id }: { customer_id: string; id: string }) {
+  const rows = await sql`
+    select from pages where customer_id = ${customer_id} and incident_id = ${id} and state = 'pending'
+      and kind in ('down', 'unconfirmed') and ${isToPerson(sql)}`
+  return rows.length
+}
+
+/** Cancels the alerts about a monitoring outage that is over, and returns who is to hear of its end. */
+export async function withdrawBlind(sql: Sql, incidentId: string): Promise<Destination[]> {
+  const ofSpell = sql`incident_id = ${incidentId} and kind = 'blind'`
+  await changePages(
+    sql,
+    sql`state = 'cancelled'`,
+    sql`${ofSpell} and state = 'pending' and ${isToPerson(sql)}`,
+  )
+  return await sql<Destination[]>`
+    select distinct recipient, contact_method_id, channel, address from pages
+    where ${ofSpell} and (${isHeard(sql)} or state = 'pending') order by address`
 }

@@ -4,7 +4,6 @@ import type { ChannelKind } from '../../core/alerts/channels.ts'
 import type { DeliveryState } from '../../core/alerts/receipts.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
-import { incidentOf } from './summaries.ts'
 
 export type PageRow = {
   id: string
@@ -30,7 +29,7 @@ export type PageRow = {
 }
 
 const columns = (sql: Sql) => sql`
-  id, customer_id, ${incidentOf(sql, 'pages')} as incident_id, finding_id, kind, step, round, recipient,
+  id, customer_id, incident_id, finding_id, kind, step, round, recipient,
   contact_method_id, channel, address, text,
   state, delivery, due_at, accepted_at, gateway, provider_id, attempts, last_error`
 
@@ -41,16 +40,14 @@ export async function listPages(
   { incident_id, finding_id }: { incident_id?: string; finding_id?: string },
   paging: Paging,
 ): Promise<PageRow[]> {
-  const isOf = (id: string) => sql`(incident_id = ${id} or team_incident_id = ${id})`
-  const isOfIncident = sql`${incidentOf(sql, 'pages')} is not null`
   // A summary is one message, however many incidents it is about.
   const isSentItself = sql`merged_into is null`
   return sql<PageRow[]>`
     select ${columns(sql)} from pages
     where ${ofCustomer(sql, reader.whose)} and ${olderThan(sql, paging)}
       and ${reader.rights === 'operator' ? sql`true` : sql`recipient <> 'operator'`}
-      and ${incident_id === undefined ? isSentItself : isOf(incident_id)}
-      and ${finding_id === undefined ? isOfIncident : sql`finding_id = ${finding_id}`}
+      and ${incident_id === undefined ? isSentItself : sql`incident_id = ${incident_id}`}
+      and ${finding_id === undefined ? sql`incident_id is not null` : sql`finding_id = ${finding_id}`}
     order by id desc limit ${paging.limit + 1}`
 }
 

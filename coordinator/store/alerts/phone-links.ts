@@ -3,8 +3,9 @@
 import type { IncidentEventType } from '../../contract/incidents.ts'
 import type { PageKind } from '../../core/alerts/alert.ts'
 import type { ChannelKind } from '../../core/alerts/channels.ts'
+import { teamId } from '../../core/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { isHeard } from './heard.ts'
+import { isHeard } from './outbox.ts'
 
 export type PhoneLink = {
   customer_id: string
@@ -59,22 +60,56 @@ export const findAlertedByCode = (
 
 /**
  * Null also if the contact is deleted or has another phone by now. An operator who is also a contact answers
- * as the contact.
+ * as the contact. A message that shows the incident's code comes before one that only lists it.
  */
 async function findRecipient(sql: Sql, ofPage: Part): Promise<PhoneLink | null> {
   const [row] = await sql<PhoneLink[]>`
     select i.customer_id, p.id as page_id, i.id as incident_id, i.monitor_id, p.kind, p.channel, p.address,
-      p.team_incident_id is not null as is_team,
+      p.customer_id = ${teamId} as is_team,
       coalesce(c.name, 'operator') as who, p.recipient = 'operator' as is_operator
     from pages p
-    join incidents i on i.id = p.incident_id or i.id = p.team_incident_id
+    join incidents i on i.id = p.incident_id
     left join contact_methods m on m.customer_id = p.customer_id and m.id = p.contact_method_id
       and m.address = p.address
     left join contacts c on c.customer_id = m.customer_id and c.id = m.contact_id
     where ${ofPage} and (p.recipient = 'operator' or c.id is not null)
-    order by is_operator, p.id desc limit 1`
+    order by is_operator, p.merged_into is not null, p.id desc limit 1`
   return row ?? null
 }
+
+export type GroupMember = {
+  customer_id: string
+  id: string
+  monitor_id: string
+  code: string
+  monitor_name: string
+  customer_name: string
+  server: string | null
+}
+
+/** As many as the page behind a link can show. */
+export const groupMax = 500
+
+/**
+ * The open incidents that this message listed and that its owner has yet to acknowledge. With `withUpdates`,
+ * also those that later messages to the same destination listed beside them.
+ */
+export const readListed = (sql: Sql, pageId: string, withUpdates: boolean): Promise<GroupMember[]> =>
+  sql<GroupMember[]>`
+    with own as (select *, coalesce(listed, '{}') || incident_id as ids from pages where id = ${pageId})
+    select i.customer_id, i.id, i.monitor_id, i.code, m.name as monitor_name, c.name as customer_name,
+      coalesce(i.server_name, i.server) as server
+    from own
+    join incidents i on i.id = any(own.ids || array(
+      select unnest(listed) from pages
+      where ${withUpdates}::boolean and customer_id = own.customer_id and address = own.address
+        and created_at >= own.created_at and listed && own.ids[1:${groupMax}] and ${isHeard(sql)}))
+    join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id
+    join customers c on c.id = i.customer_id
+    where i.resolved_at is null and not exists (
+      select from escalations e
+      where e.subject_id = i.id and e.owner_id = own.customer_id and e.acknowledged_at is not null)
+    order by c.name, m.name, i.id limit ${groupMax}`
 
 export type ToldEvent = { type: IncidentEventType; at: number; detail: Record<string, unknown> }
 

@@ -1,4 +1,5 @@
 /** Delivery receipts of notifications. */
+
 import { storable } from '../../../common/storable.ts'
 import type { PageKind } from '../../core/alerts/alert.ts'
 import {
@@ -8,8 +9,7 @@ import {
   receiptMsMax,
 } from '../../core/alerts/receipts.ts'
 import type { Sql } from '../db/connection.ts'
-import { isAcknowledged } from './heard.ts'
-import { incidentOf } from './summaries.ts'
+import { changePages } from './outbox.ts'
 
 /** Keeps the first receipt of each gateway, and makes an accepted page due. False: there is no such page. */
 export async function addReceipt(sql: Sql, id: string, gateway: string, receipt: Receipt): Promise<boolean> {
@@ -33,9 +33,11 @@ export async function claimDueReceipt(sql: Sql, id?: string): Promise<DuePage | 
   const [page] = await sql<DuePage[]>`
     select p.id, p.customer_id, p.incident_id, p.kind, channel, address, gateway, receipts, queued_by,
       delivery, (extract(epoch from now() - accepted_at) * 1000)::float8 as waited_ms,
-      ${isAcknowledged(sql, 'p')} or i.resolved_at is not null as is_handled
+      p.kind in ('down', 'unconfirmed') and (e.acknowledged_at is not null or i.resolved_at is not null)
+        as is_handled
     from pages p
-    left join incidents i on i.id = ${incidentOf(sql, 'p')}
+    left join incidents i on i.id = p.incident_id
+    left join escalations e on e.subject_id = p.incident_id and e.owner_id = p.customer_id
     where receipt_due_at <= now() and ${id === undefined ? sql`true` : sql`p.id = ${id}`}
     order by receipt_due_at limit 1 for no key update of p skip locked`
   return page
@@ -53,5 +55,9 @@ export async function changeDelivery(sql: Sql, id: string, change: DeliveryChang
   const { delivery, gateway, said, movesOn } = change
   const error = delivery === 'failed' ? sql`, last_error = ${`${gateway}: ${said}`}` : sql``
   const again = movesOn ? sql`, state = 'pending', due_at = now()` : sql``
-  await sql`update pages set delivery = ${delivery}, receipt_due_at = null ${error} ${again} where id = ${id}`
+  await changePages(
+    sql,
+    sql`delivery = ${delivery}, receipt_due_at = null ${error} ${again}`,
+    sql`id = ${id}`,
+  )
 }

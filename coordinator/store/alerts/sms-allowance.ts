@@ -69,7 +69,8 @@ export async function smsLeftForTests(sql: Sql, customerId: string): Promise<num
       where p.customer_id = c.id and p.accepted_at > ${aDayAgo(sql)} and p.recipient <> 'operator'
         and p.channel = 'sms' and p.merged_into is null) - (
       select count(*)::int from sms_tests t
-      where t.customer_id = c.id and t.created_at > ${aDayAgo(sql)} and t.state <> 'not_accepted') as left
+      where t.customer_id = c.id and t.created_at > ${aDayAgo(sql)} and t.state <> 'not_accepted'
+        and t.channel = 'sms') as left
     from customers c
     join service_levels l on l.id = c.service_level_id
     where c.id = ${customerId}`

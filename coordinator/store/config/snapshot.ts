@@ -53,7 +53,8 @@ export async function readOwned(sql: Sql, owners: string[]) {
         overrides
       from schedules where ${isOwned()} order by name, id`,
     escalation_policies: await sql<EscalationPolicyRow[]>`
-      select id, customer_id, name, steps, repeat, remind_after_s, warnings, escalate_warnings
+      select id, customer_id, name, steps, repeat, repeat_until_acknowledged, remind_after_s, warnings,
+        escalate_warnings
       from escalation_policies where ${isOwned()} order by name, id`,
     mail_systems: await sql<Owned[]>`
       select id, customer_id, name from mail_systems where ${isOwned()} order by name, id`,

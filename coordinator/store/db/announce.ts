@@ -12,6 +12,8 @@ export type Spots = readonly number[] | 'all'
 export type Channels = {
   /** Monitors are marked for judging. */
   judge: undefined
+  /** The alerting engine has something to look at. */
+  alerts: undefined
   /** Pages are due. */
   pages: undefined
   /** The operator has changed the settings. */

@@ -24,11 +24,13 @@ const leftovers = (sql: Sql): Record<string, Part> => ({
   routes: sql`tested_at < now() - interval '2 days'`,
   // The page behind the link goes on saying how the incident ended.
   phone_links: sql`exists (
-    select from pages p join incidents i on i.id = coalesce(p.incident_id, p.team_incident_id)
+    select from pages p join incidents i on i.id = p.incident_id
     where p.customer_id = t.customer_id and p.id = t.page_id and i.resolved_at < now() - interval '7 days')`,
   findings: sql`closed_at < now() - interval '90 days'`,
+  escalations: sql`not exists (select from incidents where id = t.subject_id)
+    and not exists (select from findings where customer_id = t.customer_id and id = t.subject_id)`,
   sms_replies: sql`received_at < now() - interval '30 days'`,
-  test_messages: sql`created_at < now() - interval '2 days'`,
+  sms_tests: sql`channel <> 'sms' and created_at < now() - interval '2 days'`,
   destination_states: sql`disabled_reason is null and held_until < now()`,
   discoveries: isExpiredDiscovery(sql),
   imports: isExpiredImport(sql),

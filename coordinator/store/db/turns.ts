@@ -16,7 +16,7 @@ export type Scope = { fromMs: number; skipped: readonly string[] }
 export const shares = {
   assignments: 1000,
   judgements: 50,
-  steps: 20,
+  looks: 5,
   pages: 8,
   resumes: 50,
   findings: 500,

@@ -1,7 +1,7 @@
 /** Loads what a review needs, for many monitors in a fixed number of statements. */
 
 import { certificatesSeen } from '../../core/certificates.ts'
-import type { EscalatingPolicy } from '../../core/findings/escalate.ts'
+import type { EscalationPolicy } from '../../core/escalation.ts'
 import { type FindingEvidence, isMailArriving } from '../../core/findings/kind.ts'
 import type { WarningChannels } from '../../core/findings/notify.ts'
 import type { MonitorState } from '../../core/judgement/evidence.ts'
@@ -18,7 +18,12 @@ import { windowsOfMonitors } from '../monitors/maintenance.ts'
 import { ofTarget } from '../monitors/monitors.ts'
 import type { OfMonitor } from './reviews.ts'
 
-export type ReviewedPolicy = EscalatingPolicy & { id: string; customer_id: string; warnings: WarningChannels }
+export type ReviewedPolicy = EscalationPolicy & {
+  escalate_warnings: boolean
+  id: string
+  customer_id: string
+  warnings: WarningChannels
+}
 
 export type ReviewedMonitor = OfMonitor & {
   name: string

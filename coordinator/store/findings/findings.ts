@@ -1,7 +1,9 @@
 /** Reading and writing findings. Whoever writes one holds the lock of its monitor's row. */
+
 import type { CloseReason, Finding } from '../../core/findings/finding.ts'
 import { type FindingKind, findingKinds } from '../../core/findings/kinds.ts'
 import { flappingMs } from '../../core/findings/reconcile.ts'
+import { reviewSubjects } from '../alerts/reviews.ts'
 import { announceAll } from '../db/announce.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
@@ -13,6 +15,8 @@ export type FindingRow = StoredFinding & {
   customer_name: string
   /** Of the monitor; null if it is deleted. */
   decision: string | null
+  /** More steps will follow unless somebody acts. */
+  escalating: boolean
   now_ms: number
 }
 
@@ -26,7 +30,7 @@ export type FindingFilter = {
 const columns = (sql: Sql) => sql`
   f.customer_id, f.id, f.monitor_id, f.kind, f.key, f.urgency, f.facts, f.since as since_ms,
   f.opened_at as opened_ms, f.unobserved_since as unobserved_since_ms, f.flapping, f.closed_at as closed_ms,
-  f.close_reason, f.muted_at as muted_ms, f.muted_by, f.notified, f.escalation,
+  f.close_reason, f.muted_at as muted_ms, f.muted_by, f.notified, f.escalates,
   f.acknowledged_at as acknowledged_ms, f.acknowledged_by`
 
 /** During a rolling upgrade, a newer coordinator may store kinds that this one cannot read. */
@@ -34,6 +38,9 @@ const isKnownKind = (sql: Sql) => sql`f.kind = any(${findingKinds}::text[])`
 
 const findingRows = (sql: Sql, whose: Whose) => sql`
   select ${columns(sql)}, m.name as monitor_name, clock_timestamp() as now_ms,
+    f.escalates and coalesce(f.closed_at, f.muted_at, f.acknowledged_at) is null and not exists (
+      select from escalations where subject_id = f.id and progress ? 'last' and not progress ? 'next')
+        as escalating,
     (select name from customers where id = f.customer_id) as customer_name,
     (select decision from monitor_states where customer_id = m.customer_id and monitor_id = m.id) as decision
   from findings f join monitors m on m.customer_id = f.customer_id and m.id = f.monitor_id
@@ -94,10 +101,11 @@ export async function saveFinding(sql: Sql, finding: StoredFinding): Promise<voi
     muted_at: finding.muted_ms,
     muted_by: finding.muted_by,
     notified: finding.notified,
-    escalation: finding.escalation && sql.json(finding.escalation),
+    escalates: finding.escalates,
   }
   const row = { customer_id, id, monitor_id, kind, key, opened_at: finding.opened_ms, ...changing }
   await sql`insert into findings ${sql(row)} on conflict (customer_id, id) do update set ${sql(changing)}`
+  if (finding.escalates) await reviewSubjects(sql, [id])
 }
 
 /**
@@ -110,9 +118,13 @@ export async function acknowledgeFindings(sql: Sql, finding: StoredFinding, by: 
     update findings f set acknowledged_at = now(), acknowledged_by = ${by} from monitors m
     where f.customer_id = ${customer_id} and f.kind = ${kind} and f.key = ${key} and f.closed_at is null
       and f.acknowledged_at is null and m.customer_id = f.customer_id and m.id = f.monitor_id
-      and (f.id = ${id} or f.escalation is not null and m.escalation_policy_id is not distinct from (
+      and (f.id = ${id} or f.escalates and m.escalation_policy_id is not distinct from (
         select escalation_policy_id from monitors where customer_id = ${customer_id} and id = ${monitor_id}))
     returning f.customer_id, f.monitor_id, f.id`
+  await reviewSubjects(
+    sql,
+    acknowledged.map((one) => one.id),
+  )
   await announceFindings(sql, acknowledged)
 }
 

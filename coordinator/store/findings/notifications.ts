@@ -1,8 +1,8 @@
 /** What has been sent about a finding. */
 
+import type { Destination } from '../../core/alerting/inputs.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import { disabledReason } from '../alerts/destinations.ts'
-import type { Recipient } from '../alerts/incident-steps.ts'
 import type { Sql } from '../db/connection.ts'
 import type { StoredFinding } from './findings.ts'
 
@@ -15,8 +15,9 @@ const openings = (sql: Sql, { id }: OfFinding) => sql`
 
 /** The contact methods that got the opening, if they still exist and work. */
 export const readWarned = (sql: Sql, finding: OfFinding) =>
-  sql<(Omit<Recipient, 'contact_name'> & { owner_id: string })[]>`
-    select m.customer_id as owner_id, m.id as contact_method_id, m.kind as channel, m.address
+  sql<(Destination & { owner_id: string })[]>`
+    select m.customer_id as owner_id, m.id as recipient, m.id as contact_method_id, m.kind as channel,
+      m.address
     from contact_methods m
     where ${disabledReason(sql, 'm')} is null and (m.customer_id, m.id, m.address) in (
       select customer_id, contact_method_id, address from ${openings(sql, finding)})

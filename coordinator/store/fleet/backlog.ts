@@ -1,6 +1,5 @@
 /** How far the coordinators are behind their work, for the metrics. */
 
-import { mailIsGone } from '../alerts/incident-steps.ts'
 import type { Sql } from '../db/connection.ts'
 import { countBlocked } from '../monitors/blocks.ts'
 import { countJunk } from '../monitors/junk-returns.ts'
@@ -11,16 +10,10 @@ export type Backlog = {
   monitors: { decision: string; monitors: number }[]
   /** Since the end of the last hour that is rolled up. */
   rollup_age_s: number
-  pages: { state: string; count: number }[]
+  pages: { channel: string; state: string; count: number }[]
   blocked: { probe: string; count: number }[]
   junk: { probe: string; count: number }[]
 }
-
-/**
- * A failed attempt moves `due_at`, but the page has been due since it was written. A page that had to wait
- * first, such as a WAS DOWN for maintenance to end, looks too old after a failed attempt; it is still late.
- */
-const pageWantedSince = (sql: Sql) => sql`case when attempts = 0 then due_at else created_at end`
 
 export async function readBacklog(sql: Sql): Promise<Backlog> {
   const [oldest] = await sql<Backlog['oldest_s'][]>`
@@ -29,20 +22,20 @@ export async function readBacklog(sql: Sql): Promise<Backlog> {
         select extract(epoch from now() - min(judge_at)) from monitor_states
         where judge_at <= now()), 0)::float8 as judgement,
       coalesce((
-        select extract(epoch from now() - min(next_step_at)) from incidents i
-        where next_step_at <= now() and ${mailIsGone(sql)}), 0)::float8 as escalation_step,
+        select extract(epoch from now() - min(due_at)) from alert_reviews
+        where due_at <= now()), 0)::float8 as escalation_step,
       coalesce((
-        select extract(epoch from now() - min(${pageWantedSince(sql)})) from pages
+        select extract(epoch from now() - min(created_at)) from pages
         -- A customer's dead webhook is no fault of this installation.
-        where state in ('pending', 'sending') and channel in ('sms', 'email', 'voice')
-          and ${pageWantedSince(sql)} <= now()), 0)::float8 as page,
+        where state in ('pending', 'sending') and merged_into is null
+          and channel in ('sms', 'email', 'voice')), 0)::float8 as page,
       coalesce((
         select extract(epoch from now() - min(assign_at)) from monitors
         where assign_at <= now()), 0)::float8 as assignment`
   const pages = await sql<Backlog['pages']>`
-    select state, count(*) as count from pages
-    where created_at > now() - interval '1 day' and channel = 'sms'
-    group by state`
+    select channel, state, count(*) as count from pages
+    where created_at > now() - interval '1 day' and merged_into is null
+    group by channel, state`
   const [history] = await sql<{ age_s: number }[]>`
     select extract(epoch from now() - rolled_up_until)::float8 as age_s from history`
   return {

@@ -1,4 +1,5 @@
 /** The fleet as a whole: probes that fail where others pass, and how many mail systems fail at once. */
+
 import type { Outcome } from '../../../common/wire/results.ts'
 import type { BlindSpell } from '../../core/fleet/blind-spell.ts'
 import { type Fleet, type FleetGuard, fleetOf } from '../../core/fleet/fleet-guard.ts'
@@ -6,9 +7,11 @@ import type { CountsByCustomer } from '../../core/fleet/system-counts.ts'
 import type { ProbeFailure } from '../../core/judgement/contradiction.ts'
 import { clockLacks } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
+import { only } from '../db/listing.ts'
 import { newestResults } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
 import { isIgnoredNewcomer } from '../incidents/unanswered.ts'
+import { unjudgedIncidents } from '../incidents/unconfirmed.ts'
 import { ofTarget, targetDomain } from '../monitors/monitors.ts'
 
 /**
@@ -19,23 +22,33 @@ import { ofTarget, targetDomain } from '../monitors/monitors.ts'
 export async function lockFleet(sql: Sql, windowMs: number): Promise<{ guard: FleetGuard; fleet: Fleet }> {
   const [row] = await sql<(FleetGuard & { watched: number })[]>`
     select since_at as since_ms, seen_at as seen_ms, watched from fleet for update`
-  const since = sql`now() - ${windowMs} * interval '1 millisecond'`
   const [count] = await sql<{ domains: number; servers: number }[]>`
     select count(distinct ${targetDomain(sql)})::int as domains,
       count(distinct coalesce(i.server, ${targetDomain(sql)}))::int as servers
     from incidents i
     join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id
-    where i.down_at > ${since} and (i.resolved_at is null or i.resolved_at = i.opened_at)
-      and not exists (
-        select from incident_events e
-        where e.customer_id = i.customer_id and e.incident_id = i.id
-          and e.type = 'page_suppressed_by_maintenance' and e.at > ${since})`
+    where i.down_at > now() - ${windowMs} * interval '1 millisecond'
+      and (i.resolved_at is null or i.resolved_at = i.opened_at)
+      and exists (select from escalations e where e.subject_id = i.id and not e.held)`
   const { since_ms = null, seen_ms = null, watched = 0 } = row ?? {}
   return { guard: { since_ms, seen_ms }, fleet: fleetOf(count ?? { domains: 0, servers: 0 }, watched) }
 }
 
-export async function saveFleetGuard(sql: Sql, { since_ms, seen_ms }: FleetGuard): Promise<void> {
-  await sql`update fleet set since_at = ${since_ms}, seen_at = ${seen_ms}`
+/** `fleet`: as it was last counted. */
+export const readFleetGuard = async (sql: Sql) =>
+  only(
+    await sql<(FleetGuard & { fleet: Fleet })[]>`
+      select since_at as since_ms, seen_at as seen_ms,
+        coalesce(counts, '{"failing": 0, "watched": 0}') as fleet
+      from fleet`,
+  )
+
+export async function saveFleetGuard(
+  sql: Sql,
+  { since_ms, seen_ms }: FleetGuard,
+  fleet: Fleet,
+): Promise<void> {
+  await sql`update fleet set since_at = ${since_ms}, seen_at = ${seen_ms}, counts = ${sql.json(fleet)}`
 }
 
 /** Counting stops here: more monitors without a judgement make no difference. */
@@ -43,15 +56,16 @@ const unjudgedMax = 1000
 
 /**
  * Locks the spell until the transaction ends, and counts the open unconfirmed incidents outside
- * maintenance.
+ * maintenance. `added`: how many of them are the caller's, which do not count towards the maximum.
  */
-export async function lockBlindSpell(sql: Sql): Promise<{ spell: BlindSpell | null; unjudged: number }> {
+export async function lockBlindSpell(
+  sql: Sql,
+  added = 0,
+): Promise<{ spell: BlindSpell | null; unjudged: number }> {
   const [row] = await sql<{ blind_spell: BlindSpell | null }[]>`select blind_spell from fleet for update`
   const [count] = await sql<{ unjudged: number }[]>`
     select count(*)::int as unjudged
-    from (
-      select from incidents
-      where kind = 'unconfirmed' and resolved_at is null and not held limit ${unjudgedMax}) i`
+    from (select from ${unjudgedIncidents(sql)} limit ${unjudgedMax + added}) i`
   return { spell: row?.blind_spell ?? null, unjudged: count?.unjudged ?? 0 }
 }
 

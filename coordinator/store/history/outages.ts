@@ -84,7 +84,9 @@ export async function incidentsBetween(
       select id, monitor_id, kind, last_good_at as last_good_ms, since_at as since_ms, opened_at as opened_ms,
         last_fail_at as last_fail_ms, first_pass_at as first_pass_ms, resolved_at as resolved_ms,
         cause->>'text' as cause, down_at as confirmed_ms,
-        least(acknowledged_at, team_acknowledged_at) as acknowledged_ms,
+        least(acknowledged_at, (select min(e.acknowledged_at) from escalations e
+          where e.subject_id = incidents.id))
+          as acknowledged_ms,
         case when kind = 'unconfirmed' then vantages else '[]' end as votes
       from incidents
       where customer_id = m.customer_id and monitor_id = m.id and opened_at <= ${end_ms + openedAfterMs}

@@ -1,41 +1,39 @@
-/** What the customer was told about a monitor, and when its all-clear may follow. */
+/** What the customer or the team was told about a monitor, and when its all-clear may follow. */
+
 import type { OpenIncident } from '../../core/judgement/evidence.ts'
 import { allClearMs, noticeWindowMs } from '../../core/judgement/flapping.ts'
-import type { Sql } from '../db/connection.ts'
-import { isPaged } from './incident-log.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { only } from '../db/listing.ts'
 
 /**
- * When the customer was told something new. Later steps and rounds of the same escalation are not new.
- * Incidents that a person closed are left out: nobody knows whether mail came back, so they belong to no
- * series, and their CLOSED is no all-clear.
+ * When somebody was told something new, newest first, as a JSON array. Later steps and rounds of the same
+ * escalation are not new. Incidents that a person closed are left out: nobody knows whether mail came back,
+ * so they belong to no series, and their CLOSED is no all-clear.
  */
-export async function listNotices(
-  sql: Sql,
-  { customer_id, monitor_id }: { customer_id: string; monitor_id: string },
-): Promise<number[]> {
-  const rows = await sql<{ told_ms: number }[]>`
-    select min(p.created_at) as told_ms
-    from incidents i
-    join pages p on p.customer_id = i.customer_id and p.incident_id = i.id
-    where i.customer_id = ${customer_id} and i.monitor_id = ${monitor_id}
-      and p.kind in ('down', 'resolved', 'past') and p.state not in ('cancelled', 'failed') and not i.closed
-      and (i.resolved_at is null or i.resolved_at > now() - ${noticeWindowMs} * interval '1 millisecond')
-    group by p.incident_id, p.kind
-    having min(p.created_at) > now() - ${noticeWindowMs} * interval '1 millisecond'
-    order by told_ms desc`
-  return rows.map((row) => row.told_ms)
-}
+export const noticesOf = (sql: Sql, customerId: Part, monitorId: Part): Part => sql`to_jsonb(array(
+  select floor(extract(epoch from min(p.created_at)) * 1000)
+  from incidents n join pages p on p.incident_id = n.id
+  where n.customer_id = ${customerId} and n.monitor_id = ${monitorId}
+    and p.kind in ('down', 'resolved', 'past') and p.state not in ('cancelled', 'failed') and not n.closed
+    and (n.resolved_at is null or n.resolved_at > now() - ${noticeWindowMs} * interval '1 millisecond')
+  group by p.incident_id, p.kind
+  having min(p.created_at) > now() - ${noticeWindowMs} * interval '1 millisecond'
+  order by 1 desc))`
 
-/** Whether the customer has a page about the incident, sent or on its way. */
-export async function isTold(
-  sql: Sql,
-  { customer_id, incident_id }: { customer_id: string; incident_id: string | null },
-): Promise<boolean> {
-  if (incident_id === null) return false
-  const paged = await sql`
-    select from incidents
-    where customer_id = ${customer_id} and id = ${incident_id} and ${isPaged(sql)}`
-  return paged.length > 0
+type OfMonitor = { customer_id: string; monitor_id: string; incident_id: string | null }
+
+/** `incident_told`: an alert about the open incident was sent, or is on its way. */
+export async function readTold(sql: Sql, { customer_id, monitor_id, incident_id }: OfMonitor) {
+  return only(
+    await sql<{ told_ms: number[]; incident_told: boolean }[]>`
+      select ${noticesOf(sql, sql`${customer_id}`, sql`${monitor_id}`)} as told_ms,
+        exists (
+          select from pages where incident_id = ${incident_id} and kind = 'down'
+            and state not in ('cancelled', 'failed'))
+        -- A customer's transaction does not see the team's notifications.
+        or exists (select from escalations where subject_id = ${incident_id} and progress ? 'alerted_ms')
+          as incident_told`,
+  )
 }
 
 /** Mail is back, and the open incident closes at `closes_ms` if it stays. */
@@ -44,11 +42,11 @@ export type Recovery = { since_ms: number; closes_ms: number }
 /** Null if mail is not back, or no incident is open. */
 export async function readRecovery(
   sql: Sql,
-  monitor: { customer_id: string; monitor_id: string; incident_id: string | null },
+  monitor: OfMonitor,
   incident: OpenIncident | null,
 ): Promise<Recovery | null> {
   const since_ms = incident?.well_since_ms ?? null
   if (incident === null || since_ms === null) return null
-  const told = { told_ms: await listNotices(sql, monitor), incident_told: await isTold(sql, monitor) }
+  const told = await readTold(sql, monitor)
   return { since_ms, closes_ms: allClearMs(incident, told, since_ms) }
 }

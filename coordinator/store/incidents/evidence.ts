@@ -19,7 +19,7 @@ import { newestResults } from '../history/result-rows.ts'
 import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
 import { ofTarget } from '../monitors/monitors.ts'
 import { backlogKeys } from './backlog-tests.ts'
-import { isTold, listNotices } from './customer-told.ts'
+import { readTold } from './customer-told.ts'
 import type { ClaimedMonitor } from './judging.ts'
 import { readUnanswered } from './unanswered.ts'
 
@@ -100,8 +100,7 @@ export async function loadEvidence(
     pool: needsPool ? await loadPool(sql, monitor, probeIds) : [],
     observing_since_ms: await observingSince(sql),
     late_since_ms: monitor.late_since_ms,
-    told_ms: await listNotices(sql, monitor),
-    incident_told: await isTold(sql, monitor),
+    ...(await readTold(sql, monitor)),
   }
 }
 

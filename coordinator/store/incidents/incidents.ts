@@ -3,6 +3,7 @@
 import type { Cause } from '../../core/alerts/cause.ts'
 import type { VoteView } from '../../core/judgement/evidence.ts'
 import { searchWords } from '../../core/search-words.ts'
+import { teamId } from '../../core/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 
@@ -26,6 +27,7 @@ export type ReadIncident = {
   joined_incident_id: string | null
   customer_name: string
   server: string | null
+  server_name: string | null
   has_team: boolean
   team_alerted_at: number | null
   team_acknowledged_at: number | null
@@ -40,12 +42,17 @@ export type IncidentEventRow = { id: string; at: number; type: string; detail: R
 const columns = (sql: Sql, isOperator: boolean) => sql`
   i.id, i.customer_id, i.monitor_id, m.name as monitor_name, i.code, i.kind, i.since_at, i.last_good_at,
   i.last_fail_at, i.first_pass_at, i.opened_at, i.flapping, i.acknowledged_at, i.acknowledged_by,
-  i.resolved_at, i.joined_incident_id, i.cause, i.vantages, m.kind as monitor_kind, i.server, i.has_team,
-  (select name from customers where id = i.customer_id) as customer_name, i.team_alerted_at,
-  i.team_acknowledged_at, ${isOperator ? sql`i.team_acknowledged_by` : sql`null`} as team_acknowledged_by`
+  i.resolved_at, i.cause, i.vantages, m.kind as monitor_kind, i.server, i.server_name,
+  (select name from customers where id = i.customer_id) as customer_name, (
+    select progress->>'joined' from escalations
+    where subject_id = i.id and owner_id = i.customer_id) as joined_incident_id,
+  team.subject_id is not null as has_team, (team.progress->'alerted_ms')::float8 as team_alerted_at,
+  team.acknowledged_at as team_acknowledged_at, ${isOperator ? sql`team.acknowledged_by` : sql`null`}
+    as team_acknowledged_by`
 
-const joinMonitor = (sql: Sql) =>
-  sql`join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id`
+const joinMonitor = (sql: Sql) => sql`
+  join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id
+  left join escalations team on team.subject_id = i.id and team.owner_id = ${teamId}`
 
 export type IncidentFilter = {
   monitor_id?: string
@@ -120,18 +127,4 @@ export async function listIncidentEvents(
     where customer_id = ${incident.customer_id} and incident_id = ${incident.id}
       and ${after === undefined ? sql`true` : sql`id > ${after}`}
     order by id limit ${limit + 1}`
-}
-
-/** Stops the escalation of an open incident; false if it was acknowledged before, or is over. */
-export async function acknowledgeIncident(
-  sql: Sql,
-  incident: { customer_id: string; id: string },
-  by: string,
-): Promise<boolean> {
-  const { count } = await sql`
-    update incidents set acknowledged_at = now(), acknowledged_by = ${by}, next_step = null,
-      next_round = null, next_step_at = null
-    where customer_id = ${incident.customer_id} and id = ${incident.id} and acknowledged_at is null
-      and resolved_at is null`
-  return count > 0
 }

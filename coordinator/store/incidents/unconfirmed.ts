@@ -1,13 +1,16 @@
 /**
- * Unconfirmed incidents: who has seen mail fail, who looks after them, and who was told that nobody
- * watches.
+ * Unconfirmed incidents: who has seen mail fail, and who looks after them.
  */
 
 import type { Cause } from '../../core/alerts/cause.ts'
 import type { VoteView } from '../../core/judgement/evidence.ts'
 import type { Sql } from '../db/connection.ts'
 import { targetDomain } from '../monitors/monitors.ts'
-import { isPaged } from './incident-log.ts'
+
+/** The open ones that maintenance does not hold, as `i`. */
+export const unjudgedIncidents = (sql: Sql) => sql`
+  incidents i where kind = 'unconfirmed' and resolved_at is null and exists (
+    select from escalations e where e.subject_id = i.id and e.owner_id = i.customer_id and not e.held)`
 
 /** A quorum of witnesses sees mail fail, or with null no longer does. */
 export async function witnessIncident(
@@ -39,8 +42,7 @@ export async function countUnjudgedSystems(sql: Sql, customerId: string): Promis
       when m.customer_id = ${customerId} then ${targetDomain(sql)} else m.customer_id::text end))::int
       as systems
     from (
-      select customer_id, monitor_id from incidents
-      where kind = 'unconfirmed' and resolved_at is null and not held limit ${incidentsMax}) i
+      select customer_id, monitor_id from ${unjudgedIncidents(sql)} limit ${incidentsMax}) i
     join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id`
   return count?.systems ?? 0
 }
@@ -56,63 +58,24 @@ export async function readOperatorPage(sql: Sql): Promise<{ state: string; creat
 }
 
 /**
- * The operator acknowledges the incident, so the next message to the customer waits until `untilMs`. A
- * customer who was paged already can still acknowledge it himself. False if either had acknowledged it
- * before, or if it was over.
+ * The operator acknowledges the incident. It shows that until the customer is alerted. False if either had
+ * acknowledged it before, or if it was over.
  */
-export async function putOffIncident(
-  sql: Sql,
-  incident: { customer_id: string; id: string },
-  by: string,
-  untilMs: number,
-): Promise<boolean> {
+export async function putOffIncident(sql: Sql, { id }: { id: string }, by: string): Promise<boolean> {
+  const isWaiting = sql`not exists (
+    select from escalations e
+    where e.subject_id = i.id and e.owner_id = i.customer_id and e.progress ? 'last')`
   const { count } = await sql`
-    update incidents set put_off_at = now(),
-      acknowledged_at = case when not ${isPaged(sql)} then now() end,
-      acknowledged_by = case when not ${isPaged(sql)} then ${by} end,
-      next_step_at = case when ${isPaged(sql)}
-        then greatest(next_step_at, ${untilMs}::timestamptz)
-        else next_step_at end
-    where customer_id = ${incident.customer_id} and id = ${incident.id} and put_off_at is null
-      and acknowledged_at is null and resolved_at is null`
+    update incidents i set put_off_at = clock_timestamp(),
+      acknowledged_at = case when ${isWaiting} then now() end,
+      acknowledged_by = case when ${isWaiting} then ${by} end
+    where id = ${id} and put_off_at is null and acknowledged_at is null and resolved_at is null`
   return count > 0
 }
 
-/** The customer is paged now, and must acknowledge it himself: the operator's acknowledgement is removed. */
-export async function askCustomer(sql: Sql, incident: { customer_id: string; id: string }): Promise<void> {
-  await sql`
-    update incidents set acknowledged_at = null, acknowledged_by = null
-    where customer_id = ${incident.customer_id} and id = ${incident.id}`
-}
-
-/** All open unconfirmed incidents of a customer, or with null those of everybody that nobody looks after. */
-export function listUnjudged(
-  sql: Sql,
-  customerId: string | null,
-): Promise<{ customer_id: string; id: string }[]> {
-  const whose =
-    customerId === null
-      ? sql`put_off_at is null and acknowledged_at is null`
-      : sql`customer_id = ${customerId}`
-  return sql<{ customer_id: string; id: string }[]>`
-    select customer_id, id from incidents
-    where kind = 'unconfirmed' and resolved_at is null and not held and ${whose}
+/** Those that nobody looks after. */
+export const listUnjudged = (sql: Sql) =>
+  sql<{ customer_id: string; id: string; monitor_id: string }[]>`
+    select customer_id, id, monitor_id from ${unjudgedIncidents(sql)} and put_off_at is null
+      and acknowledged_at is null
     order by customer_id, id limit 10000`
-}
-
-/** The customer's phones that were or may have been told NOT WATCHED, and have had no CONFIRMED OK. */
-export function listNotWatched(
-  sql: Sql,
-  customerId: string,
-): Promise<{ incident_id: string; address: string; resolved: boolean }[]> {
-  return sql<{ incident_id: string; address: string; resolved: boolean }[]>`
-    select p.incident_id, p.address, i.resolved_at is not null as resolved
-    from pages p
-    join incidents i on i.customer_id = p.customer_id and i.id = p.incident_id
-    where p.customer_id = ${customerId} and p.kind = 'unconfirmed' and p.recipient <> 'operator'
-      and (p.state not in ('cancelled', 'failed') or p.doubts > 0)
-      and not exists (
-        select from pages c
-        where c.customer_id = p.customer_id and c.incident_id = p.incident_id and c.address = p.address
-          and c.kind in ('resolved', 'unconfirmed_resolved'))`
-}

@@ -3,7 +3,6 @@
  * keeps the row, so that past maintenance stays known and cannot be declared afterwards.
  */
 import { type MaintenanceWindow, maintenanceAt, type Schedule } from '../../core/maintenance.ts'
-import { databaseNowMs } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 
@@ -110,22 +109,7 @@ export async function countMaintenanceWindows(sql: Sql, customerId: string): Pro
   return row?.count ?? 0
 }
 
-/**
- * The windows that cover a monitor, locked against change until the transaction ends. Whoever changes one
- * afterwards sees the incidents that it held.
- */
-export async function holdWindowsOfMonitor(
-  sql: Sql,
-  customerId: string,
-  monitorId: string,
-): Promise<MaintenanceWindow[]> {
-  return sql<MaintenanceWindow[]>`
-    select ${versionColumns(sql)} from maintenance_windows
-    where customer_id = ${customerId} and ${notOver(sql)}
-      and (monitor_ids is null or ${monitorId} = any(monitor_ids)) for share`
-}
-
-/** The same for many monitors at once, by monitor and without the lock. */
+/** The windows that cover each monitor. */
 export async function windowsOfMonitors(
   sql: Sql,
   monitors: readonly { id: string; customer_id: string }[],
@@ -191,39 +175,6 @@ export async function windowHistory(
 const heldBetween = (sql: Sql, fromMs: number, toMs: number) => sql`
   valid_from < ${toMs} and (valid_until is null or valid_until > ${fromMs})
     and (schedule->>'kind' <> 'once' or (schedule->>'ends_ms')::float8 > ${fromMs}::float8)`
-
-/**
- * The customer's maintenance has changed. Incidents that it holds are due now, and are held again if it goes
- * on. Notices of past outages are written already; they become due when maintenance ends by the new windows.
- */
-export async function reviewHeldPaging(sql: Sql, customerId: string): Promise<void> {
-  await sql`
-    update incidents set next_step_at = now()
-    where customer_id = ${customerId} and resolved_at is null and held and next_step_at is not null`
-  const notices = await lockHeldNotices(sql, customerId)
-  const nowMs = await databaseNowMs(sql)
-  const windows = await windowsOfMonitors(
-    sql,
-    notices.map(({ monitor_id }) => ({ id: monitor_id, customer_id: customerId })),
-  )
-  for (const { page_id, monitor_id } of notices) {
-    const dueMs = maintenanceAt(windows.get(monitor_id) ?? [], nowMs)?.ends_ms ?? nowMs
-    await sql`update pages set due_at = ${dueMs} where customer_id = ${customerId} and id = ${page_id}`
-  }
-}
-
-/** Leaves out notices that wait for a gateway or for the fleet guard. */
-const lockHeldNotices = (sql: Sql, customerId: string): Promise<{ page_id: string; monitor_id: string }[]> =>
-  sql<{ page_id: string; monitor_id: string }[]>`
-    select p.id as page_id, i.monitor_id
-    from pages p
-    join incidents i on i.customer_id = p.customer_id and i.id = p.incident_id
-    where p.customer_id = ${customerId} and p.kind = 'past' and p.state = 'pending' and p.attempts = 0
-      and p.due_at > now()
-      and exists (
-        select from incident_events e
-        where e.customer_id = i.customer_id and e.incident_id = i.id
-          and e.type = 'page_suppressed_by_maintenance') for update of p`
 
 /** The ids of the customer's monitors that a window covers. */
 export async function monitorsUnder(

@@ -1,5 +1,7 @@
 /** What customers have used in a period, for billing. */
+
 import type { Span } from '../../core/spans.ts'
+import { teamId } from '../../core/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { existedIn } from './customers.ts'
 
@@ -26,10 +28,10 @@ export function readUsage(sql: Sql, customerIds: string[], period: Span): Promis
         where m.customer_id = c.id and ${existedIn(sql, { start_ms: end_ms, end_ms })}) as monitors_at_end,
       (select count(*) from pages p where p.customer_id = c.id and ${wasSent('sms')}) as sms,
       (select count(*) from sms_tests
-        where customer_id = c.id and state = 'accepted'
+        where customer_id = c.id and state = 'accepted' and channel = 'sms'
           and created_at >= ${start_ms} and created_at < ${end_ms}) as test_sms,
-      (select count(*) from incidents i join pages p on p.team_incident_id = i.id
-        where i.customer_id = c.id and ${wasSent('sms')}) as team_sms,
+      (select count(*) from incidents i join pages p on p.incident_id = i.id
+        where i.customer_id = c.id and p.customer_id = ${teamId} and ${wasSent('sms')}) as team_sms,
       (select count(*) from pages p where p.customer_id = c.id and ${wasSent('voice')}) as calls
     from unnest(${customerIds}::uuid[]) c (id)`
 }

@@ -20,6 +20,7 @@ const labels: Record<string, string> = {
   remind_after_s: 'Reminder after acknowledgement',
   channels: 'Paid channels',
   repeat: 'Repeats',
+  repeat_until_acknowledged: 'Repeat until acknowledged',
   warnings: 'Send warnings',
   escalate_warnings: 'Escalate severe warnings',
   duration_s: 'Duration',

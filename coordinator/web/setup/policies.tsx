@@ -15,13 +15,19 @@ export const policies: Collection<EscalationPolicy> = {
   one: 'escalation policy',
   about: 'Who is alerted first, and who is next if no one acknowledges. Each monitor uses one policy.',
   owned: 'always',
-  blank: () => ({ steps: [{ after_s: 0 }], repeat: 0, warnings: 'free_channels', escalate_warnings: false }),
+  blank: () => ({
+    steps: [{ after_s: 0 }],
+    repeat: 0,
+    repeat_until_acknowledged: true,
+    warnings: 'free_channels',
+    escalate_warnings: false,
+  }),
   Fields,
-  Summary({ item: { steps, repeat, notice } }) {
+  Summary({ item: { steps, repeat, repeat_until_acknowledged, notice } }) {
     const people = new Set(steps.flatMap(({ contact_ids }) => contact_ids)).size
     const rotas = new Set(steps.flatMap(({ schedule_ids = [] }) => schedule_ids)).size
     const who = [people > 0 && several(people, 'contact'), rotas > 0 && several(rotas, 'schedule')]
-    const rounds = several(repeat + 1, 'round')
+    const rounds = repeat_until_acknowledged ? 'repeated until acknowledged' : several(repeat + 1, 'round')
     return (
       <>
         {who.filter(Boolean).join(' and ')} in {several(steps.length, 'step')}, {rounds}
@@ -37,7 +43,11 @@ function Fields({ customerId }: FieldsProps) {
   return (
     <>
       <Field name="name" />
-      <Field name="repeat" />
+      <Field
+        name="repeat_until_acknowledged"
+        hint="Yes: the steps start again after 15 minutes, and once an hour after four rounds."
+      />
+      <Field name="repeat" hint="Otherwise, how often the steps start again." />
       <Field
         name="remind_after_s"
         hint="If the incident is still open by then, everyone alerted is reminded once. Empty: never."

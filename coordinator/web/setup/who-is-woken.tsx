@@ -76,7 +76,12 @@ function Choice(props: Props & { policies: EscalationPolicy[]; contacts: Contact
   const [chosen, choose] = useState(policyId ?? options[0]?.id)
   const once = useMemo(browser.randomId, [])
   const wake = async (contact: Contact) => {
-    const policy = { customer_id, name: contact.name, steps: [{ after_s: 0, contact_ids: [contact.id] }] }
+    const policy = {
+      customer_id,
+      name: contact.name,
+      steps: [{ after_s: 0, contact_ids: [contact.id] }],
+      repeat_until_acknowledged: true,
+    }
     await onChosen(
       (await api.send<EscalationPolicy>('POST', '/escalation-policies', policy, once + contact.id)).id,
     )

@@ -31,7 +31,7 @@ export function IncidentGroup({ incidents }: { incidents: readonly Incident[] })
         <Badge mark={standingMark('down')} />
         <h3>
           {several(incidents.length, 'monitor')}
-          {customers > 1 && ` of ${amount(customers)} customers`} at {first.server}
+          {customers > 1 && ` of ${amount(customers)} customers`} at {first.server_name ?? first.server}
         </h3>
       </header>
       <p class="incident-span num">{incidentSpan(first, now)}</p>

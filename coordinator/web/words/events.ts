@@ -29,9 +29,9 @@ const titles: Record<IncidentEventType, (detail: Detail) => Said> = {
     `A reply arrived late${word(detail.region) === null ? '' : ` at ${word(detail.region)}`}`,
   paged: (detail) => `Alerting ${names(detail.to) ?? 'contacts'}`,
   team_alerted: () => 'Alerting the operator’s team',
-  team_unreached: () => 'No one to alert in this step of the operator’s team',
+  team_unreached: () => 'The operator’s team was not reached',
   team_acknowledged: () => 'Acknowledged by the operator’s team',
-  joined: (detail) => `No separate alert: grouped with incident ${word(detail.code) ?? ''}`,
+  joined: (detail) => `Grouped with incident ${word(detail.code) ?? ''}`,
   page_suppressed_by_maintenance: () => 'Alert suppressed during maintenance',
   page_suppressed_by_flapping: () => 'Alert suppressed: two notifications were sent in the past hour',
   page_suppressed_by_blind_spell: () =>
@@ -79,7 +79,7 @@ const texts: Partial<Record<IncidentEventType, (detail: Detail) => string | null
       ? `Round ${detail.round + 1} of the escalation policy`
       : null,
   joined: () =>
-    'Both monitors are in the same mail system. If that incident ends first, this one alerts separately.',
+    'Both monitors are in the same mail system. Whoever was alerted to that incident gets an update.',
   page_suppressed_by_maintenance: (detail) => untilText(detail),
   page_suppressed_by_blind_spell: (detail) => {
     const code = word(detail.code)

@@ -174,6 +174,8 @@ const pageKinds: Record<PageKind, string> = {
   warning: 'Warning',
   warning_cleared: 'Warning cleared',
   destination_disabled: 'Destination disabled',
+  unreached: 'Alert not delivered',
+  unreached_over: 'No undelivered alerts',
   probe_rejected: 'Probe rejected',
   probe_listed: 'Probe on a blocklist',
   sms_exceeded: 'Daily SMS limit exceeded',

@@ -2,19 +2,23 @@
 
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
-import { escalateNext } from '../../../coordinator/flow/alerts/escalate.ts'
-import { type SendContext, sendNextPage } from '../../../coordinator/flow/alerts/send-sms.ts'
+import { takePage } from '../../../coordinator/flow/alerts/dispatcher.ts'
+import { reviewAlertsNext } from '../../../coordinator/flow/alerts/engine.ts'
+import { sendPage } from '../../../coordinator/flow/alerts/send.ts'
 import { assignNext } from '../../../coordinator/flow/fleet/assign.ts'
 import { judgeNext } from '../../../coordinator/flow/incidents/judge.ts'
 import { resumeNext } from '../../../coordinator/flow/monitors/pause.ts'
 import { saveCustomerAction } from '../../../coordinator/store/access/customer-actions.ts'
-import { Turns } from '../../../coordinator/store/db/turns.ts'
-import { flowStore } from '../../../coordinator/store/flow-store.ts'
+import { shares, Turns } from '../../../coordinator/store/db/turns.ts'
 import { startWorkers } from '../../../coordinator/workers.ts'
+import { dropEarlierAlerts } from '../../support/alert-time.ts'
 import { copyMonitor } from '../../support/copy-monitor.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import type { SendContext } from '../../support/sending.ts'
 import { sendingThrough, testKeys } from '../../support/settings.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
+
+const operatorsPhone = '+61400000000'
 
 let own: TestDatabase
 let large: WatchedMonitor
@@ -25,12 +29,11 @@ beforeAll(async () => {
 })
 afterAll(() => own?.drop())
 beforeEach(async () => {
-  await own.admin`update pages set state = 'cancelled'`
+  await dropEarlierAlerts(own.admin)
   await own.admin`update monitors set assign_at = null, resume_at = null`
-  await own.admin`update incidents set next_step = null, next_round = null, next_step_at = null`
   large = await WatchedMonitor.create(own)
   small = await WatchedMonitor.create(own)
-  context = { ...large.context, store: flowStore(own.database.system) }
+  context = large.context
 })
 
 /** The large customer's work has been due longer. */
@@ -45,11 +48,11 @@ async function stepsUntilServed(step: () => Promise<unknown>, waiting: string): 
   return steps
 }
 
-/** Copies of the large customer's first page, as further rounds of its incident. */
-const copyPage = (count: number, recipient?: string) => own.admin`
-  insert into pages (customer_id, id, incident_id, kind, step, round, recipient, address, text, due_at)
-  select customer_id, gen_random_uuid(), incident_id, kind, step, n, coalesce(${recipient ?? null}, recipient),
-    coalesce(${recipient ?? null}, address), text, now()
+/** Copies of the large customer's first page, each to a phone of its own unless it is to the operator. */
+const copyPage = (count: number, recipient?: 'operator') => own.admin`
+  insert into pages (customer_id, id, kind, step, round, recipient, address, text, due_at)
+  select customer_id, gen_random_uuid(), kind, step, n, coalesce(${recipient ?? null}, recipient),
+    ${recipient ? own.admin`${operatorsPhone}` : own.admin`address || n`}, text, now()
   from pages, generate_series(1, ${count}) n where customer_id = ${large.customerId} and round = 0`
 
 function sending(): SendContext & { sentTo: string[] } {
@@ -83,7 +86,8 @@ test('pauses that end', async () => {
 test('evaluations', async () => {
   await copyMonitor(own.admin, large.id, 120)
   await own.admin`update monitor_states set judge_at = ${dueAt()} where ${ofBoth()}`
-  const step = () => judgeNext(context)
+  const turns = new Turns(shares.judgements, systemRuntime)
+  const step = () => judgeNext(context, turns)
   expect(await stepsUntilServed(step, "monitor_states where judge_at < now() - interval '30 seconds'")).toBe(
     51,
   )
@@ -92,15 +96,14 @@ test('evaluations', async () => {
 test('escalation steps', async () => {
   await large.goDown()
   await small.goDown()
-  await copyMonitor(own.admin, large.id, 60)
+  // A look takes a hundred of an owner's requests.
   await own.admin`
-    insert into incidents
-    select copy.* from incidents i join monitors m on m.customer_id = i.customer_id and m.id <> i.monitor_id,
-      jsonb_populate_record(i, jsonb_build_object('id', m.id, 'monitor_id', m.id, 'code', m.id)) copy
-    where i.customer_id = ${large.customerId}`
-  await own.admin`update incidents set next_step = 0, next_round = 0, next_step_at = ${dueAt()} where ${ofBoth()}`
-  const step = () => escalateNext(context)
-  expect(await stepsUntilServed(step, 'incidents where next_step_at <= now()')).toBe(21)
+    insert into alert_reviews (customer_id, owner_id, subject_id)
+    select ${large.customerId}, ${large.customerId}, gen_random_uuid() from generate_series(1, 1000)`
+  await own.admin`update alert_reviews set due_at = ${dueAt()} where ${ofBoth()}`
+  const turns = new Turns(3, systemRuntime)
+  const step = () => reviewAlertsNext(context, turns)
+  expect(await stepsUntilServed(step, 'alert_reviews where due_at <= now()')).toBe(4)
 })
 
 test('pages', async () => {
@@ -109,27 +112,42 @@ test('pages', async () => {
   await copyPage(40)
   await own.admin`update pages set due_at = ${dueAt()} where ${ofBoth()}`
   const sender = sending()
-  expect(await stepsUntilServed(() => sendNextPage(sender), "pages where state = 'pending'")).toBe(9)
-  while (await sendNextPage(sender));
+  const turns = new Turns(shares.pages, systemRuntime)
+  const step = async () => {
+    const page = await takePage(sender, [], undefined, turns)
+    if (page !== undefined) await sendPage(sender, page)
+    return page !== undefined
+  }
+  expect(await stepsUntilServed(step, "pages where state = 'pending'")).toBe(9)
+  while (await step());
   expect(sender.sentTo).toHaveLength(42)
 })
 
-test("the operator's worker sends only the operator's pages, whatever is due before them", async () => {
+test("SMS go out while a customer's webhooks, or those of all customers, have no room left", async () => {
   await large.goDown()
-  await copyPage(1, 'operator')
-  const sender = sending()
-  while (await sendNextPage(sender, 'operator'));
-  expect(sender.sentTo).toEqual(['operator'])
+  await copyPage(1)
+  await own.admin`update pages set channel = 'webhook', due_at = ${dueAt()} where ${ofBoth()} and round = 1`
+  const room = { channels: [], destinations: [], customers: [], allCustomers: false }
+  for (const saturated of [
+    { ...room, customers: [large.customerId] },
+    { ...room, allCustomers: true },
+  ]) {
+    await own.admin`update pages set state = 'pending' where ${ofBoth()}`
+    const sms = await takePage(context, [], saturated)
+    expect(sms).toMatchObject({ channel: 'sms' })
+    expect(await takePage(context, sms ? [sms] : [], saturated)).toBeUndefined()
+  }
+  expect(await takePage(context, [], room)).toMatchObject({ channel: 'webhook' })
 })
 
-test("running workers alert the operator while a customer's pages hang, and finish a stored pause", async () => {
+test("running workers alert the operator while customers' SMS fill all eight places, and finish a stored pause", async () => {
   await large.goDown()
   await copyPage(20)
   const hanging = Promise.withResolvers<object>()
   const sentTo: string[] = []
   const send = async ({ to }: { to: string }) => {
     sentTo.push(to)
-    return to === 'operator' ? {} : await hanging.promise
+    return to === operatorsPhone ? {} : await hanging.promise
   }
   const gateways = [{ name: 'g', kind: 'played', send }]
   const workers = await startWorkers({
@@ -145,7 +163,7 @@ test("running workers alert the operator while a customer's pages hang, and fini
   await copyPage(1, 'operator')
   const pause = { customer_id: small.customerId, action: 'pause', actor: 'Ann', until_at: null } as const
   await saveCustomerAction(own.admin, pause)
-  await expect.poll(() => sentTo.slice(8), { timeout: 10_000 }).toEqual(['operator'])
+  await expect.poll(() => sentTo.slice(8), { timeout: 10_000 }).toEqual([operatorsPhone])
   const paused = () => own.admin`select from monitors where id = ${small.id} and pause is not null`
   await expect.poll(paused, { timeout: 10_000 }).toHaveLength(1)
 })

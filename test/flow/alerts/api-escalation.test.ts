@@ -1,7 +1,10 @@
 /** What a change of policy or contacts does to an open incident: through the API, on the real database. */
+
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
-import { escalateNext } from '../../../coordinator/flow/alerts/escalate.ts'
+import { dropEarlierAlerts } from '../../support/alert-time.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
+import { sendDue } from '../../support/phone-links.ts'
+import { reviewAlerts } from '../../support/sending.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let api: TestApi
@@ -11,7 +14,7 @@ beforeAll(async () => {
 })
 afterAll(() => api?.stop())
 beforeEach(async () => {
-  await api.admin`update incidents set next_step_at = null, amended = false`
+  await dropEarlierAlerts(api.admin)
 })
 
 const change = async (path: string, body: object) => {
@@ -20,7 +23,7 @@ const change = async (path: string, body: object) => {
   return answer.body
 }
 const steps = async () => {
-  while (await escalateNext(monitor.context));
+  await reviewAlerts(monitor.context)
 }
 const paged = async () =>
   (await monitor.pages()).map(({ kind, step, round, address }) => `${kind} ${round}.${step} ${address}`)
@@ -44,6 +47,7 @@ test('a monitor that is given a policy while it is down pages by it', async () =
 test('whoever takes the place of others in the policy is told, and they are told no more', async () => {
   monitor = await WatchedMonitor.create(api, { steps: [{ after_s: 0 }, { after_s: 1800 }] })
   await monitor.goDown()
+  await sendDue(monitor)
   await change(`escalation-policies/${monitor.policyId}`, {
     steps: [{ after_s: 0, contact_ids: [await contact('+61400000003')] }],
   })
@@ -73,4 +77,31 @@ test('nobody is told of what somebody looks after already', async () => {
   await change(`contacts/${monitor.contactId}`, { methods: [{ kind: 'sms', address: '+61400000009' }] })
   await steps()
   expect(await paged()).toEqual(['down 0.0 +61400000001'])
+})
+
+test('a policy repeats until it is acknowledged only if it says so', async () => {
+  monitor = await WatchedMonitor.create(api)
+  const policy = {
+    customer_id: monitor.customerId,
+    name: 'Night',
+    steps: [{ after_s: 0, contact_ids: [monitor.contactId] }],
+  }
+  const create = async (body: object) => (await api.operator('POST', '/v1/escalation-policies', body)).body
+  expect(await create(policy)).toMatchObject({ repeat_until_acknowledged: false })
+  expect(await create({ ...policy, repeat_until_acknowledged: true })).toMatchObject({
+    repeat_until_acknowledged: true,
+  })
+
+  const path = `escalation-policies/${monitor.policyId}`
+  await change(path, { repeat_until_acknowledged: true })
+  expect(await change(path, { name: 'Day' })).toMatchObject({ repeat: 0, repeat_until_acknowledged: true })
+  const id = await monitor.goDown()
+  const sentInAnHour = async () => {
+    await sendDue(monitor)
+    await monitor.passTime(3600)
+    return (await sendDue(monitor)).length
+  }
+  for (let hour = 0; hour < 12; hour++) expect(await sentInAnHour()).toBe(1)
+  await monitor.acknowledge(id, 'Alice')
+  expect(await sentInAnHour()).toBe(0)
 })

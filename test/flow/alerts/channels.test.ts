@@ -1,11 +1,14 @@
-/** An incident on the channels other than SMS: from the outbox to the providers, in order and without loss. */
+/**
+ * An incident on the channels other than SMS: from the outbox to the providers, in order and without loss.
+ */
+
 import { Webhook } from 'standardwebhooks'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { startDispatcher } from '../../../coordinator/flow/alerts/dispatcher.ts'
-import { escalateNext } from '../../../coordinator/flow/alerts/escalate.ts'
-import { sendReminders } from '../../../coordinator/flow/alerts/reminders.ts'
+import { dropEarlierAlerts } from '../../support/alert-time.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
 import { type ChatProviders, loopbackAllowed, startChatProviders } from '../../support/chat-providers.ts'
+import { reviewAlerts } from '../../support/sending.ts'
 import { testKeys, testSettings } from '../../support/settings.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
 
@@ -20,7 +23,7 @@ afterAll(() => Promise.all([api.stop(), providers.close()]))
 const until = <T>(read: () => T) => expect.poll(read, { interval: 5, timeout: 10_000 })
 
 async function story(methods: object[], options: Parameters<typeof WatchedMonitor.create>[1] = {}) {
-  await api.admin`update pages set state = 'cancelled' where state in ('pending', 'sending')`
+  await dropEarlierAlerts(api.admin)
   await api.admin`update incidents set resolved_at = now(), opened_at = now() - interval '1 day'`
   await api.admin`delete from destination_states`
   providers.reset()
@@ -42,7 +45,12 @@ async function story(methods: object[], options: Parameters<typeof WatchedMonito
     contact,
     context,
     pages,
-    settled: () => until(async () => (await pages()).filter(({ state }) => /ing$/.test(state))).toEqual([]),
+    /** An outcome may make the engine write the next notification, so both must be at rest. */
+    settled: () =>
+      until(async () => {
+        const queued = (await pages()).filter(({ state }) => /ing$/.test(state))
+        return { queued, looks: await reviewAlerts(context) }
+      }).toEqual({ queued: [], looks: 0 }),
     /** As if the pauses were over. */
     async retryNow() {
       await api.admin`update pages set due_at = now() where state = 'pending'`
@@ -122,8 +130,8 @@ test('a later step opens no second ticket', async () => {
     steps: [{ after_s: 0 }, { after_s: 60 }],
   })
   await monitor.goDown()
-  await api.admin`update incidents set next_step_at = now() where monitor_id = ${monitor.id}`
-  await escalateNext(monitor.context)
+  await monitor.passTime(60)
+  await reviewAlerts(monitor.context)
   await settled()
   expect(events()).toEqual(['incident.opened', 'incident.escalated'])
 })
@@ -158,20 +166,22 @@ test("a dead destination's backlog is not worked through before another destinat
 
 test('Retry-After holds everything for that destination, and only for it', async () => {
   const { slack, discord } = providers.methods
-  const { monitor, pages, retryNow } = await story([slack, discord], {
+  const { monitor, pages, retryNow, settled } = await story([slack, discord], {
     steps: [{ after_s: 0 }, { after_s: 60 }],
   })
   providers.answer('slack', { status: 429, headers: { 'retry-after': '600' } })
   await monitor.goDown()
   await until(async () => (await pages()).map(({ last_error }) => last_error)).toEqual(['429', null])
-  await api.admin`update incidents set next_step_at = now() where monitor_id = ${monitor.id}`
+  await monitor.passTime(60)
   await retryNow()
-  await escalateNext(monitor.context)
+  await reviewAlerts(monitor.context)
   await until(() => providers.of('discord')).toHaveLength(2)
   expect(providers.of('slack')).toHaveLength(1)
   await api.admin`update destination_states set held_until = now()`
   await retryNow()
-  await until(() => providers.of('slack')).toHaveLength(3)
+  // The second step's alert has replaced the one that was queued.
+  await settled()
+  expect(providers.of('slack')).toHaveLength(2)
 })
 
 test('a destination that is gone is disabled, another one says so, and a test enables it again', async () => {
@@ -208,15 +218,15 @@ test('an acknowledged incident that stays open is brought up again, once', async
   ])
   await api.operator('PATCH', `/v1/escalation-policies/${monitor.policyId}`, { remind_after_s: 3600 })
   const incidentId = await monitor.goDown()
-  await api.admin`update pages set state = 'accepted' where channel = 'sms'`
   await settled()
   await acknowledge(incidentId)
   const reminders = async () => {
-    await sendReminders(context)
+    await reviewAlerts(context)
     return (await pages()).flatMap(({ kind, channel }) => (kind === 'reminder' ? [channel] : [])).sort()
   }
   expect(await reminders()).toEqual([])
-  await api.admin`update incidents set acknowledged_at = now() - interval '1 hour' where id = ${incidentId}`
+  await settled()
+  await monitor.passTime(3600)
   for (const _ of ['first', 'again']) expect(await reminders()).toEqual(['ntfy', 'sms'])
   await until(() => providers.of('ntfy').at(-1)?.body.title).toBe('STILL DOWN: Mail of Example')
 })
@@ -224,12 +234,15 @@ test('an acknowledged incident that stays open is brought up again, once', async
 test("a customer's e-mail is capped", async () => {
   const { monitor, pages } = await story([{ kind: 'email', address: 'ann@example.org' }])
   await api.admin`
-    insert into pages (customer_id, id, kind, step, round, recipient, channel, address, text, due_at, state, accepted_at)
-    select ${monitor.customerId}, gen_random_uuid(), 'warning', 0, 0, 'x', 'email', 'x', '', now(), 'accepted', now()
+    insert into pages (customer_id, about_id, id, kind, step, round, recipient, channel, address, text,
+      due_at, state,
+      accepted_at)
+    select ${monitor.customerId}, ${monitor.customerId}, gen_random_uuid(), 'warning', 0, 0, 'x', 'email',
+      'x', '', now(), 'accepted', now()
     from generate_series(1, 1000)`
   await monitor.goDown()
   await until(async () => (await pages()).find(({ kind }) => kind === 'down')).toMatchObject({
     state: 'failed',
-    last_error: 'the customer has had 1000 notifications by email in 24 hours',
+    last_error: 'there were 1000 notifications by email about this customer in 24 hours',
   })
 })

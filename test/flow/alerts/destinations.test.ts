@@ -37,7 +37,7 @@ const tryOut = async ({ id, methods }: Json, index = 0, as = ask) =>
 const faultOf = ({ body }: Json) => `${body.errors?.[0].field} ${body.errors?.[0].message}`
 
 async function everythingStored(): Promise<string> {
-  const tables = ['contact_methods', 'secrets', 'settings', 'audit_log', 'idempotency_keys', 'test_messages']
+  const tables = ['contact_methods', 'secrets', 'settings', 'audit_log', 'idempotency_keys', 'sms_tests']
   const rows = await Promise.all(tables.map((table) => api.admin`select * from ${api.admin(table)}`))
   return JSON.stringify(rows, (_, value) =>
     value?.type === 'Buffer' ? Buffer.from(value.data).toString() : value,
@@ -134,13 +134,13 @@ describe('a contact', () => {
     const { body: contact } = await create([providers.methods.slack])
     expect((await tryOut(contact, 0, other.ask)).status).toBe(404)
     await api.admin`
-      insert into test_messages (id, customer_id, channel, address)
+      insert into sms_tests (id, customer_id, channel, address)
       select gen_random_uuid(), ${contact.customer_id}, 'slack', 'x' from generate_series(1, 100)`
     expect(await tryOut(contact)).toMatchObject({
       status: 429,
       body: { detail: expect.stringContaining('100 test') },
     })
-    await api.admin`delete from test_messages`
+    await api.admin`delete from sms_tests`
   })
 })
 

@@ -7,11 +7,11 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { MailscoutError } from '../../../common/errors.ts'
 import { createGateways, parseGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
-import { type SendContext, sendNextPage } from '../../../coordinator/flow/alerts/send-sms.ts'
 import { beat } from '../../../coordinator/store/fleet/probe-link.ts'
-import { acknowledgeIncident } from '../../../coordinator/store/incidents/incidents.ts'
+import { dropEarlierAlerts } from '../../support/alert-time.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
+import { type SendContext, sendNextPage } from '../../support/sending.ts'
 import { sendingThrough } from '../../support/settings.ts'
 import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
 
@@ -22,7 +22,7 @@ beforeAll(async () => {
 })
 afterAll(() => own?.drop())
 beforeEach(async () => {
-  await own.admin`update pages set state = 'cancelled' where state in ('pending', 'sending')`
+  await dropEarlierAlerts(own.admin)
   monitor = await WatchedMonitor.create(own)
   await monitor.goDown()
 })
@@ -104,6 +104,7 @@ describe('a gateway that has the page and no way to send it', () => {
     expect(kannel.sent).toHaveLength(1)
     await monitor.recover()
     kannel.way = 'takes'
+    await monitor.passTime(2)
     await send(kannel)
     expect(kannel.sent[1]).toMatch(/^UP /)
   })
@@ -119,14 +120,17 @@ describe('a gateway that has the page and no way to send it', () => {
     expect(await page()).toMatchObject({ state: 'accepted', gateway: 'last' })
   })
 
-  test('may have told somebody: acknowledging does not take the page back', async () => {
+  test('may have told somebody: acknowledging still cancels the alert, and the recovery follows', async () => {
     await send(gateway('kannel', 'queues'))
     const [{ id } = {}] = await monitor.incidents()
-    await acknowledgeIncident(monitor.sql, { customer_id: monitor.customerId, id: String(id) }, 'Ann')
+    await monitor.acknowledge(String(id), 'Ann')
     const next = gateway('next', 'takes')
     await monitor.passTime(60)
     await send(gateway('kannel', 'queues'), next)
-    expect(next.sent).toEqual(['(repeat) DOWN'])
+    expect([next.sent, (await page())?.state]).toEqual([[], 'cancelled'])
+    await monitor.recover()
+    await send(next)
+    expect(next.sent).toEqual([expect.stringMatching(/^UP /)])
   })
 })
 

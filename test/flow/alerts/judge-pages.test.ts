@@ -2,18 +2,21 @@
  * Who is paged, when, and through which gateway: steps, rounds, failing gateways, vanished coordinators.
  * Only the gateways are fake.
  */
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { formatDuration } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
-import { escalateNext } from '../../../coordinator/flow/alerts/escalate.ts'
-import { Outgoing } from '../../../coordinator/flow/alerts/outgoing.ts'
-import { type SendContext, sendNextPage } from '../../../coordinator/flow/alerts/send-sms.ts'
+import { startDispatcher } from '../../../coordinator/flow/alerts/dispatcher.ts'
+import { reviewAlertsNext } from '../../../coordinator/flow/alerts/engine.ts'
+import { inTransaction } from '../../../coordinator/flow/context.ts'
 import { endIncidentByHand } from '../../../coordinator/flow/incidents/incident.ts'
+import type { ClaimedPage } from '../../../coordinator/store/alerts/outbox.ts'
 import { readBacklog } from '../../../coordinator/store/fleet/backlog.ts'
 import { beat } from '../../../coordinator/store/fleet/probe-link.ts'
-import { acknowledgeIncident } from '../../../coordinator/store/incidents/incidents.ts'
+import { dropEarlierAlerts } from '../../support/alert-time.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { reviewAlerts, type SendContext, sendNextPage } from '../../support/sending.ts'
 import { sendingThrough } from '../../support/settings.ts'
 import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
 
@@ -49,14 +52,13 @@ async function send(context: SendContext): Promise<number> {
 }
 
 const down = async (options: Parameters<typeof WatchedMonitor.create>[1] = {}) => {
-  await own.admin`update pages set state = 'cancelled' where state in ('pending', 'sending')`
-  await own.admin`update incidents set next_step_at = null where next_step_at is not null`
+  await dropEarlierAlerts(own.admin)
   const monitor = await WatchedMonitor.create(own, options)
   const incidentId = await monitor.goDown()
-  const outgoing = new Outgoing()
+  const inHand = new Set<ClaimedPage>()
   const sending = (...gateways: Gateway[]): SendContext => ({
     ...sendingThrough(monitor.context, gateways),
-    outgoing,
+    inHand,
   })
   const incident = { customer_id: monitor.customerId, id: incidentId, monitor_id: monitor.id }
   return { monitor, incident, sending }
@@ -72,21 +74,22 @@ const recovered = async () => {
 }
 
 describe('steps', () => {
-  const stepsTaken = async (monitor: WatchedMonitor) =>
-    (await monitor.pages()).map(({ step, round }) => `${round}.${step}`)
+  const stepsTaken = async (monitor: WatchedMonitor) => {
+    await reviewAlerts(monitor.context)
+    return (await monitor.pages()).map(({ step, round }) => `${round}.${step}`)
+  }
 
   test('follow one another after their waits, then in rounds, until the policy is exhausted', async () => {
     const { monitor } = await down({ steps: [{ after_s: 0 }, { after_s: 300 }], repeat: 1 })
-    expect(await escalateNext(monitor.context)).toBe(false)
-    for (const wait of [300, 15 * 60, 300]) {
+    const all = ['0.0', '0.1', '1.0', '1.1']
+    for (const [index, wait] of [300, 15 * 60, 300].entries()) {
       await monitor.passTime(wait - 10)
-      expect(await escalateNext(monitor.context)).toBe(false)
+      expect(await stepsTaken(monitor)).toEqual(all.slice(0, index + 1))
       await monitor.passTime(10)
-      expect(await escalateNext(monitor.context)).toBe(true)
+      expect(await stepsTaken(monitor)).toEqual(all.slice(0, index + 2))
     }
-    expect(await stepsTaken(monitor)).toEqual(['0.0', '0.1', '1.0', '1.1'])
     await monitor.passTime(86_400)
-    expect(await escalateNext(monitor.context)).toBe(false)
+    expect(await stepsTaken(monitor)).toEqual(all)
     expect((await monitor.events()).filter((type) => type === 'policy_exhausted')).toHaveLength(1)
   })
 
@@ -107,7 +110,7 @@ describe('steps', () => {
     const sound = gateway('sound', 'accepts')
     for (const _ of steps) {
       await monitor.passTime(60)
-      await escalateNext(monitor.context)
+      await reviewAlerts(monitor.context)
       await send(sending(sound))
     }
     await monitor.recover()
@@ -123,14 +126,14 @@ describe('steps', () => {
     await monitor.sql`
       update monitor_states set state = jsonb_set(state, '{incident,well_since_ms}', '1')
         where monitor_id = ${monitor.id}`
+    expect(await stepsTaken(monitor)).toEqual(['0.0'])
     expect(await overdueS()).toBe(0)
   })
 
   test('end when somebody acknowledges', async () => {
     const { monitor, incident } = await down({ steps: [{ after_s: 0 }, { after_s: 300 }] })
-    expect(await acknowledgeIncident(monitor.sql, incident, 'Alice')).toBe(true)
+    expect(await monitor.acknowledge(incident.id, 'Alice')).toBe(true)
     await monitor.passTime(300)
-    expect(await escalateNext(monitor.context)).toBe(false)
     expect(await stepsTaken(monitor)).toEqual(['0.0'])
   })
 
@@ -139,19 +142,16 @@ describe('steps', () => {
     expect(await monitor.pages()).toEqual([])
     await monitor.passTime(120)
     const other = { ...monitor.context, coordinatorId: newId() }
-    const taken = await Promise.all([escalateNext(monitor.context), escalateNext(other)])
+    const taken = await Promise.all([reviewAlertsNext(monitor.context), reviewAlertsNext(other)])
     expect(taken.filter(Boolean)).toHaveLength(1)
     expect(await monitor.pages()).toHaveLength(1)
   })
 
-  test('a step with nobody in it is logged, and the next follows', async () => {
-    await own.admin`update incidents set next_step_at = null`
+  test('a step with nobody in it is logged, and the next follows at once', async () => {
+    await dropEarlierAlerts(own.admin)
     const monitor = await WatchedMonitor.create(own, { steps: [{ after_s: 0 }, { after_s: 60 }] })
     await own.admin`delete from contact_methods where customer_id = ${monitor.customerId}`
     await monitor.goDown()
-    expect(await monitor.events()).toEqual(['opened', 'nobody_to_page'])
-    await monitor.passTime(60)
-    expect(await escalateNext(monitor.context)).toBe(true)
     expect(await monitor.events()).toEqual(['opened', 'nobody_to_page', 'nobody_to_page', 'policy_exhausted'])
   })
 
@@ -179,7 +179,7 @@ describe('too few healthy vantages', () => {
   test('the customer is paged when the vote comes in, although the operator has acknowledged', async () => {
     const monitor = await unconfirmed()
     const [{ id } = {}] = await monitor.incidents()
-    await acknowledgeIncident(monitor.sql, { customer_id: monitor.customerId, id: String(id) }, 'operator')
+    await monitor.acknowledge(String(id), 'operator', 'operator')
     await monitor.report('us', [{ outcome: 'timeout', agoS: 600, ...(await monitor.job('us')) }])
     await monitor.judge()
     expect(await monitor.incidents()).toMatchObject([{ id, kind: 'down', acknowledged_at: null }])
@@ -248,16 +248,19 @@ describe('sending', () => {
     expect(await monitor.pages()).toMatchObject([{ state: 'accepted' }])
   })
 
-  test('an all-clear that every gateway refuses is given up, and logged, after about two hours', async () => {
+  test('an all-clear that every gateway refuses is logged as failed after about two hours, and then written again', async () => {
     const { monitor, sending, allClear } = await recovered()
     const strict = gateway('strict', 'GATEWAY_REFUSED')
-    for (let minute = 0; minute < 3 * 60; minute++) {
+    for (let minute = 0; minute < 130; minute++) {
+      expect(await allClear()).toMatchObject({ state: 'pending' })
       await send(sending(strict))
       await monitor.passTime(60)
     }
-    expect(strict.sent).toHaveLength(130)
-    expect(await allClear()).toMatchObject({ state: 'failed' })
+    expect(await allClear()).toMatchObject({ state: 'failed', attempts: 130 })
     expect(await monitor.events()).toContain('page_failed')
+    const sound = gateway('sound', 'accepts')
+    await send(sending(sound))
+    expect(sound.sent).toEqual([expect.stringMatching(/ UP /)])
   })
 
   test('a gateway that falls silent may have it: once more through another, marked as a repeat', async () => {
@@ -311,7 +314,7 @@ describe('sending', () => {
   test('a page that no gateway takes is overdue since it was written, however often it is put off', async () => {
     const { monitor, sending } = await down()
     const overdueS = async () => (await readBacklog(own.database.system)).oldest_s.page
-    await own.admin`update pages set created_at = created_at - interval '10 minutes' where state = 'pending'`
+    await monitor.passTime(600)
     await send(sending(gateway('away', 'GATEWAY_UNAVAILABLE')))
     expect(await overdueS()).toBeGreaterThanOrEqual(600)
     await monitor.passTime(60)
@@ -340,10 +343,10 @@ describe('sending', () => {
     expect(askedAtS).toEqual([0, 15, 45, 105, 225, 465, 945, 1905, 3825, 7425, 11_025, 14_625, 18_225])
     expect(await monitor.pages()).toMatchObject([{ state: 'pending' }])
     const [{ id } = {}] = await monitor.incidents()
-    await acknowledgeIncident(monitor.sql, { customer_id: monitor.customerId, id: String(id) }, 'Ann')
+    await monitor.acknowledge(String(id), 'Ann')
     await monitor.passTime(3600)
-    await send(sending(mute, deaf))
-    expect(await monitor.pages()).toMatchObject([{ state: 'failed' }])
+    expect(await send(sending(mute, deaf))).toBe(0)
+    expect(await monitor.pages()).toMatchObject([{ state: 'cancelled' }])
   })
 
   test('an all-clear to which no gateway answers is given up after eight times', async () => {
@@ -373,30 +376,25 @@ describe('sending', () => {
     const { monitor, sending } = await down()
     await beat(monitor.sql, monitor.context.coordinatorId)
     const sound = gateway('sound', 'accepts')
-    const { transaction } = monitor.context.store
-    let transactions = 0
-    const store = {
-      // The claim is committed, but the outcome cannot be.
-      transaction: ((work) =>
-        ++transactions > 1
-          ? Promise.reject(new Error('the database is away'))
-          : transaction(work)) as typeof transaction,
-    }
     const context = sending(sound)
-    await expect(sendNextPage({ ...context, store })).rejects.toThrow('away')
+    // The claim is committed, but the outcome cannot be.
+    await own.admin`alter table pages add constraint away check (state <> 'accepted') not valid`
+    await expect(sendNextPage(context)).rejects.toThrow('away')
+    await own.admin`alter table pages drop constraint away`
     expect(await monitor.pages()).toMatchObject([{ state: 'sending' }])
     expect(await send(context)).toBe(1)
     expect(sound.sent).toEqual([expect.stringMatching(/ DOWN /), expect.stringMatching(/ \(repeat\) DOWN /)])
     expect(await monitor.pages()).toMatchObject([{ state: 'accepted' }])
   })
 
-  test('lanes of one coordinator do not take from each other what they have just claimed', async () => {
+  test('a dispatcher does not take from itself what it has just claimed', async () => {
     const { monitor, sending } = await down()
     await beat(monitor.sql, monitor.context.coordinatorId)
     const sound = gateway('sound', 'accepts')
-    const context = sending(sound)
-    const sent = await Promise.all(Array.from({ length: 8 }, () => sendNextPage(context)))
-    expect(sent.filter(Boolean)).toHaveLength(1)
+    const dispatcher = startDispatcher(sending(sound))
+    onTestFinished(dispatcher.stop)
+    for (let count = 0; count < 8; count++) dispatcher.wake()
+    await expect.poll(monitor.pages).toMatchObject([{ state: 'accepted', attempts: 1 }])
     expect(sound.sent).toHaveLength(1)
   })
 
@@ -484,6 +482,7 @@ describe('the end of an incident', () => {
     const { monitor, incident, sending, allClear } = await recovered()
     await send(sending(gateway('away', 'GATEWAY_UNAVAILABLE')))
     await monitor.goDownAgain()
+    await monitor.passTime(2)
     const answer = Promise.withResolvers<never>()
     const underWay = sendNextPage(sending({ name: 'slow', kind: 'played', send: () => answer.promise }))
     await expect.poll(async () => (await monitor.pages()).map(({ state }) => state)).toContain('sending')
@@ -494,22 +493,20 @@ describe('the end of an incident', () => {
     answer.reject(new MailscoutError('GATEWAY_UNAVAILABLE', 'no'))
     await underWay
     const id = String((await monitor.incidents()).at(-1)?.id)
-    await monitor.context.store.transaction((tx) =>
-      endIncidentByHand({ ...monitor.context, ...tx }, { ...incident, id }, 'resolved_by_hand'),
+    await inTransaction(monitor.context, (tx) =>
+      endIncidentByHand(tx, { ...incident, id }, 'resolved_by_hand'),
     )
     await monitor.passTime(60)
     await send(sending(sound))
     expect(sound.sent).toEqual([expect.stringMatching(/ UP /)])
-    expect(await allClear()).toMatchObject({ state: 'accepted' })
+    expect(await allClear()).toMatchObject({ state: 'cancelled' })
   })
 
   test('by hand: says that it was closed, not that mail returns, and the next failing test opens another', async () => {
     const { monitor, incident, sending } = await down()
     const sound = gateway('sound', 'accepts')
     await send(sending(sound))
-    await monitor.context.store.transaction((tx) =>
-      endIncidentByHand({ ...monitor.context, ...tx }, incident, 'resolved_by_hand'),
-    )
+    await inTransaction(monitor.context, (tx) => endIncidentByHand(tx, incident, 'resolved_by_hand'))
     await monitor.judge()
     await send(sending(sound))
     expect(sound.sent[1]).toMatch(/CLOSED Mail of Example at .* resolved manually\. Code \w{4}$/)

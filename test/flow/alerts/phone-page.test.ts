@@ -1,8 +1,10 @@
 /** The link in an SMS: whoever is woken answers from the phone, without a key. */
+
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { MailscoutError } from '../../../common/errors.ts'
-import { escalateNext } from '../../../coordinator/flow/alerts/escalate.ts'
+import { inTransaction } from '../../../coordinator/flow/context.ts'
 import { endIncidentByHand } from '../../../coordinator/flow/incidents/incident.ts'
+import { dropEarlierAlerts } from '../../support/alert-time.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import {
   alicesPhone,
@@ -12,6 +14,7 @@ import {
   putBobOnCall,
   sendDue,
 } from '../../support/phone-links.ts'
+import { reviewAlerts } from '../../support/sending.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let api: TestApi
@@ -47,8 +50,7 @@ const callNext = async (url: string) => {
 
 /** Alice has been paged, and Bob would be in five minutes. */
 const woken = async () => {
-  await api.admin`update pages set state = 'cancelled' where state in ('pending', 'sending')`
-  await api.admin`update incidents set next_step_at = null where next_step_at is not null`
+  await dropEarlierAlerts(api.admin)
   const monitor = await WatchedMonitor.create(api)
   monitor.context.publicUrl = publicUrl
   const bobsId = await putBobOnCall(monitor)
@@ -60,7 +62,7 @@ const woken = async () => {
 }
 const callBob = async (monitor: WatchedMonitor) => {
   await monitor.passTime(300)
-  await escalateNext(monitor.context)
+  await reviewAlerts(monitor.context)
   return linkIn((await sendDue(monitor))[0])
 }
 
@@ -84,7 +86,7 @@ describe('the link', () => {
   test('is not kept where a gateway quotes the message as it says no', async () => {
     const { monitor } = await woken()
     await monitor.passTime(300)
-    await escalateNext(monitor.context)
+    await reviewAlerts(monitor.context)
     const quoting = async ({ text }: { text: string }) => {
       throw new MailscoutError('GATEWAY_REFUSED', `no credit for ${text} (${encodeURIComponent(text)})`)
     }
@@ -196,7 +198,6 @@ describe('"I have it"', () => {
     const { data } = (await api.operator('GET', `/v1/incidents/${incident.id}/events`)).body
     expect(data.at(-1)).toMatchObject({ type: 'acknowledged', detail: { by: 'Alice' } })
     await monitor.passTime(86_400)
-    expect(await escalateNext(monitor.context)).toBe(false)
     expect(await sendDue(monitor)).toEqual([])
     const [audited] =
       await api.admin`select actor, action from audit_log where object = ${`incident ${incident.id}`}`
@@ -246,10 +247,9 @@ describe('"Call the next person"', () => {
     const pressNext = await callNext(link)
     await Promise.all([pressNext(), pressNext()])
     expect(await read(link)).toContain('Bob is being alerted now.')
-    expect(await escalateNext(monitor.context)).toBe(true)
     expect((await sendDue(monitor)).map(({ to }) => to)).toEqual([bobsPhone])
     await pressNext()
-    expect(await escalateNext(monitor.context)).toBe(false)
+    expect(await sendDue(monitor)).toEqual([])
     expect((await monitor.events()).filter((type) => type === 'next_called')).toHaveLength(1)
     expect(await read(link)).toMatch(/Alerted so far Alice, \d\d:\d\d UTC Bob, \d\d:\d\d UTC/)
     const [event] = await api.admin`
@@ -271,11 +271,11 @@ describe('"Call the next person"', () => {
   test('is not offered while maintenance holds all calls, nor while mail is back', async () => {
     const { monitor, link } = await woken()
     const pressNext = await callNext(link)
-    await monitor.sql`update incidents set held = true where monitor_id = ${monitor.id}`
+    await monitor.sql`update escalations set held = true where monitor_id = ${monitor.id}`
     expect(await read(link)).toMatch(/No alerts are sent during maintenance\. Bob is next, at \d\d:\d\d UTC/)
     await pressNext()
     expect(await monitor.events()).not.toContain('next_called')
-    await monitor.sql`update incidents set held = false where monitor_id = ${monitor.id}`
+    await monitor.sql`update escalations set held = false where monitor_id = ${monitor.id}`
     await monitor.sql`
       update monitor_states set state = jsonb_set(state, '{incident,well_since_ms}',
         to_jsonb(${Date.now()}::int8)) where monitor_id = ${monitor.id}`
@@ -300,36 +300,38 @@ describe('after the incident', () => {
 
   test('that a person has closed, it says so', async () => {
     const { monitor, incident, link } = await woken()
-    await monitor.context.store.transaction((tx) =>
-      endIncidentByHand({ ...monitor.context, ...tx }, incident, 'resolved_by_hand'),
-    )
+    await inTransaction(monitor.context, (tx) => endIncidentByHand(tx, incident, 'resolved_by_hand'))
     expect(await read(link)).toContain('Resolved manually at')
   })
 })
 
 describe('the operator', () => {
-  const operatorIsTold = async (kind: 'unconfirmed' | 'fleet') => {
+  const operatorIsTold = async () => {
     const { monitor, incident, shown } = await woken()
     await monitor.admin`
-      update pages set kind = ${kind}, recipient = 'operator', contact_method_id = null, state = 'pending'
-      where incident_id = ${incident.id}`
-    if (kind === 'unconfirmed')
-      await monitor.admin`update incidents set kind = 'unconfirmed' where id = ${incident.id}`
+      insert into pages (customer_id, id, incident_id, kind, step, round, recipient, address, text, due_at)
+      select customer_id, gen_random_uuid(), incident_id, 'fleet', 0, 0, 'operator', '+61400000000',
+        'FLEET', now()
+      from pages where incident_id = ${incident.id}`
     return { monitor, link: linkIn((await sendDue(monitor))[0]), shown }
   }
 
   test('acknowledges as operator', async () => {
-    const { link, shown } = await operatorIsTold('unconfirmed')
+    await dropEarlierAlerts(api.admin)
+    const monitor = await WatchedMonitor.create(api, { regions: ['eu', 'us'] })
+    monitor.context.publicUrl = publicUrl
+    await monitor.becomeUnconfirmed()
+    const link = linkIn((await sendDue(monitor))[0])
     expect(await read(link)).toMatch(
       /UNCONFIRMED Mail of Example .* Acknowledge Delays customer alerts by an hour\. Code/,
     )
     await press(link, 'answer=have')
-    expect(await shown()).toMatchObject({ acknowledged_by: 'operator' })
+    expect(await monitor.incidents()).toMatchObject([{ acknowledged_by: 'operator' }])
     expect(await read(link)).toContain('Acknowledged at')
   })
 
   test('looks into many failures, and the customer whose incident it began with is called all the same', async () => {
-    const { monitor, link, shown } = await operatorIsTold('fleet')
+    const { monitor, link, shown } = await operatorIsTold()
     expect(await read(link)).toMatch(
       /FLEET Multiple monitors Many mail domains are failing at once\. The fault may be ours/,
     )
@@ -338,6 +340,6 @@ describe('the operator', () => {
     expect(await shown()).toMatchObject({ acknowledged_at: null })
     expect((await monitor.events()).filter((type) => type === 'fleet_acknowledged')).toHaveLength(1)
     await monitor.passTime(300)
-    expect(await escalateNext(monitor.context)).toBe(true)
+    expect((await sendDue(monitor)).map(({ to }) => to)).toContain(bobsPhone)
   })
 })

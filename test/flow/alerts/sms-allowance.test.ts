@@ -2,12 +2,13 @@
  * More SMS in a day than the service level grants: the operator is told once a day, and no page is held
  * back.
  */
+
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
-import { sendNextPage } from '../../../coordinator/flow/alerts/send-sms.ts'
 import { reviewSmsAllowances } from '../../../coordinator/flow/alerts/sms-allowance.ts'
 import { listOverdrafts } from '../../../coordinator/store/alerts/sms-allowance.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { sendNextPage } from '../../support/sending.ts'
 import { sendingThrough } from '../../support/settings.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
 
@@ -36,8 +37,8 @@ test('the operator is told once a day, and the pages have gone out', async () =>
   const customer = own.admin`(select service_level_id from customers where id = ${monitor.customerId})`
   await monitor.goDown()
   await own.admin`
-    insert into pages (customer_id, id, incident_id, kind, step, round, recipient, address, text, due_at)
-    select customer_id, gen_random_uuid(), id, 'down', 1, 0, 'somebody', '+61400000002', 'DOWN', now()
+    insert into pages (customer_id, id, kind, step, round, recipient, address, text, due_at)
+    select customer_id, gen_random_uuid(), 'warning', 0, 0, 'somebody', '+61400000002', 'WARNING', now()
     from incidents`
   expect(await sendAll()).toHaveLength(2)
 
@@ -55,7 +56,6 @@ test('the operator is told once a day, and the pages have gone out', async () =>
   expect(await listOverdrafts(own.admin)).toMatchObject([{ name: 'Example', sms: 2, sms_per_day: 1 }])
 
   await own.admin`update customers set sms_exceeded_at = now() - interval '25 hours'`
-  await own.admin`update pages set round = round - 1 where kind = 'sms_exceeded'`
   await reviewSmsAllowances(monitor.context)
   expect(await sendAll()).toHaveLength(1)
   await own.admin`update pages set accepted_at = accepted_at - interval '25 hours'`

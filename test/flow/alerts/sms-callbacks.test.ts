@@ -1,15 +1,16 @@
 /** Delivery receipts and replies, with stand-ins for the providers. */
+
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { createGateways, parseGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import { evaluateNextReceipt } from '../../../coordinator/flow/alerts/receipts.ts'
-import { sendNextPage } from '../../../coordinator/flow/alerts/send-sms.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import { callBack, callbackUrls, openIncident } from '../../support/calling-back.ts'
 import { alicesPhone, bobsPhone, publicUrl, putBobOnCall } from '../../support/phone-links.ts'
 import { callingProviders, fromTwilio, vonageSignatureSecret } from '../../support/provider-callbacks.ts'
+import { sendNextPage } from '../../support/sending.ts'
 import { sendingThrough, testSettings } from '../../support/settings.ts'
 import { type Provider, type ProviderServer, providers, serveProvider } from '../../support/sms-providers.ts'
 

@@ -1,57 +1,171 @@
-/**
- * The outbox: a page is written once, and the caller learns of every page that was claimed, whatever plan
- * the planner chooses.
- */
-import { afterAll, beforeAll, expect, test } from 'vitest'
-import { claimDuePages } from '../../../coordinator/store/alerts/claim.ts'
-import { insertPage } from '../../../coordinator/store/alerts/outbox.ts'
-import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
+/** The outbox: which notifications are claimed, by whom and for how long, and whose a link is. */
 
-let own: TestDatabase
-beforeAll(async () => {
-  own = await freshDatabase()
+import { describe, expect, test } from 'vitest'
+import { saturatedBy } from '../../../coordinator/core/alerts/capacity.ts'
+import { claimDuePage, nextPageDue } from '../../../coordinator/store/alerts/claim.ts'
+import {
+  acceptPage,
+  type ClaimedPage,
+  cancelPages,
+  failAttempt,
+  noteQueued,
+} from '../../../coordinator/store/alerts/outbox.ts'
+import { findPhoneLink, insertPhoneLink } from '../../../coordinator/store/alerts/phone-links.ts'
+import { beat } from '../../../coordinator/store/fleet/probe-link.ts'
+import { alive, other, storedMonitor } from '../../support/stored-monitor.ts'
+import { newId } from '../../support/watched-monitor.ts'
+
+const stage = storedMonitor()
+const { open, close, addPage, customerId, holding } = stage
+
+const leaseMs = 120_000
+const claimOf = (coordinatorId: string, inHand: string[] = []) => ({
+  coordinatorId,
+  leaseMs,
+  inHand,
+  saturated: saturatedBy([]),
 })
-afterAll(() => own?.drop())
+const claim = (coordinatorId = alive, inHand: string[] = []) =>
+  claimDuePage(stage.sql, claimOf(coordinatorId, inHand))
+const accepted = { gateway: 'first', providerId: null, text: '(repeat) DOWN', givesReceipt: false }
+
+async function claimed(): Promise<ClaimedPage> {
+  const page = await claim()
+  if (page === undefined) throw new Error('nothing is due')
+  return page
+}
+
+/** An alert that a living coordinator has claimed. */
+async function inFlight(): Promise<ClaimedPage> {
+  await beat(stage.sql, alive)
+  await addPage(await open())
+  return await claimed()
+}
+
+describe('a notification', () => {
+  test('is claimed when it is due, by one, with a lease', async () => {
+    const incident_id = await open()
+    const dueMs = (await stage.nowMs()) + 10_000
+    await stage.sql`update pages set due_at = ${dueMs} where id = ${await addPage(incident_id)}`
+    expect((await nextPageDue(stage.sql))?.due_ms).toBe(dueMs)
+    expect(await claim()).toBeUndefined()
+    await stage.passTime(10)
+    await beat(stage.sql, alive)
+    const first = await holding((sql) => claimDuePage(sql, claimOf(alive)))
+    expect(first.value).toMatchObject({ incident_id, attempts: 1, doubts: 0 })
+    expect(await claim(other)).toBeUndefined()
+    await first.end()
+    await stage.passTime(110)
+    await beat(stage.sql, alive)
+    expect(await claim(other)).toBeUndefined()
+    await stage.passTime(11)
+    await beat(stage.sql, alive)
+    expect(await claim(other)).toMatchObject({ attempts: 2, doubts: 1 })
+  })
+
+  test('whose sender is offline is claimed by another after five seconds, in doubt', async () => {
+    const { id } = await inFlight()
+    await beat(stage.sql, alive)
+    await stage.passTime(3)
+    expect(await claim(other)).toBeUndefined()
+    await stage.passTime(2)
+    expect(await claim(alive, [id])).toBeUndefined()
+    expect(await claim(other)).toMatchObject({ attempts: 2, doubts: 1 })
+  })
+
+  test('that its sender claimed and does not hold is claimed by it again, in doubt', async () => {
+    const { id } = await inFlight()
+    expect(await claim(alive, [id])).toBeUndefined()
+    expect(await claim(alive)).toMatchObject({ attempts: 2, doubts: 1 })
+  })
+
+  test('is settled by the holder of its claim and nobody else', async () => {
+    const page = await inFlight()
+    for (const delayMs of [null, 0])
+      await failAttempt(stage.sql, page, other, { delayMs, error: 'not mine', inDoubt: true })
+    expect(await cancelPages(stage.sql, [page.id])).toEqual(new Set())
+    expect(await acceptPage(stage.sql, page, other, accepted)).toHaveLength(0)
+    expect(await stage.monitor.pages()).toMatchObject([{ state: 'sending', claimed_by: alive, doubts: 0 }])
+    expect(await acceptPage(stage.sql, page, alive, accepted)).toHaveLength(1)
+    expect(await acceptPage(stage.sql, page, alive, accepted)).toHaveLength(0)
+    expect(await stage.monitor.pages()).toMatchObject([
+      { state: 'accepted', gateway: 'first', text: '(repeat) DOWN', claimed_by: null },
+    ])
+  })
+
+  test('that is postponed comes again, and keeps its doubt', async () => {
+    let page = await inFlight()
+    for (const inDoubt of [true, false]) {
+      await failAttempt(stage.sql, page, alive, { delayMs: 15_000, error: 'busy', inDoubt })
+      expect(await stage.monitor.pages()).toMatchObject([{ state: 'pending', last_error: 'busy', doubts: 1 }])
+      expect(await claim()).toBeUndefined()
+      await stage.passTime(15)
+      page = await claimed()
+    }
+    expect(page).toMatchObject({ attempts: 3, doubts: 1 })
+  })
+
+  test('that a gateway has queued is in doubt, and whoever claims it next knows which one', async () => {
+    const page = await inFlight()
+    expect(page.queued_by).toEqual([])
+    await noteQueued(stage.sql, page, other, 'not mine')
+    for (const gateway of ['first', 'second']) await noteQueued(stage.sql, page, alive, gateway)
+    expect(await stage.monitor.pages()).toMatchObject([{ state: 'sending', claimed_by: alive }])
+    await failAttempt(stage.sql, page, alive, { delayMs: 0, error: 'queued', inDoubt: false })
+    expect(await claim()).toMatchObject({ queued_by: ['first', 'second'], doubts: 2 })
+  })
+
+  test('waits for the alert about the same incident to its destination, whichever was written first', async () => {
+    const id = await open()
+    await addPage(id, { kind: 'resolved' })
+    await addPage(id)
+    const alert = await claimed()
+    expect([alert.kind, await claim(alive, [alert.id])]).toEqual(['down', undefined])
+    await acceptPage(stage.sql, alert, alive, accepted)
+    expect(await claim()).toMatchObject({ kind: 'resolved' })
+  })
+})
 
 test('a claim takes no more pages than it was asked for, however the planner runs it', async () => {
-  const monitor = await WatchedMonitor.create(own, { steps: [{ after_s: 0 }] })
-  const incidentId = await monitor.goDown()
-  await own.admin`
-    insert into pages (customer_id, id, incident_id, kind, step, round, recipient, address, text, due_at)
-    select ${monitor.customerId}, gen_random_uuid(), ${incidentId}, 'down', n, 0, n::text,
-      '+6140000' || n, 'x', now()
-    from generate_series(1000, 1009) as n`
-  const claimed = await own.database.system.begin(async (sql) => {
+  const id = await open()
+  for (let step = 0; step < 10; step++) await addPage(id, { step, address: `+6140000100${step}` })
+  const page = await stage.sql.begin(async (sql) => {
     // Without these, only a join remains that runs its inner side once per row.
     for (const way of ['hashjoin', 'mergejoin', 'hashagg', 'sort', 'material'])
       await sql.unsafe(`set local enable_${way} = off`)
-    return await claimDuePages(sql, newId(), 1, 60_000, [])
+    return await claimDuePage(sql, claimOf(alive))
   })
-  const [{ sending } = { sending: -1 }] = await own.admin<{ sending: number }[]>`
-    select count(*)::int as sending from pages where state = 'sending'`
-  expect(claimed).toHaveLength(1)
-  expect(sending).toBe(1)
+  expect(await stage.sql`select id from pages where state = 'sending'`).toEqual([{ id: page?.id }])
 })
 
-test('a page is written once, however often its step is taken', async () => {
-  const monitor = await WatchedMonitor.create(own, { steps: [{ after_s: 600 }] })
-  const page = {
-    customer_id: monitor.customerId,
-    incident_id: await monitor.goDown(),
-    kind: 'down' as const,
-    step: 0,
-    round: 0,
-    recipient: monitor.methodId,
-    contact_method_id: monitor.methodId,
-    address: '+61400000001',
-    text: 'DOWN',
-    finding_id: null,
-    channel: 'sms' as const,
-    facts: null,
-    due_at: Date.now(),
+describe('links', () => {
+  const linkTo = async (changes: Parameters<typeof addPage>[1]) => {
+    const incident_id = await open()
+    const [token_hash, page_id] = [newId(), newId()]
+    await addPage(incident_id, { id: page_id, ...changes })
+    await insertPhoneLink(stage.sql, { token_hash, customer_id: customerId(), page_id })
+    return { incident_id, page_id, found: await findPhoneLink(stage.sql, token_hash) }
   }
-  const write = (changes: { round?: number } = {}) =>
-    insertPage(monitor.sql, { ...page, id: newId(), ...changes })
-  expect([await write(), await write(), await write({ round: 1 })]).toEqual([true, false, true])
+
+  test('a link is known by its hash, with the page, the incident and the contact', async () => {
+    const { incident_id, page_id, found } = await linkTo({})
+    const { customer_id, monitor_id } = stage.key
+    expect(found).toEqual({
+      ...{ customer_id, monitor_id, incident_id, page_id, kind: 'down', address: '+61400000001' },
+      ...{ channel: 'sms', who: 'Alice', is_operator: false, is_team: false },
+    })
+    expect(await findPhoneLink(stage.sql, 'another')).toBeNull()
+  })
+
+  test('a link to the operator is his, and one to a phone that the contact has no more is nobody’s', async () => {
+    const operator = {
+      kind: 'unconfirmed',
+      recipient: 'operator',
+      contact_method_id: null,
+      address: '+61400000000',
+    } as const
+    expect((await linkTo(operator)).found).toMatchObject({ who: 'operator', is_operator: true })
+    for (const { id } of await stage.monitor.incidents()) await close(String(id))
+    expect((await linkTo({ address: '+61400000009' })).found).toBeNull()
+  })
 })

@@ -1,7 +1,8 @@
 /** The operator's team beside the customers, its rota, and one cause for many incidents. */
+
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { teamId } from '../../../coordinator/core/team.ts'
-import { releaseRecoveries } from '../../../coordinator/store/alerts/summaries.ts'
+import { passAlertTime } from '../../support/alert-time.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
 import { withQuota } from '../../support/findings.ts'
 import { alicesPhone, linkIn, sendDue } from '../../support/phone-links.ts'
@@ -133,14 +134,14 @@ test('one server: the first alert at once, one summary, one acknowledgement, one
   expect(lines(sent)).toEqual([
     expect.stringMatching(/^\+61491570156 DOWN b since/),
     expect.stringMatching(
-      /^\+61491570156 DOWN 5 more monitors at 192\.0\.2\.25: c, d, e, f, g\. Code \w+ https:/,
+      /^\+61491570156 DOWN 5 more monitors at mx\.host\.example: c, d, e, f, g; b still down\. Code \w+ https:/,
     ),
   ])
   expect(await api.admin`select from pages where channel = 'webhook' and due_at <= now()`).toHaveLength(6)
   expect(await api.admin`select from pages where kind = 'fleet'`).toHaveLength(0)
 
   const page = await openLink(linkIn(sent[0]))
-  expect(page).toContain('6 monitors at 192.0.2.25')
+  expect(page).toContain('6 monitors at mx.host.example')
   const lateId = await fail(late)
   expect(await team.sentAfter(1)).toEqual([])
   await openLink(
@@ -149,7 +150,9 @@ test('one server: the first alert at once, one summary, one acknowledgement, one
   )
   const open = (await team.must('GET', 'incidents?acknowledged=false&server=192.0.2.25')).data
   expect(open.map(({ id }: Json) => id)).toEqual([lateId])
-  expect(lines(await team.sentAfter(300))).toEqual([expect.stringMatching(/^\+61491570156 DOWN a since/)])
+  expect(lines(await team.sentAfter(300))).toEqual([
+    expect.stringMatching(/^\+61491570156 DOWN 1 more monitor at mx\.host\.example: a; b, /),
+  ])
   await team.must('POST', 'incidents/acknowledge', { ids: [lateId] })
   expect(await team.sentAfter(900)).toEqual([])
 
@@ -159,24 +162,21 @@ test('one server: the first alert at once, one summary, one acknowledgement, one
     recoveries.push(...(await team.sentAfter(1)))
   }
   expect(lines([...recoveries, ...(await team.sentAfter(900))])).toEqual([
-    '+61491570156 UP 7 monitors at 192.0.2.25: a, b, c, d, e, f, g',
+    '+61491570156 UP 7 monitors at mx.host.example: a, b, c, d, e, f, g',
   ])
 })
 
-test('recoveries that have waited for each other are released', async () => {
+test('a partial recovery waits 5 minutes and reads STILL DOWN, and the last one comes at once', async () => {
   const [a, b] = [await team.watch('a'), await team.watch('b')]
   for (const monitor of [a, b]) await fail(monitor)
-  await team.sentAfter(0)
-  await team.sentAfter(120)
+  expect([...(await team.sentAfter(0)), ...(await team.sentAfter(120))]).toHaveLength(2)
   await a.recover()
-  expect(await team.sentAfter(0)).toEqual([])
-  await releaseRecoveries(api.database.system)
-  expect(await team.sentAfter(0)).toEqual([])
-  // As if the other had ended in a transaction that the first could not see.
-  await api.admin`update incidents set resolved_at = now(), team_due_at = null where resolved_at is null`
-  expect(await team.sentAfter(0)).toEqual([])
-  await releaseRecoveries(api.database.system)
-  expect(lines(await team.sentAfter(0))).toEqual([expect.stringContaining('UP a')])
+  expect(await team.sentAfter(280)).toEqual([])
+  expect(lines(await team.sentAfter(20))).toEqual([
+    expect.stringContaining('STILL DOWN 1 monitor at mx.host.example'),
+  ])
+  await b.recover()
+  expect(lines(await team.sentAfter(0))).toEqual([expect.stringContaining('UP b')])
 })
 
 test("a customer's own summary has only its own monitors, and survives a failed attempt", async () => {
@@ -191,10 +191,10 @@ test("a customer's own summary has only its own monitors, and survives a failed 
   const [first] = await team.sentAfter(0)
   for (const monitor of [...more, stranger]) await fail(monitor)
   expect(lines(await team.sentAfter(0))).toEqual([expect.stringContaining('DOWN stranger since')])
-  await api.admin`update pages set due_at = now() where state = 'pending'`
+  await passAlertTime(api.admin, 120)
   expect(await sendDue(a, () => Promise.reject(new Error('the gateway is down')))).not.toEqual([])
   expect(lines(await team.sentAfter(60))).toEqual([
-    expect.stringContaining('DOWN 2 more monitors at 192.0.2.25: b, c.'),
+    expect.stringContaining('DOWN 2 more monitors at mx.host.example: b, c; a still down.'),
   ])
   expect(await team.sentAfter(900)).toEqual([])
   expect(await openLink(linkIn(first))).not.toContain('stranger')

@@ -64,6 +64,27 @@ test("the operator sees the gateway's own words, and says whether it has arrived
   expect(answered.body).toMatchObject({ arrived: true, answered_at: expect.any(String) })
 })
 
+test('the route for all channels sends one too, and both count towards one limit', async () => {
+  const toMethod = () =>
+    acme.ask('POST', '/v1/test-messages', { contact_id: contact.id, method_id: contact.methods[0].id })
+  expect(await toMethod()).toMatchObject({
+    status: 201,
+    body: { channel: 'sms', address: phoneOf(contact), outcome: 'accepted' },
+  })
+  expect(sent).toEqual([`kannel ${phoneOf(contact)} ${testSmsText}`])
+  const statuses = [await toContact(), await toMethod(), await toMethod()].map(({ status }) => status)
+  expect(statuses).toEqual([201, 201, 429])
+})
+
+test("the route for all channels shows the gateways' responses only to the operator", async () => {
+  refusal = new MailscoutError('GATEWAY_REFUSED', 'kannel answered 403: no credit on account 4711')
+  const asked = { contact_id: contact.id, method_id: contact.methods[0].id }
+  const { body } = await acme.ask('POST', '/v1/test-messages', asked)
+  expect(body.outcome).toBe('unavailable')
+  expect(JSON.stringify(body)).not.toMatch(/kannel|4711/)
+  expect((await api.operator('POST', '/v1/test-messages', asked)).body.response).toContain('4711')
+})
+
 test('a customer sees whether it was accepted, and nothing of the gateways', async () => {
   expect((await toContact(acme.ask)).body).toMatchObject({ state: 'accepted', attempts: [] })
   refusal = new MailscoutError('GATEWAY_REFUSED', 'kannel answered 403: no credit on account 4711')
@@ -100,7 +121,7 @@ test('a phone gets three in 24 hours, whoever asks; what no gateway took is not 
   expect(racing.map(({ status }) => status).sort()).toEqual([201, 429])
   const refused = racing.find(({ status }) => status === 429)
   expect(refused?.body.detail).toContain(
-    `${phoneOf(contact)} was sent 3 test SMS within 24 hours: try again at `,
+    'There were 3 test SMS to this address within 24 hours: try again at ',
   )
   expect(sent).toHaveLength(3)
   await api.admin`update sms_tests set created_at = created_at - interval '25 hours'

@@ -1,28 +1,90 @@
-/** Notifications that version 0.2 left in the outbox: they have a text and no facts. */
-import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
+/** Incidents and notifications that released versions left under way. */
+
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { silentLogger as logger } from '../../../common/log.ts'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
-import { sendNextPage } from '../../../coordinator/flow/alerts/send-sms.ts'
 import { openDatabase } from '../../../coordinator/store/db/database.ts'
 import { migrationsFolder } from '../../../coordinator/store/db/migrate.ts'
-import { flowStore } from '../../../coordinator/store/flow-store.ts'
+import { findIncidents } from '../../../coordinator/store/incidents/incidents.ts'
 import { emptyDatabase } from '../../support/database.ts'
+import { clockedDatabase } from '../../support/database-clock.ts'
+import { sendNextPage } from '../../support/sending.ts'
 import { sendingThrough, testSettings } from '../../support/settings.ts'
 import { newId } from '../../support/watched-monitor.ts'
 
-const migrationsOfRelease = 35
-
-test('an SMS that was queued or being sent before the upgrade goes out after it, with its link', async () => {
+async function databaseOfRelease(lastMigration: number) {
   const migrations = mkdtempSync(join(tmpdir(), 'mailscout-released-'))
   onTestFinished(() => rmSync(migrations, { recursive: true }))
-  for (const name of readdirSync(migrationsFolder).sort().slice(0, migrationsOfRelease))
+  for (const name of readdirSync(migrationsFolder).sort().slice(0, lastMigration))
     cpSync(join(migrationsFolder, name), join(migrations, name))
-  const { address, admin, drop } = await emptyDatabase()
+  const empty = await emptyDatabase()
+  await (await openDatabase({ address: empty.address, logger, runtime, migrations })).close()
+  return empty
+}
+
+test('incidents that were open in 0.3 go on from their steps, with nothing repeated or lost', async () => {
+  const rows = readFileSync(join(import.meta.dirname, 'released-0.3.sql'), 'utf8')
+  const [storedAt = ''] = /[\d-]+T[\d:.]+Z/.exec(rows) ?? []
+  const own = await clockedDatabase(await databaseOfRelease(59), (admin) =>
+    admin.unsafe(`update clock.time set at = '${storedAt}'; ${rows}`),
+  )
+  onTestFinished(own.drop)
+  const sent: string[] = []
+  let minute = 0
+  const send = async ({ to, text }: { to: string; text: string }) => {
+    sent.push(
+      `${minute} ${to.slice(-3)} ${text.replace(/ since .*?(: silent|$).*|: The dane.*|\. Cause.*/, '$1')}`,
+    )
+    return {}
+  }
+  const context = sendingThrough(
+    {
+      ...{ database: own.database, runtime, logger, coordinatorId: newId(), operatorWaitMs: 600_000 },
+      ...{ settings: testSettings({ operatorPhone: '+61400000000' }), publicUrl: null },
+    },
+    [{ name: 'kannel', kind: 'played', send }],
+  )
+  for (; minute <= 30; minute++) {
+    await own.setClock(Date.parse(storedAt) + minute * 60_000)
+    while (await sendNextPage(context));
+  }
+  expect(sent).toEqual([
+    // These two were queued.
+    '0 001 UP back',
+    '0 001 DOWN queued',
+    // These were waiting for a summary, and the team had been alerted to the first.
+    '2 156 DOWN 2 more monitors at 192.0.2.25: hostb, hostc; hosta still down',
+    // Both had joined, but only `named` was in an alert.
+    '2 001 DOWN System: silent',
+    '10 001 DOWN step',
+    '10 001 WARNING warned',
+    '15 157 DOWN 3 monitors at 192.0.2.25: hosta, hostb, hostc',
+    '15 001 STILL DOWN reminded',
+    // After 20 minutes of maintenance and the grace period.
+    '27 001 DOWN held',
+  ])
+  const ids = await own.admin<{ id: string }[]>`select id from incidents`
+  const incidents = await findIncidents(
+    own.admin,
+    null,
+    ids.map(({ id }) => id),
+  )
+  const of = (name: string) => incidents.find(({ monitor_name }) => monitor_name === name)
+  expect(of('silent')?.joined_incident_id).toBe(of('imap')?.id)
+  expect(of('teamacked')).toMatchObject({
+    has_team: true,
+    team_alerted_at: expect.any(Number),
+    team_acknowledged_at: expect.any(Number),
+  })
+  expect(of('reminded')?.acknowledged_at).toEqual(expect.any(Number))
+})
+
+test('an SMS that 0.2 had queued or was sending, as a bare text, goes out with its link', async () => {
+  const { address, admin, drop } = await databaseOfRelease(35)
   onTestFinished(drop)
-  await (await openDatabase({ address, logger, runtime, migrations })).close()
   const [id, claimed] = [newId(), newId()]
   await admin.unsafe(`
     insert into service_levels (id, name, vantages, quorum, period_min_s, mode, channels, sms_per_day)
@@ -50,7 +112,7 @@ test('an SMS that was queued or being sent before the upgrade goes out after it,
   })
   const context = sendingThrough(
     {
-      ...{ store: flowStore(database.system), runtime, logger, coordinatorId: newId() },
+      ...{ database, runtime, logger, coordinatorId: newId() },
       ...{ settings: testSettings(), operatorWaitMs: 0, publicUrl: 'https://scout.example' },
     },
     [{ name: 'kannel', kind: 'played', send }],

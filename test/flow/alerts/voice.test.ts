@@ -1,13 +1,13 @@
 /** Calls, with a stand-in for Twilio that follows its documentation. */
+
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { twimlOf } from '../../../coordinator/channels/voice/render.ts'
-import { saturatedBy } from '../../../coordinator/core/alerts/capacity.ts'
-import { Outgoing } from '../../../coordinator/flow/alerts/outgoing.ts'
-import { sendToChannel } from '../../../coordinator/flow/alerts/send-to-channel.ts'
+import type { ClaimedPage } from '../../../coordinator/store/alerts/outbox.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import { callBack, callbackUrls, openIncident } from '../../support/calling-back.ts'
 import { publicUrl } from '../../support/phone-links.ts'
 import { fromTwilio } from '../../support/provider-callbacks.ts'
+import { sendNextPage } from '../../support/sending.ts'
 import { testKeys, testSettings } from '../../support/settings.ts'
 import { type ProviderServer, serveProvider } from '../../support/sms-providers.ts'
 
@@ -50,13 +50,13 @@ async function outage(number = '+61412345678') {
   const opened = await openIncident(api, async ({ customerId }) => {
     await api.admin`update service_levels set channels = '{sms,voice}'`
     await api.admin`
-      update contact_methods set kind = 'voice', address = ${`tel:${number}`} where customer_id = ${customerId}`
+      update contact_methods set kind = 'voice', address = ${`tel:${number}`}
+      where customer_id = ${customerId}`
   })
   const context = { ...opened.monitor.context, settings, publicUrl, callbackUrls, secretKeys: testKeys }
   const send = async () => {
     await opened.monitor.passTime(60)
-    const page = await new Outgoing().take(context, saturatedBy([]))
-    if (page !== undefined) await sendToChannel(context, page)
+    await sendNextPage({ ...context, inHand: new Set<ClaimedPage>() }, ['voice'])
     return await opened.page()
   }
   return { ...opened, send }
@@ -95,16 +95,18 @@ test('a call names customer, cause, locations and code, and only a signed 1 ackn
 })
 
 test.for([
-  ['no-answer', 'unanswered', 'page_unanswered'],
-  ['failed', 'failed', 'page_undelivered'],
+  ['no-answer', 'unanswered', 'page_unanswered', 1],
+  ['failed', 'failed', 'page_undelivered', 2],
 ] as const)(
-  'a call that ends with %s is shown as %s, and not repeated',
-  async ([status, delivery, event]) => {
-    const { send, pageEvents } = await outage()
+  'a call that ends with %s is shown as %s, and repeated only if it has failed',
+  async ([status, delivery, event, count]) => {
+    const { send, page, pageEvents } = await outage()
     await send()
     for (const said of ['ringing', status]) await end(said)
-    expect(await send()).toMatchObject({ state: 'accepted', delivery })
-    expect([await pageEvents(), calls.length]).toEqual([['page_accepted', event], 1])
+    expect(await page()).toMatchObject({ state: 'accepted', delivery })
+    expect(await pageEvents()).toEqual(['page_accepted', event])
+    await send()
+    expect(calls).toHaveLength(count)
   },
 )
 
@@ -138,9 +140,11 @@ test('no call goes to another country, or beyond 100 a day for a customer', asyn
   expect((await (await outage('+4915112345678')).send()).last_error).toContain('allowed: AU')
   const { id, send } = await outage()
   await api.admin`
-    insert into pages (customer_id, id, kind, step, round, recipient, channel, address, text, due_at, state,
+    insert into pages (customer_id, about_id, id, kind, step, round, recipient, channel, address, text,
+      due_at, state,
       accepted_at)
-    select customer_id, gen_random_uuid(), 'warning', 0, 0, recipient, channel, address, '', now(), 'accepted',
+    select customer_id, about_id, gen_random_uuid(), 'warning', 0, 0, recipient, channel, address, '', now(),
+      'accepted',
       now()
     from pages, generate_series(1, 100) where incident_id = ${id}`
   expect(await send()).toMatchObject({ state: 'failed', last_error: expect.stringContaining('100') })

@@ -125,6 +125,21 @@ test('an export holds no secret, and applying it changes nothing and needs no va
   expect(await apply(file.slice(file.indexOf('team:')), ['--prune'])).toContain('- contact "twin" of Acme')
 })
 
+test('repeat_until_acknowledged is off unless the file says so, and is exported', async () => {
+  const repeats = async () =>
+    (await list('escalation-policies')).find(({ name }) => name === 'Mail').repeat_until_acknowledged
+  const saying = (value: boolean) =>
+    file.replace('      - name: Mail\n', `$&        repeat_until_acknowledged: ${value}\n`)
+  expect(await repeats()).toBe(false)
+  expect(await apply(saying(true))).toContain('repeat_until_acknowledged: false -> true')
+  expect(await repeats()).toBe(true)
+  const exported = await run(['export'])
+  expect(exported.match(/repeat_until_acknowledged: true/g)).toHaveLength(1)
+  expect(await apply(exported, [], {})).toMatch(/^No changes/)
+  await apply(saying(false))
+  expect(await repeats()).toBe(false)
+})
+
 test('a changed secret is a change, and is shown nowhere', async () => {
   const changed = { ...secrets, PASSWORD: 'another horse', SIGNING: secrets.SIGNING.replace('c2', 'd2') }
   const output = await apply(file, [], changed)

@@ -5,7 +5,6 @@ import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
 import type { DiscoveredService } from '../../../common/wire/discovery.ts'
 import { importDiscoveriesPerProbe } from '../../../coordinator/core/imports/discovered.ts'
 import { advanceImports } from '../../../coordinator/manage/imports/worker.ts'
-import { flowStore } from '../../../coordinator/store/flow-store.ts'
 import {
   readDiscoveriesToSend,
   saveDiscoveryReport,
@@ -27,7 +26,7 @@ afterAll(() => api.stop())
 /** Each step has a new context, as after a restart. */
 const step = () =>
   advanceImports({
-    ...{ database: api.database, store: flowStore(api.database.system), runtime: systemRuntime },
+    ...{ database: api.database, runtime: systemRuntime },
     ...{ logger: silentLogger, coordinatorId: uuidv7(systemRuntime), settings: testSettings() },
     ...{ operatorWaitMs: 0, publicUrl: null, keys: { rootX: '', rootKid: '' }, secretKeys: testKeys },
   })

@@ -1,8 +1,11 @@
 /** Severe warnings that run through the steps of a policy. */
+
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { describeAlert } from '../../../coordinator/core/alerts/message.ts'
+import { dropEarlierAlerts } from '../../support/alert-time.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import { checkedDomain, result } from '../../support/checked-domain.ts'
+import { sendDue } from '../../support/phone-links.ts'
 
 let api: TestApi
 beforeAll(async () => {
@@ -24,10 +27,7 @@ async function escalating() {
     pages,
     /** Lets that time pass, and returns all that was sent. */
     async sentAfter(seconds: number) {
-      await api.admin`
-        update findings set escalation = jsonb_set(escalation, '{next,due_ms}',
-          to_jsonb((escalation#>>'{next,due_ms}')::float8 - ${seconds * 1000}))
-        where customer_id = ${customerId} and escalation#>>'{next,due_ms}' is not null`
+      await domain.monitor.passTime(seconds)
       await api.admin`
         update finding_reviews set due_at = due_at - ${seconds} * interval '1 s' where customer_id = ${customerId}`
       await domain.monitor.reviewFindings()
@@ -49,8 +49,10 @@ test('a severe warning takes every step and round in its time, and opens no inci
 
 test('acknowledging it on any monitor of the domain stops the steps, but not the clearing', async () => {
   const { monitor, report, sentAfter } = await escalating()
+  await dropEarlierAlerts(api.admin)
   const second = await checkedDomain(api, { beside: monitor })
   await report(both, severe)
+  expect(await sendDue(monitor)).toHaveLength(1)
   const [twin] = await second.findings()
   expect(twin.escalating).toBe(true)
   const { body } = await api.operator('POST', `/v1/findings/${twin.id}/acknowledge`, {})

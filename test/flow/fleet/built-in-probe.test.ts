@@ -6,7 +6,6 @@ import type { ProbeHost } from '../../../coordinator/built-in/host.ts'
 import { BuiltInProbe } from '../../../coordinator/built-in/supervisor.ts'
 import { builtInProbeId, ownCustomerId as customer_id } from '../../../coordinator/core/built-in.ts'
 import { setUpFirstStart } from '../../../coordinator/manage/first-start.ts'
-import { flowStore } from '../../../coordinator/store/flow-store.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
 import { testKeys, testSettings } from '../../support/settings.ts'
 
@@ -32,7 +31,7 @@ beforeEach(async () => {
   }
   const { database, installation } = api
   const context = {
-    ...{ database, store: flowStore(database.system), settings, secretKeys: testKeys, logger: silentLogger },
+    ...{ database, settings, secretKeys: testKeys, logger: silentLogger },
     ...{ coordinatorId: uuidv7(systemRuntime), operatorWaitMs: 0, publicUrl: null },
     runtime: { ...systemRuntime, monotonicMs: () => systemRuntime.monotonicMs() + aheadMs },
     keys: { rootX: installation.root.x, rootKid: installation.root.kid },

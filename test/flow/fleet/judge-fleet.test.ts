@@ -2,15 +2,16 @@
  * The fleet as a whole, on a real database: a mass failure holds pages, a probe that fails widely has no
  * vote, and past outages get one notice.
  */
+
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { hourMs } from '../../../common/durations.ts'
 import { showProbe } from '../../../coordinator/api/views.ts'
-import { escalateNext } from '../../../coordinator/flow/alerts/escalate.ts'
-import { sendNextPage } from '../../../coordinator/flow/alerts/send-sms.ts'
 import { reviewFleet } from '../../../coordinator/flow/fleet/fleet.ts'
 import { findProbe } from '../../../coordinator/store/fleet/probes.ts'
 import { insertMaintenanceWindow } from '../../../coordinator/store/monitors/maintenance.ts'
+import { passAlertTime } from '../../support/alert-time.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { reviewAlerts, sendNextPage } from '../../support/sending.ts'
 import { sendingThrough } from '../../support/settings.ts'
 import { type KnownProbe, newId, WatchedMonitor } from '../../support/watched-monitor.ts'
 
@@ -59,7 +60,7 @@ describe('a mass failure', () => {
     await fifth?.passTime(180)
     await sixth?.passTime(180)
     const context = { ...(fifth as WatchedMonitor).context, gateways: [] }
-    while (await escalateNext(context)) {}
+    await reviewAlerts(context)
     expect((await fifth?.pages())?.map(({ kind }) => kind)).toEqual(['fleet', 'down'])
     expect((await sixth?.pages())?.map(({ kind }) => kind)).toEqual(['down'])
   })
@@ -292,21 +293,9 @@ describe('an outage that was over before we heard of it', () => {
     const kinds = await Promise.all(
       monitors.map(async (monitor) => (await monitor.pages()).map(({ kind }) => kind)),
     )
-    expect(kinds).toEqual([['past'], ['past'], ['past'], ['past'], ['fleet', 'past'], ['past']])
+    expect(kinds).toEqual([['past'], ['past'], ['past'], ['past'], ['fleet'], []])
     const last = monitors.at(-1) as WatchedMonitor
-    expect(await last.events()).toEqual(['opened', 'resolved', 'page_held_by_fleet_guard', 'paged'])
-    const waits = async () =>
-      await own.admin<{ kind: string; wait_s: number }[]>`
-        select kind, round(extract(epoch from due_at - created_at))::int as wait_s from pages
-        where kind <> 'fleet' order by created_at, id`
-    expect((await waits()).map(({ wait_s }) => wait_s > 170)).toEqual([
-      false,
-      false,
-      false,
-      false,
-      true,
-      true,
-    ])
+    expect(await last.events()).toEqual(['opened', 'resolved', 'page_held_by_fleet_guard'])
 
     const sent: string[] = []
     const gateway = {
@@ -328,7 +317,14 @@ describe('an outage that was over before we heard of it', () => {
       'FLEET',
       ...['a', 'b', 'c', 'd'].map((name) => `WAS DOWN ${name}`),
     ])
-    await last.passTime(180)
+    const pass = async (seconds: number) => {
+      await passAlertTime(own.admin, seconds)
+      const time = own.admin`${seconds} * interval '1 s'`
+      await own.admin`update fleet set since_at = since_at - ${time}, seen_at = seen_at - ${time}`
+    }
+    await pass(160)
+    expect(await sendAll()).toEqual([])
+    await pass(20)
     expect((await sendAll()).toSorted()).toEqual(['WAS DOWN e', 'WAS DOWN f'])
   })
 
@@ -337,7 +333,7 @@ describe('an outage that was over before we heard of it', () => {
     await tellOfThePast(monitor)
     const [incident, ...more] = await monitor.incidents()
     expect(more).toEqual([])
-    expect(incident).toMatchObject({ kind: 'down', next_step_at: null })
+    expect(incident).toMatchObject({ kind: 'down' })
     expect(incident?.resolved_at).toBe(incident?.opened_at)
     expect(Number(incident?.since_at)).toBe(monitor.startMs - 7_000_000)
     expect(await monitor.events()).toEqual(['opened', 'resolved', 'paged'])

@@ -1,4 +1,5 @@
 /** What an operator reads and sets: metrics, the log of an outage of the database, the retention. */
+
 import { pino } from 'pino'
 import { expect, onTestFinished, test } from 'vitest'
 import { readCoordinatorConfig } from '../../../coordinator/config.ts'
@@ -10,6 +11,7 @@ import { deleteMonitor } from '../../../coordinator/store/monitors/monitors.ts'
 import { freshDatabase } from '../../support/database.ts'
 import { adminSession } from '../../support/database-address.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
+import { sendDue } from '../../support/phone-links.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
 
 test('each scrape counts the monitors of its own moment', async () => {
@@ -21,6 +23,23 @@ test('each scrape counts the monitors of its own moment', async () => {
   expect(await registry.metrics()).toContain('mailscout_monitors{decision="up"} 2')
   await deleteMonitor(first.sql, first.customerId, first.id)
   expect(await registry.metrics()).toContain('mailscout_monitors{decision="up"} 1')
+})
+
+test('notifications are counted by channel and state, and the older metric counts only SMS', async () => {
+  const own = await freshDatabase()
+  onTestFinished(() => own.drop())
+  const { registry } = createMetrics(own.database, async () => ({ items: [] }) as unknown as Readiness)
+  const monitor = await WatchedMonitor.create(own)
+  await own.admin`
+    insert into contact_methods (customer_id, id, contact_id, kind, address)
+    values (${monitor.customerId}, gen_random_uuid(), ${monitor.contactId}, 'email', 'alice@example.org')`
+  await monitor.goDown()
+  await sendDue(monitor)
+  expect((await registry.metrics()).match(/^mailscout_(notifications|pages)\{.*/gm)?.toSorted()).toEqual([
+    'mailscout_notifications{channel="email",state="pending"} 1',
+    'mailscout_notifications{channel="sms",state="accepted"} 1',
+    'mailscout_pages{state="accepted"} 1',
+  ])
 })
 
 test('a database that is away is one line a minute, and hides no other fault', async () => {

@@ -1,4 +1,5 @@
 /** What people see of a monitor and do about an incident. */
+
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { hourMs, isoTime } from '../../../common/durations.ts'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
@@ -13,6 +14,7 @@ import {
   type RecordedMonitor,
   unpackResults,
 } from '../../support/records.ts'
+import { reviewAlerts } from '../../support/sending.ts'
 import { startUptimeOf } from '../../support/uptime.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
 
@@ -27,6 +29,8 @@ beforeAll(async () => {
   probes = [await addProbe(api.admin, 'ap'), await addProbe(api.admin, 'eu'), await addProbe(api.admin, 'us')]
 })
 afterAll(() => api.stop())
+
+const runEngine = () => reviewAlerts(new WatchedMonitor(api).context)
 
 async function newMonitor(assigned: { id: string }[] = probes): Promise<RecordedMonitor> {
   const { body } = await ask('POST', '/v1/monitors', {
@@ -286,11 +290,12 @@ test('an acknowledgement stops the escalation, once', async () => {
   })
   const again = await api.operator('POST', `/v1/incidents/${incident.id}/acknowledge`)
   expect(again.body).toEqual(first.body)
-  const [row] =
-    await api.admin`select next_step, next_round, next_step_at from incidents where id = ${incident.id}`
-  expect(row).toEqual({ next_step: null, next_round: null, next_step_at: null })
   const { data } = (await ask('GET', `/v1/incidents/${incident.id}/events`)).body
   expect(data.map((event: { type: string }) => event.type)).toEqual(['opened', 'acknowledged'])
+  await runEngine()
+  const [row] =
+    await api.admin`select acknowledged_by, progress from escalations where subject_id = ${incident.id}`
+  expect([row?.acknowledged_by, row?.progress.next]).toEqual([first.body.acknowledged_by, undefined])
 })
 
 test('an incident is resolved by hand, once, and its waiting pages are dropped', async () => {
@@ -301,6 +306,7 @@ test('an incident is resolved by hand, once, and its waiting pages are dropped',
   expect((await ask('POST', `/v1/incidents/${incident.id}/resolve`, {})).body).toEqual(first.body)
   const { data } = (await ask('GET', `/v1/incidents/${incident.id}/events`)).body
   expect(data.filter((event: { type: string }) => event.type === 'resolved_by_hand')).toHaveLength(1)
+  await runEngine()
   expect((await ask('GET', `/v1/pages/${incident.pageId}`)).body.state).toBe('cancelled')
   expect((await ask('GET', `/v1/monitors/${monitor.id}`)).body).toMatchObject({
     incident_id: null,
@@ -323,9 +329,8 @@ test('deleting a monitor ends also the incident that opens at the very moment', 
   })
   expect((await deletion.promise).status).toBe(204)
   expect((await ask('GET', `/v1/incidents/${incident.id}`)).body.resolved_at).not.toBeNull()
-  expect(
-    await api.admin`select from pages where incident_id = ${incident.id} and state = 'pending'`,
-  ).toHaveLength(0)
+  await runEngine()
+  expect((await ask('GET', `/v1/pages/${incident.pageId}`)).body.state).toBe('cancelled')
 })
 
 test('deleting a monitor ends its incident', async () => {
@@ -333,9 +338,10 @@ test('deleting a monitor ends its incident', async () => {
   const incident = await addIncident(api.admin, monitor, probes[1]?.id ?? '', 'DEL2')
   expect((await ask('DELETE', `/v1/monitors/${monitor.id}`)).status).toBe(204)
   expect((await ask('GET', `/v1/incidents/${incident.id}`)).body.resolved_at).not.toBeNull()
-  expect((await ask('GET', `/v1/pages/${incident.pageId}`)).body.state).toBe('cancelled')
   const { data } = (await ask('GET', `/v1/incidents/${incident.id}/events`)).body
   expect(data.at(-1).type).toBe('monitor_deleted')
+  await runEngine()
+  expect((await ask('GET', `/v1/pages/${incident.pageId}`)).body.state).toBe('cancelled')
 })
 
 test('a monitor says since when mail is back whose all-clear waits, and when the incident closes, as the SMS did', async () => {

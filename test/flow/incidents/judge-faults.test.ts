@@ -2,10 +2,11 @@
  * The database goes away in the middle of due work: the work stays due, and is done as soon as the database
  * is back.
  */
+
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { judgeNext } from '../../../coordinator/flow/incidents/judge.ts'
-import type { Operations, Store } from '../../../coordinator/store/flow-store.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { sessionsWaitingForLocks } from '../../support/locks.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let own: TestDatabase
@@ -13,11 +14,6 @@ beforeAll(async () => {
   own = await freshDatabase()
 })
 afterAll(() => own?.drop())
-
-/** A store with some operations replaced by the test. */
-const playing = (store: Store, played: Partial<Operations>): Store => ({
-  transaction: (work) => store.transaction((tx) => work({ ...tx, ...played })),
-})
 
 /** Like a crash of the server. */
 const cutConnections = () => own.admin`
@@ -34,19 +30,14 @@ const suspected = async () => {
 test('a judgement that the database interrupts is made again as soon as it is back', async () => {
   const monitor = await suspected()
   const { context } = monitor
-  const interrupted: Store = {
-    transaction: (work) =>
-      context.store.transaction((tx) =>
-        work({
-          ...tx,
-          async loadEvidence(claimed) {
-            await cutConnections()
-            return await tx.loadEvidence(claimed)
-          },
-        }),
-      ),
-  }
-  await expect(judgeNext({ ...context, store: interrupted })).rejects.toThrow()
+  // The lock stops the evaluation while it reads its evidence.
+  await own.admin.begin(async (sql) => {
+    await sql`lock table overdues`
+    const interrupted = expect(judgeNext(context)).rejects.toThrow()
+    await expect.poll(() => sessionsWaitingForLocks(own.admin)).toBeGreaterThan(0)
+    await cutConnections()
+    await interrupted
+  })
   expect(await judgeNext(context)).toBe(true)
   expect((await monitor.state()).decision).toBe('suspected')
 })
@@ -54,10 +45,9 @@ test('a judgement that the database interrupts is made again as soon as it is ba
 test('a judgement that fails by itself is left alone for a while, so that the others get their turn', async () => {
   const monitor = await suspected()
   const { context } = monitor
-  const failing = playing(context.store, {
-    loadEvidence: () => Promise.reject(new Error('no such evidence')),
-  })
-  await expect(judgeNext({ ...context, store: failing })).rejects.toThrow('no such evidence')
+  await own.admin`alter table overdues rename to missing`
+  await expect(judgeNext(context)).rejects.toThrow('overdues')
+  await own.admin`alter table missing rename to overdues`
   expect(await judgeNext(context)).toBe(false)
   await monitor.passTime(60)
   expect(await judgeNext(context)).toBe(true)

@@ -4,10 +4,11 @@ import { afterEach, beforeEach, expect, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { createGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
 import type { MonitorSettings } from '../../../coordinator/contract/monitor-settings.ts'
-import { sendNextPage } from '../../../coordinator/flow/alerts/send-sms.ts'
 import { reviewFleet } from '../../../coordinator/flow/fleet/fleet.ts'
 import { alertOfRejectedProbes } from '../../../coordinator/flow/fleet/rejected-probes.ts'
+import { dropEarlierAlerts } from '../../support/alert-time.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
+import { sendNextPage } from '../../support/sending.ts'
 import { sendingThrough } from '../../support/settings.ts'
 import { type Told, WatchedMonitor } from '../../support/watched-monitor.ts'
 
@@ -123,8 +124,9 @@ test('the operator is told of a probe that many systems reject, until they accep
     runtime: systemRuntime,
     write: (text) => sent.push(text),
   })
+  await dropEarlierAlerts(api.admin)
   for (const _ of ['first', 'again']) await alertOfRejectedProbes(monitor.context)
-  while (await sendNextPage(sendingThrough(monitor.context, gateways), 'operator'));
+  while (await sendNextPage(sendingThrough(monitor.context, gateways)));
   expect(sent).toEqual([expect.stringMatching(/PROBE REJECTED eu .*3 domains reject its mail/)])
   for (const other of rejecting) await tell(other, 'eu', { outcome: 'ok', agoS: 10 })
   await reviewFleet(monitor.context)

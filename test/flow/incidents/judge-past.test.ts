@@ -2,9 +2,11 @@
  * An outage that was over before we heard of it, reported in several batches. Each is ingested and judged
  * on a real database.
  */
+
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { TestResult } from '../../../common/wire/results.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { sendDue } from '../../support/phone-links.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let own: TestDatabase
@@ -134,6 +136,7 @@ describe('what was over before we heard of it, told a result at a time beside a 
     for (const result of spooled(monitor, 'x.x.x.x.x.x.x.x.x....', 0)) {
       await tellByTurns(monitor, ['eu', [result]])
       await waitForNoMore(monitor)
+      await sendDue(monitor)
     }
     expect(await kinds(monitor)).toEqual(['past', 'past'])
     const told = await count(monitor, 'opened')
@@ -173,9 +176,13 @@ describe('more than one outage in one absence', () => {
     }
     await tell('eu', 'xxx...........xxxxxxx', 0)
     await tell('us', 'xxx...xxx.....xxxxxxx', 6)
-    expect(await kinds(monitor)).toEqual(['past', 'down'])
+    // What is down now comes first, and the rest as an update.
+    await sendDue(monitor)
+    await monitor.passTime(120)
+    await sendDue(monitor)
+    expect(await kinds(monitor)).toEqual(['down', 'past'])
     await tell('ap', 'xxx...xxx.....xxxxxxx', 13)
-    expect(await kinds(monitor)).toEqual(['past', 'down'])
+    expect(await kinds(monitor)).toEqual(['down', 'past'])
     expect(await count(monitor, 'page_suppressed_by_flapping')).toBe(1)
     const since = (await monitor.incidents()).map(({ since_at, resolved_at }) => [
       Math.round(minuteOf(monitor, since_at)),

@@ -130,7 +130,8 @@ describe('from results to an incident', () => {
     const incidentId = await monitor.goDown()
     await own.admin`update pages set state = 'accepted' where incident_id = ${incidentId}`
     await monitor.recover()
-    expect(await monitor.incidents()).toMatchObject([{ resolved_at: expect.any(Number), next_step: null }])
+    expect(await monitor.incidents()).toMatchObject([{ resolved_at: expect.any(Number) }])
+    expect((await monitor.escalations()).map(({ progress }) => progress.next)).toEqual([undefined])
     expect(await monitor.pages()).toMatchObject([
       { kind: 'down' },
       { kind: 'resolved', text: expect.stringMatching(/^UP Mail of Example/) },

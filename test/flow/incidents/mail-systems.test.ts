@@ -1,15 +1,16 @@
-/** One outage of several monitors of a mail system makes one SMS, and nobody is left with a false all-clear. */
+/** An outage of several monitors of a mail system: one alert at once, then updates, and UP only when all are. */
+
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { hourMs } from '../../../common/durations.ts'
-import { escalateNext } from '../../../coordinator/flow/alerts/escalate.ts'
-import { sendNextPage } from '../../../coordinator/flow/alerts/send-sms.ts'
-import { acknowledge, endIncidentByHand } from '../../../coordinator/flow/incidents/incident.ts'
-import { amendPaging } from '../../../coordinator/store/alerts/incident-steps.ts'
-import { transactionOn } from '../../../coordinator/store/flow-store.ts'
+import { reviewAlertsNext } from '../../../coordinator/flow/alerts/engine.ts'
+import { inTransaction } from '../../../coordinator/flow/context.ts'
+import { endIncidentByHand } from '../../../coordinator/flow/incidents/incident.ts'
+import { reviewAfterEdit } from '../../../coordinator/store/alerts/reviews.ts'
 import { insertMailSystem } from '../../../coordinator/store/monitors/mail-systems.ts'
 import { insertMaintenanceWindow } from '../../../coordinator/store/monitors/maintenance.ts'
+import { dropEarlierAlerts } from '../../support/alert-time.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { sendingThrough } from '../../support/settings.ts'
+import { sendDue } from '../../support/phone-links.ts'
 import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let own: TestDatabase
@@ -22,8 +23,7 @@ afterAll(() => own?.drop())
 let sent: string[] = []
 beforeEach(async () => {
   sent = []
-  await own.admin`update pages set state = 'cancelled' where state in ('pending', 'sending')`
-  await own.admin`update incidents set next_step_at = null where next_step_at is not null`
+  await dropEarlierAlerts(own.admin)
 })
 
 type Options = Parameters<typeof WatchedMonitor.create>[1]
@@ -48,19 +48,10 @@ async function acme(names: string[], options: Options = {}): Promise<WatchedMoni
   return monitors
 }
 
-/** Takes what steps are due and sends what pages are due. */
-async function work({ context }: WatchedMonitor): Promise<void> {
-  const gateway = {
-    name: 'sound',
-    kind: 'played',
-    send: async ({ text }: { text: string }) => {
-      sent.push(text)
-      return {}
-    },
-  }
-  while (await escalateNext(context)) {}
-  const sending = sendingThrough(context, [gateway])
-  while (await sendNextPage(sending)) {}
+/** Lets that time pass, and sends what is due. */
+async function work(monitor: WatchedMonitor, afterS = 0): Promise<void> {
+  await monitor.passTime(afterS)
+  sent.push(...(await sendDue(monitor)).map(({ text }) => text))
 }
 
 async function fail(monitor: WatchedMonitor): Promise<string> {
@@ -86,16 +77,6 @@ async function recover(monitor: WatchedMonitor): Promise<void> {
   await work(monitor)
 }
 
-const haveIt = ({ context, customerId, id: monitor_id }: WatchedMonitor, id: string) =>
-  own.database.system.begin((sql) =>
-    acknowledge(
-      { ...context, ...transactionOn(sql) },
-      { customer_id: customerId, id, monitor_id, kind: 'down' },
-      'Alice',
-      'customer',
-    ),
-  )
-
 /** `DOWN Acme mail: SMTP`, `UP Acme mail`, … in the order in which they were sent. */
 const told = () =>
   sent.map((text) => {
@@ -109,7 +90,7 @@ const two = (options?: Options) => acme(['SMTP', 'IMAP'], options) as Promise<Tw
 const four = (options?: Options) => acme(['SMTP', 'IMAP', 'POP3', 'flow'], options) as Promise<Four>
 
 describe('an outage of several monitors of one mail system', () => {
-  test('makes one SMS, at once, which says how the others stand', async () => {
+  test('makes one SMS at once, which says how the others stand, and one update after 2 minutes', async () => {
     const [smtp, ...others] = await four()
     await fail(smtp)
     expect(sent).toEqual([
@@ -119,40 +100,66 @@ describe('an outage of several monitors of one mail system', () => {
     ])
     for (const monitor of others) {
       await fail(monitor)
-      expect(await monitor.events()).toEqual(['opened', 'joined'])
-      expect(await monitor.pages()).toEqual([])
+      expect((await monitor.events()).slice(0, 2)).toEqual(['opened', 'joined'])
     }
+    await work(smtp, 100)
     expect(sent).toHaveLength(1)
+    await work(smtp, 20)
+    expect(sent.slice(1)).toEqual([expect.stringMatching(/^DOWN Acme mail.*IMAP, POP3, flow.*SMTP/)])
+    await work(smtp, 3600)
+    expect(sent).toHaveLength(2)
+  })
+
+  test('makes further updates 5 minutes apart', async () => {
+    const [smtp, imap, pop3] = await four()
+    await fail(smtp)
+    await fail(imap)
+    await work(smtp, 120)
+    await fail(pop3)
+    await work(smtp, 280)
+    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'DOWN Acme mail: IMAP'])
+    await work(smtp, 20)
+    expect(told().slice(2)).toEqual(['DOWN Acme mail: POP3'])
+    expect(sent[2]).toContain('; IMAP, SMTP down; flow unknown')
   })
 
   test('makes one SMS where two coordinators take their steps at the same moment', async () => {
     const [smtp, imap] = await two({ steps: [{ after_s: 60 }] })
     for (const monitor of [smtp, imap]) await fail(monitor)
-    for (const monitor of [smtp, imap]) await monitor.passTime(60)
+    await smtp.passTime(60)
     const other = { ...smtp.context, coordinatorId: newId() }
-    expect(await Promise.all([escalateNext(smtp.context), escalateNext(other)])).toEqual([true, true])
+    await Promise.all([reviewAlertsNext(smtp.context), reviewAlertsNext(other)])
     await work(smtp)
-    expect(sent).toHaveLength(1)
+    await work(smtp, 600)
+    expect(sent).toEqual([expect.stringMatching(/^DOWN Acme mail.*IMAP, SMTP/)])
     expect([...(await smtp.events()), ...(await imap.events())]).toContain('joined')
   })
 
   test('is told in full by the further steps', async () => {
-    const [smtp, imap] = await two({ steps: [{ after_s: 0 }, { after_s: 300 }] })
+    const [smtp, imap] = await two({ steps: [{ after_s: 0 }, { after_s: 600 }] })
     await fail(smtp)
     await fail(imap)
-    await smtp.passTime(300)
-    await work(smtp)
-    expect(sent).toEqual([expect.stringContaining('; IMAP unknown'), expect.stringContaining('; IMAP down')])
+    await work(smtp, 120)
+    await work(smtp, 480)
+    expect(sent).toEqual([
+      expect.stringContaining('; IMAP unknown'),
+      expect.stringContaining('; SMTP down'),
+      expect.stringMatching(/^DOWN Acme mail.*IMAP, SMTP/),
+    ])
   })
 
-  test('is over with one SMS where all come back within a minute', async () => {
+  test('is over with one SMS where all come back within 5 minutes', async () => {
     const monitors = await four()
     for (const monitor of monitors) await fail(monitor)
-    for (const monitor of monitors) await recover(monitor)
-    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'UP Acme mail'])
+    await work(monitors[0], 120)
+    for (const monitor of monitors) {
+      await work(monitor, 60)
+      await recover(monitor)
+    }
+    expect(sent.slice(2)).toEqual([expect.stringMatching(/^UP Acme mail/)])
   })
 
-  test('is over with one SMS where the one that paged comes back last', async () => {
+  test('is over with one SMS where the one that alerted comes back last', async () => {
     const [smtp, imap] = await two()
     await fail(smtp)
     await fail(imap)
@@ -161,145 +168,153 @@ describe('an outage of several monitors of one mail system', () => {
     await recover(smtp)
     expect(told()).toEqual(['DOWN Acme mail: SMTP', 'UP Acme mail'])
   })
+
+  test('gives a webhook the events of each incident at once', async () => {
+    const [smtp, imap] = await two()
+    await own.admin`update contact_methods set kind = 'webhook' where id = ${smtp.methodId}`
+    await fail(smtp)
+    await fail(imap)
+    await recover(imap)
+    expect(await imap.events()).toContain('joined')
+    expect(await imap.pages()).toMatchObject([{ kind: 'down' }, { kind: 'resolved' }])
+  })
 })
 
 describe('what an SMS has reported as healthy', () => {
-  test('gets its own alert when it fails', async () => {
+  test('is in the next update when it fails', async () => {
     const [smtp, imap] = await two()
     await pass(imap)
     await fail(smtp)
     expect(sent).toEqual([expect.stringContaining('; IMAP up')])
     await failLater(imap)
+    await work(imap, 120)
     expect(told()).toEqual(['DOWN Acme mail: SMTP', 'DOWN Acme mail: IMAP'])
-    expect(await imap.events()).not.toContain('joined')
   })
 
-  test('gets it also if a later step reported it', async () => {
+  test('is in it also if a later step reported it', async () => {
     const [smtp, imap] = await two({ steps: [{ after_s: 0 }, { after_s: 300 }] })
     await fail(smtp)
     await pass(imap)
-    await smtp.passTime(300)
-    await work(smtp)
+    await work(smtp, 300)
     expect(sent).toEqual([expect.stringContaining('; IMAP unknown'), expect.stringContaining('; IMAP up')])
     await failLater(imap)
-    expect(told().at(-1)).toBe('DOWN Acme mail: IMAP')
+    await work(imap, 300)
+    expect(told().slice(2)).toEqual(['DOWN Acme mail: IMAP'])
   })
 
-  test('gets it also if its own recovery SMS reported it', async () => {
-    const [smtp, imap] = await two({ steps: [{ after_s: 0 }, { after_s: 300 }] })
+  test('is in it also if an update reported its recovery', async () => {
+    const [smtp, imap] = await two()
     await fail(smtp)
     await fail(imap)
-    await smtp.passTime(300)
-    await work(smtp)
+    await work(smtp, 120)
     await recover(imap)
-    expect(told().at(-1)).toBe('UP Acme mail IMAP')
+    await work(smtp, 300)
+    expect(sent.at(-1)).toMatch(/^STILL DOWN Acme mail.*SMTP.*IMAP/)
     await failLater(imap)
-    expect(sent.at(-1)).toMatch(/^(DOWN|UNSTABLE) Acme mail .*: IMAP: /)
-  })
-
-  test('gets it also if another one that was reported healthy has just alerted', async () => {
-    const [smtp, imap, pop3] = await four()
-    for (const monitor of [imap, pop3]) await pass(monitor)
-    await haveIt(smtp, await fail(smtp))
-    for (const monitor of [imap, pop3]) await failLater(monitor)
-    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'DOWN Acme mail: IMAP', 'DOWN Acme mail: POP3'])
+    await work(imap, 300)
+    expect(sent.slice(3)).toEqual([expect.stringMatching(/^(DOWN|UNSTABLE) Acme mail .*: IMAP: /)])
   })
 
   test('is not what last passed in the moments in which the server went down', async () => {
     const [smtp, imap] = await two()
     await pass(imap, 1220)
     await fail(smtp)
-    await failLater(imap)
     expect(sent).toEqual([expect.stringContaining('; IMAP unknown')])
-    expect(await imap.events()).toEqual(['opened', 'joined'])
   })
 })
 
 describe('somebody who has acknowledged', () => {
-  test('has taken on what had joined by then, and gets a new SMS for what fails later', async () => {
+  test('one incident is still alerted to those that joined it, and to what fails later', async () => {
     const [smtp, imap, pop3] = await four()
     const id = await fail(smtp)
     await fail(imap)
-    expect(await haveIt(smtp, id)).toBe(true)
-    expect(await imap.incidents()).toMatchObject([{ acknowledged_by: 'Alice' }])
+    expect(await smtp.acknowledge(id, 'Alice')).toBe(true)
+    expect(await imap.incidents()).toMatchObject([{ acknowledged_by: null }])
+    await work(smtp, 120)
     await fail(pop3)
-    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'DOWN Acme mail: POP3'])
-    expect(sent[1]).toContain('; IMAP, SMTP down; flow unknown')
+    await work(smtp, 300)
+    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'DOWN Acme mail: IMAP', 'DOWN Acme mail: POP3'])
   })
 
   test('hears once that all of it is back', async () => {
     const [smtp, imap] = await two()
-    const id = await fail(smtp)
-    await fail(imap)
-    await haveIt(smtp, id)
+    const ids = [await fail(smtp), await fail(imap)] as const
+    await work(smtp, 120)
+    await smtp.acknowledge(ids[0], 'Alice')
+    await imap.acknowledge(ids[1], 'Alice')
     for (const monitor of [smtp, imap]) await recover(monitor)
-    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'UP Acme mail'])
+    await work(smtp, 600)
+    expect(sent.slice(2)).toEqual([expect.stringMatching(/^UP Acme mail/)])
   })
 })
 
-describe('what still fails after the incident that has paged', () => {
-  test('is tested at once, and gets an SMS of its own if it is not back within a minute', async () => {
+describe('what still fails after the incident that has alerted', () => {
+  test('is tested at once, and the next SMS is about it and no recovery', async () => {
     const [smtp, imap] = await two()
     await fail(smtp)
     await fail(imap)
     const asked = (await imap.askedRegions()).length
     await recover(smtp)
     expect((await imap.askedRegions()).length).toBe(asked + 3)
-    expect(sent).toHaveLength(1)
-    await imap.passTime(60)
-    await work(imap)
-    expect(told().toSorted()).toEqual(['DOWN Acme mail: IMAP', 'DOWN Acme mail: SMTP', 'UP Acme mail SMTP'])
-    expect(sent.find((text) => text.startsWith('UP'))).toContain('; IMAP still down')
-    expect(sent.find((text) => text.includes(': IMAP:'))).toContain('; SMTP up')
+    await work(imap, 120)
+    expect(sent.slice(1)).toEqual([expect.stringMatching(/^DOWN Acme mail.*IMAP.*SMTP/)])
     await recover(imap)
-    expect(told().at(-1)).toBe('UP Acme mail')
+    expect(told().slice(2)).toEqual(['UP Acme mail'])
   })
 
-  test('gets it although that incident stays open, where mail comes and goes and the all-clear waits', async () => {
+  test('is alerted although that incident stays open, where it is flapping and its recovery waits', async () => {
     const [smtp, imap] = await two()
     await fail(smtp)
     await recover(smtp)
-    await smtp.goDownAgain()
-    await work(smtp)
+    await failLater(smtp)
     await fail(imap)
     expect(told()).toEqual(['DOWN Acme mail: SMTP', 'UP Acme mail', 'UNSTABLE Acme mail'])
     for (const region of ['eu', 'us', 'ap'])
       await smtp.report(region, [{ outcome: 'ok', agoS: -250, tookS: 0, cause: 'open' }])
     await smtp.judge()
     expect(await smtp.events()).toContain('all_clear_waits')
-    await imap.passTime(60)
-    await work(imap)
+    await work(imap, 120)
     expect(sent.at(-1)).toMatch(/^DOWN Acme mail since .*: IMAP: .*; SMTP unknown/)
   })
 
-  test('gets it at once where a person has closed that incident', async () => {
+  test('is alerted at once where a person has closed that incident', async () => {
     const [smtp, imap] = await two()
     const id = await fail(smtp)
     await fail(imap)
-    await own.database.system.begin((sql) =>
-      endIncidentByHand(
-        { ...smtp.context, ...transactionOn(sql) },
-        { customer_id: smtp.customerId, id, monitor_id: smtp.id },
-        'resolved_by_hand',
-      ),
+    await inTransaction(smtp.context, (tx) =>
+      endIncidentByHand(tx, { customer_id: smtp.customerId, id, monitor_id: smtp.id }, 'resolved_by_hand'),
     )
     await work(smtp)
-    expect(told()).toContain('DOWN Acme mail: IMAP')
+    expect(sent.slice(1)).toEqual([expect.stringMatching(/^DOWN Acme mail.*IMAP/)])
   })
 
-  test('has its all-clear told to whoever has read that it fails', async () => {
-    const [smtp, imap] = await two({ steps: [{ after_s: 0 }, { after_s: 300 }] })
+  test('makes a partial recovery wait 5 minutes, and read STILL DOWN', async () => {
+    const [smtp, imap] = await two()
     await fail(smtp)
     await fail(imap)
-    await smtp.passTime(300)
-    await work(smtp)
+    await work(smtp, 120)
+    await work(smtp, 600)
+    await recover(smtp)
+    await work(smtp, 280)
+    expect(sent).toHaveLength(2)
+    await work(smtp, 20)
     await recover(imap)
-    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'DOWN Acme mail: SMTP', 'UP Acme mail IMAP'])
-    expect(sent[2]).toContain('; SMTP still down')
+    expect(sent.slice(2)).toEqual([
+      expect.stringMatching(/^STILL DOWN Acme mail.*IMAP.*SMTP/),
+      expect.stringMatching(/^UP Acme mail /),
+    ])
   })
 })
 
-describe('an SMS of its own goes out', () => {
+describe('an incident has an escalation of its own', () => {
+  /** The same person still gets it as an update. */
+  async function expectOwnEscalation(imap: WatchedMonitor): Promise<void> {
+    await fail(imap)
+    await work(imap, 120)
+    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'DOWN Acme mail: IMAP'])
+    expect((await imap.events()).slice(0, 2)).toEqual(['opened', 'paged'])
+  }
+
   test('by another escalation policy', async () => {
     const [smtp, imap] = await two()
     const policyId = newId()
@@ -309,19 +324,17 @@ describe('an SMS of its own goes out', () => {
       where id = ${smtp.policyId}`
     await own.admin`update monitors set escalation_policy_id = ${policyId} where id = ${imap.id}`
     await fail(smtp)
-    await fail(imap)
-    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'DOWN Acme mail: IMAP'])
+    await expectOwnEscalation(imap)
   })
 
-  test('where the last SMS of the other incident is an hour old', async () => {
+  test('where the last step of the other incident is an hour old', async () => {
     const [smtp, imap] = await two()
     await fail(smtp)
-    await own.admin`update pages set created_at = created_at - interval '1 hour'`
-    await fail(imap)
-    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'DOWN Acme mail: IMAP'])
+    await work(smtp, 3600)
+    await expectOwnEscalation(imap)
   })
 
-  test('where the other monitor is in maintenance, and so calls nobody else', async () => {
+  test('where the other monitor is in maintenance, and so alerts nobody else', async () => {
     const [smtp, imap] = await two()
     await fail(smtp)
     await insertMaintenanceWindow(own.admin, {
@@ -331,8 +344,7 @@ describe('an SMS of its own goes out', () => {
       monitor_ids: [smtp.id],
       schedule: { kind: 'once', starts_ms: Date.now() - hourMs, ends_ms: Date.now() + hourMs },
     })
-    await fail(imap)
-    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'DOWN Acme mail: IMAP'])
+    await expectOwnEscalation(imap)
   })
 
   test('once the monitor has left the mail system', async () => {
@@ -340,8 +352,9 @@ describe('an SMS of its own goes out', () => {
     await fail(smtp)
     await fail(imap)
     await own.admin`update monitors set mail_system_id = null where id = ${imap.id}`
-    await amendPaging(own.database.system, imap.customerId, [imap.id])
+    await reviewAfterEdit(own.database.system, imap.customerId)
     await work(imap)
     expect(told()).toEqual(['DOWN Acme mail: SMTP', 'DOWN Acme mail IMAP'])
+    expect((await imap.escalations()).map(({ progress }) => progress.joined)).toEqual([undefined])
   })
 })

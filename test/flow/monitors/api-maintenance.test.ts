@@ -164,10 +164,10 @@ describe('a window', () => {
       ...now(),
       monitor_ids: [held.id],
     })
-    const incident = await addIncident(api.admin, held, probe.id, 'HELD')
-    await api.admin`update incidents set held = true where id = ${incident.id}`
+    await addIncident(api.admin, held, probe.id, 'HELD')
     const due = async () =>
-      (await api.admin`select next_step_at <= now() as due from incidents where id = ${incident.id}`)[0]?.due
+      (await api.admin`select from alert_reviews where customer_id = ${held.customer_id} and due_at <= now()`)
+        .length > 0
     expect(await due()).toBe(false)
     await ask('DELETE', `/v1/maintenance-windows/${window.id}`)
     expect(await due()).toBe(true)

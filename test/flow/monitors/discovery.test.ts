@@ -10,7 +10,6 @@ import { runningPerCustomerMax } from '../../../coordinator/core/discovery/admis
 import { startHub } from '../../../coordinator/hub/server.ts'
 import { loadCoordinatorKeys } from '../../../coordinator/keys.ts'
 import { tidyUp } from '../../../coordinator/store/db/housekeeping.ts'
-import { flowStore } from '../../../coordinator/store/flow-store.ts'
 import { saveDiscoveryReport } from '../../../coordinator/store/monitors/discoveries.ts'
 import { startProbe } from '../../../probe/app.ts'
 import { readProbeConfig } from '../../../probe/config.ts'
@@ -39,7 +38,7 @@ beforeAll(async () => {
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const hub = await startHub(
     {
-      ...{ database, store: flowStore(database.system), runtime, logger, keys, secretKeys: testKeys },
+      ...{ database, runtime, logger, keys, secretKeys: testKeys },
       ...{ coordinatorId: uuidv7(runtime), settings: testSettings(), operatorWaitMs: 0, publicUrl: null },
     },
     server,

@@ -10,7 +10,6 @@ import { surveyNext } from '../../../coordinator/flow/monitors/surveys.ts'
 import { moveTarget } from '../../../coordinator/flow/monitors/target.ts'
 import { tidyUp } from '../../../coordinator/store/db/housekeeping.ts'
 import { readJobsToSend } from '../../../coordinator/store/fleet/probe-link.ts'
-import { transactionOn } from '../../../coordinator/store/flow-store.ts'
 import { insertJob } from '../../../coordinator/store/incidents/judging.ts'
 import { deleteMonitor } from '../../../coordinator/store/monitors/monitors.ts'
 import { leaveTarget } from '../../../coordinator/store/monitors/targets.ts'
@@ -238,7 +237,7 @@ describe('what a survey finds', () => {
     const order = await survey()
     await monitor.sql.begin(async (sql) => {
       await moveTarget(
-        { ...monitor.context, ...transactionOn(sql) },
+        { ...monitor.context, sql },
         {
           customer_id: monitor.customerId,
           monitor_id: monitor.id,

@@ -10,6 +10,7 @@ import { openSession, readJobsToSend, saveEnrolment } from '../../../coordinator
 import { forgetProbeKey } from '../../../coordinator/store/fleet/probes.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import { unpackResults } from '../../support/records.ts'
+import { reviewAlerts } from '../../support/sending.ts'
 import { type Told, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let api: TestApi
@@ -34,6 +35,7 @@ async function moveTo(target: object, stored = target): Promise<void> {
   const { status, body } = await api.operator('PATCH', `/v1/monitors/${monitor.id}`, { target })
   expect([status, body.target]).toEqual([200, stored])
   while (await assignNext(monitor.context));
+  await reviewAlerts(monitor.context)
 }
 
 /** The answers to the last job of each of these probes. */
@@ -99,7 +101,7 @@ describe('a monitor whose mail goes elsewhere', () => {
     await api.admin`update pages set state = 'accepted' where incident_id = ${incidentId}`
     await moveTo(elsewhere)
     expect(await monitor.incidents()).toMatchObject([
-      { resolved_at: expect.any(Number), next_step: null, first_pass_at: null },
+      { resolved_at: expect.any(Number), first_pass_at: null },
     ])
     expect((await monitor.events()).at(-1)).toBe('target_changed')
     expect(await monitor.pages()).toMatchObject([

@@ -1,22 +1,23 @@
 /** In maintenance tests go on and nobody is paged. Escalations wait for its end. On a real database. */
+
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { hourMs, isoTime } from '../../../common/durations.ts'
 import { type Schedule, weekdays } from '../../../coordinator/core/maintenance.ts'
-import { escalateNext } from '../../../coordinator/flow/alerts/escalate.ts'
+import { reviewAlertsNext } from '../../../coordinator/flow/alerts/engine.ts'
+import { inTransaction } from '../../../coordinator/flow/context.ts'
 import { endIncidentByHand } from '../../../coordinator/flow/incidents/incident.ts'
-import { holdStep } from '../../../coordinator/store/alerts/incident-steps.ts'
+import { reviewAfterEdit } from '../../../coordinator/store/alerts/reviews.ts'
 import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
-import { acknowledgeIncident } from '../../../coordinator/store/incidents/incidents.ts'
 import { lockMonitor } from '../../../coordinator/store/incidents/judging.ts'
 import {
   endMaintenanceWindow,
-  holdWindowsOfMonitor,
   insertMaintenanceWindow,
   replaceMaintenanceWindow,
-  reviewHeldPaging,
 } from '../../../coordinator/store/monitors/maintenance.ts'
+import { dropEarlierAlerts } from '../../support/alert-time.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import { sessionsWaitingForLocks } from '../../support/locks.ts'
+import { reviewAlerts } from '../../support/sending.ts'
 import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let own: TestDatabase
@@ -35,7 +36,7 @@ async function inMaintenance(
   options: Parameters<typeof WatchedMonitor.create>[1] = {},
   announced: Announced = {},
 ) {
-  await own.admin`update incidents set next_step_at = null where next_step_at is not null`
+  await dropEarlierAlerts(own.admin)
   const monitor = await WatchedMonitor.create(own, options)
   const id = newId()
   const settings = (endsInMs: number) => {
@@ -59,11 +60,11 @@ async function inMaintenance(
     /** The window ends in this many ms, and what it holds is checked again. */
     change: async (endsInMs: number) => {
       await replaceMaintenanceWindow(monitor.sql, settings(endsInMs))
-      await reviewHeldPaging(monitor.sql, monitor.customerId)
+      await reviewAfterEdit(monitor.sql, monitor.customerId)
     },
     remove: async () => {
       await endMaintenanceWindow(monitor.sql, monitor.customerId, id)
-      await reviewHeldPaging(monitor.sql, monitor.customerId)
+      await reviewAfterEdit(monitor.sql, monitor.customerId)
     },
     /** As if the hour had passed, and the new tests after it. */
     end: async () => {
@@ -83,8 +84,11 @@ async function inMaintenance(
   }
 }
 
-const kinds = async (monitor: WatchedMonitor) =>
-  (await monitor.pages()).map(({ kind, step }) => `${kind} ${step}`)
+/** What is written once the engine has caught up. */
+async function kinds(monitor: WatchedMonitor): Promise<string[]> {
+  await reviewAlerts(monitor.context)
+  return (await monitor.pages()).map(({ kind, step }) => `${kind} ${step}`)
+}
 
 /** How many notices of the last hour the judgement counts. */
 async function notices(monitor: WatchedMonitor): Promise<number> {
@@ -102,17 +106,14 @@ describe('an incident that opens in maintenance', () => {
   test('pages nobody before the window ends, and starts its escalation then', async () => {
     const { monitor, end } = await inMaintenance({ steps: [{ after_s: 0 }, { after_s: 300 }] })
     await monitor.goDown()
-    expect(await monitor.incidents()).toMatchObject([{ kind: 'down', held: true, next_step: 0 }])
+    expect(await monitor.escalations()).toMatchObject([{ held: true, progress: { next: { step: 0 } } }])
     expect(await monitor.events()).toEqual(['opened', 'page_suppressed_by_maintenance'])
     await monitor.passTime(3500)
-    expect(await escalateNext(monitor.context)).toBe(false)
+    expect(await kinds(monitor)).toEqual([])
     await end()
-    expect(await escalateNext(monitor.context)).toBe(true)
     expect(await kinds(monitor)).toEqual(['down 0'])
-    expect(await monitor.incidents()).toMatchObject([{ held: false, next_step: 1 }])
-    expect(await escalateNext(monitor.context)).toBe(false)
+    expect(await monitor.escalations()).toMatchObject([{ held: false, progress: { next: { step: 1 } } }])
     await monitor.passTime(300)
-    expect(await escalateNext(monitor.context)).toBe(true)
     expect(await kinds(monitor)).toEqual(['down 0', 'down 1'])
   })
 
@@ -130,12 +131,10 @@ describe('an incident that opens in maintenance', () => {
     const { monitor, end } = await inMaintenance({ steps: [{ after_s: 120 }] })
     await monitor.goDown()
     await end()
-    expect(await escalateNext(monitor.context)).toBe(true)
     expect(await kinds(monitor)).toEqual([])
     await monitor.passTime(110)
-    expect(await escalateNext(monitor.context)).toBe(false)
+    expect(await kinds(monitor)).toEqual([])
     await monitor.passTime(10)
-    expect(await escalateNext(monitor.context)).toBe(true)
     expect(await kinds(monitor)).toEqual(['down 0'])
   })
 
@@ -145,7 +144,6 @@ describe('an incident that opens in maintenance', () => {
     await monitor.recover()
     expect(await monitor.incidents()).toMatchObject([{ resolved_at: expect.any(Number) }])
     await end()
-    expect(await escalateNext(monitor.context)).toBe(false)
     expect(await kinds(monitor)).toEqual([])
     expect(await monitor.events()).toEqual(['opened', 'page_suppressed_by_maintenance', 'resolved'])
   })
@@ -170,7 +168,7 @@ describe('an incident that opens in maintenance', () => {
     await monitor.goDown()
     expect(await notices(monitor)).toBe(0)
     await end()
-    expect(await escalateNext(monitor.context)).toBe(true)
+    await reviewAlerts(monitor.context)
     expect(await notices(monitor)).toBe(1)
     await arrive(monitor)
     await monitor.recover()
@@ -185,20 +183,18 @@ describe('an incident that opens in maintenance', () => {
     await arrive(monitor)
     await monitor.recover()
     expect(await notices(monitor)).toBe(2)
+    await arrive(monitor)
     await own.admin`
       update maintenance_windows set schedule = jsonb_set(schedule, '{starts_ms}', '0')
       where customer_id = ${monitor.customerId}`
     await monitor.goDownAgain()
-    expect(await monitor.incidents()).toMatchObject([
-      {},
-      { kind: 'down', flapping: true, held: true, resolved_at: null },
-    ])
+    expect(await monitor.incidents()).toMatchObject([{}, { kind: 'down', flapping: true, resolved_at: null }])
+    expect(await monitor.escalations()).toMatchObject([{}, { held: true }])
     const passed = { outcome: 'ok', agoS: -260, tookS: 0, cause: 'open' } as const
     for (const region of ['eu', 'us', 'ap']) await monitor.report(region, [passed])
     await monitor.judge()
     expect(await monitor.incidents()).toMatchObject([{}, { flapping: true, resolved_at: expect.any(Number) }])
     await end()
-    expect(await escalateNext(monitor.context)).toBe(false)
     expect(await kinds(monitor)).toEqual(['down 0', 'resolved 0'])
   })
 
@@ -217,18 +213,15 @@ describe('an incident that opens in maintenance', () => {
     await monitor.judge()
     expect(await monitor.incidents()).toMatchObject([{}, { flapping: false, resolved_at: null }])
     await end()
-    expect(await escalateNext(monitor.context)).toBe(true)
+    await reviewAlerts(monitor.context)
     expect((await monitor.pages()).at(-1)?.text).not.toContain('UNSTABLE')
   })
 
   test('and is acknowledged in it: nobody is paged afterwards', async () => {
     const { monitor, end } = await inMaintenance()
     const id = await monitor.goDown()
-    expect(await acknowledgeIncident(monitor.sql, { customer_id: monitor.customerId, id }, 'Alice')).toBe(
-      true,
-    )
+    expect(await monitor.acknowledge(id, 'Alice')).toBe(true)
     await end()
-    expect(await escalateNext(monitor.context)).toBe(false)
     expect(await kinds(monitor)).toEqual([])
   })
 
@@ -236,10 +229,8 @@ describe('an incident that opens in maintenance', () => {
     const { monitor, remove, look } = await inMaintenance()
     await monitor.goDown()
     await remove()
-    expect(await escalateNext(monitor.context)).toBe(true)
     expect(await kinds(monitor)).toEqual([])
     await look()
-    expect(await escalateNext(monitor.context)).toBe(true)
     expect(await kinds(monitor)).toEqual(['down 0'])
   })
 
@@ -247,10 +238,9 @@ describe('an incident that opens in maintenance', () => {
     const { monitor, remove, look } = await inMaintenance()
     await monitor.goDown()
     await remove()
-    expect(await escalateNext(monitor.context)).toBe(true)
+    await reviewAlerts(monitor.context)
     await monitor.recover()
     await look()
-    expect(await escalateNext(monitor.context)).toBe(false)
     expect(await kinds(monitor)).toEqual([])
   })
 
@@ -258,34 +248,29 @@ describe('an incident that opens in maintenance', () => {
     const { monitor, change, end } = await inMaintenance()
     await monitor.goDown()
     await change(3 * hourMs)
-    expect(await escalateNext(monitor.context)).toBe(true)
-    const [incident] = await monitor.incidents()
-    expect(Number(incident?.next_step_at) - Date.now()).toBeGreaterThan(2.9 * hourMs)
+    await monitor.passTime(2.9 * 3600)
     expect(await kinds(monitor)).toEqual([])
-    await own.admin`update incidents set next_step_at = now() where monitor_id = ${monitor.id}`
+    expect(await monitor.events()).toEqual(['opened', ...Array(2).fill('page_suppressed_by_maintenance')])
     await end()
-    expect(await escalateNext(monitor.context)).toBe(true)
     expect(await kinds(monitor)).toEqual(['down 0'])
   })
 })
 
 test('a window that is deleted at the very moment in which it holds an incident wakes it', async () => {
   const { monitor, remove, look } = await inMaintenance()
-  const id = await monitor.goDown()
-  await own.admin`update incidents set held = false, next_step = null, next_step_at = null where id = ${id}`
-  const removal = Promise.withResolvers<void>()
-  await monitor.sql.begin(async (sql) => {
-    const [window] = await holdWindowsOfMonitor(sql, monitor.customerId, monitor.id)
-    if (window?.schedule.kind !== 'once') throw new Error('the story has a window for once')
-    const removed = remove()
-    removed.then(removal.resolve, removal.reject)
+  await monitor.goDown()
+  await reviewAfterEdit(monitor.sql, monitor.customerId)
+  // The lock stops the engine after it has read the window, and before it saves what follows from it.
+  const { looking } = await own.admin.begin(async (sql) => {
+    await sql`lock table escalations in share mode`
+    const looking = reviewAlertsNext(monitor.context)
     await expect.poll(() => sessionsWaitingForLocks(own.admin)).toBeGreaterThan(0)
-    await holdStep(sql, monitor.customerId, id, { step: 0, round: 0 }, window.schedule.ends_ms)
+    await remove()
+    return { looking }
   })
-  await removal.promise
-  expect(await escalateNext(monitor.context)).toBe(true)
+  await looking
+  expect(await reviewAlertsNext(monitor.context)).toBe(true)
   await look()
-  expect(await escalateNext(monitor.context)).toBe(true)
   expect(await kinds(monitor)).toEqual(['down 0'])
 })
 
@@ -297,16 +282,15 @@ describe('an incident that is older than the window', () => {
     )
     await monitor.goDown()
     expect(await kinds(monitor)).toEqual(['down 0'])
+    await arrive(monitor)
     await own.admin`
       update maintenance_windows
       set schedule = jsonb_set(jsonb_set(schedule, '{starts_ms}', '0'), '{ends_ms}',
         to_jsonb(${Date.now() + hourMs}::int8))
       where customer_id = ${monitor.customerId}`
     await monitor.passTime(300)
-    expect(await escalateNext(monitor.context)).toBe(true)
     expect(await kinds(monitor)).toEqual(['down 0'])
     await end()
-    expect(await escalateNext(monitor.context)).toBe(true)
     expect(await kinds(monitor)).toEqual(['down 0', 'down 1'])
     await arrive(monitor)
     await monitor.recover()
@@ -333,14 +317,13 @@ test('too few healthy vantages in maintenance: the operator is paged once it has
       judge_at = now()
     where monitor_id = ${monitor.id}`
   await monitor.judge()
-  expect(await monitor.incidents()).toMatchObject([{ kind: 'unconfirmed', held: true }])
+  expect(await monitor.incidents()).toMatchObject([{ kind: 'unconfirmed' }])
+  expect(await monitor.escalations()).toMatchObject([{ held: true }])
   expect(await kinds(monitor)).toEqual([])
   await end()
-  expect(await escalateNext(monitor.context)).toBe(true)
   expect(await kinds(monitor)).toEqual(['unconfirmed 0'])
   // The incident is checked again, because the customer may have to be told. The operator has been.
   await monitor.passTime(86_400)
-  expect(await escalateNext(monitor.context)).toBe(true)
   expect(await kinds(monitor)).toEqual(['unconfirmed 0'])
 })
 
@@ -425,35 +408,39 @@ describe('an outage that is heard of when it is over', () => {
   })
 
   test('in maintenance is told of when that ends', async () => {
-    const { monitor } = await inMaintenance({ regions: ['eu', 'us'] })
+    const { monitor, end } = await inMaintenance({ regions: ['eu', 'us'] })
     await wasDown(monitor, 100)
-    expect(await told(monitor)).toMatchObject({ pages: ['past 0'], suppressed: 1 })
-    const [page] = await monitor.pages()
-    expect(Number(page?.due_at) - Date.now()).toBeGreaterThan(50 * minuteMs)
+    expect(await told(monitor)).toEqual({ pages: [], suppressed: 1 })
+    await end()
+    expect(await told(monitor)).toEqual({ pages: ['past 0'], suppressed: 1 })
   })
 
   test.each([
-    ['deleted', null, 0],
-    ['shortened', 0.5 * hourMs, 30],
-    ['prolonged', 3 * hourMs, 180],
+    ['deleted', null, ['past 0']],
+    ['ended', -1000, ['past 0']],
+    ['shortened', 0.5 * hourMs, []],
+    ['prolonged', 3 * hourMs, []],
   ])(
     'in maintenance whose window is %s meanwhile is told of when maintenance ends now',
-    async (_, endsInMs, waitMin) => {
-      const { monitor, change, remove } = await inMaintenance({ regions: ['eu', 'us'] })
+    async (_, endsInMs, atOnce) => {
+      const { monitor, change, remove, end } = await inMaintenance({ regions: ['eu', 'us'] })
       await wasDown(monitor, 100)
       await (endsInMs === null ? remove() : change(endsInMs))
-      const [page] = await monitor.pages()
-      expect((Number(page?.due_at) - Date.now()) / minuteMs).toBeCloseTo(waitMin, 0)
+      expect(await kinds(monitor)).toEqual(atOnce)
+      await end()
+      expect(await kinds(monitor)).toEqual(['past 0'])
     },
   )
 
   test('and waits for a gateway does not wait less because a window is changed', async () => {
-    const { monitor, remove } = await inMaintenance({ regions: ['eu', 'us'] })
+    const { monitor, remove } = await inMaintenance({ regions: ['eu', 'us'] }, { beginsInMs: hourMs / 2 })
     await wasDown(monitor, 100)
-    await own.admin`update pages set attempts = 3 where kind = 'past' and state = 'pending'`
+    await own.admin`update pages set attempts = 3, due_at = now() + interval '1 minute'
+      where kind = 'past' and state = 'pending'`
     const [before] = await monitor.pages()
     await remove()
-    expect(await monitor.pages()).toMatchObject([{ due_at: before?.due_at }])
+    await reviewAlerts(monitor.context)
+    expect(await monitor.pages()).toMatchObject([{ state: 'pending', due_at: before?.due_at }])
   })
 
   test('is no notice where maintenance keeps it from the customer: the third rings', async () => {
@@ -488,9 +475,7 @@ describe('the end of an outage', () => {
     const monitor = await WatchedMonitor.create(own)
     const id = await monitor.goDown()
     const incident = { customer_id: monitor.customerId, id, monitor_id: monitor.id }
-    await monitor.context.store.transaction((tx) =>
-      endIncidentByHand({ ...monitor.context, ...tx }, incident, 'resolved_by_hand'),
-    )
+    await inTransaction(monitor.context, (tx) => endIncidentByHand(tx, incident, 'resolved_by_hand'))
     const [ended] = await monitor.incidents()
     expect(ended).toMatchObject({ resolved_at: expect.any(Number), first_pass_at: null })
     expect(Number(ended?.last_fail_at)).toBeGreaterThanOrEqual(Number(ended?.since_at))

@@ -111,7 +111,7 @@ test('the table of customers counts what was sent in the period, and only the op
     { merged_into: incident.pageId },
     { channel: 'voice' },
     { channel: 'email' },
-    { customer_id: teamId, incident_id: null, team_incident_id: incident.id },
+    { customer_id: teamId, incident_id: incident.id },
   ])
     await copy(changes)
   const second = { name: 'Gone', kind: 'imap', target: { host: 'imap.acme.example' } }

@@ -121,7 +121,7 @@ describe('alerts about the coordinator itself', () => {
     await process.spend(65, 'unavailable')
     gateway.fault = null
     await process.spend(60, null)
-    expect(keywords(gateway.given)).toEqual(['MAILSCOUT DOWN', 'MAILSCOUT UP'])
+    expect(keywords(gateway.given)).toEqual(['MAILSCOUT DOWN', '(repeat) MAILSCOUT DOWN', 'MAILSCOUT UP'])
   })
 
   test('a process that ends with its embedded database alerts at once, and its successors do not again', async () => {

@@ -1,8 +1,8 @@
-/** Whose pages speak for whom within a mail system, and what they say of the others. */
+/** What an alert about one monitor of a mail system says of the others. */
 import { describe, expect, test } from 'vitest'
-import { hourMs, minuteMs } from '../../../common/durations.ts'
+import { minuteMs } from '../../../common/durations.ts'
 import type { PageFacts } from '../../../coordinator/core/alerts/alert.ts'
-import { leadersFor, type Member, systemFacts } from '../../../coordinator/core/mail-system.ts'
+import { type Member, systemFacts } from '../../../coordinator/core/mail-system.ts'
 import { septets } from '../../../coordinator/core/sms/gsm7.ts'
 import { downText, resolvedText } from '../../../coordinator/core/sms/text.ts'
 
@@ -12,7 +12,6 @@ const member = (kind: Member['kind'], changes: Partial<Member> = {}): Member => 
   monitor_id: kind,
   name: `Acme mail ${kind}`,
   kind,
-  escalation_policy_id: 'night',
   decision: 'up',
   passed_ms: nowMs - 2 * minuteMs,
   incident: null,
@@ -23,69 +22,13 @@ const failing = (kind: Member['kind'], changes: Partial<NonNullable<Member['inci
     decision: 'down',
     passed_ms: nowMs - 20 * minuteMs,
     incident: {
-      ...{ id: `${kind} outage`, code: 'K7QX', kind: 'down', acknowledged: false, returns: false },
-      flapping: false,
+      kind: 'down',
+      returns: false,
       since_ms: nowMs - 10 * minuteMs,
       down_ms: nowMs - 6 * minuteMs,
-      first_paged_ms: nowMs - 6 * minuteMs,
-      paged_ms: nowMs - minuteMs,
       ...changes,
     },
   })
-
-describe('an incident joins', () => {
-  /** It has just gone down, and last passed this long ago. The others began to fail ten minutes ago. */
-  const imap = (passedS = 1200): Member => ({
-    ...failing('imap', { down_ms: nowMs, first_paged_ms: null, paged_ms: null }),
-    passed_ms: nowMs - passedS * 1000,
-  })
-  const leaders = (other: Member, own = imap()) =>
-    leadersFor('imap', [own, other], nowMs).map(({ incident_id }) => incident_id)
-
-  test('one of the same mail system that has paged', () => {
-    expect(leaders(failing('smtp'))).toEqual(['smtp outage'])
-  })
-
-  test('the one that paged last', () => {
-    const members = [imap(), failing('smtp', { paged_ms: nowMs - 5 * minuteMs }), failing('pop3')]
-    expect(leadersFor('imap', members, nowMs).map(({ monitor_id }) => monitor_id)).toEqual(['pop3', 'smtp'])
-  })
-
-  test('one in whose first minute it still passed, as a server that shuts down does', () => {
-    expect(leaders(failing('smtp'), imap(550))).toEqual(['smtp outage'])
-  })
-
-  test('one whose first SMS has listed it as down', () => {
-    expect(leaders(failing('smtp', { first_paged_ms: nowMs + 1 }), imap(500))).toEqual(['smtp outage'])
-  })
-
-  test.each([
-    [false, []],
-    [true, ['pop3']],
-  ])('a newer one after it has passed during an older one, only if that is flapping: %s', (flapping, ids) => {
-    const newer = failing('pop3', { since_ms: nowMs - 4 * minuteMs, down_ms: nowMs - minuteMs })
-    const members = [imap(500), failing('smtp', { flapping }), newer]
-    expect(leadersFor('imap', members, nowMs).map(({ monitor_id }) => monitor_id)).toEqual(ids)
-  })
-
-  test.each<[string, Member, Member?]>([
-    ['that is well', member('smtp')],
-    ['that has paged nobody yet', failing('smtp', { paged_ms: null })],
-    ['whose last page is an hour old', failing('smtp', { paged_ms: nowMs - hourMs })],
-    ['that somebody has acknowledged', failing('smtp', { acknowledged: true })],
-    ['where mail is back', failing('smtp', { returns: true })],
-    ['that nobody can confirm', failing('smtp', { kind: 'unconfirmed' })],
-    ['with another escalation policy', { ...failing('smtp'), escalation_policy_id: 'day' }],
-    [
-      'where neither has a policy',
-      { ...failing('smtp'), escalation_policy_id: null },
-      { ...imap(), escalation_policy_id: null },
-    ],
-    ['during which it has passed a test', failing('smtp'), imap(500)],
-  ])('none %s', (_, other, own) => {
-    expect(leaders(other, own)).toEqual([])
-  })
-})
 
 describe('an SMS about a monitor of a mail system', () => {
   const facts: PageFacts & { resolved_ms: number } = {
@@ -112,6 +55,14 @@ describe('an SMS about a monitor of a mail system', () => {
   test('calls nothing well that has not passed a test since the outage began', () => {
     const system = among(member('imap', { passed_ms: nowMs - 11 * minuteMs }), member('pop3'))
     expect(downText({ ...facts, system })).toContain('; IMAP unknown; POP3 up')
+  })
+
+  test.each([
+    [550, 'unknown'],
+    [500, 'up'],
+  ])('calls what passed %i s ago %s: a server takes a minute to shut down', (passedS, status) => {
+    const system = among(member('imap', { passed_ms: nowMs - passedS * 1000 }))
+    expect(downText({ ...facts, system })).toContain(`; IMAP ${status}`)
   })
 
   test('says nothing of what has never been well', () => {

@@ -1,0 +1,43 @@
+/** Which subjects are reported together: those of one monitor, one mail system or one server. */
+
+export type Groupable = {
+  id: string
+  monitor_id: string
+  mail_system_id: string | null
+  server: string | null
+  server_name: string | null
+  is_warning: boolean
+  was_unconfirmed: boolean
+}
+
+const keysOf = ({ is_warning, monitor_id, mail_system_id, server, server_name }: Groupable) =>
+  is_warning ? [] : [monitor_id, mail_system_id, server, server_name]
+
+/** Links are transitive, so a mail system that spans two servers joins them. */
+export const groupsOf = <T extends Groupable>(subjects: readonly T[]): T[][] => connected(subjects, keysOf)
+
+/** What one look must include. NOT WATCHED is one message about all unconfirmed incidents, so those too. */
+export const withTheirGroups = <T extends Groupable>(all: readonly T[], isWanted: (one: T) => boolean): T[] =>
+  connected(all, (one) => [...keysOf(one), one.was_unconfirmed ? ' unconfirmed' : null])
+    .filter((group) => group.some(isWanted))
+    .flat()
+
+function connected<T>(items: readonly T[], linksOf: (item: T) => (string | null)[]): T[][] {
+  const parents = items.map((_, index) => index)
+  const rootOf = (index: number): number => {
+    let at = index
+    for (let parent = parents[at] ?? at; parent !== at; parent = parents[at] ?? at) {
+      parents[at] = parents[parent] ?? parent
+      at = parent
+    }
+    return at
+  }
+  const firstWith = new Map<string, number>()
+  for (const [index, item] of items.entries()) {
+    for (const link of linksOf(item).filter((one) => one !== null)) {
+      if (!firstWith.has(link)) firstWith.set(link, index)
+      parents[rootOf(index)] = rootOf(firstWith.get(link) ?? index)
+    }
+  }
+  return [...Map.groupBy(items, (_, index) => rootOf(index)).values()]
+}

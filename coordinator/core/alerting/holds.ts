@@ -1,0 +1,88 @@
+/** What keeps a subject from alerting for now, and from when on it may. */
+import { dayMs, isoTime } from '../../../common/durations.ts'
+import { roomForNoticeMs } from '../judgement/flapping.ts'
+import { type CustomerWord, customerWord } from '../judgement/unconfirmed.ts'
+import { sawFailure } from '../judgement/votes.ts'
+import { lastEnded, type MaintenanceWindow, maintenanceAt } from '../maintenance.ts'
+import type { IncidentSubject, Look, Subject } from './inputs.ts'
+import type { Outcome } from './outcome.ts'
+
+/** No wait that counts from the end of maintenance is longer. */
+export const maintenanceMemoryMs = dayMs
+
+export const maintenanceStatus = (
+  windows: readonly MaintenanceWindow[],
+  nowMs: number,
+): Subject['maintenance'] => ({
+  current: maintenanceAt(windows, nowMs),
+  ended_ms: lastEnded(windows, { start_ms: nowMs - maintenanceMemoryMs, end_ms: nowMs }),
+})
+
+/** 0 if no maintenance has ended since the outage began. */
+const maintenanceEndedMs = ({ maintenance: { ended_ms }, since_ms }: Subject): number =>
+  ended_ms !== null && ended_ms > since_ms ? ended_ms : 0
+
+/** Maintenance often ends only just in time, so an outage that saw its end also waits for fresh tests. */
+export function maintenanceHold(subject: Subject, nowMs: number) {
+  const { current } = subject.maintenance
+  const until_ms =
+    current?.ends_ms ?? (subject.end === null ? maintenanceEndedMs(subject) + subject.grace_ms : 0)
+  if (until_ms <= nowMs) return null
+  const until = current?.endless ? {} : { until: isoTime(until_ms) }
+  return { until_ms, detail: current === null ? until : { window_id: current.id, ...until } }
+}
+
+/** `isWaiting`: an alert would go out now, so the hold is worth a log entry. */
+export function isInMaintenance(out: Outcome, subject: Subject, isWaiting: boolean): boolean {
+  const { progress } = subject
+  const hold = maintenanceHold(subject, out.nowMs)
+  if (hold === null) {
+    if (progress.hold?.startsWith('{')) Object.assign(progress, { hold: undefined, from_ms: out.nowMs })
+    return false
+  }
+  out.lookAgain(subject, hold.until_ms)
+  const name = JSON.stringify(hold.detail)
+  if (isWaiting && progress.hold !== name) {
+    progress.hold = name
+    out.log(subject, 'page_suppressed_by_maintenance', hold.detail)
+  }
+  return true
+}
+
+/** It delays only first alerts. */
+export function isInMassOutage(out: Outcome, subject: Subject, { mass_outage }: Look): boolean {
+  if (mass_outage === null || subject.incident === null) return false
+  const { until_ms, ...counts } = mass_outage
+  out.lookAgain(subject, until_ms)
+  if (subject.progress.hold !== 'mass outage')
+    out.log(subject, 'page_held_by_fleet_guard', { until: isoTime(until_ms), ...counts })
+  subject.progress.hold = 'mass outage'
+  return true
+}
+
+/** What the owner is to hear of an unconfirmed incident, and when. */
+export function unconfirmedWord(subject: IncidentSubject, { operator, now_ms }: Look): CustomerWord {
+  const { witnessed_ms, votes, put_off } = subject.incident
+  const failures = votes.filter(sawFailure)
+  const fromMs = maintenanceEndedMs(subject)
+  const incident = {
+    opened_ms: Math.max(subject.opened_ms, fromMs),
+    witnessed_ms: witnessed_ms === null ? null : Math.max(witnessed_ms, fromMs),
+    proven: failures.length > 0 && failures.every(({ final }) => final),
+    unjudged_systems: operator.unjudged_systems,
+    operator_hears: now_ms < operator.hears_until_ms,
+    put_off_ms: put_off?.at_ms ?? null,
+  }
+  return customerWord(incident, operator.wait_ms)
+}
+
+/** From when the first step's delay counts. Null: the subject does not escalate as things stand. */
+export function startMs(subject: Subject, look: Look): number | null {
+  const { from_ms = 0 } = subject.progress
+  if (subject.incident === null || subject.incident.status === 'down')
+    return Math.max(subject.incident?.down_ms ?? subject.opened_ms, from_ms)
+  const { kind, at_ms } = unconfirmedWord(subject, look)
+  // Unlike a confirmed outage, it waits for room under the flapping limit.
+  const roomMs = roomForNoticeMs({ told_ms: subject.incident.notices_ms }, look.now_ms)
+  return kind === 'escalation' ? Math.max(at_ms, roomMs > look.now_ms ? roomMs : 0) : null
+}

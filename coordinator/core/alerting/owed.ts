@@ -1,0 +1,69 @@
+/** Compares one subject with what one destination was told of it. The same for people and for programs. */
+import { secondMs } from '../../../common/durations.ts'
+import type { PageKind } from '../alerts/alert.ts'
+import { carries } from '../alerts/carries.ts'
+import { isSystem } from '../alerts/channels.ts'
+import { allClearMs } from '../judgement/flapping.ts'
+import { maintenanceHold } from './holds.ts'
+import type { Destination, Entry } from './inputs.ts'
+import type { Line } from './outcome.ts'
+import type { Escalated, Scene } from './steps.ts'
+import { alertKindOf, believesDown, counts, has, mayHaveArrived, retryMs } from './told.ts'
+
+/** `contact_name` is missing if the destination has been removed or disabled. */
+export type Addressee = Destination & { contact_name?: string }
+
+/** What the destination should be told now, in order. What it should be told later sets the next look. */
+export function owedTo(scene: Scene, escalated: Escalated, to: Addressee, entries: readonly Entry[]): Line[] {
+  const { subject, due, isAlerting } = escalated
+  const { incident, end, progress } = subject
+  const method = due.get(to.address)
+  const lines: Line[] = []
+  const owe = (kind: PageKind, type: Parameters<typeof carries>[1]['type'], fromMs = 0, place = {}) => {
+    const againMs = retryMs(subject, entries, kind)
+    if (!carries(to.channel, { type }) || (againMs > 0 && to.contact_name === undefined)) return
+    if (!scene.out.isDue(subject, Math.max(fromMs, againMs))) return
+    // It may have to wait for another message.
+    scene.out.keep(subject)
+    lines.push({ subject, kind, ...place })
+  }
+  const kind = alertKindOf(subject)
+  const askedMs = progress.asked?.[to.address] ?? 0
+  if (isAlerting && method && !has(entries, kind, (entry) => counts(entry) && entry.written_ms >= askedMs))
+    owe(kind, 'down', 0, { step: method.step, round: method.round })
+  if (incident === null) return lines
+  if (progress.past === 'due' && method && !has(entries, 'past')) owe('past', 'past')
+  if (owesAcknowledgement(scene, escalated, to, entries)) owe('acknowledged', 'acknowledged')
+  const remindMs = reminderMs(scene, escalated, to, entries)
+  if (remindMs !== null) owe('reminder', 'reminder', remindMs)
+  if (end === null || !believesDown(entries)) return lines
+  // Evaluation keeps a confirmed incident open for the flapping limit. An unconfirmed one waits here.
+  const told = { told_ms: incident.notices_ms, incident_told: true }
+  owe('resolved', 'resolved', incident.status === 'down' ? 0 : allClearMs(incident, told, end.at_ms))
+  return lines
+}
+
+function owesAcknowledgement(
+  { look }: Scene,
+  { subject }: Escalated,
+  to: Addressee,
+  entries: readonly Entry[],
+) {
+  const { acknowledged, end } = subject
+  if (acknowledged === null || has(entries, 'acknowledged', () => true)) return false
+  if (!isSystem(to.channel) && end !== null) return false
+  // A team contact is one person, who knows. Single sign-on puts the account in brackets after the name.
+  if (look.is_team && `${acknowledged.by} (`.startsWith(`${to.contact_name} (`)) return false
+  const knewBefore = (entry: Entry) => mayHaveArrived(entry) && entry.written_ms <= acknowledged.at_ms
+  return has(entries, 'down', knewBefore) && !has(entries, 'resolved')
+}
+
+/** People are reminded if they are on duty now, or if nobody is. Null: no reminder. */
+function reminderMs({ out }: Scene, { subject, due }: Escalated, to: Addressee, entries: readonly Entry[]) {
+  const { acknowledged, policy, end, is_failing } = subject
+  if (acknowledged === null || !policy?.remind_after_s || end !== null || !is_failing) return null
+  const isMeant = isSystem(to.channel) || due.size === 0 ? believesDown(entries) : due.has(to.address)
+  if (!isMeant || has(entries, 'reminder')) return null
+  const heldMs = maintenanceHold(subject, out.nowMs)?.until_ms ?? 0
+  return Math.max(acknowledged.at_ms + policy.remind_after_s * secondMs, heldMs)
+}

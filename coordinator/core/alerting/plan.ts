@@ -1,0 +1,128 @@
+/**
+ * The alerting engine. It compares what everybody should know with what they were told:
+ *
+ *   subjects ─► groups ─► steps that are due ─► what each destination is owed ─► messages, and the next look
+ *
+ * It never reacts to an event, so a look that is late, repeated or needless does no harm.
+ * docs/internals/alerting.md explains the rules.
+ */
+import { minuteMs } from '../../../common/durations.ts'
+import { isSystem } from '../alerts/channels.ts'
+import { groupsOf } from './groups.ts'
+import type { Entry, IncidentSubject, Look, Subject } from './inputs.ts'
+import { Outcome } from './outcome.ts'
+import { type Addressee, owedTo } from './owed.ts'
+import { isPast, reportPast } from './past.ts'
+import { Recipients } from './recipients.ts'
+import { type Escalated, escalate, type Scene } from './steps.ts'
+import { alertKindOf, has, isQueued } from './told.ts'
+import { followUpUnconfirmed } from './unconfirmed.ts'
+import { lateMs, unreachedOf } from './unreached.ts'
+import { updateEveryMs, updatePerson } from './updates.ts'
+import { alertAbout } from './wording.ts'
+
+/** Unfinished subjects get a look this often, in case an input has changed unnoticed. */
+export const recheckMs = 5 * minuteMs
+
+/** `subjects`: copies, with their new progress. */
+export type Plan = Pick<Outcome, 'messages' | 'cancelled' | 'events' | 'wakes'> & { subjects: Subject[] }
+
+export function planAlerts(look: Look): Plan {
+  const { now_ms } = look
+  const out = new Outcome(now_ms, look.is_team, now_ms + recheckMs)
+  const scene = { look, out, recipients: new Recipients(look, now_ms + recheckMs) }
+  const subjects = look.subjects
+    .map((one) => ({ ...one, progress: { ...one.progress, ...(one.is_edited && { edited_ms: now_ms }) } }))
+    .toSorted(
+      (a, b) =>
+        Number(b.progress.last !== undefined) - Number(a.progress.last !== undefined) ||
+        a.opened_ms - b.opened_ms,
+    )
+  const names = new Map(
+    [...look.contacts.values()].flatMap(({ methods }) =>
+      methods.flatMap(({ address, contact_name, is_disabled }) =>
+        is_disabled ? [] : [[address, contact_name] as const],
+      ),
+    ),
+  )
+  for (const group of groupsOf(subjects)) {
+    const leaders = new Map<string, Subject>()
+    const reported: Subject[] = []
+    const members = group.map((subject) =>
+      isIncident(subject) && isPast(subject)
+        ? reportPast(scene, subject, reported)
+        : escalate(scene, subject, leaders),
+    )
+    notifyGroup(scene, members, names)
+    const open = new Map(group.flatMap((one) => (one.end === null ? [[one.id, one] as const] : [])))
+    for (const member of members) conclude(scene, member, open)
+  }
+  followUpUnconfirmed(
+    scene,
+    subjects.filter(isIncident).filter(({ was_unconfirmed }) => was_unconfirmed),
+  )
+  const lines = out.messages.flatMap((message) => message.lines)
+  // Whatever is queued now needs a look once it is late.
+  for (const { subject } of lines) out.lookAgain(subject, now_ms + lateMs)
+  for (const subject of new Set(lines.flatMap((line) => (line.kind === 'reminder' ? [line.subject] : []))))
+    if (!has(subject.log, 'reminder', () => true)) out.log(subject, 'reminded')
+  return { ...out, subjects }
+}
+
+const isIncident = (subject: Subject): subject is IncidentSubject => subject.incident !== null
+
+/** `names`: by address, the contacts of the destinations that work. */
+function notifyGroup(scene: Scene, members: readonly Escalated[], names: ReadonlyMap<string, string>): void {
+  const addressees = new Map<string, Addressee>()
+  const logs = members.map(({ subject, due }) => {
+    const log = subject.log.filter(({ recipient }) => recipient !== 'operator')
+    for (const { recipient, contact_method_id, channel, address } of [...log, ...due.values()]) {
+      const contact_name = names.get(address)
+      addressees.set(address, {
+        recipient,
+        contact_method_id,
+        channel,
+        address,
+        ...(contact_name !== undefined && { contact_name }),
+      })
+    }
+    return Map.groupBy(log, ({ address }) => address)
+  })
+  for (const to of addressees.values()) {
+    const theirs = members.map((member, index) => ({
+      ...member,
+      entries: logs[index]?.get(to.address) ?? [],
+    }))
+    if (!isSystem(to.channel)) updatePerson(scene, to, theirs)
+    // A program keeps its own record of each incident, so it gets every event, and none is withdrawn.
+    else
+      for (const line of theirs.flatMap((member) => owedTo(scene, member, to, member.entries)))
+        scene.out.messages.push({ to, lines: [line], alert: alertAbout(scene.look, line) })
+  }
+}
+
+/** Brings the rest of its progress up to date, and keeps it for another look unless it is finished. */
+function conclude({ out, look }: Scene, member: Escalated, open: ReadonlyMap<string, Subject>): void {
+  const { subject } = member
+  const { progress, log, end } = subject
+  const isAlert = ({ kind, recipient }: Entry) =>
+    (kind === alertKindOf(subject) || kind === 'past') && recipient !== 'operator'
+  const sentMs = log.flatMap((entry) =>
+    isAlert(entry) && entry.state === 'sent' ? (entry.sent_ms ?? []) : [],
+  )
+  progress.alerted_ms = sentMs.length === 0 ? undefined : (progress.alerted_ms ?? Math.min(...sentMs))
+  const unreached = unreachedOf(out, member)
+  // A customer's own failed notifications are in the log already.
+  if (look.is_team && unreached && !progress.unreached && member.due.size > 0)
+    out.log(subject, 'team_unreached')
+  progress.unreached = unreached
+  if (end === null && open.get(progress.joined ?? '')?.mail_system_id !== subject.mail_system_id)
+    progress.joined = undefined
+  // An acknowledged warning may stay open for months, and nothing more is sent for it.
+  const isOpen =
+    end === null && (subject.incident !== null || (subject.acknowledged === null && subject.policy !== null))
+  if (isOpen || log.some(isQueued)) out.keep(subject)
+  // Its entries space the group's next update.
+  for (const { written_ms, sent_ms } of end === null ? [] : log)
+    out.lookAgain(subject, (sent_ms ?? written_ms) + updateEveryMs)
+}

@@ -1,0 +1,49 @@
+/** Whom the steps of a policy reach at one moment: their contacts, and whoever is on call. */
+import type { EscalationPolicy, StepTargets } from '../escalation.ts'
+import { type OnCallSchedule, shiftsIn } from '../on-call/shifts.ts'
+import type { Contact, Look, Method } from './inputs.ts'
+
+export class Recipients {
+  readonly #contacts: Look['contacts']
+  readonly #shifts = new Map<string, { contact_id: string | undefined; changes_ms: number }>()
+
+  /** Handovers are looked for until `untilMs`. */
+  constructor(
+    { contacts, schedules, now_ms }: Pick<Look, 'contacts' | 'schedules' | 'now_ms'>,
+    untilMs = now_ms + 1,
+  ) {
+    this.#contacts = contacts
+    const shiftOf = (schedule: OnCallSchedule) => {
+      const [shift] = shiftsIn(schedule, { start_ms: now_ms, end_ms: untilMs })
+      return shift?.start_ms === now_ms
+        ? { contact_id: shift.contact_id, changes_ms: shift.end_ms }
+        : { contact_id: undefined, changes_ms: shift?.start_ms ?? untilMs }
+    }
+    for (const [id, schedule] of schedules) this.#shifts.set(id, shiftOf(schedule))
+  }
+
+  contactsOf({ contact_ids, schedule_ids = [] }: StepTargets = { contact_ids: [] }): Contact[] {
+    const onCall = schedule_ids.flatMap((id) => this.#shifts.get(id)?.contact_id ?? [])
+    return [...new Set([...contact_ids, ...onCall])].flatMap((id) => this.#contacts.get(id) ?? [])
+  }
+
+  /** Without the disabled ones. */
+  methodsOf = (step: StepTargets | undefined): Method[] =>
+    this.contactsOf(step).flatMap(({ methods }) => methods.filter(({ is_disabled }) => !is_disabled))
+
+  /** For what is sent only once: the first step that reaches anybody. */
+  first = (policy: Pick<EscalationPolicy, 'steps'> | null): Method[] =>
+    policy?.steps.map(this.methodsOf).find((methods) => methods.length > 0) ?? []
+
+  nextHandoverMs = ({ steps }: EscalationPolicy): number =>
+    Math.min(
+      ...steps.flatMap(({ schedule_ids = [] }) =>
+        schedule_ids.flatMap((id) => this.#shifts.get(id)?.changes_ms ?? []),
+      ),
+    )
+}
+
+/** A contact with several methods is named once. */
+export const namesOf = (methods: readonly Method[]): string[] => [
+  ...new Set(methods.map(({ contact_name }) => contact_name)),
+]

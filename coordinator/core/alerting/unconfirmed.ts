@@ -1,0 +1,100 @@
+/**
+ * The messages about incidents that nobody can confirm: NOT WATCHED to the customer, and what follows that or
+ * the operator's UNCONFIRMED. MAYBE DOWN is an ordinary alert.
+ */
+import { carries } from '../alerts/carries.ts'
+import { isSystem } from '../alerts/channels.ts'
+import { maintenanceHold, unconfirmedWord } from './holds.ts'
+import type { Entry, IncidentSubject } from './inputs.ts'
+import type { Outcome } from './outcome.ts'
+import { namesOf } from './recipients.ts'
+import type { Scene } from './steps.ts'
+import { has, mayHaveArrived } from './told.ts'
+import { factsOf, unconfirmedEnd } from './wording.ts'
+
+const isOperators = ({ recipient }: Entry): boolean => recipient === 'operator'
+
+/**
+ * By destination, the entries of each that was told that the status is unknown and has heard no end of it.
+ */
+function uninformed(out: Outcome, { log }: IncidentSubject, ofOperator: boolean): [Entry, Entry[]][] {
+  const entries = log.filter(
+    (entry) => isOperators(entry) === ofOperator && !out.cancelled.has(entry.message_id),
+  )
+  return [...Map.groupBy(entries, ({ address }) => address).values()].flatMap((theirs) => {
+    const told = theirs.find((entry) => entry.kind === 'unconfirmed' && mayHaveArrived(entry))
+    const hasEnd = has(theirs, 'unconfirmed_resolved', () => true) || has(theirs, 'resolved')
+    return told === undefined || hasEnd ? [] : [[told, theirs] satisfies [Entry, Entry[]]]
+  })
+}
+
+export function followUpUnconfirmed(scene: Scene, subjects: readonly IncidentSubject[]): void {
+  const { out } = scene
+  const unknown = subjects.filter(
+    (one) =>
+      one.end === null && one.incident.status === 'unconfirmed' && maintenanceHold(one, out.nowMs) === null,
+  )
+  const notWatched = new Set<string>()
+  for (const subject of subjects) {
+    const { end, incident, log, acknowledged } = subject
+    for (const entry of log) {
+      if (entry.kind !== 'unconfirmed' || entry.state !== 'pending' || isSystem(entry.channel)) continue
+      const isAnswered = isOperators(entry) && (incident.put_off ?? acknowledged) !== null
+      if ((end !== null || isAnswered) && !entry.in_doubt) out.cancelled.add(entry.message_id)
+    }
+    // A destination that was alerted to the outage gets its recovery instead.
+    const sendEnd = (to: Entry) => {
+      const alert = unconfirmedEnd(subject)
+      const isAlerted = has(log, 'down', (entry) => entry.address === to.address && mayHaveArrived(entry))
+      if (!isAlerted && carries(to.channel, alert))
+        out.messages.push({ to, alert, lines: [{ subject, kind: 'unconfirmed_resolved' }] })
+    }
+    for (const [to, theirs] of uninformed(out, subject, true)) {
+      const { put_off } = incident
+      if (
+        put_off !== null &&
+        !has(theirs, 'acknowledged', () => true) &&
+        carries(to.channel, { type: 'acknowledged' })
+      ) {
+        const alert = {
+          type: 'acknowledged',
+          ...factsOf(subject),
+          by: put_off.by,
+          acknowledged_ms: put_off.at_ms,
+        } as const
+        out.messages.push({ to, alert, lines: [{ subject, kind: 'acknowledged' }] })
+      }
+      if (end !== null) sendEnd(to)
+    }
+    // NOT WATCHED is about all of the customer's monitors, so it ends with the last of them.
+    for (const [to] of uninformed(out, subject, false)) {
+      if (end !== null && unknown.length === 0) sendEnd(to)
+      else notWatched.add(to.address)
+      if (unknown.length > 0) out.keep(subject)
+    }
+  }
+  if (!scene.look.is_team)
+    for (const subject of unknown) tellNotWatched(scene, subject, unknown.length - 1, notWatched)
+}
+
+function tellNotWatched(
+  { look, out, recipients }: Scene,
+  subject: IncidentSubject,
+  others: number,
+  told: Set<string>,
+) {
+  const word = unconfirmedWord(subject, look)
+  if (word.kind !== 'not_watched' || subject.progress.last !== undefined || subject.acknowledged !== null)
+    return
+  if (!out.isDue(subject, word.at_ms)) return
+  const alert = { type: 'not_watched', ...factsOf(subject, []), others } as const
+  const hasFailed = (address: string) =>
+    has(subject.log, 'unconfirmed', (entry) => entry.address === address && !isOperators(entry))
+  const methods = recipients.first(subject.policy).filter(({ channel, address }) => {
+    const isNew = carries(channel, alert) && !told.has(address)
+    if (isNew) told.add(address)
+    return isNew && !hasFailed(address)
+  })
+  for (const to of methods) out.messages.push({ to, alert, lines: [{ subject, kind: 'unconfirmed' }] })
+  if (methods.length > 0) out.log(subject, 'paged', { kind: 'unconfirmed', to: namesOf(methods) })
+}

@@ -1,0 +1,69 @@
+/** Alerts that do not reach those who are due, and what the operator is told about them. */
+import { hourMs, minuteMs } from '../../../common/durations.ts'
+import type { UnreachedAlert } from '../alerts/alert.ts'
+import { channelNames } from '../alerts/channels.ts'
+import type { Contact, Method, Unreached } from './inputs.ts'
+import type { Outcome } from './outcome.ts'
+import type { Escalated } from './steps.ts'
+import { updateEveryMs } from './updates.ts'
+
+/** Enough for a gateway to restart, and for all the others to be tried. */
+export const lateMs = 2 * minuteMs
+const reasonLengthMax = 300
+const namedMax = 5
+
+/** One method of a contact is enough. */
+export function unreachedOf(
+  out: Outcome,
+  { subject, isAlerting, contacts }: Escalated,
+): Unreached | undefined {
+  if (!isAlerting || subject.incident === null) return undefined
+  const alerts = subject.log.filter(({ kind }) => kind === 'down')
+  const sentTo = new Set(alerts.flatMap(({ state, address }) => (state === 'sent' ? [address] : [])))
+  const faultOf = ({ address, channel, is_disabled }: Method): string | null => {
+    if (sentTo.has(address)) return null
+    if (is_disabled) return `${channelNames[channel]} is disabled`
+    const tried = alerts.filter((entry) => entry.address === address)
+    // Once it is reported, only a delivery ends that.
+    const isLate =
+      subject.progress.unreached !== undefined ||
+      tried.some((entry) => entry.state === 'failed' || out.isDue(subject, entry.written_ms + lateMs))
+    const error = tried.findLast((entry) => entry.error !== null)?.error
+    return isLate ? `${channelNames[channel]}: ${error ?? 'not sent yet'}` : null
+  }
+  const reasonOf = ({ name, methods }: Contact): string[] => {
+    const faults = methods.map(faultOf)
+    return faults.includes(null) ? [] : [`${name}: ${faults.join('; ') || 'no destination'}`]
+  }
+  const is_nobody = sentTo.size === 0
+  const reasons = contacts.length === 0 && is_nobody ? ['nobody is on call'] : contacts.flatMap(reasonOf)
+  if (reasons.length === 0) return undefined
+  const since_ms = subject.progress.unreached?.since_ms ?? out.nowMs
+  return { since_ms, is_nobody, reason: reasons.join('. ').slice(0, reasonLengthMax) }
+}
+
+export type UnreachedIncident = Unreached & { name: string; monitor_id: string }
+
+/**
+ * The same rule as for a person, over the whole installation: at once, and then whenever the list differs
+ * from what the operator was told. `all`: newest first. Null: nothing to say now.
+ */
+export function unreachedNotice(
+  all: readonly UnreachedIncident[],
+  told: { alert: UnreachedAlert; written_ms: number; has_failed: boolean } | null,
+  nowMs: number,
+): UnreachedAlert | null {
+  const [count, newest_ms] = [all.length, all[0]?.since_ms ?? 0]
+  const isSame = count === (told?.alert.count ?? 0) && newest_ms === (told?.alert.newest_ms ?? 0)
+  if (isSame && !(count > 0 && told?.has_failed && nowMs >= told.written_ms + hourMs)) return null
+  const isFirst = told === null || told.alert.count === 0
+  if (!isFirst && nowMs < told.written_ms + updateEveryMs) return null
+  return {
+    type: count === 0 ? 'unreached_over' : 'unreached',
+    ...{ count, newest_ms },
+    is_urgent: all.some(
+      (one) => one.is_nobody && (told?.has_failed || one.since_ms > (told?.alert.newest_ms ?? 0)),
+    ),
+    incidents: all.slice(0, namedMax).map(({ name, reason }) => ({ name, reason })),
+  }
+}

@@ -1,0 +1,138 @@
+/**
+ * What one person is sent about one group: the first alert at once, and then an update whenever what is down
+ * differs from what they were told. At most one message is on its way, so they arrive in order.
+ */
+import { minuteMs } from '../../../common/durations.ts'
+import type { PageKind } from '../alerts/alert.ts'
+import type { Entry, Subject } from './inputs.ts'
+import type { Line, Message } from './outcome.ts'
+import { type Addressee, owedTo } from './owed.ts'
+import type { Escalated, Scene } from './steps.ts'
+import { alertKindOf, believesDown, has, mayHaveArrived } from './told.ts'
+import { alertAbout } from './wording.ts'
+
+const firstUpdateMs = 2 * minuteMs
+/** Also the default interval during an incident, so most recoveries fit into one update. */
+export const updateEveryMs = 5 * minuteMs
+
+/** `entries`: those to this person. */
+export type Member = Escalated & { entries: Entry[] }
+
+export function updatePerson(scene: Scene, to: Addressee, members: readonly Member[]): void {
+  const { out } = scene
+  const entries = members.flatMap((member) => member.entries)
+  const queued = entries.filter(({ state }) => state === 'pending')
+  let message = nextMessage(scene, to, members, false)
+  // Its outcome causes the next look.
+  if (entries.some(({ state }) => state === 'sending')) return
+  if (queued.length > 0) {
+    const isOvertaken =
+      message !== null && !['acknowledged', 'reminder', 'past'].includes(message.lines[0].kind)
+    if (!isOvertaken && !isOutdated(to, members)) return
+    for (const { message_id } of queued) out.cancelled.add(message_id)
+    const cancel = (entry: Entry): Entry =>
+      entry.state === 'pending' ? { ...entry, state: 'cancelled' } : entry
+    const without = members.map((member) => ({ ...member, entries: member.entries.map(cancel) }))
+    message = nextMessage(scene, to, without, isOvertaken)
+  }
+  if (message !== null) out.messages.push(message)
+}
+
+/** Whether it is down as far as this person should be concerned. */
+const isDown = ({ subject: { incident, end, is_failing, progress }, entries }: Member): boolean =>
+  incident !== null &&
+  end === null &&
+  ((is_failing && (incident.status === 'down' || progress.last !== undefined)) || believesDown(entries))
+
+/** The queued message is no longer true, or no longer wanted. */
+function isOutdated(to: Addressee, members: readonly Member[]): boolean {
+  const saying = (...kinds: PageKind[]) =>
+    members.filter(({ entries }) =>
+      entries.some(({ kind, state }) => state === 'pending' && kinds.includes(kind)),
+    )
+  if (saying('down', 'reminder', 'acknowledged').some(({ subject }) => subject.end !== null)) return true
+  if (saying('resolved', 'past').length > 0)
+    return members.some((one) => isDown(one) && !believesDown(one.entries))
+  const alerts = saying('down', 'warning')
+  // A change of duty or number withdraws only a message that has trouble getting through.
+  const isStuck = ({ state, error }: Entry) => state === 'pending' && error !== null
+  const isWanted = ({ subject, due, entries }: Member) =>
+    subject.acknowledged === null && (due.has(to.address) || !entries.some(isStuck))
+  return alerts.length > 0 && !alerts.some(isWanted)
+}
+
+function nextMessage(
+  scene: Scene,
+  to: Addressee,
+  members: readonly Member[],
+  isDue: boolean,
+): Message | null {
+  const { out, look } = scene
+  const owed = Map.groupBy(
+    withoutSuperseded(members).flatMap((member) => owedTo(scene, member, to, member.entries)),
+    ({ subject, kind }) => (kind === alertKindOf(subject) ? 'down' : kind),
+  )
+  if (owed.size === 0) return null
+  const down = members.filter(isDown)
+  const is_update = down.some(({ entries }) => believesDown(entries))
+  const spacedMs = is_update && !isDue ? nextUpdateMs(members) : 0
+  const recoveries = owed.get('resolved') ?? []
+  // Servers come back one service after the other, so a partial recovery waits for the rest.
+  const settledMs =
+    recoveries.reduce((ms, { subject }) => Math.min(ms, subject.end?.at_ms ?? ms), out.nowMs) + updateEveryMs
+  const dueMs: [PageKind, number][] = [
+    // The steps of a single outage keep the times of their policy.
+    ['down', down.length <= 1 ? 0 : spacedMs],
+    ['resolved', down.length === 0 || isDue ? 0 : Math.max(spacedMs, settledMs)],
+    ['past', spacedMs],
+    ['reminder', spacedMs],
+    ['acknowledged', 0],
+  ]
+  for (const [kind, atMs] of dueMs) {
+    const [first, ...more] = owed.get(kind) ?? []
+    if (first === undefined) continue
+    for (const { subject } of [first, ...more]) out.lookAgain(subject, atMs)
+    if (atMs > out.nowMs) continue
+    const named = [first, ...more].map(({ subject }) => subject)
+    if (kind === 'acknowledged' || kind === 'reminder')
+      return { to, is_update, lines: [first, ...more], alert: alertAbout(look, first, { named }) }
+    const isNamed = new Set(named)
+    const others = down.filter(({ subject }) => !isNamed.has(subject))
+    const ended = kind === 'down' ? recoveries : []
+    // Whatever the message names as down must be followed up too.
+    const mentioned = others.flatMap(({ subject, entries }): Line[] =>
+      believesDown(entries) ? [] : [{ subject, kind: 'down' }],
+    )
+    const subjectsOf = (list: readonly { subject: Subject }[]) => list.map(({ subject }) => subject)
+    return {
+      ...{ to, is_update, listed: down.map(({ subject }) => subject.id) },
+      lines: [first, ...more, ...ended, ...mentioned],
+      alert: alertAbout(look, first, { named, stillDown: subjectsOf(others), ended: subjectsOf(ended) }),
+    }
+  }
+  return null
+}
+
+/** Whoever was alerted to a later outage of the same monitor gets only the recovery of that one. */
+function withoutSuperseded(members: readonly Member[]): Member[] {
+  const newestMs = new Map<string, number>()
+  for (const { subject, entries } of members)
+    if (has(entries, 'down', ({ state, in_doubt }) => state === 'sent' || in_doubt))
+      newestMs.set(subject.monitor_id, Math.max(subject.opened_ms, newestMs.get(subject.monitor_id) ?? 0))
+  return members.filter(
+    ({ subject, entries }) =>
+      !believesDown(entries) || subject.opened_ms >= (newestMs.get(subject.monitor_id) ?? 0),
+  )
+}
+
+function nextUpdateMs(members: readonly Member[]): number {
+  let dueMs = 0
+  for (const entry of members.flatMap(({ entries }) => entries)) {
+    if (entry.kind === 'acknowledged' || !mayHaveArrived(entry)) continue
+    dueMs = Math.max(
+      dueMs,
+      (entry.sent_ms ?? entry.written_ms) + (entry.is_update ? updateEveryMs : firstUpdateMs),
+    )
+  }
+  return dueMs
+}

@@ -1,0 +1,108 @@
+/** The facts that a message carries: those of one subject, or a summary of several. */
+import type { Alert, IncidentAlert, PageFacts, SummaryAlert } from '../alerts/alert.ts'
+import { withoutDoubt } from '../alerts/cause.ts'
+import { listOf } from '../alerts/summary.ts'
+import type { VoteView } from '../judgement/evidence.ts'
+import { earliestAllClearMs } from '../judgement/flapping.ts'
+import { sawFailure } from '../judgement/votes.ts'
+import { nameWithin } from '../mail-system.ts'
+import type { IncidentSubject, Look, Subject } from './inputs.ts'
+import type { Line } from './outcome.ts'
+
+const regionsOf = (votes: readonly VoteView[]): string[] => [...new Set(votes.map(({ region }) => region))]
+
+export function factsOf(
+  { incident, monitor_name, since_ms }: IncidentSubject,
+  votes = incident.votes,
+): PageFacts {
+  const { code, cause, flapping } = incident
+  return {
+    ...{ monitor_name, code, cause, since_ms, flapping },
+    is_service: incident.monitor_kind !== 'roundtrip',
+    failing_regions: regionsOf(votes.filter(({ vote }) => vote === 'fail')),
+    passing_regions: regionsOf(votes.filter(({ vote }) => vote === 'pass')),
+  }
+}
+
+function endOf(subject: IncidentSubject, type: 'resolved' | 'confirmed_ok'): IncidentAlert {
+  const { by = 'resolved', well_ms = 0, votes = [] } = subject.end ?? {}
+  const facts = { ...factsOf(subject, votes), resolved_ms: well_ms }
+  return by === 'resolved' ? { type, ...facts } : { type: 'closed', ...facts, by }
+}
+export const unconfirmedEnd = (subject: IncidentSubject): IncidentAlert => endOf(subject, 'confirmed_ok')
+
+function incidentAlert(subject: IncidentSubject, kind: Line['kind'], nowMs: number): IncidentAlert {
+  const { incident, acknowledged, end } = subject
+  const facts = factsOf(subject)
+  if (kind === 'resolved') return endOf(subject, 'resolved')
+  if (kind === 'past') return { type: 'past', ...facts, ended_ms: end?.well_ms ?? nowMs }
+  if ((kind === 'acknowledged' || kind === 'reminder') && acknowledged !== null)
+    return { type: kind, ...facts, by: acknowledged.by, acknowledged_ms: acknowledged.at_ms }
+  if (incident.status === 'unconfirmed') {
+    const failing_regions = regionsOf(incident.votes.filter(sawFailure))
+    return { type: 'maybe_down', ...facts, cause: withoutDoubt(facts.cause), failing_regions }
+  }
+  if (!incident.flapping) return { type: 'down', ...facts }
+  const earlierMs = incident.notices_ms.filter((atMs) => atMs < (incident.down_ms ?? subject.opened_ms))
+  return { type: 'down', ...facts, up_from_ms: earliestAllClearMs(incident, earlierMs, nowMs) }
+}
+
+/** `named`: those of the first line's kind. `stillDown` and `ended`: the rest of the group's state. */
+type Contents = { named: Subject[]; stillDown?: Subject[]; ended?: Subject[] }
+
+export function alertAbout(look: Look, { subject, kind }: Line, contents?: Contents): Alert {
+  const ofCustomer = look.is_team ? { customer: subject.customer } : {}
+  if (subject.incident === null) return { ...subject.warning, ...ofCustomer }
+  const alone = { ...incidentAlert(subject, kind, look.now_ms), ...ofCustomer }
+  const { named = [], stillDown = [], ended = [] } = contents ?? {}
+  // An earlier outage of a monitor that is down again is not worth a word.
+  const downAgain = new Set(
+    [...stillDown, ...(kind === 'down' ? named : [])].map(({ monitor_id }) => monitor_id),
+  )
+  const over = (kind === 'resolved' ? named : ended).filter(({ monitor_id }) => !downAgain.has(monitor_id))
+  // A customer's alert about one monitor lists the others of its mail system.
+  const isListed = ({ mail_system_id: id, incident }: Subject) =>
+    alone.type === 'down' &&
+    !look.is_team &&
+    id !== null &&
+    id === subject.mail_system_id &&
+    incident?.status === 'down'
+  if (named.length <= 1 && stillDown.every(isListed) && (kind === 'resolved' || over.length === 0))
+    return alone
+  const all = [...named, ...stillDown, ...ended]
+  const isShared = (key: 'mail_system_id' | 'monitor_id') =>
+    all.every((one) => one[key] !== null && one[key] === subject[key])
+  const system = isShared('mail_system_id') ? subject.mail_system_name : null
+  const title = system ?? (isShared('monitor_id') ? subject.monitor_name : null)
+  const place = title ?? commonest(all.map((one) => one.server_name ?? one.server ?? one.mail_system_name))
+  const list = (subjects: Subject[]) =>
+    listOf(
+      subjects.map(({ monitor_name: name, customer }) => ({
+        monitor_name: system === null ? name : nameWithin(system, name),
+        ...(look.is_team && title === null && { customer }),
+      })),
+      place,
+    )
+  const isUnconfirmed = named.every(({ incident }) => incident?.status === 'unconfirmed')
+  return {
+    ...{
+      type: 'summary',
+      of: kind === 'down' && isUnconfirmed ? 'maybe_down' : (kind as SummaryAlert['of']),
+    },
+    ...{ place, is_server: title === null, ...(title !== null && ofCustomer) },
+    named: list(kind === 'resolved' ? [] : named),
+    still_down: list(stillDown),
+    up: list(over.filter(({ end }) => end?.by === 'resolved')),
+    closed: list(over.filter(({ end }) => end?.by !== 'resolved')),
+    ...(kind === 'resolved' && stillDown[0]?.incident
+      ? { reason: stillDown[0].incident.cause, code: stillDown[0].incident.code }
+      : { reason: alone.cause, code: alone.code }),
+    since_ms: all.reduce((ms, { since_ms }) => Math.min(ms, since_ms), subject.since_ms),
+    ...('acknowledged_ms' in alone && { by: alone.by }),
+  }
+}
+
+const commonest = (names: (string | null)[]): string =>
+  [...Map.groupBy(names, (name) => name)]
+    .toSorted(([, a], [, b]) => b.length - a.length)
+    .find(([name]) => name)?.[0] ?? ''

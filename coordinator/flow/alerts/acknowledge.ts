@@ -1,0 +1,75 @@
+/** Acknowledging an incident. It stops one owner's escalation, and the engine does the rest. */
+import { teamId } from '../../core/team.ts'
+import { acknowledgeEscalation, findEscalation, readOwners } from '../../store/alerts/escalations.ts'
+import { countQueued } from '../../store/alerts/outbox.ts'
+import { lockOwner, reviewSubjects } from '../../store/alerts/reviews.ts'
+import { announce } from '../../store/db/announce.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
+import { lockBlindSpell } from '../../store/fleet/fleet.ts'
+import { listUnjudged, putOffIncident } from '../../store/incidents/unconfirmed.ts'
+import type { Transaction } from '../context.ts'
+import { logIncidentEvent } from './write-pages.ts'
+
+type Key = { customer_id: string; id: string; monitor_id: string }
+type Named = Key & { kind: 'down' | 'unconfirmed' }
+
+/**
+ * `team`: a contact of the team or an operator's key, who acts as the `operator` where the team is not
+ * involved. For both, the transaction must see all customers. False if it changed nothing.
+ */
+export async function acknowledge(
+  tx: Transaction,
+  incident: Named,
+  by: string,
+  as: 'customer' | 'operator' | 'team',
+): Promise<boolean> {
+  const { customer_id, id, monitor_id, kind } = incident
+  const owners = as === 'team' ? await readOwners(tx.sql, monitor_id) : undefined
+  if (owners?.team && (kind === 'down' || (await findEscalation(tx.sql, teamId, id))?.progress.last)) {
+    const isNew = await stop(tx, incident, teamId, by)
+    // Nobody else will, and customers do not learn the names of the team.
+    if (isNew && !owners.own) await stop(tx, incident, customer_id, 'operator')
+    return isNew
+  }
+  return as !== 'customer' && kind === 'unconfirmed'
+    ? await putOff(tx, incident, by)
+    : await stop(tx, incident, customer_id, by)
+}
+
+async function stop(tx: Transaction, incident: Key, ownerId: string, by: string): Promise<boolean> {
+  await lockOwner(tx.sql, ownerId)
+  if (!(await acknowledgeEscalation(tx.sql, ownerId, incident.id, by))) return false
+  await note(tx, incident, ownerId === teamId ? null : by)
+  return true
+}
+
+/** `by` null: the team. */
+async function note(tx: Transaction, incident: Key, by: string | null): Promise<void> {
+  const { customer_id, id, monitor_id } = incident
+  const detail = by === null ? {} : { by, pages_cancelled: await countQueued(tx.sql, incident) }
+  await logIncidentEvent(
+    tx,
+    incident,
+    await databaseNowMs(tx.sql),
+    by === null ? 'team_acknowledged' : 'acknowledged',
+    detail,
+  )
+  await reviewSubjects(tx.sql, [id])
+  await announce(tx.sql, 'live', { kind: 'incident', customer_id, id, monitor_id })
+}
+
+/**
+ * The operator's acknowledgement of an unconfirmed incident only delays the alert to the customer. That of a
+ * monitoring outage counts for all its incidents.
+ */
+async function putOff(tx: Transaction, incident: Key, by: string): Promise<boolean> {
+  const { spell } = await lockBlindSpell(tx.sql)
+  const others = spell?.incident_id === incident.id ? await listUnjudged(tx.sql) : []
+  let isNew = false
+  for (const one of [incident, ...others.filter(({ id }) => id !== incident.id)]) {
+    if (!(await putOffIncident(tx.sql, one, by))) continue
+    isNew ||= one.id === incident.id
+    await note(tx, one, by)
+  }
+  return isNew
+}

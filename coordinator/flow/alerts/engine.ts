@@ -1,0 +1,163 @@
+/**
+ * One look of the alerting engine, in one transaction:
+ *
+ *   lock an owner ─► read its due groups ─► core/alerting decides ─► messages, log, next look ─► commit
+ */
+import { uuidv7 } from '../../../common/runtime.ts'
+import type { Look } from '../../core/alerting/inputs.ts'
+import type { Message } from '../../core/alerting/outcome.ts'
+import { type Plan, planAlerts } from '../../core/alerting/plan.ts'
+import { systemFacts } from '../../core/mail-system.ts'
+import { teamId } from '../../core/team.ts'
+import { clearAcknowledgements, saveLooks } from '../../store/alerts/escalations.ts'
+import { cancelPages, insertPages } from '../../store/alerts/outbox.ts'
+import { claimDueOwner, postponeReviews } from '../../store/alerts/reviews.ts'
+import { announceAll } from '../../store/db/announce.ts'
+import { isConnectionFault, isLostRace } from '../../store/db/faults.ts'
+import type { Turns } from '../../store/db/turns.ts'
+import { insertIncidentEvents } from '../../store/incidents/incident-log.ts'
+import { readMembers } from '../../store/incidents/mail-systems.ts'
+import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
+import { type LoadedLook, readLook } from './read-look.ts'
+import { pageOf } from './write-pages.ts'
+
+const pauseAfterFaultMsMax = 30_000
+
+/** False if nothing is due. */
+export async function reviewAlertsNext(context: DatabaseContext, turns?: Turns): Promise<boolean> {
+  let ownerId: string | undefined
+  try {
+    return await inTransaction(context, async (tx) => {
+      const due = await claimDueOwner(tx.sql, turns)
+      if (due === undefined) return false
+      ownerId = due.owner_id
+      const look = await readLook(tx, ownerId, due.now_ms)
+      await save(tx, ownerId, look, planAlerts(look))
+      return true
+    })
+  } catch (error) {
+    if (ownerId !== undefined && !isConnectionFault(error) && !isLostRace(error))
+      await postponeReviews(context.database.system, ownerId, pauseAfterFaultMsMax)
+    throw error
+  }
+}
+
+async function save(tx: Transaction, ownerId: string, look: LoadedLook, plan: Plan): Promise<void> {
+  const { sql, runtime } = tx
+  const { messages, events, subjects, wakes } = plan
+  const cancelled = await cancelPages(sql, [...plan.cancelled])
+  const withdrawn = subjects.flatMap((subject) =>
+    subject.log.flatMap((entry) => (plan.cancelled.has(entry.message_id) ? { subject, ...entry } : [])),
+  )
+  // A message that was claimed meanwhile goes out after all. Its outcome causes another look.
+  const busy = new Set(
+    withdrawn.flatMap(({ message_id, address }) => (cancelled.has(message_id) ? [] : address)),
+  )
+  const sent = await withMailSystems(
+    tx,
+    look,
+    messages.filter(({ to }) => !busy.has(to.address)),
+  )
+  const pages = sent.flatMap(({ to, alert, lines, listed = null, is_update = false }) => {
+    const first = {
+      ...pageOf(tx, { customer_id: ownerId, id: null }, { kind: lines[0].kind, alert }, to),
+      listed,
+      is_update,
+    }
+    return lines.map(({ subject, kind, step = 0, round = 0 }, index) => ({
+      ...first,
+      ...{ kind, step, round, about_id: subject.customer.id, incident_id: subject.incident && subject.id },
+      ...(index > 0 && { id: uuidv7(runtime), merged_into: first.id, facts: null, listed: null }),
+    }))
+  })
+  const cancellations = withdrawn.flatMap(({ subject, message_id, kind, address, channel }) =>
+    cancelled.has(message_id) && subject.incident !== null && ownerId !== teamId
+      ? {
+          subject,
+          type: 'page_cancelled' as const,
+          detail: { page_id: message_id, kind, to: address, ...(channel !== 'sms' && { channel }) },
+        }
+      : [],
+  )
+  const logged = [...events, ...cancellations].map(({ subject, type, detail }) => ({
+    ...{ id: uuidv7(runtime), customer_id: subject.customer.id, incident_id: subject.id },
+    ...{ at_ms: look.now_ms, type, detail },
+  }))
+  // An unconfirmed incident shows the operator's acknowledgement only until its customer has to give one.
+  const unacknowledged = subjects.filter(
+    ({ id, incident, end, acknowledged, progress }) =>
+      look.shownAcknowledged.has(id) &&
+      end === null &&
+      acknowledged === null &&
+      (incident?.status === 'down' || progress.last),
+  )
+  const before = new Map(look.subjects.map(({ id, progress }) => [id, progress]))
+  const changed = [
+    ...[...events.map(({ subject }) => subject), ...unacknowledged],
+    ...subjects.filter(
+      ({ id, progress }) =>
+        progress.alerted_ms !== before.get(id)?.alerted_ms || progress.joined !== before.get(id)?.joined,
+    ),
+  ]
+  await Promise.all([
+    insertPages(sql, pages, look.now_ms),
+    insertIncidentEvents(sql, logged),
+    clearAcknowledgements(
+      sql,
+      unacknowledged.map(({ id }) => id),
+    ),
+    saveLooks(
+      sql,
+      ownerId,
+      subjects.map(({ id, progress, acknowledged }) => ({
+        id,
+        progress,
+        is_acknowledged: acknowledged !== null,
+        wake_ms: wakes.get(id) ?? null,
+      })),
+    ),
+    announceAll(
+      sql,
+      'live',
+      [...new Set(changed)].map(({ id, customer, incident }) => ({
+        kind: incident ? 'incident' : 'finding',
+        customer_id: customer.id,
+        id,
+      })),
+    ),
+  ])
+  for (const { subject } of events.filter(({ type }) => type === 'no_policy'))
+    tx.logger.error(
+      { incident: subject.id },
+      'an incident opened, but the monitor has no escalation policy: nobody is alerted',
+    )
+}
+
+/** A customer's message about one monitor also says how the rest of its mail system stands. */
+async function withMailSystems(
+  { sql }: Transaction,
+  { is_team }: Look,
+  messages: Message[],
+): Promise<Message[]> {
+  const members = new Map<string, ReturnType<typeof readMembers>>()
+  const complete = async (message: Message): Promise<Message> => {
+    const { alert, lines } = message
+    const {
+      customer,
+      monitor_id,
+      monitor_name: name,
+      mail_system_id: id,
+      mail_system_name,
+      incident,
+    } = lines[0].subject
+    if (alert.type !== 'down' && alert.type !== 'resolved') return message
+    if (is_team || incident === null || id === null || mail_system_name === null) return message
+    if (!members.has(id)) members.set(id, readMembers(sql, customer.id, id))
+    const own = { monitor_id, name, kind: incident.monitor_kind }
+    return {
+      ...message,
+      alert: { ...alert, system: systemFacts(mail_system_name, own, (await members.get(id)) ?? []) },
+    }
+  }
+  return await Promise.all(messages.map(complete))
+}

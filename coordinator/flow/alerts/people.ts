@@ -1,0 +1,27 @@
+/** The contacts and schedules that policies name. */
+import type { Look } from '../../core/alerting/inputs.ts'
+import type { EscalationPolicy } from '../../core/escalation.ts'
+import { readSchedules } from '../../store/alerts/schedules.ts'
+import { readContacts } from '../../store/alerts/subjects.ts'
+import type { Sql } from '../../store/db/connection.ts'
+
+/** `methodIds`: their contacts are read too. */
+export async function readPeople(
+  sql: Sql,
+  ownerId: string,
+  policies: readonly Pick<EscalationPolicy, 'steps'>[],
+  methodIds: readonly string[] = [],
+): Promise<Pick<Look, 'contacts' | 'schedules'>> {
+  const steps = policies.flatMap((policy) => policy.steps)
+  const scheduleIds = [...new Set(steps.flatMap(({ schedule_ids = [] }) => schedule_ids))]
+  const schedules = scheduleIds.length === 0 ? [] : await readSchedules(sql, ownerId, scheduleIds)
+  const contactIds = new Set([
+    ...[...steps, ...schedules].flatMap(({ contact_ids }) => contact_ids),
+    ...schedules.flatMap(({ overrides }) => overrides.map(({ contact_id }) => contact_id)),
+  ])
+  const contacts = await readContacts(sql, ownerId, [...contactIds], [...new Set(methodIds)])
+  return {
+    contacts: new Map(contacts.map((contact) => [contact.id, contact])),
+    schedules: new Map(schedules.map((schedule) => [schedule.id, schedule])),
+  }
+}

@@ -1,0 +1,160 @@
+/** One attempt to send a claimed notification on any channel, and its record. */
+
+import { errorMessage } from '../../../common/errors.ts'
+import { voiceSource } from '../../channels/callback-urls.ts'
+import type { Destination, Parcel, Sent } from '../../channels/channel.ts'
+import { channels, sendTo } from '../../channels/kinds.ts'
+import type { IncidentEventType } from '../../contract/incidents.ts'
+import { perDayMax } from '../../core/alerts/channels.ts'
+import { describeAlert, wholeText } from '../../core/alerts/message.ts'
+import { heldForMs, retryInMs } from '../../core/alerts/retries.ts'
+import { ownCustomerId } from '../../core/built-in.ts'
+import { teamId } from '../../core/team.ts'
+import type { ReadSecretKeys } from '../../secret-keys.ts'
+import {
+  type DestinationKey,
+  findMethodSecret,
+  holdDestination,
+  readSendingFacts,
+  type SendingFacts,
+} from '../../store/alerts/destinations.ts'
+import { acceptPage, type ClaimedPage, failAttempt, noteQueued } from '../../store/alerts/outbox.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
+import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
+import { disableGone } from './gone-destination.ts'
+import { giveLink } from './phone-link.ts'
+import { logIncidentEvent } from './write-pages.ts'
+
+export type ChannelContext = DatabaseContext & { secretKeys: ReadSecretKeys }
+
+export async function sendPage(context: ChannelContext, page: ClaimedPage): Promise<void> {
+  const key = { customer_id: page.recipient === 'operator' ? null : page.customer_id, address: page.address }
+  const [facts, link] = await Promise.all([
+    readSendingFacts(context.database.system, page, key),
+    giveLink(context, page),
+  ])
+  const receiptUrl =
+    page.channel === 'voice' ? context.callbackUrls?.receipt(voiceSource, page.id) : undefined
+  const earlier = {
+    ...page,
+    noteQueued: (gateway: string) =>
+      noteQueued(context.database.system, page, context.coordinatorId, gateway),
+  }
+  const parcel = { ...parcelOf(page, facts, link), receiptUrl, earlier }
+  const sent = refusalOf(page, facts) ?? (await attempt(context, page, key, parcel))
+  if (sent.outcome !== 'accepted') {
+    const { id, channel, address } = page
+    context.logger.warn({ page: id, channel, address, reason: sent.said }, 'a notification was not accepted')
+  }
+  await recordSent(context, page, key, { text: wholeText(parcel.message), ...sent })
+}
+
+function parcelOf(
+  page: ClaimedPage,
+  { customer_name, monitor_id, escalated }: SendingFacts,
+  link: string | null,
+): Parcel {
+  const { id, created_ms, customer_id, incident_id } = page
+  const alert = page.facts ?? { type: 'text', text: page.text }
+  // These merely borrow the incident of one customer.
+  const isOfMany = ['fleet', 'blind', 'blind_over'].includes(alert.type)
+  const owner =
+    customer_id === null || customer_id === teamId || customer_name === null || isOfMany
+      ? null
+      : { id: customer_id, name: customer_name }
+  const customer = ('customer' in alert ? alert.customer : undefined) ?? owner
+  return {
+    ...{ id, created_ms, alert, customer, link, escalated },
+    // Somebody who monitors their own mail has never heard of this customer.
+    message: describeAlert(alert, customer?.id === ownCustomerId ? null : (customer?.name ?? null)),
+    incident: incident_id === null || monitor_id === null ? null : { id: incident_id, monitor_id },
+  }
+}
+
+function refusalOf({ channel }: ClaimedPage, { disabled_reason, accepted_today }: SendingFacts): Sent | null {
+  if (disabled_reason !== null) return { outcome: 'refused', said: `it is disabled: ${disabled_reason}` }
+  const max = perDayMax[channel]
+  if (max === undefined || accepted_today < max) return null
+  return {
+    outcome: 'refused',
+    said: `there were ${max} notifications by ${channel} about this customer in 24 hours`,
+  }
+}
+
+async function attempt(
+  context: ChannelContext,
+  page: ClaimedPage,
+  key: DestinationKey,
+  parcel: Parcel,
+): Promise<Sent> {
+  const destination = await destinationOf(context, page, key)
+  if ('outcome' in destination) return destination
+  const { settings: outlets, runtime, callbackUrls } = context
+  return await sendTo(destination, parcel, {
+    outlets,
+    runtime,
+    callbackUrls,
+    isCustomers: key.customer_id !== null && key.customer_id !== teamId,
+  })
+}
+
+/** Read for each attempt, so that a token that is corrected during an outage is used. */
+async function destinationOf(
+  { database, settings, secretKeys }: ChannelContext,
+  { channel, address, contact_method_id }: ClaimedPage,
+  key: DestinationKey,
+): Promise<Destination | Sent> {
+  const removed: Sent = { outcome: 'refused', said: 'the destination has been removed' }
+  if (key.customer_id === null)
+    return settings.operator.find((one) => one.address === address)?.destination ?? removed
+  if (!Object.values(channels[channel].fields).some(({ secret }) => secret)) return { kind: channel, address }
+  const secret = await findMethodSecret(database.system, key, contact_method_id)
+  if (secret === undefined) return removed
+  try {
+    return JSON.parse(secretKeys().decrypt(secret))
+  } catch (error) {
+    return { outcome: 'unavailable', said: `its address cannot be decrypted: ${errorMessage(error)}` }
+  }
+}
+
+function recordSent(
+  context: ChannelContext,
+  page: ClaimedPage,
+  key: DestinationKey,
+  sent: Sent & { text: string },
+) {
+  const { outcome, said: error, text, gateway = page.channel, providerId = null, givesReceipt = false } = sent
+  const tried = sent.attempts && { attempts: sent.attempts }
+  return inTransaction(context, async (tx) => {
+    const { sql, coordinatorId } = tx
+    if (outcome === 'accepted') {
+      await acceptPage(sql, page, coordinatorId, { gateway, providerId, text, givesReceipt })
+      return await logOutcome(tx, page, 'page_accepted', { gateway, ...tried })
+    }
+    const pauseMs =
+      outcome === 'unknown' || outcome === 'unavailable' ? retryInMs(page, outcome === 'unknown') : null
+    const heldMs = heldForMs(sent.retryAfterMs ?? 0)
+    const delayMs = pauseMs === null ? null : Math.max(pauseMs, heldMs)
+    await failAttempt(sql, page, coordinatorId, {
+      delayMs,
+      error,
+      inDoubt: sent.inDoubt ?? outcome === 'unknown',
+    })
+    if (delayMs !== null) return await holdDestination(sql, key, heldMs)
+    if (outcome === 'gone') await disableGone(tx, page, key, error)
+    await logOutcome(tx, page, 'page_failed', { error, ...tried })
+  })
+}
+
+/** The customer reads the incident's log, so the team's notifications are not in it. */
+export async function logOutcome(
+  tx: Transaction,
+  page: Pick<ClaimedPage, 'id' | 'customer_id' | 'incident_id' | 'kind' | 'channel' | 'address'>,
+  event: IncidentEventType,
+  detail: Record<string, unknown>,
+): Promise<void> {
+  const { id, customer_id, incident_id, kind, channel, address } = page
+  if (customer_id === null || customer_id === teamId || incident_id === null) return
+  const named = { page_id: id, kind, to: address, ...(channel === 'sms' ? {} : { channel }), ...detail }
+  await logIncidentEvent(tx, { customer_id, id: incident_id }, await databaseNowMs(tx.sql), event, named)
+}

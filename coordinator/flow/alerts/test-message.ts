@@ -1,0 +1,48 @@
+/**
+ * Sending a stored test message on any channel, once. After a crash in between it is shown as `unknown`, and
+ * is not sent again.
+ */
+import type { Destination, Parcel, Sent } from '../../channels/channel.ts'
+import { parcelOfOwn, sendTo } from '../../channels/kinds.ts'
+import type { Gateway } from '../../channels/sms/gateways/gateway.ts'
+import { teamId } from '../../core/team.ts'
+import { enableDestination } from '../../store/alerts/destinations.ts'
+import { reviewAfterEdit } from '../../store/alerts/reviews.ts'
+import { endTest, saveTestLink, type TestRow } from '../../store/alerts/tests.ts'
+import type { DatabaseContext } from '../context.ts'
+import { makeLink, urlForPhones } from './phone-link.ts'
+
+export type Tested = { customer: Parcel['customer']; address: string; destination: Destination }
+
+/** `gateways`: for an SMS, if not all are to be tried. */
+export async function sendTest(
+  context: DatabaseContext,
+  test: TestRow,
+  { customer, destination }: Tested,
+  gateways: readonly Gateway[] = context.settings.gateways,
+): Promise<TestRow> {
+  const { database, runtime, logger, callbackUrls, settings } = context
+  // Some carriers drop messages with links, so a test SMS without one would prove too little.
+  const url = destination.kind === 'sms' ? urlForPhones(context) : null
+  const link = url === null ? null : makeLink(url, runtime)
+  if (link !== null) await saveTestLink(database.system, test.id, link.token_hash)
+  const parcel = {
+    ...parcelOfOwn(test.id, { type: 'test' }, runtime.wallMs(), customer),
+    link: link?.link ?? null,
+  }
+  const outlets = { gateways, smtp: settings.smtp, voice: settings.voice, network: settings.network }
+  const isCustomers = customer !== null && customer.id !== teamId
+  const sent = await sendTo(destination, parcel, { outlets, runtime, callbackUrls, isCustomers })
+  if (sent.outcome !== 'accepted')
+    logger.warn({ test: test.id, reason: sent.said }, 'a test message was not accepted')
+  else if (await enableDestination(database.system, test))
+    await reviewAfterEdit(database.system, test.customer_id ?? teamId)
+  return await endTest(database.system, test.id, {
+    outcome: sent.outcome,
+    response: sent.said,
+    attempts: attemptsOf(sent),
+  })
+}
+
+const attemptsOf = ({ attempts = [], said }: Sent): TestRow['attempts'] =>
+  attempts.map(({ gateway, outcome, error }) => ({ gateway, outcome, said: error ?? (said || null) }))

@@ -1,0 +1,15 @@
+/** Tells the operator of alerts that do not reach those who are due. */
+import { unreachedNotice } from '../../core/alerting/unreached.ts'
+import { listUnreached, lockLastUnreached } from '../../store/alerts/escalations.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
+import { type DatabaseContext, inTransaction } from '../context.ts'
+import { operatorsOf, writeNotices } from './write-pages.ts'
+
+export const reportUnreached = (context: DatabaseContext): Promise<void> =>
+  inTransaction(context, async (tx) => {
+    for (const to of operatorsOf(tx)) {
+      const told = await lockLastUnreached(tx.sql, to.address)
+      const alert = unreachedNotice(await listUnreached(tx.sql), told, await databaseNowMs(tx.sql))
+      if (alert !== null) await writeNotices(tx, null, alert, [to])
+    }
+  })

@@ -1,0 +1,107 @@
+/** The engine's queue. Whoever changes one of its inputs asks for another look here, and decides nothing. */
+import { teamId } from '../../core/team.ts'
+import { teamPolicyOf } from '../access/team.ts'
+import { type Due, earliestDue } from '../db/clock.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { claimInTurn, type Turns } from '../db/turns.ts'
+
+/** `rows` has the first three columns of `alert_reviews`. */
+async function request(sql: Sql, rows: Part, before: Part = sql``): Promise<void> {
+  await sql`
+    with ${before} added as (
+      insert into alert_reviews (customer_id, owner_id, subject_id) ${rows} returning 1)
+    select pg_notify('alerts', '') from added limit 1`
+}
+
+/** For all owners of these incidents or warnings. */
+export const reviewSubjects = (sql: Sql, ids: readonly string[]): Promise<void> =>
+  request(
+    sql,
+    sql`select customer_id, owner_id, subject_id from escalations where subject_id = any(${ids}::uuid[])`,
+  )
+
+/** A customer or the team has changed something that decides who is alerted, or when. */
+export const reviewAfterEdit = (sql: Sql, id: string): Promise<void> =>
+  request(
+    sql,
+    sql`select distinct customer_id, owner_id, null::uuid from escalations
+      where is_live and (customer_id = ${id} or owner_id = ${id})`,
+  )
+
+const open = (sql: Sql, rows: Part): Promise<void> =>
+  request(
+    sql,
+    sql`select * from opened`,
+    sql`opened as (
+      insert into escalations (customer_id, subject_id, owner_id, monitor_id) ${rows}
+      on conflict do nothing returning customer_id, owner_id, subject_id),`,
+  )
+
+/** For one incident. Without an id, for the open ones whose monitor has got a team policy since. */
+export const openEscalations = (sql: Sql, incidentId?: string): Promise<void> =>
+  open(
+    sql,
+    sql`select i.customer_id, i.id, owner_id, i.monitor_id from incidents i
+      join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id
+      cross join unnest(array[i.customer_id, ${teamId}::uuid]) owner_id
+      where ${incidentId ? sql`i.id = ${incidentId}` : sql`i.resolved_at is null and owner_id = ${teamId}`}
+        and (owner_id = i.customer_id or ${teamPolicyOf(sql)} is not null)
+        and not exists (select from escalations e
+          where e.subject_id = i.id and e.owner_id = owner_id.owner_id)`,
+  )
+
+export const openWarningEscalation = (
+  sql: Sql,
+  { customer_id, id, monitor_id }: { customer_id: string; id: string; monitor_id: string },
+  ownerId: string,
+): Promise<void> => open(sql, sql`values (${customer_id}, ${id}, ${ownerId}, ${monitor_id})`)
+
+const lockOf = (sql: Sql, ownerId: Part) => sql`hashtext('escalations'), hashtext(${ownerId}::text)`
+
+/** Held until the transaction ends, by whoever changes this owner's escalations. */
+export async function lockOwner(sql: Sql, ownerId: string): Promise<void> {
+  await sql`select pg_advisory_xact_lock(${lockOf(sql, sql`${ownerId}`)})`
+}
+
+/** Locks the owner that has been due longest. */
+export async function claimDueOwner(sql: Sql, turns?: Turns) {
+  type Row = { customer_id: string; owner_id: string; due_at: number; now_ms: number }
+  const [row] = await claimInTurn<Row>(
+    sql,
+    turns,
+    { table: 'r', column: 'due_at', dueMsOf: ({ due_at }) => due_at },
+    // The offset keeps the planner from trying the lock on all rows before it sorts them.
+    (inTurn) => sql<Row[]>`
+      select *, clock_timestamp() as now_ms from (
+        select customer_id, owner_id, due_at from alert_reviews r
+        where due_at <= now() and ${inTurn} order by due_at offset 0) due
+      where pg_try_advisory_xact_lock(${lockOf(sql, sql`owner_id`)}) limit 1`,
+  )
+  return row
+}
+
+/** More than this share a look only if they are in one group. */
+const reviewsAtOnce = 100
+
+const dueOf = (sql: Sql, ownerId: string) => sql`ctid = any(array(
+  select ctid from alert_reviews where owner_id = ${ownerId} and due_at <= now()
+  order by due_at limit ${reviewsAtOnce}))`
+
+export const takeDueReviews = (sql: Sql, ownerId: string) =>
+  sql<{ customer_id: string; subject_id: string | null }[]>`
+    delete from alert_reviews where ${dueOf(sql, ownerId)} returning customer_id, subject_id`
+
+/** Before the inputs are read, so that a request for anything newer stays in the queue. */
+export async function dropReviews(sql: Sql, ownerId: string, ids: readonly string[]): Promise<void> {
+  await sql`delete from alert_reviews where owner_id = ${ownerId} and subject_id = any(${ids}::uuid[])`
+}
+
+/** Each by a random delay, so that a subject whose look fails does not keep failing the others. */
+export async function postponeReviews(sql: Sql, ownerId: string, msMax: number): Promise<void> {
+  await sql`
+    update alert_reviews set due_at = now() + random() * ${msMax} * interval '1 ms'
+    where ${dueOf(sql, ownerId)}`
+}
+
+export const nextReviewDue = (sql: Sql): Promise<Due | null> =>
+  earliestDue(sql, sql`due_at`, sql`alert_reviews`)

@@ -1,0 +1,38 @@
+/** The monitors of a mail system, as an alert about one of them needs them. */
+import type { Member } from '../../core/mail-system.ts'
+import { clockLacks } from '../db/clock.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { newestResults, vantageOf } from '../history/result-rows.ts'
+import { isPassed } from '../history/results.ts'
+
+/** The monitors of the system that are not paused, by name. */
+export async function readMembers(sql: Sql, customerId: string, systemId: string): Promise<Member[]> {
+  const ms = (time: Part) => sql`floor(extract(epoch from ${time}) * 1000)`
+  const passed = sql`r.started_at > now() - interval '2 days'
+    and (${isPassed(sql, 'r')} or (m.accept_echo and r.outcome = 'echo'))`
+  return sql<Member[]>`
+    select m.id as monitor_id, m.name, m.kind, s.decision,
+      (select max(r.started_at + ${clockLacks(sql, 'r')})
+        from probes p cross join lateral ${newestResults(sql, vantageOf(sql, 'm', 'p'), 1, passed)} r)
+        as passed_ms,
+      case when i.id is not null then jsonb_build_object('kind', i.kind,
+        'returns', s.state #>> '{incident,well_since_ms}' is not null,
+        'since_ms', ${ms(sql`i.since_at`)}, 'down_ms', ${ms(sql`i.down_at`)}) end as incident
+    from monitors m
+    join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
+    left join incidents i
+      on i.customer_id = m.customer_id and i.monitor_id = m.id and i.resolved_at is null
+    where m.customer_id = ${customerId} and m.mail_system_id = ${systemId} and m.deleted_at is null
+      and m.pause is null
+    order by m.name, m.id`
+}
+
+/** The monitors whose open incidents follow the steps of this one. */
+export async function joinedMonitors(sql: Sql, customerId: string, incidentId: string): Promise<string[]> {
+  const rows = await sql<{ monitor_id: string }[]>`
+    select e.monitor_id from escalations e
+    join incidents i on i.customer_id = e.customer_id and i.id = e.subject_id
+    where e.owner_id = ${customerId} and e.is_live and e.progress->>'joined' = ${incidentId}
+      and i.resolved_at is null`
+  return rows.map(({ monitor_id }) => monitor_id)
+}

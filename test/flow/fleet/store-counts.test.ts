@@ -1,0 +1,117 @@
+/** What the mass-outage hold and the monitoring outage count, and their shared state. */
+
+import { expect, test } from 'vitest'
+import { saveHeld } from '../../../coordinator/store/alerts/escalations.ts'
+import {
+  lockBlindSpell,
+  lockFleet,
+  saveBlindSpell,
+  saveFleetGuard,
+} from '../../../coordinator/store/fleet/fleet.ts'
+import { closeIncident, confirmIncident } from '../../../coordinator/store/incidents/incident-log.ts'
+import { cause, storedMonitor } from '../../support/stored-monitor.ts'
+import { newId } from '../../support/watched-monitor.ts'
+
+const stage = storedMonitor()
+const { open, close, customerId, holding } = stage
+
+const windowMs = 300_000
+const look = () => lockFleet(stage.sql, windowMs)
+
+test('counts the mail domains whose outage was opened of late and is not over', async () => {
+  const before = (await look()).fleet.failing
+  await open('unconfirmed')
+  expect((await look()).fleet.failing).toBe(before)
+  const [{ id } = {}] = await stage.monitor.incidents()
+  await close(String(id))
+  const down = await open()
+  expect((await look()).fleet.failing).toBe(before + 1)
+  await stage.passTime(1)
+  await close(down)
+  expect((await look()).fleet.failing).toBe(before)
+})
+
+test('does not count an outage that maintenance holds', async () => {
+  const before = (await look()).fleet.failing
+  const id = await open()
+  expect((await look()).fleet.failing).toBe(before + 1)
+  await saveHeld(stage.sql, customerId(), [{ id, held: true }])
+  expect((await look()).fleet.failing).toBe(before)
+})
+
+test('counts an outage from when it was decided, also where nobody could confirm it before', async () => {
+  const before = (await look()).fleet.failing
+  const old = await open('down', windowMs + 1000)
+  expect((await look()).fleet.failing).toBe(before)
+  await close(old)
+  const id = await open('unconfirmed', windowMs + 1000)
+  const confirmed = {
+    customer_id: customerId(),
+    id,
+    since_at: 0,
+    last_good_at: null,
+    flapping: false,
+    cause,
+    vantages: [],
+  }
+  await confirmIncident(stage.sql, confirmed)
+  expect((await look()).fleet.failing).toBe(before + 1)
+})
+
+test('counts an outage that was over before we heard of it', async () => {
+  const before = (await look()).fleet.failing
+  const past = await open()
+  const [{ opened_at } = {}] = await stage.monitor.incidents()
+  await closeIncident(stage.sql, customerId(), past, Number(opened_at))
+  expect((await look()).fleet.failing).toBe(before + 1)
+})
+
+test('counts what cannot be judged, unless maintenance holds it, it is over or it is judged', async () => {
+  const unjudged = async () => (await lockBlindSpell(stage.sql)).unjudged
+  const before = await unjudged()
+  const id = await open('unconfirmed')
+  expect(await unjudged()).toBe(before + 1)
+  await saveHeld(stage.sql, customerId(), [{ id, held: true }])
+  expect(await unjudged()).toBe(before)
+  await saveHeld(stage.sql, customerId(), [{ id, held: false }])
+  expect(await unjudged()).toBe(before + 1)
+  await close(id)
+  expect(await unjudged()).toBe(before)
+  const confirmed = {
+    customer_id: customerId(),
+    id: await open('unconfirmed'),
+    since_at: 0,
+    last_good_at: null,
+    flapping: false,
+    cause,
+    vantages: [],
+  }
+  await confirmIncident(stage.sql, confirmed)
+  expect(await unjudged()).toBe(before)
+})
+
+test('has one blind spell, which one transaction after the other sees', async () => {
+  const times = { since_ms: 1, told_ms: 2, round: 3 }
+  const spell = { customer_id: customerId(), incident_id: newId(), code: 'K7QX', ...times }
+  const saving = await holding(async (sql) => {
+    await lockBlindSpell(sql)
+    await saveBlindSpell(sql, spell)
+  })
+  const looking = lockBlindSpell(stage.sql)
+  await saving.end()
+  expect((await looking).spell).toEqual(spell)
+  await saveBlindSpell(stage.sql, null)
+  expect((await lockBlindSpell(stage.sql)).spell).toBeNull()
+})
+
+test('has one guard, which one transaction after the other sees', async () => {
+  const guard = { since_ms: await stage.nowMs(), seen_ms: await stage.nowMs() }
+  const saving = await holding(async (sql) => {
+    await saveFleetGuard(sql, guard, (await lockFleet(sql, windowMs)).fleet)
+  })
+  const looking = look()
+  await saving.end()
+  expect((await looking).guard).toEqual(guard)
+  await saveFleetGuard(stage.sql, { since_ms: null, seen_ms: null }, { failing: 0, watched: 0 })
+  expect((await look()).guard).toEqual({ since_ms: null, seen_ms: null })
+})

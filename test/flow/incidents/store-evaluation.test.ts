@@ -1,0 +1,121 @@
+/** Claiming a monitor for evaluation, and saving the result. */
+
+import { expect, test } from 'vitest'
+import { beat } from '../../../coordinator/store/fleet/probe-link.ts'
+import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
+import {
+  claimDueMonitor,
+  lockMonitor,
+  nextJudgementDue,
+  postponeJudgement,
+  saveJudgement,
+} from '../../../coordinator/store/incidents/judging.ts'
+import { alive, other, storedMonitor } from '../../support/stored-monitor.ts'
+import { newId } from '../../support/watched-monitor.ts'
+
+const stage = storedMonitor()
+const { open, customerId, holding } = stage
+
+const mark = async () => {
+  await stage.sql`update monitor_states set judge_at = now() where monitor_id = ${stage.monitor.id}`
+}
+
+test('a marked monitor is claimed once: who comes meanwhile finds nothing due', async () => {
+  expect(await claimDueMonitor(stage.sql)).toBeNull()
+  await mark()
+  const first = await holding((sql) => claimDueMonitor(sql))
+  expect(first.value).toMatchObject({
+    ...stage.key,
+    incident_id: null,
+    name: 'Mail of Example',
+  })
+  expect(await claimDueMonitor(stage.sql)).toBeNull()
+  await first.end()
+  expect(await claimDueMonitor(stage.sql)).not.toBeNull()
+})
+
+test('a mark that comes while it is judged is not lost: it is judged again', async () => {
+  await mark()
+  const judging = await holding(async (sql) => {
+    const monitor = await claimDueMonitor(sql)
+    if (monitor === null) throw new Error('not due')
+    const saved = { incidentId: null, quiet: true, awaitingProof: [], judgeAtMs: null }
+    await saveJudgement(sql, monitor, { state: monitor.state, ...saved })
+  })
+  const marking = mark()
+  await judging.end()
+  await marking
+  expect(await claimDueMonitor(stage.sql)).not.toBeNull()
+})
+
+test('what is saved is what is read, and when it is due', async () => {
+  await mark()
+  const incidentId = await open()
+  const probeId = newId()
+  const dueMs = (await stage.nowMs()) + 90_000
+  await stage.sql.begin(async (sql) => {
+    const monitor = await claimDueMonitor(sql)
+    if (monitor === null) throw new Error('not due')
+    const state = { ...monitor.state, decision: 'down' as const, reason: 'quorum_fails' as const }
+    await saveJudgement(sql, monitor, {
+      state,
+      incidentId,
+      quiet: false,
+      awaitingProof: [probeId],
+      judgeAtMs: dueMs,
+    })
+  })
+  expect(await stage.monitor.state()).toMatchObject({
+    quiet: false,
+    awaiting_proof: [probeId],
+    judge_at: dueMs,
+  })
+  expect((await nextJudgementDue(stage.sql))?.due_ms).toBe(dueMs)
+  expect(await claimDueMonitor(stage.sql)).toBeNull()
+  await stage.passTime(90)
+  expect(await claimDueMonitor(stage.sql)).toMatchObject({
+    incident_id: incidentId,
+    state: { decision: 'down' },
+  })
+})
+
+test('one that fails is put off', async () => {
+  await mark()
+  await stage.sql.begin(async (sql) => {
+    const monitor = await claimDueMonitor(sql)
+    if (monitor !== null) await postponeJudgement(sql, monitor, 60_000)
+  })
+  await stage.passTime(59)
+  expect(await claimDueMonitor(stage.sql)).toBeNull()
+  await stage.passTime(1)
+  expect(await claimDueMonitor(stage.sql)).not.toBeNull()
+})
+
+test('somebody was there to receive results since the oldest beginning of those who are heard', async () => {
+  const since = () =>
+    stage.sql.begin(async (sql) => {
+      const monitor = await lockMonitor(sql, customerId(), stage.key.monitor_id)
+      if (monitor === null) throw new Error('no monitor')
+      return (await stage.nowMs()) - (await loadEvidence(sql, monitor)).observing_since_ms
+    })
+  /** On a busy machine the clock of the database moves on between two statements. */
+  const expectSince = async (seconds: number) => {
+    const ms = await since()
+    expect(ms).toBeGreaterThanOrEqual(seconds * 1000 - 10)
+    expect(ms).toBeLessThan((seconds + 4) * 1000)
+  }
+  await expectSince(0)
+  await beat(stage.sql, alive)
+  await stage.passTime(8)
+  await beat(stage.sql, alive)
+  await beat(stage.sql, other)
+  await expectSince(8)
+  await stage.passTime(9)
+  await beat(stage.sql, other)
+  await expectSince(17)
+  await stage.passTime(9)
+  await expectSince(18)
+  await stage.passTime(2)
+  await beat(stage.sql, alive)
+  await expectSince(0)
+})

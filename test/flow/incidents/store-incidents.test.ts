@@ -1,0 +1,214 @@
+/** Opening, confirming and changing incidents, and what counts towards the flapping limit. */
+
+import { describe, expect, test } from 'vitest'
+import { saveProgress } from '../../../coordinator/store/alerts/escalations.ts'
+import { cancelPages } from '../../../coordinator/store/alerts/outbox.ts'
+import { readTold } from '../../../coordinator/store/incidents/customer-told.ts'
+import {
+  codeIsFree,
+  confirmIncident,
+  endIncidentSeries,
+  insertIncident,
+  insertIncidentEvents,
+  setIncidentCause,
+} from '../../../coordinator/store/incidents/incident-log.ts'
+import { listUnloggedReturns } from '../../../coordinator/store/incidents/late-returns.ts'
+import {
+  countUnjudgedSystems,
+  listUnjudged,
+  putOffIncident,
+  readOperatorPage,
+  witnessIncident,
+} from '../../../coordinator/store/incidents/unconfirmed.ts'
+import { cause, storedMonitor } from '../../support/stored-monitor.ts'
+import { newId } from '../../support/watched-monitor.ts'
+
+const stage = storedMonitor()
+const { open, close, addPage, customerId } = stage
+
+const read = async (id: string) => (await stage.monitor.incidents()).find((incident) => incident.id === id)
+const named = (id: string) => ({ customer_id: customerId(), id })
+
+describe('an incident', () => {
+  test('is one per monitor, and its code is taken while it is open', async () => {
+    await open()
+    await expect(open()).rejects.toThrow()
+    const [{ code, id } = {}] = await stage.monitor.incidents()
+    expect(await codeIsFree(stage.sql, String(code))).toBe(false)
+    expect(await close(String(id))).toBe(true)
+    expect(await close(String(id))).toBe(false)
+    expect(await codeIsFree(stage.sql, String(code))).toBe(true)
+    await open()
+  })
+
+  test('may be one of a series when it is confirmed, until that is over', async () => {
+    const id = await open('unconfirmed')
+    const nowMs = await stage.nowMs()
+    const times = { since_at: nowMs - 5000, last_good_at: nowMs - 9000 }
+    await confirmIncident(stage.sql, { ...named(id), ...times, flapping: true, cause, vantages: [] })
+    expect(await read(id)).toMatchObject({ kind: 'down', flapping: true, ...times })
+    await endIncidentSeries(stage.sql, customerId(), id)
+    expect(await read(id)).toMatchObject({ kind: 'down', flapping: false })
+  })
+
+  test.each([
+    {
+      what: 'keeps the good test that was known as it opened where none is known as it is confirmed',
+      agoMs: 9000,
+      kept: true,
+    },
+    {
+      what: 'does not keep one that was sent after the failing test with which the outage is now known to begin',
+      agoMs: 500,
+    },
+    { what: 'nor one that was sent with it', agoMs: 1000 },
+  ])('$what', async ({ agoMs, kept = false }) => {
+    const nowMs = await stage.nowMs()
+    const id = newId()
+    const opened = { since_at: nowMs, last_good_at: nowMs - agoMs, opened_at: nowMs }
+    const said = { flapping: false, cause, vantages: [] }
+    await insertIncident(stage.sql, {
+      ...stage.key,
+      id,
+      code: 'K7QX',
+      kind: 'unconfirmed',
+      ...opened,
+      ...said,
+    })
+    const confirmed = { customer_id: customerId(), id, since_at: nowMs - 1000, last_good_at: null, ...said }
+    await confirmIncident(stage.sql, confirmed)
+    const last_good_at = kept ? nowMs - agoMs : null
+    expect(await stage.monitor.incidents()).toMatchObject([
+      { kind: 'down', since_at: nowMs - 1000, last_good_at },
+    ])
+  })
+
+  test('knows which of its mails are back late until its log has them, and may be given another cause', async () => {
+    const [testId, probeId, nowMs] = [newId(), newId(), await stage.nowMs()]
+    const vote = {
+      probe_id: probeId,
+      region: 'eu',
+      vote: 'fail',
+      reason: 'failed',
+      outcome: 'timeout',
+      test_id: testId,
+    } as const
+    const id = newId()
+    const times = { since_at: nowMs - 60_000, last_good_at: null, opened_at: nowMs }
+    const incident = {
+      ...stage.key,
+      id,
+      code: 'LATE',
+      kind: 'down' as const,
+      ...times,
+      flapping: false,
+      cause,
+    }
+    await insertIncident(stage.sql, { ...incident, vantages: [vote] })
+    const unlogged = () => listUnloggedReturns(stage.sql, customerId(), id)
+    await stage.returnLate(newId(), probeId)
+    expect(await unlogged()).toEqual([])
+    await stage.returnLate(testId, probeId)
+    expect(await unlogged()).toMatchObject([
+      { test_id: testId, probe_id: probeId, region: 'eu', rtt_ms: 900_000, stamp_at: null },
+    ])
+    const late = { ...cause, place: 'returned_late' as const }
+    const seenWithin = await stage.sql.begin(async (sql) => {
+      const event = {
+        id: newId(),
+        customer_id: customerId(),
+        incident_id: id,
+        at_ms: nowMs,
+        detail: { test_id: testId },
+      }
+      await insertIncidentEvents(sql, [{ ...event, type: 'returned_late' }])
+      await setIncidentCause(sql, customerId(), id, late)
+      return listUnloggedReturns(sql, customerId(), id)
+    })
+    expect([seenWithin, await unlogged()]).toEqual([[], []])
+    expect(await stage.monitor.incidents()).toMatchObject([{ cause: late }])
+  })
+})
+
+describe('an unconfirmed incident', () => {
+  test('is noted as seen by a quorum, with what it saw, and as seen no longer', async () => {
+    const cause = { outcome: 'timeout', place: 'our_side', text: 'our probe unproven' } as const
+    const id = await open('unconfirmed')
+    await witnessIncident(stage.sql, named(id), { at_ms: 1_800_000_000_000, cause, vantages: [] })
+    expect(await read(id)).toMatchObject({
+      witnessed_at: 1_800_000_000_000,
+      cause: { text: 'our probe unproven' },
+    })
+    await witnessIncident(stage.sql, named(id), null)
+    expect(await read(id)).toMatchObject({ witnessed_at: null, cause: { text: 'our probe unproven' } })
+  })
+
+  test('counts as one mail system until it is over', async () => {
+    const id = await open('unconfirmed')
+    expect(await countUnjudgedSystems(stage.sql, customerId())).toBe(1)
+    expect(await listUnjudged(stage.sql)).toEqual([{ ...stage.key, id }])
+    await close(id)
+    expect(await countUnjudgedSystems(stage.sql, customerId())).toBe(0)
+    expect(await listUnjudged(stage.sql)).toEqual([])
+  })
+
+  test.each([
+    ['shows that until the customer is alerted', {}, 'the operator'],
+    [
+      'does not show that once the customer has been alerted',
+      { last: { step: 0, round: 0, taken_ms: 1 } },
+      null,
+    ],
+  ])('is acknowledged by the operator once, and %s', async (_, progress, acknowledged_by) => {
+    const id = await open('unconfirmed')
+    await saveProgress(stage.sql, customerId(), id, progress)
+    const putOff = () => putOffIncident(stage.sql, { id }, 'the operator')
+    expect([await putOff(), await putOff()]).toEqual([true, false])
+    expect(await read(id)).toMatchObject({ acknowledged_by, put_off_at: expect.any(Number) })
+    expect(await listUnjudged(stage.sql)).toEqual([])
+  })
+
+  test("learns from the operator's newest notification whether those arrive", async () => {
+    const id = await open('unconfirmed')
+    expect(await readOperatorPage(stage.sql)).toBeNull()
+    const pageId = await addPage(id, { kind: 'unconfirmed', recipient: 'operator', contact_method_id: null })
+    expect(await readOperatorPage(stage.sql)).toMatchObject({
+      state: 'pending',
+      created_ms: expect.any(Number),
+    })
+    await stage.sql`update pages set state = 'accepted' where id = ${pageId}`
+    expect(await readOperatorPage(stage.sql)).toMatchObject({ state: 'accepted' })
+  })
+})
+
+describe('the flapping limit', () => {
+  const notices = async () => (await readTold(stage.sql, { ...stage.key, incident_id: null })).told_ms
+
+  test('counts one notification for all steps and recipients, unless nobody gets it', async () => {
+    const id = await open()
+    await addPage(id, { kind: 'unconfirmed' })
+    await addPage(id, { kind: 'fleet' })
+    expect(await notices()).toEqual([])
+    const alerts = [await addPage(id), await addPage(id, { recipient: 'b', step: 1 })]
+    const told = await notices()
+    expect(told).toHaveLength(1)
+    expect(Math.abs((told[0] ?? 0) - (await stage.nowMs()))).toBeLessThan(60_000)
+    await cancelPages(stage.sql, alerts)
+    expect(await notices()).toEqual([])
+    await addPage(id, { kind: 'resolved' })
+    await addPage(id, { kind: 'past' })
+    expect(await notices()).toHaveLength(2)
+  })
+
+  test.each([
+    [true, 0],
+    [false, 2],
+  ])('leaves out an incident only if a person has closed it: %s', async (byHand, count) => {
+    const id = await open()
+    await addPage(id)
+    expect(await notices()).toHaveLength(1)
+    await close(id, byHand)
+    await addPage(id, { kind: 'resolved' })
+    expect(await notices()).toHaveLength(count)
+  })
+})

@@ -1,0 +1,83 @@
+/** What the store knows about the tests behind an incident. */
+
+import { describe, expect, test } from 'vitest'
+import { recordOutageEnd } from '../../../coordinator/store/history/outages.ts'
+import { readTestEvidence } from '../../../coordinator/store/history/results.ts'
+import { insertIncident } from '../../../coordinator/store/incidents/incident-log.ts'
+import { cause, storedMonitor } from '../../support/stored-monitor.ts'
+import { newId } from '../../support/watched-monitor.ts'
+
+const stage = storedMonitor()
+const { open, customerId } = stage
+
+describe('an outage that is over', () => {
+  const ended = async (id: string, passing: string[]) => {
+    await recordOutageEnd(stage.sql, customerId(), id, passing)
+    const [{ last_fail_at, first_pass_at } = {}] = await stage.monitor.incidents()
+    return { last_fail_at, first_pass_at }
+  }
+
+  test('ended between its last failing test and the first mail that was accepted after it', async () => {
+    const id = await open()
+    await stage.tell('timeout', 90)
+    await stage.tell('ok', 45)
+    const failing = await stage.tell('refused', 30)
+    await stage.tell('not_run', 25)
+    const passing = await stage.tell('slow', 20)
+    await stage.tell('ok', 10)
+    const expected = { last_fail_at: failing.started_ms, first_pass_at: passing.sent_ms }
+    expect(await ended(id, [passing.probe_id])).toEqual(expected)
+  })
+
+  test('may have lasted until a mail was accepted that was put off at first', async () => {
+    const id = await open()
+    const failing = await stage.tell('refused', 50)
+    const passing = await stage.tell('ok', 40, 30)
+    const expected = { last_fail_at: failing.started_ms, first_pass_at: passing.started_ms + 30_000 }
+    expect(await ended(id, [passing.probe_id])).toEqual(expected)
+  })
+
+  test('ended when its first failing test was sent at the earliest, and nobody knows when at the latest', async () => {
+    const id = await open()
+    const { since_at } = (await stage.monitor.incidents())[0] ?? {}
+    await stage.tell('timeout', 90)
+    await stage.tell('ok', 75)
+    expect(await ended(id, [])).toEqual({ last_fail_at: since_at, first_pass_at: null })
+  })
+
+  test('when it was heard of is written with its end, beside one that is open', async () => {
+    await open()
+    const nowMs = await stage.nowMs()
+    const id = newId()
+    const times = { since_at: nowMs - 9_000, last_good_at: null, opened_at: nowMs }
+    const end = { resolved_at: nowMs, last_fail_at: nowMs - 8_000, first_pass_at: nowMs - 7_000 }
+    const past = {
+      ...stage.key,
+      id,
+      code: 'PAST',
+      kind: 'down' as const,
+      ...times,
+      flapping: false,
+      cause,
+      end,
+    }
+    await insertIncident(stage.sql, { ...past, vantages: [] })
+    expect((await stage.monitor.incidents()).find((incident) => incident.id === id)).toMatchObject(end)
+  })
+
+  test('has no end to note where it was none', async () => {
+    const id = await open('unconfirmed')
+    const { probe_id } = await stage.tell('ok', 10)
+    expect(await ended(id, [probe_id])).toEqual({ last_fail_at: null, first_pass_at: null })
+  })
+})
+
+test('what a server said in a test is read by its id, and whether its mail is back late', async () => {
+  const told = await stage.tell('timeout', 30)
+  const read = () => readTestEvidence(stage.sql, customerId(), [told.id, newId()])
+  expect(await read()).toEqual(
+    new Map([[told.id, { outcome: 'timeout', detail: {}, late: null, service: null }]]),
+  )
+  await stage.returnLate(told.id, told.probe_id)
+  expect((await read()).get(told.id)?.late).toEqual({ rtt_ms: 900_000, legs: null })
+})

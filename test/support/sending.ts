@@ -1,0 +1,42 @@
+/** The dispatcher's work, one notification at a time. */
+import { channelKinds } from '../../coordinator/core/alerts/channels.ts'
+import { takePage } from '../../coordinator/flow/alerts/dispatcher.ts'
+import { reviewAlertsNext } from '../../coordinator/flow/alerts/engine.ts'
+import { type ChannelContext, sendPage } from '../../coordinator/flow/alerts/send.ts'
+import type { DatabaseContext } from '../../coordinator/flow/context.ts'
+import type { ClaimedPage } from '../../coordinator/store/alerts/outbox.ts'
+
+/** `inHand`: what this coordinator is sending. */
+export type SendContext = ChannelContext & { inHand: Set<ClaimedPage> }
+
+/** Runs the alerting engine until nothing is due, and returns how many looks that took. */
+export async function reviewAlerts(context: DatabaseContext): Promise<number> {
+  let count = 0
+  while (await reviewAlertsNext(context))
+    if (++count > 1000) throw new Error('the engine does not come to rest')
+  return count
+}
+
+/** Lets the engine catch up, and then sends one due notification on these channels. False if none is due. */
+export async function sendNextPage(
+  context: SendContext,
+  only: readonly string[] = ['sms'],
+): Promise<boolean> {
+  await reviewAlerts(context)
+  const inHand = [...context.inHand]
+  const channels = channelKinds.filter((channel) => !only.includes(channel))
+  const page = await takePage(context, inHand, {
+    channels,
+    destinations: [],
+    customers: [],
+    allCustomers: false,
+  })
+  if (page === undefined) return false
+  context.inHand.add(page)
+  try {
+    await sendPage(context, page)
+  } finally {
+    context.inHand.delete(page)
+  }
+  return true
+}
