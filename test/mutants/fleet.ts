@@ -37,8 +37,8 @@ export const noticeMutants: Mutant[] = [
     replace: 'true',
     why: 'What nobody was told of makes no outage one of a series, and holds no all-clear.',
     caughtBy: {
-      file: 'test/flow/db/contract-pages.test.ts',
-      test: 'the store on PostgreSQL > a page > is a notice to the customer, one for all steps and recipients, unless nobody gets it',
+      file: 'test/flow/incidents/store-incidents.test.ts',
+      test: 'the flapping limit > counts one notification for all steps and recipients, unless nobody gets it',
     },
   },
   {
@@ -208,7 +208,7 @@ export const fleetMutants: Mutant[] = [
   {
     name: 'confirmation-not-counted',
     file: 'coordinator/store/incidents/incident-log.ts',
-    find: ' down_at = now(),',
+    find: ' down_at = clock_timestamp(),',
     replace: '',
     why: 'What nobody could confirm counts for the fleet guard from when it is confirmed.',
     caughtBy: {
@@ -234,15 +234,15 @@ export const fleetMutants: Mutant[] = [
     replace: 'if (nowMs < spell.told_ms + 1000 * tellAgainMs) return',
     why: 'What joins a spell that lasts is told of, once an hour at most.',
     caughtBy: {
-      file: 'test/scenarios/paging-transcripts.test.ts',
+      file: 'test/flow/alerts/transcripts.test.ts',
       test: 'blind-spell > what joins a spell that lasts is told of again, once an hour at most',
     },
   },
   {
     name: 'past-outage-not-guarded',
-    file: 'coordinator/flow/alerts/escalate.ts',
-    find: '?? (await guardedUntil(tx, incident, nowMs)) ?? nowMs',
-    replace: '?? nowMs',
+    file: 'coordinator/core/alerting/past.ts',
+    find: '|| isInMassOutage(out, subject, look)',
+    replace: '',
     why: 'Of many outages that were over before we heard of them customers are told after the hold, as of others.',
     caughtBy: {
       file: fleet,

@@ -1,22 +1,15 @@
-/**
- * Mutations of what is told to whom and how often, each seen by the oracle of the flows in the record of the
- * gateways.
- */
+/** Mutations of late returns, and of sending. */
 import type { Mutant } from './mutant.ts'
 
 const pages = 'test/flow/alerts/judge-pages.test.ts'
 const lateReturns = 'test/flow/incidents/judge-late-returns.test.ts'
-const seeds = {
-  file: 'test/sim/flows.test.ts',
-  test: '48 fixed seeds through the whole flows > batch 4: outages reach a phone in time and once, whatever dies or falters meanwhile',
-}
 
 export const flowMutants: Mutant[] = [
   {
     name: 'late-return-leaves-the-cause',
     file: 'coordinator/flow/incidents/late-returns.ts',
-    find: '  await tx.setIncidentCause(',
-    replace: '  if (false) await tx.setIncidentCause(',
+    find: '  await setIncidentCause(',
+    replace: '  if (false) await setIncidentCause(',
     why: 'Where a mail was held is known once it is back: the cause of the open incident says so.',
     caughtBy: {
       file: lateReturns,
@@ -36,27 +29,36 @@ export const flowMutants: Mutant[] = [
   },
   {
     name: 'repeat-in-doubt-not-marked',
-    file: 'coordinator/flow/alerts/send-sms.ts',
-    find: 'await attempt(context, inOrder, page, page.doubts > 0)',
-    replace: 'await attempt(context, inOrder, page, false)',
+    file: 'coordinator/channels/sms/channel.ts',
+    find: 'doubts > 0 || attempts.some(',
+    replace: 'attempts.some(',
     why: 'What a sender that died may have sent is marked as a repeat.',
-    caughtBy: seeds,
+    caughtBy: {
+      file: 'test/flow/alerts/transcripts.test.ts',
+      test: 'repeat > both are silent, and mail is back meanwhile',
+    },
   },
   {
     name: 'every-page-marked',
-    file: 'coordinator/flow/alerts/send-sms.ts',
-    find: 'repeated ? markRepeat(text) : text',
-    replace: 'markRepeat(text)',
+    file: 'coordinator/channels/sms/channel.ts',
+    find: 'isRepeat ? markRepeat(written) : written',
+    replace: 'markRepeat(written)',
     why: 'The mark of a repeat has its cause: it excuses a duplicate.',
-    caughtBy: seeds,
+    caughtBy: {
+      file: 'test/flow/alerts/transcripts.test.ts',
+      test: 'repeat > the first refuses, the second takes it',
+    },
   },
   {
-    name: 'lanes-take-from-each-other',
-    file: 'coordinator/flow/alerts/outgoing.ts',
-    find: 'const inHand = [...this.#inHand]',
-    replace: 'const inHand: string[] = []',
-    why: 'What one lane is sending no other lane of its process sends too.',
-    caughtBy: seeds,
+    name: 'page-taken-from-itself',
+    file: 'coordinator/flow/alerts/dispatcher.ts',
+    find: 'inHand.map(({ id }) => id)',
+    replace: '[]',
+    why: 'A coordinator does not claim again what it is sending.',
+    caughtBy: {
+      file: pages,
+      test: 'sending > a coordinator whose heartbeat is late does not take a page from itself',
+    },
   },
   {
     name: 'page-taken-from-who-is-sending-it',
@@ -71,48 +73,13 @@ export const flowMutants: Mutant[] = [
   },
   {
     name: 'doubt-waits-for-the-first-gateway',
-    file: 'coordinator/flow/alerts/send-sms.ts',
-    find: 'inTurn(gateways, page.doubts)',
+    file: 'coordinator/channels/sms/channel.ts',
+    find: 'inTurn(gateways, doubts)',
     replace: 'inTurn(gateways, 0)',
     why: 'A gateway that swallows does not stand before one that accepts.',
     caughtBy: {
       file: pages,
       test: 'sending > a page in doubt does not wait for the gateway that swallows it while another would take it',
     },
-  },
-  {
-    name: 'outdated-page-sent',
-    file: 'coordinator/flow/alerts/outgoing.ts',
-    find: 'if (page.outdated) {',
-    replace: "if (page.outdated && page.kind === 'fleet') {",
-    why: 'After the all-clear nobody is told of the trouble.',
-    caughtBy: {
-      file: pages,
-      test: 'the end of an incident > a page that was being sent to a busy gateway at that moment is not sent afterwards',
-    },
-  },
-  {
-    name: 'step-left-out',
-    file: 'coordinator/core/escalation.ts',
-    find: 'policy.steps[cursor.step + 1]',
-    replace: 'policy.steps[cursor.step + 2]',
-    why: 'The steps of a policy follow one another.',
-    caughtBy: seeds,
-  },
-  {
-    name: 'all-clear-never-told',
-    file: 'coordinator/flow/incidents/incident.ts',
-    find: 'if (incident !== null) await pageRecovery(',
-    replace: "if (incident !== null && by !== 'resolved') await pageRecovery(",
-    why: 'Who was told of the trouble is told of its end.',
-    caughtBy: seeds,
-  },
-  {
-    name: 'page-names-no-incident',
-    file: 'coordinator/flow/alerts/write-pages.ts',
-    find: 'code: incident.code,\n    cause:',
-    replace: 'code: incident.code.toLowerCase(),\n    cause:',
-    why: 'Each message names the incident that it is about.',
-    caughtBy: seeds,
   },
 ]

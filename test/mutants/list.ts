@@ -1,6 +1,7 @@
 /**
  * Every mutation that `npm run mutants` makes. Where no test catches a new one, the test is what is missing.
  */
+import { alertingMutants } from './alerting.ts'
 import { fleetMutants, noticeMutants } from './fleet.ts'
 import { flowMutants } from './flows.ts'
 import { boundMutants, incidentMutants, suspicionMutants } from './judgement.ts'
@@ -22,6 +23,7 @@ export const mutants: Mutant[] = [
   ...fleetMutants,
   ...boundMutants,
   ...commitMutants,
+  ...alertingMutants,
   ...pagingMutants,
   ...unconfirmedMutants,
   ...flowMutants,

@@ -31,19 +31,8 @@ export const commitMutants: Mutant[] = [
     replace: 'order by judge_at limit 1',
     why: 'Whoever judges a monitor holds it.',
     caughtBy: {
-      file: 'test/flow/db/contract.test.ts',
-      test: 'the store on PostgreSQL > judging > a marked monitor is claimed once: who comes meanwhile finds nothing due',
-    },
-  },
-  {
-    name: 'page-not-unique',
-    file: 'coordinator/store/migrations/0042-channels.sql',
-    find: 'unique (customer_id, incident_id, kind, step, round, recipient, address)',
-    replace: 'check (true)',
-    why: 'An alert is unique by incident, kind, step, round, recipient and address.',
-    caughtBy: {
-      file: 'test/flow/alerts/store-outbox.test.ts',
-      test: 'a page is written once, however often its step is taken',
+      file: 'test/flow/incidents/store-evaluation.test.ts',
+      test: 'a marked monitor is claimed once: who comes meanwhile finds nothing due',
     },
   },
 ]
@@ -51,25 +40,20 @@ export const commitMutants: Mutant[] = [
 export const pagingMutants: Mutant[] = [
   {
     name: 'unconfirmed-pages-the-customer',
-    file: 'coordinator/flow/alerts/escalate.ts',
-    find: "if (incident.kind !== 'down')",
-    replace: 'if (incident.kind === null)',
+    file: 'coordinator/core/alerting/holds.ts',
+    find: "kind === 'escalation' ? Math.max(at_ms, roomMs > look.now_ms ? roomMs : 0) : null",
+    replace: "kind === 'escalation' ? at_ms : roomMs",
     why: 'Too few healthy vantages are the affair of the operator.',
-    caughtBy: { file: pages, test: 'too few healthy vantages > page the operator and nobody else' },
-  },
-  {
-    name: 'acknowledged-and-paged-on',
-    file: 'coordinator/store/incidents/incidents.ts',
-    find: ', next_step = null, next_round = null, next_step_at = null',
-    replace: '',
-    why: 'Whoever acknowledges stops the escalation.',
-    caughtBy: { file: pages, test: 'steps > end when somebody acknowledges' },
+    caughtBy: {
+      file: 'test/flow/alerts/transcripts.test.ts',
+      test: 'unconfirmed > what nobody saw fail is told of after an hour, once to a phone, and its end when all is watched',
+    },
   },
   {
     name: 'all-clear-to-who-was-not-told',
-    file: 'coordinator/store/alerts/outbox.ts',
-    find: `and (\${isHeard(sql)} or`,
-    replace: 'and (true or',
+    file: 'coordinator/core/alerting/told.ts',
+    find: 'counts(entry) || entry.in_doubt',
+    replace: "entry.state !== 'failed'",
     why: 'The all-clear goes to those who were told of the trouble, and to nobody else.',
     caughtBy: {
       file: pages,
@@ -77,37 +61,12 @@ export const pagingMutants: Mutant[] = [
     },
   },
   {
-    name: 'all-clear-to-who-was-being-told',
-    file: 'coordinator/core/alerts/relevance.ts',
-    find: '!known.trouble_heard || ',
-    replace: '',
-    why: 'Whoever was being told as the trouble ended, and was not told after all, hears nothing of its end.',
-    caughtBy: {
-      file: pages,
-      test: 'the end of an incident > while the first page is being sent, and the gateway refuses: no phone rings',
-    },
-  },
-  {
     name: 'all-clear-after-newer-trouble',
-    file: 'coordinator/core/alerts/relevance.ts',
-    find: ' || known.newer_heard',
-    replace: '',
+    file: 'coordinator/core/alerting/updates.ts',
+    find: 'withoutSuperseded(members).flatMap(',
+    replace: 'members.flatMap(',
     why: 'Whoever has heard that mail is gone again is not told afterwards that it is back.',
-    caughtBy: {
-      file: pages,
-      test: 'the end of an incident > is told to nobody who has heard since that mail is gone again',
-    },
-  },
-  {
-    name: 'all-clear-beside-newer-trouble',
-    file: 'coordinator/flow/alerts/outgoing.ts',
-    find: 'if (page.premature) {',
-    replace: "if (page.premature && page.kind === 'fleet') {",
-    why: 'While a phone is being told that mail is gone again, nobody knows whether it still wants the all-clear before.',
-    caughtBy: {
-      file: pages,
-      test: 'the end of an incident > waits while newer trouble is being told of, and is told where that reaches no phone before it is over',
-    },
+    caughtBy: { file: 'test/flow/alerts/transcripts.test.ts', test: 'unconfirmed > three notices an hour' },
   },
   {
     name: 'given-up-while-awaited',
@@ -122,12 +81,12 @@ export const pagingMutants: Mutant[] = [
   },
   {
     name: 'refused-page-given-up',
-    file: 'coordinator/flow/alerts/send-sms.ts',
-    find: 'const delayMs = retryInMs(',
-    replace: "const delayMs = attempts.every(({ outcome }) => outcome === 'refused') ? null : retryInMs(",
+    file: 'coordinator/channels/sms/channel.ts',
+    find: "isUnknown ? 'unknown' : 'unavailable'",
+    replace: "isUnknown ? 'unknown' : 'refused'",
     why: 'An account without credit is topped up within the outage.',
     caughtBy: {
-      file: 'test/scenarios/paging-transcripts.test.ts',
+      file: 'test/flow/alerts/transcripts.test.ts',
       test: 'repeat > both refuse: they are asked again, and the next step comes all the same',
     },
   },
@@ -144,9 +103,9 @@ export const pagingMutants: Mutant[] = [
   },
   {
     name: 'repeat-not-marked',
-    file: 'coordinator/flow/alerts/send-sms.ts',
-    find: 'await attempt(context, others(first.gateway), page, true)',
-    replace: 'await attempt(context, others(first.gateway), page, false)',
+    file: 'coordinator/channels/sms/channel.ts',
+    find: "outcome === 'queued' || outcome === 'unknown'",
+    replace: "outcome === 'queued'",
     why: 'A page that a gateway may have sent already is marked as a repeat.',
     caughtBy: {
       file: pages,
@@ -164,31 +123,9 @@ export const pagingMutants: Mutant[] = [
       test: 'sending > a coordinator that vanished in the middle: another sends it again, marked as a repeat',
     },
   },
-  {
-    name: 'maintenance-ignored',
-    file: 'coordinator/flow/alerts/steps.ts',
-    find: 'if (hold === null) return null',
-    replace: 'if (hold === null || nowMs > 0) return null',
-    why: 'In maintenance nobody is paged.',
-    caughtBy: {
-      file: 'test/flow/monitors/maintenance.test.ts',
-      test: 'an incident that opens in maintenance > pages nobody before the window ends, and starts its escalation then',
-    },
-  },
-  {
-    name: 'no-look-after-maintenance',
-    file: 'coordinator/flow/alerts/steps.ts',
-    find: '?? (await lookedAtMs(tx, incident, nowMs))',
-    replace: '?? null',
-    why: 'Maintenance that is over just in time wakes nobody.',
-    caughtBy: {
-      file: 'test/flow/monitors/maintenance.test.ts',
-      test: 'an incident that opens in maintenance > and ends as the window does: the look after it finds so, and nobody hears of it',
-    },
-  },
 ]
 
-const silence = 'test/scenarios/paging-transcripts.test.ts'
+const silence = 'test/flow/alerts/transcripts.test.ts'
 const told = (story: string) => ({ file: silence, test: `unconfirmed > ${story}` })
 
 export const unconfirmedMutants: Mutant[] = [
@@ -220,9 +157,9 @@ export const unconfirmedMutants: Mutant[] = [
   },
   {
     name: 'second-first-page',
-    file: 'coordinator/flow/alerts/escalate.ts',
-    find: 'if (last === null) return false\n  const policy',
-    replace: 'if (last === null || incident.id !== null) return false\n  const policy',
+    file: 'coordinator/core/alerting/owed.ts',
+    find: 'progress.asked?.[to.address] ?? 0',
+    replace: 'Math.max(progress.asked?.[to.address] ?? 0, incident?.down_ms ?? 0)',
     why: 'Whoever was told of what may be has no second first page as it is confirmed.',
     caughtBy: told('what is confirmed meanwhile goes on, and no phone has a second first page'),
   },

@@ -6,17 +6,17 @@ const phones = 'test/flow/alerts/phone-page.test.ts'
 export const phoneMutants: Mutant[] = [
   {
     name: 'link-is-stored',
-    file: 'coordinator/flow/alerts/send-sms.ts',
-    find: 'text: textOf(context, page, repeated, links),',
-    replace: 'text: linked(page, textOf(context, page, repeated, links)),',
+    file: 'coordinator/channels/sms/channel.ts',
+    find: 'text: textOf(parcel, links, isRepeat())',
+    replace: 'text: textOf(parcel, links, isRepeat()) + parcel.link',
     why: 'Whoever may read the pages may not answer them.',
     caughtBy: { file: phones, test: 'the link > stands in the SMS and nowhere else' },
   },
   {
     name: 'two-presses-call-two',
     file: 'coordinator/flow/alerts/next-call.ts',
-    find: 'if (next.step !== call.step || next.round !== call.round) return false',
-    replace: 'call = next',
+    find: 'if (step !== shown.step || round !== shown.round) return false',
+    replace: '',
     why: 'A button that is pressed twice calls the person that it named, and nobody after that one.',
     caughtBy: {
       file: phones,

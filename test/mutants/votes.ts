@@ -79,8 +79,8 @@ export const verdictMutants: Mutant[] = [
     replace: 'and least(o.at + 0 * ',
     why: 'How old the word of an overdue mail is, is told by a clock that is put right.',
     caughtBy: {
-      file: 'test/flow/db/contract-evidence.test.ts',
-      test: 'the evidence on PostgreSQL > a mail that is overdue > was sent when it was told, its clock put right',
+      file: 'test/flow/incidents/evidence.test.ts',
+      test: 'a mail that is overdue > was sent when it was told, its clock put right',
     },
   },
   {

@@ -1,0 +1,58 @@
+/**
+ * Random histories on the alerting engine, checked against a simple model. To play more of them:
+ * `ALERTING_SEEDS=5000 ALERTING_FIRST_SEED=1000 npx vitest run test/scenarios/alerting-properties.test.ts`
+ */
+import { beforeAll, expect, test } from 'vitest'
+import { drawHistory } from './alerting/history.ts'
+import { Model } from './alerting/model.ts'
+import { play } from './alerting/play.ts'
+
+const [firstSeed, seeds] = [
+  Number(process.env.ALERTING_FIRST_SEED ?? 1),
+  Number(process.env.ALERTING_SEEDS ?? 120),
+]
+const rules = ['untold', 'untrue', 'excess'] as const
+const faults = { untold: [] as string[], untrue: [] as string[], excess: [] as string[] }
+const seen = new Set<string>()
+
+beforeAll(() => {
+  for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
+    const history = drawHistory(seed)
+    const played = play(history)
+    const model = new Model(history, played)
+    for (const rule of rules)
+      faults[rule].push(
+        ...model[rule]()
+          .take(1)
+          .map((fault) => `seed ${seed}: ${fault}`),
+      )
+    for (const { alert } of played.arrivals)
+      seen.add(alert.type === 'summary' ? `summary of ${alert.of}` : alert.type)
+    if (played.notices.length > 0) seen.add('not reached')
+  }
+}, seeds * 1000)
+
+test('everybody who is due learns of every outage in time, or the operator learns why not', () => {
+  expect(faults.untold).toEqual([])
+})
+
+test('the last written message that each person got becomes true in time', () => {
+  expect(faults.untrue).toEqual([])
+})
+
+test('the number of messages per person is bounded', () => {
+  expect(faults.excess).toEqual([])
+})
+
+test('the histories cause every kind of message', () => {
+  const kinds = ['down', 'acknowledged', 'reminder', 'resolved', 'past']
+  expect([...seen]).toEqual(
+    expect.arrayContaining([
+      ...kinds,
+      'summary of down',
+      'summary of resolved',
+      'summary of past',
+      'not reached',
+    ]),
+  )
+})

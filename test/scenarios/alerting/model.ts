@@ -1,0 +1,278 @@
+/**
+ * What must hold in every history. It knows the history and what arrived where, and uses none of the engine's
+ * rules. It reads a message as its recipient does: by its level, and by the monitors that it names.
+ */
+import { hourMs, minuteMs } from '../../../common/durations.ts'
+import { describeAlert } from '../../../coordinator/core/alerts/message.ts'
+import {
+  covers,
+  endMs,
+  graceMs,
+  type History,
+  type Outage,
+  type Span,
+  startMs,
+  versionAt,
+} from './history.ts'
+import { type Arrival, type Played, sendingMsMax } from './play.ts'
+
+/** The stated times. A message may wait for the one before it, and then takes its own time. */
+const atOnceMs = 3 * sendingMsMax
+const updateMs = 5 * minuteMs + atOnceMs
+/** An update, two minutes of attempts, and the spacing of the operator's own messages. */
+const operatorMs = updateMs + 2 * minuteMs + 5 * minuteMs + atOnceMs
+/** The longest pause before a failed message is tried again. */
+const healedMs = hourMs + updateMs
+
+type Said = Arrival & { down: string[]; up: string[]; news: string[]; level: string }
+
+function read(arrival: Arrival): Said {
+  const { alert, listed = [] } = arrival
+  const names = ({ text }: { text: string }) => text.match(/\w+_\d/g) ?? []
+  const level = describeAlert(alert, null).level
+  if (alert.type === 'summary') {
+    const [news, rest] = [names(alert.named), names(alert.still_down)]
+    return {
+      ...arrival,
+      level,
+      news,
+      down: alert.of === 'past' ? rest : [...news, ...rest],
+      up: names(alert.up),
+    }
+  }
+  const news = 'monitor_name' in alert ? [alert.monitor_name] : []
+  if (alert.type === 'resolved') return { ...arrival, level, news: [], down: [], up: news }
+  // The coordinator adds the other monitors of the mail system to the text.
+  const others = listed.map((id) => id.replace(/#.*/, ''))
+  return { ...arrival, level, news, down: alert.type === 'past' ? [] : [...news, ...others], up: [] }
+}
+
+const clock = (at: number): string => new Date(at).toISOString().slice(11, 19)
+
+export class Model {
+  readonly #history: History
+  readonly #played: Played
+  readonly #said: Map<string, Said[]>
+  readonly #minutes = Array.from(
+    { length: (endMs - startMs) / minuteMs },
+    (_, index) => startMs + index * minuteMs,
+  )
+
+  constructor(history: History, played: Played) {
+    this.#history = history
+    this.#played = played
+    this.#said = Map.groupBy(played.arrivals.map(read), ({ to }) => to.address)
+  }
+
+  /** Everybody who is due learns of every unacknowledged outage in time, or the operator learns why not. */
+  *untold(): Generator<string> {
+    for (const outage of this.#history.outages)
+      for (const owner of Object.keys(outage.monitor.policies))
+        for (const at of this.#minutes.filter((minute) => covers(outage, minute))) {
+          const isReported = this.#played.notices
+            .findLast((notice) => notice.at <= at)
+            ?.unreached.includes(`${owner} ${outage.id}`)
+          const what = `${outage.id} at ${clock(at)}`
+          for (const { id, places } of this.#history.people.filter((one) => one.owner === owner)) {
+            const { at: editedMs, value } = versionAt(places, at)
+            if (value.some(({ address }) => this.#believesDown(address, outage.monitor.id, at))) continue
+            const sinceMs = Math.max(this.#dueSince(outage, owner, id, at), editedMs)
+            const healthy = value.filter(({ address }) => this.#isHealthy(address, at))
+            const isBusy = healthy.every(({ address }) => this.#lastMessage(address, at) > sinceMs - updateMs)
+            if (healthy.length > 0 && at > sinceMs + (isBusy ? updateMs : atOnceMs))
+              yield `${id} was not told of ${what}`
+            else if (at > sinceMs + operatorMs && !isReported)
+              yield `neither ${id} nor the operator was told of ${what}`
+          }
+          const isKnown = [...this.#said.values()]
+            .flat()
+            .some(
+              (said) =>
+                said.owner === owner &&
+                said.at <= at &&
+                said.at >= outage.from &&
+                said.down.includes(outage.monitor.id),
+            )
+          if (!isKnown && !isReported && at > this.#dueSince(outage, owner, null, at) + operatorMs)
+            yield `nobody of ${owner} nor the operator was told of ${what}`
+        }
+  }
+
+  /** What a written message said becomes true in time, and none reads as all clear while its group is not. */
+  *untrue(): Generator<string> {
+    const { monitors, outages } = this.#history
+    for (const [address, messages] of this.#said) {
+      if (address.includes('voice')) {
+        if (messages.some(({ level }) => level !== 'alert')) yield `${address} was called without need`
+        continue
+      }
+      const isGivenUp = (at: number) =>
+        !this.#isInUse(address, at) && this.#played.failures.some((one) => one.address === address)
+      for (const { id } of monitors)
+        for (const at of this.#minutes) {
+          const wasDown = outages.some(
+            ({ monitor, from, to }) => monitor.id === id && from < to && from <= at && to > at - 2 * updateMs,
+          )
+          if (
+            !wasDown &&
+            this.#believesDown(address, id, at) &&
+            this.#isHealthy(address, at) &&
+            !isGivenUp(at)
+          )
+            yield `${address} still believes at ${clock(at)} that ${id} is down`
+        }
+      for (const { level, up, owner, at, written_ms } of messages) {
+        if (level !== 'recovery' || address.includes('webhook')) continue
+        const recovered = monitors.filter(({ id }) => up.includes(id))
+        const isLinked = ({ monitor }: Outage) =>
+          (monitor.customer === owner || owner in monitor.policies) &&
+          recovered.some(
+            (one) =>
+              one === monitor || (one.server ?? 0) === monitor.server || (one.system ?? 0) === monitor.system,
+          )
+        const open = outages.find(
+          (outage) =>
+            isLinked(outage) && outage.from < Math.max(written_ms, at - sendingMsMax) && outage.to > at,
+        )
+        if (open !== undefined) yield `${address} got an all clear at ${clock(at)} while ${open.id} was down`
+      }
+    }
+  }
+
+  /** Every alert has a reason, updates are spaced, and so the number of messages is bounded. */
+  *excess(): Generator<string> {
+    const { outages, isOneServer } = this.#history
+    for (const [address, all] of this.#said) {
+      // A message in doubt arrives several times.
+      const messages = all.filter((one, index) => all.findIndex(({ alert }) => alert === one.alert) === index)
+      const owner = messages[0]?.owner ?? ''
+      const theirs = outages.filter(({ monitor }) => monitor.customer === owner || owner in monitor.policies)
+      const reasons = theirs.reduce((sum, outage) => sum + this.#messagesMax(outage, owner), 0)
+      if (messages.length > reasons) yield `${address} got ${messages.length} messages for ${reasons} reasons`
+      for (const { alert, news, written_ms: at } of messages) {
+        if (('of' in alert ? alert.of : alert.type) !== 'down') continue
+        const needless = news.find(
+          (id) =>
+            !theirs.some((outage) => outage.monitor.id === id && this.#mayAlert(outage, owner, address, at)),
+        )
+        if (needless !== undefined)
+          yield `${address} was alerted to ${needless} at ${clock(at)} without being due`
+      }
+      if (address.includes('webhook')) {
+        if (messages.some(({ alert }) => alert.type === 'summary')) yield `${address} got a summary`
+        continue
+      }
+      if (!isOneServer || this.#played.failures.some((one) => one.address === address)) continue
+      const updates = messages.filter(({ level }) => level !== 'info')
+      for (const [index, { at, down }] of updates.entries()) {
+        // The same outage has lasted since that earlier message, so this one is an update.
+        const follows = (earlier: Said | undefined, withinMs: number) =>
+          earlier !== undefined &&
+          at - earlier.at < withinMs &&
+          theirs.some(
+            (one) => earlier.down.includes(one.monitor.id) && one.from <= earlier.written_ms && one.to > at,
+          )
+        const isEarly =
+          follows(updates[index - 1], 2 * minuteMs) ||
+          (new Set(updates[index - 1]?.down).size > 1 && follows(updates[index - 2], 5 * minuteMs))
+        if (new Set(down).size > 1 && isEarly) yield `${address} got an update too early at ${clock(at)}`
+      }
+    }
+  }
+
+  /**
+   * Its alert, acknowledgement, reminder and recovery, and the steps that fit into the time until it was
+   * handled.
+   */
+  #messagesMax({ from, to, acknowledged }: Outage, owner: string): number {
+    const rounds =
+      1 + Math.floor((Math.min(to, acknowledged[owner] ?? endMs, endMs) - from) / (15 * minuteMs))
+    return 4 + 3 * Math.min(rounds, 4 + rounds / 4)
+  }
+
+  #holds({ monitor }: Outage): Span[] {
+    return this.#history.maintenance.filter((window) => window.monitor === monitor.id)
+  }
+
+  #policyAt({ monitor }: Outage, owner: string, at: number) {
+    const policy = this.#history.policies.get(monitor.policies[owner] ?? '')
+    return policy && versionAt(policy.versions, at)
+  }
+
+  #shiftAt(owner: string, at: number) {
+    return this.#history.shifts.find(
+      (shift) => shift.owner === owner && shift.known <= at && covers(shift, at),
+    )
+  }
+
+  /** At the latest since when the person is due, or with null the last step; Infinity if not at `at`. */
+  #dueSince(outage: Outage, owner: string, person: string | null, at: number): number {
+    const policy = this.#policyAt(outage, owner, at)
+    if (policy === undefined || (outage.acknowledged[owner] ?? endMs) <= at) return Number.POSITIVE_INFINITY
+    const holds = [
+      ...this.#holds(outage).map(({ from, to }) => ({ from, to: to + graceMs })),
+      ...this.#history.massOutages,
+    ]
+    let dueMs = Math.max(outage.from, policy.at, ...holds.flatMap(({ from, to }) => (from <= at ? to : [])))
+    const shift = this.#shiftAt(owner, at)
+    const times = policy.value.steps.map(({ after_s, contact_ids, schedule_ids }) => {
+      dueMs += after_s * 1000
+      if (person === null || contact_ids.includes(person)) return dueMs
+      return schedule_ids && shift?.person === person
+        ? Math.max(dueMs, shift.from, shift.known)
+        : Number.POSITIVE_INFINITY
+    })
+    return person === null ? Math.max(...times, shift?.from ?? 0, shift?.known ?? 0) : Math.min(...times)
+  }
+
+  #mayAlert(outage: Outage, owner: string, address: string, at: number): boolean {
+    const [person] = address.split(' ')
+    const { steps = [] } = this.#policyAt(outage, owner, at)?.value ?? {}
+    const isNamed = steps.some(({ contact_ids, schedule_ids }) =>
+      (schedule_ids ? [this.#shiftAt(owner, at)?.person] : contact_ids).includes(person),
+    )
+    const isHeld = this.#holds(outage).some(
+      ({ from, to }) => to >= outage.from && covers({ from, to: to + graceMs }, at),
+    )
+    return (
+      covers(outage, at) &&
+      at < (outage.acknowledged[owner] ?? endMs) &&
+      !isHeld &&
+      isNamed &&
+      this.#isInUse(address, at)
+    )
+  }
+
+  #isInUse(address: string, at: number): boolean {
+    return this.#history.people.some(({ places }) =>
+      versionAt(places, at).value.some((place) => place.address === address),
+    )
+  }
+
+  #isHealthy(address: string, at: number): boolean {
+    return !this.#played.failures.some(
+      (one) => one.address === address && one.at > at - healedMs && one.at <= at + sendingMsMax,
+    )
+  }
+
+  #lastMessage(address: string, at: number): number {
+    return this.#said.get(address)?.findLast((said) => said.at <= at)?.at ?? 0
+  }
+
+  /** Nobody is called for a recovery, so a call counts only for the outage that it was about. */
+  #believesDown(address: string, monitor: string, at: number): boolean {
+    if (address.includes('webhook')) {
+      // A program keeps a record of each incident.
+      const events = this.#said.get(address)?.filter((said) => said.at <= at) ?? []
+      const latest = new Map(events.map((said) => ['code' in said.alert && said.alert.code, said]))
+      return [...latest.values()].some(({ down }) => down.includes(monitor))
+    }
+    const last = this.#said
+      .get(address)
+      ?.findLast((said) => said.at <= at && [...said.down, ...said.up].includes(monitor))
+    const isOld = this.#history.outages.some(
+      (one) => one.monitor.id === monitor && one.from > (last?.at ?? 0) && covers(one, at),
+    )
+    return last?.down.includes(monitor) === true && !(isOld && address.includes('voice'))
+  }
+}
