@@ -100,7 +100,10 @@ const bootRows = (sql: Sql, boots: readonly Boot[]) => sql`
 /** How many of a probe's newest failures are read. If they are all alike, more would add nothing. */
 const failuresMax = 20
 
-/** A monitor that has never passed says nothing about the probe: its target may simply be wrong. */
+/**
+ * A monitor that has never passed says nothing about the probe: its target may simply be wrong. With a plain
+ * join the planner expects few rows and reads every failure, for each evaluation of a mass outage.
+ */
 function readFailures(sql: Sql, boots: readonly Boot[]): Promise<(OtherFailure & { probe_id: string })[]> {
   return sql<(OtherFailure & { probe_id: string })[]>`
     select b.probe_id, b.boot_id, f.*
@@ -109,9 +112,10 @@ function readFailures(sql: Sql, boots: readonly Boot[]): Promise<(OtherFailure &
       select f.domain, f.port, f.address, f.started_uptime_ms, f.outcome,
         (s.state#>>'{incident,since_ms}')::float8 as incident_since_ms
       from probe_failures f
-      join monitor_states s on s.customer_id = f.customer_id and s.monitor_id = f.monitor_id
+      cross join lateral (
+        select state from monitor_states
+        where customer_id = f.customer_id and monitor_id = f.monitor_id and decision <> 'pending' offset 0) s
       where f.probe_id = b.probe_id and f.boot_id = b.boot_id and f.outcome is distinct from 'blocked'
-        and s.decision <> 'pending'
       order by f.started_at desc limit ${failuresMax}) as f`
 }
 
