@@ -9,6 +9,7 @@ import { benchDashboardQueries } from './dashboard-queries.ts'
 import { benchDecisionToGateway } from './decision-to-gateway.ts'
 import { benchGrowth } from './growth.ts'
 import { benchIngest } from './ingest.ts'
+import { benchMassOutage } from './mass-outage.ts'
 import { benchOrders } from './orders.ts'
 import { benchProbeCpu } from './probe-cpu.ts'
 import { print, type Row } from './report.ts'
@@ -34,6 +35,7 @@ const benches: Record<string, Bench> = {
   'bytes-per-result': benchBytesPerResult,
   'dashboard-queries': benchDashboardQueries,
   'decision-to-gateway': benchDecisionToGateway,
+  'mass-outage': benchMassOutage,
   'status-page': benchStatusPage,
   ...serviceBenches,
 }

@@ -1,6 +1,6 @@
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
 import type { TestResult } from '../../common/wire/results.ts'
-import { uptimeOf } from '../support/uptime.ts'
+import { startUptimeOf, uptimeOf } from '../support/uptime.ts'
 
 /** The result of a slot whose mail came back, as large as a real one. */
 export function passedTest(monitor_id: string, slot: number, startedMs: number): TestResult {
@@ -38,3 +38,21 @@ export function passedTest(monitor_id: string, slot: number, startedMs: number):
     },
   }
 }
+
+/** The same test, rejected at once by the server at this address. */
+export const failedTest = (passed: TestResult, address: string): TestResult => ({
+  ...passed,
+  ...{ outcome: 'refused', sent_at: null, returned_at: null, rtt_ms: null, stamp_at: null, stages: [] },
+  ...{ finished_at: passed.started_at, ...uptimeOf(passed.started_at, passed.started_at) },
+  detail: {
+    mx: `mx-${address}.example`,
+    address,
+    stage: 'rcpt',
+    server_words: '550 5.3.0 mail system failure',
+  },
+})
+
+export const passedSelfCheck = (startedMs: number) => ({
+  ...{ id: uuidv7(systemRuntime), reference: 'echo@reference.example', outcome: 'ok' as const, rtt_ms: 1 },
+  ...{ started_at: startedMs, returned_at: startedMs, finished_at: startedMs, ...startUptimeOf(startedMs) },
+})

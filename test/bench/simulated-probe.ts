@@ -1,4 +1,4 @@
-/** A probe that speaks the real link but sends no mail: every slot and every job passes. */
+/** A probe that speaks the real link but sends no mail: every slot and every job passes, until `failAt`. */
 import { decodeJwt } from 'jose'
 import { WebSocket } from 'ws'
 import { resultsPerBatchMax } from '../../common/limits.ts'
@@ -12,7 +12,7 @@ import { seal } from '../../common/wire/seal.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'
 import { version } from '../../coordinator/version.ts'
 import { healthy } from '../support/probe-parts.ts'
-import { passedTest } from './passed-test.ts'
+import { failedTest, passedSelfCheck, passedTest } from './passed-test.ts'
 
 export type Enrolled = { id: string; key: KeyPair }
 
@@ -26,6 +26,7 @@ export async function enrolProbes(sql: Sql, count: number): Promise<Enrolled[]> 
 }
 
 const periodMs = 1_200_000
+const retestMs = 31_000
 const bodyOf = <T>(signed: string): T => decodeJwt<{ body: T }>(signed).body
 
 export class SimulatedProbe {
@@ -39,6 +40,7 @@ export class SimulatedProbe {
   readonly #waiting: TestResult[] = []
   #pages = new Map<string, { monitors: string[]; originsMs: number[]; firstsMs: number[] } | undefined>()
   #installation = ''
+  #servers: ReadonlyMap<string, string> | null = null
 
   constructor(self: Enrolled, port: number) {
     this.#self = self
@@ -65,6 +67,30 @@ export class SimulatedProbe {
     return this.#waiting.length
   }
 
+  /** From now on each monitor's server, given by its address, rejects every message. */
+  failAt(servers: ReadonlyMap<string, string>): void {
+    this.#servers = servers
+  }
+
+  #add(passed: TestResult): void {
+    const address = this.#servers?.get(passed.monitor_id)
+    if (address === undefined) return void this.#waiting.push(passed)
+    const failed = failedTest(passed, address)
+    this.#waiting.push(failed)
+    if (failed.cause !== 'slot') return
+    const again = {
+      cause: 'retest',
+      attempt: 2,
+      first_test_id: failed.id,
+      slot: null,
+      slot_at: null,
+    } as const
+    setTimeout(
+      () => this.#add({ ...passedTest(passed.monitor_id, 0, runtime.wallMs() - 1000), ...again }),
+      retestMs,
+    )
+  }
+
   /** Reports the slots that began in this span. */
   test(fromMs: number, toMs: number): void {
     for (const page of this.#pages.values())
@@ -72,7 +98,7 @@ export class SimulatedProbe {
         const slot = Math.ceil((fromMs - originMs) / periodMs)
         const startMs = originMs + slot * periodMs
         if (startMs < toMs && startMs >= (page.firstsMs[n] ?? 0))
-          this.#waiting.push(passedTest(page.monitors[n] ?? '', slot, startMs))
+          this.#add(passedTest(page.monitors[n] ?? '', slot, startMs))
       })
     void this.report()
   }
@@ -82,7 +108,8 @@ export class SimulatedProbe {
     const [id, results] = [uuidv7(runtime), this.#waiting.splice(0, resultsPerBatchMax)]
     this.#sent.set(id, results.length)
     const health = { ...healthy, version, clock_offset_ms: 0 }
-    const body = { boot_id: 'boot', health, results, overdues: [], lates: [], controls: [] }
+    const controls = this.#servers === null ? [] : [passedSelfCheck(runtime.wallMs())]
+    const body = { boot_id: 'boot', health, results, overdues: [], lates: [], controls }
     this.send({ type: 'batch', id, batch: await seal('result_batch', body, { ...this.#signer(), id }) })
   }
 
@@ -117,8 +144,7 @@ export class SimulatedProbe {
       case 'job': {
         const { id, cause, plan } = bodyOf<Job>(frame.job)
         const asJob = { cause: 'job', job_id: id, generation: null, slot: null, slot_at: null } as const
-        if (cause !== 'routes')
-          this.#waiting.push({ ...passedTest(plan.monitor_id, 0, runtime.wallMs()), ...asJob })
+        if (cause !== 'routes') this.#add({ ...passedTest(plan.monitor_id, 0, runtime.wallMs()), ...asJob })
         return this.send({ type: 'job_taken', job_id: id })
       }
       case 'ack':
