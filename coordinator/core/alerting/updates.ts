@@ -97,7 +97,12 @@ function nextMessage(
     if (kind === 'acknowledged' || kind === 'reminder')
       return { to, is_update, lines: [first, ...more], alert: alertAbout(look, first, { named }) }
     const isNamed = new Set(named)
-    const others = down.filter(({ subject }) => !isNamed.has(subject))
+    const systemId = first.subject.mail_system_id
+    // An alert leaves out what is other people's to answer for. Good news must name all that is left.
+    const concerns = ({ subject, entries }: Member) =>
+      kind !== 'down' || believesDown(entries) || (systemId !== null && subject.mail_system_id === systemId)
+    const listed = down.filter((one) => isNamed.has(one.subject) || concerns(one))
+    const others = listed.filter(({ subject }) => !isNamed.has(subject))
     const ended = kind === 'down' ? recoveries : []
     // Whatever the message names as down must be followed up too.
     const mentioned = others.flatMap(({ subject, entries }): Line[] =>
@@ -105,7 +110,7 @@ function nextMessage(
     )
     const subjectsOf = (list: readonly { subject: Subject }[]) => list.map(({ subject }) => subject)
     return {
-      ...{ to, is_update, listed: down.map(({ subject }) => subject.id) },
+      ...{ to, is_update, listed: listed.map(({ subject }) => subject.id) },
       lines: [first, ...more, ...ended, ...mentioned],
       alert: alertAbout(look, first, { named, stillDown: subjectsOf(others), ended: subjectsOf(ended) }),
     }

@@ -6,7 +6,7 @@ import { chromiumPath, noChromium } from '../../support/chromium.ts'
 import type { Monitor, Result } from '../lab/api.ts'
 import { useLab } from '../lab/current.ts'
 import { monitorHost, type OneHostWorld, passwords, startOneHostWorld } from '../lab/one-host.ts'
-import { never, until } from '../lab/until.ts'
+import { until } from '../lab/until.ts'
 
 const lab = useLab()
 const skip = chromiumPath === undefined ? noChromium : ntfyPath === undefined && noNtfy
@@ -179,12 +179,15 @@ describe('one host without port 25', { skip }, () => {
     assert.deepEqual(await titles(/DOWN/), [])
   })
 
-  step("stopping the customer's Postfix gives one DOWN, and starting it one UP", async () => {
+  step("stopping the customer's Postfix gives a DOWN and an update, and starting it one UP", async () => {
     const { anna, own, provider } = world
     await own.stop()
     await allAre('down', [names.submission, names.roundTrip, names.delivery])
-    await never('a second DOWN', async () => (await titles(/DOWN/)).length > 1, 3000)
-    assert.equal((await titles(/^DOWN/)).length, 1)
+    // What failed later is named in one update, two minutes after the first alert.
+    const withinRateLimit = { withinMs: 150_000, everyMs: 5000 }
+    const update = await until('the update', async () => (await world.pushes())[1], withinRateLimit)
+    assert.match(update.title, /^DOWN/)
+    assert.match(update.message, /Round trip/i)
     assert.doesNotMatch((await world.pushes())[0]?.message ?? '', /Customer/)
     await anna.press('Overview')
     await anna.look('outage')
@@ -242,7 +245,7 @@ describe('one host without port 25', { skip }, () => {
       const alerts = (await world.pushes()).map(({ title }) => title)
       assert.deepEqual(
         alerts.map((title) => title.split(':')[0]),
-        ['DOWN', 'UP'],
+        ['DOWN', 'DOWN', 'UP'],
         alerts.join('\n'),
       )
       assert.deepEqual(anna.faults, [])
