@@ -36,7 +36,8 @@ export function planAlerts(look: Look): Plan {
     .toSorted(
       (a, b) =>
         Number(b.progress.last !== undefined) - Number(a.progress.last !== undefined) ||
-        a.opened_ms - b.opened_ms,
+        a.opened_ms - b.opened_ms ||
+        a.monitor_name.localeCompare(b.monitor_name),
     )
   const names = new Map(
     [...look.contacts.values()].flatMap(({ methods }) =>

@@ -139,6 +139,28 @@ describe('services', () => {
     }
   })
 
+  test('well again: one all-clear each', async () => {
+    await sites.recover()
+    // A rejected password is tried again only after 30 minutes, but a new one at once.
+    for (const service of services) {
+      const target = accountTarget(service, 'locked', sites.hostname('accounts'), changedPassword)
+      await mailscout.api.patch(`/v1/monitors/${monitorOf(`${service}-locked`).id}`, { target })
+    }
+    await Promise.all(
+      failing.map(async (name) => {
+        const [, allClear] = await monitorOf(name).awaitSms(2, recoveryWithinMs)
+        assert.match(allClear?.text ?? '', new RegExp(`^UP ${name} `))
+      }),
+    )
+    await never('a third SMS', () => failing.some((name) => monitorOf(name).sms().length > 2), calmMs)
+    for (const [name, watched] of monitors) {
+      if (!failing.includes(name))
+        assert.deepEqual([await watched.incidents(), watched.sms()], [[], []], name)
+    }
+    assert.deepEqual(lab.sms.received(operatorPhone), [])
+  })
+
+  // Last, because a recovery is no UP while other monitors at its server are down.
   test('logins that fail briefly alert nobody, and those that keep failing do until "Test now"', async () => {
     const target = accountTarget('imap', 'unsteady', sites.hostname('accounts'), password)
     const settings = { kind: 'imap' as const, target, hard_confirm_s: 20 }
@@ -162,26 +184,5 @@ describe('services', () => {
     const [, recovery] = await watched.awaitSms(2, recoveryWithinMs)
     assert.match(recovery?.text ?? '', /^UP imap-unsteady /)
     await mailscout.unwatch(watched)
-  })
-
-  test('well again: one all-clear each', async () => {
-    await sites.recover()
-    // A rejected password is tried again only after 30 minutes, but a new one at once.
-    for (const service of services) {
-      const target = accountTarget(service, 'locked', sites.hostname('accounts'), changedPassword)
-      await mailscout.api.patch(`/v1/monitors/${monitorOf(`${service}-locked`).id}`, { target })
-    }
-    await Promise.all(
-      failing.map(async (name) => {
-        const [, allClear] = await monitorOf(name).awaitSms(2, recoveryWithinMs)
-        assert.match(allClear?.text ?? '', new RegExp(`^UP ${name} `))
-      }),
-    )
-    await never('a third SMS', () => failing.some((name) => monitorOf(name).sms().length > 2), calmMs)
-    for (const [name, watched] of monitors) {
-      if (!failing.includes(name))
-        assert.deepEqual([await watched.incidents(), watched.sms()], [[], []], name)
-    }
-    assert.deepEqual(lab.sms.received(operatorPhone), [])
   })
 })
