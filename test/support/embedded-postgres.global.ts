@@ -1,7 +1,7 @@
 /**
- * Once in a vitest run: one PostgreSQL and in it a migrated template, from which each test file makes its own
- * database. `TEST_DATABASE_URL` (a user that may create databases) uses that server instead of the embedded
- * one.
+ * Once per vitest project: one PostgreSQL and in it a migrated template, from which each test file makes its
+ * own database. `TEST_DATABASE_URL` (a user that may create databases) uses that server instead of the
+ * embedded one.
  */
 import { chmod, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -11,7 +11,7 @@ import { silentLogger } from '../../common/log.ts'
 import { systemRuntime } from '../../common/runtime.ts'
 import { connect, type DatabaseAddress } from '../../coordinator/store/db/connection.ts'
 import { openDatabase } from '../../coordinator/store/db/database.ts'
-import { type EmbeddedPostgres, startEmbeddedPostgres } from '../../coordinator/store/embedded/embedded.ts'
+import { startEmbeddedPostgres } from '../../coordinator/store/embedded/embedded.ts'
 import { adminSession, inDatabase } from './database-address.ts'
 
 declare module 'vitest' {
@@ -21,13 +21,17 @@ declare module 'vitest' {
   }
 }
 
-let embedded: EmbeddedPostgres | undefined
-let dataDir: string | undefined
-let server: DatabaseAddress | undefined
-const template = `mailscout_template_${process.pid}`
-
-export async function setup(project: TestProject): Promise<void> {
-  server = process.env.TEST_DATABASE_URL ?? (await startThrowaway())
+/** Returns the teardown. The projects of one run share this module, so it keeps no state. */
+export async function setup(project: TestProject): Promise<() => Promise<void>> {
+  const template = `mailscout_template_${process.pid}_${project.name.replaceAll('-', '_')}`
+  const external = process.env.TEST_DATABASE_URL
+  const { server, stop } =
+    external === undefined
+      ? await startThrowaway()
+      : {
+          server: external,
+          stop: () => administer(external, `drop database if exists ${template} with (force)`),
+        }
   await administer(server, `create database ${template}`)
   const database = await openDatabase({
     address: inDatabase(server, template),
@@ -37,20 +41,14 @@ export async function setup(project: TestProject): Promise<void> {
   await database.close()
   project.provide('databaseServer', server)
   project.provide('databaseTemplate', template)
+  return stop
 }
 
-export async function teardown(): Promise<void> {
-  if (embedded === undefined && server !== undefined)
-    await administer(server, `drop database if exists ${template} with (force)`)
-  await embedded?.stop()
-  if (dataDir !== undefined) await rm(dataDir, { recursive: true, force: true })
-}
-
-async function startThrowaway(): Promise<DatabaseAddress> {
-  dataDir = await mkdtemp(join(tmpdir(), 'mailscout-test-'))
+async function startThrowaway(): Promise<{ server: DatabaseAddress; stop(): Promise<void> }> {
+  const dataDir = await mkdtemp(join(tmpdir(), 'mailscout-test-'))
   // Root runs the server as another user, who must be able to enter.
   await chmod(dataDir, 0o755)
-  embedded = await startEmbeddedPostgres({
+  const embedded = await startEmbeddedPostgres({
     dataDir,
     programPath: process.env.PATH,
     logger: silentLogger,
@@ -58,7 +56,8 @@ async function startThrowaway(): Promise<DatabaseAddress> {
     // Nothing here must survive a power cut.
     settings: { fsync: 'off', full_page_writes: 'off', max_connections: '200' },
   })
-  return embedded.connection
+  const stop = () => embedded.stop().then(() => rm(dataDir, { recursive: true, force: true }))
+  return { server: embedded.connection, stop }
 }
 
 async function administer(address: DatabaseAddress, statement: string): Promise<void> {
