@@ -28,9 +28,11 @@ function serverOfTest({ mx, address, relay, port, domain_mx }: Contacted): Serve
   const provider = providerDomains.find((domain) => isWithin(host ?? '', [domain]))
   if (provider !== undefined || relay !== undefined)
     return { server: provider ?? host, server_name: provider ?? host }
-  if (address === '::1' || address?.startsWith('127.'))
-    return { server: `${address} port ${port ?? 25}`, server_name: null }
-  return { server: address ?? null, server_name: host }
+  const isLoopback = address === '::1' || address?.startsWith('127.')
+  return {
+    server: isLoopback ? `${address} port ${port ?? 25}` : (address ?? null),
+    server_name: host === address || host === 'localhost' ? null : host,
+  }
 }
 
 /** Null if the failed tests reached none, as after a DNS failure. Locations may have tried different ones. */

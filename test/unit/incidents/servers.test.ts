@@ -27,6 +27,8 @@ test.each<[string, Omit<Contacted, 'port'>[] | Contacted[], string | null, strin
     'four.example',
   ],
   ['loopback', [{ mx: 'localhost', address: '127.0.0.1', port: 2525 }], '127.0.0.1 port 2525', null],
+  ['loopback by name', [{ mx: 'mx.example', address: '::1' }], '::1 port 25', 'mx.example'],
+  ['an address as the target', [{ mx: '192.0.2.25', address: '192.0.2.25' }], '192.0.2.25', null],
   ["the probe's relay, to a domain that was never checked", [relayed], null, null],
   [
     'a relay: the preferred MX',
