@@ -43,9 +43,9 @@ export const noticeMutants: Mutant[] = [
   },
   {
     name: 'past-outages-storm',
-    file: 'coordinator/core/judgement/past-outage.ts',
-    find: 'withheld: isSeries(evidence, nowMs)',
-    replace: 'withheld: false',
+    file: 'coordinator/core/alerting/past.ts',
+    find: "if (!isSeries({ told_ms }, out.nowMs)) return 'due'",
+    replace: "if (told_ms.length >= 0) return 'due'",
     why: 'Past outages wake nobody more often than the hour allows.',
     caughtBy: {
       file: 'test/flow/incidents/judge-past.test.ts',

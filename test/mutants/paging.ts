@@ -46,7 +46,7 @@ export const pagingMutants: Mutant[] = [
     why: 'Too few healthy vantages are the affair of the operator.',
     caughtBy: {
       file: 'test/flow/alerts/transcripts.test.ts',
-      test: 'unconfirmed > what nobody saw fail is told of after an hour, once to a phone, and its end when all is watched',
+      test: 'unconfirmed > five mail systems at once are our trouble: the customers hear after an hour that they are not watched',
     },
   },
   {

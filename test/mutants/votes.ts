@@ -80,7 +80,7 @@ export const verdictMutants: Mutant[] = [
     why: 'How old the word of an overdue mail is, is told by a clock that is put right.',
     caughtBy: {
       file: 'test/flow/incidents/evidence.test.ts',
-      test: 'a mail that is overdue > was sent when it was told, its clock put right',
+      test: 'the evidence on PostgreSQL > a mail that is overdue > was sent when it was told, its clock put right',
     },
   },
   {
