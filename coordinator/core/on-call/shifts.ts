@@ -90,10 +90,6 @@ export function shiftsIn(schedule: OnCallSchedule, span: Span): Shift[] {
   return shifts.flatMap((shift) => within(shift, span)).sort((a, b) => a.start_ms - b.start_ms)
 }
 
-/** Undefined in a gap. */
-export const onCallAt = (schedule: OnCallSchedule, atMs: number): string | undefined =>
-  shiftsIn(schedule, { start_ms: atMs, end_ms: atMs + 1 })[0]?.contact_id
-
 export const gapsIn = (schedules: readonly OnCallSchedule[], span: Span): Span[] =>
   schedules.flatMap((schedule) => shiftsIn(schedule, span)).reduce<Span[]>(without, [span])
 

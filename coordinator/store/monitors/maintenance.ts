@@ -158,20 +158,6 @@ export const windowVersions = (sql: Sql, customerIds: string[], fromMs: number, 
     select customer_id, name, monitor_ids, ${versionColumns(sql)} from maintenance_windows
     where customer_id = any(${customerIds}::uuid[]) and ${heldBetween(sql, fromMs, toMs)}`
 
-/** The same for one monitor. */
-export async function windowHistory(
-  sql: Sql,
-  customerId: string,
-  monitorId: string,
-  fromMs: number,
-  toMs: number,
-): Promise<MaintenanceWindow[]> {
-  return sql<MaintenanceWindow[]>`
-    select ${versionColumns(sql)} from maintenance_windows
-    where customer_id = ${customerId} and (monitor_ids is null or ${monitorId} = any(monitor_ids))
-      and ${heldBetween(sql, fromMs, toMs)}`
-}
-
 const heldBetween = (sql: Sql, fromMs: number, toMs: number) => sql`
   valid_from < ${toMs} and (valid_until is null or valid_until > ${fromMs})
     and (schedule->>'kind' <> 'once' or (schedule->>'ends_ms')::float8 > ${fromMs}::float8)`

@@ -7,10 +7,12 @@ import {
   gapsIn,
   nowAndNext,
   type OnCallSchedule,
-  onCallAt,
   shiftsIn,
 } from '../../../coordinator/core/on-call/shifts.ts'
 import { findGaps } from '../../../coordinator/core/readiness/on-call.ts'
+
+const onCallAt = (schedule: OnCallSchedule, atMs: number) =>
+  shiftsIn(schedule, { start_ms: atMs, end_ms: atMs + 1 })[0]?.contact_id
 
 const berlin: OnCallSchedule = {
   ...{ time_zone: 'Europe/Berlin', contact_ids: ['ann', 'bob', 'cy'], rotation: 'daily' },
