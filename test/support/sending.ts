@@ -1,6 +1,6 @@
 /** The dispatcher's work, one notification at a time. */
 import { channelKinds } from '../../coordinator/core/alerts/channels.ts'
-import { takePage } from '../../coordinator/flow/alerts/dispatcher.ts'
+import { takePages } from '../../coordinator/flow/alerts/dispatcher.ts'
 import { reviewAlertsNext } from '../../coordinator/flow/alerts/engine.ts'
 import { type ChannelContext, sendPage } from '../../coordinator/flow/alerts/send.ts'
 import type { DatabaseContext } from '../../coordinator/flow/context.ts'
@@ -25,11 +25,12 @@ export async function sendNextPage(
   await reviewAlerts(context)
   const inHand = [...context.inHand]
   const channels = channelKinds.filter((channel) => !only.includes(channel))
-  const page = await takePage(context, inHand, {
+  const [page] = await takePages(context, inHand, {
     channels,
     destinations: [],
     customers: [],
     allCustomers: false,
+    room: 1,
   })
   if (page === undefined) return false
   context.inHand.add(page)

@@ -15,6 +15,8 @@ export const accountChannels = Object.keys(perChannelMax)
 const perDestinationMax = (channel: ChannelKind): number => (isSystem(channel) ? 8 : 1)
 const perCustomerMax = 200
 const allCustomersMax = 2000
+/** Each claim is a commit, which takes long on a slow disk. */
+const perClaimMax = 25
 
 /** What may not be claimed now. The operator's notifications are limited only by `destinations`. */
 export type Saturated = {
@@ -23,6 +25,8 @@ export type Saturated = {
   channels: string[]
   customers: string[]
   allCustomers: boolean
+  /** How many the next claim may take without passing a customer's limit, or that of all. */
+  room: number
 }
 
 const ownerOf = ({ recipient, customer_id }: InFlight) => (recipient === 'operator' ? null : customer_id)
@@ -30,7 +34,9 @@ const ownerOf = ({ recipient, customer_id }: InFlight) => (recipient === 'operat
 export function saturatedBy(inFlight: readonly InFlight[]): Saturated {
   const ofCustomers = inFlight.filter((page) => ownerOf(page) !== null)
   const direct = ofCustomers.filter(({ channel }) => !accountChannels.includes(channel))
+  const left = [...Map.groupBy(direct, ownerOf).values()].map(({ length }) => perCustomerMax - length)
   return {
+    room: Math.min(perClaimMax, ...[...left, allCustomersMax - direct.length].filter((count) => count > 0)),
     destinations: full(
       inFlight,
       (page) => `${ownerOf(page)} ${page.address}`,

@@ -1,11 +1,11 @@
 /**
- * Claims one notification after the other and does not wait for their responses, so a destination that hangs
+ * Claims due notifications and does not wait for their responses, so a destination that hangs
  * costs a connection and no worker. After a crash between claim and outcome, another coordinator finds the
  * abandoned claim and sends it again: two alerts are better than none.
  */
 import { errorMessage } from '../../../common/errors.ts'
 import { type Saturated, saturatedBy } from '../../core/alerts/capacity.ts'
-import { claimDuePage, nextPageDue } from '../../store/alerts/claim.ts'
+import { claimDuePages, nextPageDue } from '../../store/alerts/claim.ts'
 import type { ClaimedPage } from '../../store/alerts/outbox.ts'
 import { shares, Turns } from '../../store/db/turns.ts'
 import type { DatabaseContext } from '../context.ts'
@@ -16,13 +16,13 @@ import { type ChannelContext, sendPage } from './send.ts'
 const leaseMs = 120_000
 
 /** `inHand`: those that this process is sending. It must make only one claim at a time. */
-export const takePage = (
+export const takePages = (
   { database, coordinatorId }: DatabaseContext,
   inHand: readonly ClaimedPage[],
   saturated: Saturated = saturatedBy(inHand),
   turns?: Turns,
-): Promise<ClaimedPage | undefined> =>
-  claimDuePage(
+): Promise<ClaimedPage[]> =>
+  claimDuePages(
     database.system,
     { coordinatorId, leaseMs, saturated, inHand: inHand.map(({ id }) => id) },
     turns,
@@ -50,9 +50,9 @@ export function startDispatcher(context: ChannelContext): Worker {
   const worker = startWorker({
     ...{ name, concurrency: 1, runtime, logger },
     async runOne() {
-      const page = await takePage(context, [...sending.keys()], undefined, turns)
-      if (page !== undefined) sending.set(page, finish(page))
-      return page !== undefined
+      const pages = await takePages(context, [...sending.keys()], undefined, turns)
+      for (const page of pages) sending.set(page, finish(page))
+      return pages.length > 0
     },
     nextDue: () => nextPageDue(database.system),
   })

@@ -18,13 +18,13 @@ export type Claim = {
  * one more doubt. So is one that carries our own claim but is not `inHand`: the database went away before the
  * claim reached us, or before the outcome reached the database.
  */
-export async function claimDuePage(sql: Sql, claim: Claim, turns?: Turns): Promise<ClaimedPage | undefined> {
+export function claimDuePages(sql: Sql, claim: Claim, turns?: Turns): Promise<ClaimedPage[]> {
   const { coordinatorId, leaseMs, inHand, saturated } = claim
   // Materialized, because the planner may run a plain subquery once per row. Each run would skip the rows
   // that are locked already, and so claim more pages than the caller learns of.
   const find = (inTurn: Part) => sql<ClaimedPage[]>`
     with due as materialized (
-      select id as due_id from pages
+      select id, due_at, channel, address from pages
       where state in ('pending', 'sending') and merged_into is null and due_at <= now()
         and ${inTurn} and ${isFree(sql, saturated)}
         and (state = 'pending'
@@ -33,16 +33,22 @@ export async function claimDuePage(sql: Sql, claim: Claim, turns?: Turns): Promi
           or claimed_by <> ${coordinatorId} and not exists (
             select 1 from coordinators c
             where c.id = claimed_by and c.seen_at > now() - interval '5 seconds'))
-      order by due_at, id limit 1 for no key update skip locked)
+      order by due_at, id limit ${saturated.room} for no key update skip locked),
+    -- Each account and destination that is not saturated has room for one more.
+    chosen as (
+      select distinct on (place) id as due_id from (
+        select *, case when channel = any(${accountChannels}::text[]) then channel else address end as place
+        from due) placed
+      order by place, due_at, id)
     update pages set doubts = doubts + (state = 'sending')::int, state = 'sending', attempts = attempts + 1,
       claimed_by = ${coordinatorId}, claimed_until = now() + ${leaseMs} * interval '1 millisecond'
-    from due where id = due_id
+    where id = any(array(select due_id from chosen))
     returning customer_id, id, about_id, incident_id, finding_id, kind, step, round, recipient,
       contact_method_id, channel, address, facts, text, attempts, doubts, queued_by, receipts, listed[1:1],
       created_at as created_ms,
       (extract(epoch from now() - created_at) * 1000)::float8 as age_ms`
   // Every search starts at the head, so that a page that was committed late keeps its place.
-  return (await claimInTurn(sql, turns, { table: 'pages', column: 'due_at', dueMsOf: () => 0 }, find))[0]
+  return claimInTurn(sql, turns, { table: 'pages', column: 'due_at', dueMsOf: () => 0 }, find)
 }
 
 /** By kind, because the times and ids of two transactions need not be in the order of their commits. */
@@ -78,8 +84,9 @@ function isFree(sql: Sql, { channels, customers, destinations, allCustomers }: S
     and (recipient = 'operator' or channel <> all(${channels}::text[]) and (
       channel = any(${accountChannels}::text[])
       or not ${allCustomers}::boolean and customer_id <> all(${customers}::uuid[])))
-    and not ${waitsFor(sql`earlier.incident_id = pages.incident_id`)}
-    and not ${waitsFor(sql`earlier.finding_id = pages.finding_id`)}
+    and not ${waitsFor(
+      sql`coalesce(earlier.incident_id, earlier.finding_id) = coalesce(pages.incident_id, pages.finding_id)`,
+    )}
     and not (kind in ('unreached', 'unreached_over')
       and ${waitsFor(sql`earlier.kind in ('unreached', 'unreached_over')`)})`
 }

@@ -66,26 +66,31 @@ export async function readSendingFacts(
   key: DestinationKey,
 ): Promise<SendingFacts> {
   const { id, customer_id, incident_id, finding_id, kind, step, round, address, channel } = page
-  const [facts] = await sql<SendingFacts[]>`
-    select (select name from customers where id = ${customer_id}) as customer_name,
-      (select monitor_id from incidents where id = ${incident_id}) as monitor_id,
-      ${kind === 'down' || kind === 'warning'}::boolean and exists (
+  // Chosen here, because PostgreSQL plans a statement anew each time if a parameter switches a part off.
+  const escalated =
+    kind === 'down' || kind === 'warning'
+      ? sql`exists (
         select from pages
-        where (incident_id = ${incident_id} or finding_id = ${finding_id}) and customer_id = ${customer_id}
-          and kind = ${kind}
-          and address = ${address} and state = 'accepted'
-          and (round, step) < (${round}, ${step})) as escalated,
-      (select disabled_reason from destination_states where ${isState(sql, key)}) as disabled_reason,
-      -- A message about several customers goes out as long as one of them has room.
-      case when ${perDayMax[channel] !== undefined && key.customer_id !== null}::boolean then (
+        where ${incident_id === null ? sql`finding_id = ${finding_id}` : sql`incident_id = ${incident_id}`}
+          and customer_id = ${customer_id} and kind = ${kind} and address = ${address} and state = 'accepted'
+          and (round, step) < (${round}, ${step}))`
+      : sql`false`
+  // A message about several customers goes out as long as one of them has room.
+  const acceptedToday =
+    perDayMax[channel] !== undefined && key.customer_id !== null
+      ? sql`(
         select min((
           select count(*)::int from pages
           where about_id = affected.about_id and channel in ('email', 'voice') and channel = ${channel}
             and accepted_at > now() - interval '24 hours' and merged_into is null
             and customer_id = ${key.customer_id} and recipient <> 'operator'))
-        from (select distinct about_id from pages
-          where id = ${id} or merged_into = ${id}) affected) else 0 end
-        as accepted_today`
+        from (select distinct about_id from pages where id = ${id} or merged_into = ${id}) affected)`
+      : sql`0`
+  const [facts] = await sql<SendingFacts[]>`
+    select (select name from customers where id = ${customer_id}) as customer_name,
+      (select monitor_id from incidents where id = ${incident_id}) as monitor_id,
+      (select disabled_reason from destination_states where ${isState(sql, key)}) as disabled_reason,
+      ${escalated} as escalated, ${acceptedToday} as accepted_today`
   return facts as SendingFacts
 }
 

@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
-import { takePage } from '../../../coordinator/flow/alerts/dispatcher.ts'
+import { takePages } from '../../../coordinator/flow/alerts/dispatcher.ts'
 import { reviewAlertsNext } from '../../../coordinator/flow/alerts/engine.ts'
 import { sendPage } from '../../../coordinator/flow/alerts/send.ts'
 import { assignNext } from '../../../coordinator/flow/fleet/assign.ts'
@@ -114,7 +114,7 @@ test('pages', async () => {
   const sender = sending()
   const turns = new Turns(shares.pages, systemRuntime)
   const step = async () => {
-    const page = await takePage(sender, [], undefined, turns)
+    const [page] = await takePages(sender, [], undefined, turns)
     if (page !== undefined) await sendPage(sender, page)
     return page !== undefined
   }
@@ -127,17 +127,17 @@ test("SMS go out while a customer's webhooks, or those of all customers, have no
   await large.goDown()
   await copyPage(1)
   await own.admin`update pages set channel = 'webhook', due_at = ${dueAt()} where ${ofBoth()} and round = 1`
-  const room = { channels: [], destinations: [], customers: [], allCustomers: false }
+  const room = { channels: [], destinations: [], customers: [], allCustomers: false, room: 1 }
   for (const saturated of [
     { ...room, customers: [large.customerId] },
     { ...room, allCustomers: true },
   ]) {
     await own.admin`update pages set state = 'pending' where ${ofBoth()}`
-    const sms = await takePage(context, [], saturated)
-    expect(sms).toMatchObject({ channel: 'sms' })
-    expect(await takePage(context, sms ? [sms] : [], saturated)).toBeUndefined()
+    const sms = await takePages(context, [], saturated)
+    expect(sms).toMatchObject([{ channel: 'sms' }])
+    expect(await takePages(context, sms, saturated)).toEqual([])
   }
-  expect(await takePage(context, [], room)).toMatchObject({ channel: 'webhook' })
+  expect(await takePages(context, [], room)).toMatchObject([{ channel: 'webhook' }])
 })
 
 test("running workers alert the operator while customers' SMS fill all eight places, and finish a stored pause", async () => {

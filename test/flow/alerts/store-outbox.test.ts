@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest'
 import { saturatedBy } from '../../../coordinator/core/alerts/capacity.ts'
-import { claimDuePage, nextPageDue } from '../../../coordinator/store/alerts/claim.ts'
+import { claimDuePages, nextPageDue } from '../../../coordinator/store/alerts/claim.ts'
 import {
   acceptPage,
   type ClaimedPage,
@@ -25,8 +25,8 @@ const claimOf = (coordinatorId: string, inHand: string[] = []) => ({
   inHand,
   saturated: saturatedBy([]),
 })
-const claim = (coordinatorId = alive, inHand: string[] = []) =>
-  claimDuePage(stage.sql, claimOf(coordinatorId, inHand))
+const claim = async (coordinatorId = alive, inHand: string[] = []) =>
+  (await claimDuePages(stage.sql, claimOf(coordinatorId, inHand)))[0]
 const accepted = { gateway: 'first', providerId: null, text: '(repeat) DOWN', givesReceipt: false }
 
 async function claimed(): Promise<ClaimedPage> {
@@ -51,8 +51,8 @@ describe('a notification', () => {
     expect(await claim()).toBeUndefined()
     await stage.passTime(10)
     await beat(stage.sql, alive)
-    const first = await holding((sql) => claimDuePage(sql, claimOf(alive)))
-    expect(first.value).toMatchObject({ incident_id, attempts: 1, doubts: 0 })
+    const first = await holding((sql) => claimDuePages(sql, claimOf(alive)))
+    expect(first.value).toMatchObject([{ incident_id, attempts: 1, doubts: 0 }])
     expect(await claim(other)).toBeUndefined()
     await first.end()
     await stage.passTime(110)
@@ -129,13 +129,27 @@ describe('a notification', () => {
 test('a claim takes no more pages than it was asked for, however the planner runs it', async () => {
   const id = await open()
   for (let step = 0; step < 10; step++) await addPage(id, { step, address: `+6140000100${step}` })
-  const page = await stage.sql.begin(async (sql) => {
+  const [page] = await stage.sql.begin(async (sql) => {
     // Without these, only a join remains that runs its inner side once per row.
     for (const way of ['hashjoin', 'mergejoin', 'hashagg', 'sort', 'material'])
       await sql.unsafe(`set local enable_${way} = off`)
-    return await claimDuePage(sql, claimOf(alive))
+    return await claimDuePages(sql, claimOf(alive))
   })
   expect(await stage.sql`select id from pages where state = 'sending'`).toEqual([{ id: page?.id }])
+})
+
+test('a claim takes one notification for each destination, as many as there is room for', async () => {
+  const id = await open()
+  for (const [step, name] of [...'aabcd'].entries())
+    await addPage(id, { step, incident_id: null, channel: 'webhook', address: `https://${name}.example` })
+  const take = async (room: number) => {
+    const pages = await claimDuePages(stage.sql, {
+      ...claimOf(alive),
+      saturated: { ...saturatedBy([]), room },
+    })
+    return pages.map(({ address }) => address).toSorted()
+  }
+  expect(await take(4)).toEqual(['https://a.example', 'https://b.example', 'https://c.example'])
 })
 
 describe('links', () => {

@@ -24,3 +24,7 @@ test("one customer cannot take all connections, and the operator's count for nob
 test('the SMTP account is used four times at once', () => {
   expect([3, 4].map((count) => saturatedBy(sending(count, 'email')).channels)).toEqual([[], ['email']])
 })
+
+test("a claim never passes a customer's limit, and a full customer does not slow the others", () => {
+  expect([0, 197, 200].map((count) => saturatedBy(sending(count, 'webhook')).room)).toEqual([25, 3, 25])
+})
