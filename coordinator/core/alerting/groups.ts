@@ -10,6 +10,10 @@ export type Groupable = {
   was_unconfirmed: boolean
 }
 
+type Dated = { opened_ms: number; monitor_name: string }
+export const byAge = (a: Dated, b: Dated): number =>
+  a.opened_ms - b.opened_ms || a.monitor_name.localeCompare(b.monitor_name)
+
 const keysOf = ({ is_warning, monitor_id, mail_system_id, server, server_name }: Groupable) =>
   is_warning ? [] : [monitor_id, mail_system_id, server, server_name]
 

@@ -8,7 +8,7 @@
  */
 import { minuteMs } from '../../../common/durations.ts'
 import { isSystem } from '../alerts/channels.ts'
-import { groupsOf } from './groups.ts'
+import { byAge, groupsOf } from './groups.ts'
 import type { Entry, IncidentSubject, Look, Subject } from './inputs.ts'
 import { Outcome } from './outcome.ts'
 import { type Addressee, owedTo } from './owed.ts'
@@ -34,10 +34,7 @@ export function planAlerts(look: Look): Plan {
   const subjects = look.subjects
     .map((one) => ({ ...one, progress: { ...one.progress, ...(one.is_edited && { edited_ms: now_ms }) } }))
     .toSorted(
-      (a, b) =>
-        Number(b.progress.last !== undefined) - Number(a.progress.last !== undefined) ||
-        a.opened_ms - b.opened_ms ||
-        a.monitor_name.localeCompare(b.monitor_name),
+      (a, b) => Number(b.progress.last !== undefined) - Number(a.progress.last !== undefined) || byAge(a, b),
     )
   const names = new Map(
     [...look.contacts.values()].flatMap(({ methods }) =>

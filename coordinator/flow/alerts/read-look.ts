@@ -1,13 +1,11 @@
-/** Gathers the inputs of one look, and lets the operator's safeguards see what is new. */
+/** Gathers the inputs of one look. */
 import { withTheirGroups } from '../../core/alerting/groups.ts'
-import { maintenanceHold, maintenanceMemoryMs, maintenanceStatus } from '../../core/alerting/holds.ts'
-import type { IncidentSubject, Look, Subject } from '../../core/alerting/inputs.ts'
-import { isPast, wasInMaintenance } from '../../core/alerting/past.ts'
+import { maintenanceMemoryMs, maintenanceStatus } from '../../core/alerting/holds.ts'
+import type { Look, Subject } from '../../core/alerting/inputs.ts'
 import { isMailArriving } from '../../core/findings/kind.ts'
 import { alertOf } from '../../core/findings/notify.ts'
 import { freshLookMs } from '../../core/maintenance.ts'
 import { teamId } from '../../core/team.ts'
-import { saveHeld } from '../../store/alerts/escalations.ts'
 import { dropReviews, takeDueReviews } from '../../store/alerts/reviews.ts'
 import {
   listLive,
@@ -17,18 +15,13 @@ import {
   type SubjectRow,
 } from '../../store/alerts/subjects.ts'
 import { type FindingRow, findFindings } from '../../store/findings/findings.ts'
-import { countUnjudgedSystems, readOperatorPage } from '../../store/incidents/unconfirmed.ts'
 import { type WindowVersion, windowVersions } from '../../store/monitors/maintenance.ts'
 import type { Transaction } from '../context.ts'
-import { massOutageHold } from '../fleet/fleet.ts'
-import { pageUnjudged } from '../incidents/blind-spell.ts'
 import { readPeople } from './people.ts'
+import { screen } from './safeguards.ts'
 
 /** `shownAcknowledged`: the customer's incidents that show an acknowledgement. */
 export type LoadedLook = Look & { shownAcknowledged: Set<string> }
-
-/** By then all gateways in a row have answered, or timed out. */
-const sendingMsMax = 45_000
 
 export async function readLook(tx: Transaction, ownerId: string, now_ms: number): Promise<LoadedLook> {
   const { sql } = tx
@@ -131,52 +124,4 @@ function asWarning(finding: FindingRow) {
         : { at_ms: closed_ms, well_ms: closed_ms, by: 'resolved' as const, votes: [] },
     acknowledged: answeredMs === null ? null : { at_ms: answeredMs, by: '' },
   }
-}
-
-/**
- * The mass-outage hold and the monitoring outage ask whether the fault is ours. They count across all owners,
- * and see each incident once per status, as soon as maintenance lets it through.
- */
-async function screen(
-  tx: Transaction,
-  ownerId: string,
-  subjects: readonly Subject[],
-  wasHeld: ReadonlyMap<string, boolean | null>,
-  nowMs: number,
-): Promise<Pick<Look, 'mass_outage' | 'operator'>> {
-  const { sql, settings } = tx
-  const holds = subjects.map((subject) => ({
-    subject,
-    held: maintenanceHold(subject, nowMs) !== null || wasInMaintenance(subject) !== null,
-  }))
-  await saveHeld(
-    sql,
-    ownerId,
-    holds.flatMap(({ subject: { id }, held }) => (held === wasHeld.get(id) ? [] : { id, held })),
-  )
-  const free = holds
-    .flatMap(({ subject, held }) => (held || (subject.end !== null && !isPast(subject)) ? [] : subject))
-    .filter((subject): subject is IncidentSubject => subject.incident !== null)
-    .toSorted((a, b) => a.opened_ms - b.opened_ms || a.id.localeCompare(b.id))
-  const fresh = Map.groupBy(
-    free.filter(({ progress, incident }) => progress.screened !== incident.status),
-    ({ incident }) => incident.status,
-  )
-  for (const { progress, incident } of free) progress.screened = incident.status
-  const isCustomers = ownerId !== teamId
-  await pageUnjudged(tx, (isCustomers && fresh.get('unconfirmed')) || [], nowMs)
-  const waiting = free.filter(({ progress }) => progress.last === undefined)
-  const mass_outage =
-    waiting.length === 0 && !fresh.has('down')
-      ? null
-      : await massOutageHold(tx, fresh.get('down')?.at(-1), nowMs)
-  const operator = { wait_ms: tx.operatorWaitMs, hears_until_ms: 0, unjudged_systems: 0 }
-  if (!waiting.some(({ incident }) => incident.status === 'unconfirmed')) return { mass_outage, operator }
-  const page = await readOperatorPage(sql)
-  const isOut = page !== null && page.state !== 'accepted' && page.state !== 'cancelled'
-  if (settings.operator.length > 0)
-    operator.hears_until_ms = isOut ? page.created_ms + sendingMsMax : Number.POSITIVE_INFINITY
-  // If the trouble is ours, customers are spared the alert, but our own team is not.
-  if (isCustomers) operator.unjudged_systems = await countUnjudgedSystems(sql, ownerId)
-  return { mass_outage, operator }
 }

@@ -3,6 +3,7 @@ import { storable } from '../../../common/storable.ts'
 import type { Progress } from '../../core/alerting/inputs.ts'
 import type { UnreachedIncident } from '../../core/alerting/unreached.ts'
 import type { UnreachedAlert } from '../../core/alerts/alert.ts'
+import { fullNameOf } from '../../core/alerts/summary.ts'
 import { teamId } from '../../core/team.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
@@ -89,16 +90,22 @@ export async function clearAcknowledgements(sql: Sql, ids: readonly string[]): P
 }
 
 /** Newest first. */
-export const listUnreached = (sql: Sql) =>
-  sql<UnreachedIncident[]>`
-    select u.*, e.monitor_id,
-      case when strpos(lower(m.name), lower(c.name)) > 0 then m.name else c.name || ': ' || m.name end
-      || case when e.owner_id = ${teamId} then ' (team)' else '' end as name
+export async function listUnreached(sql: Sql): Promise<UnreachedIncident[]> {
+  const rows = await sql<
+    (UnreachedIncident & { customer: { id: string; name: string }; is_team: boolean })[]
+  >`
+    select u.*, e.monitor_id, m.name, jsonb_build_object('id', c.id, 'name', c.name) as customer,
+      e.owner_id = ${teamId} as is_team
     from escalations e
     cross join jsonb_to_record(e.progress->'unreached') as u (since_ms float8, reason text, is_nobody boolean)
     join monitors m on m.customer_id = e.customer_id and m.id = e.monitor_id
     join customers c on c.id = e.customer_id
     where e.progress ? 'unreached' order by u.since_ms desc, e.subject_id`
+  return rows.map(({ name, customer, is_team, ...rest }) => ({
+    ...rest,
+    name: fullNameOf({ monitor_name: name, customer }) + (is_team ? ' (team)' : ''),
+  }))
+}
 
 /** What this destination of the operator was last told of those. The lock lasts for the transaction. */
 export async function lockLastUnreached(sql: Sql, address: string) {

@@ -1,0 +1,62 @@
+/** Shows new incidents to the operator's safeguards, which may alert the operator and hold customers' alerts. */
+import { byAge } from '../../core/alerting/groups.ts'
+import { maintenanceHold } from '../../core/alerting/holds.ts'
+import type { IncidentSubject, Look, Subject } from '../../core/alerting/inputs.ts'
+import { isPast, wasInMaintenance } from '../../core/alerting/past.ts'
+import { teamId } from '../../core/team.ts'
+import { saveHeld } from '../../store/alerts/escalations.ts'
+import { countUnjudgedSystems, readOperatorPage } from '../../store/incidents/unconfirmed.ts'
+import type { Transaction } from '../context.ts'
+import { massOutageHold } from '../fleet/fleet.ts'
+import { pageUnjudged } from '../incidents/blind-spell.ts'
+
+/** By then all gateways in a row have answered, or timed out. */
+const sendingMsMax = 45_000
+
+/**
+ * The mass-outage hold and the monitoring outage ask whether the fault is ours. They count across all owners,
+ * and see each incident once per status, as soon as maintenance lets it through.
+ */
+export async function screen(
+  tx: Transaction,
+  ownerId: string,
+  subjects: readonly Subject[],
+  wasHeld: ReadonlyMap<string, boolean | null>,
+  nowMs: number,
+): Promise<Pick<Look, 'mass_outage' | 'operator'>> {
+  const { sql, settings } = tx
+  const holds = subjects.map((subject) => ({
+    subject,
+    held: maintenanceHold(subject, nowMs) !== null || wasInMaintenance(subject) !== null,
+  }))
+  await saveHeld(
+    sql,
+    ownerId,
+    holds.flatMap(({ subject: { id }, held }) => (held === wasHeld.get(id) ? [] : { id, held })),
+  )
+  const free = holds
+    .flatMap(({ subject, held }) => (held || (subject.end !== null && !isPast(subject)) ? [] : subject))
+    .filter((subject): subject is IncidentSubject => subject.incident !== null)
+    .toSorted(byAge)
+  const fresh = Map.groupBy(
+    free.filter(({ progress, incident }) => progress.screened !== incident.status),
+    ({ incident }) => incident.status,
+  )
+  for (const { progress, incident } of free) progress.screened = incident.status
+  const isCustomers = ownerId !== teamId
+  await pageUnjudged(tx, (isCustomers && fresh.get('unconfirmed')) || [], nowMs)
+  const waiting = free.filter(({ progress }) => progress.last === undefined)
+  const mass_outage =
+    waiting.length === 0 && !fresh.has('down')
+      ? null
+      : await massOutageHold(tx, fresh.get('down')?.at(-1), nowMs)
+  const operator = { wait_ms: tx.operatorWaitMs, hears_until_ms: 0, unjudged_systems: 0 }
+  if (!waiting.some(({ incident }) => incident.status === 'unconfirmed')) return { mass_outage, operator }
+  const page = await readOperatorPage(sql)
+  const isOut = page !== null && page.state !== 'accepted' && page.state !== 'cancelled'
+  if (settings.operator.length > 0)
+    operator.hears_until_ms = isOut ? page.created_ms + sendingMsMax : Number.POSITIVE_INFINITY
+  // If the trouble is ours, customers are spared the alert, but our own team is not.
+  if (isCustomers) operator.unjudged_systems = await countUnjudgedSystems(sql, ownerId)
+  return { mass_outage, operator }
+}
