@@ -145,8 +145,8 @@ export const suspicionMutants: Mutant[] = [
   {
     name: 'first-vote-stands',
     file: 'coordinator/core/judgement/votes.ts',
-    find: 'const [latest] = testsSince(vantage, sinceMs)',
-    replace: 'const latest = testsSince(vantage, sinceMs).at(-1)',
+    find: 'const tests = testsSince(vantage, sinceMs)',
+    replace: 'const tests = testsSince(vantage, sinceMs).slice(-1)',
     why: 'The latest test of a vantage votes.',
     caughtBy: { file: transcripts, test: 'votes > the latest of a vantage counts' },
   },
@@ -175,8 +175,8 @@ export const suspicionMutants: Mutant[] = [
   {
     name: 'retest-skipped',
     file: 'coordinator/core/judgement/votes.ts',
-    find: "if (effectiveMode(rules) !== 'seed' || vantage.probe_id !== suspicion.first_probe_id) return null",
-    replace: 'if (rules.vantages > 0 || vantage.probe_id !== suspicion.first_probe_id) return null',
+    find: "const isFirst = effectiveMode(rules) === 'seed'",
+    replace: 'const isFirst = rules.vantages === 0',
     why: 'In mode seed the suspecting vantage fails only after its re-test.',
     caughtBy: { file: transcripts, test: 'retest > nobody is woken before the re-test is lost too' },
   },

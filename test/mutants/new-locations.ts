@@ -1,7 +1,7 @@
 /** Mutations of the rule for locations that a responder may not answer. */
 import type { Mutant } from './mutant.ts'
 
-const file = 'coordinator/core/judgement/unanswered.ts'
+const file = 'coordinator/core/judgement/counting.ts'
 const story = (name: string) => ({
   file: 'test/scenarios/judgement-transcripts.test.ts',
   test: `new-locations > ${name}`,
@@ -14,8 +14,8 @@ export const newLocationMutants: Mutant[] = [
   {
     name: 'new-locations-outvote',
     file,
-    find: 'return { ...test, maybe_ignored: true }',
-    replace: 'return test',
+    find: 'return { maybe_ignored: true }',
+    replace: 'return {}',
     why: 'Messages that a responder ignores are no outage.',
     caughtBy: story('two new locations whose messages are lost do not outvote the working one'),
   },
@@ -30,7 +30,7 @@ export const newLocationMutants: Mutant[] = [
   {
     name: 'new-locations-back-the-unproven',
     file,
-    find: 'latest.some(({ counts }) => counts)',
+    find: "latest.some(({ verdict }) => verdict === 'fail')",
     replace: 'latest.length > 0',
     why: 'The only location that could tell may itself be broken.',
     caughtBy: story('they do not confirm a working location that cannot prove its own health'),

@@ -108,8 +108,8 @@ export const verdictMutants: Mutant[] = [
   {
     name: 'proof-of-health-not-required',
     file: 'coordinator/core/judgement/verdict.ts',
-    find: 'return proved || proved_since',
-    replace: 'return true',
+    find: '!doubted && (proved || proved_since)',
+    replace: '!doubted',
     why: 'A failure counts only from a probe that has proved its own health.',
     caughtBy: { file: verdict, test: 'a verdict > without proof yet, it is waited for' },
   },
@@ -223,8 +223,8 @@ export const verdictMutants: Mutant[] = [
   {
     name: 'doubts-ignored',
     file: 'coordinator/core/judgement/verdict.ts',
-    find: 'if (doubted) return false',
-    replace: 'if (doubted && !proved && !proved_since) return false',
+    find: 'if (!isDoubted && (isProven(test) || proof_waived))',
+    replace: 'if (test.proved || test.proved_since || (!isDoubted && proof_waived))',
     why: 'A probe that lost its control trip during the test was ill itself, even if it is well again.',
     caughtBy: {
       file: verdict,
@@ -263,7 +263,7 @@ export const verdictMutants: Mutant[] = [
   },
   {
     name: 'one-refusal-speaks-for-all',
-    file: 'coordinator/core/judgement/rejections.ts',
+    file: 'coordinator/core/judgement/votes.ts',
     find: 'votes.filter(sawFailure).length < 2',
     replace: 'votes.filter(sawFailure).length < 1',
     why: 'A single probe that is rejected cannot tell that the server rejects everybody.',
@@ -271,9 +271,9 @@ export const verdictMutants: Mutant[] = [
   },
   {
     name: 'rejections-do-not-wait',
-    file: 'coordinator/core/judgement/rejections.ts',
-    find: "cast.vote === 'missing' && !cast.vantage.lost",
-    replace: "cast.vote === 'missing' && cast.vantage.lost",
+    file: 'coordinator/core/judgement/votes.ts',
+    find: "vote === 'missing' && !vantage.lost",
+    replace: "vote === 'missing' && vantage.lost",
     why: 'Rejections are an outage only when every location has answered, and none has passed.',
     caughtBy: { file: transcripts, test: 'blocked > the only location that passes is slow' },
   },
@@ -337,7 +337,7 @@ export const verdictMutants: Mutant[] = [
   {
     name: 'stale-votes-counted',
     file: 'coordinator/core/judgement/votes.ts',
-    find: "if (isStale(latest, rules, nowMs)) return { ...seen, vote: 'missing', reason: 'stale' }",
+    find: "if (isStale(test, rules, nowMs)) return { ...seen, vote: 'missing', reason: 'stale' }",
     replace: '',
     why: 'A vote is about the present: an old one counts as missing.',
     caughtBy: {

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import type { VantageEvidence, VoteView } from '../../coordinator/core/judgement/evidence.ts'
-import type { TestFact } from '../../coordinator/core/judgement/verdict.ts'
+import { type Circumstances, type TestFact, verdictOf } from '../../coordinator/core/judgement/verdict.ts'
 import { castVote } from '../../coordinator/core/judgement/votes.ts'
 import { defaultRules } from '../support/judgement-setting.ts'
 
@@ -15,7 +15,11 @@ const ago = (seconds: number): number => nowMs - seconds * 1000
 const sinceMs = ago(7200)
 
 /** A test that was lost a moment ago, by a probe that has proved its health, where no re-test is needed. */
-type Situation = { test: TestFact | null; vantage: Partial<VantageEvidence>; suspected: boolean }
+type Situation = {
+  test: TestFact | null
+  vantage: Partial<VantageEvidence>
+  suspected: boolean
+} & Circumstances
 const lost: TestFact = {
   ...{ id: 'lost', cause: 'slot', attempt: 1, first_test_id: null, outcome: 'timeout' },
   ...{ started_ms: ago(601), finished_ms: ago(1), doubted: false, proved: false, proved_since: true },
@@ -47,7 +51,7 @@ const situations: Record<VoteView['reason'], (situation: Situation) => Situation
   sender_blocked: ended({ outcome: 'blocked' }),
   never_passed_greylisting: (situation) =>
     known({ passed_ms: null })(ended({ outcome: 'deferred' })(situation)),
-  responder_not_updated: ended({ maybe_ignored: true }),
+  responder_not_updated: (situation) => ({ ...situation, maybe_ignored: true }),
   fails_widely: known({ contradicted: 3, monitors_held: 3 }),
   awaiting_proof: unproven,
   probe_unproven: (situation) => unproven(ended({ started_ms: ago(700), finished_ms: ago(60) })(situation)),
@@ -58,7 +62,7 @@ const situations: Record<VoteView['reason'], (situation: Situation) => Situation
 const outcomes = ['returned', 'returned_slow', 'not_run', 'sender_blocked', 'never_passed_greylisting']
 const ages = ['stale', 'probe_unproven', 'awaiting_proof']
 
-function voteOn({ test: latest, vantage, suspected }: Situation): string {
+function voteOn({ test: latest, vantage, suspected, ...circumstances }: Situation): string {
   const evidence: VantageEvidence = {
     ...{
       probe_id: 'eu',
@@ -76,7 +80,13 @@ function voteOn({ test: latest, vantage, suspected }: Situation): string {
     },
     ...vantage,
   }
-  const { vote, reason } = castVote(evidence, sinceMs, suspected ? lost : null, defaultRules, nowMs)
+  const tests = evidence.tests.map((one) => ({ ...one, ...verdictOf(one, evidence, nowMs, circumstances) }))
+  const { vote, reason } = castVote(
+    { ...evidence, tests },
+    sinceMs,
+    { rules: defaultRules, nowMs },
+    () => suspected,
+  )
   return `${vote} ${reason}`
 }
 

@@ -101,13 +101,11 @@ export class SimCoordinator {
       told_ms: this.#toldMs,
       incident_told: true,
     }
-    const { state, effects, wake_ms, votes } = judge(before, rules, evidence, events.nowMs)
+    const { state, effects, wake_ms, votes, awaiting_proof } = judge(before, rules, evidence, events.nowMs)
     this.#state = state
     this.#toldMs = withNotices(evidence, effects, events.nowMs).told_ms
     this.#results.judged(state)
-    this.#awaitingProof = new Set(
-      votes.filter(({ reason }) => reason === 'awaiting_proof').map(({ probe_id }) => probe_id),
-    )
+    this.#awaitingProof = new Set(awaiting_proof)
     if (state.decision !== before.decision) note(() => `decision ${state.decision} ${state.reason}`)
     for (const effect of effects) {
       if (effect.kind === 'ask')

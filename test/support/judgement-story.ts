@@ -9,6 +9,7 @@
  *   40:31 PAGE customer, since 20:00: eu fail, us fail, ap fail
  */
 
+import { weigh } from '../../coordinator/core/judgement/counting.ts'
 import type {
   Decision,
   Effect,
@@ -162,7 +163,9 @@ export class Story {
     if (this.state.late === null) this.#lateSinceMs = null
     this.#wakeMs = judgement.wake_ms
     this.#noteChange(before, () =>
-      judgeInTurns(before, this.rules, evidence, this.#nowMs).map(({ state }) => state),
+      judgeInTurns(before, weigh({ ...before, blocked: {} }, this.rules, evidence, this.#nowMs)).map(
+        ({ state }) => state,
+      ),
     )
     const asked = judgement.effects.flatMap((effect) => (effect.kind === 'ask' ? [effect.probe_id] : []))
     if (asked.length > 0) this.#tell(`ask ${asked.join(', ')}`)

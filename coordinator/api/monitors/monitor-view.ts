@@ -5,7 +5,7 @@ import { isoTime } from '../../../common/durations.ts'
 import type { Monitor, Verdict } from '../../contract/monitors.ts'
 import { isMailArriving } from '../../core/findings/kind.ts'
 import { domainOfTarget } from '../../core/judgement/contradiction.ts'
-import { standingVerdict } from '../../core/judgement/verdict.ts'
+import { standingVerdict, verdictOf } from '../../core/judgement/verdict.ts'
 import {
   type Backing,
   isProofWaived,
@@ -42,14 +42,11 @@ export function showMonitor(
   }: MonitorRow,
   backing: Backing,
 ): Monitor {
-  const counted = (test: StandingTest['test']) =>
-    test !== null && !test.doubted && isProofWaived(row, backing)
-      ? { ...test, proof_waived: true as const }
-      : test
-  const vantages = standing.map((vantage) => ({
-    ...vantage,
-    ...standingVerdict(counted(vantage.test), vantage, row, now_ms),
-  }))
+  const known = { proof_waived: isProofWaived(row, backing), port_confirmed: decision === 'down' }
+  const vantages = standing.map(({ test, ...vantage }) => {
+    const weighed = test && { ...test, ...verdictOf(test, vantage, now_ms, { ...known, ...test }) }
+    return { ...vantage, test, ...standingVerdict(weighed, row, now_ms) }
+  })
   // Before the first return nobody is paged.
   const watched = {
     ...row,

@@ -5,7 +5,6 @@
  */
 import { controlTurnMs } from '../../../common/limits.ts'
 import type { Outcome, Reach } from '../../../common/wire/results.ts'
-import { isAddress } from '../judgement/contradiction.ts'
 import { isPass, proofWaitMs } from '../judgement/verdict.ts'
 import type { Span } from '../spans.ts'
 
@@ -198,8 +197,8 @@ function healthByProof(
     ({ boot_id, started_uptime_ms: atMs }) =>
       boot_id === test.boot_id && atMs >= span.start_ms && atMs <= span.end_ms,
   )
-  // A target that is given by its address needs no lookup.
-  const needsLookup = test.mx === null || !isAddress.test(test.mx)
+  // A test that names a server has resolved that name itself.
+  const needsLookup = test.mx === null || test.outcome === 'dns'
   const shows = ({ outcome, reached }: Pick<ControlTrip, 'outcome' | 'reached'>): boolean =>
     showsProof(proof, needsLookup, outcome, reached)
   const answered = near.filter(shows)

@@ -12,7 +12,7 @@ export type RolloutLocation = FailureDomain & {
   abilities: Skills | null
   /** A test of the monitor has passed from there. */
   passed: boolean
-  /** The responder is not known to answer it (core/judgement/unanswered.ts). */
+  /** The responder is not known to answer it (core/judgement/counting.ts). */
   unanswered: boolean
   /** Of its newest test of the monitor. */
   last_outcome: string | null

@@ -30,7 +30,7 @@ export function healthOf(
   test: OwnTest,
   record: ProbeRecord & { greetings: readonly Greeting[] },
   { port, address, ...system }: Tested,
-): HealthBeside {
+): HealthBeside & { port_suspect?: true } {
   // The names of many customers may lead to one service, and then it has failed only once.
   const isSameService = (failure: OtherFailure) => port !== null && !!address && failure.address === address
   const failures = record.failures.filter((failure) => failure.port === port && !isSameService(failure))
@@ -49,5 +49,5 @@ export function healthOf(
   )
   if (answered) return { doubted: false, proved: true, proved_since: true }
   // Where the port of others fails as well, a test mail that gets through says nothing.
-  return failures.some(isOther) ? { ...general, doubted: true } : general
+  return failures.some(isOther) ? { ...general, port_suspect: true } : general
 }

@@ -1,7 +1,7 @@
 /** Which vantages are asked for a test out of turn while a suspicion is open, and when to judge again. */
 
 import { unnoticedMs } from '../fleet/probe-clock.ts'
-import type { Effect, MonitorRules, Suspicion, VantageEvidence } from './evidence.ts'
+import type { Effect, Location, MonitorRules, Suspicion } from './evidence.ts'
 import { proofWaitMs } from './verdict.ts'
 import { beganToFail, type CastVote, testsItself, testsSince } from './votes.ts'
 
@@ -41,9 +41,7 @@ export function askMissing(
   rules: MonitorRules,
   nowMs: number,
 ): { suspicion: Suspicion; effects: Effect[]; wakeMs: number } {
-  const failingMs = votes.flatMap(
-    ({ vantage }) => beganToFail(vantage, suspicion.since_ms, nowMs)?.started_ms ?? [],
-  )
+  const failingMs = votes.flatMap(({ vantage }) => beganToFail(vantage, suspicion.since_ms)?.started_ms ?? [])
   const round = { ...waiting, suspicion, failingMs, rules, nowMs }
   const asked = { ...suspicion.asked }
   const askMs = (cast: CastVote) => askAtMs(cast, asked[cast.probe_id], round)
@@ -64,13 +62,13 @@ export function askMissing(
 
 /** When to ask this vantage, last asked at `askedMs`: now if that time has come. */
 function askAtMs(cast: CastVote, askedMs: number | undefined, round: Round): number {
-  const { suspicion, holdEndsMs, rules, nowMs } = round
+  const { suspicion, holdEndsMs, rules } = round
   const { vantage, test, vote } = cast
   if (vantage.lost) return neverMs
   if (
     cast.reason === 'retest_awaited' &&
     test !== null &&
-    (test.outcome === 'auth' || !testsItself(vantage, nowMs))
+    (test.outcome === 'auth' || !testsItself(vantage))
   ) {
     const retestMs = Math.max(loginRetryMs(cast, round) ?? 0, test.finished_ms + rules.retest_wait_s * 1000)
     return (askedMs ?? 0) < test.finished_ms ? retestMs : neverMs
@@ -79,7 +77,7 @@ function askAtMs(cast: CastVote, askedMs: number | undefined, round: Round): num
   const isFirst = cast.probe_id === suspicion.first_probe_id && test?.id === suspicion.first_test_id
   if (isFirst && cast.outcome !== 'blocked') return neverMs
   if (vote === 'pass') return passAgainMs(cast, askedMs, round)
-  const outMs = Math.min(voteOutMs(cast, askedMs, round), notRunAgainMs(cast, askedMs, rules))
+  const outMs = Math.min(voteOutMs(cast, askedMs, round), notRunAgainMs(cast, askedMs, round))
   if (vote !== 'fail' || holdEndsMs === null) return outMs
   // Once the hard failures have lasted, those that fail are asked once more.
   const lastedMs = Math.max(holdEndsMs, loginRetryMs(cast, round) ?? 0)
@@ -111,7 +109,7 @@ function voteOutMs(cast: CastVote, askedMs: number | undefined, round: Round): n
   const { suspicion, incidentOpen, rules, nowMs } = round
   const { vantage, vote } = cast
   const isOut = vote === 'missing' && (cast.test === null || cast.reason === 'stale')
-  const mayChange = incidentOpen && (vote === 'abstain' || (vote === 'fail' && !testsItself(vantage, nowMs)))
+  const mayChange = incidentOpen && (vote === 'abstain' || (vote === 'fail' && !testsItself(vantage)))
   if (!isOut && !mayChange) return neverMs
   const isToAsk =
     askedMs === undefined || (isOut && mayBeForgotten(vantage, askedMs, suspicion.since_ms, rules, nowMs))
@@ -124,7 +122,7 @@ function voteOutMs(cast: CastVote, askedMs: number | undefined, round: Round): n
  * has reported the test as overdue: then the answer will come, however often the link drops.
  */
 function mayBeForgotten(
-  vantage: VantageEvidence,
+  vantage: Location,
   askedMs: number,
   sinceMs: number,
   rules: MonitorRules,
@@ -147,8 +145,10 @@ function passAgainMs({ test, vantage }: CastVote, askedMs: number | undefined, r
 }
 
 /** A test that was not run is no answer: ask again soon, but give what was asked for since its time. */
-function notRunAgainMs({ reason, test }: CastVote, askedMs: number | undefined, rules: MonitorRules): number {
-  if (reason !== 'not_run' || test === null) return neverMs
+function notRunAgainMs(cast: CastVote, askedMs: number | undefined, { rules, holdEndsMs }: Round): number {
+  const [test] = cast.vantage.tests
+  const isNeeded = cast.reason === 'not_run' || (cast.vote === 'fail' && holdEndsMs !== null)
+  if (!isNeeded || test?.reason !== 'not_run') return neverMs
   return askedMs === undefined || askedMs <= test.finished_ms
     ? test.finished_ms + lookAgainMs
     : askedMs + answerMs(rules)
@@ -167,7 +167,7 @@ function voteMayChangeMs({ vote, reason, test }: CastVote, { incidentOpen, nowMs
  * for.
  */
 export function slotAnswersMs(
-  vantage: VantageEvidence,
+  vantage: Location,
   sinceMs: number,
   rules: MonitorRules,
   nowMs: number,

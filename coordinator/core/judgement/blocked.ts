@@ -1,6 +1,6 @@
 /**
  * Vantages whose address the target refuses by policy (a block list, a rule about senders). While another
- * location passes, that is no outage (rejections.ts), and their tests count for nothing until somebody lets
+ * location passes, that is no outage (counting.ts), and their tests count for nothing until somebody lets
  * them through. A notice is shown from the first refusal until a mail passes again.
  */
 import type { Effect, Evidence, MonitorState, VantageEvidence } from './evidence.ts'
@@ -47,7 +47,7 @@ function blockOf(
 }
 
 /** The start of the first passed test of any location since then; null: there is none. */
-export function firstPassSince(sinceMs: number, { vantages }: Evidence): number | null {
+export function firstPassSince(sinceMs: number, { vantages }: Pick<Evidence, 'vantages'>): number | null {
   const starts = vantages.flatMap(
     ({ tests }) =>
       tests.findLast(({ outcome, started_ms }) => isPass(outcome) && started_ms >= sinceMs)?.started_ms ?? [],

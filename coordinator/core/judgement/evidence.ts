@@ -1,9 +1,8 @@
 /** What a judgement reads and what it returns: plain data, times in UTC ms. */
 import type { Outcome } from '../../../common/wire/results.ts'
-import type { Span } from '../spans.ts'
 import type { FailureDomain } from './failure-domain.ts'
 import type { Vote } from './quorum.ts'
-import type { TestFact, VerdictReason } from './verdict.ts'
+import type { TestFact, VerdictReason, WeighedTest } from './verdict.ts'
 
 export type Mode = 'seed' | 'fast' | 'hedged'
 export type Decision = 'pending' | 'up' | 'slow' | 'suspected' | 'partial' | 'down' | 'unconfirmed'
@@ -21,7 +20,7 @@ export type MonitorRules = {
   mode: Mode
 }
 
-export type VantageEvidence = {
+export type VantageEvidence<Test = TestFact> = {
   probe_id: string
   region: string
   domain: FailureDomain
@@ -31,7 +30,7 @@ export type VantageEvidence = {
   lost: boolean
   assigned_ms: number
   /** Newest first: every test since the suspicion or incident began, and in any case the newest. */
-  tests: TestFact[]
+  tests: Test[]
   /** Tests that had been out longer than the slow mark when they were reported. */
   overdue: { test_id: string; started_ms: number }[]
   /** The start of its last planned slot before now. */
@@ -40,16 +39,18 @@ export type VantageEvidence = {
   connected_ms: number | null
   passed_ms: number | null
   address_since_ms: number | null
-  /** The responder is not known to answer its return domain (unanswered.ts). */
+  /** The responder is not known to answer its return domain. */
   unanswered?: true
-  rejections_fail?: readonly Span[]
   contradicted: number
   rejected_by?: number
   monitors_held: number
 }
 
-export type Evidence = {
-  vantages: VantageEvidence[]
+/** With a verdict on each of its tests (counting.ts). */
+export type Location = VantageEvidence<WeighedTest>
+
+export type Evidence<Test = TestFact> = {
+  vantages: VantageEvidence<Test>[]
   /** Healthy, connected probes that are not vantages of this monitor. */
   pool: { probe_id: string; domain: FailureDomain }[]
   /** Since when a coordinator has been there without a break to receive results. */
@@ -63,12 +64,12 @@ export type Evidence = {
   told_ms: number[]
   /** The customer has been told of the open incident, or is about to be: its page is written. */
   incident_told: boolean
-  /** No reference mail system is configured (waived-proof.ts). */
+  /** No reference mail system is configured. */
   without_references?: boolean
 }
 
 /** All that a judgement reads besides the monitor's state. Past outages are looked for at earlier moments. */
-export type Moment = { rules: MonitorRules; evidence: Evidence; nowMs: number }
+export type Moment = { rules: MonitorRules; evidence: Evidence<WeighedTest>; nowMs: number }
 
 export type Suspicion = {
   first_test_id: string

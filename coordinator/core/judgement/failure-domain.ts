@@ -34,3 +34,6 @@ export function witnesses(domains: readonly FailureDomain[]): number[] {
   })
   return domains.map((_, index) => rootOf(index))
 }
+
+export const independentCount = (locations: readonly { domain: FailureDomain }[]): number =>
+  new Set(witnesses(locations.map(({ domain }) => domain))).size

@@ -72,7 +72,7 @@ export const earliestAllClearMs = (
 ): number => allClearMs(incident, { told_ms: [nowMs, ...earlierMs], incident_told: true }, nowMs)
 
 /** The evidence with the notices that these effects give the customer. */
-export const withNotices = (evidence: Evidence, effects: readonly Effect[], nowMs: number): Evidence => {
+export const withNotices = <T extends Told>(evidence: T, effects: readonly Effect[], nowMs: number): T => {
   const told = effects.filter(
     (effect) =>
       effect.kind === 'confirm_incident' ||

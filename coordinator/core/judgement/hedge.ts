@@ -3,7 +3,7 @@
  */
 import { unnoticedMs } from '../fleet/probe-clock.ts'
 import { answerMs, slotAnswersMs } from './asking.ts'
-import type { Effect, Moment, MonitorRules, VantageEvidence } from './evidence.ts'
+import type { Effect, Location, Moment, MonitorRules } from './evidence.ts'
 import { effectiveMode, testsSince } from './votes.ts'
 
 /**
@@ -48,14 +48,10 @@ export function hedge(askedBefore: Record<string, number>, { rules, evidence, no
   return { asked, effects, wake_ms: first.started_ms + answerMs(rules) }
 }
 
-const hasRunSince = (vantage: VantageEvidence, sinceMs: number): boolean =>
+const hasRunSince = (vantage: Location, sinceMs: number): boolean =>
   testsSince(vantage, sinceMs).some(({ outcome }) => outcome !== 'not_run')
 
-function isSlotStart(
-  startedMs: number,
-  { slot_started_ms }: VantageEvidence,
-  { period_s }: MonitorRules,
-): boolean {
+function isSlotStart(startedMs: number, { slot_started_ms }: Location, { period_s }: MonitorRules): boolean {
   if (slot_started_ms === null) return false
   const periodMs = period_s * 1000
   const earlyMs = Math.min(unnoticedMs, periodMs / 4)

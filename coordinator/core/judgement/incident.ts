@@ -1,6 +1,6 @@
 /** An open incident: who is tested out of turn, and when it is over. */
 import type { Effect, Judgement, Moment, MonitorRules, MonitorState, OpenIncident } from './evidence.ts'
-import { witnesses } from './failure-domain.ts'
+import { independentCount } from './failure-domain.ts'
 import { allClearMs, isSeriesOver } from './flapping.ts'
 import { lastPass, settleUpTo } from './settled.ts'
 import { turn } from './suspicion.ts'
@@ -75,8 +75,7 @@ export function recovered(votes: CastVote[], openedMs: number, rules: MonitorRul
   })
 }
 
-const witnessCount = (votes: CastVote[]): number =>
-  new Set(witnesses(votes.map((vote) => vote.vantage.domain))).size
+const witnessCount = (votes: CastVote[]): number => independentCount(votes.map(({ vantage }) => vantage))
 
 /** When a vantage last began to pass: one that passes again and again is no new sign of recovery. */
 function newestTurnMs(votes: CastVote[], openedMs: number): number {
@@ -111,7 +110,7 @@ function ask(
   const signOfRecovery = nowMs >= recoveryMs
   const asked = votes.filter((vote) => {
     if (vote.vantage.lost) return false
-    if (!signOfRecovery) return vote.vote !== 'fail' || !testsItself(vote.vantage, nowMs)
+    if (!signOfRecovery) return vote.vote !== 'fail' || !testsItself(vote.vantage)
     return vote.reason !== 'sender_blocked' && (vote.vote !== 'pass' || witnessCount === 1)
   })
   const effects = asked.map((vote): Effect => ({ kind: 'ask', probe_id: vote.probe_id, cause: 'open' }))

@@ -6,7 +6,9 @@
  *                                       ▲                                             │
  *                                       └──────────────── passes return ◄─────────────┘
  */
+
 import { findBlocked } from './blocked.ts'
+import { weigh } from './counting.ts'
 import type {
   Evidence,
   Judgement,
@@ -27,12 +29,9 @@ import {
   withLateNews,
 } from './past-outage.ts'
 import { openSuspicion } from './question.ts'
-import { withRejections } from './rejections.ts'
 import { judgeStanding } from './standing.ts'
 import { judgeSuspicion, turn } from './suspicion.ts'
-import { withUnanswered } from './unanswered.ts'
 import { isPass } from './verdict.ts'
-import { withProofWaived } from './waived-proof.ts'
 
 export type { Decision, Effect, Evidence, Judgement, Mode, MonitorRules, MonitorState } from './evidence.ts'
 
@@ -68,13 +67,12 @@ export function judge(
   rules: MonitorRules,
   evidence: Evidence,
   nowMs: number,
-): Judgement {
-  if (isPaused(state)) return { state, effects: [], wake_ms: null, votes: [] }
-  const real = withoutSkippedLogins({ rules, evidence, nowMs })
+): Judgement & { awaiting_proof: string[] } {
+  if (isPaused(state)) return { state, effects: [], wake_ms: null, votes: [], awaiting_proof: [] }
+  const real = withoutSkippedLogins(rules, evidence)
   const { blocked, effects } = findBlocked(state.blocked, real)
-  const waived = withProofWaived({ rules, evidence: real, nowMs })
-  const seen = withUnanswered(withRejections({ ...state, blocked }, waived), nowMs)
-  const [first, ...others] = judgeInTurns(state, rules, seen, nowMs)
+  const moment = weigh({ ...state, blocked }, rules, real, nowMs)
+  const [first, ...others] = judgeInTurns(state, moment)
   const judgement = others.reduce(
     (before, next) => ({
       ...next,
@@ -88,19 +86,20 @@ export function judge(
     state: { ...judgement.state, blocked },
     effects: [...judgement.effects, ...effects],
   }
-  return withLoginRetries(all, real, nowMs)
+  const awaiting_proof = moment.evidence.vantages.flatMap(({ probe_id, tests }) =>
+    tests.some(({ verdict }) => verdict === 'waiting') ? probe_id : [],
+  )
+  return { ...withLoginRetries(all, real, nowMs), awaiting_proof }
 }
 
 /** Each turn judges the state that the one before it left. */
-export function judgeInTurns(
-  state: MonitorState,
-  rules: MonitorRules,
-  evidence: Evidence,
-  nowMs: number,
-): [Judgement, ...Judgement[]] {
-  let moment: Moment = { rules, evidence, nowMs }
+export function judgeInTurns(state: MonitorState, first: Moment): [Judgement, ...Judgement[]] {
+  let moment = first
   const turns: [Judgement, ...Judgement[]] = [judgeOnce(state, moment)]
-  for (let last = turns[0]; last.wake_ms !== null && last.wake_ms <= nowMs && turns.length < turnsMax; ) {
+  for (
+    let last = turns[0];
+    last.wake_ms !== null && last.wake_ms <= first.nowMs && turns.length < turnsMax;
+  ) {
     moment = afterNotices(moment, last.effects)
     last = judgeOnce(last.state, moment)
     turns.push(last)

@@ -8,13 +8,13 @@
  */
 import { isFailure } from '../../../common/wire/results.ts'
 import { unnoticedMs } from '../fleet/probe-clock.ts'
-import type { Effect, Evidence, Judgement, LoginRetry, Moment, MonitorRules } from './evidence.ts'
+import type { Effect, Evidence, Judgement, LoginRetry, MonitorRules } from './evidence.ts'
 import { isPass, staleAfterMs, type TestFact } from './verdict.ts'
 
 /** For a server that does not say how long its delay is; the example of RFC 2449 §6.5. */
 const loginDelaySDefault = 900
 
-export function withoutSkippedLogins({ rules, evidence }: Moment): Evidence {
+export function withoutSkippedLogins(rules: MonitorRules, evidence: Evidence): Evidence {
   const passes = evidence.vantages.flatMap(({ passed_ms, tests }) => [
     passed_ms ?? 0,
     tests.find(({ outcome }) => isPass(outcome))?.started_ms ?? 0,

@@ -5,7 +5,6 @@
  */
 
 import { answerMs, lookAgainMs } from './asking.ts'
-import { findBlocked } from './blocked.ts'
 import type {
   Effect,
   Evidence,
@@ -19,11 +18,10 @@ import { afterNotices, isSeries } from './flapping.ts'
 import { recovered } from './incident.ts'
 import { lastGoodMs } from './incident-opening.ts'
 import { pastSuspicion } from './question.ts'
-import { withRejections } from './rejections.ts'
 import { memoryMs, replay } from './replay.ts'
 import { lastPass, settledMs, settleKnown, settleUpTo } from './settled.ts'
 import { answerOf, isSettled } from './suspicion.ts'
-import { isPass, mayFail, type TestFact, verdictOf } from './verdict.ts'
+import { isPass, mayFail, type TestFact } from './verdict.ts'
 import { type CastVote, isStale, plannedOf, tallyVotes, viewOf, votesSince } from './votes.ts'
 
 /** A result that is reported this long after its test ended is late news: it tells of the past. */
@@ -111,24 +109,18 @@ export function findPastOutage(
     .filter(({ length }) => length > 0)
   if (failing.length < rules.quorum) return null
   const firstMs = Math.min(...failing.map((tests) => tests.at(-1)?.started_ms ?? 0))
-  let blocked: MonitorState['blocked'] = {}
-  for (const { evidence: known, nowMs: atMs } of replay(Math.max(firstMs, fromMs), rules, {
-    ...evidence,
-    vantages,
-  })) {
-    blocked = findBlocked(blocked, known).blocked
-    const moment = { rules, evidence: withRejections({ blocked, incident: null }, known), nowMs: atMs }
+  for (const moment of replay(Math.max(firstMs, fromMs), rules, { ...evidence, vantages })) {
     const suspicion = pastSuspicion(asked, moment)
     if (suspicion === null) continue
     const { votes, result, isDown } = answerOf(suspicion, moment)
-    if (isDown) return { since_ms: suspicion.since_ms, decided_ms: atMs, votes }
+    if (isDown) return { since_ms: suspicion.since_ms, decided_ms: moment.nowMs, votes }
     // As it would have been settled then: failures after the pass are another question.
     if (isSettled(result)) asked = settleUpTo(lastPass(votes), asked, moment.evidence)
   }
   return null
 }
 
-const withTests = (isKept: (test: TestFact) => boolean, evidence: Evidence): Evidence => ({
+const withTests = <T>(isKept: (test: T) => boolean, evidence: Evidence<T>): Evidence<T> => ({
   ...evidence,
   vantages: evidence.vantages.map((vantage) => ({ ...vantage, tests: vantage.tests.filter(isKept) })),
 })
@@ -180,7 +172,7 @@ function pastIncident(
   const first_pass_ms = firstPassMs(decided_ms, { ...moment, evidence: sentBefore })
   const ended_ms = Math.min(nowMs, first_pass_ms ?? nowMs)
   const last_good_ms = lastGoodMs(evidence, since_ms)
-  const last_fail_ms = lastFailMs(since_ms, ended_ms, evidence, nowMs)
+  const last_fail_ms = lastFailMs(since_ms, ended_ms, evidence)
   return {
     ...{ kind: 'past_incident', since_ms, last_good_ms, last_fail_ms, first_pass_ms, ended_ms },
     withheld: isSeries(evidence, nowMs),
@@ -209,14 +201,13 @@ function firstPassMs(decidedMs: number, { rules, evidence }: Moment): number | n
  * The start of the last test that failed before the outage ended, of the vantages that pass again: what one
  * region goes on losing is not part of it.
  */
-function lastFailMs(sinceMs: number, endedMs: number, { vantages }: Evidence, nowMs: number): number {
+function lastFailMs(sinceMs: number, endedMs: number, { vantages }: Moment['evidence']): number {
   const passAgain = vantages.filter(({ tests }) =>
     tests.some((test) => test.started_ms >= endedMs && isPass(test.outcome)),
   )
   const starts = (passAgain.length > 0 ? passAgain : vantages).flatMap((vantage) =>
     vantage.tests.flatMap((test) =>
-      test.started_ms < endedMs &&
-      (test.outcome === 'blocked' || verdictOf(test, vantage, nowMs).verdict === 'fail')
+      test.started_ms < endedMs && (test.outcome === 'blocked' || test.verdict === 'fail')
         ? [test.started_ms]
         : [],
     ),

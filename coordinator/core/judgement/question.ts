@@ -46,7 +46,7 @@ function suspicionBy(counted: typeof newsOf, state: MonitorState, moment: Moment
   const openers = evidence.vantages.flatMap((vantage) => {
     const [newest] = vantage.tests
     if (newest === undefined || isStale(newest, rules, nowMs)) return []
-    const run = failingRun(vantage, nowMs).failures
+    const run = failingRun(vantage).failures
     const failures = counted(run, state, moment)
     const test = failures.findLast(({ started_ms }) => started_ms > settledMs(state, vantage))
     return test === undefined ? [] : [{ vantage, test, failedBefore: test !== run.at(-1) }]
@@ -71,7 +71,7 @@ export function otherQuestions(
   { rules, evidence, nowMs }: Moment,
 ): Suspicion[] {
   const questions = evidence.vantages.flatMap((vantage): Suspicion[] => {
-    const test = beganToFail(vantage, settledMs(state, vantage) + 1, nowMs)
+    const test = beganToFail(vantage, settledMs(state, vantage) + 1)
     if (test === null || test.id === suspicion.first_test_id) return []
     return [
       {

@@ -1,5 +1,8 @@
 /** Steps through past tests, and shows at each step what an evaluation at that time would have seen. */
-import type { Evidence, Moment, MonitorRules } from './evidence.ts'
+
+import { findBlocked } from './blocked.ts'
+import { weigh } from './counting.ts'
+import type { Evidence, Moment, MonitorRules, MonitorState } from './evidence.ts'
 import { questionMs } from './question.ts'
 import type { TestFact } from './verdict.ts'
 
@@ -21,7 +24,7 @@ export function* replay(
   const vantages = evidence.vantages.map((vantage) => ({
     ...vantage,
     // Every probe counts as connected.
-    ...{ lost: false, overdue: [], slot_started_ms: null, connected_ms: null },
+    ...{ lost: false, overdue: [], slot_started_ms: null },
     tests: [] as TestFact[],
   }))
   const ends = evidence.vantages
@@ -31,6 +34,7 @@ export function* replay(
     })
     .sort((a, b) => a.test.finished_ms - b.test.finished_ms)
   const pending: typeof ends = []
+  let blocked: MonitorState['blocked'] = {}
   for (const [place, { test, index }] of ends.entries()) {
     const vantage = vantages[index]
     if (vantage === undefined) continue
@@ -44,14 +48,11 @@ export function* replay(
     if (test.started_ms >= sinceMs) pending.push({ test, index })
     // Tests that ended at the same instant are seen together.
     if (ends[place + 1]?.test.finished_ms === nowMs) continue
+    if (pending.length === 0) continue
     const known = { ...evidence, vantages: [...vantages], pool: [] }
+    blocked = findBlocked(blocked, known).blocked
+    const moment = weigh({ blocked, incident: null }, rules, known, nowMs)
     for (const step of pending.splice(0))
-      yield {
-        rules,
-        evidence: known,
-        nowMs,
-        test: step.test,
-        isPlanned: vantages[step.index]?.planned ?? false,
-      }
+      yield { ...moment, test: step.test, isPlanned: vantages[step.index]?.planned ?? false }
   }
 }

@@ -3,21 +3,13 @@
  * anything. Silence about the customer's mail is not good news.
  */
 import { batchAgeMsMax, clockToleranceMs } from '../../../common/limits.ts'
-import type {
-  Effect,
-  Evidence,
-  Judgement,
-  Moment,
-  MonitorRules,
-  MonitorState,
-  VantageEvidence,
-} from './evidence.ts'
+import type { Effect, Evidence, Judgement, Location, Moment, MonitorRules, MonitorState } from './evidence.ts'
 import { witnesses } from './failure-domain.ts'
 import { hedge } from './hedge.ts'
 import { lastGoodMs, withWitnesses } from './incident-opening.ts'
 import { judgeLateNews } from './past-outage.ts'
 import { newIncident, turn } from './suspicion.ts'
-import { currentUntilMs, staleAfterMs, standingVerdict, type Verdict, verdictOf } from './verdict.ts'
+import { currentUntilMs, staleAfterMs, standingVerdict, type Verdict } from './verdict.ts'
 import { castVote, plannedOf, viewOf } from './votes.ts'
 import { isWitnessedByQuorum } from './witnessed.ts'
 
@@ -77,20 +69,20 @@ function quorumIsFreshUntil(
   return untilMs[rules.quorum - 1] ?? filledUntilMs
 }
 
-function byWitness(planned: readonly VantageEvidence[]): VantageEvidence[][] {
+function byWitness(planned: readonly Location[]): Location[][] {
   const group = witnesses(planned.map((vantage) => vantage.domain))
   return [...Map.groupBy(planned, (vantage) => group[planned.indexOf(vantage)]).values()]
 }
 
 /** The planned vantages by witness: their latest verdicts, and until when one of these is fresh. */
 function standingWitnesses(graceFromMs: number | null, { rules, evidence, nowMs }: Moment): Witness[] {
-  const heardMs = (vantage: VantageEvidence): number => {
-    const spokeMs = lastWordMs(vantage, rules, nowMs)
+  const heardMs = (vantage: Location): number => {
+    const spokeMs = lastWordMs(vantage, rules)
     return graceFromMs === null ? spokeMs : Math.max(spokeMs, startsByMs(vantage, evidence), graceFromMs)
   }
   return byWitness(plannedOf(evidence)).map((vantages) => ({
     verdicts: new Set(
-      vantages.map((vantage) => standingVerdict(vantage.tests[0] ?? null, vantage, rules, nowMs).verdict),
+      vantages.map((vantage) => standingVerdict(vantage.tests[0] ?? null, rules, nowMs).verdict),
     ),
     freshUntilMs: Math.max(...vantages.map(heardMs)) + staleAfterMs(rules),
   }))
@@ -103,7 +95,7 @@ const clockLagMsMax = batchAgeMsMax + clockToleranceMs
  * From when a location's first test is awaited. A replacement follows its own clock, and until its first
  * result nobody knows how slow that is.
  */
-function startsByMs({ assigned_ms, lost, tests }: VantageEvidence, evidence: Evidence): number {
+function startsByMs({ assigned_ms, lost, tests }: Location, evidence: Evidence): number {
   const isReplacement = plannedOf(evidence).some((other) => other.assigned_ms < assigned_ms)
   const hasTested = (tests[0]?.finished_ms ?? 0) >= assigned_ms
   return isReplacement && !lost && !hasTested ? assigned_ms + clockLagMsMax : assigned_ms
@@ -113,15 +105,14 @@ function startsByMs({ assigned_ms, lost, tests }: VantageEvidence, evidence: Evi
  * When the vantage last said anything about the customer's mail. A test that abstains says nothing, but a
  * single one is no silence yet: such a vantage gets one period more, counted from its last mail that passed.
  */
-const lastWordMs = (vantage: VantageEvidence, rules: MonitorRules, nowMs: number): number =>
-  (toldMs(vantage, nowMs) ?? 0) + (saysNothing(vantage, nowMs) ? rules.period_s * 1000 : 0)
+const lastWordMs = (vantage: Location, rules: MonitorRules): number =>
+  (toldMs(vantage) ?? 0) + (saysNothing(vantage) ? rules.period_s * 1000 : 0)
 
 /** When its newest test ended or, if that abstains, when its last mail that passed was sent; null: never. */
-const toldMs = (vantage: VantageEvidence, nowMs: number): number | null =>
-  (saysNothing(vantage, nowMs) ? vantage.passed_ms : vantage.tests.slice(0, 1).map(currentUntilMs)[0]) ?? null
+const toldMs = (vantage: Location): number | null =>
+  (saysNothing(vantage) ? vantage.passed_ms : vantage.tests.slice(0, 1).map(currentUntilMs)[0]) ?? null
 
-const saysNothing = (vantage: VantageEvidence, nowMs: number): boolean =>
-  vantage.tests[0] !== undefined && verdictOf(vantage.tests[0], vantage, nowMs).verdict === 'abstain'
+const saysNothing = ({ tests }: Location): boolean => tests[0]?.verdict === 'abstain'
 
 /** Too few vantages have anything to say. That silence is for the operator to look into. */
 function judgeSilence(
@@ -133,9 +124,9 @@ function judgeSilence(
   const planned = plannedOf(evidence)
   const tooFew = witnessCount < rules.quorum
   // Tests that abstain tell the operator why. Where there are too few witnesses, all that are left are shown.
-  const telling = planned.filter((vantage) => tooFew || saysNothing(vantage, nowMs))
-  const cast = (vantages: readonly VantageEvidence[]) =>
-    vantages.map((vantage) => castVote(vantage, 0, null, rules, nowMs))
+  const telling = planned.filter((vantage) => tooFew || saysNothing(vantage))
+  const cast = (vantages: readonly Location[]) =>
+    vantages.map((vantage) => castVote(vantage, 0, { rules, nowMs }))
   const votes = cast(telling).map(viewOf)
   const wake_ms = nowMs + rules.open_period_s * 1000
   const speechless = votes.length > 0 ? 'tests_say_nothing' : 'no_fresh_results'
@@ -160,8 +151,8 @@ function judgeSilence(
  * Since when fewer witnesses than the quorum needs have said anything. A vantage that has said nothing yet is
  * silent since it was assigned.
  */
-function silentSinceMs(planned: readonly VantageEvidence[], rules: MonitorRules, nowMs: number): number {
-  const heardMs = (vantage: VantageEvidence): number => toldMs(vantage, nowMs) ?? vantage.assigned_ms
+function silentSinceMs(planned: readonly Location[], rules: MonitorRules, nowMs: number): number {
+  const heardMs = (vantage: Location): number => toldMs(vantage) ?? vantage.assigned_ms
   const heard = byWitness(planned)
     .map((vantages) => Math.max(...vantages.map(heardMs)))
     .toSorted((a, b) => b - a)

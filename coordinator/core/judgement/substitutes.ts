@@ -2,7 +2,7 @@
  * Probes of the pool that vote on one suspicion: in place of a lost vantage whose vote is out, or as a spare
  * beside a single location that is rejected.
  */
-import type { Effect, Evidence, Moment, Suspicion, VantageEvidence } from './evidence.ts'
+import type { Effect, Evidence, Location, Moment, Suspicion } from './evidence.ts'
 import { shareFate } from './failure-domain.ts'
 import { isAbsent, sawFailure, suspicionVotes } from './votes.ts'
 
@@ -45,12 +45,12 @@ export function seatSubstitutes(
   }
 }
 
-const joinedBy = (newcomers: VantageEvidence[], moment: Moment): Moment => ({
+const joinedBy = (newcomers: Location[], moment: Moment): Moment => ({
   ...moment,
   evidence: { ...moment.evidence, vantages: [...moment.evidence.vantages, ...newcomers] },
 })
 
-const newcomer = ({ probe_id, domain }: Evidence['pool'][number], nowMs: number): VantageEvidence => ({
+const newcomer = ({ probe_id, domain }: Evidence['pool'][number], nowMs: number): Location => ({
   probe_id,
   region: domain.region,
   domain,

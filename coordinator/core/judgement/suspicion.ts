@@ -14,15 +14,16 @@ import { hedge } from './hedge.ts'
 import { openEffect, outageAsKnown, withWitnesses } from './incident-opening.ts'
 import { otherQuestions, questionMs } from './question.ts'
 import { decide, type Quorum } from './quorum.ts'
-import { decisiveVotes, rejectionsFallShort } from './rejections.ts'
 import { lastPass, settleUpTo } from './settled.ts'
 import { seatSubstitutes } from './substitutes.ts'
 import {
   type CastVote,
   decideWithoutAbsent,
+  decisiveVotes,
   hardFailureLasted,
   hasTooFewLocations,
   holdMs,
+  rejectionsFallShort,
   suspicionVotes,
   tallyVotes,
   viewOf,

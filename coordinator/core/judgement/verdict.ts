@@ -1,10 +1,6 @@
-/**
- * What the coordinator makes of one vantage's test. Probes report facts; only here do these become `fail` or
- * `abstain`.
- */
+/** The verdict on one test, by the rules in counting.ts. Probes only report facts. */
 import { dayMs } from '../../../common/durations.ts'
 import { isFailure, type Outcome } from '../../../common/wire/results.ts'
-import type { Span } from '../spans.ts'
 
 export type Verdict = 'pass' | 'slow' | 'fail' | 'abstain' | 'no_data'
 
@@ -42,25 +38,29 @@ export type TestFact = {
   proved: boolean
   /** Mail to another mail system that was sent since then has come back. */
   proved_since: boolean
+  /** The same port fails for this probe at another server too, so its own firewall may be closed. */
+  port_suspect?: true
   /** When a coordinator received it. Only known, and needed, where there is no reference. */
   reported_ms?: number
-  /** It counts without a proof, because none can be had (waived-proof.ts). */
-  proof_waived?: true
-  /** It got no reply, and the responder may not know the probe's return domain (unanswered.ts). */
-  maybe_ignored?: true
   /** These three are explained in logins.ts. */
   login_skipped?: 'backoff' | 'delay' | null
   login_delay_s?: number | null
   skipped_until_ms?: number
 }
 
+/** What the monitor's other locations say about a failure. counting.ts explains each. */
+export type Circumstances = Partial<
+  Record<'rejects_all' | 'maybe_ignored' | 'unsupported' | 'port_confirmed' | 'proof_waived', boolean>
+>
+
+type Weight = { verdict: Exclude<Verdict, 'no_data'> | 'waiting'; reason: VerdictReason }
+export type WeighedTest = TestFact & Weight & Pick<Circumstances, 'proof_waived'>
+
 export type VantageContext = {
   /** Start of the newest test whose mail passed from this probe to this recipient; null: none is known. */
   passed_ms: number | null
   /** Since when the probe has had its return address; null: it never had another. */
   address_since_ms: number | null
-  /** Rejections of our address within these spans are failures: no location passed (rejections.ts). */
-  rejections_fail?: readonly Span[]
   /** Unrelated mail systems that reject the probe as a sender. */
   rejected_by?: number
   /**
@@ -81,7 +81,7 @@ const hardFailures: ReadonlySet<Outcome> = new Set(['bounced', 'refused', 'block
 /** The mail came back, in time or late. */
 export const isPass = (outcome: Outcome): boolean => outcome === 'ok' || outcome === 'slow'
 
-/** A failure, or a rejection of our address, which counts as one while no location passes (rejections.ts). */
+/** A failure, or a rejection of our address, which counts as one while no location passes. */
 export const mayFail = (outcome: Outcome): boolean => isFailure(outcome) || outcome === 'blocked'
 
 /** The answer may be final at once (5xx, bounce, no such domain, no TLS, no login), without any waiting. */
@@ -91,17 +91,19 @@ export function verdictOf(
   test: TestFact,
   context: VantageContext,
   nowMs: number,
-): { verdict: Verdict | 'waiting'; reason: VerdictReason } {
+  { rejects_all, maybe_ignored, unsupported, port_confirmed, proof_waived }: Circumstances = {},
+): Weight {
   if (test.outcome === 'ok') return { verdict: 'pass', reason: 'returned' }
   if (test.outcome === 'slow') return { verdict: 'slow', reason: 'returned_slow' }
   if (test.outcome === 'not_run') return { verdict: 'abstain', reason: 'not_run' }
-  if (test.outcome === 'blocked' && !rejectionFails(test, context))
+  if (test.outcome === 'blocked' && (!rejects_all || isRejectedWidely(context)))
     return { verdict: 'abstain', reason: 'sender_blocked' }
   if (test.outcome === 'deferred' && test.stage !== 'auth' && !isKnownThere(test.started_ms, context))
     return { verdict: 'abstain', reason: 'never_passed_greylisting' }
-  if (test.maybe_ignored) return { verdict: 'abstain', reason: 'responder_not_updated' }
+  if (maybe_ignored) return { verdict: 'abstain', reason: 'responder_not_updated' }
   if (failsWidely(context)) return { verdict: 'abstain', reason: 'fails_widely' }
-  if (isProven(test) || test.proof_waived) return { verdict: 'fail', reason: 'failed' }
+  const isDoubted = test.doubted || unsupported || (test.port_suspect && !port_confirmed)
+  if (!isDoubted && (isProven(test) || proof_waived)) return { verdict: 'fail', reason: 'failed' }
   if (nowMs < test.finished_ms + proofWaitMs) return { verdict: 'waiting', reason: 'awaiting_proof' }
   return { verdict: 'abstain', reason: 'probe_unproven' }
 }
@@ -121,17 +123,12 @@ export const isKnownThere = (
   { passed_ms, address_since_ms }: Pick<VantageContext, 'passed_ms' | 'address_since_ms'>,
 ): boolean => passed_ms !== null && passed_ms >= atMs - passMemoryMs && passed_ms >= (address_since_ms ?? 0)
 
-const rejectionFails = ({ started_ms }: TestFact, { rejections_fail = [] }: VantageContext): boolean =>
-  rejections_fail.some(({ start_ms, end_ms }) => started_ms >= start_ms && started_ms < end_ms)
-
 /**
  * Proof is a returned mail that was sent after the test, and no control trip lost while it ran. A probe that
  * has just recovered proves nothing about the time before.
  */
-export function isProven({ doubted, proved, proved_since }: TestFact): boolean {
-  if (doubted) return false
-  return proved || proved_since
-}
+export const isProven = ({ doubted, proved, proved_since }: TestFact): boolean =>
+  !doubted && (proved || proved_since)
 
 /**
  * A probe that tests thousands of mail systems always meets a few that only it cannot reach. How many are too
@@ -166,8 +163,7 @@ export const staleAfterMs = (monitor: { period_s: number; timeout_s: number }): 
 
 /** The verdict shown for a vantage: its newest test, unless that is too old. */
 export function standingVerdict(
-  test: TestFact | null,
-  context: VantageContext,
+  test: WeighedTest | null,
   monitor: { period_s: number; timeout_s: number },
   nowMs: number,
 ): { verdict: Verdict; reason: VerdictReason } {
@@ -175,6 +171,5 @@ export function standingVerdict(
   if (nowMs > currentUntilMs(test) + staleAfterMs(monitor)) return { verdict: 'no_data', reason: 'stale' }
   if (test.login_skipped === 'delay' && test.outcome === 'not_run')
     return { verdict: 'pass', reason: 'returned' }
-  const { verdict, reason } = verdictOf(test, context, nowMs)
-  return verdict === 'waiting' ? { verdict: 'fail', reason } : { verdict, reason }
+  return { verdict: test.verdict === 'waiting' ? 'fail' : test.verdict, reason: test.reason }
 }

@@ -1,16 +1,34 @@
-/** Who votes, and how: one vote a vantage, by its latest test of those that were sent late enough. */
-import type { Evidence, Moment, MonitorRules, Suspicion, VantageEvidence, VoteView } from './evidence.ts'
-import { witnesses } from './failure-domain.ts'
-import { type Ballot, decide, type Quorum, type Tally, tally } from './quorum.ts'
-import { currentUntilMs, isHardFailure, isProven, staleAfterMs, type TestFact, verdictOf } from './verdict.ts'
+/**
+ * One vote for each location. A failure that counts stands until a pass or its age ends it, whatever newer
+ * tests fail to say. Otherwise the newest test votes.
+ */
+import type {
+  Evidence,
+  Location,
+  Moment,
+  MonitorRules,
+  Suspicion,
+  VantageEvidence,
+  VoteView,
+} from './evidence.ts'
+import { independentCount } from './failure-domain.ts'
+import { type Ballot, decide, type Quorum, quorumFails, type Tally, tally } from './quorum.ts'
+import {
+  currentUntilMs,
+  isHardFailure,
+  isPass,
+  staleAfterMs,
+  type TestFact,
+  type WeighedTest,
+} from './verdict.ts'
 
-export type CastVote = VoteView & { vantage: VantageEvidence; test: TestFact | null }
+export type CastVote = VoteView & { vantage: Location; test: WeighedTest | null }
 
 /** One vantage is always judged by its double test. */
 export const effectiveMode = (rules: Pick<MonitorRules, 'vantages' | 'mode'>): MonitorRules['mode'] =>
   rules.vantages === 1 ? 'seed' : rules.mode
 
-export const testsSince = (vantage: VantageEvidence, sinceMs: number): TestFact[] =>
+export const testsSince = (vantage: Location, sinceMs: number): WeighedTest[] =>
   vantage.tests.filter((test) => test.started_ms >= sinceMs)
 
 /** A vote counts for as long as a standing verdict, plus the time that a hard failure must last. */
@@ -20,32 +38,40 @@ export const isStale = (test: TestFact, rules: MonitorRules, nowMs: number): boo
   nowMs > currentUntilMs(test) + voteLastsMs(rules)
 
 /**
- * The vote of one vantage by its latest test sent since `sinceMs`. `suspected`: the failure that counts only
- * with its re-test; null: a single failure will do.
+ * By its tests sent since `sinceMs`. `needsRetest`: whether that failure counts only after an earlier one.
  */
 export function castVote(
-  vantage: VantageEvidence,
+  vantage: Location,
   sinceMs: number,
-  suspected: TestFact | null,
-  rules: MonitorRules,
-  nowMs: number,
+  { rules, nowMs }: Omit<Moment, 'evidence'>,
+  needsRetest = (_: WeighedTest): boolean => false,
 ): CastVote {
-  const [latest] = testsSince(vantage, sinceMs)
-  const base = { probe_id: vantage.probe_id, region: vantage.region, vantage }
-  if (latest === undefined)
-    return { ...base, vote: 'missing', reason: 'no_test_yet', outcome: null, test_id: null, test: null }
-  const seen = { ...base, outcome: latest.outcome, test_id: latest.id, test: latest }
-  if (isStale(latest, rules, nowMs)) return { ...seen, vote: 'missing', reason: 'stale' }
-  const { verdict, reason } = verdictOf(latest, vantage, nowMs)
-  if (verdict === 'pass' || verdict === 'slow') return { ...seen, vote: 'pass', reason }
-  if (verdict === 'fail') {
-    const confirmed = suspected === null || isSecondWord(latest, vantage, sinceMs, rules, nowMs)
-    return confirmed
-      ? { ...seen, vote: 'fail', reason }
-      : { ...seen, vote: 'missing', reason: 'retest_awaited' }
-  }
-  return { ...seen, vote: verdict === 'waiting' ? 'missing' : 'abstain', reason }
+  const tests = testsSince(vantage, sinceMs)
+  // Failed logins may lie half an hour apart, and the skipped ones between them age nothing.
+  const failed = (one: WeighedTest) =>
+    one.verdict === 'fail' && (one.outcome === 'auth' || !isStale(one, rules, nowMs))
+  const counts = (one: WeighedTest) =>
+    failed(one) &&
+    (!needsRetest(one) || tests.some((first) => failed(first) && isRetestOf(one, first, rules)))
+  // A rejection that does not count shows that another location has passed.
+  const decisive = tests.find((one) => counts(one) || isPass(one.outcome) || one.reason === 'sender_blocked')
+  const stands = decisive !== undefined && counts(decisive) && !isStale(decisive, rules, nowMs)
+  const test = (stands ? decisive : tests[0]) ?? null
+  const { probe_id, region } = vantage
+  const seen = { probe_id, region, vantage, test, outcome: test?.outcome ?? null, test_id: test?.id ?? null }
+  if (test === null) return { ...seen, vote: 'missing', reason: 'no_test_yet' }
+  if (isStale(test, rules, nowMs)) return { ...seen, vote: 'missing', reason: 'stale' }
+  if (test.verdict === 'fail' && !stands) return { ...seen, vote: 'missing', reason: 'retest_awaited' }
+  return { ...seen, vote: votesByVerdict[test.verdict], reason: test.reason }
 }
+
+const votesByVerdict = {
+  pass: 'pass',
+  slow: 'pass',
+  fail: 'fail',
+  abstain: 'abstain',
+  waiting: 'missing',
+} as const
 
 /** Two readings of a wall clock may differ by this much, because small steps keep it right. */
 const roundingMs = 1000
@@ -60,82 +86,53 @@ export const isRetestOf = (test: TestFact, earlier: TestFact, rules: MonitorRule
     test.cause === 'open' ||
     test.started_ms >= earlier.finished_ms + Math.max(0, rules.retest_wait_s * 1000 - roundingMs))
 
-/** Whether the test confirms an earlier failure that counts too. */
-const isSecondWord = (
-  test: TestFact,
-  vantage: VantageEvidence,
-  sinceMs: number,
-  rules: MonitorRules,
-  nowMs: number,
-): boolean =>
-  testsSince(vantage, sinceMs).some(
-    (earlier) =>
-      isRetestOf(test, earlier, rules) &&
-      // Failed logins may lie half an hour apart, and the skipped ones between them age nothing.
-      (earlier.outcome === 'auth' || !isStale(earlier, rules, nowMs)) &&
-      verdictOf(earlier, vantage, nowMs).verdict === 'fail',
-  )
-
 /**
  * The votes on a suspicion, of the planned vantages and their substitutes. A substitute votes in place of a
  * lost vantage only until that one is heard from again.
+ *
+ * In mode `seed` the location that failed first needs its re-test. So does any that has no proof of its
+ * health, or that too few others could back.
  */
-export function suspicionVotes(suspicion: Suspicion, { rules, evidence, nowMs }: Moment): CastVote[] {
+export function suspicionVotes(suspicion: Suspicion, moment: Moment): CastVote[] {
+  const { rules, evidence } = moment
   const substitutes = new Set(Object.values(suspicion.substitutes))
+  const isAlone = hasTooFewLocations(rules, evidence)
   return evidence.vantages
     .filter((vantage) => vantage.planned || substitutes.has(vantage.probe_id))
-    .map((vantage) =>
-      castVote(vantage, suspicion.since_ms, suspectedTest(vantage, suspicion, rules, evidence), rules, nowMs),
-    )
+    .map((vantage) => {
+      const isFirst = effectiveMode(rules) === 'seed' && vantage.probe_id === suspicion.first_probe_id
+      return castVote(
+        vantage,
+        suspicion.since_ms,
+        moment,
+        (test) => isFirst || isAlone || !!test.proof_waived,
+      )
+    })
     .filter((vote) => !isAbsent(vote) || suspicion.substitutes[vote.probe_id] === undefined)
 }
 
 /** The vantages that hold an assignment of the monitor, without substitutes. */
-export const plannedOf = ({ vantages }: Pick<Evidence, 'vantages'>): VantageEvidence[] =>
+export const plannedOf = <T>({ vantages }: Evidence<T>): VantageEvidence<T>[] =>
   vantages.filter(({ planned }) => planned)
 
 /** The votes of the planned vantages by what they have sent since then. A single failure will do. */
-export const votesSince = (sinceMs: number, { rules, evidence, nowMs }: Moment): CastVote[] =>
-  plannedOf(evidence).map((vantage) => castVote(vantage, sinceMs, null, rules, nowMs))
+export const votesSince = (sinceMs: number, moment: Moment): CastVote[] =>
+  plannedOf(moment.evidence).map((vantage) => castVote(vantage, sinceMs, moment))
 
 /** Fewer independent locations hold the monitor than its quorum needs. */
 export const hasTooFewLocations = (rules: MonitorRules, evidence: Evidence): boolean =>
-  new Set(witnesses(plannedOf(evidence).map(({ domain }) => domain))).size < rules.quorum
-
-/**
- * In mode `seed` the suspecting vantage needs its re-test; in the others a single failure will do. A location
- * always needs one where it has no proof of its health, or where too few others could back it.
- */
-function suspectedTest(
-  vantage: VantageEvidence,
-  suspicion: Suspicion,
-  rules: MonitorRules,
-  evidence: Evidence,
-): TestFact | null {
-  const [latest] = vantage.tests
-  if ((latest?.proof_waived && !isProven(latest)) || hasTooFewLocations(rules, evidence))
-    return latest ?? null
-  if (effectiveMode(rules) !== 'seed' || vantage.probe_id !== suspicion.first_probe_id) return null
-  return vantage.tests.find((test) => test.id === suspicion.first_test_id) ?? null
-}
+  independentCount(plannedOf(evidence)) < rules.quorum
 
 /** The failures that a vantage's newest tests end with, newest first, and the pass before them if known. */
-export function failingRun(
-  vantage: VantageEvidence,
-  nowMs: number,
-): { failures: TestFact[]; passBefore: TestFact | null } {
-  const failures: TestFact[] = []
-  for (const test of vantage.tests) {
-    const { verdict } = verdictOf(test, vantage, nowMs)
-    if (verdict === 'pass' || verdict === 'slow') return { failures, passBefore: test }
-    if (verdict !== 'abstain') failures.push(test)
-  }
-  return { failures, passBefore: null }
+export function failingRun({ tests }: Location): { failures: TestFact[]; passBefore: TestFact | null } {
+  const passBefore = tests.find(({ outcome }) => isPass(outcome)) ?? null
+  const since = passBefore === null ? tests : tests.slice(0, tests.indexOf(passBefore))
+  return { failures: since.filter(({ verdict }) => verdict !== 'abstain'), passBefore }
 }
 
 /** The first failure of a vantage that has begun to fail since then; null: it passes, or failed before. */
-export function beganToFail(vantage: VantageEvidence, sinceMs: number, nowMs: number): TestFact | null {
-  const { failures, passBefore } = failingRun(vantage, nowMs)
+export function beganToFail(vantage: Location, sinceMs: number): TestFact | null {
+  const { failures, passBefore } = failingRun(vantage)
   const first = failures.at(-1)
   return first !== undefined && passBefore !== null && first.started_ms >= sinceMs ? first : null
 }
@@ -148,8 +145,8 @@ export const isAbsent = ({ vote, vantage }: CastVote): boolean => vote === 'miss
  * rhythm until one of its own mails passes (probe/trips/retest.ts); tests that were asked for do not change
  * that. A test of that rhythm that was under way when the mail passed may still be lost: nothing follows it.
  */
-export function testsItself(vantage: VantageEvidence, nowMs: number): boolean {
-  const { failures, passBefore } = failingRun(vantage, nowMs)
+export function testsItself(vantage: Location): boolean {
+  const { failures, passBefore } = failingRun(vantage)
   // To the probe a refusal by policy is no failure: no test follows it.
   if (failures.find(({ cause }) => cause !== 'job')?.outcome === 'blocked') return false
   if (failures.some(({ cause }) => cause === 'slot' || cause === 'retest')) return true
@@ -157,8 +154,8 @@ export function testsItself(vantage: VantageEvidence, nowMs: number): boolean {
 }
 
 /** The vantage saw mail fail, even if its vote does not count because a proof or a re-test is missing. */
-export const sawFailure = ({ vote, reason }: Pick<VoteView, 'vote' | 'reason'>): boolean =>
-  vote === 'fail' || ['failed', 'probe_unproven', 'awaiting_proof', 'retest_awaited'].includes(reason)
+export const sawFailure = ({ reason }: Pick<VoteView, 'reason'>): boolean =>
+  ['failed', 'probe_unproven', 'awaiting_proof', 'retest_awaited'].includes(reason)
 
 export const tallyVotes = (votes: readonly CastVote[]): Tally =>
   tally(votes.map((vote): Ballot => ({ domain: vote.vantage.domain, vote: vote.vote })))
@@ -209,5 +206,20 @@ const waitedOut = ({ outcome, started_ms, finished_ms }: TestFact, rules: Monito
  */
 const failedUntilMs = ({ outcome, started_ms, finished_ms }: TestFact): number =>
   outcome === 'bounced' ? started_ms : finished_ms
+
+export const isRejection = ({ outcome, vote }: CastVote): boolean => outcome === 'blocked' && vote === 'fail'
+
+const restsOnRejections = (votes: readonly CastVote[], quorum: number): boolean =>
+  votes.some(isRejection) && !quorumFails(tallyVotes(votes.filter((vote) => !isRejection(vote))), quorum)
+
+/** The votes that must have lasted: the rejections, where there is no quorum without them. */
+export const decisiveVotes = (votes: readonly CastVote[], quorum: number): readonly CastVote[] =>
+  restsOnRejections(votes, quorum) ? votes.filter(isRejection) : votes
+
+/** A quorum of rejections needs more: nobody passes, nobody has still to answer, and two probes saw it. */
+export const rejectionsFallShort = (votes: readonly CastVote[], quorum: number): boolean =>
+  restsOnRejections(votes, quorum) &&
+  (votes.some(({ vote, vantage }) => vote === 'pass' || (vote === 'missing' && !vantage.lost)) ||
+    votes.filter(sawFailure).length < 2)
 
 export const viewOf = ({ vantage: _, test: __, ...view }: CastVote): VoteView => view

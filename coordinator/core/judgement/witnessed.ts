@@ -1,13 +1,12 @@
 /** When an outage that cannot be confirmed has been seen well enough to tell the customer MAYBE DOWN. */
 import type { Moment } from './evidence.ts'
 import { type Ballot, tally } from './quorum.ts'
-import { isRejection } from './rejections.ts'
-import { type TestFact, verdictOf } from './verdict.ts'
 import {
   type CastVote,
   hasLasted,
   hasTooFewLocations,
   isAbsent,
+  isRejection,
   isRetestOf,
   sawFailure,
   testsSince,
@@ -30,22 +29,19 @@ export function isWitnessedByQuorum(votes: readonly CastVote[], quorum: number):
  * enough. Either there are fewer locations than the quorum needs, or the only probe is rejected.
  */
 export function isBeyondConfirmation(votes: readonly CastVote[], sinceMs: number, moment: Moment): boolean {
-  const { rules, evidence, nowMs } = moment
+  const { rules, evidence } = moment
   const telling = votes.filter((cast) => !isAbsent(cast) && (cast.vote !== 'abstain' || sawFailure(cast)))
   const isLoneRejection = telling.length === 1 && telling.every(isRejection) && rules.quorum === 1
   if (!isLoneRejection && !hasTooFewLocations(rules, evidence)) return false
-  const sawTwice = ({ vantage, test }: CastVote): boolean => {
-    if (test === null) return false
-    const reasonOf = (one: TestFact) => verdictOf(one, vantage, nowMs).reason
-    const second = reasonOf(test)
-    return testsSince(vantage, sinceMs).some((earlier) => {
-      if (!isRetestOf(test, earlier, rules)) return false
-      const first = reasonOf(earlier)
-      // A probe that proved its health the first time is given the time to do so again.
-      if (first === 'failed') return second === 'failed' || second === 'probe_unproven'
-      return first === 'probe_unproven' && sawFailure({ vote: 'missing', reason: second })
-    })
-  }
+  // A probe that proved its health the first time is given the time to do so again.
+  const sawTwice = ({ vantage, test }: CastVote): boolean =>
+    test !== null &&
+    sawFailure(test) &&
+    testsSince(vantage, sinceMs).some(
+      (first) =>
+        isRetestOf(test, first, rules) &&
+        (first.reason === 'probe_unproven' || (first.reason === 'failed' && test.verdict !== 'waiting')),
+    )
   return (
     telling.every(sawTwice) && telling.some(({ test }) => test !== null && hasLasted(test, sinceMs, rules))
   )

@@ -72,7 +72,7 @@ export function promise(
     ? vantages.map((vantage) => ({ ...vantage, verdict: 'pass' as const }))
     : vantages
   const watching = boundS(monitor, watchersNow(seats))
-  // Without a proof, it takes two failed tests (core/judgement/waived-proof.ts).
+  // Without a proof, it takes two failed tests (core/judgement/counting.ts).
   const isWaived = isProofWaived(monitor, backing) && !canProveItself([], null, backing)
   const proving = boundS(
     isWaived ? { ...monitor, mode: 'seed' } : monitor,

@@ -1,4 +1,4 @@
-/** Shows new incidents to the operator's safeguards, which may alert the operator and hold customers' alerts. */
+/** Shows new incidents to the safeguards, which may alert the operator and hold the alerts of customers. */
 import { byAge } from '../../core/alerting/groups.ts'
 import { maintenanceHold } from '../../core/alerting/holds.ts'
 import type { IncidentSubject, Look, Subject } from '../../core/alerting/inputs.ts'

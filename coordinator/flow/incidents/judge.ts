@@ -68,9 +68,7 @@ export async function judgeMonitor(tx: Transaction, monitor: ClaimedMonitor): Pr
     state: judgement.state,
     incidentId,
     quiet: isQuiet(judgement.state),
-    awaitingProof: judgement.votes
-      .filter((vote) => vote.reason === 'awaiting_proof')
-      .map((vote) => vote.probe_id),
+    awaitingProof: judgement.awaiting_proof,
     judgeAtMs: judgement.wake_ms,
   })
   if (judgement.state.decision !== monitor.state.decision) {

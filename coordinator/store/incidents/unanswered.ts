@@ -1,4 +1,4 @@
-/** Whether the responder of a round trip is known to answer a probe (core/judgement/unanswered.ts). */
+/** Whether the responder of a round trip is known to answer a probe (core/judgement/counting.ts). */
 import type { Part, Sql } from '../db/connection.ts'
 import { newestResults, resultsOf, vantageOf } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'

@@ -45,7 +45,7 @@ export type StandingTest = {
   clock_offset_ms: number | null
   /** Retired, or silent for more than a minute. */
   lost: boolean
-  test: TestFact | null
+  test: (TestFact & { maybe_ignored: boolean }) | null
   /** Of that test. */
   detail: ResultDetail | null
   rtt_ms: number | null
@@ -266,7 +266,7 @@ function standingOf(
   row: StandingColumns,
   { target, customer_id }: Pick<BareMonitor, 'target' | 'customer_id'>,
   recordOf: (probeId: string) => HealthRecord,
-  mayBeIgnored: boolean,
+  maybe_ignored: boolean,
 ): Omit<StandingTest, 'trips'> {
   const {
     monitor_id: _,
@@ -313,8 +313,7 @@ function standingOf(
     login_skipped: detail?.login_skipped ?? null,
     ...(skipped_until_ms ? { skipped_until_ms } : {}),
   }
-  const ignored = mayBeIgnored && { maybe_ignored: true as const }
-  return { ...standing, test: { ...test, ...health, ...login, ...ignored } }
+  return { ...standing, test: { ...test, ...health, ...login, maybe_ignored } }
 }
 
 /** Adds the monitor with its state; it is marked to be assigned. */

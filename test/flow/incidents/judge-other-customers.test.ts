@@ -70,7 +70,10 @@ test("ten monitors that never passed do not make another customer's outage uncon
 })
 
 test('nor does a server that has been down since yesterday, though one that fails now does', async () => {
-  const monitor = await WatchedMonitor.create(api, { settings: imapAt('acme') })
+  const settings = { ...imapAt('acme'), vantages: 1, quorum: 1 }
+  const monitor = await WatchedMonitor.create(api, { settings })
+  // All three share a network, so none can vouch for another.
+  await api.admin`update probes set asn = 64500`
   const [other] = (await others(monitor, [imapAt('other')])) as [WatchedMonitor]
   for (const region of regions) await tell(other, region, { ...stopped, agoS: 5 })
   await api.admin`update monitor_states set judge_at = null`

@@ -12,7 +12,7 @@ test.each([
   ['the same server under another name does not', '192.0.2.25', '192.0.2.25', false],
   ['another server does', '192.0.2.25', '192.0.2.26', true],
   ['another name without an address does', null, null, true],
-])('a failure of the same port at %s speak against the probe', (_, address, otherAddress, doubted) => {
+])('a failure of the same port at %s speak against the probe', (_, address, otherAddress, isSuspect) => {
   const health = healthOf(
     failed,
     {
@@ -25,5 +25,5 @@ test.each([
     },
     { domain: 'acme.example', system: 'acme.example', port: 993, address },
   )
-  expect(health).toMatchObject({ doubted, proved_since: true })
+  expect([health.port_suspect ?? false, health.proved_since]).toEqual([isSuspect, true])
 })

@@ -1,6 +1,6 @@
 /** When the customer hears of an outage that nobody can confirm, and how. */
 import { describe, expect, test } from 'vitest'
-import type { VantageEvidence, VoteView } from '../../../coordinator/core/judgement/evidence.ts'
+import type { Location, VoteView } from '../../../coordinator/core/judgement/evidence.ts'
 import { customerWord, type Unconfirmed } from '../../../coordinator/core/judgement/unconfirmed.ts'
 import type { CastVote } from '../../../coordinator/core/judgement/votes.ts'
 import { isWitnessedByQuorum } from '../../../coordinator/core/judgement/witnessed.ts'
@@ -37,7 +37,7 @@ describe('the customer is told', () => {
 describe('what a quorum saw', () => {
   const cast = (region: string, vote: VoteView['vote'], reason: VoteView['reason']): CastVote => ({
     ...{ probe_id: region, region, vote, reason, outcome: 'timeout', test_id: null, test: null },
-    vantage: { domain: { region, asn: null, return_domain: `${region}.example` } } as VantageEvidence,
+    vantage: { domain: { region, asn: null, return_domain: `${region}.example` } } as Location,
   })
   const unproven = (region: string) => cast(region, 'abstain', 'probe_unproven')
 

@@ -134,26 +134,28 @@ describe('a probe fails widely', () => {
   })
 })
 
+const weighed = (test: TestFact) => ({ ...test, ...verdictOf(test, proven, soon) })
+
 describe('a standing verdict', () => {
   const monitor = { period_s: 1200, timeout_s: 600 }
   const staleMs = startedMs + 600_000 + (1200 + 600 + 60) * 1000
 
   test('is no_data before the first test', () => {
-    expect(standingVerdict(null, proven, monitor, soon)).toEqual({
+    expect(standingVerdict(null, monitor, soon)).toEqual({
       verdict: 'no_data',
       reason: 'no_test_yet',
     })
   })
   test('becomes no_data after period, timeout and a minute', () => {
-    expect(standingVerdict(ended('ok'), proven, monitor, staleMs).verdict).toBe('pass')
-    expect(standingVerdict(ended('ok'), proven, monitor, staleMs + 1)).toEqual({
+    expect(standingVerdict(weighed(ended('ok')), monitor, staleMs).verdict).toBe('pass')
+    expect(standingVerdict(weighed(ended('ok')), monitor, staleMs + 1)).toEqual({
       verdict: 'no_data',
       reason: 'stale',
     })
   })
   test('shows a failure that waits for its proof as one', () => {
-    expect(standingVerdict({ ...ended('timeout'), proved_since: false }, proven, monitor, soon).verdict).toBe(
-      'fail',
-    )
+    expect(
+      standingVerdict(weighed({ ...ended('timeout'), proved_since: false }), monitor, soon).verdict,
+    ).toBe('fail')
   })
 })

@@ -1,0 +1,96 @@
+/**
+ * Which results count. Every test gets its verdict here, once, and the votes read nothing else:
+ *
+ * 1. Only a test that really ran says anything (for logins, see logins.ts).
+ * 2. A pass always counts.
+ * 3. A failure does not count if it may be about us as a sender: we are rejected while another location
+ *    passes, greylisted as a newcomer, or unknown to the responder.
+ * 4. Any other failure counts once its probe has shown that the failed step works elsewhere.
+ *
+ * verdict.ts applies these rules to one test. This file adds what only the other locations can tell.
+ */
+import type { Span } from '../spans.ts'
+import { firstPassSince } from './blocked.ts'
+import type { Evidence, Location, Moment, MonitorRules, MonitorState, VantageEvidence } from './evidence.ts'
+import { independentCount } from './failure-domain.ts'
+import type { Circumstances, TestFact } from './verdict.ts'
+import { isKnownThere, isPass, isProven, isRejectedWidely, verdictOf } from './verdict.ts'
+import { hasTooFewLocations, sawFailure } from './votes.ts'
+
+type Known = Pick<MonitorState, 'blocked' | 'incident'>
+
+export function weigh(state: Known, rules: MonitorRules, evidence: Evidence, nowMs: number): Moment {
+  const rejections = rejectsEverybody(state, evidence)
+  // Without a reference server there may be no proof. A re-test stands in where nobody else has to agree.
+  const waives = evidence.without_references && (rules.quorum === 1 || hasTooFewLocations(rules, evidence))
+  const port_confirmed = independentCount(evidence.vantages.filter(hasProvenOutage)) >= 2
+  const weighAll = (vantage: VantageEvidence, more = (_: TestFact): Circumstances => ({})): Location => ({
+    ...vantage,
+    tests: vantage.tests.map((test) => {
+      const rejects_all = rejections.some(
+        (at) => test.started_ms >= at.start_ms && test.started_ms < at.end_ms,
+      )
+      const proof_waived = Boolean(waives) && !isProven(test) && !wasCutOff(vantage, test, evidence)
+      const circumstances = { rejects_all, proof_waived, port_confirmed, ...more(test) }
+      return { ...test, proof_waived, ...verdictOf(test, vantage, nowMs, circumstances) }
+    }),
+  })
+  const answered = evidence.vantages.filter(({ unanswered }) => !unanswered).map((one) => weighAll(one))
+  const vantages = evidence.vantages.map(
+    (vantage) =>
+      answered.find(({ probe_id }) => probe_id === vantage.probe_id) ??
+      weighAll(vantage, (test) => (test.outcome === 'timeout' ? agreement(test, answered) : {})),
+  )
+  return { rules, evidence: { ...evidence, vantages }, nowMs }
+}
+
+/**
+ * A dead virus scanner reads much like a listing of our probe, so the wording cannot tell them apart. Once a
+ * location that used to pass is rejected, every rejection counts until any location passes.
+ */
+function rejectsEverybody({ blocked, incident }: Known, evidence: Evidence): Span[] {
+  return evidence.vantages.flatMap((vantage): Span[] => {
+    const block = blocked[vantage.probe_id]
+    if (block === undefined || !isKnownThere(block.since_ms, vantage) || isRejectedWidely(vantage)) return []
+    if (!block.passed_elsewhere) return [{ start_ms: block.since_ms, end_ms: Number.POSITIVE_INFINITY }]
+    // An open incident goes on until the locations that were rejected have tested again.
+    const isOfIncident = incident?.kind === 'down' && block.since_ms >= incident.since_ms
+    const passMs = isOfIncident ? firstPassSince(block.since_ms, evidence) : null
+    return passMs === null ? [] : [{ start_ms: block.since_ms, end_ms: passMs }]
+  })
+}
+
+/** It used to pass, and has failed since although its self-check passed. */
+function hasProvenOutage({ tests, passed_ms }: VantageEvidence): boolean {
+  const telling = tests.find((test) => isPass(test.outcome) || (test.outcome !== 'not_run' && isProven(test)))
+  return passed_ms !== null && telling !== undefined && !isPass(telling.outcome)
+}
+
+/** A connected probe reports a failure within this time. */
+const reportMsMax = 10_000
+
+/** The result had to wait for a new link although a coordinator was there: the probe's network was down. */
+function wasCutOff({ connected_ms }: VantageEvidence, test: TestFact, evidence: Evidence): boolean {
+  const { started_ms, finished_ms, reported_ms = finished_ms } = test
+  const waited = reported_ms > finished_ms + reportMsMax && (connected_ms ?? 0) > finished_ms
+  return waited && evidence.observing_since_ms < started_ms
+}
+
+/**
+ * A responder ignores return domains that it was not given, so a new location may lose every message although
+ * mail works. Its loss counts only if all locations that the responder answers fail too, and only as much.
+ */
+function agreement({ started_ms }: TestFact, answered: readonly Location[]): Circumstances {
+  const newestUpTo = (atMs: number, { tests }: Location) =>
+    tests.find((test) => test.started_ms <= atMs && (isPass(test.outcome) || sawFailure(test)))
+  const latest = answered.flatMap((vantage) => {
+    const test = newestUpTo(Number.POSITIVE_INFINITY, vantage)
+    // What a location said before it went offline is no objection, and no support.
+    return test === undefined || (vantage.lost && test.started_ms < started_ms) ? [] : [test]
+  })
+  const hadBegun = answered.flatMap((vantage) => newestUpTo(started_ms, vantage) ?? []).some(sawFailure)
+  const passedSince = firstPassSince(started_ms, { vantages: [...answered] }) !== null
+  const allFail = latest.length > 0 && latest.every(sawFailure)
+  if (!hadBegun || passedSince || !allFail) return { maybe_ignored: true }
+  return { unsupported: !latest.some(({ verdict }) => verdict === 'fail') }
+}
