@@ -15,6 +15,7 @@ import { isMailAddress } from '../common/mail/headers.ts'
 import { type Network, parseNetwork } from '../common/smtp/address-policy.ts'
 import { mailboxFault, readMailbox } from '../common/typed.ts'
 import { readEnrolmentToken } from '../common/wire/enrolment-token.ts'
+import { relayPerHourDefault } from '../common/wire/relay-cap.ts'
 import { type InboxConfig, parseInbox } from './inbox/setting.ts'
 import { parseRelay, type RelayConfig } from './relay/setting.ts'
 
@@ -79,7 +80,10 @@ function readMailSettings(settings: SettingsReader): Pick<ProbeConfig, 'returnAd
   const login = inbox?.kind === 'imap' && isMailAddress(inbox.user) ? inbox.user : undefined
   const returnAddress = settings.parsed('MAILSCOUT_RETURN_ADDRESS', login, parseReturnAddress)
   const account = settings.parsed('MAILSCOUT_RELAY', undefined, parseRelay)
-  const perHour = settings.integer('MAILSCOUT_RELAY_PER_HOUR', 60, { min: 3, max: 1_000_000 })
+  const perHour = settings.integer('MAILSCOUT_RELAY_PER_HOUR', relayPerHourDefault, {
+    min: 3,
+    max: 1_000_000,
+  })
   const names = ['MAILSCOUT_RETURN_ADDRESS', 'MAILSCOUT_INBOX', 'MAILSCOUT_RELAY']
   if (names.some((name) => settings.text(name) !== undefined)) {
     if (login === undefined)

@@ -18,6 +18,8 @@ export const capabilities = [
   // The frames `check_domain`, `domain_checked` and `sample`, `hops` in a result's detail, and `sending` in a
   // health report.
   'deliverability',
+  // `relay_per_hour` in a health report.
+  'relay_cap',
 ] as const
 export type Capability = (typeof capabilities)[number]
 export type Capabilities = readonly Capability[]

@@ -264,5 +264,7 @@ export const Health = strict({
   abilities: Type.Optional(Abilities),
   /** Capability `deliverability`. */
   sending: Type.Optional(Sending),
+  /** How many messages it relays for one customer. Capability `relay_cap`. */
+  relay_per_hour: Type.Optional(Type.Integer({ minimum: 1, maximum: 1_000_000 })),
 })
 export type Health = Static<typeof Health>

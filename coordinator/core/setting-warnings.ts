@@ -1,7 +1,7 @@
 /** Settings that are allowed, but that whoever chooses them should know the price of. */
 import type { Excess } from './quotas/monitor-quota.ts'
 
-export const settingWarningCodes = ['mailbox_quota', 'probe_quota', 'legacy_tls'] as const
+export const settingWarningCodes = ['mailbox_quota', 'probe_quota', 'relay_cap', 'legacy_tls'] as const
 export type SettingWarning = {
   code: (typeof settingWarningCodes)[number]
   text: string
@@ -9,7 +9,7 @@ export type SettingWarning = {
 }
 
 export const quotaWarnings = (
-  code: 'mailbox_quota' | 'probe_quota',
+  code: SettingWarning['code'],
   excesses: readonly (Excess | undefined)[],
 ): SettingWarning[] =>
   excesses.flatMap((excess) => (excess ? [{ code, text: excess.text, period_s: excess.period_s }] : []))

@@ -73,10 +73,14 @@ export function withDetailFor<T extends { detail: ResultDetail }>(shared: Capabi
   return { ...report, detail }
 }
 
-export const healthFor = ({ capabilities }: Receiver, { abilities, sending, ...health }: Health): Health => ({
+export const healthFor = (
+  { capabilities }: Receiver,
+  { abilities, sending, relay_per_hour, ...health }: Health,
+): Health => ({
   ...health,
   ...(abilities !== undefined && capabilities.includes('abilities') && { abilities }),
   ...(sending !== undefined && capabilities.includes('deliverability') && { sending }),
+  ...(relay_per_hour !== undefined && capabilities.includes('relay_cap') && { relay_per_hour }),
 })
 
 const asOf01 = ({ results, controls, routes, ...body }: SortedRecords['body']): SortedRecords['body'] => ({

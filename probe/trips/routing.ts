@@ -1,6 +1,8 @@
 /** How the messages of this probe leave: directly, through its relay, or not at all. */
+
 import { isRelayable, isReturnAddress } from '../../common/wire/abilities.ts'
 import type { Reference } from '../../common/wire/assignment.ts'
+import { relayCapReason } from '../../common/wire/relay-cap.ts'
 import { Allowance } from '../relay/allowance.ts'
 import type { RelayConfig } from '../relay/setting.ts'
 import { type ControlOrder, holderOf, isMailOrder, type TestOrder, type Trip } from './trip-order.ts'
@@ -46,10 +48,7 @@ function relayed({ host: relay, perHour }: RelayConfig, returnAddress: string): 
       if (!isMailOrder(order) || !isRelayable(order.plan.target)) return { order }
       const isRoutine = order.cause === 'slot' || order.cause === 'open'
       if (allowance.take(holderOf(order), { isRoutine }, nowMs)) return { order: { ...order, relay } }
-      const refusal =
-        `This customer has used its ${perHour} relayed messages an hour. Use longer intervals, or raise ` +
-        'MAILSCOUT_RELAY_PER_HOUR on the probe.'
-      return { order, refusal }
+      return { order, refusal: relayCapReason(perHour) }
     },
     control: (order) => ({ ...order, relay }),
     references: () => [{ address: returnAddress }],

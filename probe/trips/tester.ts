@@ -185,12 +185,14 @@ export class Tester {
     return () => this.#listeners.delete(callback)
   }
 
-  health(): Pick<Health, 'tests_running' | 'clock_offset_ms' | 'clock_error_ms'> {
+  health(): Pick<Health, 'tests_running' | 'clock_offset_ms' | 'clock_error_ms' | 'relay_per_hour'> {
     const reading = this.#clock.reading()
+    const { relay } = this.#options.config
     return {
       tests_running: this.#trips.running('test'),
       clock_offset_ms: reading?.offsetMs ?? null,
       clock_error_ms: reading?.errorMs ?? null,
+      ...(relay && { relay_per_hour: relay.perHour }),
     }
   }
 

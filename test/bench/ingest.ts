@@ -4,6 +4,7 @@
  * batch size and concurrency. Each lane is a separate probe, because the frames of one probe are handled one
  * after the other.
  */
+
 import { silentLogger } from '../../common/log.ts'
 import { publicKeyFromX } from '../../common/mail/jws.ts'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
@@ -12,6 +13,7 @@ import { createKeyPair, type KeyPair } from '../../common/wire/keys.ts'
 import type { TestResult } from '../../common/wire/results.ts'
 import { open, seal } from '../../common/wire/seal.ts'
 import { initialMonitorState } from '../../coordinator/core/judgement/judgement.ts'
+import type { DatabaseContext } from '../../coordinator/flow/context.ts'
 import { ingestBatch } from '../../coordinator/flow/fleet/ingest.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'
 import type { Database } from '../../coordinator/store/db/database.ts'
@@ -89,7 +91,11 @@ async function receive(database: Database, { id, key }: BenchProbe, text: string
     nowMs: systemRuntime.wallMs(),
     maxAgeMs: 600_000,
   })
-  const refused = await ingestBatch({ database, logger: silentLogger }, { id, region: 'eu' }, body)
+  const refused = await ingestBatch(
+    { database, logger: silentLogger } as DatabaseContext,
+    { id, region: 'eu' },
+    body,
+  )
   if (refused.length > 0) throw new Error(`refused: ${refused[0]?.detail}`)
 }
 

@@ -40,6 +40,8 @@ export type TestApi = TestDatabase & {
 export const testSetup = (changes: Partial<Setup> = {}): Setup => ({
   publicUrl: 'https://mailscout.example',
   returnDomains: [],
+  // Nothing listens there, so no look-up leaves this machine.
+  dnsServers: ['127.0.0.1:1'],
   trial: false,
   unread: [],
   ...changes,

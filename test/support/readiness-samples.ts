@@ -43,6 +43,8 @@ export const bareFacts: ReadinessFacts = {
   silent_steps: { count: 0, first: [] },
   untested: { count: 0, first: [] },
   overdrafts: [],
+  relay_loads: [],
+  relay_capped: [],
 }
 
 const reference = { address: 'scout@reference.example', domain: 'reference.example' }

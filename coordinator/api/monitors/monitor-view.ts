@@ -2,6 +2,8 @@
 
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
+import { isRelayable } from '../../../common/wire/abilities.ts'
+import { sendsMail } from '../../contract/monitor-kinds.ts'
 import type { Monitor, Verdict } from '../../contract/monitors.ts'
 import { isMailArriving } from '../../core/findings/kind.ts'
 import { domainOfTarget } from '../../core/judgement/contradiction.ts'
@@ -14,6 +16,7 @@ import {
   reachOf,
 } from '../../core/promise/promise.ts'
 import { mailboxExcess, mailboxUseOf } from '../../core/quotas/monitor-quota.ts'
+import { relayExcess } from '../../core/quotas/relay-cap.ts'
 import { volumeOf } from '../../core/quotas/volume.ts'
 import { allowsLegacyTls, legacyTlsWarning, quotaWarnings } from '../../core/setting-warnings.ts'
 import { showTarget } from '../../manage/login.ts'
@@ -26,6 +29,7 @@ import { showRoute } from './monitor-routes.ts'
 export function showMonitor(
   {
     standing,
+    relay_loads,
     findings,
     routes,
     now_ms,
@@ -58,6 +62,11 @@ export function showMonitor(
   const promised = promise(watched, vantages.map(promisedVantage), reachOf(steps), backing)
   const mx = [...routes.map(({ mx }) => mx), ...standing.flatMap(({ detail }) => detail?.mx ?? [])]
   const use = mailboxUseOf(row, { mx, routes: routes.length })
+  const isRelayed = sendsMail(row.kind) && isRelayable(row.target) && pause === null
+  const relays = relay_loads.filter(
+    ({ probe }) =>
+      isRelayed && (standing.length === 0 || standing.some(({ probe_id }) => probe_id === probe.id)),
+  )
   return {
     ...row,
     alerts_team: effective_team_policy_id !== null,
@@ -79,6 +88,7 @@ export function showMonitor(
     messages_per_day: volumeOf(use),
     warnings: [
       ...quotaWarnings('mailbox_quota', [mailboxExcess(use)]),
+      ...quotaWarnings('relay_cap', [relayExcess(relays, row.period_s, { isCounted: true })]),
       ...(allowsLegacyTls(row.target) ? [legacyTlsWarning] : []),
     ],
     routes: routes.map((route) => showRoute(route, now_ms)),

@@ -19,6 +19,7 @@ export const eventTypes = {
   warning_cleared: 'warning.cleared',
   destination_disabled: 'destination.disabled',
   probe_rejected: 'installation.probe_rejected',
+  relay_capped: 'installation.relay_cap',
   probe_listed: 'installation.probe_listed',
   unreached: 'installation.not_reached',
   unreached_over: 'installation.not_reached_over',

@@ -102,6 +102,7 @@ export type Notice =
   | { type: 'destination_disabled'; owner: string; channel: ChannelKind; address: string; reason: string }
   | { type: 'probe_rejected'; name: string; rejected_by: number }
   | { type: 'probe_listed'; name: string; listings: string }
+  | { type: 'relay_capped'; name: string; customer_name: string; per_hour: number }
 
 /** For the operator, about many monitors or a customer. The incident is the one that revealed it. */
 type InstallationAlert = { code: string } & (

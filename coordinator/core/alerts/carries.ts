@@ -15,6 +15,7 @@ export const notWorthACall: readonly Alert['type'][] = [
   'sms_exceeded',
   'probe_rejected',
   'probe_listed',
+  'relay_capped',
   'warning_cleared',
   'self_up',
   'unreached_over',

@@ -1,5 +1,7 @@
 /** What is wrong with the mail and where it died, for the person who is woken by it. */
+
 import { formatDuration } from '../../../common/durations.ts'
+import { relayCapOf } from '../../../common/wire/relay-cap.ts'
 import type { Outcome } from '../../../common/wire/results.ts'
 import type { VoteView } from '../judgement/evidence.ts'
 import { type Diagnosis, diagnose, type Place, type TestEvidence } from './diagnosis.ts'
@@ -49,6 +51,9 @@ export function describeCause(
   const why = diagnosis.place === 'our_side' ? undefined : whyNotCounted[vote.reason]
   return { outcome, place: 'our_side', text: why === undefined ? seen : `${why}: ${seen}` }
 }
+
+const relayCapped = 'tests skipped at the relay cap'
+export const isRelayCap = (cause: string): boolean => cause.startsWith(relayCapped)
 
 const directionWords = { incoming: 'incoming: ', outgoing: 'outgoing: ', both: 'both directions: ' }
 
@@ -108,6 +113,7 @@ function sentence(
   switch (evidence) {
     case 'not_run':
       if (detail.stage === 'oauth') return detail.reason ?? 'no OAuth access token'
+      if (relayCapOf(detail) !== null) return `${relayCapped} of ${relayCapOf(detail)} messages an hour`
       if (detail.stage?.startsWith('relay_')) return `our relay failed (${detail.relay})`
       return 'our probe could not run the test'
     case 'blocked':

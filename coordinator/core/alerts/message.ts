@@ -84,6 +84,15 @@ function draftOf(alert: Alert): Draft {
           'What to do': 'Check blocklists, reverse DNS and SPF.',
         },
       ]
+    case 'relay_capped':
+      return [
+        'warning',
+        `RELAY CAP: ${alert.name}`,
+        {
+          Cause: `Tests of ${alert.customer_name} are skipped at ${alert.per_hour} relayed messages an hour`,
+          'What to do': 'Use longer intervals, or raise MAILSCOUT_RELAY_PER_HOUR on the probe.',
+        },
+      ]
     case 'probe_listed':
       return [
         'warning',

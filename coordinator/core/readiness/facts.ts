@@ -1,5 +1,6 @@
 /** The facts that the readiness list is made from. */
 
+import type { Reach } from '../../../common/wire/results.ts'
 import type { UnreachedIncident } from '../alerting/unreached.ts'
 import type { ChannelKind } from '../alerts/channels.ts'
 import type { BuiltInStatus } from '../built-in.ts'
@@ -7,6 +8,7 @@ import type { DailyBackups } from '../daily-backups.ts'
 import type { TripToReference } from '../promise/promise.ts'
 import type { MailboxUse } from '../quotas/monitor-quota.ts'
 import type { LoadedProbe } from '../quotas/probe-quota.ts'
+import type { RelayLoad } from '../quotas/relay-cap.ts'
 import type { GatewayName, StuckPages, TestOfWay } from '../sms/way.ts'
 import type { Named, Some } from './item.ts'
 import type { OnCallGap } from './on-call.ts'
@@ -27,7 +29,7 @@ export type ProbeFact = Named & {
   monitors_held: number
   clock_offset_ms: number | null
   /** The newest control trips, newest first, with their outcomes. */
-  trips: readonly (TripToReference & { outcome: string })[]
+  trips: readonly (TripToReference & { outcome: string; reached?: readonly Reach[] | null })[]
   /** When mail of each domain last came back. */
   returned_ms: Readonly<Record<string, number>>
 }
@@ -58,6 +60,9 @@ export type ReadinessFacts = {
   gateways: readonly GatewayName[]
   references: readonly { address: string; domain: string }[]
   root_key: string
+  relay_loads: readonly RelayLoad[]
+  /** Where tests were skipped lately. */
+  relay_capped: readonly Omit<RelayLoad, 'per_day'>[]
   /** As MAILSCOUT_RETURN_DOMAINS names them. */
   return_domains: readonly string[]
   /** Monitors that probes outside these domains test, and whose responders may not answer there. */

@@ -176,7 +176,7 @@ export function references(facts: ReadinessFacts): ReadinessItem {
       steps: [step('Connect a probe. It tests every reference server immediately.')],
     })
   const silent = facts.references.flatMap((reference) => silenceOf(facts, there, reference) ?? [])
-  if (silent.length === 0) return item('references', title, 'ok', `${lastReturns(facts, there)}.`)
+  if (silent.length === 0) return workingReferences(title, `${lastReturns(facts, there)}.`, there)
   const again = step(
     'The self-check is repeated with the next test of any monitor, or within 2 minutes if there is none.',
   )
@@ -208,6 +208,24 @@ export function references(facts: ReadinessFacts): ReadinessItem {
       again,
     ],
     concerns: concerning(unproven),
+  })
+}
+
+const provableSteps = [
+  { reach: 'lookup', what: 'DNS', remedy: 'Give a reference server by its name, not by an IP address.' },
+  { reach: 'verified_tls', what: 'TLS', remedy: 'Give a reference server a certificate that clients trust.' },
+] as const
+
+/** A self-check proves only the steps that it takes. */
+function workingReferences(title: string, finding: string, there: readonly ProbeFact[]): ReadinessItem {
+  const unproven = provableSteps.filter(({ reach }) =>
+    there.some(({ trips }) => !trips.some(({ reached, returned }) => reached?.includes(reach) ?? returned)),
+  )
+  if (unproven.length === 0) return item('references', title, 'ok', finding)
+  const what = unproven.map((one) => one.what).join(' or ')
+  return suggestion('references', title, `${finding} Self-checks cannot show that a probe's ${what} works.`, {
+    consequence: `A ${what} failure stays unconfirmed, unless that step works for another monitored domain.`,
+    steps: unproven.map(({ remedy }) => step(remedy)),
   })
 }
 

@@ -17,6 +17,7 @@ import { pendingMonitors } from './pending-monitors.ts'
 import { clocks, inboxes, independentProbes, references } from './probes.ts'
 import { providerLimits } from './quotas.ts'
 import { rejectedProbes } from './rejected-probes.ts'
+import { relayCaps } from './relay-caps.ts'
 import { readReplica } from './replica.ts'
 import { returnDomains } from './return-domains.ts'
 import { monitors, passwords, publicAddress, settingNames } from './setup.ts'
@@ -32,6 +33,7 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   builtInProbe,
   independentProbes,
   outgoingMail,
+  relayCaps,
   references,
   returnDomains,
   smsGateways,

@@ -75,6 +75,10 @@ export function smsText(given: Alert, linkRoom = 0): string {
       const advice = `: ${alert.rejected_by} domains reject its mail. Check blocklists, reverse DNS and SPF`
       return compose(['PROBE REJECTED ', named(alert.name), advice])
     }
+    case 'relay_capped': {
+      const cap = `: over ${alert.per_hour} messages an hour, tests are skipped for `
+      return compose(['RELAY CAP ', named(alert.name), cap, causeOf({ cause: alert.customer_name })])
+    }
     case 'probe_listed':
       return compose(['PROBE LISTED ', named(alert.name), ': ', causeOf({ cause: alert.listings })])
     case 'self_down':

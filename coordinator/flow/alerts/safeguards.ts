@@ -1,8 +1,10 @@
 /** Shows new incidents to the safeguards, which may alert the operator and hold the alerts of customers. */
+
 import { byAge } from '../../core/alerting/groups.ts'
 import { maintenanceHold } from '../../core/alerting/holds.ts'
 import type { IncidentSubject, Look, Subject } from '../../core/alerting/inputs.ts'
 import { isPast, wasInMaintenance } from '../../core/alerting/past.ts'
+import { isRelayCap } from '../../core/alerts/cause.ts'
 import { teamId } from '../../core/team.ts'
 import { saveHeld } from '../../store/alerts/escalations.ts'
 import { countUnjudgedSystems, readOperatorPage } from '../../store/incidents/unconfirmed.ts'
@@ -44,7 +46,9 @@ export async function screen(
   )
   for (const { progress, incident } of free) progress.screened = incident.status
   const isCustomers = ownerId !== teamId
-  await pageUnjudged(tx, (isCustomers && fresh.get('unconfirmed')) || [], nowMs)
+  // At a relay's cap a monitor comes and goes. The operator has had one alert about the cap itself.
+  const unknown = (fresh.get('unconfirmed') ?? []).filter(({ incident }) => !isRelayCap(incident.cause))
+  await pageUnjudged(tx, isCustomers ? unknown : [], nowMs)
   const waiting = free.filter(({ progress }) => progress.last === undefined)
   const mass_outage =
     waiting.length === 0 && !fresh.has('down')

@@ -4,7 +4,6 @@
  *   signed batch ─► admit ─► insert (each once) ─► proofs of health ─► mark ─► commit ─► ack
  */
 
-import type { Logger } from '../../../common/log.ts'
 import { domainOf } from '../../../common/mail/headers.ts'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
 import type { ControlTrip, TestResult } from '../../../common/wire/results.ts'
@@ -17,7 +16,6 @@ import { isPass, mayFail } from '../../core/judgement/verdict.ts'
 import { announce, announceResults } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import type { Database } from '../../store/db/database.ts'
 import { requestReviews } from '../../store/findings/reviews.ts'
 import { recordFailures } from '../../store/fleet/fleet.ts'
 import {
@@ -35,8 +33,10 @@ import {
 } from '../../store/fleet/ingest.ts'
 import type { AdmittedResult } from '../../store/history/compact-form.ts'
 import { insertResults } from '../../store/history/insert-results.ts'
+import type { DatabaseContext } from '../context.ts'
 import { noteJunkReturns } from '../monitors/junk-returns.ts'
 import { ingestRouteTests } from '../monitors/route-tests.ts'
+import { noteRelayCaps } from './relay-caps.ts'
 
 /** `isLateNews`: a failure that was reported late (core/judgement/past-outage.ts). */
 type Admitted = AdmittedResult & {
@@ -77,7 +77,7 @@ const withMailSystem = (result: Admitted) => ({
 
 /** Commits the batch, and returns the records that were refused. All others are durable when it resolves. */
 export async function ingestBatch(
-  context: { database: Database; logger: Logger },
+  context: DatabaseContext,
   probe: ReportingProbe,
   batch: ResultBatch,
 ): Promise<Refusal[]> {
@@ -119,6 +119,7 @@ export async function ingestBatch(
   await announceResults(system, admitted)
   const ofPresentTarget = admitted.filter(({ target_domain }) => target_domain !== null)
   await noteJunkReturns(context, probe, ofPresentTarget)
+  await noteRelayCaps(context, probe.id, admitted)
   // After the junk returns, which the review reads.
   const suspected = ofPresentTarget.filter((result) =>
     suggestsFinding(result, result.finished_at + (result.clock_offset_ms ?? 0)),

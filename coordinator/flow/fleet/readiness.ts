@@ -1,5 +1,6 @@
 /** Collects the facts for the readiness list, and logs what is not ready after the start. */
 
+import { hourMs } from '../../../common/durations.ts'
 import { errorMessage } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/log.ts'
 import { domainOf } from '../../../common/mail/headers.ts'
@@ -37,6 +38,7 @@ import {
   readNewest,
   readProbeFacts,
 } from '../../store/fleet/readiness.ts'
+import { listCapped, listRelayLoads } from '../../store/fleet/relay-caps.ts'
 import { listBusyMailboxes } from '../../store/monitors/volumes.ts'
 import type { Setup } from '../monitors/backing.ts'
 import { faultOfSecrets } from '../monitors/secrets.ts'
@@ -132,6 +134,8 @@ async function readFacts({
     return_domains: setup.returnDomains,
     busy_mailboxes,
     loaded_probes,
+    relay_loads: await listRelayLoads(sql, null),
+    relay_capped: await listCapped(sql, hourMs),
     listed_probes: await listListedProbes(sql),
     long_pending: await nameLongPending(sql),
     unanswered: await nameMonitorsOf(sql, outside),

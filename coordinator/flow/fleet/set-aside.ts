@@ -2,14 +2,14 @@
  * Stores a batch even if the database rejects some of its records. A probe resends a batch until it is
  * acknowledged, so one such record would otherwise stop all of its reports for good.
  */
+
 import { errorMessage } from '../../../common/errors.ts'
-import type { Logger } from '../../../common/log.ts'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
 import type { Refusal, ReportingProbe } from '../../core/fleet/admission.ts'
-import type { Database } from '../../store/db/database.ts'
+import type { DatabaseContext } from '../context.ts'
 import { ingestBatch } from './ingest.ts'
 
-type Context = { database: Database; logger: Logger; counts: { setAside: number } }
+type Context = DatabaseContext & { counts: { setAside: number } }
 
 /** Self-checks first: the failures that they vouch for are evaluated as soon as they are committed. */
 const kinds = ['controls', 'results', 'overdues', 'lates', 'routes'] as const

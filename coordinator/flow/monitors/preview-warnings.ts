@@ -1,4 +1,5 @@
 /** The messages that a monitor would cause, and the quotas that they would exceed, before it is saved. */
+
 import { routesMax } from '../../../common/limits.ts'
 import { domainOf, isMailAddress } from '../../../common/mail/headers.ts'
 import type { Runtime } from '../../../common/runtime.ts'
@@ -7,10 +8,12 @@ import { isRelayable } from '../../../common/wire/abilities.ts'
 import { type MailboxUse, mailboxExcess, mailboxUseOf } from '../../core/quotas/monitor-quota.ts'
 import { probeExcesses } from '../../core/quotas/probe-quota.ts'
 import { accountKey, lowestHiddenQuota, quotasOf } from '../../core/quotas/providers.ts'
+import { relayExcess } from '../../core/quotas/relay-cap.ts'
 import { type Traffic, type Volume, volumeOf } from '../../core/quotas/volume.ts'
 import { quotaWarnings, type SettingWarning } from '../../core/setting-warnings.ts'
 import type { Database } from '../../store/db/database.ts'
 import { listLoadedProbes } from '../../store/fleet/probes.ts'
+import { listRelayLoads } from '../../store/fleet/relay-caps.ts'
 import { listAccountUses } from '../../store/monitors/volumes.ts'
 import type { Setup } from './backing.ts'
 
@@ -48,11 +51,15 @@ export async function previewWarnings(
   }
   const probes = seesProbes ? await listLoadedProbes(database.system, id) : []
   const ofProbes = probes.flatMap((probe) => probeExcesses(probe, added)).slice(0, probesNamedMax)
+  const loads = added.relay
+    ? await listRelayLoads(database.system, [customer_id], id === null ? [] : [id])
+    : []
   return {
     messages_per_day: volumeOf(use),
     warnings: [
       ...quotaWarnings('mailbox_quota', [mailboxExcess(use, others)]),
       ...quotaWarnings('probe_quota', ofProbes),
+      ...quotaWarnings('relay_cap', [relayExcess(loads, period_s, { isCounted: false })]),
     ],
   }
 }

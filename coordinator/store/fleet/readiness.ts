@@ -5,7 +5,7 @@
 
 import { domainOf } from '../../../common/mail/headers.ts'
 import { isReturnAddress } from '../../../common/wire/abilities.ts'
-import type { Health, Outcome } from '../../../common/wire/results.ts'
+import type { Health, Outcome, Reach } from '../../../common/wire/results.ts'
 import { cameBack } from '../../core/fleet/probe-health.ts'
 import type { OtherMethod } from '../../core/readiness/destinations.ts'
 import type { ProbeFact, ReadinessFacts, UntestedPhone } from '../../core/readiness/facts.ts'
@@ -31,7 +31,7 @@ const someOf = <T extends { total: number }>(rows: readonly T[]): Some<Omit<T, '
 export async function readProbeFacts(sql: Sql): Promise<ProbeFact[]> {
   type Row = Omit<ProbeFact, 'trips' | 'returned_ms' | 'inbox_ok' | 'inbox_detail' | 'abilities'> & {
     health: Health | null
-    trips: { reference: string; outcome: Outcome }[]
+    trips: { reference: string; outcome: Outcome; reached: Reach[] | null }[]
     returned_ms: Record<string, number>
   }
   const rows = await sql<Row[]>`
@@ -42,9 +42,10 @@ export async function readProbeFacts(sql: Sql): Promise<ProbeFact[]> {
         else 'lost' end as state,
       coalesce((
         select jsonb_agg(
-          jsonb_build_object('reference', t.reference, 'outcome', t.outcome) order by t.id desc)
+          jsonb_build_object('reference', t.reference, 'outcome', t.outcome, 'reached', t.reached)
+          order by t.id desc)
         from (
-          select id, reference, outcome from control_trips
+          select id, reference, outcome, reached from control_trips
           where probe_id = p.id and outcome <> 'not_run'
           order by id desc limit 20) t), '[]') as trips,
       coalesce((

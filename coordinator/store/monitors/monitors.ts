@@ -14,6 +14,7 @@ import type { TestFact } from '../../core/judgement/verdict.ts'
 import type { CheckedRoute } from '../../core/mail-routes.ts'
 import { type Maintenance, maintenanceAt } from '../../core/maintenance.ts'
 import type { TripToReference } from '../../core/promise/promise.ts'
+import type { RelayLoad } from '../../core/quotas/relay-cap.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import { databaseNowMs } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
@@ -22,6 +23,7 @@ import { linkDomain, unlinkDomain } from '../domains/links.ts'
 import { closeFindings, observedFindings } from '../findings/findings.ts'
 import { isLost, relayOf } from '../fleet/probes.ts'
 import { type HealthRecord, readProbeRecords } from '../fleet/proofs.ts'
+import { listRelayLoads } from '../fleet/relay-caps.ts'
 import { newestResults, vantageOf } from '../history/result-rows.ts'
 import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
 import { type Recovery, readRecovery } from '../incidents/customer-told.ts'
@@ -76,6 +78,8 @@ export type MonitorRow = MonitorSettings & {
   resume_at: number | null
   recovery: Recovery | null
   standing: StandingTest[]
+  /** Its customer's, at each probe that has a relay. */
+  relay_loads: RelayLoad[]
   /** The open ones that the latest tests show. */
   findings: Finding[]
   /** The ways to the target, where there are several. */
@@ -173,7 +177,7 @@ export const ofTarget = (sql: Sql, row: Part, targetGeneration: Part): Part =>
 
 export type BareMonitor = Omit<
   MonitorRow,
-  'standing' | 'maintenance' | 'recovery' | 'findings' | 'routes' | 'steps'
+  'standing' | 'maintenance' | 'recovery' | 'findings' | 'routes' | 'steps' | 'relay_loads'
 > & {
   open_incident: OpenIncident | null
 }
@@ -240,6 +244,7 @@ async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise
     sql,
     rows.map(({ probe_id }) => probe_id),
   )
+  const loads = await listRelayLoads(sql, [...new Set(monitors.map(({ customer_id }) => customer_id))])
   const recoveries = await Promise.all(
     monitors.map((monitor) =>
       readRecovery(sql, { ...monitor, monitor_id: monitor.id }, monitor.open_incident),
@@ -248,6 +253,7 @@ async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise
   return monitors.map(({ open_incident: _, ...monitor }, index) => ({
     ...monitor,
     recovery: recoveries[index] ?? null,
+    relay_loads: loads.filter(({ customer }) => customer.id === monitor.customer_id),
     maintenance: maintenanceAt(windows.get(monitor.id) ?? [], monitor.now_ms),
     findings: findings.get(monitor.id) ?? [],
     routes: routes.get(monitor.id) ?? [],

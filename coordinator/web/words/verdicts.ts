@@ -177,6 +177,7 @@ const pageKinds: Record<PageKind, string> = {
   unreached: 'Alert not delivered',
   unreached_over: 'No undelivered alerts',
   probe_rejected: 'Probe rejected',
+  relay_capped: 'Relay cap reached',
   probe_listed: 'Probe on a blocklist',
   sms_exceeded: 'Daily SMS limit exceeded',
   unconfirmed: 'Unconfirmed',

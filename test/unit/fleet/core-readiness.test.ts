@@ -275,3 +275,15 @@ it('the examples of gateways are settings that the coordinator takes', async () 
   )
   expect(examples.map((example) => parseGateways(example).length)).toEqual([1])
 })
+
+it('says when the reference servers cannot prove that DNS or TLS works', () => {
+  const probes = [probeFact('eu', { trips: [{ ...tripTo('ok'), reached: ['ehlo', 'verified_tls'] }] })]
+  expect(judgeReadiness({ ...readyFacts, probes }).items.find(({ id }) => id === 'references')).toMatchObject(
+    {
+      status: 'ok',
+      suggestion: true,
+      finding: expect.stringContaining("Self-checks cannot show that a probe's DNS works."),
+      steps: [{ text: 'Give a reference server by its name, not by an IP address.' }],
+    },
+  )
+})

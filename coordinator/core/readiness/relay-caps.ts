@@ -1,0 +1,35 @@
+/** Customers whose tests are skipped, or will be, at the hourly cap of a probe's relay. */
+import { capOf } from '../quotas/relay-cap.ts'
+import type { ReadinessFacts } from './facts.ts'
+import { item, type ReadinessItem, some, step } from './item.ts'
+
+const shown = 5
+
+export function relayCaps({ relay_loads, relay_capped }: ReadinessFacts): ReadinessItem | null {
+  const over = [
+    ...relay_capped,
+    ...relay_loads.filter((load) => Math.floor(load.per_day) > capOf(load).per_day),
+  ]
+  const distinct = [...new Map(over.map((one) => [`${one.probe.id} ${one.customer.id}`, one])).values()]
+  if (distinct.length === 0) return null
+  const first = distinct.slice(0, shown)
+  const names = first.map(
+    ({ probe, customer, per_hour }) => `${customer.name} at ${probe.name} (${per_hour} an hour)`,
+  )
+  const finding = `The cap on relayed test messages is reached: ${some(names, distinct.length)}.`
+  return item('relay_cap', 'Relay cap', relay_capped.length > 0 ? 'failing' : 'warning', finding, {
+    consequence: 'Tests beyond the cap are skipped, so an outage is noticed late or not at all.',
+    steps: [
+      step("Give that customer's round trips and mailbox checks longer intervals."),
+      step(
+        "Or, if the account's provider allows more, raise the cap on the probe:",
+        'Setting',
+        'MAILSCOUT_RELAY_PER_HOUR=120',
+      ),
+    ],
+    concerns: {
+      count: distinct.length,
+      first: first.map(({ customer }) => ({ kind: 'customer', ...customer })),
+    },
+  })
+}

@@ -1,0 +1,59 @@
+/** What customers send through the relays of probes, and when they last reached the hourly cap. */
+import { relayPerHourDefault } from '../../../common/wire/relay-cap.ts'
+import type { RelayLoad } from '../../core/quotas/relay-cap.ts'
+import type { Sql } from '../db/connection.ts'
+import { relayOf } from './probes.ts'
+
+/**
+ * For these customers, or all with null. A monitor that has no assignment yet may go to any probe, so it
+ * counts for each.
+ */
+export const listRelayLoads = (
+  sql: Sql,
+  customerIds: readonly string[] | null,
+  exceptMonitorIds: readonly string[] = [],
+): Promise<RelayLoad[]> =>
+  sql<RelayLoad[]>`
+    select jsonb_build_object('id', p.id, 'name', p.name) as probe,
+      jsonb_build_object('id', c.id, 'name', c.name) as customer,
+      coalesce((p.health->>'relay_per_hour')::int, ${relayPerHourDefault}) as per_hour, (
+        select coalesce(sum(86400::float8 / m.period_s), 0) from monitors m
+        where m.customer_id = c.id and m.kind in ('roundtrip', 'mailbox') and m.deleted_at is null
+          and m.pause is null and m.id <> all(${exceptMonitorIds}::uuid[])
+          and m.target->>'host' is null and coalesce(m.target->>'port', '25') = '25'
+          and (select coalesce(bool_or(a.probe_id = p.id), true) from assignments a
+            where a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null
+              and a.last_slot is null)) as per_day
+    from probes p cross join customers c
+    where p.retired_at is null and ${relayOf(sql)} is not null
+      and ${customerIds === null ? sql`true` : sql`c.id = any(${customerIds}::uuid[])`}
+    order by p.name, c.name`
+
+export type Capped = { name: string; customer_name: string; per_hour: number }
+
+/** Returns the probe if it had not been capped for `quietMs`. */
+export async function noteCapped(
+  sql: Sql,
+  probeId: string,
+  { customer_id, per_hour }: { customer_id: string; per_hour: number },
+  quietMs: number,
+): Promise<Capped | undefined> {
+  const [row] = await sql<(Capped & { is_new: boolean })[]>`
+    with before as (select id, relay_capped_at from probes where id = ${probeId} for no key update)
+    update probes p set relay_capped_at = now(),
+      relay_capped = ${sql.json({ customer_id, per_hour })}
+    from before where p.id = before.id
+    returning name, ${per_hour}::int as per_hour,
+      coalesce((select name from customers where id = ${customer_id}), '') as customer_name,
+      coalesce(before.relay_capped_at < now() - ${quietMs} * interval '1 ms', true) as is_new`
+  return row?.is_new ? { name: row.name, customer_name: row.customer_name, per_hour } : undefined
+}
+
+/** The probes that have skipped a test within that time. */
+export const listCapped = (sql: Sql, withinMs: number): Promise<Omit<RelayLoad, 'per_day'>[]> =>
+  sql<Omit<RelayLoad, 'per_day'>[]>`
+    select jsonb_build_object('id', p.id, 'name', p.name) as probe,
+      jsonb_build_object('id', c.id, 'name', c.name) as customer, (relay_capped->>'per_hour')::int as per_hour
+    from probes p join customers c on c.id = (relay_capped->>'customer_id')::uuid
+    where p.retired_at is null and relay_capped_at > now() - ${withinMs} * interval '1 ms'
+    order by p.name`
