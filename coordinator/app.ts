@@ -182,7 +182,11 @@ async function startOnce(options: CoordinatorOptions, settings: InstallationSett
       secretKeys,
       retentionDays: config.retentionDays,
     })
-    stops.push(workers.stop, startImportWorker(managing).stop, startReportWorker(context).stop)
+    stops.push(
+      workers.stop,
+      startImportWorker({ ...managing, setup: config }).stop,
+      startReportWorker(context).stop,
+    )
     const builtIn = options.oneHost && new BuiltInProbe(options.oneHost.probe, managing)
     const backups = options.oneHost?.backups
     await serve(context, { config, keys, secretKeys, settings, publicUrl, builtIn, backups }, stops)

@@ -139,6 +139,8 @@ const PlanRules = strict({
   hard_confirm_s: Type.Integer({ minimum: 0, maximum: 3600 }),
   open_period_s: Seconds,
   accept_echo: Type.Boolean(),
+  /** Turns follow-up tests on (common/follow-up.ts). Capability `follow_ups`. */
+  overdue_s: Type.Optional(Seconds),
 })
 export const planMembers = [...Object.keys(PlanRules.properties), 'kind', 'target']
 
@@ -149,6 +151,8 @@ export const TestPlan = Type.Unsafe<TestPlan>(
     kinds.map((kind) => strict({ ...PlanRules.properties, kind: Type.Literal(kind), target: targets[kind] })),
   ),
 )
+
+export const withoutFollowUps = ({ overdue_s: _, ...plan }: TestPlan): TestPlan => plan
 
 /** What of a target takes a login: the mailbox that is read, or the service itself. */
 export type Access = Partial<

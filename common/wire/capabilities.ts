@@ -20,6 +20,8 @@ export const capabilities = [
   'deliverability',
   // `relay_per_hour` in a health report.
   'relay_cap',
+  // `overdue_s` in a plan, the cause `follow_up` of a result, and `short_timeout_s` in its detail.
+  'follow_ups',
 ] as const
 export type Capability = (typeof capabilities)[number]
 export type Capabilities = readonly Capability[]

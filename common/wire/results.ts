@@ -48,8 +48,11 @@ const failures: ReadonlySet<Outcome> = new Set([
 /** Whether the outcome speaks against the customer's mail. `blocked` and `not_run` speak about us. */
 export const isFailure = (outcome: Outcome): boolean => failures.has(outcome)
 
-/** Why the test ran: its slot, the probe's own re-test, the faster rhythm after a lost re-test, or a job. */
-export const TestCause = literals('slot', 'retest', 'open', 'job')
+/**
+ * Why the test ran: its slot, the probe's own re-test, the faster rhythm after a lost re-test, a job, or an
+ * overdue message. A follow-up names the same assignment or job as that message.
+ */
+export const TestCause = literals('slot', 'retest', 'open', 'job', 'follow_up')
 export type TestCause = Static<typeof TestCause>
 
 export const Stage = strict({ name: Type.String({ maxLength: 20 }), ms: DurationMs })
@@ -122,6 +125,8 @@ export const ResultDetail = strict({
   direction: Type.Optional(literals('incoming', 'outgoing', 'both')),
   /** Of a slow test, and of one that a person asked for. Capability `deliverability`. */
   hops: Type.Optional(Hops),
+  /** It failed after this time, because its follow-up went unanswered too. Capability `follow_ups`. */
+  short_timeout_s: Type.Optional(Type.Integer({ minimum: 1, maximum: 7 * 86_400 })),
 })
 export type ResultDetail = Static<typeof ResultDetail>
 

@@ -32,7 +32,8 @@ function withNames(node: Node, noun?: string): Node {
 }
 
 function entry({
-  properties: { customer_id: _, ...members },
+  // What a preset stands for depends on the other monitors, so applying a file twice could differ.
+  properties: { customer_id: _, preset: __, ...members },
 }: {
   properties: Record<string, TSchema>
 }): TSchema {

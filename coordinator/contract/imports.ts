@@ -1,6 +1,8 @@
 /** Imports of customers and their monitors from a spreadsheet. */
+
 import { type Static, Type } from 'typebox'
 import { importStates, rowStates } from '../core/imports/rows.ts'
+import { Preset } from './monitor-settings.ts'
 import { field, Id, Int, LevelName, oneOf, orNull, query, Text, Time } from './schemas.ts'
 
 const Content = (expects: string, description: string, example: string) =>
@@ -24,6 +26,7 @@ export const ImportQuery = query({
   service_level: Type.Optional(
     field(LevelName, 'The service level of new customers whose row names none. Default: standard'),
   ),
+  preset: Type.Optional(field(Preset, 'The preset of its round trips. Default: classic')),
 })
 
 const sentences = (description: string, ...example: string[]) =>
@@ -52,6 +55,7 @@ export const Import = Type.Object({
     'ready',
   ),
   service_level: field(LevelName, 'The service level of new customers whose row names none'),
+  preset: field(Preset, 'The preset of its round trips'),
   ignored_columns: sentences('The headings that were not recognized', 'Notes'),
   rows: Type.Array(Row, { description: 'The rows below the header, without empty ones' }),
   created_at: field(Time, 'When it was uploaded. It is deleted 7 days later', '2026-10-05T08:30:41.502Z'),

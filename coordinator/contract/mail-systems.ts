@@ -1,6 +1,6 @@
 /** Mail systems: monitors that belong together. */
 import { type Static, Type } from 'typebox'
-import { monitorSettings } from './monitor-settings.ts'
+import { monitorSettings, Preset } from './monitor-settings.ts'
 import { Monitor } from './monitors.ts'
 import { CustomerId, field, Name, NewOwner, partial, query, SystemId } from './schemas.ts'
 
@@ -16,7 +16,7 @@ export const SystemName = Type.String({
 })
 
 const { name, kind, target, mail_system_id: _, ...optional } = monitorSettings
-const shared = partial(optional).properties
+const shared = partial({ ...optional, preset: Preset }).properties
 const NewMember = query({
   name: Type.Optional(
     field(name, "The monitor's name. Default: the mail system's name plus the type", 'Acme mail IMAP'),

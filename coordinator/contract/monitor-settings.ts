@@ -51,6 +51,12 @@ export const monitorSettings = {
     description: 'How many independent locations must see a failure before the monitor is down',
   }),
   mode: Mode,
+  follow_up: field(
+    Type.Boolean(),
+    'For round trips and mailbox checks: when a reply is overdue by the history of the monitor, send ' +
+      'follow-up tests, and fail before `timeout_s` if those go unanswered too',
+    false,
+  ),
   accept_echo: field(
     Type.Boolean(),
     'Also accept a test message that comes back without a responder timestamp, as from a plain forward',
@@ -68,6 +74,17 @@ export const monitorSettings = {
     null,
   ),
 }
+
+/** No setting: it stands for some of them (manage/presets.ts). */
+export const Preset = field(
+  oneOf('quick', 'classic'),
+  'Fills in `follow_up` and `period_s` of a round trip or mailbox check, unless they are given too. ' +
+    '`quick`: follow-up tests, at the shortest interval down to 5 minutes that the service level and all ' +
+    'sending limits allow; with three or more locations, 20 minutes. `classic`: none, and 20 minutes',
+  'quick',
+)
+export type Preset = Static<typeof Preset>
+
 type SettingName = keyof typeof monitorSettings
 /** As they are stored: the target names a password in the place of holding it (manage/login.ts). */
 export type MonitorSettings = {
@@ -75,11 +92,12 @@ export type MonitorSettings = {
 }
 
 /**
- * The defaults of settings that depend on the contract or on each other are in manage/monitor-rules.ts.
+ * The defaults of settings that depend on the contract or on each other are in monitor-timing.ts.
  */
 export const monitorDefaults = {
   retest_wait_s: 30,
   hard_confirm_s: 180,
+  follow_up: false,
   accept_echo: false,
   escalation_policy_id: null,
   mail_system_id: null,

@@ -1,7 +1,7 @@
 import { type Static, Type } from 'typebox'
 import { standings } from '../core/monitor-standing.ts'
 import { type Lack, lacks } from '../core/promise/lacks.ts'
-import { monitorSettings } from './monitor-settings.ts'
+import { monitorSettings, Preset } from './monitor-settings.ts'
 import { Certificate, MessagesPerDay, Notice, Route, SettingWarning } from './monitor-warnings.ts'
 import {
   at,
@@ -84,6 +84,11 @@ export const Monitor = Type.Object({
   escalation_policy_id: field(orNull(PolicyId), 'The escalation policy; null if nobody is alerted'),
   mail_system_id: field(orNull(SystemId), 'The mail system it belongs to; null if none', null),
   mail_system_name: field(orNull(Text), 'The name of that mail system', null),
+  overdue_s: field(
+    orNull(Int),
+    'With `follow_up`: when a reply is overdue, in seconds, as learned from earlier replies. Otherwise null',
+    null,
+  ),
   generation: field(Int, 'A counter that increases whenever the probes get new assignments for it', 1),
   created_at: field(Time, 'When it was created', '2026-10-05T08:31:02.071Z'),
   decision: field(
@@ -170,10 +175,19 @@ export const NewMonitor = query({
   name,
   kind,
   target,
-  ...partial(optional).properties,
+  ...partial({ ...optional, preset: Preset }).properties,
   team_policy_id: Type.Optional(team_policy_id),
 })
-export const MonitorChange = partial({ ...monitorSettings, team_policy_id })
+export const MonitorChange = partial({ ...monitorSettings, preset: Preset, team_policy_id })
+export const PresetChange = query({
+  preset: Preset,
+  monitor_ids: Type.Array(MonitorId, {
+    minItems: 1,
+    maxItems: 500,
+    description: 'The monitors. Service checks among them stay as they are',
+  }),
+})
+export const PresetResult = Type.Object({ changed: field(Int, 'How many monitors got other settings', 12) })
 const Job = Type.Object({
   id: field(Id, 'The id of the test request', '01a2092d-db90-7245-8dab-b4817253edc6'),
   probe_id: ProbeId,
@@ -220,7 +234,12 @@ export const Counts = Type.Object({
   }),
 })
 
+const { follow_up, period_s, open_period_s, timeout_s, slow_s } = monitorSettings
 export const Preview = Type.Object({
+  settings: Type.Object(
+    { follow_up, period_s, open_period_s, timeout_s, slow_s },
+    { description: 'The settings that a `preset` may fill in, as they would be saved' },
+  ),
   detection_bound_s: field(orNull(Num), 'The maximum time to alert; null if there are `errors`', 1660),
   errors: field(ProblemSchema.properties.errors, 'Why these settings would be rejected', []),
   messages_per_day: MessagesPerDay,

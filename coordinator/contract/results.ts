@@ -40,7 +40,8 @@ export const Result = Type.Object({
   cause: field(
     Text,
     'Why it ran. `slot`: a scheduled test. `retest`: a re-test after a failure. `open`: a test at the ' +
-      'incident interval, after a failed re-test. `job`: requested by the coordinator, as for "Test now"',
+      'incident interval, after a failed re-test. `job`: requested by the coordinator, as for "Test now". ' +
+      '`follow_up`: a second message after an overdue one',
     'slot',
   ),
   attempt: field(Int, 'The attempt number; 2 or more is a re-test', 1),

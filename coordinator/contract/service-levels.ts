@@ -62,6 +62,19 @@ export const NewServiceLevel = query({
   uptime_target_percent: Type.Optional(settings.uptime_target_percent),
   team_policy_id: Type.Optional(settings.team_policy_id),
 })
+const presetFigures = (description: string, example: [number, number, number]) =>
+  Type.Object(
+    {
+      period_s: field(Type.Integer(), 'The interval, where no sending limit lengthens it', example[0]),
+      detection_bound_s: field(Type.Number(), 'The maximum time to alert', example[1]),
+      messages_per_day: field(Type.Integer(), 'The scheduled test messages per day', example[2]),
+    },
+    { description },
+  )
+export const LevelPresets = Type.Object({
+  quick: presetFigures('With Quick, where replies normally take under 15 s', [1200, 640, 216]),
+  classic: presetFigures('With Classic', [1200, 1660, 216]),
+})
 export const ServiceLevelChange = partial(settings)
 export const ShownServiceLevel = Type.Object({
   id: field(Id, 'The id of the service level', '01a0f678-65da-7d20-928b-2f330c5c7fd0'),

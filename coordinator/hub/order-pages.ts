@@ -4,7 +4,7 @@
  */
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import { assignmentsPerPageMax, frameBytesMax } from '../../common/limits.ts'
-import type { Assignment } from '../../common/wire/assignment.ts'
+import { type Assignment, type TestPlan, withoutFollowUps } from '../../common/wire/assignment.ts'
 import { sha256 } from '../../common/wire/keys.ts'
 import { knowsPlan } from '../../common/wire/knows.ts'
 import { seal } from '../../common/wire/seal.ts'
@@ -67,12 +67,18 @@ async function refill(
   return shelves
 }
 
+/** An older probe would refuse the whole document. It tests without follow-ups. */
+export const planFor = ({ capabilities }: Session, plan: TestPlan): TestPlan =>
+  capabilities.includes('follow_ups') ? plan : withoutFollowUps(plan)
+
 /** Leaves room for the frame around a page. */
 const pageBytesMax = frameBytesMax - 1024
 
 async function sign({ keys }: HubContext, session: Session, assignments: Assignment[]) {
   const signer = { key: keys.signing, issuer: keys.installation, audience: session.probe.id }
-  const known = assignments.filter(({ plan }) => knowsPlan(session.version, plan))
+  const known = assignments
+    .filter(({ plan }) => knowsPlan(session.version, plan))
+    .map((assignment) => ({ ...assignment, plan: planFor(session, assignment.plan) }))
   const left = session.capabilities.includes('fair_share')
     ? known
     : known.map(({ customer_id: _, ...assignment }) => assignment)

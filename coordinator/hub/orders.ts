@@ -18,7 +18,7 @@ import {
 } from '../store/fleet/probe-link.ts'
 import type { HubContext, Session } from './context.ts'
 import { inTurn } from './in-turn.ts'
-import { currentShelves, hashesOn, pagesOn } from './order-pages.ts'
+import { currentShelves, hashesOn, pagesOn, planFor } from './order-pages.ts'
 
 /**
  * Sends the manifest: a new version if the orders have changed, else the old one with a later end. With
@@ -87,7 +87,7 @@ export async function sendJobs(context: HubContext, session: Session): Promise<v
     const owner = session.capabilities.includes('fair_share') ? { customer_id } : {}
     const job = await seal(
       'job',
-      { id, cause, plan, ...owner, ...(retry ? { retry_login: true } : {}) },
+      { id, cause, plan: planFor(session, plan), ...owner, ...(retry ? { retry_login: true } : {}) },
       {
         key: keys.signing,
         issuer: keys.installation,

@@ -3,10 +3,12 @@
  * writes the rows and its line in the audit log, and knows nothing of HTTP. The input has passed its schema
  * in `contract`, and the caller has checked that the actor may use the operation at all.
  */
+
 import { MailscoutError } from '../../common/errors.ts'
 import { uuidv7 } from '../../common/runtime.ts'
 import type { KeyScope } from '../core/roles.ts'
 import type { DatabaseContext } from '../flow/context.ts'
+import type { Setup } from '../flow/monitors/backing.ts'
 import type { CoordinatorKeys } from '../keys.ts'
 import type { ReadSecretKeys } from '../secret-keys.ts'
 import { insertAudit } from '../store/access/audit-log.ts'
@@ -15,6 +17,8 @@ import type { Sql } from '../store/db/connection.ts'
 export type ManageContext = DatabaseContext & {
   keys: Pick<CoordinatorKeys, 'rootX' | 'rootKid'>
   secretKeys: ReadSecretKeys
+  /** Without it, nothing is looked up in DNS. */
+  setup?: Pick<Setup, 'dnsServers'>
 }
 
 /** An open transaction. Whoever opened it commits it, or rolls it back for a dry run. */

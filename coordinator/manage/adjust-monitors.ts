@@ -1,12 +1,14 @@
 /** Adjusts a customer's monitors to a service level. */
+
 import { MailscoutError } from '../../common/errors.ts'
 import type { MonitorSettings } from '../contract/monitor-settings.ts'
+import { completeTiming } from '../contract/monitor-timing.ts'
 import type { CustomerRow } from '../store/access/customers.ts'
 import type { ServiceLevel } from '../store/access/service-levels.ts'
 import { announce } from '../store/db/announce.ts'
 import { lockMonitorsOfCustomer, replaceMonitor } from '../store/monitors/monitors.ts'
 import { type Actor, audit, type Tx } from './actor.ts'
-import { completeTiming, modesGranted, needsReassignment, openPeriodMinS } from './monitor-rules.ts'
+import { modesGranted, needsReassignment, openPeriodMinS } from './monitor-rules.ts'
 
 /** Level and monitors change in one transaction, and results for those monitors wait until it commits. */
 export const adjustableMonitorsMax = 500

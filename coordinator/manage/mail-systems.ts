@@ -18,7 +18,13 @@ import { findMonitors } from '../store/monitors/monitors.ts'
 import { type Actor, audit, type ById, customerOf, type Tx } from './actor.ts'
 import { type FieldFault, found, RequestFault } from './faults.ts'
 import { requireCustomer } from './known-customer.ts'
-import { addMonitor, type NewMonitorRequest, type PreparedMonitor, prepareMonitor } from './monitors.ts'
+import {
+  addMonitor,
+  type NewMonitorRequest,
+  type PreparedMonitor,
+  prepareMonitor,
+  withPresets,
+} from './monitors.ts'
 
 export type SystemWithMonitors = MailSystemRow & { monitors: MonitorRow[] }
 
@@ -85,7 +91,7 @@ async function tellOf(sql: Sql, system: MailSystemRow): Promise<string[]> {
 function membersOf(
   { customer_id: _, name: systemName, monitors = [], ...common }: NewSystem,
   mail_system_id: string,
-): NewMonitorRequest[] {
+): (NewMonitorRequest & Pick<NewSystem, 'preset'>)[] {
   return monitors.map((monitor, index) => {
     const before = monitors.slice(0, index).filter(({ kind }) => kind === monitor.kind).length
     const name = `${systemName} ${kindName(monitor.kind)}${before === 0 ? '' : ` ${before + 1}`}`
@@ -103,7 +109,8 @@ async function prepareMembers(
   const { customer_id: _, name: __, monitors: asked = [], ...common } = request
   const prepared: PreparedMonitor[] = []
   const faults: RequestFault[] = []
-  for (const [index, member] of membersOf(request, mail_system_id).entries()) {
+  const members = await withPresets(tx, customer_id, membersOf(request, mail_system_id))
+  for (const [index, member] of members.entries()) {
     const place = ({ field, message }: FieldFault): FieldFault => {
       const [name = ''] = field.split('.')
       const isShared = name in common && !(name in (asked[index] ?? {}))

@@ -1,15 +1,14 @@
 /** The rules for a monitor's settings: defaults, contradictions, and what the contract grants. */
 
-import { completeTarget, usualTimes } from '../contract/monitor-kinds.ts'
-import { type MonitorSettings, monitorDefaults, planSettings } from '../contract/monitor-settings.ts'
+import { completeTarget, sendsMail } from '../contract/monitor-kinds.ts'
+import { type MonitorSettings, planSettings } from '../contract/monitor-settings.ts'
+import { completeTiming, openPeriodDefaultS, type Timing } from '../contract/monitor-timing.ts'
 import type { Mode } from '../core/judgement/judgement.ts'
 import type { ServiceLevel } from '../store/access/service-levels.ts'
 import type { FieldFault } from './faults.ts'
 import { targetFaults } from './target-rules.ts'
 
 export type MonitorRequest = Partial<MonitorSettings> & Pick<MonitorSettings, 'name' | 'kind' | 'target'>
-
-const openPeriodDefaultS = 300
 
 /**
  * How often an open incident may be tested: as often as the contract allows, or by default if that is more
@@ -29,26 +28,6 @@ export const completeMonitor = (request: MonitorRequest, level: ServiceLevel): M
   name: request.name,
   target: completeTarget(request.kind, request.target),
 })
-
-type Timing = Omit<MonitorSettings, 'name' | 'target'>
-
-export function completeTiming(request: Partial<Timing> & Pick<Timing, 'kind'>, level: ServiceLevel): Timing {
-  const usual = usualTimes(request.kind)
-  const period_s = request.period_s ?? Math.max(usual.period_s, level.period_min_s)
-  // A level with a quorum of 1 starts monitors with one location, and leaves room for more.
-  const isSingle = level.quorum === 1 && (request.quorum ?? 1) === 1
-  const vantages = request.vantages ?? (isSingle ? 1 : level.vantages)
-  return {
-    ...monitorDefaults,
-    ...usual,
-    open_period_s: Math.min(openPeriodDefaultS, period_s),
-    quorum: vantages === 1 ? 1 : Math.min(Math.max(2, level.quorum), vantages),
-    mode: vantages === 1 ? 'seed' : level.mode,
-    ...request,
-    period_s,
-    vantages,
-  }
-}
 
 /** Faults where settings contradict each other. */
 export const contradictions = (monitor: MonitorSettings): FieldFault[] => [
@@ -72,6 +51,8 @@ export function timingFaults(monitor: Timing): FieldFault[] {
     fault('quorum', 'must be at least 2 when there are several locations')
   if (monitor.vantages === 1 && monitor.mode !== 'seed')
     fault('mode', 'must be seed (Retry first) with a single location: only a re-test can confirm a failure')
+  if (monitor.follow_up && !sendsMail(monitor.kind))
+    fault('follow_up', 'is only for round trips and mailbox checks')
   return faults
 }
 
@@ -91,7 +72,9 @@ export function beyondLevel(monitor: Timing, level: ServiceLevel): FieldFault[] 
 
 /** Whether assignments must be made anew: probes need other orders, or other places in the timetable. */
 export const needsReassignment = (before: MonitorSettings, after: MonitorSettings): boolean =>
-  [...planSettings, 'vantages' as const].some((name) => canonical(before[name]) !== canonical(after[name]))
+  [...planSettings, 'vantages' as const, 'follow_up' as const].some(
+    (name) => canonical(before[name]) !== canonical(after[name]),
+  )
 
 /** jsonb returns the members of a target, and what is in them, in an order of its own. */
 const canonical = (value: unknown): string =>

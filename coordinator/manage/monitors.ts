@@ -1,11 +1,13 @@
+import { isDeepStrictEqual } from 'node:util'
 import type { Static } from 'typebox'
 import { MailscoutError } from '../../common/errors.ts'
 import { jobStartMsMax } from '../../common/limits.ts'
 import { uuidv7 } from '../../common/runtime.ts'
 import { secretsOf } from '../../common/wire/assignment.ts'
-import type { MonitorSettings } from '../contract/monitor-settings.ts'
-import type { MonitorChange, NewMonitor } from '../contract/monitors.ts'
+import type { MonitorSettings, Preset } from '../contract/monitor-settings.ts'
+import type { MonitorChange, NewMonitor, PresetChange } from '../contract/monitors.ts'
 import type { ApiTarget } from '../contract/target.ts'
+import type { Surroundings } from '../core/quotas/quick-interval.ts'
 import { removeMonitor as removeWithIncident } from '../flow/monitors/remove-monitor.ts'
 import { moveTarget } from '../flow/monitors/target.ts'
 import { lockEscalationPolicy } from '../store/alerts/escalation-policies.ts'
@@ -36,15 +38,17 @@ import {
   type MonitorRequest,
   needsReassignment,
 } from './monitor-rules.ts'
+import { type Draft, presetSettings } from './presets.ts'
 import { goesElsewhere } from './target-identity.ts'
 import { changeTeamPolicy } from './team.ts'
 
 export async function createMonitor(
   tx: Tx,
   actor: Actor,
-  { customer_id: named, team_policy_id, ...settings }: Static<typeof NewMonitor>,
+  { customer_id: named, team_policy_id, ...given }: Static<typeof NewMonitor>,
 ): Promise<MonitorRow> {
   const customer_id = customerOf(actor, named)
+  const [settings = given] = await withPresets(tx, customer_id, [given])
   const prepared = await prepareMonitor(tx, customer_id, settings)
   const id = await addMonitor(tx, customer_id, prepared)
   await changeTeamPolicy(tx.sql, actor, { id, team_policy_id: null }, team_policy_id)
@@ -60,11 +64,26 @@ export async function createMonitor(
 export async function changeMonitor(
   tx: Tx,
   actor: Actor,
-  { id, team_policy_id, ...change }: ById & Static<typeof MonitorChange>,
+  change: ById & Static<typeof MonitorChange>,
 ): Promise<MonitorRow> {
+  await saveChange(tx, actor, change)
+  return await knownMonitor(tx.sql, actor.customer_id, change.id)
+}
+
+async function saveChange(
+  tx: Tx,
+  actor: Actor,
+  { id, team_policy_id, preset, ...asked }: ById & Static<typeof MonitorChange>,
+): Promise<void> {
   const { sql } = tx
   const before = await monitorForChange(sql, actor.customer_id, id)
   const { customer_id } = before
+  const [filled] = preset
+    ? await presetSettings(tx, preset, [await draftOf(sql, { ...before, ...asked })])
+    : []
+  const change = { ...filled, ...asked }
+  if (preset && asked.period_s && !asked.open_period_s)
+    change.open_period_s = Math.min(before.open_period_s, asked.period_s)
   if ((change.kind ?? before.kind) !== before.kind)
     throw fieldFault('kind', 'cannot be changed: create a monitor of that type, and delete this one')
   const given = change.target ?? showTarget(before.target)
@@ -100,7 +119,52 @@ export async function changeMonitor(
     ...(change.target && { target: showTarget(after.target) }),
     ...(taken.secret && { password_changed: true }),
   })
-  return await knownMonitor(sql, actor.customer_id, id)
+}
+
+/** The monitors share their sending limits evenly, which one change after the other would not. */
+export async function applyPreset(
+  tx: Tx,
+  actor: Actor,
+  { preset, monitor_ids }: Static<typeof PresetChange>,
+  later?: Surroundings['later'],
+): Promise<{ changed: number }> {
+  const drafts: (Draft & ById)[] = []
+  // In one order, so that two requests cannot deadlock.
+  for (const id of [...new Set(monitor_ids)].toSorted())
+    drafts.push(await draftOf(tx.sql, await monitorForChange(tx.sql, actor.customer_id, id)))
+  const filled = await presetSettings(tx, preset, drafts, later)
+  const changes = drafts
+    .map(({ id, settings }, index) => ({ id, settings, change: filled[index] ?? {} }))
+    .filter(({ settings, change }) => !isDeepStrictEqual(settings, { ...settings, ...change }))
+  for (const { id, change } of changes) await saveChange(tx, actor, { ...change, id })
+  return { changed: changes.length }
+}
+
+const draftOf = async (sql: Sql, settings: Draft['settings'] & ById & { customer_id: string }) => ({
+  ...{ id: settings.id, customer_id: settings.customer_id, settings },
+  level: await levelOf(sql, settings.customer_id),
+})
+
+/** New monitors with the settings that their presets stand for. Settings that are given win. */
+export async function withPresets<T extends NewMonitorRequest & { preset?: Preset }>(
+  tx: Tx,
+  customer_id: string,
+  requests: readonly T[],
+): Promise<Omit<T, 'preset'>[]> {
+  // A new monitor is Classic by default.
+  const quick = requests.filter(({ preset }) => preset === 'quick')
+  const level = quick.length === 0 ? undefined : await levelOf(tx.sql, customer_id)
+  const filled =
+    level &&
+    (await presetSettings(
+      tx,
+      'quick',
+      quick.map((settings) => ({ id: null, customer_id, level, settings })),
+    ))
+  return requests.map((request) => {
+    const { preset: _, ...given } = request
+    return { ...filled?.[quick.indexOf(request)], ...given }
+  })
 }
 
 export async function removeMonitor(tx: Tx, actor: Actor, { id }: ById): Promise<void> {

@@ -98,7 +98,11 @@ export function createMailboxes({ mailer, checker, ...parts }: Parts): {
           }
           const rest = (ms: number) => reader.rest(ms)
           const foundAt = await lookUntil({ look, rest }, order.plan, delay, { ...how, runtime })
-          const back = { stampAtMs: null, detail: { port: mailbox.port } }
+          const login_delay_s = delay.everyMs / 1000
+          const back = {
+            stampAtMs: null,
+            detail: { port: mailbox.port, ...(login_delay_s > 0 && { login_delay_s }) },
+          }
           return foundAt && { kind: 'returned', back: { at: foundAt, ...back } }
         } finally {
           reader.close()

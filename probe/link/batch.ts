@@ -54,13 +54,19 @@ export function understoodBy(
   body: SortedRecords['body'],
 ): SortedRecords['body'] {
   const known = knowsMembersOf02(version) ? body : asOf01(body)
-  return { ...known, results: known.results.map((result) => withDetailFor(capabilities, result)) }
+  // While coordinators are upgraded one by one, an older one may get the result of a newer one's plan.
+  const withCause = (result: TestResult): TestResult =>
+    result.cause !== 'follow_up' || capabilities.includes('follow_ups')
+      ? result
+      : { ...result, cause: result.job_id === null ? 'open' : 'job' }
+  return { ...known, results: known.results.map((result) => withDetailFor(capabilities, withCause(result))) }
 }
 
 const detailOfCapability: Partial<Record<Capability, readonly (keyof ResultDetail)[]>> = {
   login_backoff: ['login_skipped', 'login_delay_s'],
   abilities: ['relay', 'direction'],
   deliverability: ['hops'],
+  follow_ups: ['short_timeout_s'],
 }
 
 export function withDetailFor<T extends { detail: ResultDetail }>(shared: Capabilities, report: T): T {

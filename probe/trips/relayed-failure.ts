@@ -14,8 +14,12 @@ export const holdEndOf = (held: Ending): number =>
   held.finishedAt.monotonicMs + controlTurnMs + controlMsMax + 1000
 
 /** A missing message needs a late control: the inbox may have failed while the test was waiting. */
-export const controlSinceMs = (state: RoundTrip, { outcome }: Ending): number =>
-  outcome === 'timeout' ? controlMarkOf(state) : state.startedAt.monotonicMs
+export function controlSinceMs(state: RoundTrip, { outcome, detail }: Ending): number {
+  if (outcome !== 'timeout') return state.startedAt.monotonicMs
+  return (
+    (detail.short_timeout_s === undefined ? undefined : state.followUp?.startedMs) ?? controlMarkOf(state)
+  )
+}
 
 export function withControl(
   state: RoundTrip,

@@ -37,8 +37,9 @@ export function afterTest(
   test: EndedTest,
   plan: TestPlan,
 ): Sequence | undefined {
-  // A job answers a question of the coordinator, which then decides what follows.
-  if (test.cause === 'job') return sequence
+  // A job answers a question of the coordinator, which then decides what follows. So it does after a
+  // follow-up.
+  if (test.cause === 'job' || test.cause === 'follow_up') return sequence
   const { outcome } = test.ending
   if (sequence === undefined)
     return test.cause === 'slot' && isFailure(outcome) ? firstFailure(test, plan) : undefined

@@ -4,7 +4,8 @@ import type { Course, RoundTrip } from './round-trip-state.ts'
 export const deadlineOf = ({ startedAt, course }: RoundTrip): number =>
   startedAt.monotonicMs + course.timeoutMs
 export const slowMarkOf = ({ startedAt, course }: RoundTrip): number =>
-  startedAt.monotonicMs + Math.min(course.slowMs, course.timeoutMs)
+  startedAt.monotonicMs +
+  Math.min(course.slowMs, course.timeoutMs, (course.followUp?.overdueS ?? Number.POSITIVE_INFINITY) * 1000)
 
 /** 60 s before the deadline; where the time is short, midway between slow mark and deadline. */
 export function controlMarkOf(state: RoundTrip): number {
@@ -28,8 +29,10 @@ export const wasTakenTooLate = ({ course, startedAt, sent, failure }: RoundTrip)
  * and takes at most half of the timeout, so that a server that hangs leaves time for another. A check has no
  * other attempt.
  */
-export const budgetMs = (course: Course, leftMs: number): number =>
-  Math.min(course.kind === 'check' ? course.timeoutMs : course.timeoutMs / 2, withMarginMs(course, leftMs))
+export function budgetMs(course: Course, leftMs: number): number {
+  const timeoutMs = course.followUp === undefined ? course.timeoutMs : course.followUp.timeoutS * 1000
+  return Math.min(course.kind === 'check' ? timeoutMs : timeoutMs / 2, withMarginMs(course, leftMs))
+}
 
 /** The time until a little before the deadline. */
 export const withMarginMs = ({ timeoutMs }: Course, leftMs: number): number =>

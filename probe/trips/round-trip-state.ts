@@ -1,4 +1,5 @@
 /** What a round trip is at any time, what happens to it, and what it asks for: plain data. */
+import type { FollowUpTimes } from '../../common/follow-up.ts'
 import type { Instant } from '../../common/runtime.ts'
 import type { Outcome, Reach, ResultDetail, Stage } from '../../common/wire/results.ts'
 
@@ -21,6 +22,8 @@ export type Course = {
   bothWays?: true
   /** The message goes through a relay, so a failure may be the relay's (relayed-failure.ts). */
   relayed?: true
+  /** If its message is overdue, a second one follows (follow-up.ts). */
+  followUp?: FollowUpTimes
 }
 
 /** A dialogue that ended in acceptance, or broke off after the final dot: the mail must not go out again. */
@@ -76,6 +79,8 @@ export type RoundTrip = {
   readonly found?: { readonly back: Back; readonly outgoing: ResultDetail }
   /** Of a relayed test: what became of the control messages sent since its start. */
   readonly controls?: { readonly lost: boolean; readonly newestReturnedMs: number | null }
+  /** `startedMs` is monotonic. `ended`: it has a result of its own, or could not be sent. */
+  readonly followUp?: { readonly startedMs: number; readonly ended?: true }
   /** A relayed failure that waits for its control message. */
   readonly held?: Ending
   readonly ending: Ending | null
@@ -95,6 +100,7 @@ export type TripEvent =
   | { kind: 'delayed'; detail: ResultDetail }
   /** A control message through the relay has ended. `startedMs` is monotonic. */
   | { kind: 'control_ended'; startedMs: number; returned: boolean }
+  | { kind: 'follow_up_ended' }
   | { kind: 'timer' }
   /** The process was started again. */
   | { kind: 'resume'; sameBoot: boolean }
@@ -107,6 +113,7 @@ export type TripEffect =
   /** Look for the mail in its mailbox, for `budgetMs` at most. */
   | { kind: 'look'; budgetMs: number }
   | { kind: 'report_overdue' }
+  | { kind: 'follow_up' }
   /** See to it that a control trip is started at `sinceMs` (monotonic) or later. */
   | { kind: 'control_trip'; sinceMs: number }
   | { kind: 'report_result'; ending: Ending }

@@ -9,6 +9,7 @@
 
 import { isFailure } from '../../common/wire/results.ts'
 import { bothArrived, withDirection } from './directions.ts'
+import { followUpMarkOf, shortDeadlineOf } from './follow-up.ts'
 import { confirmedEnding, controlSinceMs, holdEndOf, unconfirmed, withControl } from './relayed-failure.ts'
 import { retryOffsetsMs } from './retry.ts'
 import {
@@ -64,6 +65,12 @@ export function step(state: RoundTrip, event: TripEvent, now: Instant): Step {
   if (event.kind === 'resume') return resume(state, event.sameBoot, now)
   if (event.kind === 'control_ended')
     return { state: withControl(state, event), effects: [], reason: 'nothing_to_do' }
+  if (event.kind === 'follow_up_ended' && state.followUp !== undefined)
+    return {
+      state: { ...state, followUp: { ...state.followUp, ended: true } },
+      effects: [],
+      reason: 'nothing_to_do',
+    }
   if (now.monotonicMs >= deadlineOf(state) && !arrivedInTime(state, event))
     return endAtDeadline(remembering(state, event), now)
   switch (event.kind) {
@@ -97,6 +104,7 @@ export function step(state: RoundTrip, event: TripEvent, now: Instant): Step {
       )
     case 'delayed':
       return goOn({ ...state, notice: event.detail }, 'delay_noted', now)
+    case 'follow_up_ended':
     case 'timer':
       return timer(state, now)
     case 'refuse':
@@ -119,6 +127,8 @@ export function nextWakeAt(state: RoundTrip): number | null {
     state.phase === 'waiting' ? (state.retryAtMs ?? deadline) : deadline,
     state.told.slow ? deadline : slowMarkOf(state),
     state.told.control ? deadline : controlMarkOf(state),
+    followUpMarkOf(state),
+    shortDeadlineOf(state),
   ]
   return Math.min(...marks)
 }
@@ -186,6 +196,7 @@ function timer(state: RoundTrip, now: Instant): Step {
   const { back } = state
   if (back !== null && now.monotonicMs >= back.at.monotonicMs + answerWaitMs)
     return endReturned(state, back, now)
+  if (back === null && now.monotonicMs >= shortDeadlineOf(state)) return endAtDeadline(state, now)
   return goOn(state, 'nothing_to_do', now)
 }
 
@@ -222,6 +233,10 @@ function atMarks(state: RoundTrip, effects: TripEffect[], now: Instant): Omit<St
   if (!next.told.slow && nowMs >= slowMarkOf(next)) {
     next = { ...next, told: { ...next.told, slow: true } }
     if (isTest) effects.push({ kind: 'report_overdue' }, { kind: 'control_trip', sinceMs: nowMs })
+  }
+  if (nowMs >= followUpMarkOf(next)) {
+    next = { ...next, followUp: { startedMs: nowMs } }
+    effects.push({ kind: 'control_trip', sinceMs: nowMs }, { kind: 'follow_up' })
   }
   if (!next.told.control && nowMs >= controlMarkOf(next)) {
     next = { ...next, told: { ...next.told, control: true } }
@@ -280,11 +295,14 @@ function endReturned(state: RoundTrip, back: Back, now: Instant): Step {
 }
 
 function end(state: RoundTrip, how: Omit<Ending, 'finishedAt'>, now: Instant): Step {
-  const ending = withDirection(state, {
+  const blamed = withDirection(state, {
     ...how,
     finishedAt: now,
     detail: { ...how.detail, attempts: state.attempts },
   })
+  const short_timeout_s = Math.round((now.monotonicMs - state.startedAt.monotonicMs) / 1000)
+  const isShort = isFailure(how.outcome) && now.monotonicMs >= shortDeadlineOf(state)
+  const ending = isShort ? { ...blamed, detail: { ...blamed.detail, short_timeout_s } } : blamed
   const confirmed = confirmedEnding(state, ending)
   if (confirmed !== undefined) return report(state, confirmed)
   return {

@@ -29,7 +29,7 @@ import { testRoutes } from './route-tests.ts'
 import { createRouting } from './routing.ts'
 import { Scheduler, type SchedulerCounts } from './scheduler.ts'
 import type { Survey } from './survey.ts'
-import { isRelayed, jobOrder, type Trip } from './trip-order.ts'
+import { followUpOrder, isRelayed, jobOrder, type Trip } from './trip-order.ts'
 import { Trips } from './trips.ts'
 
 export type TesterOptions = MailAccessOptions & {
@@ -96,6 +96,11 @@ export class Tester {
       onControlWanted: (sinceMs, testTimeoutMs, trip) => {
         if (routing.grantsControl(trip, orders.current().references, runtime.monotonicMs()))
           this.#controls.request(sinceMs, testTimeoutMs)
+      },
+      followUp: (first) => {
+        const id = uuidv7(runtime)
+        this.#scheduler.begin(followUpOrder(id, first))
+        return id
       },
       onRecord,
       onChange: () => this.#scheduler.sleep(),

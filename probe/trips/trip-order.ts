@@ -1,4 +1,5 @@
 /** What a probe sets out to test: a monitor, one route to it, or a reference. Fixed once written down. */
+import { followUpTimes } from '../../common/follow-up.ts'
 import { lateMailMsMax } from '../../common/limits.ts'
 import {
   type Assignment,
@@ -8,6 +9,7 @@ import {
   type Reference,
   type Target,
   type TestPlan,
+  withoutFollowUps,
 } from '../../common/wire/assignment.ts'
 import type { MailRoute, TestResult } from '../../common/wire/results.ts'
 import type { Sequence } from './retest.ts'
@@ -103,7 +105,8 @@ export const sequenceOrder = (id: string, assignment: Assignment, sequence: Sequ
 export const jobOrder = (id: string, job: Job): TestOrder => ({
   kind: 'test',
   id,
-  plan: job.plan,
+  // During an incident a test looks for its end, and a slow reply must get its full time.
+  plan: job.cause === 'open' ? withoutFollowUps(job.plan) : job.plan,
   customerId: job.customer_id,
   cause: 'job',
   attempt: 1,
@@ -114,6 +117,22 @@ export const jobOrder = (id: string, job: Job): TestOrder => ({
   ...(job.cause === 'test_now' || job.retry_login ? { forcesLogin: true } : {}),
   ...(job.cause === 'test_now' ? { requested: true } : {}),
 })
+
+export const followUpOrder = (id: string, first: TestOrder): TestOrder => {
+  const { plan, customerId, generation, jobId } = first
+  return {
+    kind: 'test',
+    id,
+    plan,
+    customerId,
+    cause: 'follow_up',
+    attempt: 2,
+    generation,
+    jobId,
+    firstTestId: first.id,
+    slot: null,
+  }
+}
 
 export const routeOrder = (
   id: string,
@@ -142,8 +161,11 @@ export function courseOf(order: TripOrder): Course {
   const { timeout_s, slow_s, accept_echo } = order.plan
   const kind = isMailOrder(order) ? order.kind : 'check'
   const times = { timeoutMs: timeout_s * 1000, slowMs: slow_s * 1000 }
+  const isFirst = kind === 'test' && 'cause' in order && (order.cause === 'slot' || order.cause === 'job')
+  const followUp = isFirst ? followUpTimes(order.plan) : null
   return {
     ...times,
+    ...(followUp && { followUp }),
     acceptEcho: accept_echo,
     kind,
     ...(isMailboxOrder(order) ? { inMailbox: true } : {}),

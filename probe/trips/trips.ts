@@ -4,6 +4,7 @@
  *
  *   event ─► step ─► journal and spool, in one transaction ─► effects: send, ask for a control trip
  */
+
 import { errorMessage, MailscoutError } from '../../common/errors.ts'
 import { FairShare } from '../../common/fair-share.ts'
 import type { Logger } from '../../common/log.ts'
@@ -12,6 +13,7 @@ import type { ClockReading } from '../clock.ts'
 import type { Spool } from '../link/spool.ts'
 import { type AfterCommit, type Store, storeRetryMs } from '../store.ts'
 import type { Courier } from './courier.ts'
+import { FollowUpAllowance } from './follow-up.ts'
 import { Heap } from './heap.ts'
 import type { Journal } from './journal.ts'
 import { begin, nextWakeAt, step } from './round-trip.ts'
@@ -38,6 +40,8 @@ export type TripsOptions = {
   /** Called in the transaction that ends a trip, to write down what follows from it. */
   onEnd: (trip: Trip, afterCommit: AfterCommit) => void
   onControlWanted: (sinceMs: number, testTimeoutMs: number, trip: Trip) => void
+  /** Begins the follow-up of this test, if it can, and returns its id. */
+  followUp: (first: TestOrder) => string
   /** Something new is in the spool. `isRoutine`: nobody is waiting for it. */
   onRecord: (isRoutine: boolean) => void
   /** `nextWakeAt` may have changed. */
@@ -59,6 +63,7 @@ const isRoutine = ({ order, state }: Trip): boolean =>
   state.ending?.outcome === 'ok'
 
 export class Trips {
+  readonly followUps = new FollowUpAllowance()
   readonly #options: TripsOptions
   readonly #trips = new Map<string, Trip>()
   readonly #queue = new Heap<string>()
@@ -246,9 +251,15 @@ export class Trips {
     for (const effect of effects) {
       if (effect.kind === 'send') this.#send(trip, effect.attempt, effect.budgetMs)
       if (effect.kind === 'look') this.#look(trip, effect.budgetMs)
+      if (effect.kind === 'follow_up') this.#followUp(trip)
       if (effect.kind === 'control_trip')
         this.#options.onControlWanted(effect.sinceMs, trip.state.course.timeoutMs, trip)
     }
+  }
+
+  #followUp({ order }: Trip): void {
+    if (order.kind !== 'test' || !this.followUps.take(order.plan.monitor_id)) return
+    if (!this.#trips.has(this.#options.followUp(order))) this.dispatch(order.id, { kind: 'follow_up_ended' })
   }
 
   #send({ order, state }: Trip, attempt: number, budgetMs: number): void {
@@ -284,10 +295,13 @@ export class Trips {
     return trip
   }
 
-  #remove({ order }: Trip): void {
+  #remove({ order, state }: Trip): void {
     this.#trips.delete(order.id)
     if (order.kind !== 'control') this.#places[order.kind].delete(holderOf(order), order.id)
     this.#dialogues.get(order.id)?.abort.abort()
+    if (order.kind !== 'test') return
+    if (state.back !== null) this.followUps.passed(order.plan.monitor_id)
+    if (order.cause === 'follow_up') this.dispatch(order.firstTestId ?? '', { kind: 'follow_up_ended' })
   }
 
   /** An entry for an earlier wake may remain: it finds nothing to do. */

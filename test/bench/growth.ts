@@ -105,7 +105,8 @@ async function load(sql: Sql, monitors: number, groups: number): Promise<void> {
   await sql`
     insert into assignments (customer_id, id, monitor_id, probe_id, generation, phase_ms, first_slot, epoch_ms, plan)
     select customer_id, gen_random_uuid(), m.id, p.id, 1, p.n % 3 * 400000, 0, extract(epoch from epoch_at) * 1000,
-      (select to_jsonb(plan) from (select m.id as monitor_id, ${planColumns(sql)}) plan)
+      (select jsonb_strip_nulls(to_jsonb(plan))
+        from (select m.id as monitor_id, ${planColumns(sql)}) plan)
     from monitors m
     join (select id, row_number() over (order by id) - 1 as n from probes) p
       on p.n / 3 = abs(hashtext(m.id::text) % ${groups}::int)

@@ -194,7 +194,7 @@ export const suspicionMutants: Mutant[] = [
   {
     name: 'retest-awaited-that-nobody-makes',
     file: 'coordinator/core/judgement/votes.ts',
-    find: "(passBefore === null || passBefore.cause === 'job')",
+    find: '(passBefore === null || isExtra(passBefore))',
     replace: 'true',
     why: 'Nobody repeats the last tests of the faster rhythm, and the operator would be woken for a re-test that never comes.',
     caughtBy: {
@@ -254,7 +254,7 @@ export const suspicionMutants: Mutant[] = [
   {
     name: 'answers-ask-in-turn',
     file: 'coordinator/core/judgement/question.ts',
-    find: "(test.cause !== 'job' && ",
+    find: '(!isExtra(test) && ',
     replace: '(',
     why: 'Vantages that fail do not ask each other, and the customer, again and again.',
     caughtBy: {

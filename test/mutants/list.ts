@@ -1,9 +1,11 @@
 /**
  * Every mutation that `npm run mutants` makes. Where no test catches a new one, the test is what is missing.
  */
+
 import { alertingMutants } from './alerting.ts'
 import { fleetMutants, noticeMutants } from './fleet.ts'
 import { flowMutants } from './flows.ts'
+import { followUpMutants } from './follow-ups.ts'
 import { boundMutants, incidentMutants, suspicionMutants } from './judgement.ts'
 import { legsMutants } from './legs.ts'
 import type { Mutant } from './mutant.ts'
@@ -32,4 +34,5 @@ export const mutants: Mutant[] = [
   ...routeMutants,
   ...legsMutants,
   ...newLocationMutants,
+  ...followUpMutants,
 ]

@@ -288,7 +288,7 @@ export const verdictMutants: Mutant[] = [
   {
     name: 'quick-failure-not-held',
     file: 'coordinator/core/judgement/votes.ts',
-    find: "=== 'seed' ? rules.retest_wait_s * 1000 : 0",
+    find: "=== 'seed' ? rules.retest_wait_s : 0",
     replace: "=== 'seed' ? 0 : 0",
     why: 'Confirmations from the first seconds of a failure do not outvote a re-test that passes.',
     caughtBy: { file: transcripts, test: 'retest > a service is busy for eight seconds' },

@@ -53,6 +53,11 @@ export class SimCoordinator {
     return isQuiet(this.#state)
   }
 
+  /** A server that is always slow stays so. */
+  get isSettled(): boolean {
+    return isQuiet(this.decision === 'slow' ? { ...this.#state, decision: 'up' } : this.#state)
+  }
+
   crash(): void {
     this.isUp = false
   }

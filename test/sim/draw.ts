@@ -1,9 +1,13 @@
 /** Worlds and troubles drawn from a seed. */
+
 import { dayMs, hourMs, minuteMs, secondMs } from '../../common/durations.ts'
 import type { MonitorRules } from '../../coordinator/core/judgement/evidence.ts'
+import { overdueSOf, repliesRead } from '../../coordinator/core/reply-history.ts'
 import type { ClockSetting } from './machine-clock.ts'
+import { usualWaitMs } from './mail.ts'
 import type { Random } from './random.ts'
 import type { MailFault, ProbeSetting, Trouble, WorldSetting } from './setting.ts'
+import { firstSlotMs } from './world.ts'
 
 const startMs = Date.UTC(2026, 0, 1)
 const regions = ['eu', 'us', 'ap', 'sa', 'af', 'me', 'oc', 'in', 'ca', 'uk', 'jp']
@@ -18,11 +22,35 @@ const timings: Omit<MonitorRules, 'vantages' | 'quorum' | 'mode'>[] = [
   { period_s: 3600, timeout_s: 900, slow_s: 300, retest_wait_s: 60, hard_confirm_s: 180, open_period_s: 600 },
 ]
 
-export function drawSetting(random: Random): WorldSetting {
+const quickPeriodS = (vantages: number): number => (vantages < 3 ? 300 : 1200)
+
+/** The preset Quick, after it has learned how long this server's replies take. */
+function quickTiming(vantages: number, slowness: WorldSetting['slowness'], random: Random) {
+  const replies = Array.from({ length: repliesRead.scheduled }, () => ({
+    rtt_ms: random.lognormal(3500, 0.6) + usualWaitMs(slowness ? { slowness } : {}, random),
+    ...(slowness?.pollMs ? { mailbox_wait_ms: 0 } : {}),
+  }))
+  const overdue_s = overdueSOf({ scheduled: replies, newest: replies.slice(0, repliesRead.newest) })
+  return { ...timings[0], period_s: quickPeriodS(vantages), overdue_s }
+}
+
+/** One server in five. Its replies take up to a third of `roomS`. */
+function drawSlowness(random: Random, roomS: number): WorldSetting['slowness'] {
+  if (!random.chance(0.2)) return undefined
+  const waitMs = random.spread(5 * secondMs, (roomS * secondMs) / 3)
+  return random.chance(0.5) ? { delayMs: waitMs, pollMs: 0 } : { delayMs: 0, pollMs: waitMs }
+}
+
+export function drawSetting(random: Random, { quick }: Pick<Weather, 'quick'> = {}): WorldSetting {
   const vantages = random.pick([1, 2, 3, 3, 4, 4, 5, 8])
   const quorum = vantages === 1 ? 1 : random.chance(0.75) ? 2 : Math.min(3, vantages)
   const mode = random.pick<MonitorRules['mode']>(['seed', 'fast', 'hedged'])
-  const rules = { ...random.pick(timings), vantages, quorum, mode: vantages === 1 ? ('seed' as const) : mode }
+  const classic = random.pick(timings)
+  const { period_s, timeout_s } = quick ? { period_s: quickPeriodS(vantages), timeout_s: 600 } : classic
+  // Healthy stretches can be skipped only from a moment at which no test is under way.
+  const slowness = drawSlowness(random.stream('slowness'), Math.min(timeout_s, period_s / vantages))
+  const timing = { ...classic, ...(quick && quickTiming(vantages, slowness, random.stream('history'))) }
+  const rules = { ...timing, vantages, quorum, mode: vantages === 1 ? ('seed' as const) : mode }
   return {
     startMs,
     rules,
@@ -35,6 +63,7 @@ export function drawSetting(random: Random): WorldSetting {
     },
     references: random.pick([1, 2, 3]),
     greylistMs: random.chance(0.3) ? random.between(30 * secondMs, rules.timeout_s * 500) : null,
+    ...(slowness && { slowness }),
     busy: random.chance(0.3),
     pace: {
       dialogue: { median: 400, sigma: 0.8 },
@@ -99,6 +128,8 @@ export type Weather = {
   outages: boolean
   /** If there are outages, some begin and end while nobody hears for hours. */
   away?: boolean
+  /** The monitor has the preset Quick. */
+  quick?: boolean
 }
 
 /** The troubles of one bad stretch that begins at `atMs`: one, and often others at the same time. */
@@ -185,6 +216,10 @@ function drawOther(random: Random, setting: WorldSetting, fromMs: number, weathe
     'coordinator',
     'greylist',
     'responder',
+    'deferral',
+    'restart',
+    'restart',
+    'slow',
   ] as const
   switch (random.pick(kinds)) {
     case 'glitch':
@@ -194,6 +229,27 @@ function drawOther(random: Random, setting: WorldSetting, fromMs: number, weathe
         probe,
         lateMs: random.chance(0.5) ? null : random.spread(minuteMs, 24 * hourMs),
         ...until(setting.rules.period_s * 1000),
+      }
+    case 'deferral':
+      return {
+        kind: 'glitch',
+        probe,
+        lateMs: random.between(5, 10) * minuteMs,
+        ...until(setting.rules.period_s * 1000),
+      }
+    case 'restart': {
+      // Around a scheduled test and what follows it. At any other time it would meet nothing.
+      const gapMs = (setting.rules.period_s * 1000) / setting.rules.vantages
+      const slotMs = startMs + firstSlotMs + Math.ceil((fromMs + minuteMs - startMs) / gapMs) * gapMs
+      const atMs = Math.round(slotMs + random.between(-minuteMs, random.chance(0.7) ? 0 : 3 * minuteMs))
+      const toMs = atMs + Math.round(random.chance(0.5) ? minuteMs : random.between(secondMs, minuteMs))
+      return { kind: 'restart', closes: random.chance(0.5), fromMs: atMs, toMs }
+    }
+    case 'slow':
+      return {
+        kind: 'slow',
+        byMs: Math.round(random.spread(10 * secondMs, Math.min(120, setting.rules.timeout_s / 4) * secondMs)),
+        ...until(random.spread(minuteMs, 3 * hourMs)),
       }
     case 'region':
       return {

@@ -1,5 +1,4 @@
 /** The mail world: what becomes of one attempt to send a mail, given the troubles of the moment. */
-import type { ResultDetail } from '../../common/wire/results.ts'
 import { stampedBack } from '../../probe/trips/match-mail.ts'
 import type { Failure, Instant, TripEvent } from '../../probe/trips/round-trip-state.ts'
 import type { Stamping } from '../../responder/decide.ts'
@@ -38,11 +37,11 @@ const connectMs = 30_000
 /** No healthy mail takes so long there and back. */
 const healthyMsMax = 60_000
 
-const failing = (outcome: FailureKind, permanent: boolean): Failure => ({
+const failing = (outcome: FailureKind, permanent: boolean, server_words?: string): Failure => ({
   outcome,
   permanent,
   stages: [],
-  detail: {} as ResultDetail,
+  detail: server_words === undefined ? {} : { server_words },
 })
 
 /**
@@ -75,12 +74,15 @@ const dialogueFaults: Partial<Record<MailFault, { failure: Failure; hangs: boole
   dropped: { failure: failing('unreachable', false), hangs: true },
   closed: { failure: failing('unreachable', false), hangs: false },
   refused: { failure: failing('refused', true), hangs: false },
-  deferred: { failure: failing('deferred', false), hangs: false },
+  deferred: { failure: failing('deferred', false, '452 4.3.1 Insufficient system storage'), hangs: false },
   tls: { failure: failing('tls', false), hangs: false },
   auth: { failure: failing('auth', false), hangs: false },
   dns_missing: { failure: failing('dns', true), hangs: false },
   dns_silent: { failure: failing('dns', false), hangs: true },
 }
+
+export const usualWaitMs = ({ slowness }: Pick<WorldSetting, 'slowness'>, random: Random): number =>
+  slowness === undefined ? 0 : slowness.delayMs + random.between(0, slowness.pollMs)
 
 export class MailWorld {
   readonly responder: SimResponder
@@ -133,6 +135,10 @@ export class MailWorld {
         back: [],
         fault: true,
       }
+    }
+    if (this.#active('restart', nowMs)?.closes) {
+      this.#lose(mail, 'chance', nowMs)
+      return { endsMs: nowMs + tookMs, failure: failing('unreachable', false), back: [], fault: true }
     }
     if (this.#random.chance(this.#setting.chances.hiccup)) {
       this.#lose(mail, 'chance', nowMs)
@@ -196,9 +202,15 @@ export class MailWorld {
       this.#lose(mail, 'chance', acceptedMs)
       return []
     }
-    const delayMs =
+    const lateMs =
       glitch?.lateMs ?? (this.#random.chance(chances.late) ? this.#random.spread(120_000, 86_400_000) : 0)
-    const thereMs = acceptedMs + this.#leg() + delayMs
+    const dueMs = acceptedMs + this.#leg() + lateMs + usualWaitMs(this.#setting, this.#random)
+    const deferredMs = this.#active('restart', dueMs)
+      ? this.#random.between(queueRetryMs, 2 * queueRetryMs)
+      : 0
+    const slowMs = this.#active('slow', acceptedMs)?.byMs ?? 0
+    const delayMs = lateMs + deferredMs + slowMs
+    const thereMs = dueMs + deferredMs + slowMs
     const brownout = this.#troubles().find(
       (trouble) => trouble.kind === 'brownout' && isActive(trouble, thereMs),
     )
@@ -269,6 +281,12 @@ export class MailWorld {
     return null
   }
 
+  #active<K extends Trouble['kind']>(kind: K, atMs: number) {
+    return this.#troubles().find(
+      (trouble): trouble is Extract<Trouble, { kind: K }> => trouble.kind === kind && isActive(trouble, atMs),
+    )
+  }
+
   #blocking(atMs: number, region: string): Blocking | undefined {
     return this.#troubles().find(
       (trouble): trouble is Blocking =>
@@ -296,7 +314,7 @@ export class MailWorld {
     const seen = this.#greylist.get(probeId) ?? { firstMs: nowMs, passed: false }
     if (!seen.passed) seen.passed = nowMs - seen.firstMs >= greylistMs
     this.#greylist.set(probeId, seen)
-    return seen.passed ? null : failing('deferred', false)
+    return seen.passed ? null : failing('deferred', false, '451 4.7.1 Try again later')
   }
 
   #leg = (): number => this.#lasting(this.#setting.pace.leg)

@@ -1,5 +1,5 @@
 /**
- * npm run sim -- --seeds N --years Y [--seed S] [--no-outages] [--away] [--log] [--json]
+ * npm run sim -- --seeds N --years Y [--seed S] [--no-outages] [--away] [--quick] [--log] [--json]
  *
  * N seeds from S on, Y years of one monitor each, with healthy stretches folded.
  * Exits 1 where something happened that must not; each such seed is printed with how to replay it.
@@ -18,6 +18,7 @@ const { values } = parseArgs({
     seed: { type: 'string' },
     'no-outages': { type: 'boolean', default: false },
     away: { type: 'boolean', default: false },
+    quick: { type: 'boolean', default: false },
     log: { type: 'boolean', default: false },
     json: { type: 'boolean', default: false },
   },
@@ -30,7 +31,7 @@ if (!(years > 0)) stop(`--years must be a number above 0, not ${values.years}`)
 const first = values.seed === undefined ? randomBytes(6).readUIntBE(0, 6) : values.seed
 const firstSeed = BigInt(first)
 const commit = commitOf()
-const weather = { outages: !values['no-outages'], away: values.away }
+const weather = { outages: !values['no-outages'], away: values.away, quick: values.quick }
 const totals = emptyTotals(firstSeed, commit)
 const say = (line: string) => process.stderr.write(`${line}\n`)
 
@@ -43,7 +44,7 @@ for (let index = 0; index < seeds; index++) {
   addRun(totals, report)
   for (const { kind, atMs, what } of report.violations.filter(isFault)) {
     say(`seed ${seed}, commit ${commit}: ${kind} at ${new Date(atMs).toISOString()}: ${what}`)
-    const flags = `${weather.outages ? '' : ' --no-outages'}${weather.away ? ' --away' : ''}`
+    const flags = `${weather.outages ? '' : ' --no-outages'}${weather.away ? ' --away' : ''}${weather.quick ? ' --quick' : ''}`
     say(`  replay: npm run sim -- --seed ${seed} --seeds 1 --years ${years}${flags} --log`)
   }
 }

@@ -60,7 +60,11 @@ export type History = {
 export function judgeHistory(history: History): Account {
   const { setting, troubles, pages, watches } = history
   const total = totalOutages(troubles)
-  const outages = total.map((outage) => accountOf(setting, outage, pages, watches))
+  // Greylisting is waited out first, so the short timeout is not promised then.
+  const isGreylisted =
+    setting.greylistMs !== null && troubles.some(({ kind }) => kind === 'greylist_forgotten')
+  const promised = isGreylisted ? { ...setting, rules: { ...setting.rules, overdue_s: null } } : setting
+  const outages = total.map((outage) => accountOf(promised, outage, pages, watches))
   const violations: Account['violations'] = []
   for (const { fromMs, toMs, must, detectionMs } of outages) {
     if (must === null) {
@@ -110,7 +114,11 @@ export function boundMs(setting: WorldSetting, healthy: Watch['healthy']): numbe
     fast: Math.min(bySlotsMs, timeoutMs),
     hedged: Math.min(slowMs, bySlotsMs, timeoutMs),
   }[mode]
-  return gapMs + Math.max(timeoutMs + confirmMs, rules.hard_confirm_s * 1000) + budgetMs
+  const overdueMs = (rules.overdue_s ?? Number.POSITIVE_INFINITY) * 1000
+  const shortMs = 2 * overdueMs + 120_000
+  const confirmedMs =
+    shortMs <= timeoutMs ? shortMs + Math.min(overdueMs, slowMs, bySlotsMs) : timeoutMs + confirmMs
+  return gapMs + Math.max(confirmedMs, rules.hard_confirm_s * 1000) + budgetMs
 }
 
 /**
@@ -336,6 +344,7 @@ const keepsNewsBack = ({ kind }: Trouble): boolean =>
  */
 function shortestMs({ rules }: WorldSetting): number {
   const gapMs = (rules.period_s * 1000) / rules.vantages
+  if (rules.overdue_s) return 80_000
   const mode = rules.vantages === 1 ? 'seed' : rules.mode
   if (mode === 'seed')
     return Math.min(rules.timeout_s + rules.retest_wait_s, rules.hard_confirm_s) * 1000 - 10_000

@@ -4,6 +4,7 @@
  * two statements of what it writes down and does.
  */
 
+import { followUpTimes } from '../../common/follow-up.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Assignment, Job, Reference } from '../../common/wire/assignment.ts'
 import type { AfterCommit } from '../../probe/store.ts'
@@ -13,6 +14,7 @@ import { Sequences } from '../../probe/trips/retest-sequences.ts'
 import type { Instant, SendingOutcome } from '../../probe/trips/round-trip-state.ts'
 import { Timetable } from '../../probe/trips/timetable.ts'
 import {
+  followUpOrder,
   jobOrder,
   sequenceOrder,
   slotOrder,
@@ -39,6 +41,8 @@ export type ProbeSurroundings = {
   inboxLoses: (probeId: string) => boolean
   /** Whether its process dies here; it has been crashed by then. */
   dies: (probe: SimProbe, point: CrashPoint) => boolean
+  /** How long before a test or its end another monitor takes the turn for a self-check; null: none does. */
+  selfCheckLeadMs: () => number | null
   onBegin: (id: string) => void
   /** A mail of its leaves the machine. */
   onMail: (probeId: string, order: TripOrder) => void
@@ -153,6 +157,7 @@ export class SimProbe {
    */
   passOver(): void {
     this.#process?.timetable.due(this.#wallMs())
+    for (const { plan } of this.assignments) this.#process?.trips.followUps.passed(plan.monitor_id)
     this.#sleep()
   }
 
@@ -176,7 +181,7 @@ export class SimProbe {
       life.pass('recorded')
       this.#around.onRecord(this)
     }
-    const trips = new Trips({
+    const trips: Trips = new Trips({
       ...opened,
       runtime: {
         bootId: this.disk.bootId,
@@ -192,6 +197,11 @@ export class SimProbe {
       clock: () => this.clock.reading(events.nowMs),
       onEnd: (trip, afterCommit) => this.#ended({ sequences, controls }, trip, afterCommit),
       onControlWanted: (sinceMs, timeoutMs) => controls.request(sinceMs, timeoutMs),
+      followUp: (first) => {
+        const id = this.#newId()
+        this.#begin({ trips }, followUpOrder(id, first))
+        return id
+      },
       onRecord: recorded,
       onChange: () => this.#sleep(),
       logger: { error: unexpected } as unknown as Logger,
@@ -244,13 +254,32 @@ export class SimProbe {
     }
   }
 
-  #begin({ trips }: Process, order: TripOrder, options: Parameters<Trips['begin']>[1] = {}): void {
+  #begin(
+    { trips }: Pick<Process, 'trips'>,
+    order: TripOrder,
+    options: Parameters<Trips['begin']>[1] = {},
+  ): void {
     this.#around.note(
       () => `${this.id} begins ${order.kind === 'test' ? order.cause : order.kind} ${order.id}`,
     )
     this.#around.onBegin(order.id)
+    if (order.kind === 'test') {
+      const { period_s, timeout_s } = order.plan
+      const { sendS = 0, timeoutS = 0 } = followUpTimes(order.plan) ?? {}
+      for (const inS of [period_s, timeout_s, sendS, timeoutS]) this.#selfCheckOfOthers(inS * 1000, timeout_s)
+    }
     const began = trips.begin(order, options)
     if (!began) this.#around.note(() => `${this.id} had taken the slot of ${order.id}`)
+  }
+
+  /** The test of another monitor asks shortly before, so that ours has to wait for the next turn. */
+  #selfCheckOfOthers(inMs: number, timeoutS: number): void {
+    const leadMs = this.#around.selfCheckLeadMs()
+    if (leadMs === null || leadMs > inMs) return
+    this.#around.events.after(inMs - leadMs, () => {
+      this.#process?.controls.request(this.#now().monotonicMs, timeoutS * 1000)
+      this.#sleep()
+    })
   }
 
   #ended(

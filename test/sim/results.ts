@@ -153,7 +153,7 @@ export class Results {
         news.troubled = true
       }
       if (record.kind === 'late' && this.#addLateReturn(probe, record.body.test_id)) news.told = true
-      if (record.kind === 'control' && this.#addControl(probe, record.body, lacksMs)) news.proved = true
+      if (record.kind === 'control' && this.#addControl(probe, record.body)) news.proved = true
     }
     return news
   }
@@ -250,7 +250,10 @@ export class Results {
       tests: known.tests.read({ nowMs, lacksMs, sinceMs, periodS: rules.period_s }),
       overdue: overdue.map(({ test_id, started_at, ingestedMs }) => ({
         test_id,
-        started_ms: Math.min(started_at + lacksMs, ingestedMs - rules.slow_s * 1000),
+        started_ms: Math.min(
+          started_at + lacksMs,
+          ingestedMs - Math.min(rules.slow_s, rules.overdue_s ?? rules.slow_s) * 1000,
+        ),
       })),
       connected_ms: connectedMs(probe.id),
       slot_started_ms: seat === undefined ? null : slotStartedMs(seat.assignment, nowMs, lacksMs),
@@ -285,7 +288,18 @@ export class Results {
     const finished_ms = result.finished_at + rightMs
     const { stage = null, mx = null } = result.detail
     const own = { outcome, stage, mx, boot_id, started_uptime_ms, finished_uptime_ms }
-    const fact = { id, cause, attempt, first_test_id, started_ms, finished_ms, outcome, stage, ...unproved }
+    const fact = {
+      id,
+      cause,
+      attempt,
+      first_test_id,
+      started_ms,
+      finished_ms,
+      outcome,
+      stage,
+      ...unproved,
+      ...(result.detail.short_timeout_s && { followed_up: true as const }),
+    }
     known.tests.add({ fact, toldMs: result.started_at, own })
     known.healthChanged ||= needsProof(own)
     if (mayFail(outcome) && isLateNews(finished_ms, this.#around.events.nowMs))
@@ -327,18 +341,15 @@ export class Results {
   }
 
   /** True if the trip proves the probe's health. */
-  #addControl(
-    probe: SimProbe,
-    trip: Extract<SpoolRecord, { kind: 'control' }>['body'],
-    rightMs: number,
-  ): boolean {
+  #addControl(probe: SimProbe, trip: Extract<SpoolRecord, { kind: 'control' }>['body']): boolean {
     const known = this.#knownOf(probe.id)
     if (known.ids.has(trip.id)) return false
     known.ids.add(trip.id)
-    const { id, reference, started_at, outcome, boot_id, started_uptime_ms } = trip
+    const { id, reference, outcome, boot_id, started_uptime_ms } = trip
     const domain = domainOf(reference)
     const otherReturned =
-      this.#around.busy && this.#around.sideWorks(probe.id, started_at + rightMs + sameMomentMs)
+      this.#around.busy &&
+      this.#around.sideWorks(probe.id, probe.clock.trueOfMonotonic(started_uptime_ms) + sameMomentMs)
     known.healthChanged = true
     const told = {
       outcome,

@@ -152,7 +152,7 @@ function brokenPromises({ promises }: World, rested: boolean): ProbeViolation[] 
 
 export function simulate({ seed, years, weather, log }: RunOptions): RunReport {
   const random = new Random(seed)
-  const setting = drawSetting(random.stream('setting'))
+  const setting = drawSetting(random.stream('setting'), weather)
   const world = new World(setting, random, { probesDie: true, ...(log === undefined ? {} : { log }) })
   const pacing = random.stream('pacing')
   const endMs = setting.startMs + years * yearMs

@@ -50,6 +50,8 @@ export type WorldSetting = {
    * greylist.
    */
   greylistMs: number | null
+  /** A server that is always slow: each message waits this long there, and for the next poll of an agent. */
+  slowness?: { delayMs: number; pollMs: number }
   /** The probes test many monitors, so one of these soon proves a probe's health without a control trip. */
   busy: boolean
   pace: Pace
@@ -83,6 +85,13 @@ export type Trouble = { fromMs: number; toMs: number } & (
    * bounce.
    */
   | { kind: 'blocked'; way: 'refused' | 'deferred' | 'bounced'; regions: readonly string[] | null }
+  /**
+   * What reaches the server meanwhile is deferred for five to ten minutes. `closes`: it also refuses
+   * connections.
+   */
+  | { kind: 'restart'; closes: boolean }
+  /** Every message takes this much longer. */
+  | { kind: 'slow'; byMs: number }
   /** The next mail of this probe is lost, or late by `lateMs`. */
   | { kind: 'glitch'; probe: string; lateMs: number | null }
   | { kind: 'greylist_forgotten' }
@@ -127,4 +136,5 @@ export const planOf = ({ rules }: WorldSetting): TestPlan => ({
   hard_confirm_s: rules.hard_confirm_s,
   open_period_s: rules.open_period_s,
   accept_echo: false,
+  ...(rules.overdue_s ? { overdue_s: rules.overdue_s } : {}),
 })

@@ -17,11 +17,12 @@ function play(batch: number, outages: boolean): { totals: Totals; faults: string
   const faults: string[] = []
   for (let index = 0; index < seedsPerBatch; index++) {
     const seed = BigInt(batch * 1000 + index)
-    const report = simulate({ seed, years, weather: { outages, away: outages } })
+    const quick = index % 3 === 0
+    const report = simulate({ seed, years, weather: { outages, away: outages, quick } })
     addRun(totals, report)
     for (const { kind, what } of report.violations.filter(isFault)) {
       faults.push(
-        `${kind}: ${what}; npm run sim -- --seed ${seed} --seeds 1 --years ${years}${outages ? ' --away' : ' --no-outages'} --log`,
+        `${kind}: ${what}; npm run sim -- --seed ${seed} --seeds 1 --years ${years}${outages ? ' --away' : ' --no-outages'}${quick ? ' --quick' : ''} --log`,
       )
     }
   }

@@ -2,7 +2,8 @@
  * node test/sim/sweep.ts [--step S]
  *
  * Sweeps the start of an outage over one period, for every number of vantages, quorum and mode. Prints the
- * table of docs/internals/measurements.md: the worst measured detection beside the formula, both without the budget of 30 s.
+ * table of docs/internals/measurements.md: the worst measured detection beside the formula, both without the
+ * budget of 30 s.
  */
 
 import { parseArgs } from 'node:util'
@@ -13,7 +14,7 @@ import { Random } from './random.ts'
 import type { WorldSetting } from './setting.ts'
 import { firstSlotMs, World } from './world.ts'
 
-export type Course = { vantages: number; quorum: number; mode: Mode }
+export type Course = Pick<MonitorRules, 'vantages' | 'quorum' | 'mode'> & Partial<MonitorRules>
 export type Measured = Course & { formulaS: number; worstS: number; meanS: number; starts: number }
 
 const modes: Mode[] = ['seed', 'fast', 'hedged']
@@ -24,6 +25,14 @@ export const courses: Course[] = [1, 2, 3, 4, 8].flatMap((vantages): Course[] =>
     .filter((quorum) => quorum <= vantages)
     .flatMap((quorum) => modes.map((mode) => ({ vantages, quorum, mode })))
 })
+
+/** The preset Quick, and the same for servers whose replies take a minute and two. */
+export const quickCourses: Course[] = [30, 120, 240].flatMap((overdue_s): Course[] => [
+  { vantages: 1, quorum: 1, mode: 'seed', period_s: 300, overdue_s },
+  { vantages: 2, quorum: 2, mode: 'seed', period_s: 300, overdue_s },
+  { vantages: 3, quorum: 2, mode: 'seed', overdue_s },
+  { vantages: 3, quorum: 2, mode: 'fast', overdue_s },
+])
 
 const startMs = Date.UTC(2026, 0, 1)
 const prompt = { median: 5, sigma: 0 }
@@ -70,7 +79,7 @@ export function detectionS(rules: MonitorRules, atS: number): number {
 export function measure(course: Course, stepS: number): Measured {
   const rules = { ...sampleTimes, ...course }
   const detections: number[] = []
-  for (let atS = 0; atS < sampleTimes.period_s; atS += stepS) detections.push(detectionS(rules, atS + 0.1))
+  for (let atS = 0; atS < rules.period_s; atS += stepS) detections.push(detectionS(rules, atS + 0.1))
   const meanS = detections.reduce((sum, each) => sum + each, 0) / detections.length
   return {
     ...course,
@@ -84,16 +93,18 @@ export function measure(course: Course, stepS: number): Measured {
 const minutes = (seconds: number): string => (seconds / 60).toFixed(2)
 
 function print(stepS: number): void {
-  const rows = courses.map((course) => measure(course, stepS))
+  const rows = [...courses, ...quickCourses].map((course) => measure(course, stepS))
   console.log(
-    `Outage starts ${stepS} s apart over one period of ${sampleTimes.period_s} s; minutes, without the budget of ${detectionBudgetS} s.\n`,
+    `Outage starts ${stepS} s apart over one period; minutes, without the budget of ${detectionBudgetS} s.\n`,
   )
-  console.log('| vantages | quorum | mode | formula | measured worst | measured mean | difference |')
-  console.log('|---|---|---|---|---|---|---|')
-  for (const { vantages, quorum, mode, formulaS, worstS, meanS } of rows) {
+  console.log(
+    '| vantages | quorum | mode | overdue | formula | measured worst | measured mean | difference |',
+  )
+  console.log('|---|---|---|---|---|---|---|---|')
+  for (const { vantages, quorum, mode, overdue_s = 'off', formulaS, worstS, meanS } of rows) {
     const difference = `${(worstS - formulaS).toFixed(1)} s`
     console.log(
-      `| ${vantages} | ${quorum} | ${mode} | ${minutes(formulaS)} | ${minutes(worstS)} | ${minutes(meanS)} | ${difference} |`,
+      `| ${vantages} | ${quorum} | ${mode} | ${overdue_s} | ${minutes(formulaS)} | ${minutes(worstS)} | ${minutes(meanS)} | ${difference} |`,
     )
   }
   process.exitCode = rows.every(({ formulaS, worstS }) => Math.abs(worstS - formulaS) <= 2) ? 0 : 1

@@ -296,6 +296,8 @@ describe('the troubles of a hundred seeds', () => {
     brownout: true,
     blocked: true,
     glitch: true,
+    restart: true,
+    slow: true,
     greylist_forgotten: true,
     crash: true,
     uplink: true,

@@ -3,6 +3,7 @@
  * troubles in virtual time. Stretches without trouble are skipped, because healthy tests change nothing
  * (`isQuiet`). Only what happens around a trouble is played, test by test.
  */
+import { controlTurnMs } from '../../common/limits.ts'
 import { slotStartMs } from '../../common/timetable.ts'
 import type { VoteView } from '../../coordinator/core/judgement/evidence.ts'
 import type { SimBatch, SimJob } from './coordination.ts'
@@ -62,6 +63,7 @@ export class World {
     this.promises = new ProbePromises(() => this.events.nowMs)
     this.crashes = new ProbeCrashes(options.probesDie === true ? random.stream('probe crashes') : null)
     this.mail = new MailWorld(setting, random.stream('mail'), () => this.#troubles)
+    const turns = random.stream('self-checks')
     const note = (line: () => string) => this.#note(line)
     this.probes = setting.probes.map(
       (probe) =>
@@ -75,6 +77,7 @@ export class World {
           inboxWorks: (id) => !this.#has('inbox', id),
           inboxLoses: (id) => this.#has('inbox', id, { loses: true }),
           dies: (dying, point) => this.#dies(dying, point),
+          selfCheckLeadMs: () => (setting.busy && turns.chance(0.5) ? turns.between(0, controlTurnMs) : null),
           onBegin: (id) => this.tests.begun(id, this.events.nowMs),
           onMail: (id, order) => this.promises.mailed(id, order),
           onMailFault: (testId) => this.failedMails.add(testId),
@@ -133,7 +136,7 @@ export class World {
   get isIdle(): boolean {
     return (
       this.coordinator.isUp &&
-      this.coordinator.isQuiet &&
+      this.coordinator.isSettled &&
       this.probes.every((probe) => probe.isIdle && this.#links.isConnected(probe))
     )
   }
@@ -146,6 +149,7 @@ export class World {
       probe.jumpClock(null)
       probe.passOver()
     }
+    for (const { probeId } of this.coordinator.seats.all) this.mail.knows(probeId)
     this.coordinator.fold()
     this.#forgetTests()
     this.pages.length = 0

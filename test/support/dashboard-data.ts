@@ -250,6 +250,8 @@ function monitor({ index, name, address, decision, customer = 1 }: MonitorSpec):
     ...sampleRules,
     period_s: 300,
     accept_echo: false,
+    follow_up: false,
+    overdue_s: null,
     escalation_policy_id: fixtureId(8, 1),
     team_policy_id: null,
     alerts_team: false,

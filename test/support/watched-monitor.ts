@@ -116,6 +116,7 @@ export class WatchedMonitor {
       vantages: regions.length,
       quorum: Math.min(2, regions.length),
       mode: 'seed',
+      follow_up: false,
       escalation_policy_id: world.policyId,
       mail_system_id: null,
       ...settings,

@@ -18,6 +18,8 @@ export const sampleMonitor = (given: Partial<Monitor> = {}): Monitor => ({
   target: { address: 'scout@example.com' },
   ...sampleRules,
   accept_echo: false,
+  follow_up: false,
+  overdue_s: null,
   escalation_policy_id: 'e1',
   team_policy_id: null,
   alerts_team: false,

@@ -15,7 +15,7 @@ const sources = parts.flatMap((part) =>
     .map((file) => join(part, file)),
 )
 
-type Import = { file: string; target: string }
+type Import = { file: string; target: string; isType: boolean }
 const imports: Import[] = sources.flatMap((file) => {
   const text = readFileSync(join(root, file), 'utf8')
   return [
@@ -24,7 +24,8 @@ const imports: Import[] = sources.flatMap((file) => {
     ),
   ].map((match) => {
     const name = match[1] ?? match[2] ?? match[3] ?? ''
-    return { file, target: name.startsWith('.') ? normalize(join(dirname(file), name)) : name }
+    const target = name.startsWith('.') ? normalize(join(dirname(file), name)) : name
+    return { file, target, isType: /^\s*(import|export) type /.test(match[0]) }
   })
 })
 
@@ -105,6 +106,14 @@ test('the dashboard imports only the core and the contract', () => {
   expect(foreign.map(show)).toEqual([])
 })
 
+test('nothing that the dashboard bundles needs a module of Node', () => {
+  const bundled = new Set(sources.filter((file) => file.startsWith('coordinator/web/')))
+  const loadedBy = (file: string) => (importsOf.get(file) ?? []).filter(({ isType }) => !isType)
+  for (const file of bundled) for (const { target } of loadedBy(file)) bundled.add(target)
+  const ofNode = [...bundled].flatMap(loadedBy).filter(({ target }) => target.startsWith('node:'))
+  expect(ofNode.map(show)).toEqual([])
+})
+
 test('the responder, and all that it imports, needs no npm package', () => {
   const reached = new Set(sources.filter((file) => file.startsWith('responder/')))
   for (const file of reached)
@@ -126,8 +135,10 @@ test('common/mail is pure: it imports nothing but itself, common/errors and node
 test('the core decides without I/O: it imports itself, plain parts of common, a hash, and the numbering plans', () => {
   const allowed = (target: string) =>
     target.startsWith('coordinator/core/') ||
-    /^common\/(certificate-warning|domains|durations|limits|timetable|errors)\.ts/.test(target) ||
-    /^common\/wire\/(abilities|assignment|deliverability|discovery|knows|results)\.ts/.test(target) ||
+    /^common\/(certificate-warning|domains|durations|follow-up|limits|timetable|errors)\.ts/.test(target) ||
+    /^common\/wire\/(abilities|assignment|deliverability|discovery|knows|relay-cap|results)\.ts/.test(
+      target,
+    ) ||
     /^common\/deliverability\/(checks|limits|problems)\.ts/.test(target) ||
     // Tables and functions of them: it reads no file, clock or network.
     target.startsWith('libphonenumber-js/') ||

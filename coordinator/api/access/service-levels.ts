@@ -1,7 +1,14 @@
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import { ListQuery } from '../../contract/schemas.ts'
-import { NewServiceLevel, ServiceLevelChange, ShownServiceLevel } from '../../contract/service-levels.ts'
+import { ById, ListQuery } from '../../contract/schemas.ts'
+import {
+  LevelPresets,
+  NewServiceLevel,
+  ServiceLevelChange,
+  ShownServiceLevel,
+} from '../../contract/service-levels.ts'
+import { found } from '../../manage/faults.ts'
+import { presetFigures } from '../../manage/presets.ts'
 import { changeServiceLevel, createServiceLevel, removeServiceLevel } from '../../manage/service-levels.ts'
 import {
   findLevelOfCustomer,
@@ -9,7 +16,7 @@ import {
   listServiceLevels,
   type ServiceLevelRow,
 } from '../../store/access/service-levels.ts'
-import type { ApiContext, ApiServer } from '../context.ts'
+import { type ApiContext, type ApiServer, read } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'
 
 const show = (row: ServiceLevelRow): Static<typeof ShownServiceLevel> => ({
@@ -39,6 +46,23 @@ export function registerServiceLevels(app: ApiServer, context: ApiContext): void
   )
   routes.show({ summary: 'Show a service level', needs: 'operator' }, (sql, _, id) =>
     findServiceLevel(sql, id),
+  )
+  const presets = {
+    tags: ['service-levels'],
+    summary: 'Show the figures of Quick and Classic at a service level',
+    params: ById,
+    response: { 200: LevelPresets },
+  }
+  app.get(
+    '/service-levels/:id/presets',
+    { config: { needs: 'operator' }, schema: presets },
+    async ({ params }) => {
+      const level = found(
+        await read(context, null, (sql) => findServiceLevel(sql, params.id)),
+        'service level',
+      )
+      return { quick: presetFigures(level, 'quick'), classic: presetFigures(level, 'classic') }
+    },
   )
   routes.create({ summary: 'Create a service level', body: NewServiceLevel }, createServiceLevel)
   const description =

@@ -58,8 +58,8 @@ function registerUpload(app: ApiServer, context: ApiContext): void {
     },
     (request, reply) => {
       const { rows, ignored_columns } = readTable(textOf(request.body))
-      const { service_level = 'standard' } = request.query
-      const upload = { service_level, ignored_columns, rows: readRows(rows) }
+      const { service_level = 'standard', preset = 'classic' } = request.query
+      const upload = { service_level, preset, ignored_columns, rows: readRows(rows) }
       return change(context, { request, reply: reply.code(202) }, async (tx) =>
         showImport(await createImport(tx, request.identity, upload)),
       )
@@ -76,9 +76,9 @@ function textOf({ csv, csv_base64 }: Static<typeof NewImport>): string {
 }
 
 function showImport({ rows, ...record }: Awaited<ReturnType<typeof readImport>>): Import {
-  const { id, service_level, ignored_columns, is_started, created_at } = record
+  const { id, service_level, preset, ignored_columns, is_started, created_at } = record
   return {
-    ...{ id, state: importState(is_started, rows), service_level, ignored_columns },
+    ...{ id, state: importState(is_started, rows), service_level, preset, ignored_columns },
     rows: rows.map(({ outcome, ...row }) => ({ ...row, ...outcome })),
     created_at: isoTime(created_at),
   }

@@ -2,16 +2,21 @@
 
 import { Type } from 'typebox'
 import { readMailbox } from '../../../common/typed.ts'
-import { monitorSettings } from '../../contract/monitor-settings.ts'
+import { monitorSettings, Preset } from '../../contract/monitor-settings.ts'
+import { completeTiming } from '../../contract/monitor-timing.ts'
 import { Preview } from '../../contract/monitors.ts'
 import { readPastedHost } from '../../contract/pasted-host.ts'
 import { field, MonitorId, NewOwner, partial, query, Truth } from '../../contract/schemas.ts'
 import { contractS, reachOf } from '../../core/promise/promise.ts'
+import { overdueSOf } from '../../core/reply-history.ts'
 import { legacyTlsWarning } from '../../core/setting-warnings.ts'
 import { previewWarnings } from '../../flow/monitors/preview-warnings.ts'
 import { customerOf } from '../../manage/actor.ts'
 import { levelOf } from '../../manage/known-customer.ts'
-import { beyondLevel, completeTiming, modesGranted, timingFaults } from '../../manage/monitor-rules.ts'
+import { beyondLevel, modesGranted, timingFaults } from '../../manage/monitor-rules.ts'
+import { presetSettings } from '../../manage/presets.ts'
+import { canFollowUp, readReplyHistory } from '../../store/monitors/follow-ups.ts'
+import { findBareMonitor } from '../../store/monitors/monitors.ts'
 import { stepsOfPolicies } from '../../store/monitors/promises.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 
@@ -31,7 +36,19 @@ const ofTarget = {
   submission_host: host('`target.submission.host`', 'smtp.acme.example'),
   legacy_tls: field(Truth, 'Whether `legacy_tls` is set anywhere in the target', false),
 }
-const PreviewQuery = query({ customer_id: NewOwner, ...partial({ ...timing, ...ofTarget }).properties })
+const ofPreset = {
+  preset: Preset,
+  together: Type.Integer({
+    minimum: 0,
+    maximum: 1000,
+    examples: [0],
+    description: 'How many other new monitors of the customer get the preset with it',
+  }),
+}
+const PreviewQuery = query({
+  customer_id: NewOwner,
+  ...partial({ ...timing, ...ofTarget, ...ofPreset }).properties,
+})
 
 export function registerMonitorPreview(app: ApiServer, context: ApiContext): void {
   const schema = {
@@ -43,26 +60,42 @@ export function registerMonitorPreview(app: ApiServer, context: ApiContext): voi
   }
   app.get('/monitors/preview', { config: { needs: 'read' }, schema }, async ({ identity, query }) => {
     const customer_id = customerOf(identity, query.customer_id)
-    const { level, monitor, steps } = await read(context, customer_id, async (sql) => {
-      const level = await levelOf(sql, customer_id)
-      const monitor = completeTiming({ kind: 'roundtrip', ...query }, level)
-      const [steps = null] = (await stepsOfPolicies(sql, [{ ...monitor, customer_id }])).values()
-      return { level, monitor, steps }
-    })
-    const errors = [...timingFaults(monitor), ...beyondLevel(monitor, level)]
     const target = {
       address: query.address,
       host: query.host || undefined,
       mailbox: { host: query.mailbox_host },
       submission: query.submission_host ? { host: query.submission_host } : undefined,
     }
+    const { level, monitor, steps, overdue_s } = await read(context, customer_id, async (sql) => {
+      const { preset, together = 0, monitor_id } = query
+      const level = await levelOf(sql, customer_id)
+      const stored =
+        monitor_id === undefined ? undefined : await findBareMonitor(sql, customer_id, monitor_id)
+      const id = stored?.id ?? null
+      // A preset starts from the times that the monitor has.
+      const kept = preset &&
+        stored && { timeout_s: stored.timeout_s, slow_s: stored.slow_s, open_period_s: stored.open_period_s }
+      const settings = { kind: 'roundtrip' as const, ...kept, ...query, target }
+      const later = { all: together, of_customer: together }
+      const [filled] = preset
+        ? await presetSettings({ ...context, sql }, preset, [{ id, customer_id, level, settings }], later)
+        : []
+      const monitor = completeTiming({ ...settings, ...filled, ...query }, level)
+      const [steps = null] = (await stepsOfPolicies(sql, [{ ...monitor, customer_id }])).values()
+      if (!monitor.follow_up || !(await canFollowUp(sql, id)))
+        return { level, monitor, steps, overdue_s: null }
+      const history = stored ? await readReplyHistory(sql, stored) : { scheduled: [], newest: [] }
+      return { level, monitor, steps, overdue_s: overdueSOf(history) }
+    })
+    const errors = [...timingFaults(monitor), ...beyondLevel(monitor, level)]
     const { messages_per_day, warnings } = await previewWarnings(
       context,
       { ...monitor, customer_id, id: query.monitor_id ?? null, target },
       { seesProbes: identity.customer_id === null },
     )
     return {
-      detection_bound_s: errors.length > 0 ? null : contractS(monitor, reachOf(steps)),
+      settings: monitor,
+      detection_bound_s: errors.length > 0 ? null : contractS({ ...monitor, overdue_s }, reachOf(steps)),
       errors,
       messages_per_day,
       warnings: [...warnings, ...(query.legacy_tls ? [legacyTlsWarning] : [])],

@@ -57,6 +57,7 @@ export function showMonitor(
     domain: domainOfTarget(row.target),
     pending: decision === 'pending',
     paused: pause !== null,
+    overdue_s: standing.every(({ follows_up }) => follows_up) ? row.overdue_s : null,
   }
   const situation = { now_ms, mail_arrives: isMailArriving(decision) }
   const promised = promise(watched, vantages.map(promisedVantage), reachOf(steps), backing)

@@ -1,7 +1,15 @@
 import { MailscoutError } from '../../../common/errors.ts'
-import { Jobs, Monitor, MonitorChange, NewMonitor } from '../../contract/monitors.ts'
+import {
+  Jobs,
+  Monitor,
+  MonitorChange,
+  NewMonitor,
+  PresetChange,
+  PresetResult,
+} from '../../contract/monitors.ts'
 import { query } from '../../contract/schemas.ts'
 import {
+  applyPreset,
   changeMonitor,
   createMonitor,
   knownMonitor,
@@ -38,6 +46,16 @@ export function registerMonitors(app: ApiServer, context: ApiContext): void {
     'is `pending` again; another spelling of the same one changes nothing. A new escalation policy ' +
     'applies to an open incident at once.'
   routes.change({ summary: 'Change a monitor', description: changed, body: MonitorChange }, changeMonitor)
+  const preset = {
+    tags: ['monitors'],
+    summary: 'Give several monitors a preset',
+    description: 'Monitors that share a sending limit get the same interval. All are changed, or none.',
+    body: PresetChange,
+    response: { 200: PresetResult },
+  }
+  app.post('/monitors/preset', { config: { needs: 'write' }, schema: preset }, (request, reply) =>
+    change(context, { request, reply }, (tx) => applyPreset(tx, request.identity, request.body)),
+  )
   const removed = 'Its tests stop and its open incident is closed. Results and incidents are kept.'
   routes.remove({ summary: 'Delete a monitor', description: removed }, removeMonitor)
   const test = {

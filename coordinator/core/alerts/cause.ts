@@ -108,7 +108,7 @@ function sentence(
   // The words of a bounce are not those of the first server.
   const by = detail.mx === undefined || detail.dsn_words !== undefined ? '' : ` (${detail.mx})`
   const awaited = isOutgoing ? 'received' : inMailbox ? 'found' : 'back'
-  const notBack = `not ${awaited} in ${formatDuration(timeoutS * 1000)}`
+  const notBack = `not ${awaited} in ${formatDuration((detail.short_timeout_s ?? timeoutS) * 1000)}`
   const after = late === null ? '' : `, after ${formatDuration(late.rtt_ms)}`
   switch (evidence) {
     case 'not_run':

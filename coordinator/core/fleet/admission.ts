@@ -58,7 +58,8 @@ export function admit(
 ): Admission {
   const fault = faultOfTimes(result, nowMs)
   if (fault !== null) return fault
-  if (result.cause === 'job') return admitJob(result, jobs)
+  if (result.cause === 'job' || (result.cause === 'follow_up' && result.job_id !== null))
+    return admitJob(result, jobs)
   const holding = holdings.find(
     (candidate) => candidate.generation === result.generation && covers(candidate, result),
   )

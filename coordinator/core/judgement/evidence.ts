@@ -18,6 +18,8 @@ export type MonitorRules = {
   vantages: number
   quorum: number
   mode: Mode
+  /** Set if follow-up tests are on (common/follow-up.ts). */
+  overdue_s?: number | null
 }
 
 export type VantageEvidence<Test = TestFact> = {

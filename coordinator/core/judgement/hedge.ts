@@ -1,6 +1,8 @@
 /**
- * Mode `hedged`: when a mail is merely slow, the other vantages are asked, so that their votes are in early.
+ * In mode `hedged`, and with follow-up tests: when a message is overdue, the other locations are asked, so
+ * that their votes are in early.
  */
+import { followUpTimes } from '../../../common/follow-up.ts'
 import { unnoticedMs } from '../fleet/probe-clock.ts'
 import { answerMs, slotAnswersMs } from './asking.ts'
 import type { Effect, Location, Moment, MonitorRules } from './evidence.ts'
@@ -22,7 +24,7 @@ type Hedging = { asked: Record<string, number>; effects: Effect[]; wake_ms: numb
  */
 export function hedge(askedBefore: Record<string, number>, { rules, evidence, nowMs }: Moment): Hedging {
   const noHedge = { asked: askedBefore, effects: [], wake_ms: null }
-  if (effectiveMode(rules) !== 'hedged') return noHedge
+  if (effectiveMode(rules) !== 'hedged' && followUpTimes(rules) === null) return noHedge
   const late = evidence.vantages
     .flatMap((vantage) => vantage.overdue.map((overdue) => ({ ...overdue, vantage })))
     // Only the mail of a slot counts. If tests started by this rule did too, they would start each other for

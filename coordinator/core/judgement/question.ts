@@ -6,7 +6,7 @@
 import { answerMs, reportGraceMs } from './asking.ts'
 import type { Moment, MonitorRules, MonitorState, Suspicion } from './evidence.ts'
 import { settledMs } from './settled.ts'
-import { isHardFailure, type TestFact } from './verdict.ts'
+import { isExtra, isHardFailure, type TestFact } from './verdict.ts'
 import { beganToFail, failingRun, isStale } from './votes.ts'
 
 /** The suspicion that the evidence opens, or null. Old news opens nothing. */
@@ -36,7 +36,7 @@ function newsOf(
   const known = failures.findLast((test) => test.started_ms > settled_all_ms && !isStale(test, rules, nowMs))
   const first = failures.at(-1)
   return failures.filter(
-    (test) => test === first || test === known || (test.cause !== 'job' && test.cause !== 'open'),
+    (test) => test === first || test === known || (!isExtra(test) && test.cause !== 'open'),
   )
 }
 

@@ -1,6 +1,6 @@
 /** The verdict on one test, by the rules in counting.ts. Probes only report facts. */
 import { dayMs } from '../../../common/durations.ts'
-import { isFailure, type Outcome } from '../../../common/wire/results.ts'
+import { isFailure, type Outcome, type TestCause } from '../../../common/wire/results.ts'
 
 export type Verdict = 'pass' | 'slow' | 'fail' | 'abstain' | 'no_data'
 
@@ -21,7 +21,7 @@ export type VerdictReason =
 /** One reported test, as far as a judgement needs it. Times are UTC ms. */
 export type TestFact = {
   id: string
-  cause: 'slot' | 'retest' | 'open' | 'job'
+  cause: TestCause
   attempt: number
   first_test_id: string | null
   started_ms: number
@@ -38,6 +38,8 @@ export type TestFact = {
   proved: boolean
   /** Mail to another mail system that was sent since then has come back. */
   proved_since: boolean
+  /** Its follow-up went unanswered too, so it has been confirmed at its own location. */
+  followed_up?: true
   /** The same port fails for this probe at another server too, so its own firewall may be closed. */
   port_suspect?: true
   /** When a coordinator received it. Only known, and needed, where there is no reference. */
@@ -77,6 +79,9 @@ export type VantageContext = {
 export const proofWaitMs = 60_000
 
 const hardFailures: ReadonlySet<Outcome> = new Set(['bounced', 'refused', 'blocked', 'dns', 'tls', 'auth'])
+
+/** It ran beside the probe's own timetable and re-tests, and has no effect on those. */
+export const isExtra = ({ cause }: TestFact): boolean => cause === 'job' || cause === 'follow_up'
 
 /** The mail came back, in time or late. */
 export const isPass = (outcome: Outcome): boolean => outcome === 'ok' || outcome === 'slow'

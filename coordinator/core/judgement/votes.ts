@@ -2,6 +2,7 @@
  * One vote for each location. A failure that counts stands until a pass or its age ends it, whatever newer
  * tests fail to say. Otherwise the newest test votes.
  */
+import { followUpTimes } from '../../../common/follow-up.ts'
 import type {
   Evidence,
   Location,
@@ -15,6 +16,7 @@ import { independentCount } from './failure-domain.ts'
 import { type Ballot, decide, type Quorum, quorumFails, type Tally, tally } from './quorum.ts'
 import {
   currentUntilMs,
+  isExtra,
   isHardFailure,
   isPass,
   staleAfterMs,
@@ -52,7 +54,9 @@ export function castVote(
     one.verdict === 'fail' && (one.outcome === 'auth' || !isStale(one, rules, nowMs))
   const counts = (one: WeighedTest) =>
     failed(one) &&
-    (!needsRetest(one) || tests.some((first) => failed(first) && isRetestOf(one, first, rules)))
+    (one.followed_up ||
+      !needsRetest(one) ||
+      tests.some((first) => failed(first) && isRetestOf(one, first, rules)))
   // A rejection that does not count shows that another location has passed.
   const decisive = tests.find((one) => counts(one) || isPass(one.outcome) || one.reason === 'sender_blocked')
   const stands = decisive !== undefined && counts(decisive) && !isStale(decisive, rules, nowMs)
@@ -148,9 +152,9 @@ export const isAbsent = ({ vote, vantage }: CastVote): boolean => vote === 'miss
 export function testsItself(vantage: Location): boolean {
   const { failures, passBefore } = failingRun(vantage)
   // To the probe a refusal by policy is no failure: no test follows it.
-  if (failures.find(({ cause }) => cause !== 'job')?.outcome === 'blocked') return false
+  if (failures.find((test) => !isExtra(test))?.outcome === 'blocked') return false
   if (failures.some(({ cause }) => cause === 'slot' || cause === 'retest')) return true
-  return failures.some(({ cause }) => cause === 'open') && (passBefore === null || passBefore.cause === 'job')
+  return failures.some(({ cause }) => cause === 'open') && (passBefore === null || isExtra(passBefore))
 }
 
 /** The vantage saw mail fail, even if its vote does not count because a proof or a re-test is missing. */
@@ -183,12 +187,14 @@ const quickFailures: ReadonlySet<TestFact['outcome']> = new Set(['unreachable', 
  */
 export function holdMs({ outcome }: TestFact, rules: MonitorRules): number {
   if (isHardFailure(outcome)) return rules.hard_confirm_s * 1000
-  return quickFailures.has(outcome) && effectiveMode(rules) === 'seed' ? rules.retest_wait_s * 1000 : 0
+  if (!quickFailures.has(outcome)) return 0
+  const retestS = effectiveMode(rules) === 'seed' ? rules.retest_wait_s : 0
+  return Math.max(retestS, followUpTimes(rules)?.sendS ?? 0) * 1000
 }
 
 /** The test was still failing long enough after the first failing one was sent, or waited for its timeout. */
 export const hasLasted = (test: TestFact, sinceMs: number, rules: MonitorRules): boolean =>
-  waitedOut(test, rules) || failedUntilMs(test) >= sinceMs + holdMs(test, rules)
+  test.followed_up || waitedOut(test, rules) || failedUntilMs(test) >= sinceMs + holdMs(test, rules)
 
 export const hardFailureLasted = (
   votes: readonly CastVote[],

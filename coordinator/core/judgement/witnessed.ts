@@ -39,7 +39,7 @@ export function isBeyondConfirmation(votes: readonly CastVote[], sinceMs: number
     sawFailure(test) &&
     testsSince(vantage, sinceMs).some(
       (first) =>
-        isRetestOf(test, first, rules) &&
+        (first === test ? test.followed_up : isRetestOf(test, first, rules)) &&
         (first.reason === 'probe_unproven' || (first.reason === 'failed' && test.verdict !== 'waiting')),
     )
   return (

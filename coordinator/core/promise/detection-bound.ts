@@ -1,7 +1,9 @@
 /**
  * How long it takes at most from the start of an outage until the gateway accepts the SMS: D = g + T + x +
  * budget. g is the largest gap between the starts of the vantages that watch, T the timeout, x the time to
- * confirm. A hard failure is reported at once but must last, so where T + x is shorter than that wait, the
+ * confirm. With follow-up tests T is the short timeout, and x lasts until the other locations are asked.
+ *
+ * A hard failure is reported at once but must last, so where T + x is shorter than that wait, the
  * wait counts instead.
  *
  * The contract's bound holds while all planned vantages are well. While some are away a larger one holds, or
@@ -9,6 +11,7 @@
  * (fleet-guard.ts).
  */
 
+import { followUpTimes } from '../../../common/follow-up.ts'
 import { phaseMs } from '../fleet/placement.ts'
 import type { Mode } from '../judgement/evidence.ts'
 import { type FailureDomain, witnesses } from '../judgement/failure-domain.ts'
@@ -24,6 +27,8 @@ export type Timing = {
   vantages: number
   quorum: number
   mode: Mode
+  /** Set if follow-up tests are on, and all of its probes can send them. */
+  overdue_s?: number | null
 }
 
 /**
@@ -54,7 +59,11 @@ export function boundS(timing: Timing, watchers: readonly Watcher[]): number | n
   const inTurn = watchers.toSorted((a, b) => a.start_ms - b.start_ms)
   const quorumWaitS = slotsOfQuorumS(timing, inTurn)
   if (quorumWaitS === null) return null
-  const confirmed = timing.timeout_s + confirmationS(timing, quorumWaitS)
+  const followUp = followUpTimes(timing)
+  const confirmed =
+    followUp === null
+      ? timing.timeout_s + confirmationS(timing, quorumWaitS)
+      : followUp.timeoutS + Math.min(followUp.overdueS, timing.slow_s, quorumWaitS)
   return largestGapS(timing, inTurn) + Math.max(confirmed, timing.hard_confirm_s) + detectionBudgetS
 }
 

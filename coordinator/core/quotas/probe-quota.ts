@@ -56,6 +56,14 @@ const parts = [
   },
 ] as const
 
+/** The quotas of the probe's accounts, each with the messages a day that count against it. */
+export const probeLimits = (probe: LoadedProbe) =>
+  parts.flatMap(({ part, direction, accountOf }) => {
+    const account = accountOf(probe)
+    const quotas = account === undefined ? [] : quotasOf(account).filter((one) => one.direction === direction)
+    return quotas.map((quota) => ({ part, quota, per_day: probe.load?.[part].per_day ?? 0 }))
+  })
+
 /** A monitor that is not part of the load yet, and the accounts that it would use. */
 export type Addition = { period_s: number } & Record<keyof ProbeLoad, boolean>
 

@@ -3,6 +3,7 @@
  *
  *   lock ─► core tallies it ─► store, with the changes ─► ask the others, review the findings ─► commit
  */
+
 import { isDeepStrictEqual } from 'node:util'
 import { type CheckName, domainChecks, messageChecks } from '../../../common/deliverability/checks.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
@@ -29,6 +30,7 @@ import {
 } from '../../store/domains/reports.ts'
 import { requestReview } from '../../store/findings/reviews.ts'
 import type { DatabaseContext } from '../context.ts'
+import { testEarly } from '../monitors/follow-ups.ts'
 
 /** Undefined if the probe is not one of the locations: it may have lost the monitor in the meantime. */
 function observerAmong(probeId: string, { locations, now_ms }: Omit<Observer, 'by'>): Observer | undefined {
@@ -57,6 +59,9 @@ export async function takeDomainReport(
       domain,
       changes.map((change) => ({ ...change, id: uuidv7(runtime) })),
     )
+    const { customer_id, id: domain_id } = domain
+    if (customer_id !== null && changes.some(({ kind }) => kind === 'mx'))
+      await testEarly({ sql, runtime }, { customer_id, domain_id })
     if (tallies.some(isUnsettled) || changes.length > 0)
       await changeSchedule(sql, domain.id, (schedule) => confirming(schedule, observer.now_ms))
     if (hasProblem(domain.tallies) || hasProblem(tallies)) await requestDomainReview(sql, domain.id)

@@ -8,6 +8,7 @@ import { jobStartMsMax } from '../../../common/limits.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import type { Effect, Judgement, VoteView } from '../../core/judgement/evidence.ts'
 import { isQuiet, judge } from '../../core/judgement/judgement.ts'
+import { isPass } from '../../core/judgement/verdict.ts'
 import { announce } from '../../store/db/announce.ts'
 import { isConnectionFault, isLostRace } from '../../store/db/faults.ts'
 import type { Turns } from '../../store/db/turns.ts'
@@ -21,6 +22,7 @@ import {
   saveJudgement,
 } from '../../store/incidents/judging.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
+import { learnOverdue, testEarly } from '../monitors/follow-ups.ts'
 import {
   confirmOpenIncident,
   endSeries,
@@ -71,6 +73,12 @@ export async function judgeMonitor(tx: Transaction, monitor: ClaimedMonitor): Pr
     awaitingProof: judgement.awaiting_proof,
     judgeAtMs: judgement.wake_ms,
   })
+  const hasPassed = evidence.vantages.some(({ tests: [test] }) => test !== undefined && isPass(test.outcome))
+  if (monitor.rules.overdue_s && hasPassed && judgement.state.suspicion === null)
+    await learnOverdue(tx.sql, monitor)
+  const { customer_id, mail_system_id } = monitor
+  if (mail_system_id !== null && serviceBeginsToFail(monitor, judgement))
+    await testEarly(tx, { customer_id, mail_system_id })
   if (judgement.state.decision !== monitor.state.decision) {
     tx.logger.info(
       {
@@ -90,6 +98,12 @@ export async function judgeMonitor(tx: Transaction, monitor: ClaimedMonitor): Pr
   }
   return judgement
 }
+
+/** A failure that may be the probe's own does not count, or one broken probe would have all mail tested. */
+const serviceBeginsToFail = ({ port, state }: ClaimedMonitor, judgement: Judgement): boolean =>
+  port !== null &&
+  ['up', 'slow', 'suspected'].includes(state.decision) &&
+  decidingVotes(judgement).some(({ reason }) => reason === 'failed' || reason === 'retest_awaited')
 
 /**
  * The votes that opened or ended an incident. After that `votes` may be empty, as they belong to the next

@@ -39,21 +39,16 @@ export async function previewWarnings(
     listAccountUses(sql, customer_id, accountKey(bare.address)),
   )
   const others = sharing.filter((other) => other.id !== id)
-  const isFixed = target.host !== undefined
-  const use =
-    !isFixed && mayExceed(bare, others)
-      ? mailboxUseOf(draft, await lookUpRoutes(context, bare.address))
-      : bare
+  const use = mayExceed(bare, others) ? await withRoutes(context, draft) : bare
+  const except = id === null ? [] : [id]
   const added = {
     period_s,
     relay: isRelayable(target.host === undefined ? {} : { host: target.host }),
     return_mailbox: kind === 'roundtrip' || use.is_two_way,
   }
-  const probes = seesProbes ? await listLoadedProbes(database.system, id) : []
+  const probes = seesProbes ? await listLoadedProbes(database.system, except) : []
   const ofProbes = probes.flatMap((probe) => probeExcesses(probe, added)).slice(0, probesNamedMax)
-  const loads = added.relay
-    ? await listRelayLoads(database.system, [customer_id], id === null ? [] : [id])
-    : []
+  const loads = added.relay ? await listRelayLoads(database.system, [customer_id], except) : []
   return {
     messages_per_day: volumeOf(use),
     warnings: [
@@ -74,11 +69,17 @@ function mayExceed(use: MailboxUse, others: readonly Traffic[]): boolean {
 }
 
 /** Counts routes as probe/trips/survey.ts does. Without an answer, the names in the target must do. */
-async function lookUpRoutes({ setup, runtime }: Context, address: string) {
+export async function withRoutes(
+  { setup, runtime }: { runtime: Runtime; setup?: Pick<Setup, 'dnsServers'> },
+  monitor: Parameters<typeof mailboxUseOf>[0],
+): Promise<MailboxUse> {
+  const { address = '', host } = monitor.target
+  if (setup === undefined || host !== undefined || !isMailAddress(address))
+    return mailboxUseOf(monitor, { mx: [], routes: 0 })
   const resolver = createResolver(setup.dnsServers, lookupMsMax)
   const hosts = await resolveMailHosts(domainOf(address), resolver, runtime).catch(() => [])
   const routes = hosts.flatMap(({ addresses }) => [...new Set(addresses.map(({ family }) => family))]).length
   // A backup MX says nothing about where the mailbox is.
   const mx = hosts.slice(0, 1).map(({ host }) => host)
-  return { mx, routes: routes < 2 ? 0 : Math.min(routes, routesMax) }
+  return mailboxUseOf(monitor, { mx, routes: routes < 2 ? 0 : Math.min(routes, routesMax) })
 }

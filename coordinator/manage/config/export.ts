@@ -1,6 +1,8 @@
 /** The stored configuration as a file: without secrets, and without the settings that have their defaults. */
+
 import { MailscoutError } from '../../../common/errors.ts'
 import type { MonitorSettings } from '../../contract/monitor-settings.ts'
+import { completeTiming } from '../../contract/monitor-timing.ts'
 import { differences } from '../../core/config/differences.ts'
 import { Directory } from '../../core/config/directory.ts'
 import {
@@ -22,7 +24,6 @@ import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
 import { fieldFault } from '../faults.ts'
 import { showTarget } from '../login.ts'
-import { completeTiming } from '../monitor-rules.ts'
 import { defaults, type StoredMethod, shownMethods } from './compare.ts'
 import { loadOwned, loadUnowned } from './stored.ts'
 

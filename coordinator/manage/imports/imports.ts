@@ -1,5 +1,7 @@
 /** Uploading, starting and discarding an import. `worker.ts` does the rest. */
+
 import { uuidv7 } from '../../../common/runtime.ts'
+import type { Preset } from '../../contract/monitor-settings.ts'
 import { findServiceLevelByName } from '../../store/access/service-levels.ts'
 import {
   deleteImport,
@@ -13,7 +15,7 @@ import type { Sql } from '../../store/db/connection.ts'
 import { type Actor, audit, type ById, type Tx } from '../actor.ts'
 import { fieldFault, found } from '../faults.ts'
 
-export type Upload = { service_level: string; ignored_columns: string[]; rows: ImportRow[] }
+export type Upload = { service_level: string; preset: Preset; ignored_columns: string[]; rows: ImportRow[] }
 
 export async function createImport(tx: Tx, actor: Actor, { rows, ...upload }: Upload) {
   const level = await findServiceLevelByName(tx.sql, upload.service_level)

@@ -2,6 +2,7 @@
  * Moves the rows of imports on. Each step is a transaction, so any coordinator continues where another one
  * stopped, and a row is imported completely or not at all.
  */
+
 import { uuidv7 } from '../../../common/runtime.ts'
 import { propose } from '../../core/discovery/propose.ts'
 import { chooseProposals, freePlaces } from '../../core/imports/discovered.ts'
@@ -12,6 +13,8 @@ import {
   claimAbandonedRows,
   claimDiscoveredRows,
   claimQueuedRows,
+  countLaterRoundTrips,
+  findMonitorIds,
   hasRowsIn,
   lockRow,
   nextRowToApply,
@@ -27,6 +30,7 @@ import { insertDiscovery, lockDiscoveryLoad, readFleetAbilities } from '../../st
 import type { ManageContext } from '../actor.ts'
 import { applyConfig, loadSnapshot } from '../config/apply.ts'
 import { type FieldFault, RequestFault } from '../faults.ts'
+import { applyPreset } from '../monitors.ts'
 import { customerOnly, desiredOf, label } from './desired-row.ts'
 
 export const startImportWorker = (context: ManageContext): Worker =>
@@ -107,6 +111,20 @@ async function applyNextRow(context: ManageContext): Promise<boolean> {
     const snapshot = await loadSnapshot(tx, row.actor, customerOnly(row.request))
     const { desired, existing, left_out } = desiredOf(row.request, row.service_level, snapshot.stored)
     const { steps } = await applyConfig(tx, row.actor, desired, snapshot)
+    const names = steps.flatMap(({ list, name }) => (list === 'monitors' ? name : []))
+    if (row.preset === 'quick' && row.is_started) {
+      const monitor_ids = await findMonitorIds(
+        sql,
+        steps.find(({ list }) => list === 'monitors')?.customer ?? '',
+        names,
+      )
+      await applyPreset(
+        tx,
+        row.actor,
+        { preset: row.preset, monitor_ids },
+        await countLaterRoundTrips(sql, row),
+      )
+    }
     const outcome = {
       created: steps.map(({ list, name }) => label(list, name)),
       existing,

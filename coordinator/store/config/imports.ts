@@ -1,5 +1,7 @@
 /** Imports and their rows. Only the operator has any. */
+
 import type { DiscoveryReport } from '../../../common/wire/discovery.ts'
+import type { Preset } from '../../contract/monitor-settings.ts'
 import type { RowOutcome, RowRequest, RowState } from '../../core/imports/rows.ts'
 import type { KeyScope } from '../../core/roles.ts'
 import type { Part, Sql } from '../db/connection.ts'
@@ -9,6 +11,7 @@ type Importer = { key_id: string; scope: KeyScope; customer_id: null; name: stri
 export type ImportRecord = {
   id: string
   service_level: string
+  preset: Preset
   ignored_columns: string[]
   actor: Importer
   is_started: boolean
@@ -30,12 +33,12 @@ export const isExpiredImport = (sql: Sql): Part => sql`created_at < now() - inte
 
 export async function insertImport(
   sql: Sql,
-  { id, service_level, ignored_columns, actor }: Omit<ImportRecord, 'is_started' | 'created_at'>,
+  { id, service_level, preset, ignored_columns, actor }: Omit<ImportRecord, 'is_started' | 'created_at'>,
   rows: readonly ImportRow[],
 ): Promise<void> {
   await sql`
-    insert into imports (id, service_level, ignored_columns, actor)
-    values (${id}, ${service_level}, ${sql.json(ignored_columns)}, ${sql.json(actor)})`
+    insert into imports (id, service_level, preset, ignored_columns, actor)
+    values (${id}, ${service_level}, ${preset}, ${sql.json(ignored_columns)}, ${sql.json(actor)})`
   await sql`
     insert into import_rows (import_id, number, customer, subject, state, request, outcome)
     select ${id}, r.* from jsonb_to_recordset(${sql.json(rows as never)})
@@ -44,7 +47,8 @@ export async function insertImport(
 
 export async function findImport(sql: Sql, id: string): Promise<ImportRecord | undefined> {
   const [row] = await sql<ImportRecord[]>`
-    select id, service_level, ignored_columns, actor, is_started, created_at from imports where id = ${id}`
+    select id, service_level, preset, ignored_columns, actor, is_started, created_at
+    from imports where id = ${id}`
   return row
 }
 
@@ -96,10 +100,35 @@ export const claimDiscoveredRows = (sql: Sql) =>
 
 /** The next row to preview or to import. It is not locked: `lockRow` does that. */
 export async function nextRowToApply(sql: Sql) {
-  const [row] = await sql<(OpenRow & Pick<ImportRecord, 'actor' | 'service_level' | 'is_started'>)[]>`
-    select r.*, i.actor, i.service_level, i.is_started from import_rows r join imports i on i.id = r.import_id
+  const [row] = await sql<
+    (OpenRow & Pick<ImportRecord, 'actor' | 'service_level' | 'preset' | 'is_started'>)[]
+  >`
+    select r.*, i.actor, i.service_level, i.preset, i.is_started
+    from import_rows r join imports i on i.id = r.import_id
     where r.state = 'checking' or (r.state = 'ready' and i.is_started)
     order by r.import_id, r.number limit 1`
+  return row
+}
+
+/** Those that this transaction has created. */
+export async function findMonitorIds(
+  sql: Sql,
+  customer: string,
+  names: readonly string[],
+): Promise<string[]> {
+  const rows = await sql<{ id: string }[]>`
+    select m.id from monitors m join customers c on c.id = m.customer_id
+    where c.name = ${customer} and m.name = any(${names}::text[]) and m.created_at >= now()`
+  return rows.map(({ id }) => id)
+}
+
+/** The round trips of the other rows that are still to be imported. */
+export async function countLaterRoundTrips(sql: Sql, { import_id, number, customer }: OpenRow) {
+  const [row] = await sql<{ all: number; of_customer: number }[]>`
+    select count(*) as all, count(*) filter (where lower(customer) = lower(${customer})) as of_customer
+    from import_rows
+    where import_id = ${import_id} and number <> ${number} and state not in ('imported', 'failed')
+      and request->'monitors' @> '[{"kind": "roundtrip"}]'`
   return row
 }
 

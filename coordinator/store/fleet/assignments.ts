@@ -21,7 +21,8 @@ export const claimMonitorsToAssign = (sql: Sql, limit: number, turns?: Turns): P
       select customer_id, generation, target_generation, vantages, assign_at,
         deleted_at is not null or pause is not null as idle,
         (extract(epoch from epoch_at) * 1000)::int8 as epoch_ms, clock_timestamp() as now_ms,
-        (select to_json(plan) from (select m.id as monitor_id, ${planColumns(sql)}) plan) as plan
+        (select json_strip_nulls(to_json(plan))
+          from (select m.id as monitor_id, ${planColumns(sql)}) plan) as plan
       from monitors m where assign_at <= now() and ${inTurn}
       order by assign_at limit ${limit} for update skip locked`,
   )

@@ -1,6 +1,7 @@
 /** Probes, certificates and jobs as the probe link reads and writes them. */
 
 import type { JobCause, TestPlan } from '../../../common/wire/assignment.ts'
+import { withoutFollowUps } from '../../../common/wire/assignment.ts'
 import type { Capabilities } from '../../../common/wire/capabilities.ts'
 import type { Health } from '../../../common/wire/results.ts'
 import type { Part, Sql } from '../db/connection.ts'
@@ -147,7 +148,8 @@ const sendable = (sql: Sql, from: Part): Part => sql`
 type JobRow = Omit<JobToSend, 'plan'> & TestPlan
 
 function jobOf(row: JobRow): JobToSend {
-  const { id, customer_id, cause, retry_login, created_at, expires_at, wait_ms, ...plan } = row
+  const { id, customer_id, cause, retry_login, created_at, expires_at, wait_ms, ...given } = row
+  const plan = given.overdue_s ? given : withoutFollowUps(given)
   return { id, customer_id, cause, retry_login, created_at, expires_at, wait_ms, plan }
 }
 

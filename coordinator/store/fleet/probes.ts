@@ -37,10 +37,10 @@ export const skillsOf = (sql: Sql): Part => sql`((p.health->'abilities') - 'rela
 export const relayOf = (sql: Sql): Part => sql`p.health#>>'{abilities,relay}'`
 
 /**
- * The `ProbeLoad` of `probes`, without that of one monitor. Only a probe that uses somebody's account is
+ * The `ProbeLoad` of `probes`, without that of some monitors. Only a probe that uses somebody's account is
  * counted: one with its own mail server may hold a hundred thousand monitors.
  */
-const loadOf = (sql: Sql, exceptMonitorId: string | null = null): Part => sql`
+const loadOf = (sql: Sql, exceptMonitorIds: readonly string[] = [], withUnassigned = false): Part => sql`
   case when probes.health#>>'{abilities,relay}' is not null or probes.health->>'inbox_detail' like 'reading %'
   then (
     select jsonb_build_object(
@@ -54,20 +54,28 @@ const loadOf = (sql: Sql, exceptMonitorId: string | null = null): Part => sql`
       select round(86400 / (plan->>'period_s')::numeric, 6) as per_day,
         plan#>>'{target,host}' is null and coalesce(plan#>>'{target,port}', '25') = '25' as is_relayed,
         plan->>'kind' = 'roundtrip' or plan#>'{target,submission}' is not null as is_answered
-      from assignments a
-      where a.probe_id = probes.id and withdrawn_at is null and last_slot is null
-        and plan->>'kind' in ('roundtrip', 'mailbox')
-        and monitor_id is distinct from ${exceptMonitorId}::uuid) tests)
+      from (
+        select monitor_id, plan from assignments
+        where probe_id = probes.id and withdrawn_at is null and last_slot is null
+        union all
+        -- One that is about to get its first assignment may go to any probe.
+        select id, jsonb_build_object('period_s', period_s, 'kind', kind, 'target', target) from monitors m
+        where ${withUnassigned ? sql`assign_at is not null` : sql`false`}
+          and deleted_at is null and pause is null and not exists (
+          select from assignments a where a.customer_id = m.customer_id and a.monitor_id = m.id
+            and withdrawn_at is null and last_slot is null)) planned
+      where plan->>'kind' in ('roundtrip', 'mailbox')
+        and monitor_id <> all(${exceptMonitorIds}::uuid[])) tests)
   end`
 
 /** The probes in service, with the accounts that they use. */
 export async function listLoadedProbes(
   sql: Sql,
-  exceptMonitorId: string | null = null,
+  exceptMonitorIds: readonly string[] = [],
 ): Promise<(LoadedProbe & { id: string })[]> {
   return await sql<(LoadedProbe & { id: string })[]>`
     select id, name, return_address, health#>>'{abilities,relay}' as relay,
-      health->>'inbox_detail' as inbox_detail, ${loadOf(sql, exceptMonitorId)} as load
+      health->>'inbox_detail' as inbox_detail, ${loadOf(sql, exceptMonitorIds, true)} as load
     from probes
     where retired_at is null and return_address is not null
     order by region, name`

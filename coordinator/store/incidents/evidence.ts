@@ -1,6 +1,7 @@
 /**
  * What a judgement reads: the tests of the monitor's vantages, and what proves the health of their probes.
  */
+import { followUpTimes } from '../../../common/follow-up.ts'
 import { canRun, type Skills } from '../../../common/wire/abilities.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import { knowsPlan } from '../../../common/wire/knows.ts'
@@ -110,9 +111,10 @@ function loadOverdue(
   { customer_id, monitor_id, rules }: ClaimedMonitor,
 ): Promise<{ probe_id: string; test_id: string; started_ms: number }[]> {
   const lacks = clockLacks(sql, 'p')
+  const overdueS = Math.min(rules.slow_s, followUpTimes(rules)?.overdueS ?? rules.slow_s)
   return sql<{ probe_id: string; test_id: string; started_ms: number }[]>`
     select o.probe_id, o.test_id,
-      least(o.started_at + ${lacks}, o.ingested_at - ${rules.slow_s} * interval '1 second') as started_ms
+      least(o.started_at + ${lacks}, o.ingested_at - ${overdueS} * interval '1 second') as started_ms
     from overdues o
     join probes p on p.id = o.probe_id
     where o.customer_id = ${customer_id} and o.monitor_id = ${monitor_id}
@@ -155,7 +157,7 @@ const clockMarginS = 10
 
 type TestRow = Omit<TestFact, 'doubted' | 'proved' | 'proved_since'> &
   Required<Pick<TestFact, 'login_skipped' | 'login_delay_s' | 'reported_ms'>> &
-  OwnTest & { probe_id: string; port: number | null; address: string | null }
+  OwnTest & { probe_id: string; port: number | null; address: string | null; is_short: boolean }
 
 /**
  * Per vantage the newest five tests, and up to 60 since the question was opened, with the slot before them.
@@ -188,7 +190,8 @@ async function loadTests(
     ${rightTime('finished_at')}, outcome, boot_id, started_uptime_ms, finished_uptime_ms,
     ${failedStage(sql)} as stage, detail->>'mx' as mx, coalesce((detail->>'port')::int, ${port}::int) as port,
     ingested_at as reported_ms, detail->>'login_skipped' as login_skipped,
-    (detail->>'login_delay_s')::int as login_delay_s, detail->>'address' as address`
+    (detail->>'login_delay_s')::int as login_delay_s, detail->>'address' as address,
+    detail ? 'short_timeout_s' as is_short`
   const current = ofTarget(sql, sql`r`, sql`${target_generation}`)
   const vantage = { customer_id, monitor_id, probe_id: sql`v.probe_id` }
   const ran = sql`not ${isBackedOff(sql, 'r')}`
@@ -222,7 +225,7 @@ async function loadTests(
   const troubleSinceMs = Math.min(sinceMs, monitor.now_ms - rules.timeout_s * 1000) - rules.period_s * 1000
   return rows.map((row) => {
     const { boot_id: _, started_uptime_ms: __, finished_uptime_ms: ___, mx, ...told } = row
-    const { port, address, login_skipped, login_delay_s, reported_ms, ...test } = told
+    const { port, address, is_short, login_skipped, login_delay_s, reported_ms, ...test } = told
     const target = { domain: target_domain, system: mailSystemOf(target_domain, mx ?? undefined), port }
     const record = withoutOlderTroubles(recordOf(row.probe_id), troubleSinceMs)
     const health = healthOf(row, record, { ...target, address })
@@ -230,7 +233,14 @@ async function loadTests(
     const doubted =
       health.doubted || (withoutReferences && seemsOwnFault(row, health, record, target, inboxOk))
     const login = login_skipped || login_delay_s ? { login_skipped, login_delay_s } : {}
-    return { ...test, ...health, doubted, ...login, ...(withoutReferences ? { reported_ms } : {}) }
+    return {
+      ...test,
+      ...health,
+      doubted,
+      ...login,
+      ...(is_short && { followed_up: true as const }),
+      ...(withoutReferences ? { reported_ms } : {}),
+    }
   })
 }
 

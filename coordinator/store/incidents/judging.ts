@@ -8,7 +8,7 @@ import { type Due, earliestDue } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
 import { requestReview } from '../findings/reviews.ts'
-import { servicePort, settingColumns, targetDomain } from '../monitors/monitors.ts'
+import { overdueColumn, servicePort, settingColumns, targetDomain } from '../monitors/monitors.ts'
 import { endPending } from '../monitors/targets.ts'
 
 export type ClaimedMonitor = {
@@ -60,18 +60,18 @@ export async function lockMonitor(
 }
 
 async function readMonitor(sql: Sql, customerId: string, monitorId: string): Promise<ClaimedMonitor | null> {
-  const [row] = await sql<(MonitorSettings & Omit<ClaimedMonitor, 'rules'>)[]>`
+  const [row] = await sql<(MonitorSettings & Omit<ClaimedMonitor, 'rules'> & { overdue_s: number | null })[]>`
     select s.customer_id, s.monitor_id, ${targetDomain(sql)} as target_domain,
       ${servicePort(sql, sql`m.kind`, sql`m.target`)} as port, m.target_generation, s.state,
       s.incident_id, s.returned_late, clock_timestamp() as now_ms,
       -- Results that waited for their evaluation are as late as those that waited for a coordinator.
       least(s.late_since, case when s.judge_at < now() - ${lateNewsMs} * interval '1 millisecond'
         then s.judge_at - m.timeout_s * interval '1 second' end) as late_since_ms,
-      ${settingColumns(sql)}
+      ${settingColumns(sql)}, ${overdueColumn(sql)}
     from monitor_states s
     join monitors m on m.customer_id = s.customer_id and m.id = s.monitor_id
     where s.customer_id = ${customerId} and s.monitor_id = ${monitorId}`
-  return row === undefined ? null : { ...row, rules: settingsOf(row) }
+  return row === undefined ? null : { ...row, rules: { ...settingsOf(row), overdue_s: row.overdue_s } }
 }
 
 /** Saves the state for the next judgement, and the columns that others query. */

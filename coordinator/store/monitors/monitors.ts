@@ -47,6 +47,8 @@ export type StandingTest = {
   clock_offset_ms: number | null
   /** Retired, or silent for more than a minute. */
   lost: boolean
+  /** Its probe is new enough for follow-up tests. */
+  follows_up: boolean
   test: (TestFact & { maybe_ignored: boolean }) | null
   /** Of that test. */
   detail: ResultDetail | null
@@ -66,6 +68,7 @@ export type MonitorRow = MonitorSettings & {
   team_policy_id: string | null
   /** That one, or the one of its service level. */
   effective_team_policy_id: string | null
+  overdue_s: number | null
   generation: number
   created_at: number
   decision: string
@@ -149,8 +152,11 @@ export async function findMonitor(sql: Sql, whose: Whose, id: string): Promise<M
 
 /** The settings of `monitors m`. */
 export const settingColumns = (sql: Sql) => sql(settingNames.map((name) => `m.${name}`))
-/** What a probe is told of `monitors m`. */
-export const planColumns = (sql: Sql) => sql(planSettings.map((name) => `m.${name}`))
+/** Null if the follow-up tests of `monitors m` are off. */
+export const overdueColumn = (sql: Sql) => sql`case when m.follow_up then m.overdue_s end as overdue_s`
+/** What a probe is told of `monitors m`, without the nulls. */
+export const planColumns = (sql: Sql) =>
+  sql`${sql(planSettings.map((name) => `m.${name}`))}, ${overdueColumn(sql)}`
 
 /**
  * The mail domain of a target: `domainOfTarget` of core/judgement/contradiction.ts in SQL. A host keeps its
@@ -186,7 +192,8 @@ const bareMonitors = (sql: Sql) => sql`
   select m.id, m.customer_id, (select name from customers where id = m.customer_id) as customer_name, (
       select name from mail_systems y
       where y.customer_id = m.customer_id and y.id = m.mail_system_id) as mail_system_name,
-    ${settingColumns(sql)}, generation, m.created_at, s.decision, s.decision_reason, s.decision_since,
+    ${settingColumns(sql)}, ${overdueColumn(sql)},
+    generation, m.created_at, s.decision, s.decision_reason, s.decision_since,
     s.incident_id, s.state->'incident' as open_incident,
     m.team_policy_id, ${teamPolicyOf(sql)} as effective_team_policy_id,
     m.pause, m.resume_at, clock_timestamp() as now_ms
@@ -206,7 +213,7 @@ async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise
   const newest = (where: Part) => newestResults(sql, vantageOf(sql, 'm', 'p'), 1, where)
   const rows = await sql<StandingColumns[]>`
     select a.monitor_id, a.probe_id, a.phase_ms, p.name as probe_name, p.region, p.asn,
-      ${relayOf(sql)} as relay,
+      ${relayOf(sql)} as relay, coalesce('follow_ups' = any(p.capabilities), false) as follows_up,
       split_part(p.return_address, '@', 2) as return_domain, p.retired_at is not null
       or ${isLost(sql)} as lost, p.clock_offset_ms, p.return_address_since as address_since_ms,
       p.contradicted, p.monitors_held, r.id, r.cause, r.attempt, r.first_test_id, r.started_at as started_ms,
@@ -285,6 +292,7 @@ function standingOf(
     phase_ms,
     clock_offset_ms,
     lost,
+    follows_up,
     rtt_ms,
     detail,
     ...rest
@@ -307,6 +315,7 @@ function standingOf(
     phase_ms,
     clock_offset_ms,
     lost,
+    follows_up,
   }
   const standing = { ...vantage, rtt_ms, detail, passed_ms, address_since_ms, contradicted, monitors_held }
   if (!isTold(told)) return { ...standing, test: null }

@@ -56,6 +56,7 @@ export type AuditLine = Static<typeof audit.AuditLine>
 export type Customer = Static<typeof customers.Customer>
 export type Report = reports.Report
 export type CustomerUsage = reports.CustomerUsage
+export type LevelPresets = Static<typeof levels.LevelPresets>
 export type ServiceLevel = Static<typeof levels.ShownServiceLevel>
 
 /** The API's type of a target has only the members that all kinds share. */

@@ -26,6 +26,7 @@ const labels: Record<string, string> = {
   duration_s: 'Duration',
   starts_at: 'Start',
   ends_at: 'End',
+  follow_up: 'Follow-up tests',
   accept_echo: 'Accept plain forwards',
   escalation_policy_id: 'Escalation policy',
   team_policy_id: 'Team policy',

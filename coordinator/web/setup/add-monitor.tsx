@@ -2,6 +2,7 @@
  * "Add monitor" starts from a domain (discovery/), or with the first two steps by hand, which are here. What
  * is chosen stands in the address, and so outlasts a reload.
  */
+
 import type { Monitor } from '../api/resources.ts'
 import { Field } from '../forms/fields.tsx'
 import { Form } from '../forms/form.tsx'
@@ -9,11 +10,12 @@ import { monitorHref, withQuery } from '../links.ts'
 import { optionsFrom, Select } from '../parts/select.tsx'
 import { useSession } from '../state/session.tsx'
 import { SystemSelect } from '../views/responder-guide.tsx'
-import type { Kind } from '../words/kinds.ts'
+import { isService, type Kind } from '../words/kinds.ts'
 import { ChooseCustomer } from './choose-customer.tsx'
 import { Choose } from './discovery/choose.tsx'
 import { Created } from './discovery/created.tsx'
 import { Domain } from './discovery/domain.tsx'
+import { PresetField } from './preset-field.tsx'
 import { Preview } from './preview.tsx'
 import { Step } from './steps.tsx'
 import { TargetFields } from './target-fields.tsx'
@@ -76,6 +78,7 @@ function Address({ kind, customerId }: { kind: Kind; customerId: string }) {
           initial={{
             customer_id: customerId,
             kind,
+            ...(!isService(kind) && { preset: 'quick' }),
             target: kind === 'mailbox' ? { mailbox: { protocol: 'imap' } } : {},
           }}
           submit="Next"
@@ -91,6 +94,7 @@ function Address({ kind, customerId }: { kind: Kind; customerId: string }) {
         >
           <Field name="name" />
           <TargetFields kind={kind} />
+          {!isService(kind) && <PresetField customerId={customerId} />}
           <Preview customerId={customerId} />
         </Form>
       </div>

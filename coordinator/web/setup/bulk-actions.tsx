@@ -1,7 +1,9 @@
-/** Pausing, maintenance and a change of policy for the selected monitors. */
+/** Pausing, maintenance, and a change of policy or preset for the selected monitors. */
+
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { isoTime } from '../../../common/durations.ts'
+import type { Preset } from '../../contract/monitor-settings.ts'
 import { several } from '../../core/number-words.ts'
 import { teamId } from '../../core/team.ts'
 import { errorSentence } from '../api/problem.ts'
@@ -13,7 +15,9 @@ import { Select } from '../parts/select.tsx'
 import { useAction } from '../state/hooks.ts'
 import { useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
+import { isService } from '../words/kinds.ts'
 import { seconds } from '../words/time.ts'
+import { PresetChoice } from './preset-choice.tsx'
 
 type Selected = { monitors: readonly Monitor[] }
 /** One request, and what to call it if it fails. */
@@ -24,6 +28,7 @@ const lengths = [3600, 4 * 3600, 86_400, 7 * 86_400].map((s) => ({ id: String(s)
 export function BulkActions({ monitors }: Selected) {
   const what = several(monitors.length, 'monitor')
   const paused = monitors.filter(({ pause }) => pause !== null)
+  const sending = monitors.filter(({ kind }) => !isService(kind))
   const { api } = useSession()
   return (
     <div class="bulk actions">
@@ -50,6 +55,11 @@ export function BulkActions({ monitors }: Selected) {
       <Dialog button="Change policy" title={`Change the policy of ${what}`}>
         {(close) => <Policy monitors={monitors} close={close} />}
       </Dialog>
+      {sending.length > 0 && (
+        <Dialog button="Quick or Classic" title={`Switch ${several(sending.length, 'monitor')}`}>
+          {(close) => <Presets monitors={sending} close={close} />}
+        </Dialog>
+      )}
     </div>
   )
 }
@@ -142,6 +152,25 @@ function Policy({ monitors, close }: DialogProps) {
       )}
       {me.customer_id === null &&
         choice('team_policy_id', teamId, 'Team policy', 'That of the service level')}
+    </Run>
+  )
+}
+
+/** As many as one request takes. */
+const presetBatch = 500
+
+function Presets({ monitors, close }: DialogProps) {
+  const { api } = useSession()
+  const [preset, setPreset] = useState<Preset>('quick')
+  const tasks = () =>
+    [...Map.groupBy(monitors, (_, index) => Math.floor(index / presetBatch)).values()].map((batch) => ({
+      name: several(batch.length, 'monitor'),
+      run: () => api.send('POST', '/monitors/preset', { preset, monitor_ids: batch.map(({ id }) => id) }),
+    }))
+  const note = 'This also sets the interval. Monitors that share a sending limit get the same one.'
+  return (
+    <Run submit="Switch" tasks={tasks} close={close}>
+      <PresetChoice value={preset} onChange={setPreset} figures={undefined} note={note} />
     </Run>
   )
 }

@@ -1,4 +1,5 @@
 /** Every setting of a monitor, and its end. */
+
 import type { EscalationPolicy, MailSystem, Monitor } from '../api/resources.ts'
 import { Field, Group } from '../forms/fields.tsx'
 import { Form, useForm } from '../forms/form.tsx'
@@ -8,6 +9,8 @@ import { Page } from '../parts/page.tsx'
 import { Loaded } from '../parts/panel.tsx'
 import { useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
+import { isService } from '../words/kinds.ts'
+import { PresetField } from './preset-field.tsx'
 import { Preview } from './preview.tsx'
 import { TargetFields } from './target-fields.tsx'
 import { TeamPolicyField } from './team-policy-field.tsx'
@@ -66,12 +69,23 @@ export function MonitorSettings({ monitor }: { monitor: Monitor }) {
 }
 
 /** Every other setting of the schema has a plain field, also one that is added later. */
-const placed = ['name', 'kind', 'target', 'escalation_policy_id', 'team_policy_id', 'mail_system_id']
+const placed = [
+  'name',
+  'kind',
+  'target',
+  'preset',
+  'escalation_policy_id',
+  'team_policy_id',
+  'mail_system_id',
+]
 
 function Fields({ monitor: { id, kind, customer_id, detection_bound_s } }: { monitor: Monitor }) {
   const isOperator = useSession().me.customer_id === null
   const rules = Object.keys(useForm().schema.properties ?? {}).filter(
-    (name) => !placed.includes(name) && (name !== 'accept_echo' || kind === 'roundtrip'),
+    (name) =>
+      !placed.includes(name) &&
+      (name !== 'accept_echo' || kind === 'roundtrip') &&
+      (name !== 'follow_up' || !isService(kind)),
   )
   return (
     <>
@@ -101,6 +115,7 @@ function Fields({ monitor: { id, kind, customer_id, detection_bound_s } }: { mon
         </Loaded>
       </Group>
       <Group title="Tests and evaluation">
+        {!isService(kind) && <PresetField customerId={customer_id} monitorId={id} />}
         {rules.map((name) => (
           <Field key={name} name={name} />
         ))}

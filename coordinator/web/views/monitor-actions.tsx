@@ -1,4 +1,5 @@
 /** What can be done to a monitor. */
+
 import type { Monitor } from '../api/resources.ts'
 import { monitorHref } from '../links.ts'
 import { ActionFault } from '../parts/panel.tsx'
@@ -6,6 +7,7 @@ import { PauseButtons } from '../setup/pause.tsx'
 import { useAction } from '../state/hooks.ts'
 import { useFetchMonitor } from '../state/monitors.ts'
 import { useSession } from '../state/session.tsx'
+import { isService } from '../words/kinds.ts'
 
 export function MonitorActions({ monitor }: { monitor: Monitor }) {
   const { id, name, pause } = monitor
@@ -14,6 +16,7 @@ export function MonitorActions({ monitor }: { monitor: Monitor }) {
     <div class="actions head-tools">
       {pause === null && <TestNow monitor={monitor} />}
       <PauseButtons of="monitors" id={id} name={name} pause={pause} onChange={useFetchMonitor(id)} />
+      {!isService(monitor.kind) && !monitor.follow_up && <SwitchToQuick id={id} />}
       <a class="button" href={`${monitorHref(id)}/settings`}>
         Edit monitor
       </a>
@@ -23,6 +26,29 @@ export function MonitorActions({ monitor }: { monitor: Monitor }) {
         </a>
       )}
     </div>
+  )
+}
+
+function SwitchToQuick({ id }: { id: string }) {
+  const { api, mayAct, dispatch } = useSession()
+  const [doing, start] = useAction(async () => {
+    const changed = await api.send<Monitor>('PATCH', `/monitors/${id}`, { preset: 'quick' })
+    dispatch({ type: 'monitors_loaded', monitors: [changed] })
+  })
+  if (!mayAct) return null
+  return (
+    <>
+      <button
+        type="button"
+        class="button"
+        title="Alert sooner, with follow-up tests and possibly a shorter interval"
+        aria-disabled={doing.state === 'busy'}
+        onClick={start}
+      >
+        Switch to Quick
+      </button>
+      <ActionFault of={[doing]} />
+    </>
   )
 }
 

@@ -1,5 +1,7 @@
 /** A monitor's configuration in words that its owner would use. */
+
 import { calendarDay, dayMs } from '../../../common/durations.ts'
+import { followUpTimes } from '../../../common/follow-up.ts'
 import { amount, several } from '../../core/number-words.ts'
 import type { Monitor, MonitorCertificate } from '../api/resources.ts'
 import { isService, modeNames, say, targetName, tlsNote } from './kinds.ts'
@@ -41,6 +43,7 @@ export function monitorFacts(monitor: Monitor, nowMs: number): Fact[] {
       value: seconds(monitor.timeout_s),
       note: `re-test after ${seconds(monitor.retest_wait_s)}`,
     },
+    ...(isService(kind) ? [] : [followUpFact(monitor)]),
     {
       term: 'Permanent errors',
       value: `must persist for ${seconds(monitor.hard_confirm_s)}`,
@@ -65,6 +68,22 @@ const volumeFact = ({ messages_per_day }: Monitor): Fact => ({
   value: volumeWords(messages_per_day),
   note: 'by the mailbox; more during an incident',
 })
+
+function followUpFact(monitor: Monitor): Fact {
+  const [term, times] = ['Follow-up tests', followUpTimes(monitor)]
+  if (!monitor.follow_up) return { term, value: 'off (Classic)', note: null }
+  if (times === null)
+    return {
+      term,
+      value: 'on (Quick), but not sent',
+      note: 'the timeout leaves no room for them at the usual reply time',
+    }
+  return {
+    term,
+    value: `after ${seconds(times.sendS)} without a reply (Quick)`,
+    note: `without a reply to either, it fails after ${seconds(times.timeoutS)}, unless greylisted`,
+  }
+}
 
 const unstampedFact = ({ accept_echo }: Monitor): Fact => ({
   term: 'Plain forwards',
@@ -139,7 +158,7 @@ function serviceFacts({ kind, target }: Monitor): Fact[] {
 }
 
 function downRule(monitor: Monitor): string {
-  if (monitor.vantages <= 1) return 'when the re-test also fails'
+  if (monitor.vantages <= 1) return `when the ${monitor.follow_up ? 'follow-up or ' : ''}re-test also fails`
   return `when tests fail from ${several(monitor.quorum, 'location')}`
 }
 

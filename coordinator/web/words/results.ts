@@ -3,7 +3,12 @@ import type { Result } from '../api/resources.ts'
 import { howLong, timeOf } from './time.ts'
 import { outcomeMark } from './verdicts.ts'
 
-const causes: Record<string, string> = { retest: 're-test', open: 'during incident', job: 'on request' }
+const causes: Record<string, string> = {
+  retest: 're-test',
+  open: 'during incident',
+  job: 'on request',
+  follow_up: 'follow-up',
+}
 
 /** Why the test ran, unless it was simply scheduled. */
 export const causeWord = ({ cause }: Pick<Result, 'cause'>): string | undefined => causes[cause]

@@ -244,6 +244,7 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'GET /v1/probes/{id}',
       'GET /v1/service-levels',
       'GET /v1/service-levels/{id}',
+      'GET /v1/service-levels/{id}/presets',
       'GET /v1/readiness',
       'GET /v1/settings',
       'PATCH /v1/settings',
@@ -280,6 +281,7 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'POST /v1/maintenance-windows',
       'POST /v1/monitors',
       'POST /v1/monitors/{id}/test',
+      'POST /v1/monitors/preset',
       ...['monitors', 'customers'].flatMap((what) => [
         `POST /v1/${what}/{id}/pause`,
         `POST /v1/${what}/{id}/resume`,

@@ -159,3 +159,32 @@ test('without a probe, a row that needs one says so', async () => {
     { state: 'imported' },
   ])
 })
+
+test("with the preset Quick, all rows share the quota of a relay's account", async () => {
+  const health = {
+    abilities: { return_mail: true, relay: 'smtp.gmail.com' },
+    inbox_detail: 'listening on 25',
+  }
+  await api.admin`update monitors set assign_at = null`
+  await api.admin`update probes set health = ${api.admin.json(health)}, retired_at = null`
+  const level = {
+    name: 'single',
+    vantages: 1,
+    quorum: 1,
+    period_min_s: 60,
+    mode: 'seed',
+    channels: ['sms'],
+    sms_per_day: 10,
+  }
+  await api.operator('POST', '/v1/service-levels', level)
+  const rows = ['one', 'two', 'three'].map((name) => `Quick ${name},scout@${name}.example,round trip`)
+  const { id } = await upload(
+    ['Customer,Address,Types', ...rows].join('\n'),
+    '?service_level=single&preset=quick',
+  )
+  await settled(id)
+  await api.operator('POST', `/v1/imports/${id}/start`)
+  expect(await settled(id)).toMatchObject({ state: 'done', preset: 'quick' })
+  const quick = (await list('monitors')).filter(({ follow_up }) => follow_up)
+  expect(quick.map(({ period_s }) => period_s)).toEqual([540, 600, 600])
+})

@@ -183,6 +183,34 @@ test("another customer's job overtakes a backlog, and only probes that know the 
   await own.admin`delete from jobs`
 })
 
+test('only probes that can send follow-ups get a plan with them', async () => {
+  const quick = await WatchedMonitor.create(own, {
+    regions: ['eu'],
+    probes: [monitor.probe('eu')],
+    settings: { follow_up: true },
+  })
+  await own.admin`update assignments set plan = plan || '{"overdue_s": 30}' where monitor_id = ${quick.id}`
+  const job = {
+    id: uuidOf(21),
+    customer_id: quick.customerId,
+    monitor_id: quick.id,
+    probe_id: monitor.probe('eu').id,
+  }
+  await insertJobs(own.admin, [job], 'confirm', 60_000)
+  const sentTo = async (capabilities: Session['capabilities']) => {
+    const { session, jobs, assignments } = await connect(capabilities)
+    await sendJobs(context, session)
+    return [...jobs, ...assignments()].flatMap(({ plan }) =>
+      plan.monitor_id === quick.id ? [plan.overdue_s] : [],
+    )
+  }
+  expect([await sentTo([]), await sentTo(['follow_ups'])]).toEqual([
+    [undefined, undefined],
+    [30, 30],
+  ])
+  await own.admin`delete from jobs`
+})
+
 test('a page of the longest targets still fits into a frame', async () => {
   const [text, host] = ['\u{1f4e7}', `${'h'.repeat(245)}.example`]
   const auth = { user: text.repeat(320), secret: uuidOf(9) }

@@ -101,6 +101,7 @@ test("a relay's load is shown, and the monitor that would exceed its limit is wa
   const runEvery = (period_s: number) =>
     api.admin`update assignments set plan = plan || ${api.admin.json({ period_s })} where probe_id = ${probe.id}`
   await runEvery(240)
+  await api.admin`update monitors set assign_at = null`
   expect(await shown()).toMatchObject({ messages_per_day: { relay: 360, return_mailbox: 360 }, warnings: [] })
   const query = 'address=new@own.example&period_s=300'
   expect((await preview(query)).warnings).toMatchObject([{ code: 'probe_quota', period_s: 960 }])

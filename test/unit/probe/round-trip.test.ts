@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { timesFor } from '../../../common/follow-up.ts'
 import { retryOffsetsMs } from '../../../probe/trips/retry.ts'
 import { begin, nextWakeAt, step } from '../../../probe/trips/round-trip.ts'
 import type {
@@ -36,7 +37,17 @@ const failure = (outcome: Failure['outcome'], permanent = false): Failure => ({
 /** An event at so many seconds; `attempt` is filled in with the attempt under way. */
 type Moment = [
   seconds: number,
-  event: 'accepted' | 'returned' | 'unread' | 'echo' | 'bounce' | 'delayed' | 'restart' | 'reboot' | Failure,
+  event:
+    | 'accepted'
+    | 'returned'
+    | 'unread'
+    | 'echo'
+    | 'bounce'
+    | 'delayed'
+    | 'restart'
+    | 'reboot'
+    | 'follow_up_ended'
+    | Failure,
 ]
 
 /**
@@ -84,6 +95,8 @@ function said(effect: Step['effects'][number]): string {
       return 'look'
     case 'report_overdue':
       return 'overdue'
+    case 'follow_up':
+      return 'follow-up'
     case 'control_trip':
       return 'control trip'
     case 'report_result':
@@ -105,11 +118,61 @@ function eventOf(what: Moment[1], attempt: number, seconds: number): TripEvent {
       return { kind: 'bounce', blocked: false, detail: { dsn_status: '5.1.1' } }
     case 'delayed':
       return { kind: 'delayed', detail: { dsn_status: '4.4.1' } }
+    case 'follow_up_ended':
+      return { kind: what }
     case 'restart':
     case 'reboot':
       return { kind: 'resume', sameBoot: what === 'restart' }
   }
 }
+
+describe('a test with a follow-up', () => {
+  const ending = (moments: Moment[], changes: Partial<Course> = {}) =>
+    story(moments, { followUp: timesFor(30), ...changes }).filter(
+      (line) => !/control|send|overdue/.test(line),
+    )
+  const deferred = (server_words: string): Failure => ({ ...failure('deferred'), detail: { server_words } })
+
+  it.each<[string, Moment[], string[]]>([
+    ['ends early if both go unanswered', [[1, 'accepted']], ['1:30 follow-up', '3:00 timeout']],
+    [
+      'gets its full time once the follow-up has ended',
+      [
+        [1, 'accepted'],
+        [93, 'follow_up_ended'],
+      ],
+      ['1:30 follow-up', '10:00 timeout'],
+    ],
+    [
+      'does not end early after a restart of the probe',
+      [
+        [1, 'accepted'],
+        [100, 'restart'],
+      ],
+      ['1:30 follow-up', '10:00 not_run'],
+    ],
+    [
+      'counts from the end of greylisting',
+      [
+        [1, deferred('450 4.2.0 Greylisted')],
+        [31, 'accepted'],
+      ],
+      ['2:01 follow-up', '3:31 timeout'],
+    ],
+    ['waits out what may be greylisting', [[1, deferred('451 Try again later')]], ['10:00 deferred']],
+    [
+      'does not wait for a full disk',
+      [[1, deferred('452 4.3.1 Insufficient storage')]],
+      ['1:30 follow-up', '3:00 deferred'],
+    ],
+  ])('%s', (_, moments, expected) => {
+    expect(ending(moments)).toEqual(expected)
+  })
+
+  it('through a relay, counts only if a control message has arrived', () => {
+    expect(ending([[1, 'accepted']], { relayed: true })).toEqual(['1:30 follow-up', '4:08 not_run'])
+  })
+})
 
 describe('one round trip', () => {
   const stories: [name: string, moments: Moment[], expected: string[], changes?: Partial<Course>][] = [

@@ -13,7 +13,7 @@ const services: DiscoveredService[] = [
 const report = { id: '', services, private_addresses: [], notes: [] }
 const { proposals } = propose({ subject: 'ann@acme.example', probe_id: '', report }, [])
 const tick = (...roles: string[]) => proposals.filter(({ role }) => roles.includes(role)) as Proposal[]
-const typed = { user: 'ann', password: 'secret', testAddress: 'echo@acme.example' }
+const typed = { user: 'ann', password: 'secret', testAddress: 'echo@acme.example', preset: 'quick' } as const
 
 test('the password goes only into monitors whose servers are listed beside it', () => {
   const ticked = tick('pop3', 'roundtrip', 'two_way')

@@ -1,6 +1,7 @@
 /** The second step: tick proposals, confirm where a password goes, and say who is alerted. */
 
 import { useMemo, useState } from 'preact/hooks'
+import type { Preset } from '../../../contract/monitor-settings.ts'
 import { inUnicode } from '../../../core/international-domains.ts'
 import { ApiError, readProblem } from '../../api/problem.ts'
 import type { Discovery, MailSystem, Monitor, Proposal } from '../../api/resources.ts'
@@ -125,7 +126,8 @@ function Choices({
     ),
   })
   const [periodS, setPeriodS] = useState<number>()
-  const selection = { ...typed, periodS, ticked: proposals.filter((_, index) => chosen[index]) }
+  const [preset, setPreset] = useState<Preset>('quick')
+  const selection = { ...typed, preset, periodS, ticked: proposals.filter((_, index) => chosen[index]) }
   const toggle = (proposal: Proposal) =>
     setChosen(chosen.map((is, index) => (proposals[index] === proposal ? !is : is)))
   const type = (change: Partial<typeof typed>) => setTyped((old) => ({ ...old, ...change }))
@@ -143,7 +145,13 @@ function Choices({
           />
         </div>
       )}
-      <Volumes customerId={customerId} monitors={monitorsOf(selection)} onInterval={setPeriodS} />
+      <Volumes
+        customerId={customerId}
+        monitors={monitorsOf(selection)}
+        onInterval={setPeriodS}
+        preset={preset}
+        onPreset={setPreset}
+      />
       <Login
         selection={selection}
         isAppPassword={discovery.advice.some(({ code }) => code === 'app_password')}

@@ -1,5 +1,6 @@
 /** What was ticked and typed among a discovery's proposals, and the monitors that follow from it. Pure. */
 
+import type { Preset } from '../../../contract/monitor-settings.ts'
 import { inUnicode } from '../../../core/international-domains.ts'
 import type { Monitor, Proposal } from '../../api/resources.ts'
 import { valueAt, withValue } from '../../forms/values.ts'
@@ -11,20 +12,31 @@ export type Selection = {
   password: string
   /** Where a round trip sends its test messages. */
   testAddress: string
+  preset: Preset
   /** The interval of the monitors that send messages, where the default one exceeds a quota. */
   periodS?: number | undefined
 }
 
-export type NewMonitor = Pick<Proposal['monitor'], 'name' | 'kind' | 'target'> & { period_s?: number }
+export type NewMonitor = Pick<Proposal['monitor'], 'name' | 'kind' | 'target'> & {
+  period_s?: number
+  preset?: Preset
+}
 
-export function monitorsOf({ ticked, user, password, testAddress, periodS }: Selection): NewMonitor[] {
+export function monitorsOf({
+  ticked,
+  user,
+  password,
+  testAddress,
+  preset,
+  periodS,
+}: Selection): NewMonitor[] {
   return ticked.map(({ role, monitor: { name, kind, target }, logins }) => {
     const fields: [string, unknown][] =
       password === '' ? [] : logins.map(({ field }) => [field, { user, password }])
     if (role === 'roundtrip') fields.push(['target.address', testAddress])
     const filled = fields.reduce<unknown>((all, [field, value]) => withValue(all, field, value), { target })
-    const interval = periodS !== undefined && !isService(kind) && { period_s: periodS }
-    return { name, kind, target: (filled as NewMonitor).target, ...interval }
+    const timing = !isService(kind) && { preset, ...(periodS !== undefined && { period_s: periodS }) }
+    return { name, kind, target: (filled as NewMonitor).target, ...timing }
   })
 }
 

@@ -1,49 +1,38 @@
-/** How many messages the ticked monitors would cause, and whether a provider's limit stands against that. */
-import type { MonitorPreview } from '../../api/resources.ts'
-import { withQuery } from '../../links.ts'
-import { Loaded } from '../../parts/panel.tsx'
+/** Quick or Classic for the ticked monitors, and whether a sending limit stands against their messages. */
+import type { Preset } from '../../../contract/monitor-settings.ts'
 import { SettingWarnings } from '../../parts/setting-warnings.tsx'
-import { useLoad, useSettled } from '../../state/hooks.ts'
-import { useSession } from '../../state/session.tsx'
-import { volumeWords } from '../../words/configuration.ts'
 import { isService } from '../../words/kinds.ts'
-import { seconds } from '../../words/time.ts'
+import { PresetChoice, usePresetPreviews } from '../preset-choice.tsx'
 import { targetQuery } from '../target-query.ts'
 import type { NewMonitor } from './selection.ts'
 
-type Props = { customerId: string; onInterval: (periodS: number) => void }
-
-export function Volumes({ monitors, ...props }: Props & { monitors: readonly NewMonitor[] }) {
-  return (
-    <>
-      {monitors
-        .filter(({ kind }) => !isService(kind))
-        .map((monitor) => (
-          <Volume key={monitor.name} monitor={monitor} {...props} />
-        ))}
-    </>
-  )
+type Props = {
+  customerId: string
+  monitors: readonly NewMonitor[]
+  preset: Preset
+  onPreset: (preset: Preset) => void
+  onInterval: (periodS: number) => void
 }
 
-function Volume({ monitor, customerId, onInterval }: Props & { monitor: NewMonitor }) {
-  const { api } = useSession()
-  const { name, kind, target, period_s } = monitor
-  const query = { customer_id: customerId, kind, period_s: period_s?.toString(), ...targetQuery(target) }
-  const path = useSettled(withQuery('/monitors/preview', query), 200)
+export function Volumes({ customerId, monitors, preset, onPreset, onInterval }: Props) {
+  const queries = monitors
+    .filter(({ kind }) => !isService(kind))
+    .map(({ kind, target, period_s }) => ({
+      customer_id: customerId,
+      kind,
+      period_s: period_s?.toString(),
+      ...targetQuery(target),
+    }))
+  const previews = usePresetPreviews(queries)
+  if (queries.length === 0) return null
+  const warnings = previews?.[preset].flatMap((preview) => preview.warnings) ?? []
   return (
-    <div class="promise discovered" role="status">
-      <Loaded of={useLoad(() => api.get<MonitorPreview>(path), path)} what="the messages per day">
-        {({ messages_per_day, warnings }) => (
-          <>
-            <p>
-              {name}
-              {period_s !== undefined && `, every ${seconds(period_s)}`}
-              <span class="fact-note">Messages a day in the mailbox: {volumeWords(messages_per_day)}.</span>
-            </p>
-            <SettingWarnings warnings={warnings} onInterval={onInterval} />
-          </>
-        )}
-      </Loaded>
+    <div class="stack" role="status">
+      <PresetChoice value={preset} onChange={onPreset} figures={previews?.figures} />
+      <SettingWarnings
+        warnings={[...new Map(warnings.map((one) => [one.text, one])).values()]}
+        onInterval={onInterval}
+      />
     </div>
   )
 }

@@ -1,14 +1,17 @@
 /** The first step of an import: a file or pasted cells, and the service level of new customers. */
+
 import { useId, useState } from 'preact/hooks'
 import type { Import } from '../../../contract/imports.ts'
+import type { Preset } from '../../../contract/monitor-settings.ts'
 import { importBytesMax, importRowsMax } from '../../../core/imports/rows.ts'
-import type { ServiceLevel } from '../../api/resources.ts'
+import type { LevelPresets, ServiceLevel } from '../../api/resources.ts'
 import { withQuery } from '../../links.ts'
 import { ActionFault, Loaded } from '../../parts/panel.tsx'
 import { Select } from '../../parts/select.tsx'
-import { useAction } from '../../state/hooks.ts'
+import { useAction, useLoad } from '../../state/hooks.ts'
 import { useAll } from '../../state/lists.ts'
 import { useSession } from '../../state/session.tsx'
+import { PresetChoice } from '../preset-choice.tsx'
 import { levelWords } from '../service-levels.tsx'
 
 export function Upload() {
@@ -31,10 +34,13 @@ function UploadForm({ levels }: { levels: readonly ServiceLevel[] }) {
   const [file, setFile] = useState<File | undefined>()
   const [csv, setCsv] = useState('')
   const [level, setLevel] = useState((levels.find(({ name }) => name === 'standard') ?? levels[0])?.name)
+  const [preset, setPreset] = useState<Preset>('quick')
+  const levelId = levels.find(({ name }) => name === level)?.id ?? null
+  const [figures] = useLoad(() => api.get<LevelPresets>(`/service-levels/${levelId}/presets`), levelId)
   const [fault, setFault] = useState('')
   const [doing, upload] = useAction(async () => {
     const body = file === undefined ? { csv } : { csv_base64: await base64Of(file) }
-    const created = await api.post<Import>(withQuery('/imports', { service_level: level }), body)
+    const created = await api.post<Import>(withQuery('/imports', { service_level: level, preset }), body)
     location.assign(`#/import/${created.id}`)
   })
   const onSubmit = (event: Event) => {
@@ -79,6 +85,12 @@ function UploadForm({ levels }: { levels: readonly ServiceLevel[] }) {
           options={levels.map((one) => ({ id: one.name, name: `${one.name}: ${levelWords(one)}` }))}
           value={level}
           onChange={setLevel}
+        />
+        <PresetChoice
+          value={preset}
+          onChange={setPreset}
+          figures={figures.state === 'ready' ? figures.value : undefined}
+          note="For each round trip. Quick takes a longer interval where a sending limit requires it."
         />
       </div>
       <ActionFault of={[fault === '' ? doing : { state: 'failed', sentence: fault }]} />

@@ -1,0 +1,34 @@
+/** The times of follow-up tests. Probes act on them, and the coordinator states the time to alert by them. */
+
+/** For a monitor whose replies normally take up to half of this. */
+export const overdueSMin = 30
+
+/** Counted from the start of the first message, except for `waitS`. */
+export type FollowUpTimes = {
+  /** The other locations are asked. */
+  overdueS: number
+  /** The same location sends again: so much later that one restart of a minute cannot catch both. */
+  sendS: number
+  /** How long the follow-up must have gone unanswered. */
+  waitS: number
+  /** The first message times out, if the follow-up is unanswered too. */
+  timeoutS: number
+}
+
+export const timesFor = (overdueS: number): FollowUpTimes => ({
+  overdueS,
+  sendS: overdueS + 60,
+  waitS: overdueS + 30,
+  timeoutS: 2 * overdueS + 120,
+})
+
+/** `overdue_s`: learned from the monitor's history; absent or null if its follow-up tests are off. */
+export type Timed = { overdue_s?: number | null; slow_s: number; timeout_s: number }
+
+/** Null: they are off, or the monitor is too slow for them to fit into its timeout. */
+export function followUpTimes({ overdue_s, slow_s, timeout_s }: Timed): FollowUpTimes | null {
+  if (overdue_s === undefined || overdue_s === null) return null
+  // A reply that is merely slow by the monitor's own threshold must still have a minute to spare.
+  const times = timesFor(Math.max(overdue_s, Math.ceil((slow_s - 60) / 2)))
+  return times.timeoutS <= timeout_s ? times : null
+}

@@ -1,0 +1,93 @@
+/** The interval of the preset Quick: the shortest at which everything that shares a limit stays within it. */
+import type { MailboxUse } from './monitor-quota.ts'
+import { type LoadedProbe, probeLimits } from './probe-quota.ts'
+import { accountKey, type Quota, quotasOf } from './providers.ts'
+import { capOf, type RelayLoad } from './relay-cap.ts'
+import { dayS, fittingPeriodS, trafficOf } from './volume.ts'
+
+export const quickPeriodMinS = 300
+/** Nobody who asks for Quick expects more. */
+const quickPeriodMaxS = 3600
+/** From this many locations on, tests are close enough together at the usual interval. */
+export const quickLocationsEnough = 3
+
+/** A monitor that gets the preset. `use.period_s`: its usual interval. */
+export type Candidate = { customer_id: string; use: MailboxUse; is_relayed: boolean }
+
+/** All without the candidates themselves. */
+export type Surroundings = {
+  others: readonly Pick<Candidate, 'customer_id' | 'use'>[]
+  probes: readonly LoadedProbe[]
+  relay_loads: readonly RelayLoad[]
+  /** Round trips that will get the preset after these, and how many of them are the same customer's. */
+  later: { all: number; of_customer: number }
+}
+
+/** `perRound`: how many messages one test from each location causes there. `fixed`: a day's other ones. */
+type Limit = { quota: Quota; fixed: number; perRound: (candidate: Candidate) => number; later: number }
+
+/** In the order of the candidates. Where no interval fits, it is the usual one, and a warning says so. */
+export function quickPeriodsS(candidates: readonly Candidate[], around: Surroundings): number[] {
+  const isFixed = ({ use }: Candidate) => use.vantages >= quickLocationsEnough
+  const [fixed, free] = [candidates.filter(isFixed), candidates.filter((one) => !isFixed(one))]
+  const fittingS = ({ quota, perRound, later, ...limit }: Limit) =>
+    fittingPeriodS(
+      quota,
+      dayS,
+      sum(free, perRound) + later,
+      limit.fixed + sum(fixed, (one) => (perRound(one) * dayS) / one.use.period_s),
+    )
+  return candidates.map((candidate) => {
+    if (isFixed(candidate)) return candidate.use.period_s
+    const limits = limitsOf(candidate, candidates, around).filter(({ perRound }) => perRound(candidate) > 0)
+    const periodS = Math.max(
+      quickPeriodMinS,
+      ...limits.map((limit) => fittingS(limit) ?? Number.POSITIVE_INFINITY),
+    )
+    return periodS > quickPeriodMaxS ? candidate.use.period_s : periodS
+  })
+}
+
+const sum = <T>(items: readonly T[], of: (item: T) => number): number =>
+  items.reduce((total, item) => total + of(item), 0)
+
+function limitsOf(own: Candidate, candidates: readonly Candidate[], around: Surroundings): Limit[] {
+  const { probes, relay_loads, later } = around
+  const key = accountKey(own.use.address)
+  const shares = ({ customer_id, use }: Surroundings['others'][number]) =>
+    customer_id === own.customer_id && accountKey(use.address) === key
+  const [others, together] = [around.others.filter(shares), candidates.filter(shares)]
+  const hosts = [...others, ...together].flatMap(({ use }) => use.hosts)
+  const ofMailbox = quotasOf({ address: own.use.address, hosts }).map((quota): Limit => {
+    const traffic = (use: MailboxUse) => trafficOf(use, quota.direction)
+    return {
+      quota,
+      fixed:
+        sum(others, ({ use }) => traffic(use).scheduled) +
+        sum([...others, ...together], ({ use }) => traffic(use).hourly),
+      perRound: (one) => (together.includes(one) ? traffic({ ...one.use, period_s: dayS }).scheduled : 0),
+      later: 0,
+    }
+  })
+  // Any probe may get the monitor, now or as a replacement.
+  const ofProbes = probes.flatMap(probeLimits).map(
+    ({ part, quota, per_day }): Limit => ({
+      quota,
+      fixed: per_day,
+      perRound: ({ is_relayed, use }) =>
+        Number(part === 'relay' ? is_relayed : use.kind === 'roundtrip' || use.is_two_way),
+      later: later.all,
+    }),
+  )
+  const ofRelays = relay_loads
+    .filter(({ customer }) => customer.id === own.customer_id)
+    .map(
+      (load): Limit => ({
+        quota: capOf(load),
+        fixed: load.per_day,
+        perRound: ({ customer_id, is_relayed }) => Number(is_relayed && customer_id === own.customer_id),
+        later: later.of_customer,
+      }),
+    )
+  return [...ofMailbox, ...ofProbes, ...ofRelays]
+}

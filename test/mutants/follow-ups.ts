@@ -1,0 +1,48 @@
+/** Mutations of follow-up tests, and of the rules that let a proven failure stand. */
+import type { Mutant } from './mutant.ts'
+
+const alone = (name: string) => ({ file: 'test/sim/follow-ups.test.ts', test: `from one location > ${name}` })
+const confirmed = (test: string) => ({ file: 'test/flow/incidents/confirmed-outages.test.ts', test })
+
+export const followUpMutants: Mutant[] = [
+  {
+    name: 'follow-up-too-soon',
+    file: 'common/follow-up.ts',
+    find: 'sendS: overdueS + 60',
+    replace: 'sendS: overdueS + 20',
+    why: 'One restart must not catch a message and its follow-up.',
+    caughtBy: alone('a restart of a minute alerts nobody, whenever it comes; port closed: false'),
+  },
+  {
+    name: 'greylisting-not-waited-out',
+    file: 'probe/trips/follow-up.ts',
+    find: 'failure !== null && mayBeGreylisting(failure)',
+    replace: 'failure === undefined && mayBeGreylisting(failure)',
+    why: 'Greylisting lasts longer than the short timeout.',
+    caughtBy: alone('a server that starts to greylist everybody for five minutes alerts nobody'),
+  },
+  {
+    name: 'follow-up-confirms-nothing',
+    file: 'coordinator/core/judgement/votes.ts',
+    find: '(one.followed_up || !needsRetest(one)',
+    replace: '(!needsRetest(one)',
+    why: 'An unanswered follow-up takes the place of the re-test.',
+    caughtBy: alone('mail that is swallowed just after a test alerts within 9 minutes'),
+  },
+  {
+    name: 'newest-test-erases-failure',
+    file: 'coordinator/core/judgement/votes.ts',
+    find: 'const decisive = tests.find(',
+    replace: 'const decisive = tests.slice(0, 1).find(',
+    why: 'A proven failure stands until a pass or its age ends it.',
+    caughtBy: confirmed('a proven failure stands while a newer test could not be run'),
+  },
+  {
+    name: 'one-location-vouches-for-its-port',
+    file: 'coordinator/core/judgement/counting.ts',
+    find: 'filter(hasProvenOutage)) >= 2',
+    replace: 'filter(hasProvenOutage)) >= 0',
+    why: "A port that fails everywhere may be the probe's own firewall.",
+    caughtBy: confirmed('locations that never reached a port do not vouch for each other'),
+  },
+]
