@@ -65,7 +65,7 @@ export const discoverySteps: Steps = {
     await ann.see('100 outside recipients a day')
     await ann.look('discovery-quota')
     await ann.page.getByRole('button', { name: /^Use an interval of/ }).click()
-    await ann.see('90 received, 90 sent')
+    await ann.see('90 messages a day, every 48 min')
 
     await ann.press('Overview', 'Acme mail', 'Edit monitor')
     await ann.fill({ 'Test address': `scout@${tenant}` })

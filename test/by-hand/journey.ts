@@ -153,7 +153,7 @@ export const journey: Steps = {
       'Alert delay after a rejection': '3 s',
       'Interval during an incident': '5 s',
     })
-    await ann.see(/Maximum time to alert: \d+ s \(currently 27 min 40 s\)/)
+    await ann.see(/Maximum time to alert: \d+ s \(currently 10 min 40 s\)/)
     await ann.look('monitor-settings')
     await ann.press('Save')
     await ann.see('Configuration')

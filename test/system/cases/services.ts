@@ -43,6 +43,11 @@ const accountOutages: [Service, Account, string, RegExp][] = [
   ['pop3', 'full', 'over_limit', /mailbox has 4 messages/],
 ]
 const outages = [
+  ...services.map((service) => ({
+    name: `${service}-often`,
+    outcome: 'unreachable',
+    words: /no connection/,
+  })),
   ...siteOutages.flatMap(([site, outcome, words]) =>
     services.map((service) => ({ name: `${service}-${site}`, outcome, words })),
   ),
@@ -88,6 +93,11 @@ describe('services', () => {
         const target = { host: sites.hostname(site), port: ports[kind], tls: 'starttls' }
         await watch(`${kind}-${site}`, { kind, target, ...more })
       }
+    }
+    // More often than a probe checks itself, so that the newest failure always awaits its proof.
+    for (const kind of services) {
+      const target = { host: sites.hostname('stopped'), port: ports[kind], tls: 'starttls' }
+      await watch(`${kind}-often`, { kind, target, ...{ period_s: 6, open_period_s: 6 } })
     }
     for (const [kind, user] of accountOutages) {
       const target =
