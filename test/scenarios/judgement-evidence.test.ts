@@ -107,6 +107,10 @@ describe('a suspicion', () => {
       judge(since, defaultRules, evidence([vantage('eu', lostTwice), vantage('us', [old])]), nowMs).state
         .decision,
     ).toBe('unconfirmed')
+    const oldPass = vantage('us', [ended('ok', 4000, 3990, 'job')])
+    expect(
+      judge(since, defaultRules, evidence([vantage('eu', lostTwice), oldPass]), nowMs).votes,
+    ).toContainEqual(expect.objectContaining({ probe_id: 'us', vote: 'missing', reason: 'stale' }))
   })
 
   test('is not settled in the turn that seats a substitute: its vote is missing', () => {
@@ -277,4 +281,15 @@ describe('without a suspicion', () => {
   test('a monitor that nobody watches any more is not all well', () => {
     expect(effects(up, evidence([]))).toEqual(['open_incident'])
   })
+})
+
+test('failed logins that take minutes to end do not multiply the retries', () => {
+  const asked = { ...up, login_retries: { eu: { test_id: 'earlier', asked_ms: ago(200) } } }
+  const retriesAfter = (failed: TestFact) => {
+    const locations = [vantage('eu', [failed]), vantage('us', [ended('ok', 20, 19)])]
+    const { state } = judge(asked, defaultRules, evidence(locations), nowMs)
+    return state.login_retries?.eu?.asked_ms === nowMs
+  }
+  expect(retriesAfter(ended('auth', 300, 10))).toBe(false)
+  expect(retriesAfter(ended('auth', 100, 10))).toBe(true)
 })
