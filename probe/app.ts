@@ -1,13 +1,15 @@
 /**
  * The probe, put together:
  *
- *   settings ─► store ─► who we are (or enrolment) ─► orders from disk ─► inbox ─► tester ─► link
+ *   settings ─► lock ─► store ─► who we are (or enrolment) ─► orders from disk ─► inbox ─► tester ─► link
  *
  * It stops in an order that loses nothing: no more mail in, no more tests, the last results out.
  */
 import { createHash } from 'node:crypto'
+import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { errorMessage, isMailscoutError, MailscoutError } from '../common/errors.ts'
+import { tryLock } from '../common/folder-lock.ts'
 import type { Logger } from '../common/log.ts'
 import { type Runtime, sleep } from '../common/runtime.ts'
 import { isReturnAddress, noReturnDomain } from '../common/wire/abilities.ts'
@@ -49,6 +51,30 @@ export type RunningProbe = {
  * whatever an operator must fix.
  */
 export async function startProbe(options: ProbeOptions): Promise<RunningProbe> {
+  const unlock = lockFolder(options.config.dataDir)
+  try {
+    const running = await startParts(options)
+    return { stop: () => running.stop().finally(unlock) }
+  } catch (error) {
+    unlock()
+    throw error
+  }
+}
+
+function lockFolder(dataDir: string): () => void {
+  try {
+    mkdirSync(dataDir, { recursive: true, mode: 0o700 })
+    const unlock = tryLock(join(dataDir, 'probe.lock'))
+    if (unlock !== null) return unlock
+  } catch (cause) {
+    throw new MailscoutError('STORE_UNREADABLE', `${dataDir} cannot be used (${errorMessage(cause)})`, {
+      cause,
+    })
+  }
+  throw new MailscoutError('CONFLICT', `Another probe uses ${dataDir}: stop it, or set another DATA_DIR`)
+}
+
+async function startParts(options: ProbeOptions): Promise<RunningProbe> {
   const { config, runtime, logger } = options
   const store = openStore(join(config.dataDir, 'probe.sqlite'))
   const identity = await identify(options)

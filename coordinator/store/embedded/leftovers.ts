@@ -1,48 +1,17 @@
-/**
- * Database servers that earlier coordinators left behind. A coordinator that was killed leaves its server
- * running, but one that still runs must keep its server. The file `supervisor` tells the two apart.
- */
-import { open, readFile, rm, writeFile } from 'node:fs/promises'
+/** The database server that a killed coordinator left running. */
+import { once } from 'node:events'
+import { readFile, writeFile } from 'node:fs/promises'
+import { connect } from 'node:net'
 import { join } from 'node:path'
 import { MailscoutError } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/log.ts'
 import { type Runtime, sleep } from '../../../common/runtime.ts'
-import type { Place } from './place.ts'
-import { commandLine, isAlive, processLife } from './processes.ts'
+import { type Place, socketName } from './place.ts'
+import { commandLine, isAlive } from './processes.ts'
 
 /** A fast shutdown takes 20 to 30 ms when idle; the rest is for open transactions and a slow disk. */
 export const fastStopMs = 10_000
 export const immediateStopMs = 5_000
-
-/**
- * Claims the database for this process; the returned function releases it. Throws CONFLICT if it is in use.
- */
-export async function takeOwnership(place: Place): Promise<() => Promise<void>> {
-  const path = join(place.folder, 'supervisor')
-  const holder = await readFile(path, 'utf8').catch(() => '')
-  const [pidText = '', life = ''] = holder.trim().split(' ')
-  const pid = Number(pidText)
-  const sameLife = pid > 0 && (await isAlive(pid)) && life === (await processLife(pid))
-  if (sameLife) throw inUse(place, pid)
-  if (holder !== '') await rm(path, { force: true })
-  try {
-    const file = await open(path, 'wx', 0o600)
-    await file.writeFile(`${process.pid} ${await processLife(process.pid)}\n`)
-    await file.close()
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EEXIST') throw inUse(place, undefined)
-    throw error
-  }
-  return () => rm(path, { force: true })
-}
-
-function inUse(place: Place, pid: number | undefined): MailscoutError {
-  const who = pid === undefined ? 'Another coordinator' : `Another coordinator (process ${pid})`
-  return new MailscoutError(
-    'CONFLICT',
-    `${who} uses the database in ${place.folder}: stop it, or set another DATA_DIR.`,
-  )
-}
 
 /**
  * Stops the server that a killed coordinator left behind, which takes about 20 ms. It is not reused,
@@ -52,10 +21,14 @@ export async function stopOrphan(place: Place, runtime: Runtime, logger: Logger)
   const path = join(place.data, 'postmaster.pid')
   const text = await readFile(path, 'utf8').catch(() => undefined)
   const pid = Number(text?.split('\n', 1)[0])
-  if (text === undefined || !(pid > 0) || !(await isAlive(pid))) return
+  if (text === undefined || !(pid > 0)) return
 
-  const command = await commandLine(pid)
-  if (!(command.includes('postgres') && command.includes(place.data))) return forgetReusedId(path, text)
+  const isRunning = await isAlive(pid)
+  const command = isRunning ? await commandLine(pid) : ''
+  if (!(command.includes('postgres') && command.includes(place.data))) {
+    await refuseUnseenServer(place)
+    return isRunning ? forgetReusedId(path, text) : undefined
+  }
 
   logger.warn({ pid }, 'stopping a database server left behind by a killed coordinator')
   for (const [signal, boundMs] of [
@@ -69,6 +42,21 @@ export async function stopOrphan(place: Place, runtime: Runtime, logger: Logger)
     'CONFLICT',
     `The database server with process id ${pid} in ${place.folder} does not stop: kill it manually.`,
   )
+}
+
+/** A process in another container cannot be seen or stopped, but its socket is on the shared volume. */
+async function refuseUnseenServer(place: Place): Promise<void> {
+  const socket = connect(join(place.sockets, socketName))
+  const answers = await once(socket, 'connect').then(
+    () => true,
+    () => false,
+  )
+  socket.destroy()
+  if (answers)
+    throw new MailscoutError(
+      'CONFLICT',
+      `A database server in another container uses ${place.folder}: stop it, or set another DATA_DIR.`,
+    )
 }
 
 /**

@@ -34,7 +34,7 @@ export const sharedFolder = '/var/lib/mailscout'
 /** sockaddr_un holds 108 bytes with the closing zero; on macOS 104. */
 const socketPathBytesMax = 103
 const pointerName = 'LOCATION'
-const socketName = '.s.PGSQL.5432'
+export const socketName = '.s.PGSQL.5432'
 
 /** Throws CONFIG_INVALID if there is no usable place. The message says what to set. */
 export async function choosePlace(options: {

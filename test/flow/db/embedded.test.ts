@@ -1,4 +1,4 @@
-import { type ChildProcess, execFile, spawn } from 'node:child_process'
+import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { access, chmod, mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -15,10 +15,12 @@ import {
   type EmbeddedPostgres,
   startEmbeddedPostgres,
 } from '../../../coordinator/store/embedded/embedded.ts'
-import { isAlive } from '../../../coordinator/store/embedded/processes.ts'
+import { isAlive, processLife } from '../../../coordinator/store/embedded/processes.ts'
 import { adminSession } from '../../support/database-address.ts'
 
 const isRoot = process.getuid?.() === 0
+const program = join(import.meta.dirname, '../../support/embedded-child.ts')
+const hasContainers = spawnSync('unshare', ['--pid', '--fork', '--mount-proc', 'true']).status === 0
 /** Made once, because making a database takes ten times as long as copying one. */
 let madeBefore: string
 
@@ -64,9 +66,17 @@ class Home {
     return embedded
   }
 
+  /** What a coordinator says that starts in a container of its own, where no process of ours is visible. */
+  startInContainer = (): Promise<string> => {
+    const namespaces = ['--pid', '--ipc', '--fork', '--kill-child', '--mount-proc']
+    const running = promisify(execFile)('unshare', [...namespaces, process.execPath, program, this.dataDir])
+    this.children.push(running.child)
+    const started = once(running.child.stdout ?? running.child, 'data').then(() => 'started')
+    return Promise.race([started, running.then(String, ({ stderr }) => stderr)])
+  }
+
   /** Another process that runs the database, as a coordinator does. */
   startChild = async (): Promise<{ child: ChildProcess; pid: number; connection: DatabaseAddress }> => {
-    const program = join(import.meta.dirname, '../../support/embedded-child.ts')
     const child = spawn(process.execPath, [program, this.dataDir], { stdio: ['ignore', 'pipe', 'inherit'] })
     this.children.push(child)
     const [line] = (await once(createInterface({ input: child.stdout }), 'line')) as [string]
@@ -168,6 +178,28 @@ describe.concurrent('the embedded database', () => {
     expect(await isAlive(pid)).toBe(true)
     expect(await run(connection, 'select 1 as one')).toEqual([{ one: 1 }])
     await killHard(child)
+    await start()
+  })
+
+  test.skipIf(!hasContainers)(
+    'a coordinator in another container is refused while the first one or its server runs',
+    async ({ home: { start, startChild, startInContainer } }) => {
+      const { child, connection } = await startChild()
+      expect(await startInContainer()).toContain('Another coordinator uses the database')
+      await killHard(child)
+      expect(await startInContainer()).toContain('A database server in another container')
+      expect(await run(connection, 'select 1 as one')).toEqual([{ one: 1 }])
+      await start()
+    },
+  )
+
+  test('a running coordinator of version 0.3, which holds no lock, keeps its database', async ({
+    home: { dataDir, start },
+  }) => {
+    const owner = join(dataDir, 'postgres/supervisor')
+    await writeFile(owner, `${process.ppid} ${await processLife(process.ppid)}\n`)
+    await expect(start()).rejects.toMatchObject({ code: 'CONFLICT' })
+    await writeFile(owner, `${process.ppid} 1\n`)
     await start()
   })
 

@@ -1,0 +1,34 @@
+/** One process at a time runs the embedded database. */
+import { chown, readFile, rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { MailscoutError } from '../../../common/errors.ts'
+import { tryLock } from '../../../common/folder-lock.ts'
+import type { Place } from './place.ts'
+import { isAlive, processLife } from './processes.ts'
+
+/** Returns how to release the database. Throws CONFLICT if it is in use. */
+export async function takeOwnership(place: Place): Promise<() => Promise<void>> {
+  const [lockPath, ownerPath] = [join(place.folder, 'lock'), join(place.folder, 'supervisor')]
+  const unlock = tryLock(lockPath)
+  // Version 0.3 and earlier take no lock, and know an owner only by the process id in this file.
+  const owner = await runningOwner(ownerPath)
+  if (unlock === null || (owner !== null && !owner.takesLock)) {
+    unlock?.()
+    const who = owner === null ? 'Another coordinator' : `Another coordinator (process ${owner.pid})`
+    throw new MailscoutError(
+      'CONFLICT',
+      `${who} uses the database in ${place.folder}: stop it, or set another DATA_DIR.`,
+    )
+  }
+  if (place.runAs !== undefined) await chown(lockPath, place.runAs.uid, place.runAs.gid)
+  await rm(ownerPath, { force: true })
+  await writeFile(ownerPath, `${process.pid} ${await processLife(process.pid)} locked\n`, { mode: 0o600 })
+  return () => rm(ownerPath, { force: true }).finally(unlock)
+}
+
+async function runningOwner(path: string): Promise<{ pid: number; takesLock: boolean } | null> {
+  const [pidText, life = '', mark] = (await readFile(path, 'utf8').catch(() => '')).trim().split(' ')
+  const pid = Number(pidText)
+  const isRunning = pid > 0 && (await isAlive(pid)) && life === (await processLife(pid))
+  return isRunning ? { pid, takesLock: mark === 'locked' } : null
+}
