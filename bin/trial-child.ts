@@ -87,7 +87,7 @@ export function startChild({
           resolve()
         }
         watchers.add(watch)
-        ended.then((how) => reject(new Error(`${name} exited (${how})`)))
+        void ended.then((how) => reject(new Error(`${name} exited (${how})`)))
       })
     },
     async stop() {

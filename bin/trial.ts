@@ -134,7 +134,7 @@ async function startProbe(api: Api, region: DemoRegion, state: TrialState, dns: 
 function run(name: string, args: string[], environment: Record<string, string>): Child {
   const child = startChild({ name, args, environment, root, logFile: join(dataDir, 'logs', `${name}.log`) })
   children.push(child)
-  child.ended.then((how) => {
+  void child.ended.then((how) => {
     if (stopping || child.stoppedOnPurpose()) return
     console.error(
       `\n  ${name} has exited (${how}). The last lines of its log, ` +

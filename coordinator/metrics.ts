@@ -1,5 +1,6 @@
 /** What Prometheus reads at /metrics. The gauges about due work query the database on each scrape. */
 import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client'
+import { backgroundFailures } from './background.ts'
 import type { Readiness } from './core/readiness/readiness.ts'
 import type { Hub } from './hub/server.ts'
 import type { Database } from './store/db/database.ts'
@@ -13,6 +14,7 @@ const unreadiness = { ok: 0, warning: 1, failing: 2 }
 export function createMetrics(database: Database, readReadiness: () => Promise<Readiness>): Metrics {
   const registry = new Registry()
   collectDefaultMetrics({ register: registry })
+  registry.registerMetric(backgroundFailures)
   let hub: WatchedHub | null = null
   new Gauge({
     name: 'mailscout_probe_sessions',

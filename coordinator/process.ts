@@ -5,8 +5,8 @@ import type { Logger } from '../common/log.ts'
 import { systemRuntime } from '../common/runtime.ts'
 import { unreadWords } from '../common/setting-names.ts'
 import type { CoordinatorOptions } from './app.ts'
+import { reportFailure, type Stop } from './background.ts'
 import type { CoordinatorConfig } from './config.ts'
-import type { Stop } from './repeat.ts'
 import { isUnheardFault } from './store/db/faults.ts'
 
 /** Whoever waits for us to stop is given up on after this. */
@@ -21,6 +21,7 @@ export async function runProcess(
 ): Promise<void> {
   let running: { stop: Stop } | undefined
   let ending = false
+  let log: Logger | undefined
 
   async function end(code: number): Promise<void> {
     if (ending) return
@@ -36,6 +37,7 @@ export async function runProcess(
   }
 
   const prepare: Prepare = (config, logger) => {
+    log = logger
     for (const setting of config.unread) logger.warn(unreadWords(setting))
     for (const warning of config.network.proxies.warnings) logger.warn(warning)
     // Readable by others, because the embedded server runs as another user; the keys are in a folder of their
@@ -54,8 +56,11 @@ export async function runProcess(
   }
 
   process.on('uncaughtException', fail)
+  // Nobody waits for that work, and all that is due is in the database, so alerting can go on.
   process.on('unhandledRejection', (error) => {
-    if (!isUnheardFault(error)) fail(error)
+    if (isUnheardFault(error)) return
+    if (log === undefined || isCommand) fail(error)
+    else reportFailure(log, 'unexpected error', error)
   })
   // A command that is cut short has not done its work.
   for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => void end(isCommand ? 1 : 0))

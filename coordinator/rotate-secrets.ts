@@ -1,7 +1,7 @@
 /** `npm run coordinator -- rotate-secrets`: encrypts the stored passwords with the first of the keys. */
 import { type CoordinatorOptions, openCoordinatorDatabase } from './app.ts'
+import type { Stop } from './background.ts'
 import { rotateSecrets } from './flow/monitors/secrets.ts'
-import type { Stop } from './repeat.ts'
 import { secretKeysFrom } from './secret-keys.ts'
 
 export async function runRotation(options: CoordinatorOptions): Promise<void> {

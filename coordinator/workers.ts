@@ -1,6 +1,6 @@
 /** What a coordinator does by itself: the heartbeat, the workers for due work, and regular reviews. */
 
-import { errorMessage } from '../common/errors.ts'
+import { repeat, type Stop } from './background.ts'
 import { continueCustomerAction } from './flow/access/customer-actions.ts'
 import { startDispatcher } from './flow/alerts/dispatcher.ts'
 import { reviewAlertsNext } from './flow/alerts/engine.ts'
@@ -20,7 +20,6 @@ import { judgeNext } from './flow/incidents/judge.ts'
 import { resumeNext } from './flow/monitors/pause.ts'
 import { surveyNext } from './flow/monitors/surveys.ts'
 import { startWorker, type Worker } from './flow/worker.ts'
-import { repeat, type Stop } from './repeat.ts'
 import { nextReviewDue, openEscalations } from './store/alerts/reviews.ts'
 import type { Due } from './store/db/clock.ts'
 import type { Database } from './store/db/database.ts'
@@ -41,17 +40,17 @@ const tidyMs = 3_600_000
 
 /** Tells the other coordinators, and our successor, that we are alive. */
 export async function startHeartbeat(context: DatabaseContext): Promise<Stop> {
-  const { database, runtime, coordinatorId, logger } = context
+  const { database, coordinatorId, logger } = context
   await beat(database.system, coordinatorId)
   let wasAway = false
-  const stopBeating = repeat(runtime, beatMs, async () => {
+  const stopBeating = repeat(context, 'heartbeat', beatMs, async () => {
     try {
       await beat(database.system, coordinatorId)
       if (wasAway) logger.info('the database is back')
       wasAway = false
     } catch (error) {
       wasAway = true
-      logger.error({ err: error }, 'no heartbeat')
+      throw error
     }
   })
   return async () => {
@@ -149,22 +148,20 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
 }
 
 function startReviews(context: WorkContext): Stop {
-  const { database, runtime, logger } = context
-  const every = (pauseMs: number, what: string, work: () => Promise<void>): Stop =>
-    repeat(runtime, pauseMs, () =>
-      work().catch((error: unknown) => logger.error({ err: error }, `${what}: ${errorMessage(error)}`)),
-    )
+  const { database, logger } = context
   const stops = [
-    every(reviewMs, 'reviewing assignments', () => reviewAssignments(context)),
-    every(reviewMs, 'reviewing the fleet', () => reviewFleet(context)),
-    every(reviewMs, 'alerting of rejected probes', () => alertOfRejectedProbes(context)),
-    every(reviewMs, 'reviewing listed probes', () => reviewListedProbes(context)),
-    every(reviewMs, 'checking the domains of incidents', () => hastenChecksForIncidents(database.system)),
-    every(reviewMs, 'involving the team', () => openEscalations(database.system)),
-    every(reviewMs, 'reporting alerts that reach nobody', () => reportUnreached(context)),
-    every(reviewMs, 'counting SMS', () => reviewSmsAllowances(context)),
-    every(tidyMs, 'turning the weeks of results', () => turnWeeks(context, context.retentionDays)),
-    every(tidyMs, 'tidying up', async () =>
+    repeat(context, 'reviewing assignments', reviewMs, () => reviewAssignments(context)),
+    repeat(context, 'reviewing the fleet', reviewMs, () => reviewFleet(context)),
+    repeat(context, 'alerting of rejected probes', reviewMs, () => alertOfRejectedProbes(context)),
+    repeat(context, 'reviewing listed probes', reviewMs, () => reviewListedProbes(context)),
+    repeat(context, 'checking the domains of incidents', reviewMs, () =>
+      hastenChecksForIncidents(database.system),
+    ),
+    repeat(context, 'involving the team', reviewMs, () => openEscalations(database.system)),
+    repeat(context, 'reporting alerts that reach nobody', reviewMs, () => reportUnreached(context)),
+    repeat(context, 'counting SMS', reviewMs, () => reviewSmsAllowances(context)),
+    repeat(context, 'turning the weeks of results', tidyMs, () => turnWeeks(context, context.retentionDays)),
+    repeat(context, 'tidying up', tidyMs, async () =>
       logger.debug({ removed: await tidyUp(database.system) }, 'tidied up'),
     ),
   ]

@@ -4,13 +4,14 @@
  */
 import { execFile } from 'node:child_process'
 import { mkdirSync, readdirSync, rmSync, statfsSync, statSync } from 'node:fs'
-import { constants, setPriority } from 'node:os'
+import { constants, getPriority, setPriority } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { hourMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
+import { repeat, type Stop } from '../background.ts'
 import {
   type BackupFile,
   backupsAmong,
@@ -20,13 +21,20 @@ import {
   leftovers,
   outdated,
 } from '../core/daily-backups.ts'
-import { repeat, type Stop } from '../repeat.ts'
 import type { BackupSettings } from './settings.ts'
 
 type Options = { runtime: Runtime; logger: Logger; environment: NodeJS.ProcessEnv }
 
 const program = join(import.meta.dirname, '../main.ts')
 const backupMsMax = 6 * hourMs
+
+function lowerPriority(pid: number): void {
+  try {
+    setPriority(pid, Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL))
+  } catch {
+    // A backup at our own priority is better than none.
+  }
+}
 
 export class DailyBackup {
   readonly status: DailyBackups
@@ -41,14 +49,13 @@ export class DailyBackup {
   }
 
   start(): Stop {
-    const stop = repeat(this.#options.runtime, hourMs, () => this.makeIfDue())
+    const stop = repeat(this.#options, 'daily backup', hourMs, () => this.makeIfDue())
     return () => {
       this.#stopping.abort()
       return stop()
     }
   }
 
-  /** Never throws. */
   async makeIfDue(): Promise<void> {
     try {
       mkdirSync(this.status.folder, { recursive: true, mode: 0o700 })
@@ -57,9 +64,8 @@ export class DailyBackup {
       if (name !== null) await this.#make(name)
       this.status.problem = null
     } catch (error) {
-      if (this.#stopping.signal.aborted) return
       this.status.problem = errorMessage(error).replace(/\.$/, '')
-      this.#options.logger.error({ reason: this.status.problem }, 'the daily backup failed')
+      throw error
     }
   }
 
@@ -76,8 +82,7 @@ export class DailyBackup {
       signal: this.#stopping.signal,
       timeout: backupMsMax,
     })
-    if (running.child.pid !== undefined)
-      setPriority(running.child.pid, constants.priority.PRIORITY_BELOW_NORMAL)
+    if (running.child.pid !== undefined) lowerPriority(running.child.pid)
     await running.catch((error: { stderr?: string; signal?: string }) => {
       throw new Error(error.stderr?.trim().slice(0, 300) || `it was ended by ${error.signal}`)
     })

@@ -1,18 +1,14 @@
-/**
- * Keeps the built-in probe running as the settings and its row in the database say. Whatever happens to the
- * probe ends in its status, and never stops the coordinator.
- */
-import { errorMessage } from '../../common/errors.ts'
+import { repeat, reportFailure, type Stop } from '../background.ts'
 import { type BuiltInStatus, builtInProbeId } from '../core/built-in.ts'
 import { type ManageContext, systemActor } from '../manage/actor.ts'
 import { renewEnrollment } from '../manage/probes.ts'
-import { repeat, type Stop } from '../repeat.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
 import { readBuiltInProbe } from '../store/fleet/built-in-probe.ts'
 import type { ProbeHost, ProbePlan, ProbeRun } from './host.ts'
 
 type Context = ManageContext & { settings: InstallationSettings }
 
+const jobName = 'reviewing the built-in probe'
 const reviewMs = 5_000
 const retryMs = { first: 2_000, max: 60_000 }
 /** A probe that has run for this long was not in a crash loop. */
@@ -38,11 +34,11 @@ export class BuiltInProbe {
 
   /** Call it once the probe link listens. */
   start(): Stop {
-    const { runtime, settings } = this.#context
+    const { settings } = this.#context
     this.#isActive = true
     void this.review()
     const unsubscribe = settings.subscribe(() => void this.review())
-    const stopReviews = repeat(runtime, reviewMs, () => this.review())
+    const stopReviews = repeat(this.#context, jobName, reviewMs, () => this.review())
     return async () => {
       this.#isActive = false
       unsubscribe()
@@ -56,9 +52,7 @@ export class BuiltInProbe {
   review(): Promise<void> {
     this.#reviews = this.#reviews
       .then(() => (this.#isActive ? this.#reconcile() : undefined))
-      .catch((error: unknown) =>
-        this.#context.logger.error({ err: error }, `reviewing the built-in probe: ${errorMessage(error)}`),
-      )
+      .catch((error: unknown) => reportFailure(this.#context.logger, jobName, error))
     return this.#reviews
   }
 

@@ -2,9 +2,10 @@
  * A loop over due work. The work is rows in the database. A notification or the next due time only shortens
  * the wait for the next poll, so a lost notification costs a second at most.
  */
-import { errorMessage } from '../../common/errors.ts'
+
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
+import { reportFailure } from '../background.ts'
 import type { Due } from '../store/db/clock.ts'
 
 export type Worker = {
@@ -75,7 +76,7 @@ function startLane({ name, runtime, logger, runOne, nextDue }: WorkerOptions): W
         await pause(due === null ? pollMs : Math.min(pollMs, Math.max(5, due.due_ms - due.now_ms)))
       } catch (error) {
         if (stopping) return
-        logger.error({ worker: name, err: error }, `${name}: ${errorMessage(error)}; trying again`)
+        reportFailure(logger, name, error)
         await pause(pauseAfterErrorMs)
       }
     }

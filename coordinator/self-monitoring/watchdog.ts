@@ -1,5 +1,5 @@
+import { repeat, type Stop } from '../background.ts'
 import type { Problem } from '../core/self-monitoring.ts'
-import { repeat, type Stop } from '../repeat.ts'
 import type { GatewayReach } from './gateway-reach.ts'
 import { heartbeatTo } from './heartbeat-url.ts'
 import { type SelfAlertOptions, SelfAlerts } from './self-alerts.ts'
@@ -21,7 +21,7 @@ export function startWatchdog(
   const { runtime, logger, heartbeatUrl, settings, reach } = options
   const alerts = new SelfAlerts(options)
   const heartbeat = heartbeatUrl && heartbeatTo(heartbeatUrl, { runtime, network: settings.network }, logger)
-  const stopLooking = repeat(runtime, lookMs, async () => {
+  const stopLooking = repeat(options, 'watchdog', lookMs, async () => {
     const problem = findProblem()
     if (problem === null && reach.isAnyReachable(settings.gateways)) void heartbeat?.()
     await alerts.observe(problem)

@@ -1,13 +1,12 @@
-/** Keeps the settings of this coordinator up to date with what any coordinator stores. */
-import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import { repeat, type Stop } from '../repeat.ts'
+import { repeat, reportFailure, type Stop } from '../background.ts'
 import type { Database } from '../store/db/database.ts'
 import type { InstallationSettings } from './installation-settings.ts'
 
 /** In case a notification is lost, or a missing key has arrived. */
 const pollMs = 10_000
+const jobName = 'reading the settings'
 
 export async function followSettings(
   settings: InstallationSettings,
@@ -15,11 +14,9 @@ export async function followSettings(
 ): Promise<Stop> {
   await settings.load(database.system)
   const reload = () =>
-    settings
-      .load(database.system)
-      .catch((error: unknown) => logger.warn({ reason: errorMessage(error) }, 'could not read the settings'))
+    settings.load(database.system).catch((error: unknown) => reportFailure(logger, jobName, error))
   const unlisten = await database.listen('settings', reload, reload)
-  const stopPolling = repeat(runtime, pollMs, reload)
+  const stopPolling = repeat({ runtime, logger }, jobName, pollMs, reload)
   return async () => {
     await stopPolling()
     await unlisten()

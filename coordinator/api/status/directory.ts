@@ -1,17 +1,13 @@
-/**
- * Which page is at which address, and the branding. It is all in memory, so that no request for an unknown
- * address reaches the database, and no request waits for the check of its host.
- */
-import { errorMessage } from '../../../common/errors.ts'
+import { repeat, reportFailure, type Stop } from '../../background.ts'
 import { keyOf } from '../../core/status/address.ts'
 import type { DatabaseContext } from '../../flow/context.ts'
-import { repeat, type Stop } from '../../repeat.ts'
 import { type Branding, readBranding } from '../../store/access/branding.ts'
 import type { Channels } from '../../store/db/announce.ts'
 import { type PageAddress, readAddresses } from '../../store/status/pages.ts'
 
 /** In case a notification is lost. */
 const pollMs = 60_000
+const jobName = 'reading the status pages'
 
 type Context = Pick<DatabaseContext, 'database' | 'runtime' | 'logger'>
 
@@ -34,14 +30,14 @@ export class Directory {
 
   /** Throws if the first read fails: without it, a page's own host would serve the dashboard. */
   async follow(): Promise<Stop> {
-    const { database, runtime } = this.#context
+    const { database } = this.#context
     await this.#read([null])
     const unlisten = await database.listen(
       'status_page',
       (payload) => void this.#reload((JSON.parse(payload) as Channels['status_page']).id),
       () => void this.#reload(null),
     )
-    const stopPolling = repeat(runtime, pollMs, () => this.#reload(null))
+    const stopPolling = repeat(this.#context, jobName, pollMs, () => this.#reload(null))
     return async () => {
       await Promise.all([unlisten(), stopPolling()])
       await this.#reading
@@ -54,9 +50,7 @@ export class Directory {
       this.#reading = this.#reading.then(async () => {
         const due = [...this.#due]
         this.#due.clear()
-        await this.#read(due).catch((error: unknown) =>
-          this.#context.logger.warn({ reason: errorMessage(error) }, 'could not read the status pages'),
-        )
+        await this.#read(due).catch((error: unknown) => reportFailure(this.#context.logger, jobName, error))
       })
     this.#due.add(id)
     return this.#reading

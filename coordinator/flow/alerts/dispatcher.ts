@@ -3,7 +3,7 @@
  * costs a connection and no worker. After a crash between claim and outcome, another coordinator finds the
  * abandoned claim and sends it again: two alerts are better than none.
  */
-import { errorMessage } from '../../../common/errors.ts'
+import { reportFailure } from '../../background.ts'
 import { type Saturated, saturatedBy } from '../../core/alerts/capacity.ts'
 import { claimDuePages, nextPageDue } from '../../store/alerts/claim.ts'
 import type { ClaimedPage } from '../../store/alerts/outbox.ts'
@@ -39,10 +39,7 @@ export function startDispatcher(context: ChannelContext): Worker {
       // There is room for the next one. After an error, the poll paces the retry.
       queueMicrotask(worker.wake)
     } catch (error) {
-      logger.error(
-        { worker: name, err: error, page: page.id },
-        `${name}: ${errorMessage(error)}; trying again`,
-      )
+      reportFailure(logger, name, error, { page: page.id })
     } finally {
       sending.delete(page)
     }

@@ -5,8 +5,8 @@
 import { errorMessage } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/log.ts'
 import type { Runtime } from '../../../common/runtime.ts'
+import { repeat } from '../../background.ts'
 import { replicaProblem } from '../../core/replica.ts'
-import { repeat } from '../../repeat.ts'
 import { connect, type DatabaseAddress, type Sql, type SqlPool } from './connection.ts'
 import { type Database, withRowsOf } from './database.ts'
 import { appRole } from './roles.ts'
@@ -52,7 +52,7 @@ export function openReplica(address: DatabaseAddress, options: Options): Replica
     else logger.warn({ reason: problem }, 'charts and reports are read from the primary')
   }
 
-  const stop = repeat(runtime, checkEveryMs, check)
+  const stop = repeat(options, 'checking the standby', checkEveryMs, check)
   return {
     problem: () => problem,
     asCustomer: (customerId, work) => withRowsOf(reads, customerId, work),

@@ -9,6 +9,8 @@ import { DailyBackup } from '../../../coordinator/backup/daily.ts'
 import { readBackup } from '../../../coordinator/backup/file.ts'
 import { builtInProbeId, ownCustomerId as customer_id } from '../../../coordinator/core/built-in.ts'
 import { connect } from '../../../coordinator/store/db/connection.ts'
+import { startProbe } from '../../../probe/app.ts'
+import { readProbeConfig } from '../../../probe/config.ts'
 import type { Json } from '../../support/api.ts'
 import { makeCertificate } from '../../support/certificate.ts'
 import { adminSession } from '../../support/database-address.ts'
@@ -76,7 +78,7 @@ test('a daily backup replaces the oldest, and a failed one removes nothing and s
   const runWith = async (environment: Record<string, string>) => {
     const options = { runtime: systemRuntime, logger: silentLogger, environment }
     const daily = new DailyBackup({ folder: backups, keep: 2, passphrase: null }, options)
-    await daily.makeIfDue()
+    await daily.makeIfDue().catch(() => {})
     return daily.status
   }
   const failed = await runWith({ DATA_DIR: backups })
@@ -100,6 +102,19 @@ test('a daily backup replaces the oldest, and a failed one removes nothing and s
   expect((await readBackup(path, passphrase)).keys).toHaveProperty(['root.pem'])
   expect((await get('/readiness')).items).toContainEqual(
     expect.objectContaining({ id: 'backups', status: 'ok' }),
+  )
+})
+
+test('a second probe on the folder of a running one is refused', async () => {
+  const config = readProbeConfig({
+    DATA_DIR: probeFolder,
+    MAILSCOUT_COORDINATORS: 'ws://127.0.0.1:1/probe',
+    MAILSCOUT_RETURN_ADDRESS: 'rt@probe.example',
+    MAILSCOUT_INBOX: 'smtp://127.0.0.1:1',
+  })
+  const signal = AbortSignal.abort()
+  await expect(startProbe({ config, runtime: systemRuntime, logger: silentLogger, signal })).rejects.toThrow(
+    `Another probe uses ${probeFolder}`,
   )
 })
 

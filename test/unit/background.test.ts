@@ -1,0 +1,18 @@
+import { expect, test } from 'vitest'
+import { silentLogger as logger } from '../../common/log.ts'
+import { backgroundFailures, repeat } from '../../coordinator/background.ts'
+import { FakeRuntime } from '../support/fake-runtime.ts'
+
+test('a job that throws or rejects is counted and runs again', async () => {
+  const runtime = new FakeRuntime()
+  let runs = 0
+  const stop = repeat({ runtime, logger }, 'flaky', 1000, () => {
+    runs += 1
+    if (runs === 1) throw new Error('at once')
+    return runs === 2 ? Promise.reject(new Error('later')) : Promise.resolve()
+  })
+  await runtime.advanceAsync(4000)
+  await stop()
+  expect(runs).toBe(4)
+  expect((await backgroundFailures.get()).values).toEqual([{ labels: { task: 'flaky' }, value: 2 }])
+})
