@@ -4,7 +4,7 @@
  */
 import { dayMs, secondMs } from '../../common/durations.ts'
 import { instantOf, localDayMs } from './local-time.ts'
-import { clipped, lengthMs, merged, type Span, within } from './spans.ts'
+import { clipped, merged, type Span } from './spans.ts'
 
 /** Sunday first, as JavaScript counts. */
 export const weekdays = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'] as const
@@ -47,23 +47,34 @@ export function isPermanent({ days, duration_s }: Pick<WeeklySchedule, 'days' | 
 }
 
 /** The maintenance at this instant, or null. It names the window that lasts longest. */
-export function maintenanceAt(windows: readonly MaintenanceWindow[], atMs: number): Maintenance | null {
-  const current = longestAt(windows, atMs)
-  if (current === null) return null
+export const maintenanceAt = (windows: readonly MaintenanceWindow[], atMs: number): Maintenance | null =>
+  maintenanceLookup(windows, atMs)(() => true)
+
+/** `maintenanceAt` for many selections of the same windows: they are expanded and sorted only once. */
+export function maintenanceLookup<W extends MaintenanceWindow>(windows: readonly W[], atMs: number) {
   const visibleMs = atMs + lookAheadMs
-  let endsMs = current.end_ms
-  while (endsMs < visibleMs) {
-    const next = longestAt(windows, endsMs)
-    if (next === null) break
-    endsMs = next.end_ms
-  }
-  return {
-    id: current.id,
-    started_ms: current.start_ms,
-    ends_ms: Math.min(endsMs, visibleMs),
-    endless: endsMs >= visibleMs,
+  const spansUntil = (end_ms: number) =>
+    windows.flatMap((window, index) =>
+      spansOf(window, { start_ms: atMs, end_ms }).map((span) => ({ ...span, id: window.id, index })),
+    )
+  const present = spansUntil(atMs + 1).sort((a, b) => b.end_ms - a.end_ms)
+  const ahead = present.length === 0 ? [] : spansUntil(visibleMs).sort((a, b) => a.start_ms - b.start_ms)
+  return (isSelected: (window: W) => boolean): Maintenance | null => {
+    const selected = windows.map(isSelected)
+    const current = present.find(({ index }) => selected[index])
+    if (current === undefined) return null
+    let endsMs = current.end_ms
+    for (const { start_ms, end_ms, index } of ahead) {
+      if (start_ms > endsMs) break
+      if (selected[index] && end_ms > endsMs) endsMs = end_ms
+    }
+    const ends_ms = Math.min(endsMs, visibleMs)
+    return { id: current.id, started_ms: current.start_ms, ends_ms, endless: endsMs >= visibleMs }
   }
 }
+
+export const isActive = (window: MaintenanceWindow, atMs: number): boolean =>
+  spansOf(window, { start_ms: atMs, end_ms: atMs + 1 }).length > 0
 
 /** The maintenance that covers the whole stretch, or null. */
 export function maintenanceOver(
@@ -88,28 +99,6 @@ export function lastEnded(windows: readonly MaintenanceWindow[], { start_ms, end
   return ends.findLast((endedMs) => endedMs > start_ms && endedMs <= end_ms) ?? null
 }
 
-function longestAt(windows: readonly MaintenanceWindow[], atMs: number): (Span & { id: string }) | null {
-  const range = { start_ms: atMs, end_ms: atMs + 1 }
-  const spans = windows.flatMap((window) =>
-    spansOf(window, range).map((span) => ({ ...span, id: window.id })),
-  )
-  return spans.toSorted((a, b) => b.end_ms - a.end_ms)[0] ?? null
-}
-
-/** When maintenance next begins or ends after `fromMs`; null: no change is in sight. */
-export function nextChange(windows: readonly MaintenanceWindow[], fromMs: number): number | null {
-  const range = { start_ms: fromMs, end_ms: fromMs + lookAheadMs }
-  // A weekly window that holds only from later on is looked at up to its first stretch.
-  const seen = ({ schedule, valid_from_ms }: MaintenanceWindow): Span =>
-    schedule.kind === 'once'
-      ? always
-      : { start_ms: fromMs, end_ms: Math.max(range.end_ms, valid_from_ms + 9 * dayMs) }
-  const spans = merged(windows.flatMap((window) => spansOf(window, seen(window))))
-  const changes = spans.flatMap((span) => [span.start_ms, span.end_ms]).filter((ms) => ms > fromMs)
-  const next = changes[0]
-  return next === undefined || (next >= range.end_ms && maintenanceAt(windows, fromMs) !== null) ? null : next
-}
-
 /** The window's present or next stretch; null: there are no more. */
 export function nextOccurrence(window: MaintenanceWindow, fromMs: number): Span | null {
   const range = { start_ms: fromMs, end_ms: fromMs + 9 * dayMs }
@@ -118,12 +107,6 @@ export function nextOccurrence(window: MaintenanceWindow, fromMs: number): Span 
     null
   )
 }
-
-/** How much of the range was or will be maintenance, in ms. */
-export const overlapMs = (windows: readonly MaintenanceWindow[], fromMs: number, toMs: number): number =>
-  lengthMs(
-    within(maintenanceSpans(windows, { start_ms: fromMs, end_ms: toMs }), { start_ms: fromMs, end_ms: toMs }),
-  )
 
 /** All maintenance that touches the range, merged but not cut to it. */
 export const maintenanceSpans = (windows: readonly MaintenanceWindow[], range: Span): Span[] =>

@@ -35,6 +35,34 @@ export function without(spans: readonly Span[], holes: readonly Span[]): Span[] 
   return result.filter(isReal)
 }
 
+/** In order, what is left of each span where those later in the list cover it. */
+export function topmost<T extends Span>(layers: readonly T[]): T[] {
+  const times = [...new Set(layers.flatMap(({ start_ms, end_ms }) => [start_ms, end_ms]))].sort(
+    (a, b) => a - b,
+  )
+  const placeOf = new Map(times.map((ms, place) => [ms, place]))
+  // Slot n lies between times n and n + 1. A taken slot points onwards, so that each is visited only once.
+  const onwards = times.map((_, slot) => slot)
+  const nextFree = (from: number): number => {
+    let slot = from
+    for (let next = onwards[slot] ?? slot; next !== slot; next = onwards[slot] ?? slot) {
+      onwards[slot] = onwards[next] ?? next
+      slot = next
+    }
+    return slot
+  }
+  const pieces: T[] = []
+  for (const layer of layers.toReversed()) {
+    const end = placeOf.get(layer.end_ms) ?? 0
+    for (let slot = nextFree(placeOf.get(layer.start_ms) ?? 0); slot < end; slot = nextFree(slot)) {
+      const first = slot
+      for (; slot < end && onwards[slot] === slot; slot++) onwards[slot] = slot + 1
+      pieces.push({ ...layer, start_ms: times[first], end_ms: times[slot] })
+    }
+  }
+  return pieces.sort((a, b) => a.start_ms - b.start_ms)
+}
+
 /** The total length in ms; the spans must be merged. */
 export const lengthMs = (spans: readonly Span[]): number =>
   spans.reduce((sum, span) => sum + span.end_ms - span.start_ms, 0)

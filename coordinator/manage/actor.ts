@@ -22,7 +22,11 @@ export type ManageContext = DatabaseContext & {
 }
 
 /** An open transaction. Whoever opened it commits it, or rolls it back for a dry run. */
-export type Tx = ManageContext & { sql: Sql }
+export type Tx = ManageContext & {
+  sql: Sql
+  /** The caller checks the customer's limits after all its changes, so that one thing can replace another. */
+  countsAtEnd?: true
+}
 
 export type Actor = {
   key_id: string

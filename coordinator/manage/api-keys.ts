@@ -14,6 +14,7 @@ import { deleteSessionsOfKey } from '../store/access/sessions.ts'
 import { type Actor, audit, type ById, customerOf, type Tx } from './actor.ts'
 import { fieldFault, found } from './faults.ts'
 import { requireCustomer } from './known-customer.ts'
+import { withinLimits } from './limits.ts'
 
 export function makeApiKey(runtime: Runtime): { id: string; key: string; secret_hash: string } {
   const id = uuidv7(runtime)
@@ -50,7 +51,10 @@ export async function createApiKey(
   const customer_id = ownerOfNewKey(actor, input)
   if (customer_id !== null) await requireCustomer(tx.sql, customer_id)
   const { id, key, secret_hash } = makeApiKey(tx.runtime)
-  const row = await insertApiKey(tx.sql, { id, customer_id, scope, name, secret_hash })
+  const insert = () => insertApiKey(tx.sql, { id, customer_id, scope, name, secret_hash })
+  const row = await (customer_id === null
+    ? insert()
+    : withinLimits(tx, { customer_id }, ['api_keys'], insert))
   await audit(tx, actor, 'api_key.create', row, { scope, name })
   return { row, key }
 }

@@ -32,6 +32,7 @@ import {
 } from './destinations.ts'
 import { fieldFault, found } from './faults.ts'
 import { levelOf } from './known-customer.ts'
+import { withinLimits } from './limits.ts'
 import { followOwnContact } from './own-contact.ts'
 import { requireOwner } from './team.ts'
 
@@ -50,7 +51,7 @@ export async function createContact(
   const methods = await readMethods(tx, customer_id, input.methods, [])
   const contact = { id: uuidv7(tx.runtime), customer_id, name, methods }
   await requireOwner(tx.sql, customer_id)
-  await insertContact(tx.sql, contact)
+  await withinLimits(tx, contact, ['contacts'], () => insertContact(tx.sql, contact))
   await saveSecrets(tx, customer_id, methods)
   await enableChanged(tx.sql, customer_id, methods, [])
   await followOwnContact(tx, actor, contact, methods)

@@ -22,6 +22,7 @@ import type { Sql } from '../store/db/connection.ts'
 import { requestReviews } from '../store/findings/reviews.ts'
 import { type Actor, audit, type ById, customerOf, readLocked, type Tx } from './actor.ts'
 import { fieldFault, found } from './faults.ts'
+import { withinLimits } from './limits.ts'
 import { requireOwner } from './team.ts'
 
 export async function createPolicy(
@@ -52,7 +53,7 @@ export async function createPolicy(
   }
   await requireOwner(tx.sql, customer_id)
   await checkSteps(tx.sql, customer_id, steps)
-  await insertEscalationPolicy(tx.sql, policy)
+  await withinLimits(tx, policy, ['escalation_policies'], () => insertEscalationPolicy(tx.sql, policy))
   await audit(tx, actor, 'escalation_policy.create', policy, input)
   return found(await findEscalationPolicy(tx.sql, policy.customer_id, policy.id), 'escalation policy')
 }

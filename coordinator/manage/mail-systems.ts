@@ -18,6 +18,7 @@ import { findMonitors } from '../store/monitors/monitors.ts'
 import { type Actor, audit, type ById, customerOf, type Tx } from './actor.ts'
 import { type FieldFault, found, RequestFault } from './faults.ts'
 import { requireCustomer } from './known-customer.ts'
+import { withinLimits } from './limits.ts'
 import {
   addMonitor,
   type NewMonitorRequest,
@@ -32,7 +33,7 @@ export async function createMailSystem(tx: Tx, actor: Actor, input: NewSystem): 
   const customer_id = customerOf(actor, input.customer_id)
   const system = { id: uuidv7(tx.runtime), customer_id, name: input.name }
   await requireCustomer(tx.sql, customer_id)
-  await insertMailSystem(tx.sql, system)
+  await withinLimits(tx, system, ['mail_systems'], () => insertMailSystem(tx.sql, system))
   for (const monitor of await prepareMembers(tx, customer_id, system.id, input))
     await addMonitor(tx, customer_id, monitor)
   const created = await readMailSystem(tx.sql, customer_id, system.id)

@@ -1,5 +1,4 @@
 import type { Static } from 'typebox'
-import { MailscoutError } from '../../common/errors.ts'
 import { uuidv7 } from '../../common/runtime.ts'
 import type { NewWindow, WindowChange } from '../contract/maintenance-windows.ts'
 import type { Schedule } from '../core/maintenance.ts'
@@ -8,7 +7,6 @@ import { announce } from '../store/db/announce.ts'
 import { databaseNowMs } from '../store/db/clock.ts'
 import type { Sql } from '../store/db/connection.ts'
 import {
-  countMaintenanceWindows,
   endMaintenanceWindow,
   findMaintenanceWindow,
   insertMaintenanceWindow,
@@ -20,10 +18,11 @@ import {
 import { type Actor, audit, type ById, customerOf, readLocked, type Tx } from './actor.ts'
 import { fieldFault, found, RequestFault } from './faults.ts'
 import { requireCustomer } from './known-customer.ts'
+import { withinLimits } from './limits.ts'
 import { type ScheduleRequest, scheduleOf } from './maintenance-schedule.ts'
 
-/** Every incident that opens is checked against all of them. */
-const windowsMax = 100
+/** A change counts too: it can bring a window that was over back into force. */
+const limits = ['maintenance_windows', 'window_changes'] as const
 
 export async function createWindow(
   tx: Tx,
@@ -33,16 +32,11 @@ export async function createWindow(
   const { sql } = tx
   const customer_id = customerOf(actor, input.customer_id)
   await requireCustomer(sql, customer_id)
-  if ((await countMaintenanceWindows(sql, customer_id)) >= windowsMax)
-    throw new MailscoutError(
-      'CONFLICT',
-      `The customer has ${windowsMax} maintenance windows: delete one first`,
-    )
   const { name, monitor_ids = null } = input
   const schedule = await readSchedule(sql, input, null)
   const window = { id: uuidv7(tx.runtime), customer_id, name, monitor_ids, schedule }
   await checkMonitors(sql, customer_id, monitor_ids)
-  await insertMaintenanceWindow(sql, window)
+  await withinLimits(tx, window, limits, () => insertMaintenanceWindow(sql, window))
   await tell(sql, customer_id, monitor_ids)
   await audit(tx, actor, 'maintenance_window.create', window, input)
   return await known(sql, actor, window.id)
@@ -59,7 +53,9 @@ export async function changeWindow(
   const schedule = await readSchedule(sql, change, before.schedule)
   const { name = before.name, monitor_ids = before.monitor_ids } = change
   if (change.monitor_ids !== undefined) await checkMonitors(sql, customer_id, monitor_ids)
-  await replaceMaintenanceWindow(sql, { id, customer_id, name, monitor_ids, schedule })
+  await withinLimits(tx, before, limits, () =>
+    replaceMaintenanceWindow(sql, { id, customer_id, name, monitor_ids, schedule }),
+  )
   await reviewAfterEdit(sql, customer_id)
   await tell(sql, customer_id, before.monitor_ids && monitor_ids && [...before.monitor_ids, ...monitor_ids])
   await audit(tx, actor, 'maintenance_window.change', before, change)

@@ -30,6 +30,7 @@ import { deleteSecrets, insertSecret } from '../store/monitors/secrets.ts'
 import { type Actor, audit, type ById, customerOf, type Tx } from './actor.ts'
 import { type FieldFault, fieldFault, found, RequestFault } from './faults.ts'
 import { levelOf, requireWithinQuota } from './known-customer.ts'
+import { withinSystemLimit } from './limits.ts'
 import { showTarget, type TakenTarget, takeTarget } from './login.ts'
 import {
   beyondLevel,
@@ -50,7 +51,9 @@ export async function createMonitor(
   const customer_id = customerOf(actor, named)
   const [settings = given] = await withPresets(tx, customer_id, [given])
   const prepared = await prepareMonitor(tx, customer_id, settings)
-  const id = await addMonitor(tx, customer_id, prepared)
+  const id = await withinSystemLimit(tx, customer_id, prepared.monitor.mail_system_id, () =>
+    addMonitor(tx, customer_id, prepared),
+  )
   await changeTeamPolicy(tx.sql, actor, { id, team_policy_id: null }, team_policy_id)
   const detail = {
     ...prepared.monitor,
@@ -94,7 +97,8 @@ async function saveChange(
   const reassign = needsReassignment(before, after)
   const moved = goesElsewhere(before.target, after.target)
   if (moved) await moveTarget(tx, { customer_id, monitor_id: id })
-  await replaceMonitor(sql, after, { reassign, moved })
+  const joined = after.mail_system_id === before.mail_system_id ? null : after.mail_system_id
+  await withinSystemLimit(tx, customer_id, joined, () => replaceMonitor(sql, after, { reassign, moved }))
   if (team_policy_id !== undefined)
     await changeTeamPolicy(
       sql,

@@ -20,6 +20,7 @@ import {
 import { databaseNowMs } from '../store/db/clock.ts'
 import { type Actor, audit, type ById, customerOf, readLocked, type Tx } from './actor.ts'
 import { type FieldFault, fieldFault, found, RequestFault } from './faults.ts'
+import { withinLimits } from './limits.ts'
 import { readTime } from './read-time.ts'
 import { requireOwner } from './team.ts'
 
@@ -34,7 +35,7 @@ export async function createSchedule(
   const customer_id = customerOf(actor, input.customer_id)
   await requireOwner(tx.sql, customer_id)
   const schedule = { hours: null, overrides: [], ...input, id: uuidv7(tx.runtime), customer_id }
-  const row = await save(tx, schedule)
+  const row = await withinLimits(tx, schedule, ['schedules'], () => save(tx, schedule))
   await audit(tx, actor, 'schedule.create', row, input)
   return row
 }

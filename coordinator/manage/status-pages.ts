@@ -3,13 +3,11 @@ import { MailscoutError } from '../../common/errors.ts'
 import { uuidv7 } from '../../common/runtime.ts'
 import type { NewStatusPage, StatusPageChange } from '../contract/status-pages.ts'
 import { isReservedHost } from '../core/status/address.ts'
-import { lockCustomer } from '../store/access/customers.ts'
 import { announce } from '../store/db/announce.ts'
 import type { Sql } from '../store/db/connection.ts'
 import { isDuplicate } from '../store/db/faults.ts'
 import { monitorsUnder } from '../store/monitors/maintenance.ts'
 import {
-  countStatusPages,
   deleteStatusPage,
   findStatusPage,
   lockStatusPage,
@@ -19,9 +17,7 @@ import {
 import { type Actor, audit, type ById, customerOf, readLocked, type Tx } from './actor.ts'
 import { fieldFault, found } from './faults.ts'
 import { requireCustomer } from './known-customer.ts'
-
-/** Each page that is visited takes its turn at the database. */
-const pagesMax = 10
+import { withinLimits } from './limits.ts'
 
 export async function createStatusPage(
   tx: Tx,
@@ -30,16 +26,13 @@ export async function createStatusPage(
   publicUrl: string,
 ): Promise<StatusPageRow> {
   const customer_id = customerOf(actor, input.customer_id)
-  await lockCustomer(tx.sql, customer_id)
   await requireCustomer(tx.sql, customer_id)
-  if ((await countStatusPages(tx.sql, customer_id)) >= pagesMax)
-    throw new MailscoutError('CONFLICT', `The customer has ${pagesMax} status pages: delete one first`)
   const blank = { id: uuidv7(tx.runtime), published: false, slug: null, host: null, token: newToken(tx) }
   const page = { ...blank, ...input, customer_id }
   if (page.host !== null) checkHost(actor, page.host, publicUrl)
   await checkMonitors(tx.sql, page)
   await audit(tx, actor, 'status_page.create', page, input)
-  return await save(tx.sql, actor, page)
+  return await withinLimits(tx, page, ['status_pages'], () => save(tx.sql, actor, page))
 }
 
 export async function changeStatusPage(

@@ -124,18 +124,18 @@ function incidentsOf(all: readonly Measured[], nowMs: number): Pick<Report, 'inc
 }
 
 async function readMaintenance(sql: Sql, customerId: string, period: Span): Promise<Report['maintenance']> {
-  const windows = await windowVersions(sql, [customerId], period.start_ms, period.end_ms)
+  const windows = await windowVersions(sql, customerId, period)
   return windows
     .flatMap((window) =>
       within(maintenanceSpans([window], period), period).map((span) => ({ ...span, window })),
     )
     .sort((a, b) => a.start_ms - b.start_ms)
     .slice(0, reportLimits.listed)
-    .map(({ start_ms, end_ms, window: { name, monitor_ids } }) => ({
+    .map(({ start_ms, end_ms, window: { name, monitors } }) => ({
       name,
       from: isoTime(start_ms),
       to: isoTime(end_ms),
-      monitors: monitor_ids?.length ?? null,
+      monitors,
     }))
 }
 

@@ -16,6 +16,7 @@ import {
 } from '../../core/config/entries.ts'
 import { configEntriesMax } from '../../core/config/limits.ts'
 import { withApiNames } from '../../core/config/references.ts'
+import { refuseIfMany } from '../../manage/config/many-faults.ts'
 import { fieldFault } from '../../manage/faults.ts'
 import { partChecker } from './file-route.ts'
 
@@ -94,6 +95,7 @@ function itemsOf(value: unknown, path: string, faults: Fault[]): [Fields, string
     return []
   }
   return value.flatMap((item, index): [Fields, string][] => {
+    refuseIfMany(faults)
     if (isMap(item)) return [[item, `${path}.${index}`]]
     faults.push({ field: `${path}.${index}`, message: 'must be an entry with fields, like "name: Acme"' })
     return []
@@ -102,6 +104,7 @@ function itemsOf(value: unknown, path: string, faults: Fault[]): [Fields, string
 
 /** Nothing if it does not even have a name. */
 function readEntry(list: List, item: Fields, path: string, faults: Fault[]): Entry[] {
+  refuseIfMany(faults)
   const checked = checkers[list](item)
   if (checked.faults === undefined) {
     const { id, ...fields } = withApiNames(checked.value)

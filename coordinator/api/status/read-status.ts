@@ -2,7 +2,8 @@
 import { Value } from 'typebox/value'
 import { isoTime } from '../../../common/durations.ts'
 import { PublicStatus } from '../../contract/public-status.ts'
-import { maintenanceAt } from '../../core/maintenance.ts'
+import { isActive } from '../../core/maintenance.ts'
+import { byCoverage } from '../../core/maintenance-coverage.ts'
 import { fileNames, urlOf } from '../../core/status/address.ts'
 import { statusOf, worstOf } from '../../core/status/current.ts'
 import { periodOf, recentDays, uptimeByDay } from '../../core/status/days.ts'
@@ -10,7 +11,7 @@ import { plannedMaintenance, publicIncidents } from '../../core/status/events.ts
 import type { Branding } from '../../store/access/branding.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { isCutOff, readPasts } from '../../store/history/past.ts'
-import { windowsOfMonitors } from '../../store/monitors/maintenance.ts'
+import { currentWindows } from '../../store/monitors/maintenance.ts'
 import { findStatusPage, type PageAddress } from '../../store/status/pages.ts'
 import { readEvaluated, readTimeZone } from '../../store/status/present.ts'
 import { updatesOfPage } from '../../store/status/updates.ts'
@@ -31,14 +32,18 @@ export async function readStatus(
   const keys = page.monitors.map(({ monitor_id }) => ({ customer_id, id: monitor_id }))
   const states = await readEvaluated(sql, keys)
   const pasts = await readPasts(sql, keys, periodOf(days))
-  const windows = await windowsOfMonitors(sql, keys)
+  const windowsOf = byCoverage(await currentWindows(sql, keys), (windows) => windows)
   const known = page.monitors.flatMap(({ monitor_id: id, name }) => {
     const [state, past] = [states.get(id), pasts.get(id)]
-    return state && past ? [{ name, state, past, windows: windows.get(id) ?? [] }] : []
+    return state && past ? [{ name, state, past, windows: windowsOf({ customer_id, id }) }] : []
   })
-  const monitors = known.map(({ name, state, past, windows: own }) => ({
+  const monitors = known.map(({ name, state, past, windows }) => ({
     name,
-    status: statusOf(state, maintenanceAt(own, nowMs) !== null, nowMs),
+    status: statusOf(
+      state,
+      windows.some((window) => isActive(window, nowMs)),
+      nowMs,
+    ),
     ...uptimeByDay(days, past, isCutOff(past)),
   }))
   const status: PublicStatus = {

@@ -5,6 +5,7 @@
 import { dayMs } from '../../../common/durations.ts'
 import { instantOf, localDayMs } from '../local-time.ts'
 import { type Weekday, weekdays } from '../maintenance.ts'
+import { merged, type Span, topmost, without } from '../spans.ts'
 
 /** If `to` is not after `from`, it is on the next day. */
 export type Hours = { days: Weekday[]; from: string; to: string }
@@ -23,7 +24,6 @@ export type OnCallSchedule = {
   overrides: Override[]
 }
 
-type Span = { start_ms: number; end_ms: number }
 export type Shift = Span & { contact_id: string; is_override: boolean }
 
 const minutesOf = (time: string): number => Number(time.slice(0, 2)) * 60 + Number(time.slice(3))
@@ -67,31 +67,21 @@ const within = <T extends Span>(one: T, other: Span): T[] => {
   return start_ms < end_ms ? [{ ...one, start_ms, end_ms }] : []
 }
 
-/** What is left of each span. */
-export const without = <T extends Span>(spans: readonly T[], hole: Span): T[] =>
-  spans.flatMap((one) => [
-    ...within(one, { start_ms: one.start_ms, end_ms: hole.start_ms }),
-    ...within(one, { start_ms: hole.end_ms, end_ms: one.end_ms }),
-  ])
-
 /** In order, and cut to the span. Between two of them there may be a gap. */
 export function shiftsIn(schedule: OnCallSchedule, span: Span): Shift[] {
-  const hours = schedule.hours === null ? [span] : hoursOf(schedule.time_zone, schedule.hours, span)
-  let shifts = turnsOf(schedule, span).flatMap((turn) => hours.flatMap((open) => within(turn, open)))
-  for (const { contact_id, starts_at, ends_at } of schedule.overrides) {
-    const override = {
-      contact_id,
-      is_override: true,
-      start_ms: Date.parse(starts_at),
-      end_ms: Date.parse(ends_at),
-    }
-    if (within(override, span).length > 0) shifts = [...without(shifts, override), override]
-  }
-  return shifts.flatMap((shift) => within(shift, span)).sort((a, b) => a.start_ms - b.start_ms)
+  const { time_zone, hours } = schedule
+  const turns = turnsOf(schedule, span).flatMap((turn) =>
+    hours === null ? turn : hoursOf(time_zone, hours, turn).flatMap((open) => within(turn, open)),
+  )
+  const overrides = schedule.overrides.map(({ contact_id, starts_at, ends_at }) => ({
+    ...{ contact_id, is_override: true },
+    ...{ start_ms: Date.parse(starts_at), end_ms: Date.parse(ends_at) },
+  }))
+  return topmost([...turns, ...overrides].flatMap((shift) => within(shift, span)))
 }
 
-export const gapsIn = (schedules: readonly OnCallSchedule[], span: Span): Span[] =>
-  schedules.flatMap((schedule) => shiftsIn(schedule, span)).reduce<Span[]>(without, [span])
+/** `shifts`: those of several schedules. */
+export const gapsIn = (shifts: readonly Span[], span: Span): Span[] => without([span], merged(shifts))
 
 const nextWithinMs = 62 * dayMs
 

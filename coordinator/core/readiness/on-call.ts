@@ -1,7 +1,8 @@
 /** Times in the coming days when a step that names only schedules has nobody on call. */
 import { dayMs } from '../../../common/durations.ts'
 import { shortTime } from '../alerts/short-time.ts'
-import { gapsIn, type OnCallSchedule } from '../on-call/shifts.ts'
+import { gapsIn, type OnCallSchedule, shiftsIn } from '../on-call/shifts.ts'
+import { merged } from '../spans.ts'
 import { item, type ReadinessItem, some, step } from './item.ts'
 import type { UsedPolicy } from './rung-phones.ts'
 
@@ -27,11 +28,12 @@ export function findGaps(
   nowMs: number,
 ) {
   const span = { start_ms: nowMs, end_ms: nowMs + daysAhead * dayMs }
+  const covered = new Map([...all].map(([id, schedule]) => [id, merged(shiftsIn(schedule, span))]))
   return policies
     .flatMap(({ id, name, steps }): OnCallGap[] => {
       const rotating = steps
         .filter(({ contact_ids }) => contact_ids.length === 0)
-        .map(({ schedule_ids }) => schedulesOf(schedule_ids, all))
+        .map(({ schedule_ids = [] }) => schedule_ids.flatMap((one) => covered.get(one) ?? []))
       const [uncovered] = rotating.length === steps.length ? gapsIn(rotating.flat(), span) : []
       const [first] = rotating
         .flatMap((ofStep) => gapsIn(ofStep, span))

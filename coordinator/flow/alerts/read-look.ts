@@ -5,6 +5,7 @@ import type { Look, Subject } from '../../core/alerting/inputs.ts'
 import { isMailArriving } from '../../core/findings/kind.ts'
 import { alertOf } from '../../core/findings/notify.ts'
 import { freshLookMs } from '../../core/maintenance.ts'
+import { byCoverage } from '../../core/maintenance-coverage.ts'
 import { teamId } from '../../core/team.ts'
 import { dropReviews, takeDueReviews } from '../../store/alerts/reviews.ts'
 import {
@@ -15,7 +16,7 @@ import {
   type SubjectRow,
 } from '../../store/alerts/subjects.ts'
 import { type FindingRow, findFindings } from '../../store/findings/findings.ts'
-import { type WindowVersion, windowVersions } from '../../store/monitors/maintenance.ts'
+import { windowsBetween } from '../../store/monitors/maintenance.ts'
 import type { Transaction } from '../context.ts'
 import { readPeople } from './people.ts'
 import { screen } from './safeguards.ts'
@@ -52,21 +53,24 @@ export async function readLook(tx: Transaction, ownerId: string, now_ms: number)
     entries.flatMap((entry) => entry.contact_method_id ?? []),
   )
   const [versions, people] = await Promise.all([
-    windowVersions(
-      sql,
-      [...new Set(due.map(({ customer_id }) => customer_id))],
-      fromMs,
-      Number.POSITIVE_INFINITY,
-    ),
+    windowsBetween(sql, rows.map(monitorOf), { start_ms: fromMs, end_ms: Number.POSITIVE_INFINITY }),
     readPeople(sql, ownerId, policies, methodIds),
   ])
-  const maintenanceOf = maintenanceByMonitor(versions, now_ms)
+  const maintenanceOf = byCoverage(versions, (windows) => ({
+    windows,
+    maintenance: maintenanceStatus(windows, now_ms),
+  }))
   const policyOf = new Map(policies.map((policy) => [policy.id, policy]))
   const findingOf = new Map(findings.map((finding) => [finding.id, finding]))
   const subjects = rows.flatMap((row): Subject[] => {
     const { id, incident, policy_id, customer, times } = row
     const common = {
-      ...{ ...row, ...maintenanceOf(row), log: log.get(id) ?? [], is_edited: edited.has(customer.id) },
+      ...{
+        ...row,
+        ...maintenanceOf(monitorOf(row)),
+        log: log.get(id) ?? [],
+        is_edited: edited.has(customer.id),
+      },
       policy: policyOf.get(policy_id ?? '') ?? null,
     }
     if (incident !== null) return [{ ...common, incident, warning: null, grace_ms: freshLookMs(times) }]
@@ -87,25 +91,7 @@ export async function readLook(tx: Transaction, ownerId: string, now_ms: number)
   return { now_ms, is_team, subjects, ...people, ...safeguards, shownAcknowledged: new Set(shown) }
 }
 
-/** Most monitors of a customer have the same windows, and those are evaluated once. */
-function maintenanceByMonitor(versions: readonly WindowVersion[], nowMs: number) {
-  const ofCustomer = Map.groupBy(
-    versions.map((version, index) => ({
-      ...version,
-      index,
-      only: version.monitor_ids && new Set(version.monitor_ids),
-    })),
-    ({ customer_id }) => customer_id,
-  )
-  const known = new Map<string, Subject['maintenance']>()
-  return ({ customer, monitor_id }: SubjectRow) => {
-    const windows = (ofCustomer.get(customer.id) ?? []).filter(({ only }) => only?.has(monitor_id) ?? true)
-    const key = windows.map(({ index }) => index).join()
-    const maintenance = known.get(key) ?? maintenanceStatus(windows, nowMs)
-    known.set(key, maintenance)
-    return { windows, maintenance }
-  }
-}
+const monitorOf = ({ customer, monitor_id }: SubjectRow) => ({ customer_id: customer.id, id: monitor_id })
 
 function asWarning(finding: FindingRow) {
   const { monitor_id, monitor_name: name, now_ms, since_ms, opened_ms, closed_ms } = finding

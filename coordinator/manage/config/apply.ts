@@ -6,6 +6,7 @@ import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Actor, Tx } from '../actor.ts'
 import { RequestFault } from '../faults.ts'
 import { execute } from './execute.ts'
+import { refuseIfMany } from './many-faults.ts'
 import { type Plan, type Pruning, planSteps } from './plan.ts'
 import { loadOwned, loadSecrets, loadUnowned } from './stored.ts'
 
@@ -24,9 +25,6 @@ export async function loadSnapshot({ sql }: Tx, actor: Actor, desired: Desired):
   return { stored: [...unowned, ...(await loadOwned(sql, owners, nowMs))], owners, nowMs }
 }
 
-/** More would not be read, and they mostly have the same cause. */
-const faultsMax = 200
-
 /**
  * The caller holds `tryLockConfig`, and rolls back for a dry run. `faults`: those found while reading.
  * @throws RequestFault with all faults; the caller must then roll back.
@@ -44,7 +42,7 @@ export async function applyConfig(
   const isSound = known.length + plan.faults.length === 0
   const steps = plan.steps.filter(({ action }) => isSound || action !== 'delete')
   const faults = await execute(tx, actor, { ...plan, steps }, [...known, ...plan.faults])
-  if (faults.length === 0) return plan
-  const more = { field: 'config', message: `has ${faults.length - faultsMax} more errors` }
-  throw new RequestFault(faults.length > faultsMax ? [...faults.slice(0, faultsMax), more] : faults)
+  refuseIfMany(faults)
+  if (faults.length > 0) throw new RequestFault(faults)
+  return plan
 }

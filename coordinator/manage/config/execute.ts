@@ -6,7 +6,9 @@ import { isMailscoutError } from '../../../common/errors.ts'
 import { type Fault, type List, nouns, ownedLists } from '../../core/config/entries.ts'
 import { isPlaceholder } from '../../core/config/match.ts'
 import { mapReferences } from '../../core/config/references.ts'
+import { customerLimits, excessWords, grownExcess, type Limited } from '../../core/customer-limits.ts'
 import { teamId } from '../../core/team.ts'
+import { readExcess } from '../../store/access/customer-limits.ts'
 import { updateCustomer } from '../../store/access/customers.ts'
 import { findServiceLevelByName } from '../../store/access/service-levels.ts'
 import { refreshStatistics } from '../../store/config/statistics.ts'
@@ -21,6 +23,7 @@ import { changeWindow, createWindow, removeWindow } from '../maintenance-windows
 import { changeMonitor, createMonitor, removeMonitor } from '../monitors.ts'
 import { changeSchedule, createSchedule, removeSchedule } from '../schedules.ts'
 import { changeServiceLevel, createServiceLevel, removeServiceLevel } from '../service-levels.ts'
+import { refuseIfMany } from './many-faults.ts'
 import { faultsAt, type Plan, type Step } from './plan.ts'
 import {
   finishMonitors,
@@ -55,7 +58,9 @@ const manyCreated = 500
  * `known`: the faults found so far.
  */
 export async function execute(tx: Tx, actor: Actor, { steps }: Plan, known: Fault[]): Promise<Fault[]> {
-  const run = new Run(tx, actor, [...known])
+  refuseIfMany(known)
+  const run = new Run({ ...tx, countsAtEnd: true }, actor, [...known])
+  const excessBefore = await run.excess(steps)
   const groups = Map.groupBy(steps, ({ action, list }) => `${action} ${list}`)
   const of = (action: Step['action'], ...lists: List[]) =>
     lists.flatMap((list) => groups.get(`${action} ${list}`) ?? [])
@@ -93,6 +98,9 @@ export async function execute(tx: Tx, actor: Actor, { steps }: Plan, known: Faul
     (step) => step.fields.service_level !== step.before?.service_level,
   )
   await run.each(shrunk, ({ id }) => requireWithinQuota(tx.sql, id))
+  const excess = grownExcess(excessBefore, await run.excess(steps))
+  if (excess !== undefined)
+    run.faults.push({ field: 'customers', message: `is refused. ${excessWords(excess)}` })
   if (run.faults.length === 0) await finishMonitors(tx, written)
   return run.faults
 }
@@ -136,8 +144,18 @@ class Run {
         if (step !== undefined) await work(step)
       } catch (error) {
         this.faults.push(...faultsOf(planned, error))
+        refuseIfMany(this.faults)
       }
     }
+  }
+
+  /** Of the customers that these steps change, as far as they exist by now. */
+  excess(steps: readonly Step[]) {
+    const owners = steps.flatMap(({ owner }) =>
+      owner === null ? [] : (this.#createdIds.get(owner) ?? owner),
+    )
+    const ids = [...new Set(owners)].filter((id) => !isPlaceholder(id))
+    return readExcess(this.#tx.sql, ids, ids.length === 0 ? [] : (Object.keys(customerLimits) as Limited[]))
   }
 
   /** Returns the steps with the ids of their monitors. */

@@ -5,7 +5,7 @@ import type { EscalationPolicy } from '../../core/escalation.ts'
 import { type FindingEvidence, isMailArriving } from '../../core/findings/kind.ts'
 import type { WarningChannels } from '../../core/findings/notify.ts'
 import type { MonitorState } from '../../core/judgement/evidence.ts'
-import { type Maintenance, maintenanceAt } from '../../core/maintenance.ts'
+import type { Maintenance } from '../../core/maintenance.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { domainsOfMonitors } from '../domains/links.ts'
@@ -14,7 +14,7 @@ import { isBackedOff } from '../history/results.ts'
 import { blocksOfMonitors } from '../monitors/blocks.ts'
 import { junkOfMonitors } from '../monitors/junk-returns.ts'
 import { routesOfMonitors } from '../monitors/mail-routes.ts'
-import { windowsOfMonitors } from '../monitors/maintenance.ts'
+import { readMaintenanceOf } from '../monitors/maintenance.ts'
 import { ofTarget } from '../monitors/monitors.ts'
 import type { OfMonitor } from './reviews.ts'
 
@@ -62,12 +62,12 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
     from monitors m left join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
     where m.id = any(${monitorIds}::uuid[])
     order by m.id`
-  const [tests, routes, blocks, junk, windows, domains] = await Promise.all([
+  const [tests, routes, blocks, junk, maintenanceOf, domains] = await Promise.all([
     latestTests(sql, monitorIds),
     routesOfMonitors(sql, monitors),
     blocksOfMonitors(sql, monitors),
     junkOfMonitors(sql, monitors),
-    windowsOfMonitors(sql, monitors),
+    readMaintenanceOf(sql, monitors),
     domainsOfMonitors(sql, monitorIds),
   ])
   return monitors.map(
@@ -82,7 +82,7 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
         mail_arrives: isMailArriving(decision),
         now_ms,
       }
-      const maintenance = maintenanceAt(windows.get(monitor_id) ?? [], now_ms)
+      const maintenance = maintenanceOf({ customer_id, id: monitor_id })
       return {
         customer_id,
         monitor_id,

@@ -1,10 +1,11 @@
 /** What is known of a period beside its tests, for any number of monitors in the same few statements. */
 import { type Past, resultWaitMs, untestedSpans } from '../../core/gaps.ts'
 import { maintenanceSpans } from '../../core/maintenance.ts'
+import { byCoverage } from '../../core/maintenance-coverage.ts'
 import { merged, type Span } from '../../core/spans.ts'
 import type { Sql } from '../db/connection.ts'
 import { eachMonitor } from '../db/listing.ts'
-import { windowVersions } from '../monitors/maintenance.ts'
+import { windowsBetween } from '../monitors/maintenance.ts'
 import { type MonitorKey, type Pause, pausesSince } from '../monitors/pauses.ts'
 import { pendingAgain } from '../monitors/targets.ts'
 import { readCoverage } from './coverage.ts'
@@ -58,13 +59,7 @@ function byMonitor<Row extends { monitor_id: string }>(rows: readonly Row[]): (m
 }
 
 async function readMaintenance(sql: Sql, monitors: readonly MonitorKey[], period: Span) {
-  const customerIds = [...new Set(monitors.map(({ customer_id }) => customer_id))]
-  const versions = await windowVersions(sql, customerIds, period.start_ms, period.end_ms)
+  const versions = await windowsBetween(sql, monitors, period)
   const windows = versions.map((window) => ({ ...window, spans: maintenanceSpans([window], period) }))
-  return ({ customer_id, id }: MonitorKey): Span[] =>
-    merged(
-      windows
-        .filter((window) => window.customer_id === customer_id && (window.monitor_ids?.includes(id) ?? true))
-        .flatMap(({ spans }) => spans),
-    )
+  return byCoverage(windows, (covering) => merged(covering.flatMap(({ spans }) => spans)))
 }

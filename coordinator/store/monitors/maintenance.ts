@@ -2,8 +2,10 @@
  * Maintenance windows. A row is one version of a window. Changing or deleting the window ends the version but
  * keeps the row, so that past maintenance stays known and cannot be declared afterwards.
  */
-import { type MaintenanceWindow, maintenanceAt, type Schedule } from '../../core/maintenance.ts'
-import type { Sql } from '../db/connection.ts'
+import { isActive, type MaintenanceWindow, type Schedule } from '../../core/maintenance.ts'
+import { type CoveringWindow, maintenanceByMonitor } from '../../core/maintenance-coverage.ts'
+import type { Span } from '../../core/spans.ts'
+import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 
 export type MaintenanceWindowSettings = {
@@ -98,36 +100,36 @@ export async function endMaintenanceWindow(sql: Sql, customerId: string, id: str
 }
 
 /** In force or to come. One-off windows that are over are left out: over the years they become many. */
-const notOver = (sql: Sql) =>
+export const notOver = (sql: Sql) =>
   sql`valid_until is null
     and (schedule->>'kind' <> 'once' or (schedule->>'ends_ms')::float8 > extract(epoch from now()) * 1000)`
 
-export async function countMaintenanceWindows(sql: Sql, customerId: string): Promise<number> {
-  const [row] = await sql<{ count: number }[]>`
-    select count(*) as count from maintenance_windows
-    where customer_id = ${customerId} and ${notOver(sql)}`
-  return row?.count ?? 0
+type MonitorKey = { id: string; customer_id: string }
+
+/** The windows of these monitors. Their lists name only these, because the whole lists can be long. */
+function windowsOf(sql: Sql, monitors: readonly MonitorKey[], when: Part, limit: number | null = null) {
+  const ids = monitors.map(({ id }) => id)
+  return sql<CoveringWindow[]>`
+    select customer_id, ${versionColumns(sql)}, case when monitor_ids is not null
+      then array(select unnest(monitor_ids) intersect select unnest(${ids}::uuid[])) end as monitor_ids
+    from maintenance_windows
+    where customer_id = any(${[...new Set(monitors.map(({ customer_id }) => customer_id))]}::uuid[])
+      and ${when} and (monitor_ids is null or exists (
+        select from unnest(monitor_ids) one where one in (select unnest(${ids}::uuid[]))))
+    limit ${limit}`
 }
 
-/** The windows that cover each monitor. */
-export async function windowsOfMonitors(
-  sql: Sql,
-  monitors: readonly { id: string; customer_id: string }[],
-): Promise<Map<string, MaintenanceWindow[]>> {
-  if (monitors.length === 0) return new Map()
-  const customers = [...new Set(monitors.map((monitor) => monitor.customer_id))]
-  const windows = await sql<(MaintenanceWindow & { customer_id: string; monitor_ids: string[] | null })[]>`
-    select customer_id, monitor_ids, ${versionColumns(sql)}
-    from maintenance_windows
-    where customer_id = any(${customers}::uuid[]) and ${notOver(sql)}`
-  return new Map(
-    monitors.map(({ id, customer_id }) => [
-      id,
-      windows.filter(
-        (window) => window.customer_id === customer_id && (window.monitor_ids?.includes(id) ?? true),
-      ),
-    ]),
-  )
+export const currentWindows = (sql: Sql, monitors: readonly MonitorKey[]) =>
+  windowsOf(sql, monitors, notOver(sql))
+
+/** All versions that held at some time in the span. */
+export const windowsBetween = (sql: Sql, monitors: readonly MonitorKey[], span: Span, limit?: number) =>
+  windowsOf(sql, monitors, heldBetween(sql, span), limit)
+
+/** The maintenance that each of these monitors is in. */
+export async function readMaintenanceOf(sql: Sql, monitors: readonly (MonitorKey & { now_ms: number })[]) {
+  const windows = monitors.length === 0 ? [] : await currentWindows(sql, monitors)
+  return maintenanceByMonitor(windows, monitors[0]?.now_ms ?? 0)
 }
 
 /** What is in maintenance now: all monitors of these customers, and these monitors. */
@@ -141,7 +143,7 @@ export async function readMaintained(sql: Sql, whose: Whose): Promise<Maintained
       clock_timestamp() as now_ms
     from maintenance_windows
     where ${ofCustomer(sql, whose)} and ${notOver(sql)}`
-  const current = windows.filter((window) => maintenanceAt([window], window.now_ms) !== null)
+  const current = windows.filter((window) => isActive(window, window.now_ms))
   return {
     customer_ids: current.flatMap(({ customer_id, monitor_ids }) =>
       monitor_ids === null ? [customer_id] : [],
@@ -150,17 +152,15 @@ export async function readMaintained(sql: Sql, whose: Whose): Promise<Maintained
   }
 }
 
-export type WindowVersion = MaintenanceWindow & MaintenanceWindowSettings & { customer_id: string }
+/** All versions of the customer's windows that held at some time in the span. */
+export const windowVersions = (sql: Sql, customerId: string, span: Span) =>
+  sql<(MaintenanceWindow & { name: string; monitors: number | null })[]>`
+    select name, cardinality(monitor_ids) as monitors, ${versionColumns(sql)} from maintenance_windows
+    where customer_id = ${customerId} and ${heldBetween(sql, span)}`
 
-/** All versions of these customers' windows that held at some time between the two. */
-export const windowVersions = (sql: Sql, customerIds: string[], fromMs: number, toMs: number) =>
-  sql<WindowVersion[]>`
-    select customer_id, name, monitor_ids, ${versionColumns(sql)} from maintenance_windows
-    where customer_id = any(${customerIds}::uuid[]) and ${heldBetween(sql, fromMs, toMs)}`
-
-const heldBetween = (sql: Sql, fromMs: number, toMs: number) => sql`
-  valid_from < ${toMs} and (valid_until is null or valid_until > ${fromMs})
-    and (schedule->>'kind' <> 'once' or (schedule->>'ends_ms')::float8 > ${fromMs}::float8)`
+const heldBetween = (sql: Sql, { start_ms, end_ms }: Span) => sql`
+  valid_from < ${end_ms} and (valid_until is null or valid_until > ${start_ms})
+    and (schedule->>'kind' <> 'once' or (schedule->>'ends_ms')::float8 > ${start_ms}::float8)`
 
 /** The ids of the customer's monitors that a window covers. */
 export async function monitorsUnder(

@@ -12,7 +12,7 @@ import type { FailureDomain } from '../../core/judgement/failure-domain.ts'
 import { initialMonitorState, type Mode } from '../../core/judgement/judgement.ts'
 import type { TestFact } from '../../core/judgement/verdict.ts'
 import type { CheckedRoute } from '../../core/mail-routes.ts'
-import { type Maintenance, maintenanceAt } from '../../core/maintenance.ts'
+import type { Maintenance } from '../../core/maintenance.ts'
 import type { TripToReference } from '../../core/promise/promise.ts'
 import type { RelayLoad } from '../../core/quotas/relay-cap.ts'
 import { teamPolicyOf } from '../access/team.ts'
@@ -29,7 +29,7 @@ import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
 import { type Recovery, readRecovery } from '../incidents/customer-told.ts'
 import { readUnanswered } from '../incidents/unanswered.ts'
 import { routesOfMonitors } from './mail-routes.ts'
-import { readMaintained, windowsOfMonitors } from './maintenance.ts'
+import { readMaintained, readMaintenanceOf } from './maintenance.ts'
 import { findWorstFirst, type MonitorFilter, matches, type WorstPlace } from './monitor-search.ts'
 import { endPause, type MonitorKey, type Pause } from './pauses.ts'
 import { newestTrips, type StoredStep, stepsOfPolicies, stepsOfTeam } from './promises.ts'
@@ -239,7 +239,7 @@ async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise
     .filter(({ decision }) => decision !== 'pending' && decision !== 'down')
     .flatMap(({ id }) => byMonitor.get(id)?.filter(({ outcome }) => outcome === 'timeout') ?? [])
   const ignored = new Set(await readUnanswered(sql, lostAlone, []))
-  const windows = await windowsOfMonitors(sql, monitors)
+  const maintenanceOf = await readMaintenanceOf(sql, monitors)
   const findings = await observedFindings(
     sql,
     monitors.map(({ id }) => id),
@@ -261,7 +261,7 @@ async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise
     ...monitor,
     recovery: recoveries[index] ?? null,
     relay_loads: loads.filter(({ customer }) => customer.id === monitor.customer_id),
-    maintenance: maintenanceAt(windows.get(monitor.id) ?? [], monitor.now_ms),
+    maintenance: maintenanceOf(monitor),
     findings: findings.get(monitor.id) ?? [],
     routes: routes.get(monitor.id) ?? [],
     steps:

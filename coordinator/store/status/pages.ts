@@ -1,6 +1,6 @@
 import type { Addressed } from '../../core/status/address.ts'
 import type { Sql } from '../db/connection.ts'
-import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/listing.ts'
+import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 
 export type PageKey = { customer_id: string; id: string }
 export type PageAddress = PageKey & Addressed & { published: boolean }
@@ -32,12 +32,6 @@ export async function findStatusPage(sql: Sql, whose: Whose, id: string): Promis
 
 export async function lockStatusPage(sql: Sql, { customer_id, id }: PageKey): Promise<void> {
   await sql`select from status_pages where customer_id = ${customer_id} and id = ${id} for update`
-}
-
-export async function countStatusPages(sql: Sql, customerId: string): Promise<number> {
-  return only(
-    await sql<{ count: number }[]>`select count(*) from status_pages where customer_id = ${customerId}`,
-  ).count
 }
 
 export async function saveStatusPage(sql: Sql, page: Omit<StatusPageRow, 'created_at'>): Promise<void> {

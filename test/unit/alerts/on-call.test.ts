@@ -59,7 +59,7 @@ test('a rotation has neither gaps nor overlaps, in any zone and at any time', ()
       const schedule = { ...berlin, time_zone, handover_time, rotation }
       const span = spanOf('2027-04-01T00:00Z', 370)
       const shifts = shiftsIn(schedule, span)
-      expect(gapsIn([schedule], span)).toEqual([])
+      expect(gapsIn(shiftsIn(schedule, span), span)).toEqual([])
       expect(shifts.slice(1).map(({ start_ms }) => start_ms)).toEqual(
         shifts.slice(0, -1).map(({ end_ms }) => end_ms),
       )
@@ -133,5 +133,31 @@ test('a calendar program reads the feed back, whatever the names', () => {
     .map((one) => new ICAL.Event(one))
   expect(events.map(({ summary, startDate }) => [summary, startDate.toUnixTime() * 1000])).toEqual(
     shifts.map(({ start_ms }) => [`On call: ${contact_name} (A, B)`, start_ms]),
+  )
+})
+
+test('of overlapping overrides the last one applies, in as few pieces as possible', () => {
+  const span = spanOf('2027-04-01T00:00Z', 3)
+  const at = (hour: number) => span.start_ms + hour * 3_600_000
+  const hours = fc.tuple(fc.integer({ min: -5, max: 72 }), fc.integer({ min: 1, max: 30 }))
+  fc.assert(
+    fc.property(fc.array(hours, { maxLength: 12 }), (drawn) => {
+      const overrides = drawn.map(([from, length], index) => ({
+        ...{
+          contact_id: `extra ${index}`,
+          starts_at: isoTime(at(from)),
+          ends_at: isoTime(at(from + length)),
+        },
+      }))
+      const shifts = shiftsIn({ ...berlin, overrides }, span)
+      for (let hour = 0; hour < 72; hour++) {
+        const last = drawn.findLastIndex(([from, length]) => from <= hour && hour < from + length)
+        const onCall = shifts.filter(({ start_ms, end_ms }) => start_ms <= at(hour) && at(hour) < end_ms)
+        expect(onCall.map(({ contact_id }) => contact_id)).toEqual([
+          last < 0 ? onCallAt(berlin, at(hour)) : `extra ${last}`,
+        ])
+      }
+      expect(shifts.filter((one, index) => one.contact_id === shifts[index + 1]?.contact_id)).toEqual([])
+    }),
   )
 })

@@ -11,13 +11,17 @@ import {
   lookAheadMs,
   type MaintenanceWindow,
   maintenanceAt,
-  nextChange,
+  maintenanceSpans,
   nextOccurrence,
-  overlapMs,
   type Weekday,
   type WeeklySchedule,
   weekdays,
 } from '../../../coordinator/core/maintenance.ts'
+import { maintenanceByMonitor } from '../../../coordinator/core/maintenance-coverage.ts'
+import { lengthMs, within } from '../../../coordinator/core/spans.ts'
+
+const overlapMs = (windows: MaintenanceWindow[], start_ms: number, end_ms: number): number =>
+  lengthMs(within(maintenanceSpans(windows, { start_ms, end_ms }), { start_ms, end_ms }))
 
 const ms = (time: string) => Date.parse(time)
 const made = ms('2026-01-01T00:00:00Z')
@@ -183,25 +187,39 @@ describe('maintenance', () => {
     expect(overlapMs([nights], ms('2026-11-01T00:00:00Z'), ms('2026-12-01T00:00:00Z'))).toBe(2 * hourMs)
   })
 
-  test('next begins or ends: what comes first', () => {
-    const sunday = sundays('UTC', '02:00')
-    expect(nextChange([night, sunday], ms('2026-11-20T00:00:00Z'))).toBe(ms('2026-11-22T02:00:00Z'))
-    expect(nextChange([night, sunday], ms('2026-11-22T02:00:00Z'))).toBe(ms('2026-11-22T03:00:00Z'))
-    expect(nextChange([night], ms('2026-11-23T04:00:00Z'))).toBeNull()
-    expect(nextChange([night], ms('2026-01-01T00:00:00Z'))).toBe(ms('2026-11-23T02:00:00Z'))
-    expect(nextChange([], 0)).toBeNull()
-  })
-
-  test('of a window that holds only from later on is not passed over for a later one', () => {
-    const sunday = { ...sundays('UTC', '00:00'), valid_from_ms: ms('2026-02-22T12:00:00Z') }
-    expect(nextChange([sunday, night], ms('2026-01-15T00:00:00Z'))).toBe(ms('2026-03-01T00:00:00Z'))
-  })
-
   test('that never ends says so, and when to look again', () => {
     const always = weekly({ days: [...weekdays], start_time: '00:00', duration_s: 86_400, time_zone: 'UTC' })
     const nowMs = ms('2026-11-23T12:00:00Z')
     expect(maintenanceAt([always], nowMs)).toMatchObject({ ends_ms: nowMs + lookAheadMs, endless: true })
-    expect(nextChange([always], nowMs)).toBeNull()
+  })
+
+  test('96 windows back to back are read a few times each, for any number of monitors', () => {
+    let reads = 0
+    const chain = Array.from({ length: 96 }, (_, index) => {
+      const start_time = new Date(index * 900_000).toISOString().slice(11, 16)
+      const { schedule, ...window } = weekly({
+        days: [...weekdays],
+        start_time,
+        duration_s: 900,
+        time_zone: 'UTC',
+      })
+      return {
+        ...{ ...window, customer_id: 'acme', monitor_ids: index === 52 ? ['monitor 0'] : null },
+        get schedule() {
+          reads += 1
+          return schedule
+        },
+      }
+    })
+    const nowMs = ms('2026-11-23T12:00:00Z')
+    const maintenanceOf = maintenanceByMonitor(chain, nowMs)
+    const ends = Array.from(
+      { length: 50 },
+      (_, index) => maintenanceOf({ customer_id: 'acme', id: `monitor ${index}` })?.ends_ms,
+    )
+    expect(ends).toEqual([nowMs + lookAheadMs, ...Array(49).fill(nowMs + hourMs)])
+    expect(maintenanceOf({ customer_id: 'other', id: 'its monitor' })).toBeNull()
+    expect(reads).toBeLessThanOrEqual(2 * 96)
   })
 
   test.each<[Weekday[], number, boolean]>([
@@ -252,24 +270,14 @@ describe('whatever the windows', () => {
     { maxLength: 4 },
   )
 
-  test('nothing changes before the next change, and something changes at it', () => {
+  test('maintenance ends where the merged windows do', () => {
     fc.assert(
-      fc.property(
-        windows,
-        instant,
-        fc.array(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }), { maxLength: 8 }),
-        (all, fromMs, shares) => {
-          const inMaintenance = (atMs: number) => maintenanceAt(all, atMs) !== null
-          const changeMs = nextChange(all, fromMs)
-          const untilMs = changeMs ?? fromMs + lookAheadMs
-          for (const share of shares)
-            expect(inMaintenance(fromMs + Math.floor((untilMs - fromMs) * share))).toBe(inMaintenance(fromMs))
-          if (changeMs !== null) expect(inMaintenance(changeMs)).toBe(!inMaintenance(fromMs))
-          const now = maintenanceAt(all, fromMs)
-          if (now !== null && changeMs !== null && changeMs < fromMs + lookAheadMs)
-            expect(now.ends_ms).toBe(changeMs)
-        },
-      ),
+      fc.property(windows, instant, (all, atMs) => {
+        const visibleMs = atMs + lookAheadMs
+        const [first] = maintenanceSpans(all, { start_ms: atMs, end_ms: visibleMs })
+        const endsMs = first && first.start_ms <= atMs ? Math.min(first.end_ms, visibleMs) : undefined
+        expect(maintenanceAt(all, atMs)?.ends_ms).toBe(endsMs)
+      }),
       { numRuns: 300 },
     )
   })

@@ -1,0 +1,41 @@
+/** Which windows cover which monitor, without going through all windows again for each monitor. */
+import { type Maintenance, type MaintenanceWindow, maintenanceLookup } from './maintenance.ts'
+
+/** `monitor_ids` null: all monitors of the customer. */
+export type CoveringWindow = MaintenanceWindow & { customer_id: string; monitor_ids: string[] | null }
+type Monitor = { customer_id: string; id: string }
+
+/** Gives a monitor what `compute` makes of its windows. Monitors with the same windows share the result. */
+export function byCoverage<W extends CoveringWindow, T>(
+  windows: readonly W[],
+  compute: (covering: W[], customerId: string) => T,
+): (monitor: Monitor) => T {
+  const places = new Map<string, number[]>()
+  for (const [index, { customer_id, monitor_ids }] of windows.entries())
+    for (const id of monitor_ids ?? [customer_id]) {
+      if (!places.has(id)) places.set(id, [])
+      places.get(id)?.push(index)
+    }
+  const known = new Map<string, T>()
+  return ({ customer_id, id }) => {
+    const own = places.get(id) ?? []
+    const key = `${customer_id} ${own.join()}`
+    if (!known.has(key)) {
+      const covering = [...(places.get(customer_id) ?? []), ...own].flatMap((index) => windows[index] ?? [])
+      known.set(key, compute(covering, customer_id))
+    }
+    return known.get(key) as T
+  }
+}
+
+export function maintenanceByMonitor(
+  windows: readonly CoveringWindow[],
+  atMs: number,
+): (monitor: Monitor) => Maintenance | null {
+  const ofCustomers = Map.groupBy(windows, ({ customer_id }) => customer_id)
+  const lookups = new Map([...ofCustomers].map(([id, own]) => [id, maintenanceLookup(own, atMs)]))
+  return byCoverage(windows, (covering, customerId) => {
+    const selected = new Set(covering)
+    return lookups.get(customerId)?.((window) => selected.has(window)) ?? null
+  })
+}
