@@ -6,7 +6,7 @@ export type Api = {
   post<T>(path: string, body: unknown): Promise<T>
 }
 
-export function createApi(baseUrl: string, key: string): Api {
+export function createApi(baseUrl: string, key: string, timeoutMs = 15_000): Api {
   const call = async <T>(method: string, path: string, body?: unknown): Promise<T> => {
     const response = await fetch(`${baseUrl}${path}`, {
       method,
@@ -15,7 +15,7 @@ export function createApi(baseUrl: string, key: string): Api {
         ...(body === undefined ? {} : { 'content-type': 'application/json' }),
       },
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-      signal: AbortSignal.timeout(15_000),
+      signal: AbortSignal.timeout(timeoutMs),
     })
     const text = await response.text()
     if (!response.ok) throw new Error(`${method} ${path} returned ${response.status}: ${text.slice(0, 500)}`)

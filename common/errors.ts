@@ -42,6 +42,8 @@ export const errorCodes = {
   SERVICE_LEVEL_EXCEEDED: false,
   RATE_LIMITED: true,
   NOT_READY: true,
+  /** The work reached its time or memory limit, and was ended. */
+  RESOURCE_LIMIT: false,
   INTERNAL: true,
   // Mail
   MAIL_MALFORMED: false,

@@ -37,6 +37,8 @@ export const prefixedSettings: readonly string[] = [
   'MAILSCOUT_SECRET_KEY_FILE',
   'MAILSCOUT_SMS_GATEWAYS',
   'MAILSCOUT_TRIAL',
+  'MAILSCOUT_WORKER_HEAP_MB',
+  'MAILSCOUT_WORKER_TIMEOUT_S',
 ]
 const plainSettings: readonly string[] = [
   'DATABASE_READ_URL',

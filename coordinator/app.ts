@@ -31,14 +31,16 @@ import { startReportWorker } from './reports/worker.ts'
 import { secretKeysFrom } from './secret-keys.ts'
 import { GatewayReach } from './self-monitoring/gateway-reach.ts'
 import { startWatchdog } from './self-monitoring/watchdog.ts'
-import { serve } from './serving.ts'
+import { serve, setupOf } from './serving.ts'
 import { followSettings } from './settings/follow.ts'
 import { InstallationSettings } from './settings/installation-settings.ts'
 import { hasOperatorSignedIn } from './store/access/sign-in-links.ts'
 import type { DatabaseAddress } from './store/db/connection.ts'
 import { type Database, openDatabase } from './store/db/database.ts'
 import { isDatabaseAway, problemOf } from './store/db/faults.ts'
+import { openReplica } from './store/db/replica.ts'
 import { startEmbeddedPostgres } from './store/embedded/embedded.ts'
+import { startWorkerPools } from './worker-pool/start.ts'
 import { startHeartbeat, startWorkers } from './workers.ts'
 
 export type RunningCoordinator = {
@@ -177,19 +179,21 @@ async function startOnce(options: CoordinatorOptions, settings: InstallationSett
     const signInToken = await setUpOneHost(managing, options)
     await ensureBasics(context, options)
     await tellUnreadableSecrets(context, secretKeys)
-    const workers = await startWorkers({
-      ...context,
-      secretKeys,
-      retentionDays: config.retentionDays,
-    })
-    stops.push(
-      workers.stop,
-      startImportWorker({ ...managing, setup: config }).stop,
-      startReportWorker(context).stop,
-    )
     const builtIn = options.oneHost && new BuiltInProbe(options.oneHost.probe, managing)
     const backups = options.oneHost?.backups
-    await serve(context, { config, keys, secretKeys, settings, publicUrl, builtIn, backups }, stops)
+    const replica = config.databaseReadUrl === null ? undefined : openReplica(config.databaseReadUrl, context)
+    if (replica) stops.push(replica.close)
+    const parts = { ...managing, replica, setup: setupOf(config, { publicUrl, builtIn, backups, replica }) }
+    const pools = startWorkerPools(parts, config)
+    const sharing = { ...parts, heavyWork: pools.shared }
+    const workers = await startWorkers({
+      ...parts,
+      heavyWork: pools.forAlerts,
+      retentionDays: config.retentionDays,
+    })
+    // The pools stop first, so that nothing waits for a long task.
+    stops.push(workers.stop, startImportWorker(sharing).stop, startReportWorker(sharing).stop, pools.stop)
+    await serve(sharing, config, stops)
     if (builtIn) stops.push(builtIn.start())
     if (backups) stops.push(backups.start())
     const findProblem = (): Problem | null => {

@@ -58,6 +58,8 @@ export type CoordinatorConfig = {
   /** For how long results are kept; null: the installation's default. */
   retentionDays: number | null
   backups: BackupSettings
+  /** The limits of one task in a worker process, and the variables that such a process starts with. */
+  workers: { timeoutMs: number; heapMb: number; environment: Environment }
   /** Somebody watches the terminal, as with `npm start`, so SMS that the console prints reach a person. */
   trial: boolean
   unread: UnreadSetting[]
@@ -109,6 +111,11 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
     heartbeatUrl: settings.parsed('MAILSCOUT_HEARTBEAT_URL', null, parseHeartbeatUrl),
     retentionDays: settings.parsed<number | null>('MAILSCOUT_RETENTION_DAYS', null, parseRetention),
     backups: readBackupSettings(settings, dataDir),
+    workers: {
+      timeoutMs: settings.integer('MAILSCOUT_WORKER_TIMEOUT_S', 120, { min: 1, max: 3600 }) * 1000,
+      heapMb: settings.integer('MAILSCOUT_WORKER_HEAP_MB', 512, { min: 64, max: 65_536 }),
+      environment,
+    },
     trial: settings.oneOf('MAILSCOUT_TRIAL', ['on', 'off'], 'off') === 'on',
     unread: unreadSettings(environment),
   }

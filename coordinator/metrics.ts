@@ -1,20 +1,27 @@
 /** What Prometheus reads at /metrics. The gauges about due work query the database on each scrape. */
 import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client'
+import type { Runtime } from '../common/runtime.ts'
 import { backgroundFailures } from './background.ts'
 import type { Readiness } from './core/readiness/readiness.ts'
 import type { Hub } from './hub/server.ts'
 import type { Database } from './store/db/database.ts'
 import { type Backlog, readBacklog } from './store/fleet/backlog.ts'
+import { heavyTasks } from './worker-pool/pool.ts'
 
 type WatchedHub = Pick<Hub, 'sessions' | 'counts'>
 export type Metrics = { registry: Registry; watch(hub: WatchedHub): void }
 
+/** Prometheus gives a scrape 10 s. */
+const readinessMsMax = 5_000
 const unreadiness = { ok: 0, warning: 1, failing: 2 }
 
-export function createMetrics(database: Database, readReadiness: () => Promise<Readiness>): Metrics {
+export function createMetrics(
+  { database, runtime }: { database: Database; runtime: Runtime },
+  readReadiness: () => Promise<Readiness>,
+): Metrics {
   const registry = new Registry()
   collectDefaultMetrics({ register: registry })
-  registry.registerMetric(backgroundFailures)
+  for (const counter of [backgroundFailures, heavyTasks]) registry.registerMetric(counter)
   let hub: WatchedHub | null = null
   new Gauge({
     name: 'mailscout_probe_sessions',
@@ -33,14 +40,24 @@ export function createMetrics(database: Database, readReadiness: () => Promise<R
       this.inc(hub?.counts.setAside ?? 0)
     },
   })
+  let reading: Promise<unknown> | undefined
   new Gauge({
     name: 'mailscout_unready',
     help: 'The items of the readiness list (GET /v1/readiness): 0 ok, 1 warning, 2 failing',
     labelNames: ['item'],
     registers: [registry],
     async collect() {
-      const { items } = await readReadiness()
-      for (const { id, status } of items) this.set({ item: id }, unreadiness[status])
+      // Scrapes share one reading. If it is late or fails, they get the values of the one before.
+      reading ??= readReadiness()
+        .then(({ items }) => {
+          for (const { id, status } of items) this.set({ item: id }, unreadiness[status])
+        })
+        .catch(() => {})
+        .finally(() => {
+          reading = undefined
+        })
+      const late = Promise.withResolvers<void>()
+      await Promise.race([reading, late.promise]).finally(runtime.setTimer(readinessMsMax, late.resolve))
     },
   })
   addBacklog(registry, database)

@@ -3,7 +3,7 @@
 import { repeat, type Stop } from './background.ts'
 import { continueCustomerAction } from './flow/access/customer-actions.ts'
 import { startDispatcher } from './flow/alerts/dispatcher.ts'
-import { reviewAlertsNext } from './flow/alerts/engine.ts'
+import { startEngine } from './flow/alerts/engine-worker.ts'
 import { evaluateNextReceipt } from './flow/alerts/receipts.ts'
 import type { ChannelContext } from './flow/alerts/send.ts'
 import { reviewSmsAllowances } from './flow/alerts/sms-allowance.ts'
@@ -15,12 +15,13 @@ import { reviewFindingsNext } from './flow/findings/review.ts'
 import { assignNext, reviewAssignments } from './flow/fleet/assign.ts'
 import { reviewFleet } from './flow/fleet/fleet.ts'
 import { alertOfRejectedProbes } from './flow/fleet/rejected-probes.ts'
+import type { HeavyWork } from './flow/heavy-work.ts'
 import { rollUpNext, turnWeeks } from './flow/history/history.ts'
 import { judgeNext } from './flow/incidents/judge.ts'
 import { resumeNext } from './flow/monitors/pause.ts'
 import { surveyNext } from './flow/monitors/surveys.ts'
 import { startWorker, type Worker } from './flow/worker.ts'
-import { nextReviewDue, openEscalations } from './store/alerts/reviews.ts'
+import { openEscalations } from './store/alerts/reviews.ts'
 import type { Due } from './store/db/clock.ts'
 import type { Database } from './store/db/database.ts'
 import { tidyUp } from './store/db/housekeeping.ts'
@@ -59,7 +60,7 @@ export async function startHeartbeat(context: DatabaseContext): Promise<Stop> {
   }
 }
 
-type WorkContext = ChannelContext & { retentionDays: number | null }
+type WorkContext = ChannelContext & { retentionDays: number | null; heavyWork: HeavyWork }
 
 export type Workers = {
   /** When each worker that an alert depends on last made progress, by the monotonic clock. */
@@ -86,7 +87,6 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
   const turns = {
     assign: new Turns(shares.assignments, runtime),
     judge: new Turns(shares.judgements, runtime),
-    alerts: new Turns(shares.looks, runtime),
     resume: new Turns(shares.resumes, runtime),
     findings: new Turns(shares.findings, runtime),
     domains: new Turns(shares.domains, runtime),
@@ -94,7 +94,7 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
   const workers = {
     assign: start('assign', 1, () => assignNext(context, turns.assign), nextAssignmentDue),
     judge: start('judge', 2, () => judgeNext(context, turns.judge), nextJudgementDue),
-    alerts: start('escalate', 1, () => reviewAlertsNext(context, turns.alerts), nextReviewDue),
+    alerts: startEngine(context),
     pages: startDispatcher(context),
     // These can wait for the next poll, and then share a transaction.
     receipts: start('receipts', 1, evaluateNextReceipt, async () => null),

@@ -11,7 +11,7 @@ import { claimIdempotencyKey, type IdempotencyKey, keepAnswer } from '../store/a
 import type { Sql } from '../store/db/connection.ts'
 import type { Whose } from '../store/db/listing.ts'
 import { withRetry } from '../store/db/retry.ts'
-import type { ApiContext } from './context.ts'
+import type { RouteContext } from './context.ts'
 
 type Options = {
   request: FastifyRequest
@@ -23,7 +23,7 @@ type Options = {
 }
 
 export async function change<T>(
-  context: ApiContext,
+  context: RouteContext,
   { request, reply, whose = request.identity.customer_id, secret }: Options,
   work: (tx: Tx) => Promise<T>,
 ): Promise<T> {

@@ -3,19 +3,22 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox'
 import type { FastifyBaseLogger, FastifyInstance, FastifyRequest, RawServerDefault } from 'fastify'
+import type { HeavyWork, TaskContext } from '../flow/heavy-work.ts'
 import type { ReadBacking, Setup } from '../flow/monitors/backing.ts'
-import { customerOf, type ManageContext } from '../manage/actor.ts'
+import { customerOf } from '../manage/actor.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
 import type { Sql } from '../store/db/connection.ts'
 import type { Paging, Whose } from '../store/db/listing.ts'
-import type { Replica } from '../store/db/replica.ts'
 import type { Authenticator, Identity, Needs } from './access/auth.ts'
 import { type PageQuery, pageOf, pagingOf } from './cursor.ts'
 import type { LiveHub } from './incidents/live.ts'
 import type { TokenBuckets } from './rate-limit.ts'
 import { readAs } from './read-as.ts'
 
-export type ApiContext = ManageContext & {
+/** All that a route has if it runs in a worker process. */
+export type RouteContext = TaskContext & { backing: ReadBacking; heavyWork: HeavyWork }
+
+export type ApiContext = RouteContext & {
   version: string
   authenticator: Authenticator
   live: LiveHub
@@ -23,8 +26,6 @@ export type ApiContext = ManageContext & {
   settings: InstallationSettings
   /** The built responder. */
   responderPath: string
-  backing: ReadBacking
-  replica?: Replica | undefined
   /** Limits tests on demand, per monitor: each sends its mail system a mail from every vantage. */
   testNow: TokenBuckets
 }
@@ -45,6 +46,8 @@ declare module 'fastify' {
   interface FastifyContextConfig {
     /** What the caller's key must be allowed to do. Every route under /v1 says so. */
     needs?: Needs
+    /** Its work grows with a customer's data, so it runs in a worker process (forward.ts). */
+    heavy?: true
     /** The body is a whole file, and the route limits the size of its parts itself. */
     takesFile?: true
     /** This member of the body holds a file as text, and the route limits its size itself. */
@@ -58,7 +61,7 @@ type Caller = Pick<FastifyRequest, 'identity'>
 export const whoseList = ({ identity }: Caller, customerId: string | undefined): Whose =>
   identity.customer_id === null ? (customerId ?? null) : customerOf(identity, customerId)
 
-export const read = <T>(context: ApiContext, whose: Whose, work: (sql: Sql) => Promise<T>): Promise<T> =>
+export const read = <T>(context: TaskContext, whose: Whose, work: (sql: Sql) => Promise<T>): Promise<T> =>
   readAs(context.database, whose, work)
 
 /**
@@ -66,7 +69,7 @@ export const read = <T>(context: ApiContext, whose: Whose, work: (sql: Sql) => P
  * primary, including "not found": the monitor may be new.
  */
 export function readHistory<T>(
-  context: ApiContext,
+  context: TaskContext,
   whose: Whose,
   work: (sql: Sql) => Promise<T>,
 ): Promise<T> {
@@ -79,7 +82,7 @@ export function readHistory<T>(
 
 /** One part of a list, as far as the caller's key sees it. */
 export async function showList<Row extends { id: string }, View>(
-  context: ApiContext,
+  context: TaskContext,
   request: Caller & { query: PageQuery & { customer_id?: string } },
   list: (sql: Sql, whose: Whose, paging: Paging) => Promise<Row[]>,
   show: (row: Row) => View,

@@ -38,6 +38,7 @@ const statuses: Partial<Record<ErrorCode, number>> = {
   SERVICE_LEVEL_EXCEEDED: 422,
   RATE_LIMITED: 429,
   NOT_READY: 503,
+  RESOURCE_LIMIT: 503,
   DATABASE_UNAVAILABLE: 503,
 }
 
@@ -78,7 +79,8 @@ export function problemOf(error: unknown, requestId: string): Problem {
     const errors = error.field === undefined ? undefined : [{ field: error.field, message: error.message }]
     return describeProblem(error.code, error.message, errors)
   }
-  if (isMailscoutError(error, 'NOT_READY')) return describeProblem('NOT_READY', error.message)
+  if (isMailscoutError(error, 'NOT_READY') || isMailscoutError(error, 'RESOURCE_LIMIT'))
+    return describeProblem(error.code, error.message)
   if (isMailscoutError(error, 'DATABASE_UNAVAILABLE') || isConnectionFault(error))
     return describeProblem('DATABASE_UNAVAILABLE', 'The database is unavailable: retry in a few seconds')
   if (isBusy(error)) return describeProblem('NOT_READY', 'The database is too busy: retry in a few seconds')
@@ -99,7 +101,8 @@ export function handleError(error: unknown, request: FastifyRequest, reply: Fast
   const problem = problemOf(error, request.id)
   if (problem.status >= 500) request.log.error({ err: error, code: problem.code }, 'a request failed')
   if (problem.status === 401) reply.header('www-authenticate', 'Bearer')
-  if (problem.status === 503) reply.header('retry-after', '2')
-  if (error instanceof RateLimited) reply.header('retry-after', String(error.retryAfterS))
+  if (problem.status === 503 && problem.code !== 'RESOURCE_LIMIT') reply.header('retry-after', '2')
+  if (problem.status === 429)
+    reply.header('retry-after', error instanceof RateLimited ? `${error.retryAfterS}` : '10')
   return sendProblem(reply, problem)
 }

@@ -8,7 +8,7 @@ import type { Sql } from '../store/db/connection.ts'
 import type { Paging, Whose } from '../store/db/listing.ts'
 import type { Needs } from './access/auth.ts'
 import { change } from './change.ts'
-import { type ApiContext, type ApiServer, read, whoseList } from './context.ts'
+import { type ApiServer, type RouteContext, read, whoseList } from './context.ts'
 import { type PageQuery, pageOf, pagingOf } from './cursor.ts'
 
 type View<Row, Shown extends TSchema> = (row: Row) => Static<Shown>
@@ -25,7 +25,7 @@ type Resource<Row, Shown extends TSchema> = {
   view: () => View<Row, Shown> | Promise<View<Row, Shown>>
 }
 
-type Operation = { summary: string; description?: string; needs?: Needs }
+type Operation = { summary: string; description?: string; needs?: Needs; heavy?: true }
 type Changing<Body extends TSchema> = Operation & { body: Body }
 /** `prepare` brings the body into its stored form before a repeated request is compared with the first. */
 type Prepare<Body extends TSchema> = { prepare?: (actor: Actor, body: Static<Body>) => Promise<void> }
@@ -36,20 +36,23 @@ type ListQuery = PageQuery & { customer_id?: string }
 
 export function resourceRoutes<Row extends ById, Shown extends TSchema>(
   app: ApiServer,
-  context: ApiContext,
+  context: RouteContext,
   { path, name, Shown, ofOperator, view }: Resource<Row, Shown>,
 ) {
   /** `tail` follows the resource's path. */
   function route<Body = unknown, Query = unknown>(
     method: HTTPMethods,
     tail: string,
-    { needs, ...schema }: Operation & { body?: TSchema; querystring?: TSchema; response: object },
+    { needs, heavy, ...schema }: Operation & { body?: TSchema; querystring?: TSchema; response: object },
     handler: (request: Request<Body, Query>, reply: FastifyReply) => Promise<unknown>,
   ): void {
     app.route({
       method,
       url: `/${path}${tail}`,
-      config: { needs: needs ?? (method === 'GET' ? 'read' : ofOperator ? 'operator' : 'write') },
+      config: {
+        needs: needs ?? (method === 'GET' ? 'read' : ofOperator ? 'operator' : 'write'),
+        ...(heavy && { heavy }),
+      },
       schema: { tags: [path], ...(tail === '' ? {} : { params: IdParameter }), ...schema },
       handler: (request, reply) => handler(request as Request<Body, Query>, reply),
     })

@@ -1,22 +1,15 @@
 /**
  * The HTTP server of a coordinator.
  *
- *   request ─► id and headers ─► who is asking, may they, how often ─► size ─► schema ─► route
- *                                              └► change or read ─► answer or problem
+ *   request ─► id and headers ─► who is asking, may they, how often ─► (worker process) ─► size ─► schema
+ *           ─► route ─► change or read ─► answer or problem
  *
  * The probe link attaches itself to `app.server` and takes the WebSocket upgrades at /probe.
  */
 
-import type { Socket } from 'node:net'
-import Fastify, {
-  type FastifyReply,
-  type FastifyRequest,
-  type FastifyServerOptions,
-  LogController,
-} from 'fastify'
 import { Histogram, type Registry } from 'prom-client'
-import { uuidv7 } from '../../common/runtime.ts'
 import type { DatabaseContext } from '../flow/context.ts'
+import type { HeavyWork } from '../flow/heavy-work.ts'
 import { createBacking, type Setup } from '../flow/monitors/backing.ts'
 import type { CoordinatorKeys } from '../keys.ts'
 import type { ReadSecretKeys } from '../secret-keys.ts'
@@ -42,7 +35,6 @@ import { registerSchedules } from './alerts/schedules.ts'
 import { registerSmsGateways } from './alerts/sms-gateways.ts'
 import { registerSmsTests } from './alerts/sms-tests.ts'
 import { registerTestMessages } from './alerts/test-messages.ts'
-import { takeJsonOnly } from './body.ts'
 import { registerCallbacks } from './callbacks/routes.ts'
 import { registerConfig } from './config/config.ts'
 import { registerImports } from './config/imports.ts'
@@ -59,6 +51,8 @@ import { registerProbes } from './fleet/probes.ts'
 import { registerReadiness } from './fleet/readiness.ts'
 import { registerRollout } from './fleet/rollout.ts'
 import { serveForms } from './forms.ts'
+import { forwardHeavyRoutes } from './forward.ts'
+import { createFramework } from './framework.ts'
 import { registerAvailability } from './history/availability.ts'
 import { registerHistory } from './history/history.ts'
 import { registerLegs } from './history/legs.ts'
@@ -81,13 +75,11 @@ import { registerResponder } from './monitors/responder.ts'
 import { registerResponderFiles } from './monitors/responder-downloads.ts'
 import { collectReference, serveReference } from './openapi.ts'
 import { registerPhonePages } from './phone/routes.ts'
-import { describeProblem, handleError, RateLimited, sendProblem } from './problem.ts'
+import { describeProblem, RateLimited, sendProblem } from './problem.ts'
 import { TokenBuckets } from './rate-limit.ts'
-import { limitRequestSize } from './request-size.ts'
 import { addSecurityHeaders } from './security-headers.ts'
 import { serveStatusPages } from './status/serve.ts'
 import { registerStatusPages } from './status/status-pages.ts'
-import { validatorCompiler } from './validation.ts'
 
 export type ServerOptions = DatabaseContext & {
   version: string
@@ -98,6 +90,7 @@ export type ServerOptions = DatabaseContext & {
   /** The built responder, for downloads. */
   responderPath: string
   registry: Registry
+  heavyWork: HeavyWork
   setup: Setup
   settings: InstallationSettings
   singleSignOn?: SingleSignOn | null
@@ -106,14 +99,8 @@ export type ServerOptions = DatabaseContext & {
   requestRate?: { burst: number; perSecond: number }
 }
 
-const bodyBytesMax = 256 * 1024
-/** The longest path parameter is a UUID. */
-const parameterLengthMax = 64
-const requestMsMax = 30_000
 /** Longer than the pings of the event stream, so that only dead connections are cut off. */
 const socketIdleMsMax = 120_000
-/** More than the 60 s of common proxies: otherwise a proxy may reuse a connection while we close it. */
-const keepAliveMs = 72_000
 const requestRateDefault = { burst: 300, perSecond: 50 }
 /** A customer may have any number of keys, so together they get the rate of this many. */
 const keysAtFullRate = 4
@@ -137,15 +124,12 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
     authenticator: createAuthenticator(database, runtime, options.keys.rootKid),
     testNow: new TokenBuckets(testNowRate),
   }
-  const app: ApiServer = Fastify(frameworkOptions(options)).withTypeProvider()
+  const app = createFramework(options)
   // Not for every connection: each probe would keep a timer. One that never asks ends by Node's time limit.
   app.server.on('request', ({ socket }) => socket.setTimeout(socketIdleMsMax))
-  app.setValidatorCompiler(validatorCompiler)
-  app.setErrorHandler(handleError)
   await serveStatusPages(app, context)
   refuseUnknownRoutes(app)
-  takeJsonOnly(app, bodyBytesMax)
-  limitRequestSize(app)
+  forwardHeavyRoutes(app, options.heavyWork)
   addSecurityHeaders(app)
   measure(app, options.registry)
 
@@ -243,37 +227,6 @@ function guard(app: ApiServer, context: ApiContext, rate: typeof requestRateDefa
     const { needs } = request.routeOptions.config
     if (needs !== undefined) requireRights(request.identity, needs, onlyReads)
   })
-}
-
-function frameworkOptions({ logger, runtime }: DatabaseContext): FastifyServerOptions {
-  return {
-    loggerInstance: logger as unknown as NonNullable<FastifyServerOptions['loggerInstance']>,
-    // `measure` logs each answer at debug level instead.
-    logController: new LogController({ disableRequestLogging: true }),
-    bodyLimit: bodyBytesMax,
-    routerOptions: { maxParamLength: parameterLengthMax },
-    requestTimeout: requestMsMax,
-    keepAliveTimeout: keepAliveMs,
-    forceCloseConnections: true,
-    genReqId: (request) => safeRequestId(request.headers['x-request-id']) ?? uuidv7(runtime),
-    frameworkErrors: (error, request, reply) =>
-      void handleError(error, request as FastifyRequest, reply as FastifyReply),
-    clientErrorHandler,
-  }
-}
-
-/** The caller's request id is used in our log and answer if it is harmless there. */
-const safeRequestId = (header: string | string[] | undefined): string | undefined =>
-  typeof header === 'string' && /^[A-Za-z0-9._-]{1,64}$/.test(header) ? header : undefined
-
-/** Answers bytes that are no HTTP: they never become a request. */
-function clientErrorHandler(error: NodeJS.ErrnoException, socket: Socket): void {
-  if (error.code === 'ECONNRESET' || socket.destroyed) return
-  const body = JSON.stringify(describeProblem('REQUEST_INVALID', 'This is not a readable HTTP request'))
-  socket.end(
-    'HTTP/1.1 400 Bad Request\r\ncontent-type: application/problem+json\r\ncontent-length: ' +
-      `${Buffer.byteLength(body)}\r\nconnection: close\r\n\r\n${body}`,
-  )
 }
 
 /** 405 with the methods that the address takes, if only the method is wrong; otherwise 404. */

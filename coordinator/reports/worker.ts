@@ -10,6 +10,7 @@ import { hideSecrets } from '../channels/secrets.ts'
 import { nextMail, stateAfter } from '../core/reports/mail.ts'
 import { daysOfMonth } from '../core/reports/period.ts'
 import type { DatabaseContext } from '../flow/context.ts'
+import type { HeavyWork, TaskContext } from '../flow/heavy-work.ts'
 import { startWorker, type Worker } from '../flow/worker.ts'
 import { found } from '../manage/faults.ts'
 import { readBranding } from '../store/access/branding.ts'
@@ -18,7 +19,9 @@ import { type ClaimedMail, claimMail, lockDueCustomer, planMail, recordMail } fr
 import { buildReport } from './build.ts'
 import { reportMail } from './mail.ts'
 
-type Context = Pick<DatabaseContext, 'database' | 'settings' | 'runtime' | 'logger'>
+type Context = Pick<DatabaseContext, 'database' | 'settings' | 'runtime' | 'logger'> & {
+  heavyWork: HeavyWork
+}
 
 export const startReportWorker = (context: Context): Worker =>
   startWorker({
@@ -56,13 +59,27 @@ async function sendNext(context: Context): Promise<boolean> {
   return true
 }
 
-async function attempt({ database, settings: { smtp } }: Context, claimed: ClaimedMail): Promise<Sent> {
-  const { customer_id: id, month, recipients } = claimed
-  if (recipients.length === 0) return { outcome: 'refused', said: 'the customer no longer has recipients' }
-  if (smtp === null) return noAccount
+type Wanted = ClaimedMail & { from: Parameters<typeof reportMail>[2] }
+
+export async function writeMail(
+  { database }: TaskContext,
+  { customer_id: id, month, from, recipients }: Wanted,
+) {
   const customer = found(await findReportCustomer(database.system, id, id), 'customer')
   const report = await buildReport((work) => database.asCustomer(id, work), customer, daysOfMonth(month))
-  const mail = reportMail(report, await readBranding(database.system), smtp.from, recipients)
+  return reportMail(report, await readBranding(database.system), from, recipients)
+}
+
+async function attempt(
+  { database, heavyWork, settings: { smtp } }: Context,
+  claimed: ClaimedMail,
+): Promise<Sent> {
+  if (claimed.recipients.length === 0)
+    return { outcome: 'refused', said: 'the customer no longer has recipients' }
+  if (smtp === null) return noAccount
+  const turn = { owner: claimed.customer_id, name: 'monthly report' }
+  const task = { module: import.meta.url, run: writeMail }
+  const mail = await heavyWork.run(turn, task, () => ({ ...claimed, from: smtp.from }))
   // Stored first, so that a coordinator that dies from here on leaves nothing for another one to repeat.
   const isOurs = await recordMail(database.system, claimed, 'unknown', 'no response was recorded')
   return isOurs

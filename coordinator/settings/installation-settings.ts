@@ -29,7 +29,8 @@ type Options = {
   network: Network
   secretKeys: ReadSecretKeys
   logger: Logger
-  cacheFile: string
+  /** Null in a worker process, which never starts without the database. */
+  cacheFile: string | null
   createGateways: (settings: readonly GatewaySettings[]) => readonly Gateway[]
 }
 
@@ -50,7 +51,7 @@ export class InstallationSettings implements LiveSettings {
     this.environment = options.environment
     this.#network = options.network
     this.#gateways = this.#createGateways()
-    const rows = readCache(options.cacheFile)
+    const rows = options.cacheFile === null ? [] : readCache(options.cacheFile)
     this.#cached = textOfRows(rows)
     this.#apply(rows)
   }
@@ -145,7 +146,7 @@ export class InstallationSettings implements LiveSettings {
 
   #cache(rows: readonly SettingRow[]): void {
     const text = textOfRows(rows)
-    if (text === this.#cached) return
+    if (text === this.#cached || this.#options.cacheFile === null) return
     this.#cached = text
     try {
       writeCache(this.#options.cacheFile, rows)

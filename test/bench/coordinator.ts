@@ -40,6 +40,7 @@ export async function startMeasured(main: string, ready: string, settings: Recor
     printed,
     dataDir: directory.path,
     usage: async () => (await (await fetch(`http://127.0.0.1:${usagePort}`)).json()) as Usage,
+    stallMs: async () => Number(await (await fetch(`http://127.0.0.1:${usagePort}/stall`)).text()),
     stop: () => child.stop().then(directory.remove),
   }
 }
@@ -52,7 +53,8 @@ export async function startCoordinator(settings: Record<string, string> = {}) {
   return {
     ...measured,
     admin,
-    api: createApi(`http://127.0.0.1:${measured.port}`, key),
+    pid,
+    api: createApi(`http://127.0.0.1:${measured.port}`, key, 300_000),
     cpuMs: () => cpuMsWithChildren(pid),
     stop: () => admin.end().then(measured.stop),
   }

@@ -20,6 +20,7 @@ import { connect } from '../../coordinator/store/db/connection.ts'
 import { openDatabase } from '../../coordinator/store/db/database.ts'
 import { startEmbeddedPostgres } from '../../coordinator/store/embedded/embedded.ts'
 import { secretKeysOf, testSetup } from '../support/api.ts'
+import { withHeavyWork } from '../support/heavy-work.ts'
 import { addLargeInstallation, addSetUp } from '../support/large-installation.ts'
 import { addMadeUpYear } from '../support/made-up-year.ts'
 import { testSettings } from '../support/settings.ts'
@@ -122,21 +123,23 @@ export async function benchDashboardQueries(): Promise<Row[]> {
     await owner`checkpoint`
     await owner.end()
     const { created } = await ensureOperatorKey(context, undefined)
-    const app = await buildServer({
-      ...context,
-      coordinatorId: uuidv7(systemRuntime),
-      settings: testSettings(),
-      operatorWaitMs: 600_000,
-      publicUrl: null,
-      setup: testSetup(),
-      version: 'bench',
-      keys: { rootX: '', rootKid: '' },
-      secretKeys: secretKeysOf('key of the measurement'),
-      registry: new Registry(),
-      webRoot: join(folder, 'web'),
-      responderPath: join(folder, 'mailscout-responder.cjs'),
-      requestRate: { burst: 100_000, perSecond: 100_000 },
-    })
+    const app = await buildServer(
+      withHeavyWork({
+        ...context,
+        coordinatorId: uuidv7(systemRuntime),
+        settings: testSettings(),
+        operatorWaitMs: 600_000,
+        publicUrl: null,
+        setup: testSetup(),
+        version: 'bench',
+        keys: { rootX: '', rootKid: '' },
+        secretKeys: secretKeysOf('key of the measurement'),
+        registry: new Registry(),
+        webRoot: join(folder, 'web'),
+        responderPath: join(folder, 'mailscout-responder.cjs'),
+        requestRate: { burst: 100_000, perSecond: 100_000 },
+      }),
+    )
     const ask = async (question: string): Promise<number> => {
       const subject = subjects.pop()
       const url = question.replace(/{(\w+)}/g, (_, name) => subject?.[name])

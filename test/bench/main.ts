@@ -18,6 +18,7 @@ import { benchResponderCpu } from './responder-cpu.ts'
 import { benchServeMemory } from './serve-memory.ts'
 import { serviceBenches } from './services.ts'
 import { benchStatusPage } from './status-page.ts'
+import { benchWorstCustomer } from './worst-customer.ts'
 
 /** Its rows, or the reason why they cannot be measured here. */
 type Bench = () => Promise<Row | Row[] | string>
@@ -37,6 +38,7 @@ const benches: Record<string, Bench> = {
   'decision-to-gateway': benchDecisionToGateway,
   'mass-outage': benchMassOutage,
   'status-page': benchStatusPage,
+  'worst-customer': benchWorstCustomer,
   ...serviceBenches,
 }
 

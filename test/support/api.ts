@@ -10,6 +10,7 @@ import { buildServer, type ServerOptions } from '../../coordinator/api/server.ts
 import type { Setup } from '../../coordinator/flow/monitors/backing.ts'
 import { type ReadSecretKeys, secretKeysFrom } from '../../coordinator/secret-keys.ts'
 import { freshDatabase, type TestDatabase } from './database.ts'
+import { heavyWorkHere } from './heavy-work.ts'
 import { Installation } from './installation.ts'
 import { testKeys, testSettings } from './settings.ts'
 
@@ -62,7 +63,7 @@ export async function startTestApi(
   const { created } = await ensureOperatorKey({ database, runtime }, undefined)
   const operatorKey = created ?? ''
   await ensureServiceLevels({ database, runtime })
-  const app = await buildServer({
+  const context = {
     database,
     runtime,
     logger: silentLogger,
@@ -79,7 +80,8 @@ export async function startTestApi(
     responderPath: '/nonexistent/mailscout-responder.cjs',
     requestRate: { burst: 100_000, perSecond: 1000 },
     ...options,
-  })
+  }
+  const app = await buildServer({ heavyWork: heavyWorkHere(context), ...context })
   const as =
     (key: string): Ask =>
     async (method, url, body, headers = {}) => {

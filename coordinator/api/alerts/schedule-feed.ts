@@ -5,7 +5,7 @@ import { shiftsIn } from '../../core/on-call/shifts.ts'
 import { hashToken } from '../../flow/alerts/phone-link.ts'
 import { found } from '../../manage/faults.ts'
 import { findScheduleByFeed, type ScheduleRow } from '../../store/alerts/schedules.ts'
-import type { ApiContext, ApiServer } from '../context.ts'
+import type { ApiServer, RouteContext } from '../context.ts'
 import { RateLimited } from '../problem.ts'
 import { TokenBuckets } from '../rate-limit.ts'
 
@@ -17,16 +17,24 @@ const rate = { burst: 100, perSecond: 2 }
 export const nameIn = ({ names }: ScheduleRow, contactId: string): string =>
   names[contactId] ?? 'A deleted contact'
 
-export function registerScheduleFeeds(app: ApiServer, { database, runtime }: ApiContext): void {
+export function registerScheduleFeeds(app: ApiServer, { database, runtime }: RouteContext): void {
   const callers = new TokenBuckets(rate)
+  const find = async (file: string) =>
+    found(await findScheduleByFeed(database.system, hashToken(file.replace(/\.ics$/, ''))), 'calendar')
   app.get<{ Params: { file: string } }>(
     `${feedPath}/:file`,
-    { schema: { hide: true } },
+    {
+      config: { heavy: true },
+      schema: { hide: true },
+      // A guessed address starts no worker.
+      async onRequest(request) {
+        const allowed = callers.take(request.ip, runtime.monotonicMs())
+        if (!allowed.taken) throw new RateLimited('Too many requests', allowed.retryAfterS)
+        await find(request.params.file)
+      },
+    },
     async (request, reply) => {
-      const allowed = callers.take(request.ip, runtime.monotonicMs())
-      if (!allowed.taken) throw new RateLimited('Too many requests', allowed.retryAfterS)
-      const hash = hashToken(request.params.file.replace(/\.ics$/, ''))
-      const row = found(await findScheduleByFeed(database.system, hash), 'calendar')
+      const row = await find(request.params.file)
       const span = { start_ms: row.now_ms - 35 * dayMs, end_ms: row.now_ms + 365 * dayMs }
       // A shift that is cut off would be another event at each request.
       const shifts = shiftsIn(row, span)

@@ -23,7 +23,7 @@ import {
 } from '../../manage/schedules.ts'
 import { findSchedule, listSchedules, type ScheduleRow } from '../../store/alerts/schedules.ts'
 import { change } from '../change.ts'
-import { type ApiContext, type ApiServer, read } from '../context.ts'
+import { type ApiServer, type RouteContext, read } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'
 import { isoOrNull } from '../views.ts'
 import { feedPath, nameIn } from './schedule-feed.ts'
@@ -52,12 +52,12 @@ function showSchedule(row: ScheduleRow): Static<typeof Schedule> {
   }
 }
 
-export function registerSchedules(app: ApiServer, context: ApiContext): void {
+export function registerSchedules(app: ApiServer, context: RouteContext): void {
   const routes = resourceRoutes(app, context, {
     ...{ path: 'schedules', name: 'schedule', Shown: Schedule },
     view: () => showSchedule,
   })
-  routes.list({ summary: 'List on-call schedules' }, listSchedules)
+  routes.list({ summary: 'List on-call schedules', heavy: true }, listSchedules)
   routes.show({ summary: 'Show a schedule, with who is on call now and next' }, findSchedule)
   const description = 'It alerts nobody until a step of an escalation policy has it in `schedule_ids`.'
   routes.create({ summary: 'Create an on-call schedule', description, body: NewSchedule }, createSchedule)

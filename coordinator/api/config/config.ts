@@ -9,16 +9,16 @@ import { fieldFault } from '../../manage/faults.ts'
 import { tryLockConfig } from '../../store/config/snapshot.ts'
 import { dryRun } from '../../store/db/dry-run.ts'
 import { change } from '../change.ts'
-import { type ApiContext, type ApiServer, read } from '../context.ts'
+import { type ApiServer, type RouteContext, read } from '../context.ts'
 import { validatorCompiler } from '../validation.ts'
 import { fileRoute } from './file-route.ts'
 import { readConfig } from './read-config.ts'
 
-export function registerConfig(app: ApiServer, context: ApiContext): void {
+export function registerConfig(app: ApiServer, context: RouteContext): void {
   app.get(
     '/config',
     {
-      config: { needs: 'read' },
+      config: { needs: 'read', heavy: true },
       schema: {
         tags: ['config'],
         summary: 'Export the configuration',
@@ -40,7 +40,8 @@ export function registerConfig(app: ApiServer, context: ApiContext): void {
       schema: {
         tags: ['config'],
         summary: 'Apply a configuration',
-        description: 'Either all changes are made, or none. A refusal lists all errors, each with its path.',
+        description:
+          'Either all changes are made, or none. A refusal lists up to 200 errors, each with its path.',
         querystring: ApplyQuery,
         body: Config,
         response: { 200: Applied },

@@ -10,7 +10,7 @@ import { validatorCompiler } from '../validation.ts'
 
 /** A body that announces more than `bodyLimit` is refused with `tooLarge` before it is read. */
 export const fileRoute = (needs: Needs, bodyLimit: number, tooLarge: string) => ({
-  config: { needs, takesFile: true as const },
+  config: { needs, takesFile: true as const, heavy: true as const },
   bodyLimit,
   errorHandler(error: FastifyError, request: FastifyRequest, reply: FastifyReply): void {
     const told = error.statusCode === 413 ? new MailscoutError('BODY_TOO_LARGE', tooLarge) : error

@@ -7,7 +7,7 @@ import { importBytesMax, importState } from '../../core/imports/rows.ts'
 import { fieldFault } from '../../manage/faults.ts'
 import { createImport, readImport, removeImport, startImport } from '../../manage/imports/imports.ts'
 import { change } from '../change.ts'
-import type { ApiContext, ApiServer } from '../context.ts'
+import type { ApiServer, RouteContext } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'
 import { fileRoute } from './file-route.ts'
 import { readRows } from './read-rows.ts'
@@ -15,19 +15,20 @@ import { decodeTable, readTable } from './read-table.ts'
 
 const tooLarge = `The table must be at most ${importBytesMax / 2 ** 20} MiB: split it into several imports`
 
-export function registerImports(app: ApiServer, context: ApiContext): void {
+export function registerImports(app: ApiServer, context: RouteContext): void {
   // In a scope of its own, because no other route takes CSV.
   app.register(async (scope) => registerUpload(scope.withTypeProvider(), context))
   const routes = resourceRoutes(app, context, {
     ...{ path: 'imports', name: 'import', Shown: Import, ofOperator: true },
     view: () => showImport,
   })
-  routes.show({ summary: 'Show an import with its preview or result', needs: 'operator' }, (sql, _, id) =>
-    readImport(sql, id),
+  routes.show(
+    { summary: 'Show an import with its preview or result', needs: 'operator', heavy: true },
+    (sql, _, id) => readImport(sql, id),
   )
   const started = 'Rows without errors are imported, also those whose discovery is still running.'
   routes.change(
-    { verb: 'start', summary: 'Start an import', description: started, body: query({}) },
+    { verb: 'start', summary: 'Start an import', description: started, heavy: true, body: query({}) },
     startImport,
   )
   routes.remove(
@@ -36,7 +37,7 @@ export function registerImports(app: ApiServer, context: ApiContext): void {
   )
 }
 
-function registerUpload(app: ApiServer, context: ApiContext): void {
+function registerUpload(app: ApiServer, context: RouteContext): void {
   app.addContentTypeParser<Buffer>('text/csv', { parseAs: 'buffer' }, (_, bytes, done) =>
     done(null, { csv_base64: bytes.toString('base64') }),
   )

@@ -1,13 +1,13 @@
 /** Whether an outage would reach a phone. */
 import { Readiness } from '../../contract/readiness.ts'
-import { readReadiness } from '../../flow/fleet/readiness.ts'
-import type { ApiContext, ApiServer } from '../context.ts'
+import { readOwnReadiness } from '../../flow/fleet/readiness.ts'
+import type { ApiServer, RouteContext } from '../context.ts'
 
-export function registerReadiness(app: ApiServer, context: ApiContext): void {
+export function registerReadiness(app: ApiServer, context: RouteContext): void {
   app.get(
     '/readiness',
     {
-      config: { needs: 'operator' },
+      config: { needs: 'operator', heavy: true },
       schema: {
         tags: ['readiness'],
         summary: 'List problems that would prevent an alert',
@@ -15,6 +15,6 @@ export function registerReadiness(app: ApiServer, context: ApiContext): void {
         response: { 200: Readiness },
       },
     },
-    async () => readReadiness({ ...context, rootKey: context.keys.rootX }),
+    () => readOwnReadiness(context),
   )
 }

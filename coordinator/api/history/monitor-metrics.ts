@@ -9,7 +9,7 @@ import { certificatesOf } from '../../core/certificates.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import { listDomains } from '../../store/domains/domains.ts'
 import { type MeasuredMonitor, readMeasuredMonitors } from '../../store/history/monitor-metrics.ts'
-import { type ApiContext, type ApiServer, read, whoseList } from '../context.ts'
+import { type ApiServer, type RouteContext, read, whoseList } from '../context.ts'
 import { domainMetricsOf } from '../domains/domain-metrics.ts'
 import { gaugesText, type Labels, type Metric, written } from './prometheus.ts'
 
@@ -23,7 +23,7 @@ const Metrics = field(
     'monitor_id="01a10b30-11b7-78d0-9738-f7d93d9c1724",decision="up"} 1',
 )
 
-export function registerMonitorMetrics(app: ApiServer, context: ApiContext): void {
+export function registerMonitorMetrics(app: ApiServer, context: RouteContext): void {
   const schema = {
     tags: ['monitors'],
     summary: 'Get Prometheus metrics for monitors and domains',
@@ -34,7 +34,7 @@ export function registerMonitorMetrics(app: ApiServer, context: ApiContext): voi
     querystring: query({ customer_id: OwnerFilter }),
     response: { 200: Metrics },
   }
-  app.get('/metrics', { config: { needs: 'read' }, schema }, async (request, reply) => {
+  app.get('/metrics', { config: { needs: 'read', heavy: true }, schema }, async (request, reply) => {
     const whose = whoseList(request, request.query.customer_id)
     const [monitors, domains, nowMs] = await read(context, whose, async (sql) => [
       await readMeasuredMonitors(sql, whose, monitorsMax + 1),

@@ -1,11 +1,12 @@
 import { Readable } from 'node:stream'
-import type { FastifyReply } from 'fastify'
+import type { FastifyReply, FastifyRequest } from 'fastify'
 import { hourMs } from '../../../common/durations.ts'
 import { type AskedDays, CustomerUsage, Report, ReportQuery, UsageQuery } from '../../contract/reports.ts'
 import { CustomerId, field, listOf, query } from '../../contract/schemas.ts'
 import { reportLimits } from '../../core/reports/limits.ts'
 import { addMonths, countDays, type Days, dateAt, daysOfMonth, monthAt } from '../../core/reports/period.ts'
 import { periodName } from '../../core/reports/words.ts'
+import type { TaskContext } from '../../flow/heavy-work.ts'
 import { fieldFault, found } from '../../manage/faults.ts'
 import { buildReport } from '../../reports/build.ts'
 import { csvType, reportCsv, usageCsv } from '../../reports/csv.ts'
@@ -15,7 +16,7 @@ import { usageOf } from '../../reports/usage.ts'
 import { readBranding } from '../../store/access/branding.ts'
 import type { Paging } from '../../store/db/listing.ts'
 import { findReportCustomer, listReportCustomers } from '../../store/reports/customers.ts'
-import { type ApiContext, type ApiServer, read, readHistory } from '../context.ts'
+import { type ApiServer, type RouteContext, read, readHistory } from '../context.ts'
 import { pageOf, pagingOf } from '../cursor.ts'
 import { RateLimited } from '../problem.ts'
 import { TokenBuckets } from '../rate-limit.ts'
@@ -26,7 +27,7 @@ const customerRate = { burst: 30, perSecond: 1 / 10 }
 const aheadMsMax = 14 * hourMs
 const csvRowsAtOnce = 200
 
-export function registerReports(app: ApiServer, context: ApiContext): void {
+export function registerReports(app: ApiServer, context: RouteContext): void {
   const rates = new TokenBuckets(customerRate)
 
   const ofAll = {
@@ -38,10 +39,13 @@ export function registerReports(app: ApiServer, context: ApiContext): void {
   }
   app.get('/reports', { config: { needs: 'operator' }, schema: ofAll }, async ({ query }, reply) => {
     const days = daysOf(query, 'UTC', await context.database.nowMs())
-    const readAll: Read = (work) => readHistory(context, null, work)
+    // One task for each page, so that the CSV of any number of customers stays within the time limit.
+    const task = { module: import.meta.url, run: usagePage }
+    const pageAt: PageAt = (paging) =>
+      context.heavyWork.run({ owner: 'operator', name: 'GET /v1/reports' }, task, () => ({ days, paging }))
     if (query.format === 'csv')
-      return sendCsv(reply, `customers-${periodName(days)}`, Readable.from(usageAsCsv(readAll, days)))
-    return await usagePage(readAll, days, pagingOf(query))
+      return sendCsv(reply, `customers-${periodName(days)}`, Readable.from(usageAsCsv(pageAt)))
+    return await pageAt(pagingOf(query))
   })
 
   const ofOne = {
@@ -52,7 +56,13 @@ export function registerReports(app: ApiServer, context: ApiContext): void {
     querystring: ReportQuery,
     response: { 200: Report },
   }
-  app.get('/reports/:id', { config: { needs: 'read' }, schema: ofOne }, async (request, reply) => {
+  const onRequest = async ({ identity: { customer_id } }: Pick<FastifyRequest, 'identity'>) => {
+    const allowed = customer_id === null ? null : rates.take(customer_id, context.runtime.monotonicMs())
+    if (allowed?.taken === false)
+      throw new RateLimited('This customer asks for too many reports', allowed.retryAfterS)
+  }
+  const config = { needs: 'read', heavy: true } as const
+  app.get('/reports/:id', { config, schema: ofOne, onRequest }, async (request, reply) => {
     const whose = request.identity.customer_id
     const { format, table = 'monitors' } = request.query
     const readIts: Read = (work) => read(context, whose, work)
@@ -61,9 +71,6 @@ export function registerReports(app: ApiServer, context: ApiContext): void {
       'customer',
     )
     const days = daysOf(request.query, customer.time_zone, customer.now_ms)
-    const allowed = whose === null ? null : rates.take(whose, context.runtime.monotonicMs())
-    if (allowed?.taken === false)
-      throw new RateLimited('This customer asks for too many reports', allowed.retryAfterS)
     const report = await buildReport((work) => readHistory(context, whose, work), customer, days)
     if (format === 'csv') return sendCsv(reply, `${table}-${periodName(days)}`, reportCsv(report, table))
     if (format === 'html') return send(reply, pageHeaders, renderReport(report, await readIts(readBranding)))
@@ -96,7 +103,10 @@ function daysOf({ month, first_day, last_day }: AskedDays, timeZone: string, now
   return days
 }
 
-async function usagePage(readAll: Read, days: Days, paging: Paging) {
+type PageAt = (paging: Paging) => ReturnType<typeof usagePage>
+
+export async function usagePage(context: TaskContext, { days, paging }: { days: Days; paging: Paging }) {
+  const readAll: Read = (work) => readHistory(context, null, work)
   const customers = await readAll((sql) =>
     listReportCustomers(sql, paging, Date.parse(days.first_day) - aheadMsMax),
   )
@@ -104,10 +114,10 @@ async function usagePage(readAll: Read, days: Days, paging: Paging) {
   return { data: await usageOf(readAll, data, days), next_cursor }
 }
 
-async function* usageAsCsv(readAll: Read, days: Days): AsyncGenerator<string> {
+async function* usageAsCsv(pageAt: PageAt): AsyncGenerator<string> {
   let cursor: string | null = null
   do {
-    const page = await usagePage(readAll, days, pagingOf({ limit: csvRowsAtOnce, ...(cursor && { cursor }) }))
+    const page = await pageAt(pagingOf({ limit: csvRowsAtOnce, ...(cursor && { cursor }) }))
     yield usageCsv(page.data, cursor === null)
     cursor = page.next_cursor
   } while (cursor !== null)

@@ -9,11 +9,11 @@ import {
   withMonitors,
 } from '../../manage/mail-systems.ts'
 import { listMailSystems } from '../../store/monitors/mail-systems.ts'
-import type { ApiContext, ApiServer } from '../context.ts'
+import type { ApiServer, RouteContext } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'
 import { showMonitor } from './monitor-view.ts'
 
-export function registerMailSystems(app: ApiServer, context: ApiContext): void {
+export function registerMailSystems(app: ApiServer, context: RouteContext): void {
   const routes = resourceRoutes(app, context, {
     ...{ path: 'mail-systems', name: 'mail system', Shown: MailSystem },
     async view() {
@@ -24,7 +24,7 @@ export function registerMailSystems(app: ApiServer, context: ApiContext): void {
       })
     },
   })
-  routes.list({ summary: 'List mail systems with their monitors' }, async (sql, whose, paging) =>
+  routes.list({ summary: 'List mail systems with their monitors', heavy: true }, async (sql, whose, paging) =>
     withMonitors(sql, whose, await listMailSystems(sql, whose, paging)),
   )
   routes.show({ summary: 'Show a mail system with its monitors' }, readMailSystem)

@@ -1,21 +1,22 @@
 /**
- * The rendered pages. A page is read again only while it has visitors, and at most once in `refreshMs`. All
- * pages share one line for that, so they use one database connection, and rest between reads.
+ * The rendered pages. A page is read again only while it has visitors, and at most once in `refreshMs`. A
+ * customer's pages are read one after the other, with a rest between them.
  */
 import { type Runtime, sleep } from '../../../common/runtime.ts'
 
 export const refreshMs = 15_000
 /** An older copy says nothing about the present. */
 export const trustedMs = 60_000
-/** How long visitors wait for a page that has no recent copy. */
-export const patienceMs = 3_000
+/** How long visitors wait for a page that has no recent copy. A worker process may have to start first. */
+export const patienceMs = 5_000
+const restMsMax = 1_000
 export const copiesBytesMax = 64 * 1024 * 1024
 
-/** `whenStale` renders the copy without its claims about the present. */
-export type Copy<Files> = { files: Files; bytes: number; whenStale: () => Files }
+/** `stale`: the same without its claims about the present. */
+export type Copy<Files> = { files: Files; stale: Files; bytes: number }
 
 type Entry<Files> = {
-  copy: (Copy<Files> & { readMs: number; stale?: Files }) | null
+  copy: (Copy<Files> & { readMs: number }) | null
   /** When the last read ended, well or not. */
   triedMs: number
   /** While a read is under way: settles when it ends, or when visitors have waited long enough. */
@@ -29,8 +30,9 @@ export class Copies<Files> {
   readonly #entries = new Map<string, Entry<Files>>()
   readonly #runtime: Runtime
   readonly #read: (id: string) => Promise<Copy<Files> | null>
+  /** By customer. */
+  readonly #lines = new Map<string, Promise<void>>()
   #bytes = 0
-  #line = Promise.resolve()
 
   /** `read` gives null for a page that must no longer be shown. If it throws, the old copy stays. */
   constructor(runtime: Runtime, read: (id: string) => Promise<Copy<Files> | null>) {
@@ -39,9 +41,10 @@ export class Copies<Files> {
   }
 
   /** Null: there is no copy, and none could be made in time. */
-  get(id: string): Files | Promise<Files | null> {
+  get(id: string, customerId: string): Files | Promise<Files | null> {
     const entry = this.#entries.get(id) ?? this.#add(id)
-    if (entry.awaited === null && this.#ageOf(entry.triedMs) >= refreshMs) this.#refresh(id, entry)
+    if (entry.awaited === null && this.#ageOf(entry.triedMs) >= refreshMs)
+      this.#refresh(id, customerId, entry)
     return this.#trusted(entry) ?? this.#wait(entry)
   }
 
@@ -70,17 +73,14 @@ export class Copies<Files> {
 
   async #wait(entry: Entry<Files>): Promise<Files | null> {
     await entry.awaited
-    const [trusted, { copy }] = [this.#trusted(entry), entry]
-    if (trusted !== null || copy === null) return trusted
-    copy.stale ??= copy.whenStale()
-    return copy.stale
+    return this.#trusted(entry) ?? entry.copy?.stale ?? null
   }
 
-  #refresh(id: string, entry: Entry<Files>): void {
+  #refresh(id: string, customerId: string, entry: Entry<Files>): void {
     entry.awaited = new Promise((release) => {
       const cancel = this.#runtime.setTimer(patienceMs, release)
       const enqueue = () => {
-        this.#line = this.#line.then(async () => {
+        const line = (this.#lines.get(customerId) ?? Promise.resolve()).then(async () => {
           const startedMs = this.#runtime.monotonicMs()
           await this.#fill(id, entry, startedMs)
           if (entry.isOutdated) enqueue()
@@ -89,9 +89,11 @@ export class Copies<Files> {
             cancel()
             release()
           }
-          const restMs = Math.min(this.#ageOf(startedMs), patienceMs / 3)
+          const restMs = Math.min(this.#ageOf(startedMs), restMsMax)
           if (restMs > 0) await sleep(this.#runtime, restMs)
+          if (this.#lines.get(customerId) === line) this.#lines.delete(customerId)
         })
+        this.#lines.set(customerId, line)
       }
       enqueue()
     })

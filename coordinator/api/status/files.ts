@@ -11,7 +11,7 @@ import { renderFeed } from './feed.ts'
 import { pagePolicy, renderMessage, renderPage } from './page.ts'
 
 type Headers = Record<string, string>
-type Response = { status: number; headers: Headers; body: Buffer }
+type Response = { status: number; headers: Headers; body: Uint8Array }
 export type File = { plain: Response; gzip: Response }
 /** By the name after the page's address. The page itself has the empty name. */
 export type Files = Map<string, File>
@@ -58,13 +58,12 @@ function renderFiles(status: PublicStatus, isPublic: boolean): Files {
 }
 
 export function copyOf(status: PublicStatus, isPublic: boolean): Copy<Files> {
-  const files = renderFiles(status, isPublic)
-  const bytes = [...files.values()].reduce(
+  const [files, stale] = [renderFiles(status, isPublic), renderFiles(asUnknown(status), isPublic)]
+  const bytes = [...files.values(), ...stale.values()].reduce(
     (sum, file) => sum + file.plain.body.length + file.gzip.body.length,
     0,
   )
-  // The data and the stale rendering each take about as much again.
-  return { files, bytes: 3 * bytes, whenStale: () => renderFiles(asUnknown(status), isPublic) }
+  return { files, stale, bytes }
 }
 
 export function logoFile(dataUrl: string): File {

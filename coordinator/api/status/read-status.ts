@@ -8,13 +8,27 @@ import { fileNames, urlOf } from '../../core/status/address.ts'
 import { statusOf, worstOf } from '../../core/status/current.ts'
 import { periodOf, recentDays, uptimeByDay } from '../../core/status/days.ts'
 import { plannedMaintenance, publicIncidents } from '../../core/status/events.ts'
+import type { TaskContext } from '../../flow/heavy-work.ts'
 import type { Branding } from '../../store/access/branding.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { isCutOff, readPasts } from '../../store/history/past.ts'
 import { currentWindows } from '../../store/monitors/maintenance.ts'
 import { findStatusPage, type PageAddress } from '../../store/status/pages.ts'
 import { readEvaluated, readTimeZone } from '../../store/status/present.ts'
 import { updatesOfPage } from '../../store/status/updates.ts'
+import { copyOf } from './files.ts'
+
+type Wanted = { page: PageAddress; branding: Branding }
+
+export async function renderStatus({ database, setup }: TaskContext, { page, branding }: Wanted) {
+  const status = await database.asCustomer(page.customer_id, async (sql) =>
+    readStatus(sql, page, { publicUrl: setup.publicUrl, branding }, await databaseNowMs(sql)),
+  )
+  return status && copyOf(status, page.slug !== null)
+}
+
+export const statusTask = { module: import.meta.url, run: renderStatus }
 
 /** Null if the page is no longer published at this address: a new link must not reach holders of the old. */
 export async function readStatus(

@@ -9,13 +9,12 @@ import {
   pathOnHost,
   statusPath,
 } from '../../core/status/address.ts'
-import { databaseNowMs } from '../../store/db/clock.ts'
 import type { PageAddress } from '../../store/status/pages.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { Copies } from './copies.ts'
 import { Directory } from './directory.ts'
-import { copyOf, type File, type Files, logoFile, notFound, unavailable } from './files.ts'
-import { readStatus } from './read-status.ts'
+import { type File, type Files, logoFile, notFound, unavailable } from './files.ts'
+import { statusTask } from './read-status.ts'
 
 declare module 'fastify' {
   interface FastifyInstance {
@@ -69,17 +68,14 @@ export async function serveStatusPages(app: ApiServer, context: ApiContext): Pro
   })
 }
 
-function createSite({ database, runtime, logger, setup }: ApiContext) {
+function createSite({ database, runtime, logger, heavyWork }: ApiContext) {
   const directory = new Directory({ database, runtime, logger }, (id) => copies.forget(id))
   const copies: Copies<Files> = new Copies(runtime, async (id) => {
     const page = directory.byId.get(id)
     if (page === undefined) return null
-    const installation = { publicUrl: setup.publicUrl, branding: directory.branding }
     try {
-      const status = await database.asCustomer(page.customer_id, async (sql) =>
-        readStatus(sql, page, installation, await databaseNowMs(sql)),
-      )
-      return status && copyOf(status, page.slug !== null)
+      const turn = { owner: page.customer_id, name: 'status page' }
+      return await heavyWork.run(turn, statusTask, () => ({ page, branding: directory.branding }))
     } catch (error) {
       logger.warn({ status_page_id: id, reason: errorMessage(error) }, 'could not read a status page')
       throw error
@@ -95,7 +91,7 @@ function createSite({ database, runtime, logger, setup }: ApiContext) {
       logos.set(branding, logo)
       return logo
     }
-    const files = copies.get(page.id)
+    const files = copies.get(page.id, page.customer_id)
     if (!(files instanceof Promise)) return files.get(name) ?? notFound
     return files
       .catch(() => null)

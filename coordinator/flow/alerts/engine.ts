@@ -11,35 +11,68 @@ import { systemFacts } from '../../core/mail-system.ts'
 import { teamId } from '../../core/team.ts'
 import { clearAcknowledgements, saveLooks } from '../../store/alerts/escalations.ts'
 import { cancelPages, insertPages } from '../../store/alerts/outbox.ts'
-import { claimDueOwner, postponeReviews } from '../../store/alerts/reviews.ts'
+import { claimDueOwner, lockOwner, postponeReviews } from '../../store/alerts/reviews.ts'
 import { announceAll } from '../../store/db/announce.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
 import { isConnectionFault, isLostRace } from '../../store/db/faults.ts'
 import type { Turns } from '../../store/db/turns.ts'
 import { insertIncidentEvents } from '../../store/incidents/incident-log.ts'
 import { readMembers } from '../../store/incidents/mail-systems.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
-import { type LoadedLook, readLook } from './read-look.ts'
+import { type LoadedLook, LookTooLarge, readLook } from './read-look.ts'
 import { pageOf } from './write-pages.ts'
 
 const pauseAfterFaultMsMax = 30_000
 
-/** False if nothing is due. */
-export async function reviewAlertsNext(context: DatabaseContext, turns?: Turns): Promise<boolean> {
+/** A look of this size takes some tens of milliseconds. */
+const sizeMax = 2000
+
+/** Takes over looks that are too large for this process. */
+export type LargeLooks = { owners(): string[]; start(ownerId: string): void }
+
+/** False if nothing is due. Without `large`, a look may have any size. */
+export async function reviewAlertsNext(
+  context: DatabaseContext,
+  turns?: Turns,
+  large?: LargeLooks,
+): Promise<boolean> {
   let ownerId: string | undefined
   try {
     return await inTransaction(context, async (tx) => {
-      const due = await claimDueOwner(tx.sql, turns)
+      const due = await claimDueOwner(tx.sql, turns, large?.owners())
       if (due === undefined) return false
       ownerId = due.owner_id
-      const look = await readLook(tx, ownerId, due.now_ms)
+      const look = await readLook(tx, ownerId, due.now_ms, large && sizeMax)
       await save(tx, ownerId, look, planAlerts(look))
       return true
     })
   } catch (error) {
-    if (ownerId !== undefined && !isConnectionFault(error) && !isLostRace(error))
-      await postponeReviews(context.database.system, ownerId, pauseAfterFaultMsMax)
-    throw error
+    if (ownerId === undefined) throw error
+    if (!(error instanceof LookTooLarge)) return await postponeAfter(error, context, ownerId)
+    large?.start(ownerId)
+    return true
   }
+}
+
+/** One look of any size. */
+export const reviewOwner = (context: DatabaseContext, ownerId: string): Promise<void> =>
+  inTransaction(context, async (tx) => {
+    await lockOwner(tx.sql, ownerId)
+    const look = await readLook(tx, ownerId, await databaseNowMs(tx.sql))
+    await save(tx, ownerId, look, planAlerts(look))
+  })
+
+export const lookTask = { module: import.meta.url, run: reviewOwner }
+
+/** Throws the error again. */
+export async function postponeAfter(
+  error: unknown,
+  { database }: DatabaseContext,
+  ownerId: string,
+): Promise<never> {
+  if (!isConnectionFault(error) && !isLostRace(error))
+    await postponeReviews(database.system, ownerId, pauseAfterFaultMsMax)
+  throw error
 }
 
 async function save(tx: Transaction, ownerId: string, look: LoadedLook, plan: Plan): Promise<void> {

@@ -24,24 +24,40 @@ import { screen } from './safeguards.ts'
 /** `shownAcknowledged`: the customer's incidents that show an acknowledgement. */
 export type LoadedLook = Look & { shownAcknowledged: Set<string> }
 
-export async function readLook(tx: Transaction, ownerId: string, now_ms: number): Promise<LoadedLook> {
+/** Reading and saving a subject costs as much as this many of its notifications. */
+const subjectSize = 4
+
+export class LookTooLarge extends Error {}
+
+/**
+ * `sizeMax` limits each list that is read, and the subjects times their destinations and windows.
+ * @throws LookTooLarge
+ */
+export async function readLook(
+  tx: Transaction,
+  ownerId: string,
+  now_ms: number,
+  sizeMax: number | null = null,
+): Promise<LoadedLook> {
   const { sql } = tx
+  const refuseAt = (size: number) => {
+    if (sizeMax !== null && size >= sizeMax) throw new LookTooLarge()
+  }
   const is_team = ownerId === teamId
   const reviews = await takeDueReviews(sql, ownerId)
   const marked = new Set(reviews.flatMap(({ subject_id }) => subject_id ?? []))
   const edited = new Set(
     reviews.flatMap(({ subject_id, customer_id }) => (subject_id === null ? customer_id : [])),
   )
-  const due = withTheirGroups(
-    await listLive(sql, ownerId, [...marked]),
-    (one) => marked.has(one.id) || edited.has(one.customer_id),
-  )
+  const live = await listLive(sql, ownerId, [...marked], sizeMax)
+  const due = withTheirGroups(live, (one) => marked.has(one.id) || edited.has(one.customer_id))
+  refuseAt(Math.max(live.length, due.length * subjectSize))
   const ids = due.map(({ id }) => id)
   const warningIds = due.flatMap(({ id, is_warning }) => (is_warning ? id : []))
   const [, rows, log, policies, findings] = await Promise.all([
     dropReviews(sql, ownerId, ids),
     readSubjects(sql, ownerId, ids),
-    readLog(sql, ownerId, ids),
+    readLog(sql, ownerId, ids, sizeMax),
     readPolicies(sql, ownerId, ids),
     warningIds.length === 0 ? [] : findFindings(sql, null, warningIds),
   ])
@@ -52,10 +68,16 @@ export async function readLook(tx: Transaction, ownerId: string, now_ms: number)
   const methodIds = [...log.values()].flatMap((entries) =>
     entries.flatMap((entry) => entry.contact_method_id ?? []),
   )
+  const named = policies.flatMap(({ steps }) =>
+    steps.flatMap((step) => [...step.contact_ids, ...(step.schedule_ids ?? [])]),
+  )
+  refuseAt(Math.max(named.length, [...log.values()].flat().length))
   const [versions, people] = await Promise.all([
-    windowsBetween(sql, rows.map(monitorOf), { start_ms: fromMs, end_ms: Number.POSITIVE_INFINITY }),
+    windowsBetween(sql, rows.map(monitorOf), { start_ms: fromMs, end_ms: Number.POSITIVE_INFINITY }, sizeMax),
     readPeople(sql, ownerId, policies, methodIds),
   ])
+  const methods = [...people.contacts.values()].flatMap((contact) => contact.methods)
+  refuseAt(rows.length * (subjectSize + methods.length + versions.length))
   const maintenanceOf = byCoverage(versions, (windows) => ({
     windows,
     maintenance: maintenanceStatus(windows, now_ms),

@@ -40,7 +40,8 @@ import {
 } from '../../store/fleet/readiness.ts'
 import { listCapped, listRelayLoads } from '../../store/fleet/relay-caps.ts'
 import { listBusyMailboxes } from '../../store/monitors/volumes.ts'
-import type { Setup } from '../monitors/backing.ts'
+import type { HeavyWork, TaskContext } from '../heavy-work.ts'
+import type { SetupFacts } from '../monitors/backing.ts'
 import { faultOfSecrets } from '../monitors/secrets.ts'
 
 export type ReadinessContext = {
@@ -48,12 +49,22 @@ export type ReadinessContext = {
   settings: LiveSettings
   rootKey: string
   secretKeys: ReadSecretKeys
-  setup: Setup
+  setup: SetupFacts
 }
 
 export async function readReadiness(context: ReadinessContext): Promise<Readiness> {
   return judgeReadiness(await readFacts(context))
 }
+
+export const readOwnReadiness = (context: TaskContext): Promise<Readiness> =>
+  readReadiness({ ...context, rootKey: context.keys.rootX })
+
+export const readinessFrom = (heavyWork: HeavyWork): Promise<Readiness> =>
+  heavyWork.run(
+    { owner: 'readiness', name: 'readiness' },
+    { module: import.meta.url, run: readOwnReadiness },
+    () => null,
+  )
 
 /** Within this, probes reconnect after a restart of the coordinator. */
 const reconnectMs = 60_000
@@ -64,11 +75,13 @@ const ofProbes: readonly string[] = ['independent_probes', 'references', 'inboxe
  * reconnect. Unread settings and passwords were logged at the start already. The returned function cancels
  * the second look.
  */
-export function tellReadiness(context: ReadinessContext & { runtime: Runtime; logger: Logger }): () => void {
-  const { logger, runtime } = context
+export function tellReadiness(
+  { logger, runtime, setup }: { runtime: Runtime; logger: Logger; setup: SetupFacts },
+  heavyWork: HeavyWork,
+): () => void {
   const told = new Set(['settings', 'passwords'])
   const tell = async (isAtStart: boolean) => {
-    const { items } = await readReadiness(context)
+    const { items } = await readinessFrom(heavyWork)
     const mayReturn =
       isAtStart && items.some(({ concerns }) => concerns.first.some(({ kind }) => kind === 'probe'))
     const news = items.filter(
@@ -88,7 +101,7 @@ export function tellReadiness(context: ReadinessContext & { runtime: Runtime; lo
       logger.warn({ reason: errorMessage(error) }, 'could not check whether this installation is ready'),
     )
   // A trial is only set up after the coordinator has started.
-  if (!context.setup.trial) look(true)
+  if (!setup.trial) look(true)
   return runtime.setTimer(reconnectMs, () => look(false))
 }
 
@@ -124,7 +137,7 @@ async function readFacts({
     public_url: setup.publicUrl,
     trial: setup.trial,
     built_in: setup.builtIn?.status ?? null,
-    replica: setup.replica ? { problem: setup.replica.problem() } : null,
+    replica: setup.replica ?? null,
     backups: setup.backups ?? null,
     disk: setup.embedded === undefined ? null : await readDiskUse(sql, setup.embedded),
     unread: setup.unread,

@@ -20,12 +20,12 @@ import {
 import type { Database } from '../../store/db/database.ts'
 
 /** The settings of the environment that decide whether anybody is told of an outage. */
-export type Setup = {
+export type SetupFacts = {
   /** It may change: read it when it is needed. */
   readonly publicUrl: string
   /** Only under `mailscout serve`. */
-  builtIn?: { readonly status: BuiltInStatus; readonly host: ProbeHost }
-  replica?: { problem(): string | null }
+  builtIn?: { readonly status: BuiltInStatus }
+  readonly replica?: { problem: string | null } | undefined
   backups?: Readonly<DailyBackups>
   /** Where test mails return to, named before the probes are there. */
   returnDomains: readonly string[]
@@ -38,13 +38,16 @@ export type Setup = {
   embedded?: { dataDir: string; retentionDays: number | null }
 }
 
+/** In the coordinator itself, where the built-in probe can also be operated. */
+export type Setup = SetupFacts & { builtIn?: { readonly host: ProbeHost } }
+
 const freshMs = 5_000
 
 export type ReadBacking = () => Promise<Backing>
 
 export function createBacking(
   { database, runtime, settings }: { database: Database; runtime: Runtime; settings: LiveSettings },
-  setup: Setup,
+  setup: SetupFacts,
 ): ReadBacking {
   let known: { untilMs: number; backing: Promise<Backing> } | null = null
   settings.subscribe(() => {

@@ -3,10 +3,13 @@
  * stopped, and a row is imported completely or not at all.
  */
 
+import { isMailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { propose } from '../../core/discovery/propose.ts'
 import { chooseProposals, freePlaces } from '../../core/imports/discovered.ts'
 import type { RowOutcome } from '../../core/imports/rows.ts'
+import type { DatabaseContext } from '../../flow/context.ts'
+import type { HeavyWork } from '../../flow/heavy-work.ts'
 import { startWorker, type Worker } from '../../flow/worker.ts'
 import {
   advanceRow,
@@ -33,7 +36,9 @@ import { type FieldFault, RequestFault } from '../faults.ts'
 import { applyPreset } from '../monitors.ts'
 import { customerOnly, desiredOf, label } from './desired-row.ts'
 
-export const startImportWorker = (context: ManageContext): Worker =>
+type Context = DatabaseContext & { heavyWork: HeavyWork }
+
+export const startImportWorker = (context: Context): Worker =>
   startWorker({
     ...{ name: 'imports', concurrency: 1, runtime: context.runtime, logger: context.logger },
     runOne: () => advanceImports(context),
@@ -41,7 +46,7 @@ export const startImportWorker = (context: ManageContext): Worker =>
   })
 
 /** False if there was nothing to do. */
-export async function advanceImports(context: ManageContext): Promise<boolean> {
+export async function advanceImports(context: Context): Promise<boolean> {
   const { system } = context.database
   const took = (await hasRowsIn(system, 'discovering')) && (await system.begin(takeReports))
   const asked = (await hasRowsIn(system, 'queued')) && (await system.begin((sql) => askProbes(context, sql)))
@@ -51,7 +56,7 @@ export async function advanceImports(context: ManageContext): Promise<boolean> {
 const fail = (sql: Sql, row: OpenRow, error: string, left_out = row.outcome.left_out) =>
   advanceRow(sql, row, { state: 'failed', outcome: { created: [], existing: [], left_out, error } })
 
-async function askProbes({ runtime }: ManageContext, sql: Sql): Promise<boolean> {
+async function askProbes({ runtime }: Context, sql: Sql): Promise<boolean> {
   const { probes } = await lockDiscoveryLoad(sql, null)
   if (probes.length === 0) {
     for (const row of await claimAbandonedRows(sql))
@@ -100,11 +105,24 @@ async function takeReports(sql: Sql): Promise<boolean> {
   return rows.length > 0
 }
 
-/** The preview is the same change as the import, rolled back. */
-async function applyNextRow(context: ManageContext): Promise<boolean> {
-  const { system } = context.database
+type DueRow = NonNullable<Awaited<ReturnType<typeof nextRowToApply>>>
+
+async function applyNextRow({ database: { system }, heavyWork }: Context): Promise<boolean> {
   const row = await nextRowToApply(system)
   if (row === undefined) return false
+  const task = { module: import.meta.url, run: applyRow }
+  try {
+    return await heavyWork.run({ owner: 'imports', name: 'import row' }, task, () => row)
+  } catch (error) {
+    if (!isMailscoutError(error, 'RESOURCE_LIMIT')) throw error
+    await fail(system, row, `${error.message}. Then import the row again.`)
+    return true
+  }
+}
+
+/** The preview is the same change as the import, rolled back. */
+export async function applyRow(context: ManageContext, row: DueRow): Promise<boolean> {
+  const { system } = context.database
   const apply = async (sql: Sql): Promise<RowOutcome | undefined> => {
     if (!(await tryLockConfig(sql, null)) || !(await lockRow(sql, row))) return undefined
     const tx = { ...context, sql }

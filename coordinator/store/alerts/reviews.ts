@@ -64,7 +64,7 @@ export async function lockOwner(sql: Sql, ownerId: string): Promise<void> {
 }
 
 /** Locks the owner that has been due longest. */
-export async function claimDueOwner(sql: Sql, turns?: Turns) {
+export async function claimDueOwner(sql: Sql, turns?: Turns, except: string[] = []) {
   type Row = { customer_id: string; owner_id: string; due_at: number; now_ms: number }
   const [row] = await claimInTurn<Row>(
     sql,
@@ -74,7 +74,8 @@ export async function claimDueOwner(sql: Sql, turns?: Turns) {
     (inTurn) => sql<Row[]>`
       select *, clock_timestamp() as now_ms from (
         select customer_id, owner_id, due_at from alert_reviews r
-        where due_at <= now() and ${inTurn} order by due_at offset 0) due
+        where due_at <= now() and ${inTurn} and owner_id <> all(${except}::uuid[])
+        order by due_at offset 0) due
       where pg_try_advisory_xact_lock(${lockOf(sql, sql`owner_id`)}) limit 1`,
   )
   return row
@@ -103,5 +104,5 @@ export async function postponeReviews(sql: Sql, ownerId: string, msMax: number):
     where ${dueOf(sql, ownerId)}`
 }
 
-export const nextReviewDue = (sql: Sql): Promise<Due | null> =>
-  earliestDue(sql, sql`due_at`, sql`alert_reviews`)
+export const nextReviewDue = (sql: Sql, except: string[] = []): Promise<Due | null> =>
+  earliestDue(sql, sql`due_at`, sql`alert_reviews where owner_id <> all(${except}::uuid[])`)

@@ -19,10 +19,10 @@ const joined = (sql: Sql) => sql`
   left join incidents i on i.customer_id = e.customer_id and i.id = e.subject_id`
 
 /** The owner's unfinished subjects, and these. */
-export const listLive = (sql: Sql, ownerId: string, ids: readonly string[]) =>
+export const listLive = (sql: Sql, ownerId: string, ids: readonly string[], limit: number | null) =>
   sql<(Groupable & { customer_id: string })[]>`
     select ${groupable(sql)}, e.customer_id from ${joined(sql)}
-    where e.owner_id = ${ownerId} and (e.is_live or e.subject_id = any(${ids}::uuid[]))`
+    where e.owner_id = ${ownerId} and (e.is_live or e.subject_id = any(${ids}::uuid[])) limit ${limit}`
 
 /** The owner's policy for `monitors m`. */
 const policyIdOf = (sql: Sql) =>
@@ -82,6 +82,7 @@ export async function readLog(
   sql: Sql,
   ownerId: string,
   ids: readonly string[],
+  limit: number | null = null,
 ): Promise<Map<string, Entry[]>> {
   const entries = await sql<(Entry & { subject_id: string })[]>`
     select distinct on (subject_id, recipient = 'operator', address, kind, state, in_doubt,
@@ -97,7 +98,8 @@ export async function readLog(
         and p.customer_id = ${ownerId}
         and p.kind not in ('fleet', 'blind', 'blind_resolved', 'sms_exceeded')) log
     order by subject_id, recipient = 'operator', address, kind, state, in_doubt,
-      case when state = 'pending' then message_id end, written_ms desc`
+      case when state = 'pending' then message_id end, written_ms desc
+    limit ${limit}`
   return Map.groupBy(entries, ({ subject_id }) => subject_id)
 }
 

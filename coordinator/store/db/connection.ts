@@ -47,6 +47,9 @@ export type DatabaseAddress =
 export type Session = SessionSettings & {
   /** For single statements, and as many again for transactions. With 1, both share it. */
   connectionsMax: number
+  idleSeconds?: number
+  /** Throws to roll a transaction back. */
+  beforeCommit?: () => void
   /** For a connection that receives notifications. It stays open however long it is idle. */
   listener?: { onNotification(channel: string, payload: string): void; onLost(): void }
 }
@@ -74,7 +77,12 @@ export function connect(address: DatabaseAddress, session: Session): SqlPool {
   let current = open()
   let isEnded = false
   const own: Partial<SqlPool> = {
-    begin: (work) => current.begin(work),
+    begin: (work) =>
+      current.begin(async (sql) => {
+        const result = await work(sql)
+        session.beforeCommit?.()
+        return result
+      }),
     advanceDeadlines: (elapsedMs) => current.deadlines.advance(elapsedMs),
     takeFault: () => current.takeFault(),
     disconnect: () => current.abandon(),
@@ -129,7 +137,7 @@ function openPostgres(
     ssl: false,
     max: session.connectionsMax,
     connect_timeout: connectSecondsMax,
-    idle_timeout: 300,
+    idle_timeout: session.idleSeconds ?? 300,
     keep_alive: keepAliveSeconds,
     backoff: reconnectSeconds,
     onnotice: () => {},

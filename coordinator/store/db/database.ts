@@ -19,7 +19,11 @@ import { prepareServerRole } from './server-role.ts'
 import { WrongSessionError } from './session.ts'
 import { Supervisor } from './supervisor.ts'
 
+/** What a worker process needs to connect to a database that is prepared already. */
+export type DatabaseAccess = { address: DatabaseAddress; systemRole: string }
+
 export type Database = {
+  readonly access: DatabaseAccess
   /** Sees the rows of all customers. For the flows. */
   readonly system: SqlPool
   /**
@@ -115,30 +119,26 @@ export async function asAdministrator<T>(
   }
 }
 
+export const sessionsOf = (systemRole: string) =>
+  ({
+    system: { role: systemRole, customer: '*', statementMsMax: systemStatementMsMax, lockMsMax },
+    customer: { role: appRole, statementMsMax: customerStatementMsMax, lockMsMax },
+  }) as const
+
 function assemble({ address, runtime, logger, ...limits }: DatabaseOptions, systemRole: string): Database {
-  const session = {
-    role: systemRole,
-    customer: '*',
-    statementMsMax: systemStatementMsMax,
-    lockMsMax,
-  } as const
+  const { system: session, customer } = sessionsOf(systemRole)
   const system = connect(address, {
     ...session,
     name: 'system',
     connectionsMax: limits.systemConnectionsMax ?? 7,
   })
-  const customers = connect(address, {
-    name: 'customer',
-    role: appRole,
-    connectionsMax: 5,
-    statementMsMax: customerStatementMsMax,
-    lockMsMax,
-  })
+  const customers = connect(address, { ...customer, name: 'customer', connectionsMax: 5 })
   const checkPool = connect(address, { ...session, name: 'write check', connectionsMax: 1 })
   const listener = new Listener(address, { ...session, name: 'listener' })
   const workPools = [system, customers]
   const supervisor = new Supervisor({ workPools, checkPool, listener }, runtime, logger)
   return {
+    access: { address, systemRole },
     system,
     asCustomer: (customerId, work) => asCustomer(customers, customerId, work),
     listen: (channel, onPayload, onListening) => listener.listen({ channel, onPayload, onListening }),
@@ -163,7 +163,11 @@ function assemble({ address, runtime, logger, ...limits }: DatabaseOptions, syst
 
 const uuid = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/
 
-async function asCustomer<T>(pool: SqlPool, customerId: string, work: (sql: Sql) => Promise<T>): Promise<T> {
+export async function asCustomer<T>(
+  pool: SqlPool,
+  customerId: string,
+  work: (sql: Sql) => Promise<T>,
+): Promise<T> {
   // `*` would open all rows. The policies compare text, so the letters must be small.
   if (!uuid.test(customerId))
     throw new MailscoutError('REQUEST_INVALID', 'customer_id must be a lowercase UUID', {
@@ -183,7 +187,7 @@ export function withRowsOf<T>(pool: SqlPool, customerId: string, work: (sql: Sql
   })
 }
 
-async function readNow(sql: Sql): Promise<number> {
+export async function readNow(sql: Sql): Promise<number> {
   const [row] = await sql<{ now: number }[]>`select now()`
   return row?.now ?? Number.NaN
 }

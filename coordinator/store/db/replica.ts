@@ -25,14 +25,14 @@ type Options = { database: Database; coordinatorId: string; runtime: Runtime; lo
 
 const checkEveryMs = 2_000
 const checkMsMax = 3_000
-const session = { role: appRole, statementMsMax: 25_000, lockMsMax: 10_000 }
+export const replicaSession = { role: appRole, statementMsMax: 25_000, lockMsMax: 10_000 }
 
 /** Never waits for the standby: a coordinator starts and alerts without it. */
 export function openReplica(address: DatabaseAddress, options: Options): Replica {
   const { runtime, logger } = options
-  const reads = connect(address, { ...session, name: 'replica', connectionsMax: 5 })
+  const reads = connect(address, { ...replicaSession, name: 'replica', connectionsMax: 5 })
   // Its own connection, so that it does not queue behind a report.
-  const checks = connect(address, { ...session, name: 'replica check', connectionsMax: 1 })
+  const checks = connect(address, { ...replicaSession, name: 'replica check', connectionsMax: 1 })
   let problem: string | null = 'it has not been checked yet'
   let logged: boolean | undefined
 

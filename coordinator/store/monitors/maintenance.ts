@@ -123,8 +123,12 @@ export const currentWindows = (sql: Sql, monitors: readonly MonitorKey[]) =>
   windowsOf(sql, monitors, notOver(sql))
 
 /** All versions that held at some time in the span. */
-export const windowsBetween = (sql: Sql, monitors: readonly MonitorKey[], span: Span, limit?: number) =>
-  windowsOf(sql, monitors, heldBetween(sql, span), limit)
+export const windowsBetween = (
+  sql: Sql,
+  monitors: readonly MonitorKey[],
+  span: Span,
+  limit: number | null = null,
+) => windowsOf(sql, monitors, heldBetween(sql, span), limit)
 
 /** The maintenance that each of these monitors is in. */
 export async function readMaintenanceOf(sql: Sql, monitors: readonly (MonitorKey & { now_ms: number })[]) {

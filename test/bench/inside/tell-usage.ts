@@ -1,7 +1,19 @@
-/** Loaded into a measured process: answers with its memory, once all garbage is given back. */
+/**
+ * Loaded into a measured process: answers with its memory, once all garbage is given back, and at /stall with
+ * the longest time that its event loop was blocked since the last such request.
+ */
 import { createServer } from 'node:http'
+import { monitorEventLoopDelay } from 'node:perf_hooks'
 
-createServer((_, response) => {
+const delays = monitorEventLoopDelay({ resolution: 10 })
+
+createServer(({ url }, response) => {
+  if (url === '/stall') {
+    response.end(String(delays.max / 1e6))
+    delays.reset()
+    delays.enable()
+    return
+  }
   gc?.({ type: 'major', flavor: 'last-resort' })
   const { rss, heapUsed } = process.memoryUsage()
   response.end(JSON.stringify({ pid: process.pid, rss, heap: heapUsed }))

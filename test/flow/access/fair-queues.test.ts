@@ -14,6 +14,7 @@ import { startWorkers } from '../../../coordinator/workers.ts'
 import { dropEarlierAlerts } from '../../support/alert-time.ts'
 import { copyMonitor } from '../../support/copy-monitor.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
+import { withHeavyWork } from '../../support/heavy-work.ts'
 import type { SendContext } from '../../support/sending.ts'
 import { sendingThrough, testKeys } from '../../support/settings.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
@@ -150,11 +151,13 @@ test("running workers alert the operator while customers' SMS fill all eight pla
     return to === operatorsPhone ? {} : await hanging.promise
   }
   const gateways = [{ name: 'g', kind: 'played', send }]
-  const workers = await startWorkers({
-    ...sendingThrough(context, gateways),
-    secretKeys: testKeys,
-    retentionDays: null,
-  })
+  const workers = await startWorkers(
+    withHeavyWork({
+      ...sendingThrough(context, gateways),
+      secretKeys: testKeys,
+      retentionDays: null,
+    }),
+  )
   onTestFinished(async () => {
     hanging.resolve({})
     await workers.stop()

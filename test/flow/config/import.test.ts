@@ -1,4 +1,5 @@
 /** Imports through the API. The tests run the worker's steps, and answer discoveries in the probe's place. */
+
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
@@ -10,6 +11,7 @@ import {
   saveDiscoveryReport,
 } from '../../../coordinator/store/monitors/discoveries.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
+import { withHeavyWork } from '../../support/heavy-work.ts'
 import { addProbe } from '../../support/records.ts'
 import { testKeys, testSettings } from '../../support/settings.ts'
 
@@ -25,11 +27,13 @@ afterAll(() => api.stop())
 
 /** Each step has a new context, as after a restart. */
 const step = () =>
-  advanceImports({
-    ...{ database: api.database, runtime: systemRuntime },
-    ...{ logger: silentLogger, coordinatorId: uuidv7(systemRuntime), settings: testSettings() },
-    ...{ operatorWaitMs: 0, publicUrl: null, keys: { rootX: '', rootKid: '' }, secretKeys: testKeys },
-  })
+  advanceImports(
+    withHeavyWork({
+      ...{ database: api.database, runtime: systemRuntime },
+      ...{ logger: silentLogger, coordinatorId: uuidv7(systemRuntime), settings: testSettings() },
+      ...{ operatorWaitMs: 0, publicUrl: null, keys: { rootX: '', rootKid: '' }, secretKeys: testKeys },
+    }),
+  )
 
 const service = (role: string, host: string, port: number, tls: string, state = 'ok') =>
   ({ role, host, port, tls, state, ms: 5, sources: ['srv'] }) as DiscoveredService

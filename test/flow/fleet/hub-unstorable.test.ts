@@ -145,7 +145,9 @@ test('a record that the database rejects is set aside and counted, and the other
   const stored = await Promise.all(results.map(async ({ id }) => (await storedDetail(id))?.reason))
   expect(stored).toEqual(['a', undefined, 'b', 'c', undefined])
   expect(await own.admin`select from control_trips where id = ${trip.id}`).toHaveLength(1)
-  const metrics = createMetrics(own.database, () => Promise.reject(new Error('not read here')))
+  const metrics = createMetrics({ database: own.database, runtime: systemRuntime }, () =>
+    Promise.reject(new Error('not read here')),
+  )
   metrics.watch({ sessions: new Map(), counts: context.counts })
   const scrape = () => metrics.registry.getSingleMetricAsString('mailscout_records_set_aside_total')
   for (const text of [await scrape(), await scrape()]) expect(text).toMatch(/_total 2$/)

@@ -2,6 +2,7 @@
 
 import { pino } from 'pino'
 import { expect, onTestFinished, test } from 'vitest'
+import { systemRuntime } from '../../../common/runtime.ts'
 import { readCoordinatorConfig } from '../../../coordinator/config.ts'
 import type { Readiness } from '../../../coordinator/core/readiness/readiness.ts'
 import { createMetrics } from '../../../coordinator/metrics.ts'
@@ -17,7 +18,10 @@ import { WatchedMonitor } from '../../support/watched-monitor.ts'
 test('each scrape counts the monitors of its own moment', async () => {
   const own = await freshDatabase()
   onTestFinished(() => own.drop())
-  const { registry } = createMetrics(own.database, async () => ({ items: [] }) as unknown as Readiness)
+  const { registry } = createMetrics(
+    { database: own.database, runtime: systemRuntime },
+    async () => ({ items: [] }) as unknown as Readiness,
+  )
   const first = await WatchedMonitor.create(own)
   await WatchedMonitor.create(own, { beside: first })
   expect(await registry.metrics()).toContain('mailscout_monitors{decision="up"} 2')
@@ -28,7 +32,10 @@ test('each scrape counts the monitors of its own moment', async () => {
 test('notifications are counted by channel and state, and the older metric counts only SMS', async () => {
   const own = await freshDatabase()
   onTestFinished(() => own.drop())
-  const { registry } = createMetrics(own.database, async () => ({ items: [] }) as unknown as Readiness)
+  const { registry } = createMetrics(
+    { database: own.database, runtime: systemRuntime },
+    async () => ({ items: [] }) as unknown as Readiness,
+  )
   const monitor = await WatchedMonitor.create(own)
   await own.admin`
     insert into contact_methods (customer_id, id, contact_id, kind, address)

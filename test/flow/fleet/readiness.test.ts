@@ -97,7 +97,9 @@ test('it is the operator that is told, also by the metrics', async () => {
     secretKeys,
     setup: testSetup(),
   }
-  const { registry } = createMetrics(api.database, () => readReadiness(context))
+  const { registry } = createMetrics({ database: api.database, runtime: systemRuntime }, () =>
+    readReadiness(context),
+  )
   expect(registry).toBeInstanceOf(Registry)
   const text = await registry.metrics()
   expect(text).toContain('mailscout_unready{item="operator_phone"} 2')

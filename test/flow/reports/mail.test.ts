@@ -1,4 +1,5 @@
 /** The monthly e-mail, through a real SMTP listener. */
+
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import { text as readText } from 'node:stream/consumers'
@@ -9,6 +10,7 @@ import { systemRuntime } from '../../../common/runtime.ts'
 import { addMonths, mailDueMs, monthAt } from '../../../coordinator/core/reports/period.ts'
 import { advanceReports } from '../../../coordinator/reports/worker.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
+import { withHeavyWork } from '../../support/heavy-work.ts'
 import { testSettings } from '../../support/settings.ts'
 
 const settings = testSettings()
@@ -52,7 +54,7 @@ beforeEach(async () => {
 
 async function work(): Promise<void> {
   const context = { database: api.database, settings, runtime: systemRuntime, logger: silentLogger }
-  while (await advanceReports(context)) {}
+  while (await advanceReports(withHeavyWork(context))) {}
 }
 const endMonth = () =>
   api.admin`update customers set report_due_at = ${mailDueMs(month, 'UTC')} where id = ${id}`

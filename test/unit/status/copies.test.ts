@@ -16,7 +16,7 @@ function setUp() {
   const copies = new Copies<string>(runtime, (id) => new Promise((resolve) => reads.push({ id, resolve })))
   async function finish(files: string, bytes = 1) {
     await runtime.advanceAsync(0)
-    reads.at(-1)?.resolve({ files, bytes, whenStale: () => `stale ${files}` })
+    reads.at(-1)?.resolve({ files, bytes, stale: `stale ${files}` })
     await runtime.advanceAsync(0)
   }
   return { runtime, reads, copies, finish }
@@ -24,7 +24,7 @@ function setUp() {
 
 test('pages are read one at a time, each once for all its visitors', async () => {
   const { runtime, reads, copies, finish } = setUp()
-  const visitors = ['a', 'b', 'a', 'b'].map((id) => copies.get(id))
+  const visitors = ['a', 'b', 'a', 'b'].map((id) => copies.get(id, 'acme'))
   await runtime.advanceAsync(0)
   expect(reads).toHaveLength(1)
   await finish('A')
@@ -36,13 +36,13 @@ test('pages are read one at a time, each once for all its visitors', async () =>
 
 test('while a read hangs, the copy is served without waiting, first as it is and then as stale', async () => {
   const { runtime, reads, copies, finish } = setUp()
-  void copies.get('a')
+  void copies.get('a', 'acme')
   await finish('A')
   await runtime.advanceAsync(refreshMs)
-  expect(copies.get('a')).toBe('A')
+  expect(copies.get('a', 'acme')).toBe('A')
   await runtime.advanceAsync(trustedMs - refreshMs)
-  expect(await copies.get('a')).toBe('stale A')
-  const newcomer = copies.get('b')
+  expect(await copies.get('a', 'acme')).toBe('stale A')
+  const newcomer = copies.get('b', 'acme')
   await runtime.advanceAsync(patienceMs)
   expect(await newcomer).toBeNull()
   expect(reads).toHaveLength(2)
@@ -50,7 +50,7 @@ test('while a read hangs, the copy is served without waiting, first as it is and
 
 test('what was read before a change is never served', async () => {
   const { runtime, copies, finish } = setUp()
-  const visitor = copies.get('a')
+  const visitor = copies.get('a', 'acme')
   await runtime.advanceAsync(0)
   copies.forget('a')
   await finish('withdrawn')
@@ -61,8 +61,16 @@ test('what was read before a change is never served', async () => {
 test('the copy that was read longest ago makes room', async () => {
   const { copies, finish } = setUp()
   for (const id of ['a', 'b', 'c']) {
-    void copies.get(id)
+    void copies.get(id, 'acme')
     await finish(id, copiesBytesMax / 2)
   }
-  expect(['b', 'c', 'a'].map((id) => copies.get(id))).toEqual(['b', 'c', expect.any(Promise)])
+  expect(['b', 'c', 'a'].map((id) => copies.get(id, 'acme'))).toEqual(['b', 'c', expect.any(Promise)])
+})
+
+test("one customer's slow page does not hold up another's", async () => {
+  const { copies, finish } = setUp()
+  void copies.get('a', 'acme')
+  const visitor = copies.get('b', 'other')
+  await finish('B')
+  expect(await visitor).toBe('B')
 })

@@ -1,0 +1,49 @@
+/**
+ * Passes requests for routes with `heavy: true` to a worker process, unparsed, once they are authenticated.
+ * A route's own `onRequest` hooks run here, and all the rest of it there (heavy-routes.ts).
+ */
+import type { Readable } from 'node:stream'
+import { errorCodes, type FastifyRequest } from 'fastify'
+import type { HeavyWork } from '../flow/heavy-work.ts'
+import type { ApiServer } from './context.ts'
+import { type Forwarded, requestTask } from './heavy-routes.ts'
+
+/** They describe the worker's response, not ours. */
+const ownHeaders = ['connection', 'content-length', 'date', 'transfer-encoding']
+
+export function forwardHeavyRoutes(app: ApiServer, heavyWork: HeavyWork): void {
+  app.addHook('preParsing', async (request, reply, payload) => {
+    const { config, url, bodyLimit } = request.routeOptions
+    if (!config.heavy) return payload
+    if (Number(request.headers['content-length']) > bodyLimit)
+      throw new errorCodes.FST_ERR_CTP_BODY_TOO_LARGE()
+    const leaving = new AbortController()
+    reply.raw.once('close', () => leaving.abort())
+    // The queue and the task have time limits of their own.
+    request.socket.setTimeout?.(0)
+    const { identity } = request as Partial<FastifyRequest>
+    const owner = identity === undefined ? 'public' : (identity.customer_id ?? 'operator')
+    const method = request.method === 'HEAD' ? 'GET' : (request.method as Forwarded['method'])
+    const turn = { owner, name: `${method} ${url}`, signal: leaving.signal }
+    const { status, headers, body } = await heavyWork.run(turn, requestTask, async () => ({
+      ...{ method, url: request.url, headers: request.headers, id: request.id, identity },
+      body: method === 'GET' ? undefined : await readBody(payload, bodyLimit),
+    }))
+    for (const name of ownHeaders) delete headers[name]
+    return reply
+      .code(status)
+      .headers(headers)
+      .send(Buffer.from(body.buffer, body.byteOffset, body.length))
+  })
+}
+
+async function readBody(payload: Readable, bytesMax: number): Promise<Buffer> {
+  const chunks: Buffer[] = []
+  let bytes = 0
+  for await (const chunk of payload.iterator({ destroyOnReturn: false })) {
+    bytes += chunk.length
+    if (bytes > bytesMax) throw new errorCodes.FST_ERR_CTP_BODY_TOO_LARGE()
+    chunks.push(chunk)
+  }
+  return Buffer.concat(chunks)
+}

@@ -1,0 +1,82 @@
+/** Answers forwarded requests in a worker process, with the same routes on a server that has no port. */
+import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http'
+import { inThisProcess, type TaskContext } from '../flow/heavy-work.ts'
+import { createBacking } from '../flow/monitors/backing.ts'
+import type { Identity } from './access/auth.ts'
+import { registerScheduleFeeds } from './alerts/schedule-feed.ts'
+import { registerSchedules } from './alerts/schedules.ts'
+import { registerConfig } from './config/config.ts'
+import { registerImports } from './config/imports.ts'
+import type { ApiServer, RouteContext } from './context.ts'
+import { registerReadiness } from './fleet/readiness.ts'
+import { createFramework } from './framework.ts'
+import { registerMonitorMetrics } from './history/monitor-metrics.ts'
+import { registerReports } from './history/reports.ts'
+import { registerMailSystems } from './monitors/mail-systems.ts'
+
+/** Every module under /v1 that has a heavy route. */
+const resources = [
+  registerSchedules,
+  registerImports,
+  registerConfig,
+  registerMailSystems,
+  registerMonitorMetrics,
+  registerReports,
+  registerReadiness,
+]
+
+export type Forwarded = {
+  method: 'GET' | 'POST' | 'PATCH' | 'DELETE'
+  url: string
+  headers: IncomingHttpHeaders
+  id: string
+  identity: Identity | undefined
+  body: Uint8Array | undefined
+}
+type Answer = { status: number; headers: OutgoingHttpHeaders; body: Uint8Array }
+
+/** Always set here, so a caller cannot supply it. */
+const identityHeader = 'x-forwarded-identity'
+const servers = new WeakMap<TaskContext, Promise<ApiServer>>()
+
+export async function answerRequest(context: TaskContext, request: Forwarded): Promise<Answer> {
+  const server = servers.get(context) ?? buildServer(context)
+  servers.set(context, server)
+  const { method, url, id, identity = null, body } = request
+  const { 'transfer-encoding': _, 'content-length': __, ...headers } = request.headers
+  const response = await (await server).inject({
+    ...{ method, url },
+    headers: {
+      ...headers,
+      'x-request-id': id,
+      [identityHeader]: encodeURIComponent(JSON.stringify(identity)),
+    },
+    ...(body?.length && { payload: Buffer.from(body.buffer, body.byteOffset, body.length) }),
+  })
+  return { status: response.statusCode, headers: response.headers, body: response.rawPayload }
+}
+
+export const requestTask = { module: import.meta.url, run: answerRequest }
+
+async function buildServer(given: TaskContext): Promise<ApiServer> {
+  // Read anew for each request, because no cache here learns of the coordinator's changes.
+  const backing = () => createBacking(given, given.setup)()
+  const context: RouteContext = { ...given, backing, heavyWork: inThisProcess(given) }
+  const app = createFramework(context)
+  app.addHook('onRoute', (route) => {
+    route.onRequest = []
+    // Compiling the schemas of routes that are never asked for here would double the time to start.
+    if (!route.config?.heavy) route.schema = {}
+  })
+  app.addHook('onRequest', async (request) => {
+    request.identity = JSON.parse(decodeURIComponent(String(request.headers[identityHeader])))
+  })
+  registerScheduleFeeds(app, context)
+  await app.register(
+    async (v1) => {
+      for (const register of resources) register(v1.withTypeProvider(), context)
+    },
+    { prefix: '/v1' },
+  )
+  return app
+}

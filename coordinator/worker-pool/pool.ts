@@ -1,0 +1,129 @@
+/** Runs heavy tasks in worker processes that start on demand: docs/decisions/0006-worker-processes.md. */
+import { join } from 'node:path'
+import { Counter } from 'prom-client'
+import { Tinypool } from 'tinypool'
+import { type ErrorCode, errorCodes, MailscoutError } from '../../common/errors.ts'
+import type { Logger } from '../../common/log.ts'
+import type { Runtime } from '../../common/runtime.ts'
+import { reportFailure } from '../background.ts'
+import type { CoordinatorConfig } from '../config.ts'
+import type { HeavyWork, Task, Turn } from '../flow/heavy-work.ts'
+import type { SetupFacts } from '../flow/monitors/backing.ts'
+import type { ResultMessage, TaskMessage, WorkerSettings } from './messages.ts'
+import { FairQueue } from './queue.ts'
+
+export const heavyTasks = new Counter({
+  name: 'mailscout_heavy_tasks_total',
+  help: 'Tasks for worker processes, by outcome: done, failed, timeout, crashed or busy',
+  labelNames: ['task', 'outcome'],
+  registers: [],
+})
+
+export type PoolOptions = CoordinatorConfig['workers'] & {
+  workers: number
+  settings: WorkerSettings
+  /** As it is when a task starts. */
+  setup: () => SetupFacts
+  runtime: Runtime
+  logger: Logger
+}
+
+/** Longer than the minute after which a status page reloads and Prometheus scrapes. */
+const idleMs = 90_000
+/** A worker is killed this long after its deadline, so that a commit that began in time is also reported. */
+const graceMsMax = 5_000
+/** V8 is slow to give memory back, so a worker that has used more ends after its task. */
+const keptHeapBytesMax = 128 * 2 ** 20
+
+export class WorkerPool implements HeavyWork {
+  readonly #options: PoolOptions
+  readonly #queue: FairQueue
+  readonly #processes: Tinypool
+  #isStopped = false
+
+  constructor(options: PoolOptions) {
+    this.#options = options
+    this.#queue = new FairQueue(options.workers, options.runtime)
+    this.#processes = new Tinypool({
+      filename: join(import.meta.dirname, './worker.ts'),
+      runtime: 'child_process',
+      serialization: 'advanced',
+      execArgv: [`--max-old-space-size=${options.heapMb}`, '--max-semi-space-size=8'],
+      env: options.environment as Record<string, string>,
+      minThreads: 0,
+      maxThreads: options.workers,
+      idleTimeout: idleMs,
+      maxMemoryLimitBeforeRecycle: keptHeapBytesMax,
+    })
+    this.#processes.on('error', (error) => reportFailure(options.logger, 'worker process', error))
+  }
+
+  async run<Input, Output>(
+    turn: Turn,
+    task: Task<Input, Output>,
+    input: () => Input | Promise<Input>,
+  ): Promise<Output> {
+    const giveBack = await this.#queue.take(turn.owner, turn.signal).catch((error: unknown) => {
+      if (!turn.signal?.aborted) heavyTasks.inc({ task: turn.name, outcome: 'busy' })
+      throw error
+    })
+    try {
+      const { output, error } = await this.#send(turn, task, await input())
+      heavyTasks.inc({ task: turn.name, outcome: error === undefined ? 'done' : 'failed' })
+      if (error !== undefined) throw errorFrom(error)
+      return output as Output
+    } finally {
+      giveBack()
+    }
+  }
+
+  /** Ends running tasks too. Their transactions are rolled back. */
+  stop(): Promise<void> {
+    this.#isStopped = true
+    return this.#processes.destroy()
+  }
+
+  #refuseIfStopped(): void {
+    if (this.#isStopped)
+      throw new MailscoutError('NOT_READY', 'This coordinator is shutting down: retry the request')
+  }
+
+  async #send<Input>(turn: Turn, task: Task<Input, unknown>, input: Input): Promise<ResultMessage> {
+    const { settings, setup, timeoutMs, heapMb, runtime, logger } = this.#options
+    const message: TaskMessage = {
+      ...{ settings, setup: setup(), module: task.module, exported: task.run.name, input },
+      deadlineMs: runtime.wallMs() + timeoutMs,
+    }
+    this.#refuseIfStopped()
+    const killing = new AbortController()
+    const cancel = runtime.setTimer(timeoutMs + Math.min(timeoutMs, graceMsMax), () => killing.abort())
+    const result: ResultMessage | null = await this.#processes
+      .run(message, { signal: killing.signal })
+      .catch(() => null)
+      .finally(cancel)
+    for (const line of result?.log ?? []) {
+      const { level, time: _, part: __, msg, ...facts } = JSON.parse(line)
+      logger[level as 'info'](facts, msg)
+    }
+    if (result !== null && !result.isLate) return result
+    this.#refuseIfStopped()
+    const isLate = result !== null || killing.signal.aborted
+    const outcome = isLate ? 'timeout' : 'crashed'
+    heavyTasks.inc({ task: turn.name, outcome })
+    logger.warn({ task: turn.name, owner: turn.owner, outcome }, 'a worker process was ended')
+    throw new MailscoutError(
+      'RESOURCE_LIMIT',
+      isLate
+        ? `This took longer than ${timeoutMs / 1000} s and was stopped without changing anything: ${remedy}`
+        : `The worker process ended, most likely at its memory limit of ${heapMb} MB: ${remedy}`,
+    )
+  }
+}
+
+const remedy = 'ask for less at once, or have the operator raise the limit'
+
+const errorFrom = ({ code, message, stack }: NonNullable<ResultMessage['error']>): Error =>
+  Object.assign(
+    String(code) in errorCodes ? new MailscoutError(code as ErrorCode, message) : new Error(message),
+    { code, stack },
+  )

@@ -1,0 +1,36 @@
+import { proxyVariablesOf } from '../../common/http/proxies.ts'
+import type { Stop } from '../background.ts'
+import type { CoordinatorConfig } from '../config.ts'
+import type { HeavyWork, TaskContext } from '../flow/heavy-work.ts'
+import type { InstallationSettings } from '../settings/installation-settings.ts'
+import { WorkerPool } from './pool.ts'
+
+/** Two for one customer, and one that stays free for the others. */
+const sharedWorkers = 3
+
+/** `forAlerts` has a worker of its own, so that no request can keep an alert waiting. */
+export function startWorkerPools(
+  context: TaskContext & { settings: InstallationSettings },
+  config: CoordinatorConfig,
+): { shared: HeavyWork; forAlerts: HeavyWork; stop: Stop } {
+  const { runtime, logger, coordinatorId, keys } = context
+  const { dataDir, secretKeys, secretKeyFile, databaseReadUrl, publicUrl, operatorWaitMs } = config
+  const settings = {
+    config: { dataDir, secretKeys, secretKeyFile, databaseReadUrl, publicUrl, operatorWaitMs },
+    coordinatorId,
+    keys: { rootX: keys.rootX, rootKid: keys.rootKid },
+    database: context.database.access,
+    environment: context.settings.environment,
+    proxyVariables: proxyVariablesOf(config.workers.environment),
+    logLevel: logger.level,
+  }
+  // Copying reads the getters, and leaves out the functions.
+  const setup = () => {
+    const { builtIn, ...rest } = context.setup
+    return { ...rest, ...(builtIn && { builtIn: { status: builtIn.status } }) }
+  }
+  const start = (workers: number) =>
+    new WorkerPool({ ...config.workers, workers, settings, setup, runtime, logger })
+  const [shared, forAlerts] = [start(sharedWorkers), start(1)]
+  return { shared, forAlerts, stop: async () => void (await Promise.all([shared.stop(), forAlerts.stop()])) }
+}

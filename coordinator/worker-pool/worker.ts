@@ -1,0 +1,76 @@
+/** The program of a worker process. It runs one task at a time, on database connections of its own. */
+import { errorMessage } from '../../common/errors.ts'
+import { readProxies } from '../../common/http/proxies.ts'
+import { createLogger } from '../../common/log.ts'
+import { systemRuntime as runtime } from '../../common/runtime.ts'
+import { createAddressPolicy } from '../../common/smtp/address-policy.ts'
+import { createGateways } from '../channels/sms/gateways/config.ts'
+import type { TaskContext } from '../flow/heavy-work.ts'
+import { secretKeysFrom } from '../secret-keys.ts'
+import { InstallationSettings } from '../settings/installation-settings.ts'
+import { isUnheardFault } from '../store/db/faults.ts'
+import { openForTasks } from '../store/db/task-database.ts'
+import type { ResultMessage, TaskMessage } from './messages.ts'
+
+// Without its coordinator, nobody would learn of the result.
+process.on('disconnect', () => process.exit(0))
+// Ctrl-C reaches all processes of the terminal, and the coordinator ends this one.
+process.on('SIGINT', () => {})
+process.on('unhandledRejection', (error) => {
+  if (!isUnheardFault(error)) throw error
+})
+
+const log: string[] = []
+let current: TaskMessage
+let isLate = false
+let opened: ReturnType<typeof open> | undefined
+
+export default async function runTask(message: TaskMessage): Promise<ResultMessage> {
+  current = message
+  isLate = false
+  try {
+    opened ??= open(message)
+    const { context, settings, recover } = opened
+    recover()
+    const [exports] = await Promise.all([import(message.module), settings.load(context.database.system)])
+    return { output: await exports[message.exported](context, message.input), isLate, log: log.splice(0) }
+  } catch (error) {
+    const { code, stack = '' } = error as { code?: unknown; stack?: string }
+    return { error: { code, message: errorMessage(error), stack }, isLate, log: log.splice(0) }
+  }
+}
+
+function refuseLateCommit(): void {
+  isLate ||= runtime.wallMs() > current.deadlineMs
+  if (isLate) throw new Error('The deadline has passed')
+}
+
+function open({ settings: given }: TaskMessage) {
+  const { config, environment } = given
+  const logger = createLogger('worker', given.logLevel, undefined, { write: (line) => void log.push(line) })
+  const secretKeys = secretKeysFrom(config, runtime)
+  const network = {
+    proxies: readProxies(given.proxyVariables),
+    targets: createAddressPolicy(environment.destination_networks ?? []),
+  }
+  const settings = new InstallationSettings({
+    ...{ environment, network, logger, secretKeys, cacheFile: null },
+    createGateways: (gateways) => createGateways(gateways, { runtime, network, write: () => {} }),
+  })
+  const { database, onReplica, recover } = openForTasks(
+    given.database,
+    config.databaseReadUrl,
+    refuseLateCommit,
+  )
+  const context: TaskContext = {
+    ...{ database, runtime, logger, settings, secretKeys, keys: given.keys },
+    coordinatorId: given.coordinatorId,
+    operatorWaitMs: config.operatorWaitMs,
+    publicUrl: config.publicUrl,
+    returnDomains: current.setup.returnDomains,
+    // Routes keep the context that they were registered with, so this one object follows the current task.
+    setup: new Proxy(current.setup, { get: (_, name) => Reflect.get(current.setup, name) }),
+    replica: onReplica && { asCustomer: onReplica, problem: () => current.setup.replica?.problem ?? null },
+  }
+  return { context, settings, recover }
+}

@@ -1,0 +1,24 @@
+/** The proportional set size (PSS), which counts pages that processes share once. */
+import { globSync, readFileSync } from 'node:fs'
+
+/** The process and its descendants. */
+const family = (pid: number): number[] => [
+  pid,
+  ...globSync(`/proc/${pid}/task/*/children`)
+    .flatMap((path) => readOrNothing(path).match(/\d+/g) ?? [])
+    .flatMap((child) => family(Number(child))),
+]
+
+/** A process may end while it is being read. */
+function readOrNothing(path: string): string {
+  try {
+    return readFileSync(path, 'utf8')
+  } catch {
+    return ''
+  }
+}
+
+export const pssMb = (pid: number): number =>
+  (Number(/^Pss: +(\d+)/m.exec(readOrNothing(`/proc/${pid}/smaps_rollup`))?.[1] ?? 0) * 1024) / 1e6
+
+export const familyMb = (pid: number): number => family(pid).reduce((sum, one) => sum + pssMb(one), 0)

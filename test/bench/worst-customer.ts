@@ -1,0 +1,123 @@
+/**
+ * `worst-customer`: one customer at all limits (worst-data.ts) makes every request (worst-requests.ts), while
+ * another customer's servers fail (outages.ts). The same at a tenth of the size shows how each request grows.
+ */
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { setTimeout as pause } from 'node:timers/promises'
+import { dnsServer } from '../support/dns-server.ts'
+import { type Coordinator, startCoordinator } from './coordinator.ts'
+import { familyMb } from './memory.ts'
+import { benchLevel, startOutages, startProbe, watchedCustomer } from './outages.ts'
+import { againstGoal, type Row } from './report.ts'
+import { addWorstCustomer, openIncidents } from './worst-data.ts'
+import { type Request, requestsOf } from './worst-requests.ts'
+
+const outageEveryMs = 4000
+/** Shorter times vary too much for a ratio. */
+const noiseMs = 25
+
+type Timed = { name: string; status: number; ms: number; stallMs: number }
+
+export async function benchWorstCustomer(): Promise<Row[]> {
+  const usual = new Map((await measure(0.1)).timed.map(({ name, ms }) => [name, ms]))
+  const { timed, idleMs, delayMs, peakMb } = await measure(1)
+  const rows = timed.map((one) => ({ ...one, growth: one.ms / Math.max(noiseMs, usual.get(one.name) ?? 0) }))
+  for (const { name, status, ms, stallMs, growth } of rows)
+    if (ms > 250 || stallMs > 100 || status >= 500)
+      console.error(
+        `${status} ${name}: ${ms.toFixed()} ms, ${growth.toFixed(1)} times, stall ${stallMs.toFixed()} ms`,
+      )
+  const most = (key: 'stallMs' | 'growth') => Math.max(...rows.map((row) => row[key]))
+  return [
+    againstGoal('worst-customer', most('stallMs'), 250, 'ms', `longest stall in ${rows.length} requests`),
+    {
+      ...{
+        row: '… slowest alert',
+        ours: delayMs,
+        floor: idleMs,
+        ratio: delayMs / idleMs,
+        unit: 'ms',
+        runs: 1,
+      },
+      ...{ goal: 'at most 1000 ms more than while idle', met: delayMs <= idleMs + 1000 },
+    },
+    againstGoal('… memory', peakMb, 1000, 'MB', 'at the peak, with workers and PostgreSQL'),
+    againstGoal('… growth', most('growth'), 12, 'times', 'as long at ten times the size'),
+  ]
+}
+
+async function measure(scale: number) {
+  const [dns, outages] = [await dnsServer({}), await startOutages()]
+  const sink = createServer((request, response) =>
+    request.resume().on('end', () => response.writeHead(204).end()),
+  )
+  await once(sink.listen(0, '127.0.0.1'), 'listening')
+  for (const { host, address } of outages.targets) dns.zone[host] = { A: [address] }
+  const network = { MAILSCOUT_DNS: dns.address, MAILSCOUT_ALLOW_TARGETS: '127.0.0.0/8' }
+  const coordinator = await startCoordinator(network)
+  const { admin, api } = coordinator
+  const customer = await addWorstCustomer(
+    coordinator,
+    scale,
+    `http://127.0.0.1:${(sink.address() as AddressInfo).port}/`,
+  )
+  const probe = await startProbe(coordinator, network)
+  let peakMb = 0
+  const sampling = setInterval(() => {
+    peakMb = Math.max(peakMb, familyMb(coordinator.pid))
+  }, 500)
+  try {
+    await api.post('/v1/config/apply', {
+      service_levels: [benchLevel],
+      customers: [watchedCustomer(outages, 10)],
+    })
+    const pending = () => admin`
+      select from monitor_states where decision <> 'up' and customer_id <> ${customer.id}`
+    while ((await pending()).length > 0) await pause(500)
+    const idleMs = (await outages.during(() => pause(2 * outageEveryMs))).delayMs
+    const timed: Timed[] = []
+    await coordinator.stallMs()
+    const { delayMs } = await outages.during(async () => {
+      await openIncidents(coordinator, customer.id, scale)
+      for (const request of await requestsOf(coordinator, customer, scale))
+        timed.push(await time(coordinator, request, customer.key))
+    }, outageEveryMs)
+    return { timed, idleMs, delayMs, peakMb }
+  } finally {
+    clearInterval(sampling)
+    await probe.stop()
+    await coordinator.stop()
+    for (const close of [() => sink.close(), outages.stop, dns.close]) close()
+  }
+}
+
+/** With the operator's key if the customer's may not. A read counts by the faster of two runs. */
+async function time(
+  coordinator: Coordinator,
+  { name, method, url, body }: Request,
+  key: string,
+): Promise<Timed> {
+  const text = body === undefined ? null : JSON.stringify(body)
+  const ask = async (bearer: string) => {
+    const headers = {
+      authorization: `Bearer ${bearer}`,
+      ...(text !== null && { 'content-type': 'application/json' }),
+    }
+    const startedMs = performance.now()
+    const response = await fetch(`http://127.0.0.1:${coordinator.port}${url}`, {
+      method,
+      headers,
+      body: text,
+    })
+    await (response.headers.get('content-type')?.includes('event-stream')
+      ? response.body?.cancel()
+      : response.bytes())
+    return { status: response.status, ms: performance.now() - startedMs, bearer }
+  }
+  let first = await ask(key)
+  if (first.status === 403) first = await ask(coordinator.key)
+  const ms = method === 'GET' ? Math.min(first.ms, (await ask(first.bearer)).ms) : first.ms
+  return { name, status: first.status, ms, stallMs: await coordinator.stallMs() }
+}
