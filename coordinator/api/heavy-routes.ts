@@ -3,6 +3,7 @@ import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http'
 import { inThisProcess, type TaskContext } from '../flow/heavy-work.ts'
 import { createBacking } from '../flow/monitors/backing.ts'
 import type { Identity } from './access/auth.ts'
+import { registerEscalationPolicies } from './alerts/escalation-policies.ts'
 import { registerScheduleFeeds } from './alerts/schedule-feed.ts'
 import { registerSchedules } from './alerts/schedules.ts'
 import { registerConfig } from './config/config.ts'
@@ -17,6 +18,7 @@ import { registerMailSystems } from './monitors/mail-systems.ts'
 /** Every module under /v1 that has a heavy route. */
 const resources = [
   registerSchedules,
+  registerEscalationPolicies,
   registerImports,
   registerConfig,
   registerMailSystems,

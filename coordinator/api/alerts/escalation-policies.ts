@@ -6,14 +6,14 @@ import {
   listEscalationPolicies,
   type ShownPolicyRow,
 } from '../../store/alerts/escalation-policies.ts'
-import type { ApiContext, ApiServer } from '../context.ts'
+import type { ApiServer, RouteContext } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'
 
 /** The effect of every change of who is alerted. */
 export const appliesAtOnce =
   'In an open, unacknowledged incident, anyone whose step is already due after the change is alerted now.'
 
-export function registerEscalationPolicies(app: ApiServer, context: ApiContext): void {
+export function registerEscalationPolicies(app: ApiServer, context: RouteContext): void {
   const routes = resourceRoutes(app, context, {
     path: 'escalation-policies',
     name: 'escalation policy',
@@ -22,7 +22,7 @@ export function registerEscalationPolicies(app: ApiServer, context: ApiContext):
       () =>
       ({ reach, ...row }: ShownPolicyRow) => ({ ...row, notice: emailOnlyNotice(reach) }),
   })
-  routes.list({ summary: 'List escalation policies' }, listEscalationPolicies)
+  routes.list({ summary: 'List escalation policies', heavy: true }, listEscalationPolicies)
   routes.show({ summary: 'Show an escalation policy' }, findEscalationPolicy)
   const description = 'It alerts nobody until a monitor uses it as its `escalation_policy_id`.'
   routes.create({ summary: 'Create an escalation policy', description, body: NewPolicy }, createPolicy)

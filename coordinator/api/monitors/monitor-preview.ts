@@ -7,7 +7,7 @@ import { completeTiming } from '../../contract/monitor-timing.ts'
 import { Preview } from '../../contract/monitors.ts'
 import { readPastedHost } from '../../contract/pasted-host.ts'
 import { field, MonitorId, NewOwner, partial, query, Truth } from '../../contract/schemas.ts'
-import { contractS, reachOf } from '../../core/promise/promise.ts'
+import { contractS } from '../../core/promise/promise.ts'
 import { overdueSOf } from '../../core/reply-history.ts'
 import { legacyTlsWarning } from '../../core/setting-warnings.ts'
 import { previewWarnings } from '../../flow/monitors/preview-warnings.ts'
@@ -95,7 +95,7 @@ export function registerMonitorPreview(app: ApiServer, context: ApiContext): voi
     )
     return {
       settings: monitor,
-      detection_bound_s: errors.length > 0 ? null : contractS({ ...monitor, overdue_s }, reachOf(steps)),
+      detection_bound_s: errors.length > 0 ? null : contractS({ ...monitor, overdue_s }, steps),
       errors,
       messages_per_day,
       warnings: [...warnings, ...(query.legacy_tls ? [legacyTlsWarning] : [])],

@@ -8,13 +8,7 @@ import type { Monitor, Verdict } from '../../contract/monitors.ts'
 import { isMailArriving } from '../../core/findings/kind.ts'
 import { domainOfTarget } from '../../core/judgement/contradiction.ts'
 import { standingVerdict, verdictOf } from '../../core/judgement/verdict.ts'
-import {
-  type Backing,
-  isProofWaived,
-  type PromisedVantage,
-  promise,
-  reachOf,
-} from '../../core/promise/promise.ts'
+import { type Backing, isProofWaived, type PromisedVantage, promise } from '../../core/promise/promise.ts'
 import { mailboxExcess, mailboxUseOf } from '../../core/quotas/monitor-quota.ts'
 import { relayExcess } from '../../core/quotas/relay-cap.ts'
 import { volumeOf } from '../../core/quotas/volume.ts'
@@ -60,7 +54,7 @@ export function showMonitor(
     overdue_s: standing.every(({ follows_up }) => follows_up) ? row.overdue_s : null,
   }
   const situation = { now_ms, mail_arrives: isMailArriving(decision) }
-  const promised = promise(watched, vantages.map(promisedVantage), reachOf(steps), backing)
+  const promised = promise(watched, vantages.map(promisedVantage), steps, backing)
   const mx = [...routes.map(({ mx }) => mx), ...standing.flatMap(({ detail }) => detail?.mx ?? [])]
   const use = mailboxUseOf(row, { mx, routes: routes.length })
   const isRelayed = sendsMail(row.kind) && isRelayable(row.target) && pause === null

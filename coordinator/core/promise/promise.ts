@@ -5,7 +5,6 @@
 
 import type { ChannelKind } from '../alerts/channels.ts'
 import { failsWidely } from '../judgement/verdict.ts'
-import { phoneFault } from '../sms/phone-numbers.ts'
 import type { SmsWay } from '../sms/way.ts'
 import { boundS, detectionBoundS, type StandingVantage, type Timing, watchersNow } from './detection-bound.ts'
 import { type Lack, lacks } from './lacks.ts'
@@ -33,16 +32,10 @@ export type PromisedVantage = StandingVantage & {
   monitors_held: number
 }
 
-/**
- * The steps of the escalation policy, with their SMS numbers and other channels; null: there is no policy.
- */
+/** The steps of the escalation policy, and how each can notify somebody; null: there is no policy. */
 export type Reach =
-  | readonly { after_s: number; phones: readonly string[]; channels?: readonly ChannelKind[] }[]
+  | readonly { after_s: number; has_phone: boolean; channels?: readonly ChannelKind[] }[]
   | null
-
-export const reachOf = (steps: Reach): Reach =>
-  steps?.map((step) => ({ ...step, phones: step.phones.filter((phone) => phoneFault(phone) === null) })) ??
-  null
 
 export type Promised = {
   /** The bound while everything in the contract is well. */
@@ -59,14 +52,13 @@ export function promise(
   backing: Backing,
 ): Promised {
   const hasSms = backing.sms === 'gateway' || backing.sms === 'terminal'
-  const working = reach?.map(({ after_s, phones, channels = [] }) => ({
+  const working = reach?.map(({ after_s, has_phone, channels = [] }) => ({
     after_s,
-    phones: hasSms ? phones : [],
+    has_phone: hasSms && has_phone,
     channels: channels.filter((channel) => !backing.without_account.includes(channel)),
   }))
   const firstS = firstPageS(working ?? null)
-  const needsSms =
-    firstS === null && (reach?.some(({ phones }) => phones.length > 0) || !backing.has_other_channels)
+  const needsSms = firstS === null && (reach?.some((step) => step.has_phone) || !backing.has_other_channels)
   // Before the first return there are no verdicts, but whether the vantages could report an outage is known.
   const seats = monitor.pending
     ? vantages.map((vantage) => ({ ...vantage, verdict: 'pass' as const }))
@@ -81,7 +73,7 @@ export function promise(
   const missing: Record<Lack, boolean> = {
     running: monitor.paused === true,
     policy: reach === null,
-    contact: reach !== null && firstS === null && !reach.some(({ phones }) => phones.length > 0),
+    contact: reach !== null && firstS === null && !reach.some((step) => step.has_phone),
     gateway: needsSms && backing.sms === 'console',
     gateway_answer: needsSms && backing.sms === 'failing',
     return: monitor.pending,
@@ -102,9 +94,9 @@ export const contractS = (timing: Timing, reach: Reach): number =>
 /** From the opening of the incident until the first step that reaches anybody; null: none does. */
 function firstPageS(reach: Reach): number | null {
   let waitS = 0
-  for (const { after_s, phones, channels = [] } of reach ?? []) {
+  for (const { after_s, has_phone, channels = [] } of reach ?? []) {
     waitS += after_s
-    if (phones.length + channels.length > 0) return waitS
+    if (has_phone || channels.length > 0) return waitS
   }
   return null
 }

@@ -5,7 +5,6 @@ import { ofListedOwner } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import { disabledReason } from './destinations.ts'
-import { contactsOfStep } from './schedules.ts'
 
 export type EscalationPolicyRow = {
   id: string
@@ -27,8 +26,11 @@ const reach = (sql: Sql) => sql`(
     select m.kind, lower(split_part(m.address, '@', 2)) as domain from contact_methods m
     where m.customer_id = escalation_policies.customer_id and ${disabledReason(sql, 'm')} is null
       and m.contact_id = any(array(
-        select unnest(${contactsOfStep(sql, sql`escalation_policies.customer_id`, sql`step`)})
-        from jsonb_array_elements(steps) step))),
+        select (jsonb_path_query(steps, '$[*].contact_ids[*]') #>> '{}')::uuid
+        union
+        select unnest(s.contact_ids) from schedules s
+        where s.customer_id = escalation_policies.customer_id and s.id = any(array(
+          select (jsonb_path_query(steps, '$[*].schedule_ids[*]') #>> '{}')::uuid))))),
   domains as (
     select distinct domain from methods where not exists (select from methods where kind <> 'email'))
   select jsonb_build_object(

@@ -43,13 +43,6 @@ export const readSchedules = (sql: Sql, ownerId: Whose, ids: string[]): Promise<
   sql<StoredSchedule[]>`
     select ${stored(sql)} from schedules s where id = any(${ids}::uuid[]) and ${ofCustomer(sql, ownerId)}`
 
-/** The contacts that a `step` of a policy of `owner` names, and those in the rotations of its schedules. */
-export const contactsOfStep = (sql: Sql, owner: Part, step: Part): Part => sql`array(
-  select jsonb_array_elements_text(${step}->'contact_ids')::uuid
-  union
-  select unnest(s.contact_ids) from schedules s
-  where s.customer_id = ${owner} and ${step}->'schedule_ids' ? s.id::text)`
-
 export async function saveSchedule(sql: Sql, schedule: StoredSchedule): Promise<void> {
   const { id, customer_id, name, time_zone, contact_ids, rotation, start_date, handover_time } = schedule
   await sql`

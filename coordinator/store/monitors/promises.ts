@@ -8,41 +8,57 @@ import type { Outcome } from '../../../common/wire/results.ts'
 import type { ChannelKind } from '../../core/alerts/channels.ts'
 import { cameBack } from '../../core/fleet/probe-health.ts'
 import type { TripToReference } from '../../core/promise/promise.ts'
+import { phoneFault } from '../../core/sms/phone-numbers.ts'
 import { teamId } from '../../core/team.ts'
 import { asTeam } from '../access/team.ts'
 import { disabledReason } from '../alerts/destinations.ts'
-import { contactsOfStep } from '../alerts/schedules.ts'
+import type { EscalationPolicyRow } from '../alerts/escalation-policies.ts'
 import type { Sql } from '../db/connection.ts'
 
-export type StoredStep = { after_s: number; phones: string[]; channels: ChannelKind[] }
+type Ways = { has_phone: boolean; channels: ChannelKind[] }
+export type StoredStep = Ways & { after_s: number }
 
-/** The steps of the policies of these monitors, with the methods of their contacts; by the policy's id. */
+const union = (ways: readonly (Ways | undefined)[]): Ways => ({
+  has_phone: ways.some((one) => one?.has_phone),
+  channels: [...new Set(ways.flatMap((one) => one?.channels ?? []))],
+})
+
+/** The steps of these monitors' policies, by policy id. Each contact and schedule is read only once. */
 export async function stepsOfPolicies(
   sql: Sql,
   monitors: readonly { customer_id: string; escalation_policy_id: string | null }[],
 ): Promise<Map<string, StoredStep[]>> {
-  const policies = new Map(
-    monitors.flatMap(({ customer_id, escalation_policy_id: id }) =>
-      id === null ? [] : [[id, customer_id] as const],
-    ),
-  )
-  if (policies.size === 0) return new Map()
-  const methodsOfStep = sql`
+  const ids = [...new Set(monitors.flatMap(({ escalation_policy_id }) => escalation_policy_id ?? []))]
+  if (ids.length === 0) return new Map()
+  const owned = sql`customer_id = any(${[...new Set(monitors.map((one) => one.customer_id))]}::uuid[])`
+  const policies = await sql<Pick<EscalationPolicyRow, 'id' | 'steps'>[]>`
+    select id, steps from escalation_policies where ${owned} and id = any(${ids}::uuid[])`
+  const named = new Set<string>()
+  const namesOf = (step: EscalationPolicyRow['steps'][number]) =>
+    step.contact_ids.concat(step.schedule_ids ?? [])
+  for (const { steps } of policies) for (const step of steps) for (const id of namesOf(step)) named.add(id)
+  const schedules = await sql<{ id: string; contact_ids: string[] }[]>`
+    select id, to_jsonb(contact_ids) as contact_ids from schedules
+    where ${owned} and id = any(${[...named]}::uuid[])`
+  for (const { contact_ids } of schedules) for (const id of contact_ids) named.add(id)
+  const contacts = await sql<{ id: string; phones: string[]; channels: ChannelKind[] }[]>`
+    select contact_id as id, coalesce(array_agg(address) filter (where kind = 'sms'), '{}') as phones,
+      coalesce(array_agg(distinct kind) filter (where kind <> 'sms'), '{}') as channels
     from contact_methods m
-    where m.customer_id = p.customer_id
-      and m.contact_id = any(${contactsOfStep(sql, sql`p.customer_id`, sql`step`)})`
-  const rows = await sql<(StoredStep & { id: string })[]>`
-    select p.id, (step->>'after_s')::float8 as after_s,
-      array(select m.address ${methodsOfStep} and m.kind = 'sms') as phones,
-      array(select distinct m.kind ${methodsOfStep} and m.kind <> 'sms'
-        and ${disabledReason(sql, 'm')} is null) as channels
-    from unnest(${[...policies.values()]}::uuid[], ${[...policies.keys()]}::uuid[])
-      as wanted (customer_id, id)
-    join escalation_policies p on p.customer_id = wanted.customer_id and p.id = wanted.id
-    cross join jsonb_array_elements(p.steps) with ordinality as steps (step, place)
-    order by p.id, place`
-  const steps = new Map<string, StoredStep[]>([...policies.keys()].map((id) => [id, []]))
-  for (const { id, ...step } of rows) steps.get(id)?.push(step)
+    where ${owned} and contact_id = any(${[...named]}::uuid[])
+      and (kind = 'sms' or ${disabledReason(sql, 'm')} is null)
+    group by contact_id`
+  const ways = new Map<string, Ways>()
+  for (const { id, phones, channels } of contacts)
+    ways.set(id, { has_phone: phones.some((phone) => phoneFault(phone) === null), channels })
+  const waysOf = (ids: readonly string[]) => union(ids.map((id) => ways.get(id)))
+  for (const { id, contact_ids } of schedules) ways.set(id, waysOf(contact_ids))
+  const steps = new Map<string, StoredStep[]>(ids.map((id) => [id, []]))
+  for (const policy of policies)
+    steps.set(
+      policy.id,
+      policy.steps.map((step) => ({ after_s: step.after_s, ...waysOf(namesOf(step)) })),
+    )
   return steps
 }
 

@@ -30,8 +30,7 @@ const vantage = (region: string, changes: Partial<PromisedVantage> = {}): Promis
   ...changes,
 })
 const both = [vantage('eu'), vantage('us')]
-const phones = ['+61412345678']
-const atOnce: Reach = [{ after_s: 0, phones }]
+const atOnce: Reach = [{ after_s: 0, has_phone: true }]
 const backing: Backing = {
   sms: 'gateway',
   without_account: [],
@@ -58,15 +57,20 @@ describe('the promise of a monitor', () => {
       ['gateway_answer'],
     ],
     ['there is no policy', [monitor, both, null, backing], null, ['policy']],
-    ['its only step has no phone', [monitor, both, [{ after_s: 0, phones: [] }], backing], null, ['contact']],
+    [
+      'its only step has no phone',
+      [monitor, both, [{ after_s: 0, has_phone: false }], backing],
+      null,
+      ['contact'],
+    ],
     [
       'the first phone is in the second step',
       [
         monitor,
         both,
         [
-          { after_s: 60, phones: [] },
-          { after_s: 300, phones },
+          { after_s: 60, has_phone: false },
+          { after_s: 300, has_phone: true },
         ],
         backing,
       ],
