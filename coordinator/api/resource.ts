@@ -61,6 +61,7 @@ export function resourceRoutes<Row extends ById, Shown extends TSchema>(
   return {
     route,
 
+    /** `list` may lower `paging.limit` to end the page early. */
     list<Query extends TSchema = typeof OwnedListQuery>(
       operation: Operation & { querystring?: Query },
       list: (sql: Sql, whose: Whose, paging: Paging, query: Static<Query>) => Promise<Row[]>,

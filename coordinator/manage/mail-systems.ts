@@ -71,11 +71,8 @@ export async function withMonitors(
   systems: readonly MailSystemRow[],
 ): Promise<SystemWithMonitors[]> {
   const ids = (await monitorsOfSystems(sql, systems)).map(({ id }) => id)
-  const rows = (await findMonitors(sql, whose, ids)).toSorted((a, b) => ids.indexOf(a.id) - ids.indexOf(b.id))
-  return systems.map((system) => ({
-    ...system,
-    monitors: rows.filter((row) => row.mail_system_id === system.id),
-  }))
+  const bySystem = Map.groupBy(await findMonitors(sql, whose, ids), (row) => row.mail_system_id)
+  return systems.map((system) => ({ ...system, monitors: bySystem.get(system.id) ?? [] }))
 }
 
 const known = async (sql: Sql, whose: Whose, id: string): Promise<MailSystemRow> =>

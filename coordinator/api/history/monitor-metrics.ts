@@ -37,11 +37,11 @@ export function registerMonitorMetrics(app: ApiServer, context: RouteContext): v
   app.get('/metrics', { config: { needs: 'read', heavy: true }, schema }, async (request, reply) => {
     const whose = whoseList(request, request.query.customer_id)
     const [monitors, domains, nowMs] = await read(context, whose, async (sql) => [
-      await readMeasuredMonitors(sql, whose, monitorsMax + 1),
+      await readMeasuredMonitors(sql, whose, monitorsMax),
       await listDomains(sql, whose, { before: undefined, limit: monitorsMax }),
       await databaseNowMs(sql),
     ])
-    if (monitors.length > monitorsMax)
+    if (monitors === null)
       throw new MailscoutError(
         'REQUEST_INVALID',
         `There are more than ${monitorsMax} monitors: scrape each customer separately, with customer_id`,

@@ -8,10 +8,26 @@ import {
   type SystemWithMonitors,
   withMonitors,
 } from '../../manage/mail-systems.ts'
-import { listMailSystems } from '../../store/monitors/mail-systems.ts'
+import { listMailSystems, monitorsOfSystems } from '../../store/monitors/mail-systems.ts'
 import type { ApiServer, RouteContext } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'
 import { showMonitor } from './monitor-view.ts'
+
+const pageMonitorsMax = 5000
+
+/** How many of the systems fit on one page. The first always does. */
+function fitting(
+  systems: readonly { id: string }[],
+  monitors: readonly { mail_system_id: string }[],
+): number {
+  const bySystem = Map.groupBy(monitors, (monitor) => monitor.mail_system_id)
+  let total = 0
+  const over = systems.findIndex(({ id }) => {
+    total += bySystem.get(id)?.length ?? 0
+    return total > pageMonitorsMax
+  })
+  return over === -1 ? systems.length : Math.max(1, over)
+}
 
 export function registerMailSystems(app: ApiServer, context: RouteContext): void {
   const routes = resourceRoutes(app, context, {
@@ -24,8 +40,16 @@ export function registerMailSystems(app: ApiServer, context: RouteContext): void
       })
     },
   })
-  routes.list({ summary: 'List mail systems with their monitors', heavy: true }, async (sql, whose, paging) =>
-    withMonitors(sql, whose, await listMailSystems(sql, whose, paging)),
+  const listed = `A page ends before \`limit\` if it would hold more than ${pageMonitorsMax} monitors.`
+  routes.list(
+    { summary: 'List mail systems with their monitors', description: listed, heavy: true },
+    async (sql, whose, paging) => {
+      const systems = await listMailSystems(sql, whose, paging)
+      paging.limit = fitting(systems.slice(0, paging.limit), await monitorsOfSystems(sql, systems))
+      const shown = await withMonitors(sql, whose, systems.slice(0, paging.limit))
+      // The row after the last only shows that the list goes on.
+      return [...shown, ...systems.slice(paging.limit).map((system) => ({ ...system, monitors: [] }))]
+    },
   )
   routes.show({ summary: 'Show a mail system with its monitors' }, readMailSystem)
   const created =

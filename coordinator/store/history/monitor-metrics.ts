@@ -29,12 +29,12 @@ export type MeasuredVantage = {
   detail: ResultDetail
 }
 
-/** At most `limit` monitors, oldest first. */
+/** Oldest first; null if there are more than `limit`. */
 export async function readMeasuredMonitors(
   sql: Sql,
   whose: Whose,
   limit: number,
-): Promise<MeasuredMonitor[]> {
+): Promise<MeasuredMonitor[] | null> {
   const monitors = await sql<Omit<MeasuredMonitor, 'vantages'>[]>`
     select m.id, m.customer_id, c.name as customer_name, m.name, m.target, s.decision,
       s.incident_id is not null as has_incident, m.pause is not null as is_paused
@@ -42,7 +42,8 @@ export async function readMeasuredMonitors(
     join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
     join customers c on c.id = m.customer_id
     where ${ofCustomer(sql, whose, 'm.customer_id')} and m.deleted_at is null
-    order by m.id limit ${limit}`
+    order by m.id limit ${limit + 1}`
+  if (monitors.length > limit) return null
   const current = ofTarget(sql, sql`r`, sql`m.target_generation`)
   const newest = (where: Part) =>
     newestResults(sql, vantageOf(sql, 'm', 'p'), 1, sql`${current} and ${where}`)

@@ -133,16 +133,18 @@ export async function listMonitorsWorstFirst(
   const ids = page.map(({ id }) => id)
   const rows = await findMonitors(sql, whose, ids)
   const next = found.length > page.length ? (page.at(-1) ?? null) : null
-  return { rows: rows.toSorted((a, b) => ids.indexOf(a.id) - ids.indexOf(b.id)), next }
+  return { rows, next }
 }
 
-/** Those of the monitors that exist, in no order. */
+/** Those of the monitors that exist, in the same order. */
 export async function findMonitors(sql: Sql, whose: Whose, ids: string[]): Promise<MonitorRow[]> {
+  const rows = await sql<BareMonitor[]>`
+    ${bareMonitors(sql)} where m.id = any(${ids}::uuid[]) and ${ofCustomer(sql, whose, 'm.customer_id')}
+      and deleted_at is null`
+  const places = new Map(ids.map((id, place) => [id, place]))
   return withStanding(
     sql,
-    await sql<BareMonitor[]>`
-      ${bareMonitors(sql)} where m.id = any(${ids}::uuid[]) and ${ofCustomer(sql, whose, 'm.customer_id')}
-        and deleted_at is null`,
+    rows.toSorted((a, b) => (places.get(a.id) ?? 0) - (places.get(b.id) ?? 0)),
   )
 }
 

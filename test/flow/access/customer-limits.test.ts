@@ -102,3 +102,24 @@ test('a mail system takes 100 monitors, by the API or a configuration', async ()
   expect((await ask('PATCH', `/v1/monitors/${outside}`, { mail_system_id })).status).toBe(409)
   expect((await ask('PATCH', `/v1/monitors/${monitors[0].id}`, { name: 'Renamed' })).status).toBe(200)
 })
+
+test('a page of mail systems ends early rather than hold more than 5,000 monitors', async () => {
+  const { ask } = await api.customer('large systems')
+  for (const name of ['First', 'Second']) {
+    const monitors = [{ kind: 'roundtrip', target: { address: `scout@${name.toLowerCase()}.example` } }]
+    const { body } = await ask('POST', '/v1/mail-systems', { name, monitors })
+    const same = api.admin`customer_id, mail_system_id, name, kind, target, period_s, timeout_s, slow_s,
+      retest_wait_s, hard_confirm_s, open_period_s, vantages, quorum, mode, accept_echo, epoch_at`
+    await api.admin`
+      insert into monitors (id, ${same})
+      select gen_random_uuid(), ${same} from monitors, generate_series(1, 2500)
+      where id = ${body.monitors[0].id}`
+  }
+  const first = (await ask('GET', '/v1/mail-systems')).body
+  const second = (await ask('GET', `/v1/mail-systems?cursor=${first.next_cursor}`)).body
+  expect([first, second].map(({ data }) => data.map(({ name }: Json) => name))).toEqual([
+    ['Second'],
+    ['First'],
+  ])
+  expect(second.next_cursor).toBeNull()
+})
