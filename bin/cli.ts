@@ -12,8 +12,8 @@ type Command = {
   named?: true
   /** Its folder below the home of all data. */
   data?: string
-  /** Node is tuned to use little memory, at some cost in speed. */
-  frugal?: true
+  /** Less saves memory, at some cost in speed. Node's own choice on a large machine takes 150 MB more. */
+  semiSpaceMb?: number
 }
 
 const [name = '--help', ...words] = process.argv.slice(2)
@@ -39,7 +39,7 @@ const commands: Record<string, Command> = {
   MAILSCOUT_BACKUP_KEEP      how many are kept (default: 7; 0 makes none)
 ${databaseUrl}`,
     program: 'bin/serve.ts',
-    frugal: true,
+    semiSpaceMb: 2,
     data: 'coordinator',
   },
   'sign-in': {
@@ -70,6 +70,7 @@ ${databaseUrl}
   MAILSCOUT_SMS_GATEWAYS     SMS gateways (default: SMS are only printed)
   MAILSCOUT_REFERENCES       test addresses of the reference servers, for probe self-checks`,
     program: 'coordinator/main.ts',
+    semiSpaceMb: 16,
     data: 'coordinator',
   },
   probe: {
@@ -142,11 +143,14 @@ else become(command)
 function become(command: Command): void {
   const environment = {
     // Otherwise glibc keeps freed memory apart for each thread.
-    ...(command.frugal && { MALLOC_ARENA_MAX: '2' }),
+    ...(command.semiSpaceMb && { MALLOC_ARENA_MAX: '2' }),
     ...process.env,
     DATA_DIR: process.env.DATA_DIR || dataDirOf(command),
   }
-  const node = [process.execPath, ...(command.frugal ? ['--max-semi-space-size=2'] : [])]
+  const node = [
+    process.execPath,
+    ...(command.semiSpaceMb ? [`--max-semi-space-size=${command.semiSpaceMb}`] : []),
+  ]
   const line = [...node, join(root, command.program), ...(command.named ? [name] : []), ...words]
   // The same process, so that the signals of a service manager reach the program itself.
   if (process.execve === undefined) refuse('this command needs Linux or macOS')

@@ -24,9 +24,10 @@ export async function startMeasured(main: string, ready: string, settings: Recor
   const child = startChild({
     name: main,
     root: join(import.meta.dirname, '../..'),
-    args: ['--expose-gc', '--import', './test/bench/inside/tell-usage.ts', main],
+    // With the memory settings of `mailscout coordinator`.
+    args: ['--max-semi-space-size=16', '--expose-gc', '--import', './test/bench/inside/tell-usage.ts', main],
     environment: {
-      ...{ DATA_DIR: directory.path, DATABASE_URL: '', MAILSCOUT_OPERATOR_KEY: key },
+      ...{ MALLOC_ARENA_MAX: '2', DATA_DIR: directory.path, DATABASE_URL: '', MAILSCOUT_OPERATOR_KEY: key },
       ...{ HOST: '127.0.0.1', PORT: String(port), USAGE_PORT: String(usagePort) },
       ...settings,
     },

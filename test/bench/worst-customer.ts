@@ -14,7 +14,7 @@ import { againstGoal, type Row } from './report.ts'
 import { addWorstCustomer, openIncidents } from './worst-data.ts'
 import { type Request, requestsOf } from './worst-requests.ts'
 
-const outageEveryMs = 4000
+const outageEveryMs = 15_000
 /** Shorter times vary too much for a ratio. */
 const noiseMs = 25
 
@@ -93,7 +93,7 @@ async function measure(scale: number) {
   }
 }
 
-/** With the operator's key if the customer's may not. A read counts by the faster of two runs. */
+/** With the operator's key if the customer's may not. A quick read counts by the faster of two runs. */
 async function time(
   coordinator: Coordinator,
   { name, method, url, body }: Request,
@@ -118,6 +118,7 @@ async function time(
   }
   let first = await ask(key)
   if (first.status === 403) first = await ask(coordinator.key)
-  const ms = method === 'GET' ? Math.min(first.ms, (await ask(first.bearer)).ms) : first.ms
+  const isRepeated = method === 'GET' && first.ms < 2000
+  const ms = isRepeated ? Math.min(first.ms, (await ask(first.bearer)).ms) : first.ms
   return { name, status: first.status, ms, stallMs: await coordinator.stallMs() }
 }

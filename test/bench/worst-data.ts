@@ -98,6 +98,7 @@ export async function addWorstCustomer({ admin, api }: Coordinator, scale: numbe
     select customer_id, id, 1 + n, name, monitor_ids, schedule, now() - (n + 1) * interval '1 hour',
       now() - n * interval '1 hour'
     from maintenance_windows, generate_series(1, 9) n`
+  await admin`update maintenance_windows set version = 11 where valid_until is null`
   await admin`
     insert into api_keys (id, customer_id, scope, secret_hash)
     select gen_random_uuid(), ${customer_id}, 'read', ''
