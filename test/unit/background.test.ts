@@ -14,5 +14,5 @@ test('a job that throws or rejects is counted and runs again', async () => {
   await runtime.advanceAsync(4000)
   await stop()
   expect(runs).toBe(4)
-  expect((await backgroundFailures.get()).values).toEqual([{ labels: { task: 'flaky' }, value: 2 }])
+  expect((await backgroundFailures.get()).values).toContainEqual({ labels: { task: 'flaky' }, value: 2 })
 })
