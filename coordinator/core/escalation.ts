@@ -5,6 +5,10 @@ export type PolicyStep = StepTargets & { after_s: number }
 export type EscalationPolicy = { steps: PolicyStep[]; repeat: number; repeat_until_acknowledged?: boolean }
 export type StepCursor = { step: number; round: number; due_ms: number }
 
+/** The contacts and schedules that a step names. */
+export const targetIdsOf = ({ contact_ids, schedule_ids = [] }: StepTargets): string[] =>
+  contact_ids.concat(schedule_ids)
+
 /** The last step that was taken. */
 export type TakenStep = Pick<StepCursor, 'step' | 'round'> & { taken_ms: number }
 

@@ -2,6 +2,7 @@
 import { withTheirGroups } from '../../core/alerting/groups.ts'
 import { maintenanceMemoryMs, maintenanceStatus } from '../../core/alerting/holds.ts'
 import type { Look, Subject } from '../../core/alerting/inputs.ts'
+import { targetIdsOf } from '../../core/escalation.ts'
 import { isMailArriving } from '../../core/findings/kind.ts'
 import { alertOf } from '../../core/findings/notify.ts'
 import { freshLookMs } from '../../core/maintenance.ts'
@@ -68,9 +69,7 @@ export async function readLook(
   const methodIds = [...log.values()].flatMap((entries) =>
     entries.flatMap((entry) => entry.contact_method_id ?? []),
   )
-  const named = policies.flatMap(({ steps }) =>
-    steps.flatMap((step) => [...step.contact_ids, ...(step.schedule_ids ?? [])]),
-  )
+  const named = policies.flatMap(({ steps }) => steps.flatMap(targetIdsOf))
   refuseAt(Math.max(named.length, [...log.values()].flat().length))
   const [versions, people] = await Promise.all([
     windowsBetween(sql, rows.map(monitorOf), { start_ms: fromMs, end_ms: Number.POSITIVE_INFINITY }, sizeMax),

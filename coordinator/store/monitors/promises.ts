@@ -6,6 +6,7 @@
 import { domainOf } from '../../../common/mail/headers.ts'
 import type { Outcome } from '../../../common/wire/results.ts'
 import type { ChannelKind } from '../../core/alerts/channels.ts'
+import { targetIdsOf } from '../../core/escalation.ts'
 import { cameBack } from '../../core/fleet/probe-health.ts'
 import type { TripToReference } from '../../core/promise/promise.ts'
 import { phoneFault } from '../../core/sms/phone-numbers.ts'
@@ -34,9 +35,7 @@ export async function stepsOfPolicies(
   const policies = await sql<Pick<EscalationPolicyRow, 'id' | 'steps'>[]>`
     select id, steps from escalation_policies where ${owned} and id = any(${ids}::uuid[])`
   const named = new Set<string>()
-  const namesOf = (step: EscalationPolicyRow['steps'][number]) =>
-    step.contact_ids.concat(step.schedule_ids ?? [])
-  for (const { steps } of policies) for (const step of steps) for (const id of namesOf(step)) named.add(id)
+  for (const { steps } of policies) for (const id of steps.flatMap(targetIdsOf)) named.add(id)
   const schedules = await sql<{ id: string; contact_ids: string[] }[]>`
     select id, to_jsonb(contact_ids) as contact_ids from schedules
     where ${owned} and id = any(${[...named]}::uuid[])`
@@ -57,7 +56,7 @@ export async function stepsOfPolicies(
   for (const policy of policies)
     steps.set(
       policy.id,
-      policy.steps.map((step) => ({ after_s: step.after_s, ...waysOf(namesOf(step)) })),
+      policy.steps.map((step) => ({ after_s: step.after_s, ...waysOf(targetIdsOf(step)) })),
     )
   return steps
 }
