@@ -62,17 +62,10 @@ export async function removeMailSystem(tx: Tx, actor: Actor, { id }: ById): Prom
   await audit(tx, actor, 'mail_system.delete', system)
 }
 
-export const readMailSystem = async (sql: Sql, whose: Whose, id: string): Promise<SystemWithMonitors> =>
-  found((await withMonitors(sql, whose, [await known(sql, whose, id)]))[0], 'mail system')
-
-export async function withMonitors(
-  sql: Sql,
-  whose: Whose,
-  systems: readonly MailSystemRow[],
-): Promise<SystemWithMonitors[]> {
-  const ids = (await monitorsOfSystems(sql, systems)).map(({ id }) => id)
-  const bySystem = Map.groupBy(await findMonitors(sql, whose, ids), (row) => row.mail_system_id)
-  return systems.map((system) => ({ ...system, monitors: bySystem.get(system.id) ?? [] }))
+export async function readMailSystem(sql: Sql, whose: Whose, id: string): Promise<SystemWithMonitors> {
+  const system = await known(sql, whose, id)
+  const ids = (await monitorsOfSystems(sql, [system])).map((monitor) => monitor.id)
+  return { ...system, monitors: await findMonitors(sql, whose, ids) }
 }
 
 const known = async (sql: Sql, whose: Whose, id: string): Promise<MailSystemRow> =>

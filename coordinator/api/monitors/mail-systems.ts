@@ -6,9 +6,9 @@ import {
   readMailSystem,
   removeMailSystem,
   type SystemWithMonitors,
-  withMonitors,
 } from '../../manage/mail-systems.ts'
 import { listMailSystems, monitorsOfSystems } from '../../store/monitors/mail-systems.ts'
+import { findMonitors } from '../../store/monitors/monitors.ts'
 import type { ApiServer, RouteContext } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'
 import { showMonitor } from './monitor-view.ts'
@@ -16,18 +16,17 @@ import { showMonitor } from './monitor-view.ts'
 const pageMonitorsMax = 5000
 
 /** How many of the systems fit on one page. The first always does. */
-function fitting(
-  systems: readonly { id: string }[],
-  monitors: readonly { mail_system_id: string }[],
-): number {
-  const bySystem = Map.groupBy(monitors, (monitor) => monitor.mail_system_id)
+function fitting(idsPerSystem: readonly string[][]): number {
   let total = 0
-  const over = systems.findIndex(({ id }) => {
-    total += bySystem.get(id)?.length ?? 0
+  const over = idsPerSystem.findIndex((ids) => {
+    total += ids.length
     return total > pageMonitorsMax
   })
-  return over === -1 ? systems.length : Math.max(1, over)
+  return over === -1 ? idsPerSystem.length : Math.max(1, over)
 }
+
+const bySystem = <Row extends { mail_system_id: string | null }>(monitors: readonly Row[]) =>
+  Map.groupBy(monitors, (monitor) => monitor.mail_system_id)
 
 export function registerMailSystems(app: ApiServer, context: RouteContext): void {
   const routes = resourceRoutes(app, context, {
@@ -45,10 +44,14 @@ export function registerMailSystems(app: ApiServer, context: RouteContext): void
     { summary: 'List mail systems with their monitors', description: listed, heavy: true },
     async (sql, whose, paging) => {
       const systems = await listMailSystems(sql, whose, paging)
-      paging.limit = fitting(systems.slice(0, paging.limit), await monitorsOfSystems(sql, systems))
-      const shown = await withMonitors(sql, whose, systems.slice(0, paging.limit))
-      // The row after the last only shows that the list goes on.
-      return [...shown, ...systems.slice(paging.limit).map((system) => ({ ...system, monitors: [] }))]
+      const members = bySystem(await monitorsOfSystems(sql, systems))
+      const idsPerSystem = systems
+        .slice(0, paging.limit)
+        .map(({ id }) => members.get(id)?.map((one) => one.id) ?? [])
+      paging.limit = fitting(idsPerSystem)
+      // The systems after those get no monitors: they only show that the list goes on.
+      const monitors = bySystem(await findMonitors(sql, whose, idsPerSystem.slice(0, paging.limit).flat()))
+      return systems.map((system) => ({ ...system, monitors: monitors.get(system.id) ?? [] }))
     },
   )
   routes.show({ summary: 'Show a mail system with its monitors' }, readMailSystem)
