@@ -4,6 +4,8 @@ import { backgroundFailures, repeat } from '../../coordinator/background.ts'
 import { FakeRuntime } from '../support/fake-runtime.ts'
 
 test('a job that throws or rejects is counted and runs again', async () => {
+  // Test files share a process, and with it the counter.
+  backgroundFailures.reset()
   const runtime = new FakeRuntime()
   let runs = 0
   const stop = repeat({ runtime, logger }, 'flaky', 1000, () => {
@@ -14,5 +16,5 @@ test('a job that throws or rejects is counted and runs again', async () => {
   await runtime.advanceAsync(4000)
   await stop()
   expect(runs).toBe(4)
-  expect((await backgroundFailures.get()).values).toContainEqual({ labels: { task: 'flaky' }, value: 2 })
+  expect((await backgroundFailures.get()).values).toEqual([{ labels: { task: 'flaky' }, value: 2 }])
 })
