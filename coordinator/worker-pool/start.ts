@@ -5,10 +5,10 @@ import type { HeavyWork, TaskContext } from '../flow/heavy-work.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
 import { WorkerPool } from './pool.ts'
 
-/** Two for one customer, and one that stays free for the others. */
-const sharedWorkers = 3
+/** In each pool: two for one customer, and one that stays free for the others. */
+const workers = 3
 
-/** `forAlerts` has a worker of its own, so that no request can keep an alert waiting. */
+/** `forAlerts` has workers of its own, so that no request can keep an alert waiting. */
 export function startWorkerPools(
   context: TaskContext & { settings: InstallationSettings },
   config: CoordinatorConfig,
@@ -29,8 +29,7 @@ export function startWorkerPools(
     const { builtIn, ...rest } = context.setup
     return { ...rest, ...(builtIn && { builtIn: { status: builtIn.status } }) }
   }
-  const start = (workers: number) =>
-    new WorkerPool({ ...config.workers, workers, settings, setup, runtime, logger })
-  const [shared, forAlerts] = [start(sharedWorkers), start(1)]
+  const start = () => new WorkerPool({ ...config.workers, workers, settings, setup, runtime, logger })
+  const [shared, forAlerts] = [start(), start()]
   return { shared, forAlerts, stop: async () => void (await Promise.all([shared.stop(), forAlerts.stop()])) }
 }

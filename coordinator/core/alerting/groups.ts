@@ -1,4 +1,5 @@
 /** Which subjects are reported together: those of one monitor, one mail system or one server. */
+import { crc32 } from 'node:zlib'
 
 export type Groupable = {
   id: string
@@ -20,11 +21,33 @@ const keysOf = ({ is_warning, monitor_id, mail_system_id, server, server_name }:
 /** Links are transitive, so a mail system that spans two servers joins them. */
 export const groupsOf = <T extends Groupable>(subjects: readonly T[]): T[][] => connected(subjects, keysOf)
 
-/** What one look must include. NOT WATCHED is one message about all unconfirmed incidents, so those too. */
-export const withTheirGroups = <T extends Groupable>(all: readonly T[], isWanted: (one: T) => boolean): T[] =>
-  connected(all, (one) => [...keysOf(one), one.was_unconfirmed ? ' unconfirmed' : null])
-    .filter((group) => group.some(isWanted))
-    .flat()
+/**
+ * What one look includes: the groups of `wantedIds`, in that order, until it has about `max` subjects.
+ * NOT WATCHED is one message about all unconfirmed incidents, so those count as a group.
+ */
+export function withTheirGroups<T extends Groupable>(
+  all: readonly T[],
+  wantedIds: readonly string[],
+  max = Number.POSITIVE_INFINITY,
+): T[] {
+  const groups = connected(all, (one) => [...keysOf(one), one.was_unconfirmed ? ' unconfirmed' : null])
+  const partOf = new Map(
+    groups.flatMap((group) => split(group, max)).flatMap((part) => part.map(({ id }) => [id, part] as const)),
+  )
+  const chosen: T[] = []
+  for (const part of new Set(wantedIds.map((id) => partOf.get(id) ?? []))) {
+    if (chosen.length > 0 && chosen.length + part.length > max) break
+    for (const subject of part) chosen.push(subject)
+  }
+  return chosen
+}
+
+/** By a hash of the monitor, so that the parts stay the same until the group doubles or halves. */
+function split<T extends Groupable>(group: T[], max: number): T[][] {
+  if (group.length <= max) return [group]
+  const parts = 2 ** Math.ceil(Math.log2(group.length / max))
+  return [...Map.groupBy(group, ({ monitor_id }) => crc32(monitor_id) % parts).values()]
+}
 
 function connected<T>(items: readonly T[], linksOf: (item: T) => (string | null)[]): T[][] {
   const parents = items.map((_, index) => index)

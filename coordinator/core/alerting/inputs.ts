@@ -58,6 +58,8 @@ export type Progress = {
   lacks_policy?: boolean | undefined
   /** Deliveries that failed before this edit are tried again at once. */
   edited_ms?: number
+  /** The look that followed an edit had no room for it. */
+  missed_edit?: true | undefined
   alerted_ms?: number | undefined
   unreached?: Unreached | undefined
 }

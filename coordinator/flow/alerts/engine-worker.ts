@@ -7,11 +7,15 @@ import type { HeavyWork } from '../heavy-work.ts'
 import { startWorker, type Worker } from '../worker.ts'
 import { type LargeLooks, lookTask, postponeAfter, reviewAlertsNext } from './engine.ts'
 
+/** Finding out that a look is large takes time from the other owners, so it is remembered for this long. */
+const rememberMs = 30_000
+
 export function startEngine(context: DatabaseContext & { heavyWork: HeavyWork }): Worker {
   const { database, runtime, logger, heavyWork } = context
   const name = 'escalate'
   const turns = new Turns(shares.looks, runtime)
   const running = new Map<string, Promise<void>>()
+  const foundLargeMs = new Map<string, number>()
   const run = async (owner: string): Promise<void> => {
     try {
       await heavyWork
@@ -26,7 +30,15 @@ export function startEngine(context: DatabaseContext & { heavyWork: HeavyWork })
   }
   const large: LargeLooks = {
     owners: () => [...running.keys()],
-    start: (owner) => void running.set(owner, run(owner)),
+    isLikely(owner) {
+      for (const [one, atMs] of foundLargeMs)
+        if (runtime.monotonicMs() > atMs + rememberMs) foundLargeMs.delete(one)
+      return foundLargeMs.has(owner)
+    },
+    start(owner) {
+      running.set(owner, run(owner))
+      if (!foundLargeMs.has(owner)) foundLargeMs.set(owner, runtime.monotonicMs())
+    },
   }
   const worker = startWorker({
     ...{ name, concurrency: 1, runtime, logger },

@@ -19,16 +19,22 @@ import type { Turns } from '../../store/db/turns.ts'
 import { insertIncidentEvents } from '../../store/incidents/incident-log.ts'
 import { readMembers } from '../../store/incidents/mail-systems.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
-import { type LoadedLook, LookTooLarge, readLook } from './read-look.ts'
+import { type LoadedLook, LookTooLarge, readLook, subjectsIn } from './read-look.ts'
 import { pageOf } from './write-pages.ts'
 
 const pauseAfterFaultMsMax = 30_000
 
 /** A look of this size takes some tens of milliseconds. */
 const sizeMax = 2000
+/** One of this size takes a few seconds and fits into a worker's memory. Larger groups are split. */
+const workerSizeMax = 100_000
 
-/** Takes over looks that are too large for this process. */
-export type LargeLooks = { owners(): string[]; start(ownerId: string): void }
+/** Takes over looks that are too large for this process. `isLikely`: this owner has just had one. */
+export type LargeLooks = {
+  owners(): string[]
+  isLikely(ownerId: string): boolean
+  start(ownerId: string): void
+}
 
 /** False if nothing is due. Without `large`, a look may have any size. */
 export async function reviewAlertsNext(
@@ -42,7 +48,8 @@ export async function reviewAlertsNext(
       const due = await claimDueOwner(tx.sql, turns, large?.owners())
       if (due === undefined) return false
       ownerId = due.owner_id
-      const look = await readLook(tx, ownerId, due.now_ms, large && sizeMax)
+      if (large?.isLikely(ownerId)) throw new LookTooLarge()
+      const look = await readLook(tx, ownerId, due.now_ms, large ? { sizeMax } : {})
       await save(tx, ownerId, look, planAlerts(look))
       return true
     })
@@ -54,11 +61,12 @@ export async function reviewAlertsNext(
   }
 }
 
-/** One look of any size. */
+/** One look in a worker. */
 export const reviewOwner = (context: DatabaseContext, ownerId: string): Promise<void> =>
   inTransaction(context, async (tx) => {
     await lockOwner(tx.sql, ownerId)
-    const look = await readLook(tx, ownerId, await databaseNowMs(tx.sql))
+    const subjectsMax = await subjectsIn(tx.sql, ownerId, workerSizeMax)
+    const look = await readLook(tx, ownerId, await databaseNowMs(tx.sql), { subjectsMax })
     await save(tx, ownerId, look, planAlerts(look))
   })
 

@@ -8,14 +8,16 @@ import { alertOf } from '../../core/findings/notify.ts'
 import { freshLookMs } from '../../core/maintenance.ts'
 import { byCoverage } from '../../core/maintenance-coverage.ts'
 import { teamId } from '../../core/team.ts'
-import { dropReviews, takeDueReviews } from '../../store/alerts/reviews.ts'
+import { deferEdit, dropReviews, takeDueReviews } from '../../store/alerts/reviews.ts'
 import {
+  countDestinationsMax,
   listLive,
   readLog,
   readPolicies,
   readSubjects,
   type SubjectRow,
 } from '../../store/alerts/subjects.ts'
+import type { Sql } from '../../store/db/connection.ts'
 import { type FindingRow, findFindings } from '../../store/findings/findings.ts'
 import { windowsBetween } from '../../store/monitors/maintenance.ts'
 import type { Transaction } from '../context.ts'
@@ -28,19 +30,30 @@ export type LoadedLook = Look & { shownAcknowledged: Set<string> }
 /** Reading and saving a subject costs as much as this many of its notifications. */
 const subjectSize = 4
 
+/** The same for a schedule, with its overrides. */
+const scheduleSize = 50
+
 export class LookTooLarge extends Error {}
 
+/** A look beyond `sizeMax` is refused. What is beyond `subjectsMax` is left to the next looks. */
+export type LookLimits = { sizeMax?: number; subjectsMax?: number }
+
+/** How many of the owner's subjects fit into a look of this size, if all of their steps are taken. */
+export const subjectsIn = async (sql: Sql, ownerId: string, size: number): Promise<number> =>
+  Math.ceil(size / (subjectSize + (await countDestinationsMax(sql, ownerId))))
+
 /**
- * `sizeMax` limits each list that is read, and the subjects times their destinations and windows.
+ * Its size is that of its longest list, or its subjects times their destinations and windows.
  * @throws LookTooLarge
  */
 export async function readLook(
   tx: Transaction,
   ownerId: string,
   now_ms: number,
-  sizeMax: number | null = null,
+  limits: LookLimits,
 ): Promise<LoadedLook> {
   const { sql } = tx
+  const { sizeMax = null, subjectsMax } = limits
   const refuseAt = (size: number) => {
     if (sizeMax !== null && size >= sizeMax) throw new LookTooLarge()
   }
@@ -51,12 +64,15 @@ export async function readLook(
     reviews.flatMap(({ subject_id, customer_id }) => (subject_id === null ? customer_id : [])),
   )
   const live = await listLive(sql, ownerId, [...marked], sizeMax)
-  const due = withTheirGroups(live, (one) => marked.has(one.id) || edited.has(one.customer_id))
+  const editedIds = live.flatMap(({ id, customer_id }) => (edited.has(customer_id) ? id : []))
+  const due = withTheirGroups(live, [...marked, ...editedIds], subjectsMax)
   refuseAt(Math.max(live.length, due.length * subjectSize))
   const ids = due.map(({ id }) => id)
   const warningIds = due.flatMap(({ id, is_warning }) => (is_warning ? id : []))
-  const [, rows, log, policies, findings] = await Promise.all([
-    dropReviews(sql, ownerId, ids),
+  const deleted = marked.difference(new Set(live.map(({ id }) => id)))
+  const [, , rows, { log, size }, policies, findings] = await Promise.all([
+    dropReviews(sql, ownerId, [...ids, ...deleted]),
+    deferEdit(sql, ownerId, [...new Set(editedIds).difference(new Set(ids))]),
     readSubjects(sql, ownerId, ids),
     readLog(sql, ownerId, ids, sizeMax),
     readPolicies(sql, ownerId, ids),
@@ -69,8 +85,9 @@ export async function readLook(
   const methodIds = [...log.values()].flatMap((entries) =>
     entries.flatMap((entry) => entry.contact_method_id ?? []),
   )
-  const named = policies.flatMap(({ steps }) => steps.flatMap(targetIdsOf))
-  refuseAt(Math.max(named.length, [...log.values()].flat().length))
+  const steps = policies.flatMap((policy) => policy.steps)
+  const scheduleIds = new Set(steps.flatMap(({ schedule_ids = [] }) => schedule_ids))
+  refuseAt(Math.max(size, steps.flatMap(targetIdsOf).length + scheduleIds.size * scheduleSize))
   const [versions, people] = await Promise.all([
     windowsBetween(sql, rows.map(monitorOf), { start_ms: fromMs, end_ms: Number.POSITIVE_INFINITY }, sizeMax),
     readPeople(sql, ownerId, policies, methodIds),
@@ -84,13 +101,14 @@ export async function readLook(
   const policyOf = new Map(policies.map((policy) => [policy.id, policy]))
   const findingOf = new Map(findings.map((finding) => [finding.id, finding]))
   const subjects = rows.flatMap((row): Subject[] => {
-    const { id, incident, policy_id, customer, times } = row
+    const { id, incident, policy_id, customer, times, progress } = row
     const common = {
       ...{
         ...row,
         ...maintenanceOf(monitorOf(row)),
         log: log.get(id) ?? [],
-        is_edited: edited.has(customer.id),
+        progress: { ...progress, missed_edit: undefined },
+        is_edited: edited.has(customer.id) || progress.missed_edit === true,
       },
       policy: policyOf.get(policy_id ?? '') ?? null,
     }

@@ -88,9 +88,26 @@ const dueOf = (sql: Sql, ownerId: string) => sql`ctid = any(array(
   select ctid from alert_reviews where owner_id = ${ownerId} and due_at <= now()
   order by due_at limit ${reviewsAtOnce}))`
 
+/** Oldest first. Those of edits, which have no subject, are removed; the others by `dropReviews`. */
 export const takeDueReviews = (sql: Sql, ownerId: string) =>
   sql<{ customer_id: string; subject_id: string | null }[]>`
-    delete from alert_reviews where ${dueOf(sql, ownerId)} returning customer_id, subject_id`
+    with due as (select ctid as place, * from alert_reviews where ${dueOf(sql, ownerId)}),
+    edits as (
+      delete from alert_reviews where ctid = any(array(select place from due where subject_id is null)))
+    select customer_id, subject_id from due order by due_at`
+
+/** Passes an edit on to the next looks. */
+export async function deferEdit(sql: Sql, ownerId: string, ids: readonly string[]): Promise<void> {
+  if (ids.length === 0) return
+  await request(
+    sql,
+    sql`select * from deferred`,
+    sql`deferred as (
+      update escalations set progress = progress || '{"missed_edit": true}'
+      where owner_id = ${ownerId} and subject_id = any(${ids}::uuid[])
+      returning customer_id, owner_id, subject_id),`,
+  )
+}
 
 /** Before the inputs are read, so that a request for anything newer stays in the queue. */
 export async function dropReviews(sql: Sql, ownerId: string, ids: readonly string[]): Promise<void> {

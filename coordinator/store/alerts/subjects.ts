@@ -77,16 +77,19 @@ export function readSubjects(sql: Sql, ownerId: string, ids: readonly string[]):
     where e.owner_id = ${ownerId} and e.subject_id = any(${ids}::uuid[])`
 }
 
-/** Of each kind and outcome only the newest entry, so that a month of repeats is no more to read than one. */
+/**
+ * Of each kind and outcome only the newest entry, so that a month of repeats is no more to read than one.
+ * `size`: how many there were, up to `limit`.
+ */
 export async function readLog(
   sql: Sql,
   ownerId: string,
   ids: readonly string[],
   limit: number | null = null,
-): Promise<Map<string, Entry[]>> {
-  const entries = await sql<(Entry & { subject_id: string })[]>`
+): Promise<{ log: Map<string, Entry[]>; size: number }> {
+  const entries = await sql<(Entry & { subject_id: string; size: number })[]>`
     select distinct on (subject_id, recipient = 'operator', address, kind, state, in_doubt,
-      case when state = 'pending' then message_id end) *
+      case when state = 'pending' then message_id end) *, count(*) over ()::int as size
     from (
       select coalesce(p.incident_id, p.finding_id) as subject_id, m.id as message_id, p.recipient,
         p.contact_method_id, p.channel, p.address, p.kind, m.is_update, m.doubts > 0 as in_doubt,
@@ -96,11 +99,11 @@ export async function readLog(
       from pages p join pages m on m.id = coalesce(p.merged_into, p.id)
       where (p.incident_id = any(${ids}::uuid[]) or p.finding_id = any(${ids}::uuid[]))
         and p.customer_id = ${ownerId}
-        and p.kind not in ('fleet', 'blind', 'blind_resolved', 'sms_exceeded')) log
+        and p.kind not in ('fleet', 'blind', 'blind_resolved', 'sms_exceeded')
+      limit ${limit}) log
     order by subject_id, recipient = 'operator', address, kind, state, in_doubt,
-      case when state = 'pending' then message_id end, written_ms desc
-    limit ${limit}`
-  return Map.groupBy(entries, ({ subject_id }) => subject_id)
+      case when state = 'pending' then message_id end, written_ms desc`
+  return { log: Map.groupBy(entries, ({ subject_id }) => subject_id), size: entries[0]?.size ?? 0 }
 }
 
 /** Those that the owner has for these subjects. */
@@ -110,6 +113,22 @@ export const readPolicies = (sql: Sql, ownerId: string, ids: readonly string[]) 
     where customer_id = ${ownerId} and id = any(array(
       select distinct ${policyIdOf(sql)} from ${joined(sql)}
       where e.owner_id = ${ownerId} and e.subject_id = any(${ids}::uuid[])))`
+
+/** At most how many destinations the policy of one of the owner's unfinished subjects names. */
+export async function countDestinationsMax(sql: Sql, ownerId: string): Promise<number> {
+  const [row] = await sql<{ count: number }[]>`
+    with methods as (select count(*) from contact_methods where customer_id = ${ownerId} group by contact_id),
+    targets as (
+      select sum(jsonb_array_length(contact_ids) + coalesce(jsonb_array_length(schedule_ids), 0)) as count
+      from escalation_policies, jsonb_to_recordset(steps) as step (contact_ids jsonb, schedule_ids jsonb)
+      where customer_id = ${ownerId} and id = any(array(
+        select distinct ${policyIdOf(sql)} from ${joined(sql)} where e.owner_id = ${ownerId} and e.is_live))
+      group by id)
+    select coalesce(least(sum(count), max(count) * (select coalesce(max(count), 0) from targets)), 0)::int
+      as count
+    from methods`
+  return row?.count ?? 0
+}
 
 /** These contacts, and those of these methods. */
 export const readContacts = (

@@ -115,7 +115,7 @@ class Player {
     if (due.size === 0) return
     const subjects = withTheirGroups(
       live.map((record) => this.#subjectOf(record, isEdited)),
-      ({ id }) => due.has(id),
+      [...due],
     )
     const plan = planAlerts({ ...this.#surroundings(owner), subjects })
     for (const id of plan.cancelled) {
