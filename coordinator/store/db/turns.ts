@@ -9,8 +9,11 @@ import type { Part, Sql } from './connection.ts'
 
 type Clock = { monotonicMs(): number }
 
-/** What is left of a round: work due from `fromMs` on, except that of the `skipped` customers. */
-export type Scope = { fromMs: number; skipped: readonly string[] }
+/**
+ * What is left of a round: work due from `fromMs` on, except that of the `skipped` customers. With
+ * `ageMsMax`, only what has become due within that time.
+ */
+export type Scope = { fromMs: number; skipped: readonly string[]; ageMsMax: number | null }
 
 /** How many rows of each queue a customer gets in a round: about a second of work, or less. */
 export const shares = {
@@ -25,9 +28,11 @@ export const shares = {
 
 /** A round ends after this many shares without a further skip, so that a backlog is never starved. */
 const sharesPerRoundMax = 10
-/** Passing a backlog reads all of it. Turns last this many times as long as that took. */
+/** Passing a backlog reads all of it. For this many times as long, only new work can overtake it. */
 const restFactor = 10
 const restMsMax = 10_000
+/** Work becomes visible when its transaction commits, which is later than it is due. */
+const commitMsMax = 1_000
 
 export class Turns {
   readonly #share: number
@@ -37,6 +42,7 @@ export class Turns {
   #fromMs = 0
   #servedSinceSkip = 0
   #longestSearchMs = 0
+  #passedMs = 0
   #restUntilMs = Number.NEGATIVE_INFINITY
 
   /** `share`: how many rows a customer gets in a round. */
@@ -53,9 +59,14 @@ export class Turns {
     let rows: Row[] = []
     if (this.#skipped.size > 0) {
       const startedMs = this.#clock.monotonicMs()
-      rows = await find({ fromMs: this.#fromMs, skipped: [...this.#skipped] })
-      this.#longestSearchMs = Math.max(this.#longestSearchMs, this.#clock.monotonicMs() - startedMs)
-      if (rows.length === 0) this.#endRound()
+      const ageMsMax = startedMs < this.#restUntilMs ? startedMs - this.#passedMs + commitMsMax : null
+      rows = await find({ fromMs: this.#fromMs, skipped: [...this.#skipped], ageMsMax })
+      if (ageMsMax === null)
+        this.#longestSearchMs = Math.max(this.#longestSearchMs, this.#clock.monotonicMs() - startedMs)
+      if (rows.length === 0) {
+        this.#passedMs = startedMs
+        this.#endRound()
+      }
     }
     if (rows.length === 0) rows = await find(null)
     for (const row of rows) if (row.customer_id !== null) this.#count(row.customer_id, dueMsOf(row))
@@ -68,7 +79,7 @@ export class Turns {
     this.#served.set(customerId, served)
     this.#fromMs = dueMs
     if (this.#skipped.size > 0) this.#servedSinceSkip += 1
-    if (served < this.#share || this.#clock.monotonicMs() < this.#restUntilMs) return
+    if (served < this.#share) return
     this.#skipped.add(customerId)
     this.#servedSinceSkip = 0
   }
@@ -97,7 +108,8 @@ export async function claimInTurn<Row extends { customer_id: string | null }>(
     find(
       scope === null
         ? sql`true`
-        : sql`${sql(`${table}.${column}`)} >= ${scope.fromMs}
+        : sql`${sql(`${table}.${column}`)} >= greatest(${scope.fromMs}::timestamptz,
+            now() - ${scope.ageMsMax}::float8 * interval '1 ms')
           and ${sql(table)}.customer_id <> all(${scope.skipped as string[]}::uuid[])`,
     )
   return await (turns === undefined ? within(null) : turns.claim(within, dueMsOf))

@@ -7,11 +7,13 @@ function queueOf(letters: string, searchMs = 0) {
   const runtime = new FakeRuntime()
   const turns = new Turns(2, runtime)
   const items = [...letters].map((customer_id, due_ms) => ({ customer_id, due_ms }))
+  runtime.advance(60_000)
+  const add = (customer_id: string) => items.push({ customer_id, due_ms: runtime.monotonicMs() })
   const find = async (scope: Scope | null) => {
-    if (scope !== null) runtime.advance(searchMs)
-    const index = items.findIndex(
-      (item) => scope === null || (item.due_ms >= scope.fromMs && !scope.skipped.includes(item.customer_id)),
-    )
+    const { fromMs = 0, ageMsMax = null, skipped = [] } = scope ?? {}
+    const startMs = Math.max(fromMs, ageMsMax === null ? 0 : runtime.monotonicMs() - ageMsMax)
+    if (scope?.ageMsMax === null) runtime.advance(searchMs)
+    const index = items.findIndex((item) => item.due_ms >= startMs && !skipped.includes(item.customer_id))
     return index < 0 ? [] : items.splice(index, 1)
   }
   const take = async (count: number) => {
@@ -20,7 +22,7 @@ function queueOf(letters: string, searchMs = 0) {
       served += (await turns.claim(find, ({ due_ms }) => due_ms))[0]?.customer_id ?? '-'
     return served
   }
-  return { runtime, take }
+  return { runtime, take, add }
 }
 
 test.each([
@@ -38,4 +40,11 @@ test('after a slow search, turns last ten times as long as it took', async () =>
   expect(await take(9)).toBe('aabbaaaaa')
   runtime.advance(1000)
   expect(await take(3)).toBe('abb')
+})
+
+test('meanwhile, new work of another customer waits for one share only', async () => {
+  const { take, add } = queueOf('aaaaaaaaaaaa', 100)
+  expect(await take(4)).toBe('aaaa')
+  add('b')
+  expect(await take(2)).toContain('b')
 })
