@@ -35,4 +35,4 @@ CMD ["node", "bin/cli.ts", "serve"]
 
 FROM parts
 USER node
-CMD ["node", "--max-semi-space-size=16", "coordinator/main.ts"]
+CMD ["node", "bin/cli.ts", "coordinator"]

@@ -1,5 +1,6 @@
 /** The life of a process that runs a coordinator: signals, unexpected errors and the exit status. */
 import { mkdirSync } from 'node:fs'
+import { setFlagsFromString } from 'node:v8'
 import { errorMessage, isMailscoutError } from '../common/errors.ts'
 import type { Logger } from '../common/log.ts'
 import { systemRuntime } from '../common/runtime.ts'
@@ -19,6 +20,8 @@ export async function runProcess(
   { isCommand }: { isCommand: boolean },
   start: (prepare: Prepare) => Promise<{ stop: Stop } | undefined>,
 ): Promise<void> {
+  // On a large machine, V8 lets garbage grow to three times the live heap.
+  setFlagsFromString('--heap-growing-percent=50')
   let running: { stop: Stop } | undefined
   let ending = false
   let log: Logger | undefined

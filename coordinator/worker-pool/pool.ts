@@ -48,7 +48,11 @@ export class WorkerPool implements HeavyWork {
       filename: join(import.meta.dirname, './worker.ts'),
       runtime: 'child_process',
       serialization: 'advanced',
-      execArgv: [`--max-old-space-size=${options.heapMb}`, '--max-semi-space-size=8'],
+      execArgv: [
+        `--max-old-space-size=${options.heapMb}`,
+        '--max-semi-space-size=8',
+        '--heap-growing-percent=50',
+      ],
       env: options.environment as Record<string, string>,
       minThreads: 0,
       maxThreads: options.workers,
