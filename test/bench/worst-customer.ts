@@ -11,24 +11,25 @@ import { type Coordinator, startCoordinator } from './coordinator.ts'
 import { familyMb } from './memory.ts'
 import { benchLevel, startOutages, startProbe, watchedCustomer } from './outages.ts'
 import { againstGoal, type Row } from './report.ts'
-import { addWorstCustomer, openIncidents } from './worst-data.ts'
+import { addWorstCustomer, endMaintenance, openIncidents } from './worst-data.ts'
 import { type Request, requestsOf } from './worst-requests.ts'
 
 const outageEveryMs = 15_000
+/** How long its own alerts go out before it is deleted. */
+const stormMs = 60_000
 /** Shorter times vary too much for a ratio. */
 const noiseMs = 25
 
 type Timed = { name: string; status: number; ms: number; stallMs: number }
 
+const lineOf = ({ name, status, ms, stallMs }: Timed) =>
+  `${status} ${name}: ${ms.toFixed()} ms, stall ${stallMs.toFixed()} ms`
+
 export async function benchWorstCustomer(): Promise<Row[]> {
   const usual = new Map((await measure(0.1)).timed.map(({ name, ms }) => [name, ms]))
   const { timed, idleMs, delayMs, peakMb } = await measure(1)
   const rows = timed.map((one) => ({ ...one, growth: one.ms / Math.max(noiseMs, usual.get(one.name) ?? 0) }))
-  for (const { name, status, ms, stallMs, growth } of rows)
-    if (ms > 250 || stallMs > 100 || status >= 500)
-      console.error(
-        `${status} ${name}: ${ms.toFixed()} ms, ${growth.toFixed(1)} times, stall ${stallMs.toFixed()} ms`,
-      )
+  for (const row of rows) if (row.growth > 8) console.error(`${lineOf(row)}, ${row.growth.toFixed(1)} times`)
   const most = (key: 'stallMs' | 'growth') => Math.max(...rows.map((row) => row[key]))
   return [
     againstGoal('worst-customer', most('stallMs'), 250, 'ms', `longest stall in ${rows.length} requests`),
@@ -81,8 +82,17 @@ async function measure(scale: number) {
     await coordinator.stallMs()
     const { delayMs } = await outages.during(async () => {
       await openIncidents(coordinator, customer.id, scale)
-      for (const request of await requestsOf(coordinator, customer, scale))
-        timed.push(await time(coordinator, request, customer.key))
+      const { first, last } = await requestsOf(coordinator, customer, scale)
+      const make = async (request: Request) => {
+        const one = await time(coordinator, request, customer.key)
+        timed.push(one)
+        if (one.ms > 1000 || one.stallMs > 100 || one.status >= 500)
+          console.error(`${scale}: ${lineOf(one)}, peak so far ${peakMb.toFixed()} MB`)
+      }
+      for (const request of first) await make(request)
+      await endMaintenance(coordinator, customer.id)
+      await pause(stormMs)
+      for (const request of last) await make(request)
     }, outageEveryMs)
     return { timed, idleMs, delayMs, peakMb }
   } finally {

@@ -2,7 +2,7 @@
 import { hourMs, isoTime } from '../../common/durations.ts'
 import { customerLimits as limits } from '../../coordinator/core/customer-limits.ts'
 import { weekdays } from '../../coordinator/core/maintenance.ts'
-import { openEscalations } from '../../coordinator/store/alerts/reviews.ts'
+import { openEscalations, reviewAfterEdit } from '../../coordinator/store/alerts/reviews.ts'
 import { addLargeInstallation } from '../support/large-installation.ts'
 import type { Coordinator } from './coordinator.ts'
 import { secret } from './outages.ts'
@@ -48,20 +48,24 @@ function people(scale: number, sink: string) {
   }
 }
 
-/** Back to back all week. The last few each cover other monitors, so that few monitors have the same ones. */
+/**
+ * Back to back all week. The first few, which begin in six hours, each cover other monitors, so that few
+ * monitors have the same ones.
+ */
 function windows(scale: number, monitorIds: readonly string[]) {
   // One is there already.
   const count = limits.maintenance_windows.max * scale - 1
+  const firstMs = Date.now() + 6 * hourMs
   const lengthMs = Math.ceil((24 * 60) / count) * 60_000
   return times(count, (index) => ({
     name: `Window ${index}`,
     weekly: {
       days: weekdays,
-      start_time: timeOfDay(index * lengthMs),
+      start_time: timeOfDay(firstMs + index * lengthMs),
       duration_s: lengthMs / 1000,
       time_zone: 'UTC',
     },
-    ...(index < 9 && {
+    ...(index < 9 * scale && {
       monitor_ids: monitorIds
         .slice(-1000)
         .filter((_, place) => (place >> index) % 2 === 1)
@@ -137,4 +141,10 @@ export async function openIncidents(
     order by id desc limit ${monitorsAt(scale) / 10}
     returning id`
   for (const { id } of opened) await openEscalations(admin, id)
+}
+
+/** Ends the maintenance of all monitors, so that each incident is due at 250 webhooks. */
+export async function endMaintenance({ admin }: Coordinator, customerId: string): Promise<void> {
+  await admin`update maintenance_windows set valid_until = now() where valid_until is null`
+  await reviewAfterEdit(admin, customerId)
 }

@@ -10,12 +10,12 @@ type Customer = { id: string; name: string }
 const absent = '01930000-0000-7000-8000-000000000000'
 const day = (daysAgo: number) => isoTime(Date.now() - daysAgo * dayMs).slice(0, 10)
 
-/** Reads come first, and what destroys the customer's data last. */
+/** Reads come first. `last`: what acts on the whole customer, and ends with its deletion. */
 export async function requestsOf(
   { api }: Coordinator,
   customer: Customer,
   scale: number,
-): Promise<Request[]> {
+): Promise<{ first: Request[]; last: Request[] }> {
   const { paths } = await api.get<Json>('/openapi.json')
   const ids: Record<string, string> = { customers: customer.id, reports: customer.id }
   const rows = times(1000 * scale, (n) => `${customer.name},d${n}.example,d${n}.example`)
@@ -40,11 +40,19 @@ export async function requestsOf(
     }),
   )
   const feed = await api.post<Json>(`/v1/schedules/${ids.schedules}/feed`, {})
-  const rank = ({ method, name }: Request) =>
-    (method === 'GET' ? 0 : method === 'DELETE' ? 4 : 2) + Number(name.includes('/customers/'))
-  return [...awkward(customer, ids, scale, new URL(feed.url).pathname), ...documented].sort(
-    (a, b) => rank(a) - rank(b),
-  )
+  const rank = ({ method }: Request) => (method === 'GET' ? 0 : method === 'DELETE' ? 2 : 1)
+  const requests = [...awkward(customer, ids, scale, new URL(feed.url).pathname), ...documented]
+  requests.sort((a, b) => rank(a) - rank(b))
+  const isLast = ({ method, name }: Request) => method !== 'GET' && name.includes('/customers/')
+  const open = await api.get<Json>(`/v1/incidents?open=true&limit=2&customer_id=${customer.id}`)
+  const url = `/v1/incidents/${open.data[1].id}/acknowledge`
+  return {
+    first: requests.filter((one) => !isLast(one)),
+    last: [
+      { name: 'acknowledge while alerts go out', method: 'POST', url, body: {} },
+      ...requests.filter(isLast),
+    ],
+  }
 }
 
 /** As many wrong values as a request may have, in every field. */
