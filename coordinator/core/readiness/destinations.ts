@@ -2,7 +2,8 @@
 import type { ChannelKind } from '../alerts/channels.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { item, type ReadinessItem, some, step } from './item.ts'
-import type { ContactPhone, UsedPolicy } from './rung-phones.ts'
+import type { ContactPhone } from './rung-phones.ts'
+import { alertsOneOf, contactsIn, type Rotations, type UsedPolicy } from './targets.ts'
 
 export type OtherMethod = { contact_id: string; name: string; channel: ChannelKind; is_disabled: boolean }
 
@@ -13,17 +14,20 @@ export function reviewMethods(
   phones: readonly ContactPhone[],
   methods: readonly OtherMethod[],
   withoutAccount: readonly ChannelKind[],
+  rotations: Rotations,
 ) {
-  const contactsOf = ({ steps }: UsedPolicy) => steps.flatMap(({ contact_ids }) => contact_ids)
   const idsOf = (some: readonly { contact_id: string }[]) => new Set(some.map(({ contact_id }) => contact_id))
-  const used = new Set(policies.flatMap(contactsOf))
+  const used = contactsIn(policies, rotations)
   const works = ({ channel, is_disabled }: OtherMethod) => !is_disabled && !withoutAccount.includes(channel)
   const working = methods.filter(works)
   const broken = methods.filter((method) => used.has(method.contact_id) && !works(method))
   const reachable = idsOf(working)
   const beyondEmail = idsOf([...phones, ...working.filter(({ channel }) => channel !== 'email')])
-  const isEmailOnly = (ids: string[]) =>
-    ids.some((id) => reachable.has(id)) && !ids.some((id) => beyondEmail.has(id))
+  const [reaches, reachesBeyondEmail] = [
+    alertsOneOf(reachable, rotations),
+    alertsOneOf(beyondEmail, rotations),
+  ]
+  const isEmailOnly = ({ steps }: UsedPolicy) => steps.some(reaches) && !steps.some(reachesBeyondEmail)
   return {
     reachable,
     in_use: {
@@ -34,7 +38,7 @@ export function reviewMethods(
       count: broken.length,
       first: broken.slice(0, namedMax).map(({ contact_id: id, ...method }) => ({ id, ...method })),
     },
-    email_only: policies.filter((policy) => isEmailOnly(contactsOf(policy))).map(({ id }) => id),
+    email_only: policies.filter(isEmailOnly).map(({ id }) => id),
   }
 }
 

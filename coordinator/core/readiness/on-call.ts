@@ -4,7 +4,7 @@ import { shortTime } from '../alerts/short-time.ts'
 import { gapsIn, type OnCallSchedule, shiftsIn } from '../on-call/shifts.ts'
 import { merged } from '../spans.ts'
 import { item, type ReadinessItem, some, step } from './item.ts'
-import type { UsedPolicy } from './rung-phones.ts'
+import type { UsedPolicy } from './targets.ts'
 
 const daysAhead = 14
 const shown = 5
@@ -18,8 +18,6 @@ export type OnCallGap = {
   is_uncovered: boolean
 }
 type Schedules = ReadonlyMap<string, OnCallSchedule>
-
-const schedulesOf = (ids: readonly string[] = [], all: Schedules) => ids.flatMap((id) => all.get(id) ?? [])
 
 /** The first gap of each policy that has one; the worse kind first. */
 export function findGaps(
@@ -45,19 +43,6 @@ export function findGaps(
     })
     .sort((a, b) => Number(b.is_uncovered) - Number(a.is_uncovered))
 }
-
-/** Everybody whom a step may alert sooner or later, as if it named them. */
-export const withRotations = (policies: readonly UsedPolicy[], all: Schedules): UsedPolicy[] =>
-  policies.map(({ id, steps }) => ({
-    id,
-    steps: steps.map((one) => ({
-      ...one,
-      contact_ids: [
-        ...one.contact_ids,
-        ...schedulesOf(one.schedule_ids, all).flatMap(({ contact_ids }) => contact_ids),
-      ],
-    })),
-  }))
 
 export function onCallGaps({
   on_call_gaps: gaps,

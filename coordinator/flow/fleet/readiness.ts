@@ -8,7 +8,7 @@ import type { Runtime } from '../../../common/runtime.ts'
 import { channelsWithoutAccount, type LiveSettings, operatorPhoneOf } from '../../channels/live-settings.ts'
 import { reviewMethods } from '../../core/readiness/destinations.ts'
 import type { ReadinessFacts } from '../../core/readiness/facts.ts'
-import { findGaps, withRotations } from '../../core/readiness/on-call.ts'
+import { findGaps } from '../../core/readiness/on-call.ts'
 import { judgeReadiness, type Readiness } from '../../core/readiness/readiness.ts'
 import { probesOutside } from '../../core/readiness/return-domains.ts'
 import { reviewPhones } from '../../core/readiness/rung-phones.ts'
@@ -174,28 +174,30 @@ async function readOperatorFacts(
 type PhoneFacts = 'silent_steps' | 'untested' | 'in_use' | 'broken_methods' | 'email_only' | 'on_call_gaps'
 
 async function readPhoneFacts(sql: Sql, settings: LiveSettings): Promise<Pick<ReadinessFacts, PhoneFacts>> {
-  const [named, phones, reached, others] = await Promise.all([
+  const [policies, phones, reached, others] = await Promise.all([
     listUsedPolicies(sql),
     listPhones(sql),
     listReachedPhones(sql),
     listOtherMethods(sql),
   ])
-  const scheduleIds = named.flatMap(({ steps }) => steps.flatMap((step) => step.schedule_ids ?? []))
+  const scheduleIds = [
+    ...new Set(policies.flatMap(({ steps }) => steps.flatMap((step) => step.schedule_ids ?? []))),
+  ]
   const schedules = new Map((await readSchedules(sql, null, scheduleIds)).map((one) => [one.id, one]))
-  const policies = schedules.size === 0 ? named : withRotations(named, schedules)
-  const methods = reviewMethods(policies, phones, others, channelsWithoutAccount(settings))
+  const methods = reviewMethods(policies, phones, others, channelsWithoutAccount(settings), schedules)
   const { silent, untested } = reviewPhones(
     policies,
     phones,
     reached,
     (address) => phoneFault(address) === null,
     methods.reachable,
+    schedules,
   )
   const { count, first } = await nameUntestedPhones(sql, untested)
   return {
     silent_steps: await nameSilentSteps(sql, silent),
     untested: { count, first: first.map((phone) => ({ ...phone, fault: phoneFault(phone.address) })) },
-    on_call_gaps: schedules.size === 0 ? [] : findGaps(named, schedules, await databaseNowMs(sql)),
+    on_call_gaps: schedules.size === 0 ? [] : findGaps(policies, schedules, await databaseNowMs(sql)),
     in_use: methods.in_use,
     broken_methods: methods.broken,
     email_only: await nameSilentSteps(
