@@ -19,7 +19,7 @@ import { isCutOff } from '../store/history/past.ts'
 import { windowVersions } from '../store/monitors/maintenance.ts'
 import { monitorsDuring, type ReportCustomer, type ReportMonitor } from '../store/reports/customers.ts'
 import { DailyDurations, timesOf } from './durations.ts'
-import { inBatches, type Measured, measure, type Read } from './pasts.ts'
+import { inBatches, type Measured, measurer, type Read } from './pasts.ts'
 
 export const monitorsMaxFor = (days: Days): number => Math.floor(reportLimits.monitorDays / countDays(days))
 
@@ -49,8 +49,9 @@ export async function buildReport(read: Read, customer: ReportCustomer, days: Da
   const [delivery, response] = [new DailyDurations(days, time_zone), new DailyDurations(days, time_zone)]
   const all: Measured[] = []
   const rows = new Map<string, Report['monitors'][number]>()
+  const measure = await measurer(read, monitors, period)
   const addBatch = async (batch: ReportMonitor[]) => {
-    const measured = await measure(read, batch, period)
+    const measured = await measure(batch)
     const tested = await read((sql) => readTested(sql, batch, sources))
     const byMonitor = Map.groupBy(tested, ({ monitor_id }) => monitor_id)
     const testsOf = (monitor: ReportMonitor) => byMonitor.get(monitor.id) ?? []

@@ -3,7 +3,7 @@ import type { Availability } from '../core/availability.ts'
 import { type Past, uptimeIn } from '../core/gaps.ts'
 import { clipped, type Span } from '../core/spans.ts'
 import type { Sql } from '../store/db/connection.ts'
-import { readPasts } from '../store/history/past.ts'
+import { readPastMaintenance, readPasts } from '../store/history/past.ts'
 import type { ReportMonitor } from '../store/reports/customers.ts'
 
 /** Each call is a transaction of its own, with the rights of whoever asks. */
@@ -21,18 +21,18 @@ export function inBatches<T>(monitors: readonly T[], days: number): T[][] {
   return Array.from({ length: count }, (_, n) => monitors.slice(n * size, (n + 1) * size))
 }
 
-export async function measure(
-  read: Read,
-  monitors: readonly ReportMonitor[],
-  period: Span,
-): Promise<Measured[]> {
-  const pasts = await read((sql) => readPasts(sql, monitors, period))
-  return monitors.flatMap((monitor) => {
-    const past = pasts.get(monitor.id)
-    const lifetime = clipped(period, {
-      start_ms: monitor.created_ms,
-      end_ms: monitor.deleted_ms ?? period.end_ms,
+/** Measures batches of these monitors. Their windows are read once, because most cover all batches. */
+export async function measurer(read: Read, all: readonly ReportMonitor[], period: Span) {
+  const maintenance = await read((sql) => readPastMaintenance(sql, all, period))
+  return async (batch: readonly ReportMonitor[]): Promise<Measured[]> => {
+    const pasts = await read((sql) => readPasts(sql, batch, period, maintenance))
+    return batch.flatMap((monitor) => {
+      const past = pasts.get(monitor.id)
+      const lifetime = clipped(period, {
+        start_ms: monitor.created_ms,
+        end_ms: monitor.deleted_ms ?? period.end_ms,
+      })
+      return past === undefined ? [] : { monitor, lifetime, past, uptime: uptimeIn(lifetime, past) }
     })
-    return past === undefined ? [] : { monitor, lifetime, past, uptime: uptimeIn(lifetime, past) }
-  })
+  }
 }

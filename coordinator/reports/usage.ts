@@ -7,7 +7,7 @@ import { monitorsDuring, type ReportCustomer } from '../store/reports/customers.
 import { readMails } from '../store/reports/mails.ts'
 import { readUsage } from '../store/reports/usage.ts'
 import { contractOf, monitorsMaxFor } from './build.ts'
-import { inBatches, type Measured, measure, type Read } from './pasts.ts'
+import { inBatches, type Measured, measurer, type Read } from './pasts.ts'
 
 /** In the order of `customers`. */
 export async function usageOf(
@@ -32,8 +32,8 @@ async function usageInZone(read: Read, customers: readonly ReportCustomer[], day
   const small = usage.filter(({ monitors }) => monitors <= limit).map(({ customer_id }) => customer_id)
   const measured: Measured[] = []
   const monitors = await read((sql) => monitorsDuring(sql, small, period, limit * small.length))
-  for (const batch of inBatches(monitors, countDays(days)))
-    measured.push(...(await measure(read, batch, period)))
+  const measure = await measurer(read, monitors, period)
+  for (const batch of inBatches(monitors, countDays(days))) measured.push(...(await measure(batch)))
   const byCustomer = Map.groupBy(measured, ({ monitor }) => monitor.customer_id)
 
   return customers.flatMap((customer): CustomerUsage[] => {

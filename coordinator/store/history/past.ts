@@ -18,11 +18,14 @@ type Present = MonitorKey & {
   now_ms: number
 }
 
-/** By monitor id. `period` must not reach into the future. */
+export type MaintenanceOf = (monitor: MonitorKey) => Span[]
+
+/** By monitor id. `period` must not reach into the future. `maintenance`: if it has been read already. */
 export async function readPasts(
   sql: Sql,
   keys: readonly MonitorKey[],
   period: Span,
+  maintenance?: MaintenanceOf,
 ): Promise<Map<string, Past>> {
   const { start_ms, end_ms } = period
   const monitors = await sql<Present[]>`
@@ -37,7 +40,7 @@ export async function readPasts(
   const incidentsOf = byMonitor(await incidentsBetween(sql, monitors, period))
   const pendingOf = byMonitor(await pendingAgain(sql, monitors))
   const pausesOf = byMonitor(await pausesSince(sql, monitors, start_ms))
-  const maintenanceOf = await readMaintenance(sql, monitors, period)
+  const maintenanceOf = maintenance ?? (await readPastMaintenance(sql, monitors, period))
   const pastOf = (monitor: Present): Past => ({
     incidents: incidentsOf(monitor),
     untested: untestedSpans(period, coveredOf(monitor), monitor),
@@ -58,7 +61,11 @@ function byMonitor<Row extends { monitor_id: string }>(rows: readonly Row[]): (m
   return ({ id }) => groups.get(id) ?? []
 }
 
-async function readMaintenance(sql: Sql, monitors: readonly MonitorKey[], period: Span) {
+export async function readPastMaintenance(
+  sql: Sql,
+  monitors: readonly MonitorKey[],
+  period: Span,
+): Promise<MaintenanceOf> {
   const versions = await windowsBetween(sql, monitors, period)
   const windows = versions.map((window) => ({ ...window, spans: maintenanceSpans([window], period) }))
   return byCoverage(windows, (covering) => merged(covering.flatMap(({ spans }) => spans)))

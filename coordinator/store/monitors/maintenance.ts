@@ -110,12 +110,13 @@ type MonitorKey = { id: string; customer_id: string }
 function windowsOf(sql: Sql, monitors: readonly MonitorKey[], when: Part, limit: number | null = null) {
   const ids = monitors.map(({ id }) => id)
   return sql<CoveringWindow[]>`
-    select customer_id, ${versionColumns(sql)}, case when monitor_ids is not null
-      then array(select unnest(monitor_ids) intersect select unnest(${ids}::uuid[])) end as monitor_ids
-    from maintenance_windows
+    select customer_id, ${versionColumns(sql)}, named.monitor_ids
+    from maintenance_windows w, lateral (
+      select array_agg(distinct one) as monitor_ids from unnest(w.monitor_ids) one
+      -- With "is true" the ids are hashed once, and not joined anew for each window.
+      where (one in (select unnest(${ids}::uuid[]))) is true) named
     where customer_id = any(${[...new Set(monitors.map(({ customer_id }) => customer_id))]}::uuid[])
-      and ${when} and (monitor_ids is null or exists (
-        select from unnest(monitor_ids) one where one in (select unnest(${ids}::uuid[]))))
+      and ${when} and (w.monitor_ids is null or named.monitor_ids is not null)
     limit ${limit}`
 }
 
