@@ -2,6 +2,7 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http'
 import { inThisProcess, type TaskContext } from '../flow/heavy-work.ts'
 import { createBacking } from '../flow/monitors/backing.ts'
+import { registerAuditLog } from './access/audit-log.ts'
 import type { Identity } from './access/auth.ts'
 import { registerEscalationPolicies } from './alerts/escalation-policies.ts'
 import { registerScheduleFeeds } from './alerts/schedule-feed.ts'
@@ -25,6 +26,7 @@ const resources = [
   registerMonitorMetrics,
   registerReports,
   registerReadiness,
+  registerAuditLog,
 ]
 
 export type Forwarded = {

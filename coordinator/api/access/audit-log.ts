@@ -2,13 +2,13 @@ import { isoTime } from '../../../common/durations.ts'
 import { AuditLine } from '../../contract/audit-log.ts'
 import { listOf, OwnedListQuery } from '../../contract/schemas.ts'
 import { listAudit } from '../../store/access/audit-log.ts'
-import { type ApiContext, type ApiServer, showList } from '../context.ts'
+import { type ApiServer, type RouteContext, showList } from '../context.ts'
 
-export function registerAuditLog(app: ApiServer, context: ApiContext): void {
+export function registerAuditLog(app: ApiServer, context: RouteContext): void {
   app.get(
     '/audit-log',
     {
-      config: { needs: 'write' },
+      config: { needs: 'write', heavy: true },
       schema: {
         tags: ['audit-log'],
         summary: 'List audit log entries',
