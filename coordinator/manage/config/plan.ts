@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Difference } from '../../core/config/differences.ts'
 import { Directory } from '../../core/config/directory.ts'
 import { type Fault, type Fields, type List, nameKey, type Stored } from '../../core/config/entries.ts'
+import { configFaultsMax } from '../../core/config/limits.ts'
 import type { Match, Matching } from '../../core/config/match.ts'
 import { currentOverrides } from '../../core/config/overrides.ts'
 import { mapReferences, withWrittenNames, writtenPath } from '../../core/config/references.ts'
@@ -82,6 +83,7 @@ export function planSteps(matching: Matching, stored: readonly Stored[], plannin
     } catch (error) {
       if (!(error instanceof RequestFault)) throw error
       plan.faults.push(...faultsAt(entry.path, error.errors))
+      if (plan.faults.length > configFaultsMax) break
     }
   }
   for (const one of deleted)

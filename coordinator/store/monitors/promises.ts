@@ -19,10 +19,16 @@ import type { Sql } from '../db/connection.ts'
 type Ways = { has_phone: boolean; channels: ChannelKind[] }
 export type StoredStep = Ways & { after_s: number }
 
-const union = (ways: readonly (Ways | undefined)[]): Ways => ({
-  has_phone: ways.some((one) => one?.has_phone),
-  channels: [...new Set(ways.flatMap((one) => one?.channels ?? []))],
-})
+function union(ids: readonly string[], ways: ReadonlyMap<string, Ways>): Ways {
+  let has_phone = false
+  const channels = new Set<ChannelKind>()
+  for (const id of ids) {
+    const one = ways.get(id)
+    has_phone ||= one?.has_phone ?? false
+    for (const channel of one?.channels ?? []) channels.add(channel)
+  }
+  return { has_phone, channels: [...channels] }
+}
 
 /** The steps of these monitors' policies, by policy id. Each contact and schedule is read only once. */
 export async function stepsOfPolicies(
@@ -35,7 +41,7 @@ export async function stepsOfPolicies(
   const policies = await sql<Pick<EscalationPolicyRow, 'id' | 'steps'>[]>`
     select id, steps from escalation_policies where ${owned} and id = any(${ids}::uuid[])`
   const named = new Set<string>()
-  for (const { steps } of policies) for (const id of steps.flatMap(targetIdsOf)) named.add(id)
+  for (const step of policies.flatMap(({ steps }) => steps)) for (const id of targetIdsOf(step)) named.add(id)
   const schedules = await sql<{ id: string; contact_ids: string[] }[]>`
     select id, to_jsonb(contact_ids) as contact_ids from schedules
     where ${owned} and id = any(${[...named]}::uuid[])`
@@ -50,13 +56,12 @@ export async function stepsOfPolicies(
   const ways = new Map<string, Ways>()
   for (const { id, phones, channels } of contacts)
     ways.set(id, { has_phone: phones.some((phone) => phoneFault(phone) === null), channels })
-  const waysOf = (ids: readonly string[]) => union(ids.map((id) => ways.get(id)))
-  for (const { id, contact_ids } of schedules) ways.set(id, waysOf(contact_ids))
+  for (const { id, contact_ids } of schedules) ways.set(id, union(contact_ids, ways))
   const steps = new Map<string, StoredStep[]>(ids.map((id) => [id, []]))
   for (const policy of policies)
     steps.set(
       policy.id,
-      policy.steps.map((step) => ({ after_s: step.after_s, ...waysOf(targetIdsOf(step)) })),
+      policy.steps.map((step) => ({ after_s: step.after_s, ...union(targetIdsOf(step), ways) })),
     )
   return steps
 }
