@@ -22,3 +22,9 @@ export const pssMb = (pid: number): number =>
   (Number(/^Pss: +(\d+)/m.exec(readOrNothing(`/proc/${pid}/smaps_rollup`))?.[1] ?? 0) * 1024) / 1e6
 
 export const familyMb = (pid: number): number => family(pid).reduce((sum, one) => sum + pssMb(one), 0)
+
+/** The share of `familyMb` that PostgreSQL has. */
+export const postgresMb = (pid: number): number =>
+  family(pid)
+    .filter((one) => readOrNothing(`/proc/${one}/comm`).startsWith('postgres'))
+    .reduce((sum, one) => sum + pssMb(one), 0)

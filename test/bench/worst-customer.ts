@@ -8,10 +8,10 @@ import type { AddressInfo } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import { dnsServer } from '../support/dns-server.ts'
 import { type Coordinator, startCoordinator } from './coordinator.ts'
-import { familyMb } from './memory.ts'
+import { familyMb, postgresMb } from './memory.ts'
 import { benchLevel, startOutages, startProbe, watchedCustomer } from './outages.ts'
 import { againstGoal, type Row } from './report.ts'
-import { addWorstCustomer, endMaintenance, openIncidents } from './worst-data.ts'
+import { addWorstCustomer, openIncidents, startAlerts } from './worst-data.ts'
 import { type Request, requestsOf } from './worst-requests.ts'
 
 const outageEveryMs = 15_000
@@ -27,7 +27,7 @@ const lineOf = ({ name, status, ms, stallMs }: Timed) =>
 
 export async function benchWorstCustomer(): Promise<Row[]> {
   const usual = new Map((await measure(0.1)).timed.map(({ name, ms }) => [name, ms]))
-  const { timed, idleMs, delayMs, peakMb } = await measure(1)
+  const { timed, idleMs, delayMs, peakMb, nodeMb } = await measure(1)
   const rows = timed.map((one) => ({ ...one, growth: one.ms / Math.max(noiseMs, usual.get(one.name) ?? 0) }))
   for (const row of rows) if (row.growth > 8) console.error(`${lineOf(row)}, ${row.growth.toFixed(1)} times`)
   const most = (key: 'stallMs' | 'growth') => Math.max(...rows.map((row) => row[key]))
@@ -44,7 +44,8 @@ export async function benchWorstCustomer(): Promise<Row[]> {
       },
       ...{ goal: 'at most 1000 ms more than while idle', met: delayMs <= idleMs + 1000 },
     },
-    againstGoal('… memory', peakMb, 1000, 'MB', 'at the peak, with workers and PostgreSQL'),
+    againstGoal('… memory', nodeMb, 1000, 'MB', 'at the peak, for the coordinator and its workers'),
+    againstGoal('… with PostgreSQL', peakMb, 1000, 'MB', 'at the peak'),
     againstGoal('… growth', most('growth'), 12, 'times', 'as long at ten times the size'),
   ]
 }
@@ -65,9 +66,11 @@ async function measure(scale: number) {
     `http://127.0.0.1:${(sink.address() as AddressInfo).port}/`,
   )
   const probe = await startProbe(coordinator, network)
-  let peakMb = 0
+  let [peakMb, nodeMb] = [0, 0]
   const sampling = setInterval(() => {
-    peakMb = Math.max(peakMb, familyMb(coordinator.pid))
+    const allMb = familyMb(coordinator.pid)
+    peakMb = Math.max(peakMb, allMb)
+    nodeMb = Math.max(nodeMb, allMb - postgresMb(coordinator.pid))
   }, 500)
   try {
     await api.post('/v1/config/apply', {
@@ -87,14 +90,14 @@ async function measure(scale: number) {
         const one = await time(coordinator, request, customer.key)
         timed.push(one)
         if (one.ms > 1000 || one.stallMs > 100 || one.status >= 500)
-          console.error(`${scale}: ${lineOf(one)}, peak so far ${peakMb.toFixed()} MB`)
+          console.error(`${scale}: ${lineOf(one)}, peaks ${nodeMb.toFixed()} and ${peakMb.toFixed()} MB`)
       }
       for (const request of first) await make(request)
-      await endMaintenance(coordinator, customer.id)
+      await startAlerts(coordinator, customer.id)
       await pause(stormMs)
       for (const request of last) await make(request)
     }, outageEveryMs)
-    return { timed, idleMs, delayMs, peakMb }
+    return { timed, idleMs, delayMs, peakMb, nodeMb }
   } finally {
     clearInterval(sampling)
     await probe.stop()
@@ -103,7 +106,10 @@ async function measure(scale: number) {
   }
 }
 
-/** With the operator's key if the customer's may not. A quick read counts by the faster of two runs. */
+/**
+ * With the operator's key if the customer's may not. A quick read counts by the faster of two runs, unless it
+ * is cached. A worker is started before, because that takes the same time at any size.
+ */
 async function time(
   coordinator: Coordinator,
   { name, method, url, body }: Request,
@@ -126,9 +132,10 @@ async function time(
       : response.bytes())
     return { status: response.status, ms: performance.now() - startedMs, bearer }
   }
+  await coordinator.api.get('/v1/audit-log?limit=1')
   let first = await ask(key)
   if (first.status === 403) first = await ask(coordinator.key)
-  const isRepeated = method === 'GET' && first.ms < 2000
+  const isRepeated = method === 'GET' && first.ms < 2000 && !/^\/(status|metrics)/.test(url)
   const ms = isRepeated ? Math.min(first.ms, (await ask(first.bearer)).ms) : first.ms
   return { name, status: first.status, ms, stallMs: await coordinator.stallMs() }
 }

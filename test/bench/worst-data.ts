@@ -2,7 +2,7 @@
 import { hourMs, isoTime } from '../../common/durations.ts'
 import { customerLimits as limits } from '../../coordinator/core/customer-limits.ts'
 import { weekdays } from '../../coordinator/core/maintenance.ts'
-import { openEscalations, reviewAfterEdit } from '../../coordinator/store/alerts/reviews.ts'
+import { openEscalations } from '../../coordinator/store/alerts/reviews.ts'
 import { addLargeInstallation } from '../support/large-installation.ts'
 import type { Coordinator } from './coordinator.ts'
 import { secret } from './outages.ts'
@@ -131,20 +131,20 @@ export async function openIncidents(
   customerId: string,
   scale: number,
 ): Promise<void> {
-  const opened = await admin<{ id: string }[]>`
+  await admin`
     insert into incidents (customer_id, id, monitor_id, code, kind, since_at, opened_at, down_at, cause,
       vantages, server)
     select customer_id, gen_random_uuid(), id, 'W' || row_number() over (), 'down', now(), now(), now(),
       '{"outcome":"timeout","place":null,"text":"mail accepted, not back in 10 min"}', '[]', '192.0.2.1'
     from monitors m where customer_id = ${customerId}
       and not exists (select from incidents where monitor_id = m.id and resolved_at is null)
-    order by id desc limit ${monitorsAt(scale) / 10}
-    returning id`
-  for (const { id } of opened) await openEscalations(admin, id)
+    order by id desc limit ${monitorsAt(scale) / 10}`
 }
 
-/** Ends the maintenance of all monitors, so that each incident is due at 250 webhooks. */
-export async function endMaintenance({ admin }: Coordinator, customerId: string): Promise<void> {
+/** Ends all maintenance and starts the escalations, so that each incident is due at 250 webhooks. */
+export async function startAlerts({ admin }: Coordinator, customerId: string): Promise<void> {
   await admin`update maintenance_windows set valid_until = now() where valid_until is null`
-  await reviewAfterEdit(admin, customerId)
+  const open = await admin<{ id: string }[]>`
+    select id from incidents where customer_id = ${customerId} and resolved_at is null`
+  for (const { id } of open) await openEscalations(admin, id)
 }
