@@ -3,6 +3,7 @@
  * probes.
  */
 
+import { setImmediate } from 'node:timers/promises'
 import { domainOf } from '../../../common/mail/headers.ts'
 import type { Outcome } from '../../../common/wire/results.ts'
 import type { ChannelKind } from '../../core/alerts/channels.ts'
@@ -18,6 +19,14 @@ import type { Sql } from '../db/connection.ts'
 
 type Ways = { has_phone: boolean; channels: ChannelKind[] }
 export type StoredStep = Ways & { after_s: number }
+
+/** Lets alerts go out in between: a page of monitors can have 500 policies with 500 targets each. */
+async function* withPauses<T>(policies: readonly T[]): AsyncGenerator<T> {
+  for (const [index, policy] of policies.entries()) {
+    if (index % 50 === 49) await setImmediate()
+    yield policy
+  }
+}
 
 function union(ids: readonly string[], ways: ReadonlyMap<string, Ways>): Ways {
   let has_phone = false
@@ -41,7 +50,8 @@ export async function stepsOfPolicies(
   const policies = await sql<Pick<EscalationPolicyRow, 'id' | 'steps'>[]>`
     select id, steps from escalation_policies where ${owned} and id = any(${ids}::uuid[])`
   const named = new Set<string>()
-  for (const step of policies.flatMap(({ steps }) => steps)) for (const id of targetIdsOf(step)) named.add(id)
+  for await (const { steps } of withPauses(policies))
+    for (const id of steps.flatMap(targetIdsOf)) named.add(id)
   const schedules = await sql<{ id: string; contact_ids: string[] }[]>`
     select id, to_jsonb(contact_ids) as contact_ids from schedules
     where ${owned} and id = any(${[...named]}::uuid[])`
@@ -58,7 +68,7 @@ export async function stepsOfPolicies(
     ways.set(id, { has_phone: phones.some((phone) => phoneFault(phone) === null), channels })
   for (const { id, contact_ids } of schedules) ways.set(id, union(contact_ids, ways))
   const steps = new Map<string, StoredStep[]>(ids.map((id) => [id, []]))
-  for (const policy of policies)
+  for await (const policy of withPauses(policies))
     steps.set(
       policy.id,
       policy.steps.map((step) => ({ after_s: step.after_s, ...union(targetIdsOf(step), ways) })),
