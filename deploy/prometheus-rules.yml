@@ -62,6 +62,18 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A probe's record could not be stored. The coordinator's log contains it."
+      - alert: MailscoutBackgroundJobFails
+        expr: sum by (task) (increase(mailscout_background_failures_total[15m])) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "The background job {{ $labels.task }} keeps failing. Read the log."
+      - alert: MailscoutWorkerLimit
+        expr: sum by (task) (increase(mailscout_heavy_tasks_total{outcome=~"timeout|crashed"}[1h])) > 0
+        for: 0m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.task }} was stopped at a worker's time or memory limit. The log names the customer."
       - alert: MailscoutRollupsBehind
         expr: max(mailscout_rollup_age_seconds) > 3 * 3600
         for: 1h
