@@ -23,8 +23,10 @@ export const pssMb = (pid: number): number =>
 
 export const familyMb = (pid: number): number => family(pid).reduce((sum, one) => sum + pssMb(one), 0)
 
-/** The share of `familyMb` that PostgreSQL has. */
-export const postgresMb = (pid: number): number =>
-  family(pid)
-    .filter((one) => readOrNothing(`/proc/${one}/comm`).startsWith('postgres'))
-    .reduce((sum, one) => sum + pssMb(one), 0)
+/** The same in two parts. */
+export function partsMb(pid: number): { postgres: number; node: number } {
+  const parts = { postgres: 0, node: 0 }
+  for (const one of family(pid))
+    parts[readOrNothing(`/proc/${one}/comm`).startsWith('postgres') ? 'postgres' : 'node'] += pssMb(one)
+  return parts
+}

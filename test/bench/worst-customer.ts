@@ -8,7 +8,7 @@ import type { AddressInfo } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import { dnsServer } from '../support/dns-server.ts'
 import { type Coordinator, startCoordinator } from './coordinator.ts'
-import { familyMb, postgresMb } from './memory.ts'
+import { partsMb } from './memory.ts'
 import { benchLevel, startOutages, startProbe, watchedCustomer } from './outages.ts'
 import { againstGoal, type Row } from './report.ts'
 import { addWorstCustomer, openIncidents, startAlerts } from './worst-data.ts'
@@ -17,6 +17,8 @@ import { type Request, requestsOf } from './worst-requests.ts'
 const outageEveryMs = 15_000
 /** How long its own alerts go out before it is deleted. */
 const stormMs = 60_000
+/** Reading the memory of all processes takes a core for a good part of a second. */
+const sampleEveryMs = 3000
 /** Shorter times vary too much for a ratio. */
 const noiseMs = 25
 
@@ -68,10 +70,10 @@ async function measure(scale: number) {
   const probe = await startProbe(coordinator, network)
   let [peakMb, nodeMb] = [0, 0]
   const sampling = setInterval(() => {
-    const allMb = familyMb(coordinator.pid)
-    peakMb = Math.max(peakMb, allMb)
-    nodeMb = Math.max(nodeMb, allMb - postgresMb(coordinator.pid))
-  }, 500)
+    const { node, postgres } = partsMb(coordinator.pid)
+    peakMb = Math.max(peakMb, node + postgres)
+    nodeMb = Math.max(nodeMb, node)
+  }, sampleEveryMs)
   try {
     await api.post('/v1/config/apply', {
       service_levels: [benchLevel],
@@ -80,12 +82,13 @@ async function measure(scale: number) {
     const pending = () => admin`
       select from monitor_states where decision <> 'up' and customer_id <> ${customer.id}`
     while ((await pending()).length > 0) await pause(500)
+    await openIncidents(coordinator, customer.id, scale)
+    const { first, last } = await requestsOf(coordinator, customer, scale)
+    await settle(coordinator)
     const idleMs = (await outages.during(() => pause(2 * outageEveryMs))).delayMs
     const timed: Timed[] = []
     await coordinator.stallMs()
     const { delayMs } = await outages.during(async () => {
-      await openIncidents(coordinator, customer.id, scale)
-      const { first, last } = await requestsOf(coordinator, customer, scale)
       const make = async (request: Request) => {
         const one = await time(coordinator, request, customer.key)
         timed.push(one)
@@ -103,6 +106,15 @@ async function measure(scale: number) {
     await probe.stop()
     await coordinator.stop()
     for (const close of [() => sink.close(), outages.stop, dns.close]) close()
+  }
+}
+
+/** Data that was loaded at once is followed by minutes of assigning and evaluating it. */
+async function settle({ cpuMs }: Coordinator): Promise<void> {
+  for (let rounds = 0, usedMs = Number.POSITIVE_INFINITY; usedMs > 1500 && rounds < 24; rounds++) {
+    const beforeMs = cpuMs()
+    await pause(5000)
+    usedMs = cpuMs() - beforeMs
   }
 }
 

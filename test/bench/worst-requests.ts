@@ -18,7 +18,9 @@ export async function requestsOf(
 ): Promise<{ first: Request[]; last: Request[] }> {
   const { paths } = await api.get<Json>('/openapi.json')
   const ids: Record<string, string> = { customers: customer.id, reports: customer.id }
-  const rows = times(1000 * scale, (n) => `${customer.name},d${n}.example,d${n}.example`)
+  // Each row reads all that its customer has, so more rows of this one would keep a core busy throughout.
+  const ownerOf = (row: number) => (row < 3 ? customer.name : `Other ${row}`)
+  const rows = times(1000 * scale, (n) => `${ownerOf(n)},d${n}.example,d${n}.example`)
   const csv = ['customer,domain,host', ...rows].join('\n')
   ids.imports = (await api.post<Json>('/v1/imports', { csv })).id
   for (const [path, { get }] of Object.entries<Json>(paths)) {
