@@ -1,5 +1,5 @@
 /** Which subjects are reported together: those of one monitor, one mail system or one server. */
-import { crc32 } from 'node:zlib'
+import { createHash } from 'node:crypto'
 
 export type Groupable = {
   id: string
@@ -46,7 +46,9 @@ export function withTheirGroups<T extends Groupable>(
 function split<T extends Groupable>(group: T[], max: number): T[][] {
   if (group.length <= max) return [group]
   const parts = 2 ** Math.ceil(Math.log2(group.length / max))
-  return [...Map.groupBy(group, ({ monitor_id }) => crc32(monitor_id) % parts).values()]
+  const partOf = ({ monitor_id }: T) =>
+    createHash('sha256').update(monitor_id).digest().readUInt32BE() % parts
+  return [...Map.groupBy(group, partOf).values()]
 }
 
 function connected<T>(items: readonly T[], linksOf: (item: T) => (string | null)[]): T[][] {
