@@ -63,8 +63,9 @@ groups:
         annotations:
           summary: "A probe's record could not be stored. The coordinator's log contains it."
       - alert: MailscoutBackgroundJobFails
-        expr: sum by (task) (increase(mailscout_background_failures_total[15m])) > 0
-        for: 30m
+        # The window is longer than the hour after which a backup is tried again.
+        expr: sum by (task) (increase(mailscout_background_failures_total[90m])) > 0
+        for: 2h
         labels: { severity: warning }
         annotations:
           summary: "The background job {{ $labels.task }} keeps failing. Read the log."
