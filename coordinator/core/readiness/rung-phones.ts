@@ -14,8 +14,8 @@ export function reviewPhones(
   phones: readonly ContactPhone[],
   reached: readonly ContactPhone[],
   isPossible: (address: string) => boolean,
-  reachable: ReadonlySet<string> = new Set(),
-  rotations: Rotations = new Map(),
+  reachable: ReadonlySet<string>,
+  rotations: Rotations,
 ): { silent: SilentStep[]; untested: ContactPhone[] } {
   const withPhone = new Set(
     phones.flatMap(({ contact_id, address }) => (isPossible(address) ? contact_id : [])),
