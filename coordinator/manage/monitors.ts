@@ -21,7 +21,7 @@ import {
   assignedProbes,
   findBareMonitor,
   findMonitor,
-  insertMonitor,
+  insertMonitors,
   lockMonitorForChange,
   type MonitorRow,
   replaceMonitor,
@@ -220,7 +220,7 @@ export async function addMonitor(
 ): Promise<string> {
   const id = uuidv7(tx.runtime)
   await keepPassword(tx, customer_id, taken)
-  await insertMonitor(tx.sql, { ...monitor, id, customer_id })
+  await insertMonitors(tx.sql, [{ ...monitor, id, customer_id }])
   await requireWithinQuota(tx.sql, customer_id)
   await announce(tx.sql, 'assign')
   await announce(tx.sql, 'live', { kind: 'monitor', customer_id, id })

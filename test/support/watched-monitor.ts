@@ -22,7 +22,7 @@ import type { SqlPool } from '../../coordinator/store/db/connection.ts'
 import { requestReview } from '../../coordinator/store/findings/reviews.ts'
 import { insertAssignments } from '../../coordinator/store/fleet/assignments.ts'
 import { beat } from '../../coordinator/store/fleet/probe-link.ts'
-import { insertMonitor } from '../../coordinator/store/monitors/monitors.ts'
+import { insertMonitors } from '../../coordinator/store/monitors/monitors.ts'
 import { passAlertTime } from './alert-time.ts'
 import type { TestDatabase } from './database.ts'
 import { testPlan } from './plans.ts'
@@ -106,21 +106,31 @@ export class WatchedMonitor {
       where id = ${world.context.coordinatorId}`
     if (beside === undefined) await world.#onboard(steps, repeat)
     const { timeout_s, slow_s, retest_wait_s, hard_confirm_s, open_period_s, accept_echo } = testPlan()
-    await insertMonitor(world.sql, {
-      ...{ period_s: periodS, timeout_s, slow_s, retest_wait_s, hard_confirm_s, open_period_s, accept_echo },
-      id: world.id,
-      customer_id: world.customerId,
-      name: 'Mail of Example',
-      kind: 'roundtrip',
-      target: world.#target,
-      vantages: regions.length,
-      quorum: Math.min(2, regions.length),
-      mode: 'seed',
-      follow_up: false,
-      escalation_policy_id: world.policyId,
-      mail_system_id: null,
-      ...settings,
-    })
+    await insertMonitors(world.sql, [
+      {
+        ...{
+          period_s: periodS,
+          timeout_s,
+          slow_s,
+          retest_wait_s,
+          hard_confirm_s,
+          open_period_s,
+          accept_echo,
+        },
+        id: world.id,
+        customer_id: world.customerId,
+        name: 'Mail of Example',
+        kind: 'roundtrip',
+        target: world.#target,
+        vantages: regions.length,
+        quorum: Math.min(2, regions.length),
+        mode: 'seed',
+        follow_up: false,
+        escalation_policy_id: world.policyId,
+        mail_system_id: null,
+        ...settings,
+      },
+    ])
     await world.sql`update monitors set assign_at = null where id = ${world.id}`
     world.#target = settings.target ?? world.#target
     for (const probe of probes ?? []) world.#probes.set(probe.region, probe)

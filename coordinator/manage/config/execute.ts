@@ -31,7 +31,7 @@ import {
   isMoved,
   paceMonitors,
   writeChangedMonitor,
-  writeNewMonitor,
+  writeNewMonitors,
 } from './write-monitors.ts'
 
 /** The input has passed the schema of its list. */
@@ -160,15 +160,12 @@ class Run {
 
   /** Returns the steps with the ids of their monitors. */
   async writeMonitors(steps: readonly Step[]): Promise<Step[]> {
-    const written: Step[] = []
-    await inGroups(steps, async (planned) => {
-      const step = this.#withIds(planned)
-      if (step === undefined) return
-      if (step.action === 'change') await writeChangedMonitor(this.#tx, this.#actor, step)
-      else this.#createdIds.set(step.id, await writeNewMonitor(this.#tx, this.#actor, step))
-      written.push({ ...step, id: this.#createdIds.get(step.id) ?? step.id })
-    })
-    return written
+    const resolved = steps.flatMap((step) => this.#withIds(step) ?? [])
+    const { change = [], create = [] } = Object.groupBy(resolved, ({ action }) => action)
+    await inGroups(change, (step) => writeChangedMonitor(this.#tx, this.#actor, step))
+    const created = await writeNewMonitors(this.#tx, this.#actor, create)
+    for (const [index, { id }] of create.entries()) this.#createdIds.set(id, created[index]?.id ?? id)
+    return [...change, ...created]
   }
 
   async #perform({ action, list, id, owner, fields }: Step): Promise<void> {

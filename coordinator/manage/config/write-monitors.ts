@@ -12,7 +12,7 @@ import { setTeamPolicy } from '../../store/access/team.ts'
 import { reviewAfterEdit } from '../../store/alerts/reviews.ts'
 import { requestEvaluations, spreadAssignments, writeSettings } from '../../store/config/monitor-changes.ts'
 import { announce, announceAll } from '../../store/db/announce.ts'
-import { insertMonitor, lockMonitorForChange } from '../../store/monitors/monitors.ts'
+import { insertMonitors, lockMonitorForChange } from '../../store/monitors/monitors.ts'
 import type { MonitorKey } from '../../store/monitors/pauses.ts'
 import { deleteSecrets } from '../../store/monitors/secrets.ts'
 import { type Actor, audit, type Tx } from '../actor.ts'
@@ -28,6 +28,7 @@ type Before = MonitorSettings & WithTeam
 
 /** Enough to keep the database busy, and few enough to let other work of this process run in between. */
 const atOnce = 50
+const perStatement = 500
 
 /** Waits for all of a group even if one fails: a statement sent after the rollback would be committed. */
 export async function inGroups<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
@@ -45,18 +46,33 @@ export function isMoved({ fields, before }: Step): boolean {
   )
 }
 
-/** Returns its id. */
-export async function writeNewMonitor(tx: Tx, actor: Actor, step: Step): Promise<string> {
-  const { team_policy_id, ...given } = step.fields as Given
-  const key = { id: uuidv7(tx.runtime), customer_id: step.owner ?? '' }
-  const taken = takeTarget(given.kind, given.target, () => uuidv7(tx.runtime))
-  const monitor = settingsOf({ ...given, target: taken.target })
-  await keepPassword(tx, key.customer_id, taken)
-  await insertMonitor(tx.sql, { ...monitor, ...key })
-  if (team_policy_id !== null) await setTeamPolicy(tx.sql, key.id, team_policy_id)
-  const detail = { ...monitor, ...(team_policy_id && { team_policy_id }), target: showTarget(monitor.target) }
-  await audit(tx, actor, 'monitor.create', key, detail)
-  return key.id
+/** Returns the steps with the ids of their monitors. */
+export async function writeNewMonitors(tx: Tx, actor: Actor, steps: readonly Step[]): Promise<Step[]> {
+  const written: Step[] = []
+  for (let first = 0; first < steps.length; first += perStatement) {
+    const rows = steps.slice(first, first + perStatement).map((step) => {
+      const { team_policy_id, ...given } = step.fields as Given
+      const taken = takeTarget(given.kind, given.target, () => uuidv7(tx.runtime))
+      const key = { id: uuidv7(tx.runtime), customer_id: step.owner ?? '' }
+      written.push({ ...step, id: key.id })
+      return { key, taken, team_policy_id, monitor: settingsOf({ ...given, target: taken.target }) }
+    })
+    await inGroups(rows, ({ key, taken }) => keepPassword(tx, key.customer_id, taken))
+    await insertMonitors(
+      tx.sql,
+      rows.map(({ key, monitor }) => ({ ...monitor, ...key })),
+    )
+    await inGroups(rows, async ({ key, monitor, team_policy_id }) => {
+      if (team_policy_id !== null) await setTeamPolicy(tx.sql, key.id, team_policy_id)
+      const target = showTarget(monitor.target)
+      await audit(tx, actor, 'monitor.create', key, {
+        ...monitor,
+        ...(team_policy_id && { team_policy_id }),
+        target,
+      })
+    })
+  }
+  return written
 }
 
 /** For a monitor that is not moved. `finishMonitors` must follow. */

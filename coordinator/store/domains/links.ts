@@ -6,20 +6,26 @@ import type { Sql } from '../db/connection.ts'
 
 type Linked = Pick<MonitorSettings, 'kind' | 'target'> & { id: string; customer_id: string }
 
-/** The first check waits until the monitor has its probes. */
-export async function linkDomain(sql: Sql, { id, customer_id, kind, target }: Linked): Promise<void> {
-  if ((kind !== 'roundtrip' && kind !== 'mailbox') || !('address' in target)) return
-  const name = domainOf(target.address ?? '').toLowerCase()
-  // An address literal has no records.
-  if (!/^[a-z0-9.-]+$/.test(name)) return
+/** The first check waits until the monitors have their probes. */
+export async function linkDomains(sql: Sql, monitors: Linked[]): Promise<void> {
+  const links = monitors.flatMap(({ id, customer_id, kind, target }) => {
+    if ((kind !== 'roundtrip' && kind !== 'mailbox') || !('address' in target)) return []
+    const name = domainOf(target.address ?? '').toLowerCase()
+    // An address literal has no records.
+    return /^[a-z0-9.-]+$/.test(name) ? { id, customer_id, name } : []
+  })
+  if (links.length === 0) return
   await sql`
-    with domain as (
-      insert into domains (customer_id, name, due_at) values (${customer_id}, ${name}, now() + interval '5 s')
+    with link as (
+      select * from jsonb_to_recordset(${sql.json(links)}) as link (id uuid, customer_id uuid, name text)),
+    domain as (
+      insert into domains (customer_id, name, due_at)
+      select distinct customer_id, name, now() + interval '5 s' from link order by 1, 2
       on conflict (customer_id, name) do update set ask_all = true, repeats = 0,
         due_at = least(domains.due_at, now() + interval '1 minute')
-      returning id)
+      returning id, customer_id, name)
     insert into domain_monitors (customer_id, monitor_id, domain_id)
-    select ${customer_id}, ${id}, id from domain`
+    select customer_id, link.id, domain.id from link join domain using (customer_id, name)`
 }
 
 /** The domain is deleted when its next check is due, so a monitor that is created again finds its history. */

@@ -19,7 +19,7 @@ import { teamPolicyOf } from '../access/team.ts'
 import { databaseNowMs } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
-import { linkDomain, unlinkDomain } from '../domains/links.ts'
+import { linkDomains, unlinkDomain } from '../domains/links.ts'
 import { closeFindings, observedFindings } from '../findings/findings.ts'
 import { isLost, relayOf } from '../fleet/probes.ts'
 import { type HealthRecord, readProbeRecords } from '../fleet/proofs.ts'
@@ -33,7 +33,7 @@ import { readMaintained, readMaintenanceOf } from './maintenance.ts'
 import { findWorstFirst, type MonitorFilter, matches, type WorstPlace } from './monitor-search.ts'
 import { endPause, type MonitorKey, type Pause } from './pauses.ts'
 import { newestTrips, type StoredStep, stepsOfPolicies, stepsOfTeam } from './promises.ts'
-import { deleteSurvey, insertSurvey } from './surveys.ts'
+import { deleteSurvey, insertSurveys } from './surveys.ts'
 import { leaveTarget } from './targets.ts'
 
 /** One vantage's newest test, with what its verdict depends on. */
@@ -333,18 +333,28 @@ function standingOf(
   return { ...standing, test: { ...test, ...health, ...login, maybe_ignored } }
 }
 
-/** Adds the monitor with its state; it is marked to be assigned. */
-export async function insertMonitor(sql: Sql, monitor: MonitorSettings & MonitorKey): Promise<void> {
-  const now_ms = await databaseNowMs(sql)
-  await sql`insert into monitors ${sql({ ...monitor, epoch_at: now_ms })}`
-  const state = initialMonitorState(now_ms)
+/** Adds the monitors with their states, and marks them to be assigned. */
+export async function insertMonitors(sql: Sql, monitors: (MonitorSettings & MonitorKey)[]): Promise<void> {
+  if (monitors.length === 0) return
+  const nowMs = await databaseNowMs(sql)
+  const state = initialMonitorState(nowMs)
+  // Settings that are left out get the defaults of their columns.
+  const columns = sql`${sql(Object.keys(monitors[0] ?? {}))}`
   await sql`
+    with added as (
+      insert into monitors (epoch_at, ${columns})
+      select ${nowMs}::timestamptz, ${columns}
+      from jsonb_populate_recordset(null::monitors, ${sql.json(monitors)})
+      returning customer_id, id)
     insert into monitor_states (customer_id, monitor_id, state, decision, decision_reason, decision_since)
-    values (${monitor.customer_id}, ${monitor.id}, ${sql.json(state)}, ${state.decision}, ${state.reason},
-      ${state.decision_since_ms})`
-  if (monitor.kind === 'roundtrip')
-    await insertSurvey(sql, { customer_id: monitor.customer_id, monitor_id: monitor.id }, now_ms)
-  await linkDomain(sql, monitor)
+    select customer_id, id, ${sql.json(state)}, ${state.decision}, ${state.reason}, ${state.decision_since_ms}
+    from added`
+  await insertSurveys(
+    sql,
+    monitors.filter(({ kind }) => kind === 'roundtrip'),
+    nowMs,
+  )
+  await linkDomains(sql, monitors)
 }
 
 /**
@@ -392,7 +402,7 @@ export async function replaceMonitor(
   if (moved) {
     await leaveTarget(sql, { customer_id, monitor_id: id })
     await unlinkDomain(sql, id)
-    await linkDomain(sql, { id, customer_id, ...settings })
+    await linkDomains(sql, [{ id, customer_id, ...settings }])
   }
   // The votes that are in may mean something else now.
   await sql`

@@ -3,6 +3,7 @@ import type { Decision } from '../../core/judgement/evidence.ts'
 import { nextSurveyMs, type SurveyCase } from '../../core/surveys.ts'
 import type { Sql } from '../db/connection.ts'
 import { isLost, relayOf } from '../fleet/probes.ts'
+import type { MonitorKey } from './pauses.ts'
 
 type Named = { customer_id: string; monitor_id: string }
 export type DueSurvey = Named & SurveyCase & { now_ms: number }
@@ -50,14 +51,13 @@ export async function setNextSurveys(
     where s.customer_id = n.customer_id and s.monitor_id = n.monitor_id`
 }
 
-export async function insertSurvey(
-  sql: Sql,
-  { customer_id, monitor_id }: Named,
-  nowMs: number,
-): Promise<void> {
+export async function insertSurveys(sql: Sql, monitors: MonitorKey[], nowMs: number): Promise<void> {
+  if (monitors.length === 0) return
   await sql`
     insert into route_surveys (customer_id, monitor_id, due_at)
-    values (${customer_id}, ${monitor_id}, ${nextSurveyMs(monitor_id, nowMs)})`
+    select * from unnest(${monitors.map((one) => one.customer_id)}::uuid[],
+      ${monitors.map((one) => one.id)}::uuid[],
+      ${monitors.map((one) => nextSurveyMs(one.id, nowMs))}::timestamptz[])`
 }
 
 export async function deleteSurvey(sql: Sql, { customer_id, monitor_id }: Named): Promise<void> {
