@@ -230,7 +230,7 @@ export async function openCoordinatorDatabase(
   })
   stops.push(() => embedded.stop())
   // Each connection is a process with about 13 MB of its own caches.
-  return open(embedded.connection, oneHost && { systemConnectionsMax: 4 })
+  return open(embedded.connection, oneHost && { systemConnectionsMax: 3 })
 }
 
 const createContext = (
