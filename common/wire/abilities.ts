@@ -1,5 +1,6 @@
 /** Which tests a probe can run. It imports no schema, because `mailscout check` loads it. */
-import type { Target, TestPlan } from './assignment.ts'
+import { sendsMail } from '../monitor-types/kinds.ts'
+import type { TargetOf, TestPlan } from './assignment.ts'
 import type { Abilities } from './results.ts'
 
 /**
@@ -11,7 +12,7 @@ export const noReturnDomain = 'no-return.invalid'
 export const isReturnAddress = (address: string): boolean => !address.endsWith(`.${noReturnDomain}`)
 
 /** A relay chooses the server and the port itself. */
-export const isRelayable = ({ host, port = 25 }: Pick<Target, 'host' | 'port'>): boolean =>
+export const isRelayable = ({ host, port = 25 }: Pick<TargetOf<'roundtrip'>, 'host' | 'port'>): boolean =>
   host === undefined && port === 25
 
 type Part = {
@@ -38,9 +39,8 @@ type Plan = Pick<TestPlan, 'kind' | 'target'>
  */
 export function canRun(skills: Skills | null, { kind, target }: Plan): 'yes' | 'unlikely' | 'no' {
   if (skills === null) return needsVersion03(target) ? 'no' : 'yes'
-  const sendsMail = kind === 'roundtrip' || kind === 'mailbox'
-  if (sendsMail && !skills.return_mail) return 'no'
-  if (sendsMail && skills.relay !== null && isRelayable(target)) return 'yes'
+  if (sendsMail(kind) && !skills.return_mail) return 'no'
+  if (sendsMail(kind) && skills.relay !== null && isRelayable(target)) return 'yes'
   return skills.port_25 === 'blocked' && (target.port ?? 25) === 25 ? 'unlikely' : 'yes'
 }
 

@@ -1,27 +1,9 @@
 /** What a probe is told to test: standing assignments, one-off jobs, and where its control trips go. */
 
-import { type Static, Type } from 'typebox'
+import { type Static, type TObject, type TSchema, Type } from 'typebox'
 import { caCharsMax } from '../limits.ts'
+import { type Definitions, type Kind, kinds, monitorTypes, tlsModesOf } from '../monitor-types/kinds.ts'
 import { HostName, literals, MailAddress, nullable, Port, Recipient, strict, TimeMs, Uuid } from './schema.ts'
-
-/** How to make TLS with a server that needs more than the defaults. Capability `connect_options`. */
-const tlsOptions = {
-  /** Authorities to trust besides the public ones (PEM). */
-  ca: Type.Optional(Type.String({ minLength: 1, maxLength: caCharsMax })),
-  /** Also accept TLS 1.0 and 1.1, and short keys. */
-  legacy_tls: Type.Optional(Type.Boolean()),
-}
-
-export const Target = strict({
-  address: Recipient,
-  /** Where to connect instead of the MX of the address's domain. */
-  host: Type.Optional(HostName),
-  port: Type.Optional(Port),
-  /** `opportunistic` (the default) encrypts if offered; `required` also verifies the certificate. */
-  tls: Type.Optional(literals('opportunistic', 'required', 'never')),
-  ...tlsOptions,
-})
-export type Target = Static<typeof Target>
 
 const OAuthText = Type.String({ minLength: 1, maxLength: 500 })
 export const OAuthGrant = strict({
@@ -44,90 +26,83 @@ export const Login = strict({
 })
 export type Login = Static<typeof Login>
 
-/**
- * False: any certificate will do, and a password may travel in plain text. Left out, a certificate must be
- * one that clients trust. On port 25 it need not, as mail servers do not ask, but where `tls` is `required`.
- */
-const verify_tls = Type.Optional(Type.Boolean())
-
-export const SmtpTarget = strict({
-  /** Whose MX is tested where no host is given. The server is asked whether it takes mail for it. */
-  address: Type.Optional(Recipient),
-  host: Type.Optional(HostName),
-  port: Port,
-  /** As between mail servers: `opportunistic` encrypts if offered. */
-  tls: literals('implicit', 'starttls', 'none', 'opportunistic', 'required'),
-  verify_tls,
-  ...tlsOptions,
-  auth: Type.Optional(Login),
-})
-export type SmtpTarget = Static<typeof SmtpTarget>
-
-/** From `warn` on it is a notice, from `fail` on the test fails. */
+/** At `warn` the monitor gets a warning, and at `fail` the test fails. */
 const Limit = strict({
   warn: Type.Optional(Type.Integer({ minimum: 1, maximum: 1e12 })),
   fail: Type.Optional(Type.Integer({ minimum: 1, maximum: 1e12 })),
 })
 export type Limit = Static<typeof Limit>
 
-const mailboxAccess = {
+/** `ca` and `legacy_tls` need the capability `connect_options`. */
+const tlsFields = {
+  /**
+   * False: any certificate is accepted, and a password may be sent in plain text. By default the certificate
+   * must be trusted, except on port 25 without `tls: required`, where mail servers do not check it either.
+   */
+  verify_tls: Type.Boolean(),
+  /** Authorities to trust besides the public ones (PEM). */
+  ca: Type.String({ minLength: 1, maxLength: caCharsMax }),
+  /** Also accept TLS 1.0 and 1.1, and short keys. */
+  legacy_tls: Type.Boolean(),
+}
+const server = {
   host: HostName,
   port: Port,
   tls: literals('implicit', 'starttls', 'none'),
-  verify_tls,
-  ...tlsOptions,
-  auth: Type.Optional(Login),
+  ...Type.Partial(Type.Object(tlsFields)).properties,
 }
-/** Left out: INBOX. */
-const folder = Type.Optional(Type.String({ minLength: 1, maxLength: 200 }))
-export const ImapTarget = strict({
-  ...mailboxAccess,
-  folder,
-  messages: Type.Optional(Limit),
-  /** The age of the oldest message, in seconds. */
-  oldest_s: Type.Optional(Limit),
-  quota_percent: Type.Optional(Limit),
-})
-export type ImapTarget = Static<typeof ImapTarget>
-export const Pop3Target = strict({ ...mailboxAccess, messages: Type.Optional(Limit) })
-export type Pop3Target = Static<typeof Pop3Target>
+/** Default: INBOX. */
+const Folder = Type.String({ minLength: 1, maxLength: 200 })
 
-/** Where the test mail must be found. Only IMAP has folders. */
-export const Mailbox = strict({ ...mailboxAccess, protocol: literals('imap', 'pop3'), auth: Login, folder })
+/** Where the test message must arrive. Only IMAP has folders. */
+const Mailbox = strict({
+  ...server,
+  protocol: literals('imap', 'pop3'),
+  auth: Login,
+  folder: Type.Optional(Folder),
+})
 export type Mailbox = Static<typeof Mailbox>
-/**
- * The customer's server that sends a message to the probe, with the mailbox's login. Capability `abilities`.
- */
-export const Submission = strict({
+/** The server that sends a message to the probe, with the mailbox's login. Capability `abilities`. */
+const Submission = strict(server)
+export type Submission = Static<typeof Submission>
+
+/** The fields from which each monitor type picks its target. */
+const targetFields = {
+  address: Recipient,
+  /** Where to connect. Default: the MX of the address's domain. */
   host: HostName,
   port: Port,
-  tls: mailboxAccess.tls,
-  verify_tls,
-  ...tlsOptions,
-})
-export type Submission = Static<typeof Submission>
-export const MailboxTarget = strict({
-  ...Target.properties,
+  ...tlsFields,
+  auth: Login,
+  folder: Folder,
+  messages: Limit,
+  /** The age of the oldest message, in seconds. */
+  oldest_s: Limit,
+  quota_percent: Limit,
   mailbox: Mailbox,
-  submission: Type.Optional(Submission),
-})
-export type MailboxTarget = Static<typeof MailboxTarget>
+  submission: Submission,
+}
 
-/** What each kind of monitor tests: a mail that must come back or arrive, or a service that must be well. */
-export const targets = {
-  roundtrip: Target,
-  mailbox: MailboxTarget,
-  smtp: SmtpTarget,
-  imap: ImapTarget,
-  pop3: Pop3Target,
-} as const
-export type Kind = keyof typeof targets
-/** These send a mail. The others ask a service. */
-export type MailKind = 'roundtrip' | 'mailbox'
-export type ServiceKind = Exclude<Kind, MailKind>
-export const kinds = Object.keys(targets) as Kind[]
-export type TargetOf<K extends Kind> = Static<(typeof targets)[K]>
+type AllFields<K extends Kind> = Static<TObject<typeof targetFields>> & { tls: keyof Definitions[K]['ports'] }
+type Flat<T> = { [Name in keyof T]: T[Name] }
+export type TargetOf<K extends Kind> = {
+  [Each in Kind]: Flat<
+    Partial<Pick<AllFields<Each>, Definitions[Each]['fields'][number]>> &
+      Pick<AllFields<Each>, Definitions[Each]['required'][number]>
+  >
+}[K]
 export type MonitorTarget = TargetOf<Kind>
+
+function targetSchema(kind: Kind) {
+  const { fields, required } = monitorTypes[kind]
+  const schemas: Record<string, TSchema> = { ...targetFields, tls: literals(...tlsModesOf(kind)) }
+  const schemaOf = (name: string) => schemas[name] ?? Type.Never()
+  return strict(
+    Object.fromEntries(
+      fields.map((name) => [name, required.includes(name) ? schemaOf(name) : Type.Optional(schemaOf(name))]),
+    ),
+  )
+}
 
 const Seconds = Type.Integer({ minimum: 1, maximum: 7 * 86_400 })
 const PlanRules = strict({
@@ -148,7 +123,9 @@ export type PlanOf<K extends Kind> = Static<typeof PlanRules> & { kind: K; targe
 export type TestPlan = Static<typeof PlanRules> & { kind: Kind; target: MonitorTarget }
 export const TestPlan = Type.Unsafe<TestPlan>(
   Type.Union(
-    kinds.map((kind) => strict({ ...PlanRules.properties, kind: Type.Literal(kind), target: targets[kind] })),
+    kinds.map((kind) =>
+      strict({ ...PlanRules.properties, kind: Type.Literal(kind), target: targetSchema(kind) }),
+    ),
   ),
 )
 
@@ -156,7 +133,7 @@ export const withoutFollowUps = ({ overdue_s: _, ...plan }: TestPlan): TestPlan 
 
 /** What of a target takes a login: the mailbox that is read, or the service itself. */
 export type Access = Partial<
-  Pick<SmtpTarget, 'host' | 'port' | 'tls' | 'verify_tls' | 'ca' | 'legacy_tls' | 'auth'>
+  Pick<TargetOf<'smtp'>, 'host' | 'port' | 'tls' | 'verify_tls' | 'ca' | 'legacy_tls' | 'auth'>
 >
 export const accessOf = (target: MonitorTarget): Access =>
   ('mailbox' in target ? target.mailbox : target) as Access

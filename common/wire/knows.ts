@@ -4,6 +4,7 @@
  */
 
 import { isAddressLiteral } from '../mail/headers.ts'
+import { monitorTypes } from '../monitor-types/kinds.ts'
 import { needsVersion03 } from './abilities.ts'
 import { isOfKind, type TestPlan } from './assignment.ts'
 
@@ -25,7 +26,8 @@ export const knowsSecrets = (version: string | undefined): boolean => isFrom(ver
 export const knowsCapabilities = (version: string | undefined): boolean => isFrom(version, [0, 3])
 
 /** Whether a probe of this version can carry out the plan. */
-export const knowsPlan = (version: string | undefined, plan: Pick<TestPlan, 'kind' | 'target'>): boolean =>
-  needsVersion03(plan.target)
-    ? knowsCapabilities(version)
-    : isFrom(version, [0, 2]) || (isOfKind(plan, 'roundtrip') && !isAddressLiteral(plan.target.address))
+export function knowsPlan(version: string | undefined, plan: Pick<TestPlan, 'kind' | 'target'>): boolean {
+  if (!isFrom(version, monitorTypes[plan.kind].since)) return false
+  if (needsVersion03(plan.target)) return knowsCapabilities(version)
+  return isFrom(version, [0, 2]) || !(isOfKind(plan, 'roundtrip') && isAddressLiteral(plan.target.address))
+}

@@ -1,11 +1,8 @@
 /** The schemas of all requests at /forms.json. The dashboard builds and checks its forms by them. */
 
 import type { FastifyInstance } from 'fastify'
-import { kinds } from '../../common/wire/assignment.ts'
 import { channels } from '../channels/kinds.ts'
 import { gatewaySchemas } from '../channels/sms/gateways/config.ts'
-import { membersOf } from '../contract/monitor-kinds.ts'
-import { waysOfTls } from '../manage/target-rules.ts'
 
 /** Call it before the routes are added: it collects them. */
 export function serveForms(app: FastifyInstance): void {
@@ -13,9 +10,6 @@ export function serveForms(app: FastifyInstance): void {
   app.addHook('onRoute', ({ method, routePath, schema }) => {
     if (method !== 'HEAD') requests[`${method} ${routePath}`] = schema?.body ?? schema?.querystring
   })
-  const targets = Object.fromEntries(
-    kinds.map((kind) => [kind, { ...membersOf(kind), tls: waysOfTls[kind] }]),
-  )
-  const forms = { requests, targets, channels, gateways: gatewaySchemas }
+  const forms = { requests, channels, gateways: gatewaySchemas }
   app.get('/forms.json', { schema: { hide: true } }, async () => forms)
 }

@@ -2,7 +2,7 @@
 
 import { type Static, Type } from 'typebox'
 import { domainFault, mailboxFault, readMailbox } from '../../common/typed.ts'
-import type { MailboxTarget, MonitorTarget } from '../../common/wire/assignment.ts'
+import type { MonitorTarget, TargetOf } from '../../common/wire/assignment.ts'
 import { HostName, Port, Recipient } from '../../common/wire/schema.ts'
 import { Login } from './login.ts'
 import { includesLogin, readPastedHost } from './pasted-host.ts'
@@ -26,8 +26,8 @@ function limit(description: string, usual: number, Amount = Type.Integer({ minim
 type WithPassword<T> = Omit<T, 'auth'> & { auth?: Static<typeof Login> }
 /** The target of a monitor in requests and answers. login.ts has the way from and to the stored one. */
 export type ApiTarget =
-  | WithPassword<Exclude<MonitorTarget, MailboxTarget>>
-  | (Omit<MailboxTarget, 'mailbox'> & { mailbox: WithPassword<MailboxTarget['mailbox']> })
+  | WithPassword<Exclude<MonitorTarget, TargetOf<'mailbox'>>>
+  | (Omit<TargetOf<'mailbox'>, 'mailbox'> & { mailbox: WithPassword<TargetOf<'mailbox'>['mailbox']> })
 
 type TargetRequest = { address?: unknown; host?: unknown; port?: unknown; tls?: unknown }
 
@@ -61,7 +61,7 @@ const verifyTls = Type.Optional(
   field(Type.Boolean(), 'Require a valid, trusted certificate. On by default', true),
 )
 
-const Mailbox = Type.Unsafe<WithPassword<MailboxTarget['mailbox']>>({
+const Mailbox = Type.Unsafe<WithPassword<TargetOf<'mailbox'>['mailbox']>>({
   ...Type.Object(
     {
       protocol: field(oneOf('imap', 'pop3'), 'How to read the mailbox. IMAP sees new mail at once', 'imap'),
@@ -86,7 +86,7 @@ const Mailbox = Type.Unsafe<WithPassword<MailboxTarget['mailbox']>>({
   read: readTarget,
 })
 
-const Submission = Type.Unsafe<NonNullable<MailboxTarget['submission']>>({
+const Submission = Type.Unsafe<NonNullable<TargetOf<'mailbox'>['submission']>>({
   ...Type.Object(
     {
       host: host('The server through which the user of the mailbox sends mail', 'smtp.acme.example'),
@@ -109,7 +109,7 @@ const Submission = Type.Unsafe<NonNullable<MailboxTarget['submission']>>({
   read: readTarget,
 })
 
-/** Every member of every kind. `membersOf` in monitor-kinds.ts says which belong to which. */
+/** Every member of every kind. Each monitor type lists its own. */
 export const Target = Type.Unsafe<ApiTarget>({
   ...Type.Object(
     {

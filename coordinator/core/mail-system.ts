@@ -1,5 +1,5 @@
 /** How the other monitors of a mail system stand, for an alert about one of them. */
-import type { Kind } from '../../common/wire/assignment.ts'
+import type { Kind } from '../../common/monitor-types/kinds.ts'
 import type { Decision } from './judgement/evidence.ts'
 
 export type Member = {

@@ -2,11 +2,13 @@
  * The secret of a monitor's login: taken out of a request, stored encrypted, and shown to nobody. The target
  * itself only names it.
  */
+
 import { isDeepStrictEqual } from 'node:util'
 import { errorMessage } from '../../common/errors.ts'
-import { type Access, accessOf, type Kind, type MonitorTarget } from '../../common/wire/assignment.ts'
+import type { Kind } from '../../common/monitor-types/kinds.ts'
+import { type Access, accessOf, type MonitorTarget } from '../../common/wire/assignment.ts'
+import { completeTarget } from '../contract/complete-target.ts'
 import type { Login } from '../contract/login.ts'
-import { completeTarget } from '../contract/monitor-kinds.ts'
 import type { ApiTarget } from '../contract/target.ts'
 import type { StoredOAuth } from '../flow/monitors/access-tokens.ts'
 import type { FieldFault } from './faults.ts'

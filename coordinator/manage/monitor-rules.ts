@@ -1,6 +1,7 @@
 /** The rules for a monitor's settings: defaults, contradictions, and what the contract grants. */
 
-import { completeTarget, sendsMail } from '../contract/monitor-kinds.ts'
+import { sendsMail } from '../../common/monitor-types/kinds.ts'
+import { completeTarget } from '../contract/complete-target.ts'
 import { type MonitorSettings, planSettings } from '../contract/monitor-settings.ts'
 import { completeTiming, openPeriodDefaultS, type Timing } from '../contract/monitor-timing.ts'
 import type { Mode } from '../core/judgement/judgement.ts'

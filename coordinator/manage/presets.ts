@@ -1,8 +1,8 @@
 /** The presets Quick and Classic. A preset fills in ordinary settings, and is not stored itself. */
 
 import { followUpTimes, overdueSMin } from '../../common/follow-up.ts'
+import { monitorTypes, sendsMail } from '../../common/monitor-types/kinds.ts'
 import { isRelayable } from '../../common/wire/abilities.ts'
-import { sendsMail, usualTimes } from '../contract/monitor-kinds.ts'
 import type { MonitorSettings, Preset } from '../contract/monitor-settings.ts'
 import { completeTiming } from '../contract/monitor-timing.ts'
 import { detectionBoundS } from '../core/promise/detection-bound.ts'
@@ -53,7 +53,7 @@ export async function presetSettings(
     // A new monitor gets its other times by default. An existing one keeps them, as far as they fit.
     if (id === null) return { follow_up, period_s }
     const now = completeTiming(settings, level)
-    const { timeout_s, slow_s } = usualTimes(settings.kind)
+    const { timeout_s, slow_s } = monitorTypes[settings.kind].defaults
     const hasRoom = !follow_up || followUpTimes({ ...now, overdue_s: overdueSMin }) !== null
     return {
       follow_up,

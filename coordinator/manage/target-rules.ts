@@ -1,9 +1,10 @@
 /** What the target of a monitor must and may have, by its kind. The schema has checked each member. */
+
 import { isIP } from 'node:net'
+import { monitorTypes, sendsMail, serviceOnPort, tlsModesOf } from '../../common/monitor-types/kinds.ts'
 import { bareAddressFault } from '../../common/typed.ts'
-import { accessOf, type MailboxTarget, type MonitorTarget } from '../../common/wire/assignment.ts'
+import { accessOf, type MonitorTarget, type TargetOf } from '../../common/wire/assignment.ts'
 import { missing, type Node, nodeOf } from '../contract/expectation.ts'
-import { foreignPort, membersOf, sendsMail } from '../contract/monitor-kinds.ts'
 import type { MonitorSettings } from '../contract/monitor-settings.ts'
 import { Target } from '../contract/target.ts'
 import type { FieldFault } from './faults.ts'
@@ -15,9 +16,9 @@ const inPlainText =
   'verify_tls to false'
 
 export function targetFaults({ kind, target }: Pick<MonitorSettings, 'kind' | 'target'>): FieldFault[] {
-  const { required, known } = membersOf(kind)
+  const { required, fields: known } = monitorTypes[kind]
   const given = target as Record<string, unknown> &
-    Partial<Pick<MailboxTarget, 'address' | 'host' | 'mailbox' | 'submission'>>
+    Partial<Pick<TargetOf<'mailbox'>, 'address' | 'host' | 'mailbox' | 'submission'>>
   const faults = [
     ...required
       .filter((name) => given[name] === undefined)
@@ -34,11 +35,11 @@ export function targetFaults({ kind, target }: Pick<MonitorSettings, 'kind' | 't
   if (given.mailbox?.protocol === 'pop3' && given.mailbox.folder !== undefined)
     faults.push({ field: 'target.mailbox.folder', message: 'applies to IMAP only: POP3 has no folders' })
   const { port } = target
-  const foreign = sendsMail(kind) || port === undefined ? undefined : foreignPort(kind, port)
-  if (foreign !== undefined)
+  const service = sendsMail(kind) || port === undefined ? undefined : serviceOnPort(port)
+  if (service !== undefined && service !== kind)
     faults.push({
       field: 'target.port',
-      message: `is a port for ${foreign.toUpperCase()}, but the monitor is of kind ${kind}`,
+      message: `is a port for ${service.toUpperCase()}, but the monitor is of kind ${kind}`,
     })
   const tls = tlsFault(kind, target)
   if (tls !== undefined) faults.push({ field: 'target.tls', message: tls })
@@ -50,18 +51,10 @@ export function targetFaults({ kind, target }: Pick<MonitorSettings, 'kind' | 't
   return address === undefined ? faults : [...faults, { field: 'target.address', message: address }]
 }
 
-export const waysOfTls: Record<MonitorSettings['kind'], readonly string[]> = {
-  roundtrip: ['opportunistic', 'required', 'never'],
-  mailbox: ['opportunistic', 'required', 'never'],
-  smtp: ['opportunistic', 'required', 'implicit', 'starttls', 'none'],
-  imap: ['implicit', 'starttls', 'none'],
-  pop3: ['implicit', 'starttls', 'none'],
-}
-
 const tlsFault = (kind: MonitorSettings['kind'], { tls }: MonitorTarget): string | undefined =>
-  tls === undefined || waysOfTls[kind].includes(tls)
+  tls === undefined || tlsModesOf(kind).includes(tls)
     ? undefined
-    : `must be one of ${waysOfTls[kind].join(', ')} for a monitor of kind ${kind}`
+    : `must be one of ${tlsModesOf(kind).join(', ')} for a monitor of kind ${kind}`
 
 function tellsPassword(target: MonitorTarget): boolean {
   const { auth, tls, verify_tls } = accessOf(target)

@@ -1,6 +1,8 @@
 /** Computes the report on one customer. Every format is made from its result. */
+
 import { isoTime } from '../../common/durations.ts'
 import { MailscoutError } from '../../common/errors.ts'
+import { sendsMail } from '../../common/monitor-types/kinds.ts'
 import type { Report } from '../contract/reports.ts'
 import { textOf } from '../core/findings/finding.ts'
 import { isMailArriving } from '../core/findings/kind.ts'
@@ -55,8 +57,8 @@ export async function buildReport(read: Read, customer: ReportCustomer, days: Da
     const tested = await read((sql) => readTested(sql, batch, sources))
     const byMonitor = Map.groupBy(tested, ({ monitor_id }) => monitor_id)
     const testsOf = (monitor: ReportMonitor) => byMonitor.get(monitor.id) ?? []
-    delivery.add(batch.filter(sendsMail).flatMap(testsOf), sources)
-    response.add(batch.filter((monitor) => !sendsMail(monitor)).flatMap(testsOf), sources)
+    delivery.add(batch.filter(({ kind }) => sendsMail(kind)).flatMap(testsOf), sources)
+    response.add(batch.filter(({ kind }) => !sendsMail(kind)).flatMap(testsOf), sources)
     for (const { monitor, past, uptime } of measured) {
       if (isCutOff(past)) throw tooLarge(`${monitor.name} has more than ${incidentsMax} incidents`)
       rows.set(monitor.id, {
@@ -92,8 +94,6 @@ export async function buildReport(read: Read, customer: ReportCustomer, days: Da
     findings: await read((sql) => readFindings(sql, id)),
   }
 }
-
-const sendsMail = ({ kind }: ReportMonitor): boolean => kind === 'roundtrip' || kind === 'mailbox'
 
 function incidentsOf(all: readonly Measured[], nowMs: number): Pick<Report, 'incidents' | 'incidents_total'> {
   const found = all.flatMap((of) =>

@@ -1,13 +1,15 @@
 /** What every check of a service takes and gives. A kind of check is a file behind this signature. */
+
 import type { Credentials } from '../../common/dialogue/credentials.ts'
 import type { TalkOptions, TalkReport } from '../../common/dialogue/talk.ts'
 import type { OpenFolder } from '../../common/imap/open-folder.ts'
+import type { ServiceKind } from '../../common/monitor-types/kinds.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { TargetVerdict } from '../../common/smtp/address-policy.ts'
 import { type MailResolver, resolveHost } from '../../common/smtp/mx.ts'
 import { atHosts } from '../../common/smtp/submit.ts'
 import type { NotePort25, Tried } from '../../common/smtp/try-hosts.ts'
-import type { ServiceKind, TargetOf } from '../../common/wire/assignment.ts'
+import type { TargetOf } from '../../common/wire/assignment.ts'
 import type { Measures } from './findings.ts'
 
 /** What a mailbox held at a login, by IMAP or by POP3. Whatever is not among it has arrived since. */

@@ -3,22 +3,21 @@
 import { type Credentials, credentialsOf } from '../../common/dialogue/credentials.ts'
 import { saidIn } from '../../common/dialogue/failure.ts'
 import { formatDuration } from '../../common/durations.ts'
+import { isService, type ServiceKind } from '../../common/monitor-types/kinds.ts'
 import { instantNow, type Runtime, randomFraction, sleep } from '../../common/runtime.ts'
 import { type AddressPolicy, checkTarget } from '../../common/smtp/address-policy.ts'
 import type { MailResolver } from '../../common/smtp/mx.ts'
 import type { NotePort25 } from '../../common/smtp/try-hosts.ts'
-import { isOfKind, type TestPlan } from '../../common/wire/assignment.ts'
+import { isOfKind, type TargetOf, type TestPlan } from '../../common/wire/assignment.ts'
 import type { Finding } from '../../common/wire/results.ts'
 import type { Identity } from '../link/identity.ts'
 import { bounded, failureOf, reachOf, serverAt } from '../trips/failed-attempt.ts'
 import type { Failure, Instant, Sent } from '../trips/round-trip-state.ts'
 import type { Checked, CheckOptions } from './check.ts'
 import { findingsOf, type Limits } from './findings.ts'
-import { checkImap } from './imap.ts'
+import { runCheck } from './kinds.ts'
 import { Logins } from './logins.ts'
 import { MailboxTurns } from './mailbox-turns.ts'
-import { checkPop3 } from './pop3.ts'
-import { checkSmtp } from './smtp.ts'
 
 export type CheckerOptions = {
   runtime: Runtime
@@ -138,10 +137,9 @@ const skipped = (seen: Pick<Failure, 'stages' | 'detail' | 'reached'>): CheckOut
   failed({ ...seen, outcome: 'not_run', permanent: true })
 
 function ask(plan: TestPlan, options: CheckOptions): Promise<Checked> {
-  if (isOfKind(plan, 'smtp')) return checkSmtp(plan.target, options)
-  if (isOfKind(plan, 'imap')) return checkImap(plan.target, options)
-  if (isOfKind(plan, 'pop3')) return checkPop3(plan.target, options)
-  throw new Error(`${plan.kind} is no service`)
+  const { kind, target } = plan
+  if (!isService(kind)) throw new Error(`${kind} is no service`)
+  return runCheck({ kind, target: target as TargetOf<ServiceKind> }, options)
 }
 
 /** A check has one attempt: its re-test is a test of its own. */

@@ -5,11 +5,11 @@ import type { Finding } from '../../common/wire/results.ts'
 export type Measures = Partial<Record<Finding['what'], number>>
 export type Limits = Partial<Record<Finding['what'], Limit>>
 
-const kinds = ['quota_percent', 'messages', 'oldest_s'] as const
+export const limitNames = ['quota_percent', 'messages', 'oldest_s'] as const
 
 /** What is over a limit. A measure that the server does not tell is over none. */
 export function findingsOf(measures: Measures, limits: Limits): Finding[] {
-  return kinds.flatMap((what): Finding[] => {
+  return limitNames.flatMap((what): Finding[] => {
     const [value, { warn, fail } = {}] = [measures[what], limits[what]]
     if (value === undefined) return []
     if (fail !== undefined && value >= fail) return [{ what, value, limit: fail, level: 'fail' }]

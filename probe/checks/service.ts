@@ -2,6 +2,7 @@
  * Checks one service once, outside any monitor. It imports only types from the wire schemas, which take
  * longer to load than a check takes to run.
  */
+
 import type { TlsReport } from '../../common/dialogue/certificate.ts'
 import {
   type Attempt,
@@ -9,14 +10,13 @@ import {
   neverConnected,
   type StageTime,
 } from '../../common/dialogue/failure.ts'
-import type { ServiceKind, TargetOf } from '../../common/wire/assignment.ts'
+import type { ServiceKind } from '../../common/monitor-types/kinds.ts'
+import type { TargetOf } from '../../common/wire/assignment.ts'
 import type { Outcome, ResultDetail } from '../../common/wire/results.ts'
 import { bounded, failureOf, serverAt } from '../trips/failed-attempt.ts'
 import type { Checked, CheckOptions } from './check.ts'
 import type { Measures } from './findings.ts'
-import { checkImap } from './imap.ts'
-import { checkPop3 } from './pop3.ts'
-import { checkSmtp } from './smtp.ts'
+import { runCheck } from './kinds.ts'
 
 /** The kind and the target of a monitor. */
 export type Service = { [K in ServiceKind]: { kind: K; target: TargetOf<K> } }[ServiceKind]
@@ -37,13 +37,8 @@ export type ServiceResult = {
 /** Never rejects. */
 export async function checkService(service: Service, options: CheckOptions): Promise<ServiceResult> {
   const startMs = options.runtime.monotonicMs()
-  const result = await run(service, options).then(passed, failed)
+  const result = await runCheck(service, options).then(passed, failed)
   return { ...result, ms: options.runtime.monotonicMs() - startMs }
-}
-
-function run({ kind, target }: Service, options: CheckOptions): Promise<Checked> {
-  if (kind === 'smtp') return checkSmtp(target, options)
-  return kind === 'imap' ? checkImap(target, options) : checkPop3(target, options)
 }
 
 function passed(checked: Checked): Omit<ServiceResult, 'ms'> {

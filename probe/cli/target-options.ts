@@ -1,14 +1,15 @@
 /** Reads a monitor's target options from the query of a service URL. */
+
 import { isRecipient } from '../../common/mail/headers.ts'
+import { monitorTypes, type ServiceKind, tlsModesOf } from '../../common/monitor-types/kinds.ts'
+import type { TlsMode } from '../../common/monitor-types/monitor-type.ts'
 import { mailboxFault, readMailbox } from '../../common/typed.ts'
-import type { ServiceKind, SmtpTarget } from '../../common/wire/assignment.ts'
-import type { Limits } from '../checks/findings.ts'
+import { type Limits, limitNames } from '../checks/findings.ts'
 import { UsageError } from './usage.ts'
 
-export type Tls = SmtpTarget['tls']
 /** `ca`: here the name of a file. */
 export type TargetOptions = Limits & {
-  tls?: Tls
+  tls?: TlsMode
   verify_tls?: boolean
   ca?: string
   legacy_tls?: boolean
@@ -16,15 +17,11 @@ export type TargetOptions = Limits & {
   folder?: string
 }
 
-const thresholds = (...names: (keyof Limits)[]) => names.flatMap((name) => [`${name}.warn`, `${name}.fail`])
-
-const ofTls = ['tls', 'verify_tls', 'ca', 'legacy_tls']
-
-const known: Record<ServiceKind, readonly string[]> = {
-  smtp: [...ofTls, 'address'],
-  imap: [...ofTls, 'folder', ...thresholds('messages', 'oldest_s', 'quota_percent')],
-  pop3: [...ofTls, ...thresholds('messages')],
-}
+/** The URL itself has the server and the user. */
+const optionsOf = (kind: ServiceKind): string[] =>
+  monitorTypes[kind].fields
+    .filter((name) => !['host', 'port', 'auth'].includes(name))
+    .flatMap((name) => (limitNames.some((one) => one === name) ? [`${name}.warn`, `${name}.fail`] : name))
 
 /** `path`: the URL's path, which is another way to name the folder. */
 export function parseOptions(kind: ServiceKind, query: string, path: string | undefined): TargetOptions {
@@ -32,11 +29,12 @@ export function parseOptions(kind: ServiceKind, query: string, path: string | un
   const given = new URLSearchParams(query.replaceAll('+', '%2B'))
   if (path !== undefined) given.append('folder', path)
   const options: TargetOptions = {}
+  const known = optionsOf(kind)
   for (const [typedName, value] of given) {
     const name = typedName.toLowerCase()
     if (name === 'user') throw new UsageError(`Put the user before the host: ${kind}://USER@HOST.`)
-    if (!known[kind].includes(name))
-      throw new UsageError(`Unknown option "${typedName}". Options for ${kind}: ${known[kind].join(', ')}.`)
+    if (!known.includes(name))
+      throw new UsageError(`Unknown option "${typedName}". Options for ${kind}: ${known.join(', ')}.`)
     if (name === 'tls') options.tls = tlsMode(kind, value)
     else if (name === 'verify_tls' || name === 'legacy_tls') options[name] = flag(name, value)
     else if (name === 'ca') options.ca = value
@@ -50,9 +48,8 @@ export function parseOptions(kind: ServiceKind, query: string, path: string | un
   return options
 }
 
-function tlsMode(kind: ServiceKind, value: string): Tls {
-  const modes: Tls[] = ['implicit', 'starttls', 'none']
-  if (kind === 'smtp') modes.push('opportunistic', 'required')
+function tlsMode(kind: ServiceKind, value: string): TlsMode {
+  const modes = tlsModesOf(kind)
   const name = value.toLowerCase().replace(/^ssl(\/tls)?$/, 'implicit')
   const mode = modes.find((one) => one === name)
   if (mode === undefined) throw new UsageError(`tls must be one of ${modes.join(', ')}, not "${value}".`)

@@ -1,29 +1,26 @@
 /** Reads the TARGET of `mailscout check`: a domain, a mail address, a service URL or HOST:PORT. */
+
 import { isIP } from 'node:net'
 import { domainOf } from '../../common/mail/headers.ts'
+import { monitorTypes, type ServiceKind, serviceKinds } from '../../common/monitor-types/kinds.ts'
+import type { TlsMode } from '../../common/monitor-types/monitor-type.ts'
 import { isHostName } from '../../common/smtp/mx.ts'
 import { oneLine, readMailbox, readServer, unquoted } from '../../common/typed.ts'
-import type { ServiceKind } from '../../common/wire/assignment.ts'
 import type { Service } from '../checks/service.ts'
 import { isPort } from '../discovery/endpoints.ts'
-import { parseOptions, type TargetOptions, type Tls } from './target-options.ts'
+import { parseOptions, type TargetOptions } from './target-options.ts'
 import { passwordAdvice, UsageError } from './usage.ts'
 
 export type ServiceTarget = { service: Service; user: string | undefined }
 /** `subject`: a domain or a mail address, with the domain in ASCII. */
 export type Target = ServiceTarget | { subject: string }
 
-type Scheme = { name: string; kind: ServiceKind; port: number; tls: Tls }
+type Scheme = { name: string; kind: ServiceKind; port: number; tls: TlsMode }
 
-const schemes: readonly Scheme[] = [
-  { name: 'smtp', kind: 'smtp', port: 25, tls: 'opportunistic' },
-  { name: 'smtps', kind: 'smtp', port: 465, tls: 'implicit' },
-  { name: 'submission', kind: 'smtp', port: 587, tls: 'starttls' },
-  { name: 'imap', kind: 'imap', port: 143, tls: 'starttls' },
-  { name: 'imaps', kind: 'imap', port: 993, tls: 'implicit' },
-  { name: 'pop3', kind: 'pop3', port: 110, tls: 'starttls' },
-  { name: 'pop3s', kind: 'pop3', port: 995, tls: 'implicit' },
-]
+const schemes = serviceKinds.flatMap((kind) => {
+  const { schemes, ports } = monitorTypes[kind]
+  return Object.entries(schemes).map(([name, tls]): Scheme => ({ name, kind, port: ports[tls] ?? 0, tls }))
+})
 
 /** Not the URL class, which rejects an @ in the user name and keeps the case of these schemes' hosts. */
 const urlPattern = /^(?:([a-z][a-z\d+]*):\/\/)?(?:([^/?]*)@)?([^/?]*)(?:\/([^?]*))?(?:\?(.*))?$/is

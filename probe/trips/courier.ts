@@ -2,8 +2,8 @@
 
 import type { Runtime } from '../../common/runtime.ts'
 import { type CheckerOptions, type CheckOutcome, createChecker } from '../checks/checker.ts'
-import { createMailboxes, type LookOutcome, type MailboxesOptions } from '../checks/mailbox.ts'
-import { createOutgoing } from '../checks/outgoing.ts'
+import { createMailboxes, type LookOutcome, type MailboxesOptions } from '../checks/mailbox/check.ts'
+import { createOutgoing } from '../checks/mailbox/outgoing.ts'
 import type { Instant, SendingOutcome } from './round-trip-state.ts'
 import { createMailer, type MailerOptions } from './send-mail.ts'
 import { isMailboxOrder, isMailOrder, type MailboxOrder, type TripOrder } from './trip-order.ts'

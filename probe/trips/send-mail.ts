@@ -13,7 +13,7 @@ import type { TlsMode } from '../../common/smtp/dialogue.ts'
 import { type AddressFamily, type MailResolver, smtpPort } from '../../common/smtp/mx.ts'
 import { type Delivered, submitByMx, submitMail } from '../../common/smtp/submit.ts'
 import type { NotePort25 } from '../../common/smtp/try-hosts.ts'
-import type { Target } from '../../common/wire/assignment.ts'
+import type { TargetOf } from '../../common/wire/assignment.ts'
 import type { Relay } from '../relay/relay.ts'
 import type { Sign } from '../sending/dkim-signer.ts'
 import { bounded, detailOf, failureOf, reachOf, serverAt } from './failed-attempt.ts'
@@ -106,7 +106,7 @@ function familyOf(order: MailOrder): AddressFamily | undefined {
   return order.route.family === 'ipv6' ? 6 : 4
 }
 
-const tlsModeOf = (tls: Target['tls']): TlsMode =>
+const tlsModeOf = (tls: TargetOf<'roundtrip'>['tls']): TlsMode =>
   tls === 'required' || tls === 'never' ? tls : 'opportunistic'
 
 function sentOf(delivered: Delivered, begunAt: Instant): Sent {

@@ -16,14 +16,14 @@ import {
   resolveMailHosts,
   smtpPort,
 } from '../../common/smtp/mx.ts'
-import type { Target } from '../../common/wire/assignment.ts'
+import type { TargetOf } from '../../common/wire/assignment.ts'
 import type { MailRoute } from '../../common/wire/results.ts'
 
 /** `refusal`: why this probe cannot test the route. It says nothing about the route itself. */
 export type SurveyedRoute = { route: MailRoute; refusal: string | undefined }
 
 /** Rejects if the target cannot be looked up. Tests that vote report that. */
-export type Survey = (target: Target) => Promise<SurveyedRoute[]>
+export type Survey = (target: TargetOf<'roundtrip'>) => Promise<SurveyedRoute[]>
 
 export type SurveyOptions = {
   runtime: Pick<Runtime, 'randomBytes'>

@@ -7,7 +7,7 @@ import {
   type Job,
   type PlanOf,
   type Reference,
-  type Target,
+  type TargetOf,
   type TestPlan,
   withoutFollowUps,
 } from '../../common/wire/assignment.ts'
@@ -147,7 +147,7 @@ export const routeOrder = (
   route,
 })
 
-export function targetOf(order: MailOrder): Target {
+export function targetOf(order: MailOrder): TargetOf<'roundtrip'> {
   if (order.kind === 'control') return order.reference
   return order.kind === 'route' ? { ...order.plan.target, host: order.route.mx } : order.plan.target
 }

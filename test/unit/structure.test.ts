@@ -139,6 +139,7 @@ test('the core decides without I/O: it imports itself, plain parts of common, a 
     /^common\/wire\/(abilities|assignment|deliverability|discovery|knows|relay-cap|results)\.ts/.test(
       target,
     ) ||
+    target.startsWith('common/monitor-types/') ||
     /^common\/deliverability\/(checks|limits|problems)\.ts/.test(target) ||
     // Tables and functions of them: it reads no file, clock or network.
     target.startsWith('libphonenumber-js/') ||

@@ -1,21 +1,16 @@
 /** From the cells of a table to what each row asks for, checked with the schemas of the API. */
+
 import { Type } from 'typebox'
+import { serviceKinds, serviceOnPort } from '../../../common/monitor-types/kinds.ts'
 import { NewContact } from '../../contract/contacts.ts'
 import { NewCustomer } from '../../contract/customers.ts'
 import { NewDiscovery } from '../../contract/discoveries.ts'
-import { foreignPort } from '../../contract/monitor-kinds.ts'
 import { NewMonitor } from '../../contract/monitors.ts'
 import { query } from '../../contract/schemas.ts'
 import { Target } from '../../contract/target.ts'
 import { nameKey } from '../../core/config/entries.ts'
 import type { Cells } from '../../core/imports/columns.ts'
-import {
-  customerSettings,
-  noOutcome,
-  type RowMonitor,
-  type RowRequest,
-  serviceTypes,
-} from '../../core/imports/rows.ts'
+import { customerSettings, noOutcome, type RowMonitor, type RowRequest } from '../../core/imports/rows.ts'
 import { inUnicode } from '../../core/international-domains.ts'
 import { countries } from '../../core/sms/phone-numbers.ts'
 import type { ImportRow } from '../../store/config/imports.ts'
@@ -119,15 +114,15 @@ function readTypes(cell = ''): string[] {
   const types = [...new Set(words.split(/[\s,;/+&|]+/).filter((word) => word !== '' && word !== 'and'))]
   if (types.includes('mailbox'))
     throw new RowFault('A mailbox check needs a password, which an import does not take: add it afterwards.')
-  const unknown = types.find((type) => type !== 'roundtrip' && !serviceTypes.some((one) => one === type))
+  const unknown = types.find((type) => type !== 'roundtrip' && !serviceKinds.some((one) => one === type))
   if (unknown === undefined) return types
   const shown = unknown.slice(0, 40).toWellFormed()
-  throw new RowFault(`"${shown}" is not a monitor type: use smtp, imap, pop3 or roundtrip.`)
+  throw new RowFault(`"${shown}" is not a monitor type: use ${serviceKinds.join(', ')} or roundtrip.`)
 }
 
 function readMonitors(cells: Cells): Pick<RowRequest, 'monitors' | 'discover'> {
   const types = readTypes(cells.types)
-  const services = serviceTypes.filter((type) => types.includes(type))
+  const services = serviceKinds.filter((type) => types.includes(type))
   const subjectIn = (column: 'domain' | 'address') =>
     cells[column] && valid(checkSubject({ subject: cells[column] }), { subject: column }).subject
   // Beside a domain, a column named Address often holds the street.
@@ -160,7 +155,7 @@ function serviceChecks(cells: Cells, asked: readonly string[]): RowMonitor[] {
   const { host, port } = server
   if (port !== undefined && asked.length > 1)
     throw new RowFault('A port fits only one monitor type: use one row for each type.')
-  const kinds = asked.length > 0 ? asked : [(port && foreignPort('smtp', port)) || 'smtp']
+  const kinds = asked.length > 0 ? asked : [(port && serviceOnPort(port)) || 'smtp']
   const place = `${inUnicode(host)}${port === undefined ? '' : `:${port}`}`
   return kinds.map((kind) => monitor(`${kind.toUpperCase()} ${place}`, kind, server))
 }

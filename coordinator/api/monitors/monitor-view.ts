@@ -2,8 +2,8 @@
 
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
+import { sendsMail } from '../../../common/monitor-types/kinds.ts'
 import { isRelayable } from '../../../common/wire/abilities.ts'
-import { sendsMail } from '../../contract/monitor-kinds.ts'
 import type { Monitor, Verdict } from '../../contract/monitors.ts'
 import { isMailArriving } from '../../core/findings/kind.ts'
 import { domainOfTarget } from '../../core/judgement/contradiction.ts'

@@ -1,5 +1,5 @@
 /** What the alerting engine (plan.ts) decides from. */
-import type { Kind } from '../../../common/wire/assignment.ts'
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { Ending, PageKind, WarningAlert } from '../alerts/alert.ts'
 import type { ChannelKind } from '../alerts/channels.ts'
 import type { EscalationPolicy, StepCursor, TakenStep } from '../escalation.ts'

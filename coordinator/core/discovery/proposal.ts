@@ -1,5 +1,5 @@
 /** What a discovery proposes, as plain data. */
-import type { Kind } from '../../../common/wire/assignment.ts'
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { DiscoveredService } from '../../../common/wire/discovery.ts'
 
 export const proposalRoles = ['mx', 'submission', 'imap', 'pop3', 'roundtrip', 'mailbox', 'two_way'] as const

@@ -1,8 +1,10 @@
 /** Which probes look up the domains of an import, and which of their proposals become monitors. */
+
 import { discoveriesPerProbeMax } from '../../../common/limits.ts'
+import type { ServiceKind } from '../../../common/monitor-types/kinds.ts'
 import type { Discoverer } from '../discovery/admission.ts'
 import type { Advice, Proposal } from '../discovery/proposal.ts'
-import type { RowMonitor, ServiceType } from './rows.ts'
+import type { RowMonitor } from './rows.ts'
 
 /** The other places stay free for people who add a monitor meanwhile. */
 export const importDiscoveriesPerProbe = discoveriesPerProbeMax - 2
@@ -18,7 +20,7 @@ export function freePlaces(probes: readonly Discoverer[]): string[] {
 /** Only what answered with a trusted certificate is taken: nobody reviews each proposal. */
 export function chooseProposals(
   { proposals, advice }: { proposals: readonly Proposal[]; advice: readonly Advice[] },
-  types: readonly ServiceType[],
+  types: readonly ServiceKind[],
 ): { monitors: RowMonitor[]; left_out: string[] } {
   const asked = proposals.filter(
     ({ monitor }) => types.length === 0 || types.some((one) => one === monitor.kind),

@@ -6,16 +6,13 @@
  * A row that names its servers begins at `checking`, the dry run behind the preview. Any state can lead to
  * `failed`.
  */
-import type { Kind } from '../../../common/wire/assignment.ts'
 
+import type { Kind, ServiceKind } from '../../../common/monitor-types/kinds.ts'
 export const rowStates = ['queued', 'discovering', 'checking', 'ready', 'imported', 'failed'] as const
 export type RowState = (typeof rowStates)[number]
 
 export const importRowsMax = 1000
 export const importBytesMax = 1024 * 1024
-
-export const serviceTypes = ['smtp', 'imap', 'pop3'] as const
-export type ServiceType = (typeof serviceTypes)[number]
 
 export type RowMonitor = { name: string; kind: Kind; target: object }
 
@@ -26,7 +23,7 @@ export type RowRequest = {
   contact?: { name: string; methods: { kind: 'sms' | 'email'; address: string }[] }
   monitors: RowMonitor[]
   /** No `types`: whatever is recommended. */
-  discover?: { domain: string; types: ServiceType[]; is_repeated?: boolean }
+  discover?: { domain: string; types: ServiceKind[]; is_repeated?: boolean }
   /** What the discovery found and did not choose. */
   left_out?: string[]
 }

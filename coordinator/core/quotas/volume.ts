@@ -1,6 +1,7 @@
 /** How many messages monitoring causes while all is well, and the interval at which they fit a quota. */
+
 import { formatDuration, secondMs } from '../../../common/durations.ts'
-import type { Kind } from '../../../common/wire/assignment.ts'
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { Direction, Quota } from './providers.ts'
 
 export type Volume = Record<Direction, number>

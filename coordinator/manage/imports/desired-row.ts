@@ -1,6 +1,6 @@
 /** What a row adds to the stored configuration. An import never changes or deletes anything. Pure. */
 import type { MonitorTarget } from '../../../common/wire/assignment.ts'
-import { completeTarget } from '../../contract/monitor-kinds.ts'
+import { completeTarget } from '../../contract/complete-target.ts'
 import {
   type Desired,
   type Entry,

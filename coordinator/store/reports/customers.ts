@@ -1,5 +1,5 @@
 /** The customers and monitors that reports cover. Deleted ones count for the time in which they existed. */
-import type { Kind } from '../../../common/wire/assignment.ts'
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { Span } from '../../core/spans.ts'
 import { teamId } from '../../core/team.ts'
 import type { Sql } from '../db/connection.ts'

@@ -141,7 +141,6 @@ export type FieldOfChannel = {
 /** The answer of /forms.json. */
 export type Forms = {
   requests: Record<string, Node>
-  targets: Record<Monitor['kind'], { known: string[]; tls: string[] }>
   channels: Record<Destination['kind'], { title: string; fields: Record<string, FieldOfChannel> }>
   gateways: Record<string, Node>
 }

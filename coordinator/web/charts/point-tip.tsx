@@ -1,8 +1,8 @@
 /** What one test was, beside its mark on the chart. */
 
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import { measured } from '../../core/number-words.ts'
 import { Mark } from '../parts/mark.tsx'
-import type { Kind } from '../words/kinds.ts'
 import { causeWord, explanation, stageWord } from '../words/results.ts'
 import { zonedTime } from '../words/time.ts'
 import { outcomeMark } from '../words/verdicts.ts'

@@ -1,8 +1,10 @@
 /** The live chart of round-trip times: uPlot draws lines and axes, chart-draw.ts everything else. */
+
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
 import uPlot from 'uplot'
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import 'uplot/dist/uPlot.min.css'
-import { type Kind, labels, say } from '../words/kinds.ts'
+import { labels, say } from '../words/kinds.ts'
 import { type ChartData, type Point, type Series, type Span, type YRange, yRange } from './chart-data.ts'
 import {
   drawBands,

@@ -1,6 +1,6 @@
 /** The stations on the way of a mail: which it passed, and where it died. */
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { Place } from '../api/resources.ts'
-import type { Kind } from '../words/kinds.ts'
 import { placeMeaning, placeWord, stations } from '../words/places.ts'
 import { StateShape } from './mark.tsx'
 

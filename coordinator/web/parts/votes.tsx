@@ -1,6 +1,6 @@
 /** Verdicts and votes of the vantages, as chips. */
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { IncidentVantage, Verdict } from '../api/resources.ts'
-import type { Kind } from '../words/kinds.ts'
 import { verdictReason } from '../words/reasons.ts'
 import { measuredShort } from '../words/time.ts'
 import { outcomeMark, verdictMark } from '../words/verdicts.ts'

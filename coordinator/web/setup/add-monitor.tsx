@@ -3,14 +3,14 @@
  * is chosen stands in the address, and so outlasts a reload.
  */
 
+import { isService, type Kind, kinds, monitorTypes } from '../../../common/monitor-types/kinds.ts'
 import type { Monitor } from '../api/resources.ts'
 import { Field } from '../forms/fields.tsx'
 import { Form } from '../forms/form.tsx'
 import { monitorHref, withQuery } from '../links.ts'
-import { optionsFrom, Select } from '../parts/select.tsx'
+import { Select } from '../parts/select.tsx'
 import { useSession } from '../state/session.tsx'
 import { SystemSelect } from '../views/responder-guide.tsx'
-import { isService, type Kind } from '../words/kinds.ts'
 import { ChooseCustomer } from './choose-customer.tsx'
 import { Choose } from './discovery/choose.tsx'
 import { Created } from './discovery/created.tsx'
@@ -20,17 +20,9 @@ import { Preview } from './preview.tsx'
 import { Step } from './steps.tsx'
 import { TargetFields } from './target-fields.tsx'
 
-const kinds: Record<Kind, string> = {
-  roundtrip: 'Round trip (send and get a reply)',
-  mailbox: 'Mailbox check (send and find it)',
-  smtp: 'SMTP service check',
-  imap: 'IMAP service check',
-  pop3: 'POP3 service check',
-}
-
 export function AddMonitor() {
   const { action, params } = useSession().route
-  const kind = (Object.keys(kinds).find((one) => one === params.kind) ?? 'roundtrip') as Kind
+  const kind = kinds.find((one) => one === params.kind) ?? 'roundtrip'
   if (action === 'choose' && params.discovery)
     return <Choose key={params.discovery} discoveryId={params.discovery} />
   if (action === 'created' && params.monitors) return <Created ids={params.monitors.split(',')} />
@@ -48,7 +40,7 @@ function System({ kind }: { kind: Kind }) {
         <div class="fields">
           <Select
             label="Monitor type"
-            options={optionsFrom(kinds)}
+            options={kinds.map((id) => ({ id, name: monitorTypes[id].title }))}
             value={kind}
             onChange={(kind) => setParams({ kind })}
           />
@@ -79,7 +71,7 @@ function Address({ kind, customerId }: { kind: Kind; customerId: string }) {
             customer_id: customerId,
             kind,
             ...(!isService(kind) && { preset: 'quick' }),
-            target: kind === 'mailbox' ? { mailbox: { protocol: 'imap' } } : {},
+            target: monitorTypes[kind].form.initial ?? {},
           }}
           submit="Next"
           // The way back must not lead to a second monitor.

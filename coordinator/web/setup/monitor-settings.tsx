@@ -1,5 +1,6 @@
 /** Every setting of a monitor, and its end. */
 
+import { isService } from '../../../common/monitor-types/kinds.ts'
 import type { EscalationPolicy, MailSystem, Monitor } from '../api/resources.ts'
 import { Field, Group } from '../forms/fields.tsx'
 import { Form, useForm } from '../forms/form.tsx'
@@ -9,7 +10,6 @@ import { Page } from '../parts/page.tsx'
 import { Loaded } from '../parts/panel.tsx'
 import { useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
-import { isService } from '../words/kinds.ts'
 import { PresetField } from './preset-field.tsx'
 import { Preview } from './preview.tsx'
 import { TargetFields } from './target-fields.tsx'

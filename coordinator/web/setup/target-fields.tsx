@@ -1,29 +1,22 @@
-/** What is tested. The coordinator says which members the target of each kind has. */
+/** The form fields of a target, as its monitor type lists them. */
 
 import { useState } from 'preact/hooks'
+import { type Kind, monitorTypes, tlsModesOf } from '../../../common/monitor-types/kinds.ts'
 import { Field, Group } from '../forms/fields.tsx'
 import { useForm } from '../forms/form.tsx'
 import { choiceLabel, labelOf } from '../forms/labels.ts'
 import { TextArea } from '../forms/text-area.tsx'
 import { nodeAt, valueAt } from '../forms/values.ts'
-import { isService, type Kind } from '../words/kinds.ts'
 import { LoginFields } from './login-fields.tsx'
 
-const addressHints: Partial<Record<Kind, string>> = {
-  roundtrip: 'A dedicated address on your mail server, delivered to the responder',
-  mailbox: 'An address that delivers to the mailbox below',
-  smtp: 'Checked with RCPT TO; no message is sent',
-}
-
 export function TargetFields({ kind }: { kind: Kind }) {
-  const { forms, values } = useForm()
-  const { known, tls } = forms.targets[kind]
-  const first = isService(kind) ? ['host', 'auth'] : ['address', 'mailbox', 'submission']
-  const rest = known.filter((name) => !first.includes(name))
+  const { values } = useForm()
+  const { fields, form } = monitorTypes[kind]
+  const rest = fields.filter((name) => !form.first.includes(name))
   const [open, setOpen] = useState(rest.some((name) => valueAt(values, `target.${name}`) !== undefined))
   const member = (name: string) => {
     if (name === 'address')
-      return <Field key={name} name="target.address" label="Test address" hint={addressHints[kind] ?? ''} />
+      return <Field key={name} name="target.address" label="Test address" hint={form.addressHint ?? ''} />
     if (name === 'tls')
       return (
         <Field
@@ -31,14 +24,14 @@ export function TargetFields({ kind }: { kind: Kind }) {
           name="target.tls"
           none="Default"
           hint=""
-          options={tls.map((id) => ({ id, name: choiceLabel(id) }))}
+          options={tlsModesOf(kind).map((id) => ({ id, name: choiceLabel(id) }))}
         />
       )
     return <Member key={name} name={`target.${name}`} />
   }
   return (
     <>
-      {first.filter((name) => known.includes(name)).map(member)}
+      {form.first.map(member)}
       <details
         class="disclose field-wide"
         open={open}

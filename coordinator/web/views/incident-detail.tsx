@@ -1,4 +1,5 @@
 /** One incident: what happened in which order, who voted how, who was paged. */
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Incident, IncidentEvent, Page } from '../api/resources.ts'
 import { monitorHref } from '../links.ts'
@@ -16,7 +17,6 @@ import { useSession } from '../state/session.tsx'
 import { outageWords } from '../words/availability.ts'
 import { eventWords } from '../words/events.ts'
 import { failingSentence, incidentSpan, recoverySentence } from '../words/incidents.ts'
-import type { Kind } from '../words/kinds.ts'
 import { clockTime, dayOf, timeOf } from '../words/time.ts'
 import { decisionMark } from '../words/verdicts.ts'
 import { IncidentChanges } from './domains/changes.tsx'

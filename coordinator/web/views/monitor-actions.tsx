@@ -1,5 +1,6 @@
 /** What can be done to a monitor. */
 
+import { isService } from '../../../common/monitor-types/kinds.ts'
 import type { Monitor } from '../api/resources.ts'
 import { monitorHref } from '../links.ts'
 import { ActionFault } from '../parts/panel.tsx'
@@ -7,7 +8,6 @@ import { PauseButtons } from '../setup/pause.tsx'
 import { useAction } from '../state/hooks.ts'
 import { useFetchMonitor } from '../state/monitors.ts'
 import { useSession } from '../state/session.tsx'
-import { isService } from '../words/kinds.ts'
 
 export function MonitorActions({ monitor }: { monitor: Monitor }) {
   const { id, name, pause } = monitor

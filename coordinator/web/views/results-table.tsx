@@ -1,5 +1,7 @@
 /** The latest tests, one row each, with their stages and the server's words. */
+
 import { useState } from 'preact/hooks'
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import { measured, several } from '../../core/number-words.ts'
 import type { Monitor, Result, Stage } from '../api/resources.ts'
 import { Hops } from '../parts/hops.tsx'
@@ -7,7 +9,7 @@ import { Mark } from '../parts/mark.tsx'
 import { Empty, Panel, Waiting } from '../parts/panel.tsx'
 import { Moment } from '../parts/time.tsx'
 import { useSession } from '../state/session.tsx'
-import { type Kind, labels, say } from '../words/kinds.ts'
+import { labels, say } from '../words/kinds.ts'
 import { placeBeside, placeMeaning } from '../words/places.ts'
 import { causeWord, explanation, relayNote, stageWord } from '../words/results.ts'
 import { outcomeMark } from '../words/verdicts.ts'

@@ -2,9 +2,10 @@
 
 import { calendarDay, dayMs } from '../../../common/durations.ts'
 import { followUpTimes } from '../../../common/follow-up.ts'
+import { isService } from '../../../common/monitor-types/kinds.ts'
 import { amount, several } from '../../core/number-words.ts'
 import type { Monitor, MonitorCertificate } from '../api/resources.ts'
-import { isService, modeNames, say, targetName, tlsNote } from './kinds.ts'
+import { modeNames, say, targetName, tlsNote } from './kinds.ts'
 import { seconds, timeOf } from './time.ts'
 
 export type Fact = { term: string; value: string; note: string | null }

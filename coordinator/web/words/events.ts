@@ -1,12 +1,13 @@
 /** The events of an incident as sentences. An event that this page does not know is shown as plain facts. */
 
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { IncidentEventType } from '../../contract/incidents.ts'
 import { receiptMsMax } from '../../core/alerts/receipts.ts'
 import type { VoteView } from '../../core/judgement/evidence.ts'
 import { asSentence } from '../api/problem.ts'
 import type { IncidentEvent, IncidentVantage, Interval } from '../api/resources.ts'
 import { channelName } from './destinations.ts'
-import { type Kind, type Said, say } from './kinds.ts'
+import { type Said, say } from './kinds.ts'
 import { intervalWords } from './legs.ts'
 import { plainFacts } from './plain-facts.ts'
 import { dayOf, howLong, timeOf, zonedTime } from './time.ts'

@@ -1,7 +1,7 @@
 /** Why no test of a new monitor has passed yet. */
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Monitor, Result, TestUnderWay } from '../api/resources.ts'
-import type { Kind } from './kinds.ts'
 import { explanation } from './results.ts'
 import { seconds } from './time.ts'
 import { outcomeMark } from './verdicts.ts'

@@ -1,7 +1,8 @@
 /** Incidents in sentences: their span, what they wait for, and news of them for the screen reader. */
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Incident, Monitor } from '../api/resources.ts'
-import { type Kind, say } from './kinds.ts'
+import { say } from './kinds.ts'
 import { howLong, moment, timeOf } from './time.ts'
 import { decisionMark } from './verdicts.ts'
 

@@ -2,15 +2,13 @@
  * A mail must come back, a service must be well. Where one sentence cannot say both, the two stand side by
  * side, in the table that they belong to.
  */
+import { isService, type Kind } from '../../../common/monitor-types/kinds.ts'
 import { inUnicode } from '../../core/international-domains.ts'
 import type { Monitor } from '../api/resources.ts'
 
-export type Kind = Monitor['kind']
 export type Said = string | { mail: string; service: string }
 
 const smtpPort = 25
-const services: readonly Kind[] = ['smtp', 'imap', 'pop3']
-export const isService = (kind: Kind): boolean => services.includes(kind)
 
 /** What is said of a monitor of this kind. */
 export function say(said: Said, kind: Kind): string {

@@ -1,6 +1,7 @@
 /** Where a mail died, in words, and as stations on its way. */
+import { isService, type Kind } from '../../../common/monitor-types/kinds.ts'
 import type { Place, Result } from '../api/resources.ts'
-import { isService, type Kind, type Said, say } from './kinds.ts'
+import { type Said, say } from './kinds.ts'
 import { humanise, type Mark } from './verdicts.ts'
 
 const places: Record<Place, { word: string; meaning: Said }> = {

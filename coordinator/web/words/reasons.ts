@@ -1,7 +1,8 @@
 /** The reasons for decisions and verdicts, for people. A code that is not in the tables is shown as words. */
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { JudgementReason } from '../../core/judgement/evidence.ts'
 import type { VerdictReason } from '../../core/judgement/verdict.ts'
-import { type Kind, type Said, say } from './kinds.ts'
+import { type Said, say } from './kinds.ts'
 import { humanise } from './verdicts.ts'
 
 const decisionReasons: Record<JudgementReason, Said> = {

@@ -1,7 +1,8 @@
 /** The words, shapes and tones of everything that has a state. A state never shows by colour alone. */
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { PageKind } from '../../core/alerts/alert.ts'
 import type { Decision, Monitor, Outcome, Page, Probe, VerdictWord } from '../api/resources.ts'
-import { type Kind, type Said, say } from './kinds.ts'
+import { type Said, say } from './kinds.ts'
 
 export type Tone = 'good' | 'warn' | 'bad' | 'unsure' | 'idle'
 export type Shape =

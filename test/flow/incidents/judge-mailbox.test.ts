@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { dayMs } from '../../../common/durations.ts'
-import type { MailboxTarget } from '../../../common/wire/assignment.ts'
+import type { TargetOf } from '../../../common/wire/assignment.ts'
 import type { ResultDetail } from '../../../common/wire/results.ts'
 import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
 import { lockMonitor } from '../../../coordinator/store/incidents/judging.ts'
@@ -18,7 +18,7 @@ beforeAll(async () => {
 })
 afterAll(() => own?.drop())
 
-const targetAt = (domain: string): MailboxTarget => ({
+const targetAt = (domain: string): TargetOf<'mailbox'> => ({
   address: `scout@${domain}`,
   mailbox: {
     protocol: 'imap',

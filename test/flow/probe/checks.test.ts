@@ -1,11 +1,13 @@
 /** What a probe makes of services, spoken to over real sockets. */
+
 import { createSecureContext } from 'node:tls'
 import { describe, expect, test } from 'vitest'
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { createAddressPolicy } from '../../../common/smtp/address-policy.ts'
-import type { Kind, TargetOf } from '../../../common/wire/assignment.ts'
+import type { TargetOf } from '../../../common/wire/assignment.ts'
 import { type CheckOutcome, createChecker } from '../../../probe/checks/checker.ts'
-import { verifiesSmtp } from '../../../probe/checks/smtp.ts'
+import { verifiesSmtp } from '../../../probe/checks/smtp/check.ts'
 import { expired, makeCertificate } from '../../support/certificate.ts'
 import { testPlan, uuidOf } from '../../support/plans.ts'
 import { type Step, scriptServer } from '../../support/smtp-script-server.ts'

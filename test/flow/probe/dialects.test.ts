@@ -2,7 +2,7 @@
 import { ImapFlow } from 'imapflow'
 import { describe, expect, test } from 'vitest'
 import { base64, bearerResponse, xoauth2Response } from '../../../common/dialogue/credentials.ts'
-import { ImapReader } from '../../../probe/checks/mailbox-imap.ts'
+import { ImapReader } from '../../../probe/checks/mailbox/imap-reader.ts'
 import { deleteMessages } from '../../../probe/inbox/imap-delete.ts'
 import { checkAt, loopbackOptions } from '../../support/check-service.ts'
 import { type Dialect, imapDialectServer } from '../../support/imap-dialect-server.ts'

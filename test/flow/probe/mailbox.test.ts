@@ -5,10 +5,10 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { instantNow, systemRuntime } from '../../../common/runtime.ts'
 import { checkTarget, createAddressPolicy } from '../../../common/smtp/address-policy.ts'
 import { createResolver } from '../../../common/smtp/mx.ts'
-import type { MailboxTarget, TestPlan } from '../../../common/wire/assignment.ts'
+import type { TargetOf, TestPlan } from '../../../common/wire/assignment.ts'
 import { TestResult } from '../../../common/wire/results.ts'
 import { checker } from '../../../common/wire/schema.ts'
-import { Pop3Reader } from '../../../probe/checks/mailbox-pop3.ts'
+import { Pop3Reader } from '../../../probe/checks/mailbox/pop3-reader.ts'
 import type { StandingOrders } from '../../../probe/link/assignments.ts'
 import { createCourier } from '../../../probe/trips/courier.ts'
 import { isMailboxOrder, jobOrder } from '../../../probe/trips/trip-order.ts'
@@ -37,7 +37,8 @@ const day = 24 * hour
 describe('a test with a mailbox', () => {
   /** One probe's way to its mails and mailboxes, and a test of this mailbox. */
   function testOf(
-    mailbox: Pick<MailboxTarget['mailbox'], 'protocol' | 'port'> & Partial<MailboxTarget['mailbox']>,
+    mailbox: Pick<TargetOf<'mailbox'>['mailbox'], 'protocol' | 'port'> &
+      Partial<TargetOf<'mailbox'>['mailbox']>,
     smtpPort: number,
     passwordOf = async () => 'secret',
   ) {
@@ -51,7 +52,7 @@ describe('a test with a mailbox', () => {
       passwordOf,
     })
     const access = { host: '127.0.0.1', tls: 'none', auth } as const
-    const target: MailboxTarget = {
+    const target: TargetOf<'mailbox'> = {
       address,
       host: '127.0.0.1',
       port: smtpPort,
@@ -237,7 +238,7 @@ describe.skipIf(obstacle !== undefined)('a mail that must arrive in its mailbox'
     const probe = loopbackProbe()
     const server = await probe.mailServer({ deliver: async (raw) => void (await put(gateway(raw))) })
     server.mode = 'deliver'
-    const target: MailboxTarget = {
+    const target: TargetOf<'mailbox'> = {
       address,
       host: '127.0.0.1',
       port: server.port,

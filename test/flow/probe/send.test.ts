@@ -3,7 +3,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { instantNow, systemRuntime } from '../../../common/runtime.ts'
 import { createAddressPolicy } from '../../../common/smtp/address-policy.ts'
 import type { MailResolver } from '../../../common/smtp/mx.ts'
-import type { Target } from '../../../common/wire/assignment.ts'
+import type { TargetOf } from '../../../common/wire/assignment.ts'
 import type { Sign } from '../../../probe/sending/dkim-signer.ts'
 import { type AttemptOutcome, createCourier } from '../../../probe/trips/courier.ts'
 import { jobOrder } from '../../../probe/trips/trip-order.ts'
@@ -26,7 +26,7 @@ const zone: MailResolver = {
 type Options = { resolver?: MailResolver; allowed?: string[]; budgetMs?: number; sign?: Sign }
 
 /** One probe's way to send, for any number of tests. */
-function sender(options: Options = {}): (target: Target) => PromiseLike<AttemptOutcome> {
+function sender(options: Options = {}): (target: TargetOf<'roundtrip'>) => PromiseLike<AttemptOutcome> {
   const directory = temporaryDirectory()
   onTestFinished(directory.remove)
   const identity = enrolledIdentity(new Installation(), directory.path, systemRuntime.wallMs())
@@ -46,7 +46,7 @@ function sender(options: Options = {}): (target: Target) => PromiseLike<AttemptO
   }
 }
 
-const send = async (target: Target, options?: Options) => await sender(options)(target)
+const send = async (target: TargetOf<'roundtrip'>, options?: Options) => await sender(options)(target)
 
 const address = 'scout@customer.example'
 const failureOf = (outcome: AttemptOutcome) => (outcome.kind === 'failed' ? outcome.failure : undefined)

@@ -1,6 +1,6 @@
 /** The pure parts of the API: what a monitor may be, cursors, how often one may ask. */
 import { describe, expect, test } from 'vitest'
-import type { MonitorTarget, Target } from '../../../common/wire/assignment.ts'
+import type { MonitorTarget, TargetOf } from '../../../common/wire/assignment.ts'
 import { presetServiceLevels } from '../../../coordinator/api/access/presets.ts'
 import {
   readIdCursor,
@@ -103,7 +103,7 @@ describe('a new generation of assignments', () => {
   })
 })
 
-test.each<[string, Partial<Target>, Partial<Target>, boolean]>([
+test.each<[string, Partial<TargetOf<'roundtrip'>>, Partial<TargetOf<'roundtrip'>>, boolean]>([
   ['another address', {}, { address: 'other@x.example' }, true],
   ['capitals of the domain', {}, { address: 'scout@X.example' }, false],
   ['another host', { host: 'a.example' }, { host: 'b.example' }, true],
@@ -144,7 +144,7 @@ describe('another spelling of a target', () => {
     expect(goesElsewhere(sentTo({ ...one }), sentTo({ ...other }))).toBe(elsewhere)
   })
 
-  test.each<[Target, Target]>([
+  test.each<[TargetOf<'roundtrip'>, TargetOf<'roundtrip'>]>([
     [{ address: 'scout@[IPv6:2001:db8::1]' }, { address: 'scout@[IPv6:2001:db8:0:0:0:0:0:1]' }],
     [{ address: 'scout@[192.0.2.1]' }, { address: 'scout@[192.0.2.1]', host: '192.0.2.1' }],
     [{ address: 'scout@x.example.' }, { address: 'scout@x.example' }],

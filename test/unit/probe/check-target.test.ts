@@ -1,7 +1,7 @@
 /** The targets that people give to `mailscout check`. */
 import { expect, test } from 'vitest'
-import type { SmtpTarget } from '../../../common/wire/assignment.ts'
-import { verifiesSmtp } from '../../../probe/checks/smtp.ts'
+import type { TargetOf } from '../../../common/wire/assignment.ts'
+import { verifiesSmtp } from '../../../probe/checks/smtp/check.ts'
 import { parseTarget, type ServiceTarget, urlOf } from '../../../probe/cli/target.ts'
 
 const serviceTarget = (text: string) => parseTarget(text) as ServiceTarget
@@ -34,7 +34,7 @@ test.each([
 })
 
 test('a login needs a trusted certificate on port 25 too', () => {
-  const verifies = (text: string) => verifiesSmtp(serviceTarget(text).service.target as SmtpTarget)
+  const verifies = (text: string) => verifiesSmtp(serviceTarget(text).service.target as TargetOf<'smtp'>)
   expect(verifies('smtp://mx.example?tls=starttls')).toBe(false)
   expect(verifies('smtp://ann@mx.example?tls=starttls')).toBe(true)
 })

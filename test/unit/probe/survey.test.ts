@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
 import type { MailResolver } from '../../../common/smtp/mx.ts'
-import type { Target } from '../../../common/wire/assignment.ts'
+import type { TargetOf } from '../../../common/wire/assignment.ts'
 import { createSurvey } from '../../../probe/trips/survey.ts'
 
 const fault = (code: string) => Promise.reject(Object.assign(new Error(code), { code }))
@@ -17,7 +17,7 @@ const resolverOf = ({ mx = [], a = {}, aaaa = {} }: Zone): MailResolver => ({
 
 async function routesOf(
   zone: Zone,
-  target: Partial<Target> = {},
+  target: Partial<TargetOf<'roundtrip'>> = {},
   waysTo: (address: string) => boolean = () => true,
 ) {
   const hasWayTo = async (address: string) => waysTo(address)
@@ -37,7 +37,7 @@ const two: Zone = {
 }
 
 describe('a survey takes', () => {
-  test.each<[string, Zone, Partial<Target>, string[]]>([
+  test.each<[string, Zone, Partial<TargetOf<'roundtrip'>>, string[]]>([
     ['every mail server, best first', two, {}, ['mx1.customer.example ipv4', 'mx2.customer.example ipv4']],
     [
       'every address family of each',

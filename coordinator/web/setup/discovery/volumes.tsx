@@ -1,7 +1,7 @@
 /** Quick or Classic for the ticked monitors, and whether a sending limit stands against their messages. */
+import { isService } from '../../../../common/monitor-types/kinds.ts'
 import type { Preset } from '../../../contract/monitor-settings.ts'
 import { SettingWarnings } from '../../parts/setting-warnings.tsx'
-import { isService } from '../../words/kinds.ts'
 import { PresetChoice, usePresetPreviews } from '../preset-choice.tsx'
 import { targetQuery } from '../target-query.ts'
 import type { NewMonitor } from './selection.ts'

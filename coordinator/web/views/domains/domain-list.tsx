@@ -1,5 +1,7 @@
 /** The domains of all monitors, and the one of a monitor on its page. */
+
 import { minuteMs } from '../../../../common/durations.ts'
+import { sendsMail } from '../../../../common/monitor-types/kinds.ts'
 import { inUnicode } from '../../../core/international-domains.ts'
 import type { Domain, List, Monitor } from '../../api/resources.ts'
 import { domainHref, withQuery } from '../../links.ts'
@@ -61,13 +63,12 @@ export function DomainList() {
 
 export function DeliverabilityPanel({ monitor }: { monitor: Monitor }) {
   const { api } = useSession()
-  const sendsMail = monitor.kind === 'roundtrip' || monitor.kind === 'mailbox'
   const round = Math.floor(useNow() / minuteMs)
   const [loading] = useLoad(
     () => api.get<List<Domain>>(withQuery('/domains', { monitor_id: monitor.id })),
-    sendsMail ? `${monitor.id} ${monitor.notices.length} ${round}` : null,
+    sendsMail(monitor.kind) ? `${monitor.id} ${monitor.notices.length} ${round}` : null,
   )
-  const [domain] = sendsMail && loading.state === 'ready' ? loading.value.data : []
+  const [domain] = sendsMail(monitor.kind) && loading.state === 'ready' ? loading.value.data : []
   if (domain === undefined) return null
   return (
     <Panel title="Deliverability" tools={<a href={domainHref(domain.id)}>{inUnicode(domain.name)}</a>}>

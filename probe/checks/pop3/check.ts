@@ -1,7 +1,7 @@
 /** Asks a POP3 server whether people can fetch their mail: greeting, TLS, login, what the mailbox holds. */
-import { Fault } from '../../common/dialogue/failure.ts'
-import { atService, type Check } from './check.ts'
-import { Pop3Session } from './pop3-session.ts'
+import { Fault } from '../../../common/dialogue/failure.ts'
+import { atService, type Check } from '../check.ts'
+import { Pop3Session } from './session.ts'
 
 export const checkPop3: Check<'pop3'> = (target, options) =>
   atService(target, options, async (talkOptions) => {

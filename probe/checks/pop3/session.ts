@@ -1,9 +1,9 @@
 /** A POP3 session from its greeting to the login, and then command by command (RFC 1939). */
 import { createHash } from 'node:crypto'
-import { type Credentials, type Endpoint, redactor } from '../../common/dialogue/credentials.ts'
-import { Fault, redacted } from '../../common/dialogue/failure.ts'
-import { isForNow } from '../../common/dialogue/for-now.ts'
-import { printable } from '../../common/dialogue/printable.ts'
+import { type Credentials, type Endpoint, redactor } from '../../../common/dialogue/credentials.ts'
+import { Fault, redacted } from '../../../common/dialogue/failure.ts'
+import { isForNow } from '../../../common/dialogue/for-now.ts'
+import { printable } from '../../../common/dialogue/printable.ts'
 import {
   asUnsupported,
   blamesMethod,
@@ -12,11 +12,11 @@ import {
   type Mechanism,
   mechanismsFor,
   SaslExchange,
-} from '../../common/dialogue/sasl.ts'
-import { Talk, type TalkOptions } from '../../common/dialogue/talk.ts'
-import { serverWordsMax } from '../../common/limits.ts'
-import type { Pop3Target } from '../../common/wire/assignment.ts'
-import { isOk, Pop3Parser } from './pop3-replies.ts'
+} from '../../../common/dialogue/sasl.ts'
+import { Talk, type TalkOptions } from '../../../common/dialogue/talk.ts'
+import { serverWordsMax } from '../../../common/limits.ts'
+import type { TargetOf } from '../../../common/wire/assignment.ts'
+import { isOk, Pop3Parser } from './replies.ts'
 
 /** CAPA is optional, and a server that ignores it must not fail the check. */
 const capabilitiesMsMax = 1000
@@ -45,7 +45,7 @@ export class Pop3Session {
   }
 
   /** Up to the point where the server takes a login. Returns its greeting. */
-  async open({ tls, verify_tls = true }: Pop3Target): Promise<string> {
+  async open({ tls, verify_tls = true }: TargetOf<'pop3'>): Promise<string> {
     const { talk } = this
     await talk.connect()
     if (tls === 'implicit') await talk.secure(verify_tls)

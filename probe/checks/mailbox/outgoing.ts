@@ -2,20 +2,20 @@
  * The outgoing direction of a mailbox test: the customer's submission server sends a message to the probe.
  */
 
-import { credentialsOf } from '../../common/dialogue/credentials.ts'
-import { formatWords } from '../../common/dialogue/failure.ts'
-import { domainOf, isMailAddress } from '../../common/mail/headers.ts'
-import { envelopeId } from '../../common/mail/token.ts'
-import { checkTarget } from '../../common/smtp/address-policy.ts'
-import { submitMail } from '../../common/smtp/submit.ts'
-import type { Submission } from '../../common/wire/assignment.ts'
-import type { ResultDetail } from '../../common/wire/results.ts'
-import { bounded, failureOf, serverAt } from '../trips/failed-attempt.ts'
-import type { Failure, Instant } from '../trips/round-trip-state.ts'
-import { type Sender, testMessage } from '../trips/test-message.ts'
-import type { MailboxOrder } from '../trips/trip-order.ts'
-import { type CheckerOptions, passwordMsMax } from './checker.ts'
-import { Logins } from './logins.ts'
+import { credentialsOf } from '../../../common/dialogue/credentials.ts'
+import { formatWords } from '../../../common/dialogue/failure.ts'
+import { domainOf, isMailAddress } from '../../../common/mail/headers.ts'
+import { envelopeId } from '../../../common/mail/token.ts'
+import { checkTarget } from '../../../common/smtp/address-policy.ts'
+import { submitMail } from '../../../common/smtp/submit.ts'
+import type { Submission } from '../../../common/wire/assignment.ts'
+import type { ResultDetail } from '../../../common/wire/results.ts'
+import { bounded, failureOf, serverAt } from '../../trips/failed-attempt.ts'
+import type { Failure, Instant } from '../../trips/round-trip-state.ts'
+import { type Sender, testMessage } from '../../trips/test-message.ts'
+import type { MailboxOrder } from '../../trips/trip-order.ts'
+import { type CheckerOptions, passwordMsMax } from '../checker.ts'
+import { Logins } from '../logins.ts'
 
 export type Submitted = { accepted: ResultDetail } | { failure: Failure }
 type How = { budgetMs: number; signal: AbortSignal; startedAt: Instant }

@@ -2,7 +2,7 @@
  * Puts the lines of a POP3 server together to replies. Pure: bytes in, replies out. Characters are octets
  * (latin1), so that a message stays exactly as the server has it.
  */
-import type { ReplyParser } from '../../common/dialogue/channel.ts'
+import type { ReplyParser } from '../../../common/dialogue/channel.ts'
 
 /** More than any server says in a status line. */
 const statusCharsMax = 64 * 1024

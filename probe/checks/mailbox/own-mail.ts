@@ -1,10 +1,10 @@
 /** Tells our test mails from the mail of others in a mailbox. Pure. */
 
-import { lateMailMsMax } from '../../common/limits.ts'
-import { ownToken, readReturnedMail } from '../../common/mail/inbound-mail.ts'
-import { answerable } from '../../common/mail/loop-guard.ts'
-import { findTokens, headerValue, readHeaders, readMessage } from '../../common/mail/message.ts'
-import { recipientHash } from '../../common/mail/token.ts'
+import { lateMailMsMax } from '../../../common/limits.ts'
+import { ownToken, readReturnedMail } from '../../../common/mail/inbound-mail.ts'
+import { answerable } from '../../../common/mail/loop-guard.ts'
+import { findTokens, headerValue, readHeaders, readMessage } from '../../../common/mail/message.ts'
+import { recipientHash } from '../../../common/mail/token.ts'
 
 /** `left_over`: of a test of ours that has ended and could not delete it. */
 export type Claim = 'wanted' | 'left_over' | 'not_ours'

@@ -1,10 +1,10 @@
 /** Asks an IMAP server whether people can read their mail: greeting, TLS, login, what the mailbox holds. */
-import { type OpenFolder, openFolder } from '../../common/imap/open-folder.ts'
-import { internalDateMs } from '../../common/imap/reply.ts'
-import { ImapSession } from '../../common/imap/session.ts'
-import type { ImapTarget } from '../../common/wire/assignment.ts'
-import { atService, type Check } from './check.ts'
-import type { Measures } from './findings.ts'
+import { type OpenFolder, openFolder } from '../../../common/imap/open-folder.ts'
+import { internalDateMs } from '../../../common/imap/reply.ts'
+import { ImapSession } from '../../../common/imap/session.ts'
+import type { TargetOf } from '../../../common/wire/assignment.ts'
+import { atService, type Check } from '../check.ts'
+import type { Measures } from '../findings.ts'
 
 export const checkImap: Check<'imap'> = (target, options) =>
   atService(target, options, async (talkOptions) => {
@@ -28,7 +28,7 @@ export const checkImap: Check<'imap'> = (target, options) =>
 async function measure(
   session: ImapSession,
   { name, messages }: OpenFolder,
-  { oldest_s, quota_percent }: ImapTarget,
+  { oldest_s, quota_percent }: TargetOf<'imap'>,
   nowMs: number,
 ): Promise<Measures> {
   const { talk } = session

@@ -1,6 +1,6 @@
 /** A way to read a mailbox until a mail of ours is there. Each protocol is a file behind these members. */
-import type { Instant } from '../../common/runtime.ts'
-import type { CheckOptions, Contents } from './check.ts'
+import type { Instant } from '../../../common/runtime.ts'
+import type { CheckOptions, Contents } from '../check.ts'
 import type { Claim } from './own-mail.ts'
 
 export type Reader = {

@@ -2,13 +2,13 @@
  * Reads a mailbox by POP3. A session shows the mails that were there when it began, so each look is a new
  * one. Messages are read by TOP: unlike RETR it marks nothing as read.
  */
-import { Fault } from '../../common/dialogue/failure.ts'
-import { hourMs } from '../../common/durations.ts'
-import { type Instant, instantNow, sleep } from '../../common/runtime.ts'
-import type { Mailbox } from '../../common/wire/assignment.ts'
-import { atService } from './check.ts'
+import { Fault } from '../../../common/dialogue/failure.ts'
+import { hourMs } from '../../../common/durations.ts'
+import { type Instant, instantNow, sleep } from '../../../common/runtime.ts'
+import type { Mailbox } from '../../../common/wire/assignment.ts'
+import { atService } from '../check.ts'
+import { Pop3Session } from '../pop3/session.ts'
 import { arrivedSince, mayBeOurs } from './own-mail.ts'
-import { Pop3Session } from './pop3-session.ts'
 import type { Reader, ReaderOptions } from './reader.ts'
 
 /** Of the messages from before the test, the headers of so many are read, to find what a test has left. */

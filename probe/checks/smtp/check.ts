@@ -1,14 +1,14 @@
 /** Asks a mail server whether it is ready for mail, and where an address is given, for mail to it. */
 
-import { formatWords } from '../../common/dialogue/failure.ts'
-import { domainOf } from '../../common/mail/headers.ts'
-import { encodeBody } from '../../common/smtp/commands.ts'
-import { SmtpDialogue, type TlsMode } from '../../common/smtp/dialogue.ts'
-import { resolveHost, resolveMailHosts, smtpPort } from '../../common/smtp/mx.ts'
-import { atHosts } from '../../common/smtp/submit.ts'
-import { isReturnAddress } from '../../common/wire/abilities.ts'
-import type { SmtpTarget } from '../../common/wire/assignment.ts'
-import type { Check } from './check.ts'
+import { formatWords } from '../../../common/dialogue/failure.ts'
+import { domainOf } from '../../../common/mail/headers.ts'
+import { encodeBody } from '../../../common/smtp/commands.ts'
+import { SmtpDialogue, type TlsMode } from '../../../common/smtp/dialogue.ts'
+import { resolveHost, resolveMailHosts, smtpPort } from '../../../common/smtp/mx.ts'
+import { atHosts } from '../../../common/smtp/submit.ts'
+import { isReturnAddress } from '../../../common/wire/abilities.ts'
+import type { TargetOf } from '../../../common/wire/assignment.ts'
+import type { Check } from '../check.ts'
 
 const noMail = encodeBody(new Uint8Array())
 
@@ -37,7 +37,7 @@ export const checkSmtp: Check<'smtp'> = (target, { login, sender, ...options }) 
   })
 }
 
-const tlsModes: Record<SmtpTarget['tls'], TlsMode> = {
+const tlsModes: Record<TargetOf<'smtp'>['tls'], TlsMode> = {
   implicit: 'implicit',
   starttls: 'required',
   required: 'required',
@@ -49,5 +49,5 @@ const tlsModes: Record<SmtpTarget['tls'], TlsMode> = {
  * Mail servers take any certificate of each other. Whoever logs in must know whom he talks to. Undefined: as
  * the mode of TLS says.
  */
-export const verifiesSmtp = ({ port, tls, verify_tls, auth }: SmtpTarget): boolean | undefined =>
+export const verifiesSmtp = ({ port, tls, verify_tls, auth }: TargetOf<'smtp'>): boolean | undefined =>
   verify_tls ?? (tls === 'starttls' && port === smtpPort && auth === undefined ? false : undefined)

@@ -1,0 +1,27 @@
+/** All monitor types, by their `kind` in the API. */
+import { imap } from './imap.ts'
+import { mailbox } from './mailbox.ts'
+import type { MonitorType, TlsMode } from './monitor-type.ts'
+import { pop3 } from './pop3.ts'
+import { roundtrip } from './roundtrip.ts'
+import { smtp } from './smtp.ts'
+
+const definitions = { roundtrip, mailbox, smtp, imap, pop3 }
+
+export type Definitions = typeof definitions
+export type Kind = keyof Definitions
+export type MailKind = { [K in Kind]: Definitions[K]['sendsMail'] extends true ? K : never }[Kind]
+export type ServiceKind = Exclude<Kind, MailKind>
+
+export const monitorTypes: Record<Kind, MonitorType> = definitions
+export const kinds = Object.keys(definitions) as Kind[]
+
+export const sendsMail = (kind: Kind): kind is MailKind => monitorTypes[kind].sendsMail
+export const isService = (kind: Kind): kind is ServiceKind => !sendsMail(kind)
+export const serviceKinds = kinds.filter(isService)
+
+export const tlsModesOf = (kind: Kind) => Object.keys(monitorTypes[kind].ports) as TlsMode[]
+
+/** The service that usually listens on this port. */
+export const serviceOnPort = (port: number): ServiceKind | undefined =>
+  serviceKinds.find((kind) => Object.values(monitorTypes[kind].ports).includes(port))

@@ -1,0 +1,50 @@
+/**
+ * What defines a monitor type. It is plain data, because the dashboard and `mailscout check` read it too and
+ * should not have to load a schema library.
+ */
+
+export type TlsMode = 'implicit' | 'starttls' | 'none' | 'opportunistic' | 'required' | 'never'
+
+export type MonitorType = {
+  /** In the dashboard's list of types. */
+  title: string
+  /** In the API's description. Types with the same summary share one sentence. */
+  summary: string
+  /** Whether a test sends a message. If not, it is a service check, with its code in probe/checks. */
+  sendsMail: boolean
+  /** The first version of the probe that can run it. */
+  since: readonly [major: number, minor: number]
+  defaults: { period_s: number; timeout_s: number; slow_s: number }
+  /** The fields of its target. Their schemas are in common/wire/assignment.ts. */
+  fields: readonly string[]
+  required: readonly string[]
+  /** The default port of each TLS mode that it accepts. The first mode is the default. */
+  ports: Partial<Record<TlsMode, number>>
+  /** The URL schemes of `mailscout check`, with their TLS modes. */
+  schemes: Record<string, TlsMode>
+  form: {
+    /** The other fields are under "Advanced settings". */
+    first: readonly string[]
+    addressHint?: string
+    initial?: object
+  }
+}
+
+/** A message may take minutes to arrive. */
+export const mailTest = {
+  sendsMail: true,
+  defaults: { period_s: 1200, timeout_s: 600, slow_s: 120 },
+  ports: { opportunistic: 25, required: 25, never: 25 },
+  schemes: {},
+} as const
+
+/** People wait for a service, and give up after seconds. */
+export const serviceCheck = {
+  summary: 'connects to the service and checks its responses',
+  sendsMail: false,
+  defaults: { period_s: 60, timeout_s: 10, slow_s: 2 },
+  form: { first: ['host', 'auth'] },
+} as const
+
+export const mailFields = ['address', 'host', 'port', 'tls', 'ca', 'legacy_tls'] as const
+export const serviceFields = ['host', 'port', 'tls', 'verify_tls', 'ca', 'legacy_tls', 'auth'] as const

@@ -1,0 +1,11 @@
+import { type MonitorType, serviceCheck, serviceFields } from './monitor-type.ts'
+
+export const pop3 = {
+  ...serviceCheck,
+  title: 'POP3 service check',
+  since: [0, 2],
+  fields: [...serviceFields, 'messages'],
+  required: ['host', 'port', 'tls'],
+  ports: { implicit: 995, starttls: 110, none: 110 },
+  schemes: { pop3: 'starttls', pop3s: 'implicit' },
+} as const satisfies MonitorType
