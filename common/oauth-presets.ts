@@ -17,6 +17,19 @@ export const google = {
   scope: 'https://mail.google.com/',
 }
 
+/**
+ * The defaults for a mailbox: Microsoft's if there is a tenant, Google's for its hosts, and otherwise none.
+ */
+export function oauthPreset(
+  tenant: string | undefined,
+  host: string,
+  hasRefreshToken: boolean,
+): { tokenUrl?: string; scope?: string } {
+  if (tenant !== undefined)
+    return { tokenUrl: microsoft.tokenUrl(tenant), scope: microsoft.scope(hasRefreshToken) }
+  return google.hosts.test(host) ? { tokenUrl: google.tokenUrl } : {}
+}
+
 /** The tenant in a URL that `microsoft.tokenUrl` has made. */
 export function tenantOf(tokenUrl: string): string | undefined {
   const tenant = /^https:\/\/login\.microsoftonline\.com\/([\w.-]+)\/oauth2\/v2\.0\/token$/.exec(tokenUrl)

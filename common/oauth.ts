@@ -3,9 +3,9 @@
  * credentials (RFC 6749 §4.4), by a refresh token (§6), or by a signed assertion (RFC 7523).
  */
 import { type KeyObject, sign } from 'node:crypto'
-import { printable } from './dialogue/printable.ts'
 import { hourMs, minuteMs, secondMs } from './durations.ts'
 import { causeMessage } from './errors.ts'
+import { printable } from './printable.ts'
 import type { Runtime } from './runtime.ts'
 
 export type OAuthClient = {

@@ -11,11 +11,11 @@ import {
 import { readProxies } from '../common/http/proxies.ts'
 import { isMailAddress, isPinnableDomain } from '../common/mail/headers.ts'
 import { type UnreadSetting, unreadSettings } from '../common/setting-names.ts'
-import { createAddressPolicy } from '../common/smtp/address-policy.ts'
+import { createAddressPolicy, parseAllowedTargets } from '../common/smtp/address-policy.ts'
 import { mailboxFault, readMailbox, readServer } from '../common/typed.ts'
 import type { Reference } from '../common/wire/assignment.ts'
 import { type BackupSettings, readBackupSettings } from './backup/settings.ts'
-import { directNetwork, type Network } from './channels/http/network.ts'
+import type { Network } from './channels/http/network.ts'
 import { defaultGateways, type GatewaySettings, parseGateways } from './channels/sms/gateways/config.ts'
 import { readPhone } from './core/sms/phone-numbers.ts'
 import { parsePublicUrl } from './settings/public-url.ts'
@@ -72,6 +72,7 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
   const settings = new SettingsReader(environment)
   const port = settings.integer('PORT', 8080, { min: 1, max: 65_535 })
   const dataDir = resolve(settings.verbatim('DATA_DIR') ?? './data')
+  const allowTargets = settings.parsed<string[] | null>('MAILSCOUT_ALLOW_TARGETS', null, parseAllowedTargets)
   const config: CoordinatorConfig = {
     port,
     host: settings.parsed('HOST', '0.0.0.0', parseHost),
@@ -103,9 +104,9 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
     gateways: settings.parsed('MAILSCOUT_SMS_GATEWAYS', defaultGateways, parseGateways),
     network: {
       proxies: readProxies(environment),
-      targets: settings.parsed('MAILSCOUT_ALLOW_TARGETS', directNetwork.targets, parseAllowedTargets),
+      targets: createAddressPolicy(allowTargets ?? []),
     },
-    allowTargets: settings.parsed<string[] | null>('MAILSCOUT_ALLOW_TARGETS', null, words),
+    allowTargets,
     operatorPhone: settings.parsed('MAILSCOUT_OPERATOR_PHONE', null, parsePhone),
     operatorWaitMs: settings.integer('MAILSCOUT_OPERATOR_WAIT_S', 600, { min: 0, max: 3600 }) * 1000,
     heartbeatUrl: settings.parsed('MAILSCOUT_HEARTBEAT_URL', null, parseHeartbeatUrl),
@@ -175,9 +176,6 @@ export function parseSecretKeys(text: string): [string, ...string[]] {
 const parsePhone = (text: string): string => (/^\+[1-9]\d{6,14}$/.test(text) ? text : readPhone(text))
 
 const listed = (text: string): string[] => text.split(/[,;]/).filter((item) => item.trim() !== '')
-
-const words = (text: string): string[] => [...(text.match(/[^\s,]+/g) ?? [])]
-const parseAllowedTargets = (text: string) => createAddressPolicy(words(text))
 
 function parseReturnDomains(text: string): string[] {
   const domains = listed(text).map((item) => readServer(item.replace(/^.*@/, '')).host)

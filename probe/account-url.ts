@@ -2,11 +2,12 @@
  * The login and the TLS options in the URL of a mail account, the same for MAILSCOUT_INBOX and
  * MAILSCOUT_RELAY. The URL holds secrets, which no message repeats.
  */
-import { X509Certificate } from 'node:crypto'
+
 import { readFileSync } from 'node:fs'
 import type { TlsChoices } from '../common/dialogue/tls-options.ts'
 import type { OAuthClient } from '../common/oauth.ts'
-import { google, microsoft } from '../common/oauth-presets.ts'
+import { google, oauthPreset } from '../common/oauth-presets.ts'
+import { readCertificates } from '../common/pem.ts'
 
 const oauthOptions = ['client_id', 'client_secret', 'refresh_token', 'tenant', 'token_url', 'scope'] as const
 export const accountOptions = [...oauthOptions, 'ca_file', 'legacy_tls'] as const
@@ -43,12 +44,9 @@ export function tlsChoicesOf({ ca_file, legacy_tls = 'false' }: AccountOptions):
   }
 }
 
-/** Windows exports certificates in binary form (DER). */
 function readCaFile(path: string): string {
   try {
-    const bytes = readFileSync(path)
-    const first = new X509Certificate(bytes).toString()
-    return bytes.includes('-----BEGIN') ? bytes.toString() : first
+    return readCertificates(readFileSync(path))
   } catch {
     throw new Error(`has ca_file=${path}, which is not a certificate file that this user can read`)
   }
@@ -59,14 +57,12 @@ function oauthClient(options: AccountOptions, host: string, userScope: string): 
   if (id === undefined) throw new Error('has no client_id=, which OAuth needs')
   if (secret === undefined && refreshToken === undefined)
     throw new Error('needs client_secret= or refresh_token= in addition to client_id=')
-  const isGoogle = google.hosts.test(host)
-  if (isGoogle && refreshToken === undefined)
+  if (google.hosts.test(host) && refreshToken === undefined)
     throw new Error('needs refresh_token=: Google does not grant mailbox access with client_secret= alone')
-  const scope =
-    options.scope ??
-    (tenant === undefined ? undefined : refreshToken === undefined ? microsoft.scope(false) : userScope)
+  const preset = oauthPreset(tenant, host, refreshToken !== undefined)
+  const scope = options.scope ?? (preset.scope && refreshToken !== undefined ? userScope : preset.scope)
   return {
-    tokenUrl: tokenUrlOf(options, isGoogle),
+    tokenUrl: tokenUrlOf(options.token_url, preset.tokenUrl),
     id,
     ...(secret === undefined ? {} : { secret }),
     ...(refreshToken === undefined ? {} : { refreshToken }),
@@ -74,14 +70,13 @@ function oauthClient(options: AccountOptions, host: string, userScope: string): 
   }
 }
 
-function tokenUrlOf({ tenant, token_url: given }: AccountOptions, isGoogle: boolean): string {
+function tokenUrlOf(given: string | undefined, preset: string | undefined): string {
   if (given !== undefined) {
     const { protocol, username, password } = URL.canParse(given) ? new URL(given) : {}
     if (protocol === 'https:' && username === '' && password === '') return given
     throw new Error('must have an https:// address, without user and password, as its token_url=')
   }
-  if (tenant !== undefined) return microsoft.tokenUrl(tenant)
-  if (isGoogle) return google.tokenUrl
+  if (preset !== undefined) return preset
   throw new Error('needs a tenant= for Exchange Online, or the token_url= of another provider')
 }
 

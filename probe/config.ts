@@ -12,7 +12,7 @@ import {
 import { errorMessage } from '../common/errors.ts'
 import { type Proxies, proxyVariablesOf, readProxies } from '../common/http/proxies.ts'
 import { isMailAddress } from '../common/mail/headers.ts'
-import { type Network, parseNetwork } from '../common/smtp/address-policy.ts'
+import { parseAllowedTargets } from '../common/smtp/address-policy.ts'
 import { mailboxFault, readMailbox } from '../common/typed.ts'
 import { readEnrolmentToken } from '../common/wire/enrolment-token.ts'
 import { relayPerHourDefault } from '../common/wire/relay-cap.ts'
@@ -34,7 +34,7 @@ export type ProbeConfig = {
   /** Empty means that the clock is not checked, undefined by the time servers of this machine. */
   ntpServers: readonly { host: string; port: number }[] | undefined
   /** Private networks that may be targets all the same, on any port. */
-  allowTargets: readonly Network[]
+  allowTargets: readonly string[]
   /** For the link and for OAuth. Mail never goes through a proxy. */
   proxies: Proxies
   proxyVariables: Environment
@@ -57,7 +57,7 @@ export function readProbeConfig(environment: Environment): ProbeConfig {
     ...readMailSettings(settings),
     dnsServers: readDnsServers(settings),
     ntpServers: settings.parsed<ProbeConfig['ntpServers']>('MAILSCOUT_NTP', undefined, parseNtp),
-    allowTargets: settings.parsed('MAILSCOUT_ALLOW_TARGETS', [], (text) => list(text).map(parseAllowed)),
+    allowTargets: settings.parsed('MAILSCOUT_ALLOW_TARGETS', [], parseAllowedTargets),
     proxies: readProxies(environment),
     proxyVariables: proxyVariablesOf(environment),
     dataDir: settings.verbatim('DATA_DIR') ?? './data',
@@ -152,10 +152,4 @@ function parseNtp(text: string): { host: string; port: number }[] {
   return list(text).map((server) =>
     isIP(server) === 6 ? { host: server, port: 123 } : parseHostPort(server, 123),
   )
-}
-
-function parseAllowed(text: string): Network {
-  const network = parseNetwork(text)
-  if (network !== undefined) return network
-  throw new Error(`must be networks such as 10.0.0.0/8 or fd00::/8, not ${JSON.stringify(text)}`)
 }

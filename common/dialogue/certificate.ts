@@ -2,7 +2,7 @@
 import type { PeerCertificate, TLSSocket } from 'node:tls'
 import { calendarDay } from '../durations.ts'
 import { timeMsMax } from '../limits.ts'
-import { printable } from './printable.ts'
+import { printable } from '../printable.ts'
 
 /** Times in milliseconds, like those of results, which carry it as it is. */
 export type Certificate = {

@@ -12,10 +12,10 @@ import {
   connect as tlsConnect,
 } from 'node:tls'
 import { errorMessage } from '../errors.ts'
+import { printable } from '../printable.ts'
 import type { Runtime } from '../runtime.ts'
 import { reportTls, type TlsReport } from './certificate.ts'
 import { Fault } from './failure.ts'
-import { printable } from './printable.ts'
 import { tlsProblem } from './tls-problem.ts'
 
 /** What a channel must know of the protocol that is spoken over it. */

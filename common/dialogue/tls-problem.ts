@@ -1,5 +1,5 @@
 /** Says in plain words why a TLS handshake failed. Pure. */
-import { printable } from './printable.ts'
+import { printable } from '../printable.ts'
 
 /** By OpenSSL's reason. `legacy_tls` helps with each of these. */
 const outdated: readonly [RegExp, string][] = [

@@ -1,6 +1,6 @@
 /** Reads what an IMAP server says (RFC 9051 §7). Pure: bytes in, whole replies out. */
 import type { ReplyParser } from '../dialogue/channel.ts'
-import { printable } from '../dialogue/printable.ts'
+import { printable } from '../printable.ts'
 
 /** An untagged line. In the text, `{3}` stands where a literal of three bytes did. */
 export type ImapData = { text: string; literals: Buffer[] }

@@ -72,6 +72,13 @@ export function createAddressPolicy(allowed: readonly string[] = []): AddressPol
   return { allowed: networks(allowed) }
 }
 
+/** Reads `MAILSCOUT_ALLOW_TARGETS`. Throws like `createAddressPolicy`. */
+export function parseAllowedTargets(text: string): string[] {
+  const allowed = text.match(/[^\s,]+/g) ?? []
+  createAddressPolicy(allowed)
+  return [...allowed]
+}
+
 /** `allowed`: by the policy. `forbidden`: no policy opens it. `name` completes "ADDRESS is …". */
 export type AddressClass =
   | { kind: 'public' }

@@ -1,7 +1,8 @@
 /** Replies of an SMTP server (RFC 5321 §4.2), read as they arrive. Pure: bytes in, replies out. */
-import { printable } from '../dialogue/printable.ts'
+
 import { MailscoutError } from '../errors.ts'
 import { serverWordsMax } from '../limits.ts'
+import { printable } from '../printable.ts'
 
 export type SmtpReply = {
   code: number

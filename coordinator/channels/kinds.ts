@@ -1,6 +1,7 @@
 /** Every channel, by its name in the API. */
 
 import { errorMessage } from '../../common/errors.ts'
+import { printable } from '../../common/printable.ts'
 import { storableText } from '../../common/storable.ts'
 import type { Alert } from '../core/alerts/alert.ts'
 import type { ChannelKind } from '../core/alerts/channels.ts'
@@ -8,7 +9,6 @@ import { describeAlert } from '../core/alerts/message.ts'
 import type { Channel, Destination, Parcel, Sent, Way } from './channel.ts'
 import { discord } from './discord/channel.ts'
 import { email } from './email/channel.ts'
-import { printable } from './http/printable.ts'
 import { ntfy } from './ntfy/channel.ts'
 import { pagerduty } from './pagerduty/channel.ts'
 import { hideSecrets } from './secrets.ts'

@@ -1,6 +1,6 @@
 /** The OAuth settings of a login, between the forms that the API takes and the one that is stored. Pure. */
 import { isLocalhost } from '../../common/http/resolve.ts'
-import { google, microsoft, tenantOf } from '../../common/oauth-presets.ts'
+import { google, microsoft, oauthPreset, tenantOf } from '../../common/oauth-presets.ts'
 import type { OAuthGrant } from '../../common/wire/assignment.ts'
 import type { Login } from '../contract/login.ts'
 import type { OAuthSecrets } from '../flow/monitors/access-tokens.ts'
@@ -17,9 +17,8 @@ export function takeOAuth(login: Login, host: string | undefined, held?: OAuthGr
   const { tenant, client_id, client_secret, refresh_token } = login.oauth
   const hasSecrets = (client_secret ?? refresh_token) !== undefined
   const byRefresh = hasSecrets ? refresh_token !== undefined : held?.grant === 'refresh_token'
-  const isGoogle = google.hosts.test(host ?? '')
-  const preset = tenant === undefined ? (isGoogle ? google.tokenUrl : '') : microsoft.tokenUrl(tenant)
-  const { token_url = preset, scope = tenant && microsoft.scope(byRefresh) } = login.oauth
+  const preset = oauthPreset(tenant, host ?? '', byRefresh)
+  const { token_url = preset.tokenUrl ?? '', scope = preset.scope } = login.oauth
   const faults =
     token_url === ''
       ? [{ field: 'oauth.token_url', message: 'is missing: give it, or `tenant` for Microsoft 365' }]

@@ -1,29 +1,16 @@
-/** Certificates and keys as people paste them: on one line, with `\n` written out, or among other text. */
-import { createPrivateKey, X509Certificate } from 'node:crypto'
+/** Validates the CA certificates and private keys in a request. */
+
+import { createPrivateKey } from 'node:crypto'
 import { caCharsMax } from '../../common/limits.ts'
-
-type Block = { label: string; der: Buffer }
-
-function blocksIn(pasted: string): Block[] {
-  const text = pasted.replace(/\\[rn]/g, ' ')
-  return [...text.matchAll(/-----BEGIN ([A-Z0-9 ]{1,30})-----([^-]*)-----END /g)].map(
-    ([, label = '', body = '']) => ({
-      label,
-      der: Buffer.from(body, 'base64'),
-    }),
-  )
-}
+import { pemBlocks, readCertificates } from '../../common/pem.ts'
 
 /** The certificates in their usual form. The error's message completes the sentence "ca …". */
 export function readCa(pasted: string): string {
-  const blocks = blocksIn(pasted)
-  if (blocks.some(({ label }) => label.includes('PRIVATE KEY')))
+  if (pemBlocks(pasted).some(({ label }) => label.includes('PRIVATE KEY')))
     throw new Error('contains a private key: give only the certificate')
   let pem: string
   try {
-    // Some consoles show only the base64 between the two lines.
-    const ders = blocks.length === 0 ? [Buffer.from(pasted, 'base64')] : blocks.map(({ der }) => der)
-    pem = ders.map((der) => new X509Certificate(der).toString()).join('')
+    pem = readCertificates(pasted)
   } catch {
     throw new Error(
       'must be a complete certificate in PEM format, from -----BEGIN CERTIFICATE----- to its last line. ' +
@@ -37,7 +24,7 @@ export function readCa(pasted: string): string {
 
 /** Undefined if it is no RSA key, which is what Google issues. */
 export function readRsaKey(pasted: string): string | undefined {
-  const [block] = blocksIn(pasted)
+  const [block] = pemBlocks(pasted)
   try {
     const type = block?.label.startsWith('RSA') ? 'pkcs1' : 'pkcs8'
     const key = createPrivateKey({ key: block?.der ?? '', format: 'der', type })

@@ -1,7 +1,8 @@
 /** Reads the file that the option `ca` of `mailscout check` names. */
-import { X509Certificate } from 'node:crypto'
+
 import { readFileSync } from 'node:fs'
 import { errorMessage } from '../../common/errors.ts'
+import { readCertificates } from '../../common/pem.ts'
 import type { Service } from '../checks/service.ts'
 import { UsageError } from './usage.ts'
 
@@ -18,10 +19,8 @@ function certificatesIn(file: string): string {
   } catch (error) {
     throw new UsageError(`ca must name a file that can be read: ${errorMessage(error)}.`)
   }
-  // Without these markers it may be DER, as Windows exports it.
-  const blocks = content.toString().match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g)
   try {
-    return (blocks ?? [content]).map((one) => new X509Certificate(one).toString()).join('')
+    return readCertificates(content)
   } catch {
     throw new UsageError(`ca must name a file with certificates in PEM format, and ${file} is none.`)
   }

@@ -1,6 +1,6 @@
 /** Prints a report as Nagios plugin output or as JSON. Everything that servers said passes through here. */
 import { domainToUnicode } from 'node:url'
-import { printable } from '../../common/dialogue/printable.ts'
+import { printable } from '../../common/printable.ts'
 import type { Source } from '../discovery/candidates.ts'
 import type { Thresholds } from './arguments.ts'
 import { deliverabilityLines } from './deliverability.ts'

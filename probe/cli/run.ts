@@ -1,8 +1,8 @@
 /** `mailscout check`, from its arguments to its output and exit status. */
 import type { Environment } from '../../common/config.ts'
 import type { Credentials } from '../../common/dialogue/credentials.ts'
-import { printable } from '../../common/dialogue/printable.ts'
 import { errorMessage } from '../../common/errors.ts'
+import { printable } from '../../common/printable.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { checkTarget, createAddressPolicy } from '../../common/smtp/address-policy.ts'
 import { createResolver, isHostName } from '../../common/smtp/mx.ts'

@@ -4,19 +4,20 @@
  *
  *   request ─► queue ─► thread ─► report          reply ─► sampling ─► queue ─► thread ─► sample
  */
+
 import { hash } from 'node:crypto'
 import type { Logger } from '../../common/log.ts'
 import { domainOf, isDomain } from '../../common/mail/headers.ts'
 import { readMessage } from '../../common/mail/message.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { AddressPolicy } from '../../common/smtp/address-policy.ts'
+import { createAddressPolicy } from '../../common/smtp/address-policy.ts'
 import type {
   DomainCheckReport,
   DomainCheckRequest,
   MessageSample,
 } from '../../common/wire/deliverability.ts'
 import type { ReturnedMail } from '../inbox/inbox.ts'
-import { targetPolicy } from '../target-policy.ts'
 import type { TestOrder } from '../trips/trip-order.ts'
 import { FairQueue } from './fair-queue.ts'
 import { readProviderHeaders } from './provider-headers.ts'
@@ -52,7 +53,7 @@ export class Deliverability {
 
   constructor(options: DeliverabilityOptions) {
     this.#options = options
-    this.#policy = targetPolicy(options.settings)
+    this.#policy = createAddressPolicy(options.settings.allowTargets)
     this.#thread = new ThreadHost(options)
   }
 

@@ -1,16 +1,17 @@
 /** The deliverability thread: the only place where a running probe loads mailauth. */
+
 import { parentPort, workerData } from 'node:worker_threads'
 import { errorMessage } from '../../common/errors.ts'
 import { readProxies } from '../../common/http/proxies.ts'
 import { systemRuntime as runtime } from '../../common/runtime.ts'
-import { targetPolicy } from '../target-policy.ts'
+import { createAddressPolicy } from '../../common/smtp/address-policy.ts'
 import { checkDomain } from './domain/check-domain.ts'
 import { authenticate } from './message/authenticate.ts'
 import type { Answer, Task, ThreadSettings } from './tasks.ts'
 
 const settings = workerData as ThreadSettings
 const { dnsServers, returnAddress: sender } = settings
-const policy = targetPolicy(settings)
+const policy = createAddressPolicy(settings.allowTargets)
 const proxies = readProxies(settings.proxyVariables)
 
 async function perform({ kind, input }: Task): Promise<unknown> {

@@ -1,11 +1,12 @@
 /** Runs the discoveries that a coordinator asks for, under this probe's address policy. */
+
 import { setMaxListeners } from 'node:events'
 import type { Runtime } from '../../common/runtime.ts'
+import { createAddressPolicy } from '../../common/smtp/address-policy.ts'
 import { createResolver } from '../../common/smtp/mx.ts'
 import type { NotePort25 } from '../../common/smtp/try-hosts.ts'
 import type { DiscoveryReport, DiscoveryRequest } from '../../common/wire/discovery.ts'
 import type { ProbeConfig } from '../config.ts'
-import { targetPolicy } from '../target-policy.ts'
 import { discover } from './discover.ts'
 import { createNetwork } from './network.ts'
 import { reportOf } from './report.ts'
@@ -36,7 +37,7 @@ export async function runDiscovery(
     notePort25,
     deadlineMs: checkMsMax,
     resolver: createResolver(config.dnsServers, 2000),
-    policy: targetPolicy(config),
+    policy: createAddressPolicy(config.allowTargets),
     proxies: config.proxies,
     onPrivate: (host, address) => privateHosts.set(host, address),
   })

@@ -7,7 +7,7 @@ import { answerMsMax, examine } from '../../common/doctor/examine.ts'
 import { type Finding, fault, remark } from '../../common/doctor/finding.ts'
 import type { Proxies } from '../../common/http/proxies.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import { checkTarget } from '../../common/smtp/address-policy.ts'
+import { checkTarget, createAddressPolicy } from '../../common/smtp/address-policy.ts'
 import { createResolver, smtpPort } from '../../common/smtp/mx.ts'
 import { noReturnDomain } from '../../common/wire/abilities.ts'
 import type { Reference } from '../../common/wire/assignment.ts'
@@ -19,7 +19,6 @@ import { credentialsOf } from '../relay/credentials.ts'
 import type { RelayAccount } from '../relay/setting.ts'
 import { submitToRelay } from '../relay/submit.ts'
 import { openStore } from '../store.ts'
-import { targetPolicy } from '../target-policy.ts'
 
 const blocked = 'port 25: connections time out everywhere, so the hosting provider probably blocks it'
 const useRelay =
@@ -33,7 +32,7 @@ export async function examineMail(
   others: string[],
 ): Promise<Finding[]> {
   const { returnAddress, relay, inbox, dnsServers, dataDir } = config
-  const policy = targetPolicy(config)
+  const policy = createAddressPolicy(config.allowTargets)
   const seen = new Set<string>()
   const ask = (what: string, to: Reference, advice: string) =>
     examine(`${what} ${to.address}`, advice, async () => {

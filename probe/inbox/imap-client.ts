@@ -1,9 +1,9 @@
 /** How to connect to the return mailbox: limits, pauses between failures, and what a failure says. */
 import { ImapFlow, type ImapFlowOptions } from 'imapflow'
-import { printable } from '../../common/dialogue/printable.ts'
 import { type TlsChoices, tlsOptionsOf } from '../../common/dialogue/tls-options.ts'
 import { explainTls } from '../../common/dialogue/tls-problem.ts'
 import { errorMessage } from '../../common/errors.ts'
+import { printable } from '../../common/printable.ts'
 import { type Runtime, randomFraction } from '../../common/runtime.ts'
 import { addCramMd5 } from './imap-cram.ts'
 import { rawBytesMax } from './inbox.ts'

@@ -2,11 +2,11 @@
 
 import SMTPConnection, { type SMTPConnectionCustomAuthContext } from 'nodemailer/lib/smtp-connection'
 import { type Credentials, redactor } from '../../common/dialogue/credentials.ts'
-import { printable } from '../../common/dialogue/printable.ts'
 import { mechanismsFor, SaslExchange } from '../../common/dialogue/sasl.ts'
 import { tlsOptionsOf } from '../../common/dialogue/tls-options.ts'
 import { explainTls } from '../../common/dialogue/tls-problem.ts'
 import { errorMessage } from '../../common/errors.ts'
+import { printable } from '../../common/printable.ts'
 import { type Instant, instantNow, type Runtime } from '../../common/runtime.ts'
 import type { Stage } from '../../common/wire/results.ts'
 import { isRefusal } from '../inbox/oauth.ts'

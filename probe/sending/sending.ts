@@ -2,6 +2,7 @@
  * How the probe's own messages appear to others: its addresses, and its DKIM signature. It signs only while
  * its key is in DNS, because some filters treat a signature that cannot be verified worse than none.
  */
+
 import { networkInterfaces } from 'node:os'
 import { createDnsClient, type DnsClient } from '../../common/dns/client.ts'
 import { minuteMs } from '../../common/durations.ts'
@@ -9,9 +10,9 @@ import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import { domainOf } from '../../common/mail/headers.ts'
 import type { Runtime } from '../../common/runtime.ts'
+import { createAddressPolicy } from '../../common/smtp/address-policy.ts'
 import type { Sending } from '../../common/wire/results.ts'
 import type { ProbeConfig } from '../config.ts'
-import { targetPolicy } from '../target-policy.ts'
 import { sendingAddresses } from './addresses.ts'
 import { type DkimKey, isPublished, loadDkimKey } from './dkim-key.ts'
 import { createSigner, type Sign } from './dkim-signer.ts'
@@ -105,7 +106,11 @@ export class OwnSending {
       const definite = answers.filter((answer) => answer.status !== 'failed')
       if (definite.length === answers.length) this.#ofDomain = definite.flatMap(({ records }) => records)
     }
-    this.#addresses = sendingAddresses(interfaceAddresses(), this.#ofDomain, targetPolicy(config))
+    this.#addresses = sendingAddresses(
+      interfaceAddresses(),
+      this.#ofDomain,
+      createAddressPolicy(config.allowTargets),
+    )
   }
 }
 

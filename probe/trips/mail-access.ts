@@ -2,7 +2,7 @@
 
 import { noProxies } from '../../common/http/proxies.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import { checkTarget } from '../../common/smtp/address-policy.ts'
+import { checkTarget, createAddressPolicy } from '../../common/smtp/address-policy.ts'
 import { createResolver, smtpPort } from '../../common/smtp/mx.ts'
 import type { CheckerOptions } from '../checks/checker.ts'
 import { checkService } from '../checks/service.ts'
@@ -13,7 +13,6 @@ import { credentialsOf } from '../relay/credentials.ts'
 import { Relay } from '../relay/relay.ts'
 import type { Sign } from '../sending/dkim-signer.ts'
 import type { Store } from '../store.ts'
-import { targetPolicy } from '../target-policy.ts'
 import { type Courier, createCourier } from './courier.ts'
 import { createSurvey, type Survey } from './survey.ts'
 
@@ -30,7 +29,7 @@ export type MailAccess = { courier: Courier; survey: Survey; port25: Port25; rel
 
 export function mailAccess(options: MailAccessOptions): MailAccess {
   const { runtime, identity, config, store, passwordOf, sign } = options
-  const policy = targetPolicy(config)
+  const policy = createAddressPolicy(config.allowTargets)
   const resolver = createResolver(config.dnsServers)
   const { proxies = noProxies } = config
   const relay =

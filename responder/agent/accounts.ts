@@ -1,5 +1,6 @@
 /** agent.json: the mailboxes to read, and their credentials. It is the only secret that a responder has. */
-import { createPrivateKey, X509Certificate } from 'node:crypto'
+
+import { createPrivateKey } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
 import { isIP } from 'node:net'
 import type { TlsChoices } from '../../common/dialogue/tls-options.ts'
@@ -7,7 +8,8 @@ import { secondMs } from '../../common/durations.ts'
 import { MailscoutError } from '../../common/errors.ts'
 import { isDomain, isMailAddress } from '../../common/mail/headers.ts'
 import type { OAuthClient } from '../../common/oauth.ts'
-import { google, microsoft } from '../../common/oauth-presets.ts'
+import { google, microsoft, oauthPreset } from '../../common/oauth-presets.ts'
+import { readCertificates } from '../../common/pem.ts'
 import { mailboxFault, readMailbox, readServer } from '../../common/typed.ts'
 import { readObject, readSettingsText, refuseFaults } from '../settings-file.ts'
 import { Fields } from './fields.ts'
@@ -119,12 +121,13 @@ function readOAuth(oauth: Fields, imap: Server): OAuthClient {
   oauth.only('tenant', 'token_url', 'client_id', 'client_secret', 'refresh_token', 'scope')
   const given = (name: string) => (oauth.has(name) ? oauth.word(name) : undefined)
   const [tenant, refreshToken] = [given('tenant'), given('refresh_token')]
-  const ofGoogle = google.hosts.test(imap.host) && refreshToken !== undefined ? google.tokenUrl : undefined
-  const scope = given('scope') ?? (tenant && microsoft.scope(refreshToken !== undefined))
+  // Google opens no mailbox to a client secret alone, so its preset needs a refresh token.
+  const preset = oauthPreset(tenant, refreshToken === undefined ? '' : imap.host, refreshToken !== undefined)
+  const scope = given('scope') ?? preset.scope
   // An application on a user's device has a refresh token and no secret.
   const secret = refreshToken === undefined ? oauth.word('client_secret') : given('client_secret')
   return {
-    tokenUrl: readUrl(oauth, 'token_url', tenant === undefined ? ofGoogle : microsoft.tokenUrl(tenant)),
+    tokenUrl: readUrl(oauth, 'token_url', preset.tokenUrl),
     id: oauth.word('client_id'),
     ...(secret && { secret }),
     ...(refreshToken && { refreshToken }),
@@ -160,23 +163,10 @@ const isOwnMachine = (host: string): boolean => /^(localhost|::1|127(\.\d+){3})$
 
 function readCa(fields: Fields): string | undefined {
   if (fields.has('ca') && fields.has('ca_file')) fields.fault('ca, ca_file', 'set only one of them')
-  if (fields.has('ca')) return fields.made('ca', 'must be one or more certificates in PEM', readPem)
+  if (fields.has('ca')) return fields.made('ca', 'must be one or more certificates in PEM', readCertificates)
   return fields.has('ca_file')
-    ? fields.made('ca_file', 'must be a certificate file that this user can read', readCertificateFile)
+    ? fields.made('ca_file', 'must be a certificate file that this user can read', (path) =>
+        readCertificates(readFileSync(path)),
+      )
     : undefined
-}
-
-/** Also where the line breaks were dropped, or became blanks, to fit it into one line of JSON. */
-function readPem(text: string): string {
-  const blocks = [...text.matchAll(/-----BEGIN [A-Z\d ]*CERTIFICATE-----([^-]+)-----END/g)]
-  if (blocks.length === 0) throw new Error('no certificate')
-  return blocks
-    .map(([, base64 = '']) => new X509Certificate(Buffer.from(base64, 'base64')).toString())
-    .join('')
-}
-
-/** Windows exports certificates in binary form (DER). */
-function readCertificateFile(path: string): string {
-  const bytes = readFileSync(path)
-  return bytes.includes('-----BEGIN') ? readPem(bytes.toString()) : new X509Certificate(bytes).toString()
 }

@@ -2,10 +2,11 @@
  * A mailbox of Microsoft 365, by Graph. Each folder is followed by its delta, so that a look costs three
  * requests however full the mailbox is. They go one after the other: Graph allows four at once.
  */
-import { printable } from '../../common/dialogue/printable.ts'
+
 import { hourMs, secondMs } from '../../common/durations.ts'
 import { causeMessage } from '../../common/errors.ts'
 import { type AccessTokens, accessTokensOf } from '../../common/oauth.ts'
+import { printable } from '../../common/printable.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { drain } from '../pipe.ts'
 import type { Submit } from '../submit.ts'

@@ -2,8 +2,8 @@
 import type { Static, TSchema } from 'typebox'
 import { Value } from 'typebox/value'
 import { type ErrorCode, MailscoutError } from '../../../common/errors.ts'
+import { printable } from '../../../common/printable.ts'
 import type { Answer } from './exchange.ts'
-import { printable } from './printable.ts'
 
 export type Verdict = {
   outcome: 'accepted' | 'refused' | 'unavailable' | 'queued' | 'unknown'

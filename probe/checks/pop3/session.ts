@@ -3,7 +3,6 @@ import { createHash } from 'node:crypto'
 import { type Credentials, type Endpoint, redactor } from '../../../common/dialogue/credentials.ts'
 import { Fault, redacted } from '../../../common/dialogue/failure.ts'
 import { isForNow } from '../../../common/dialogue/for-now.ts'
-import { printable } from '../../../common/dialogue/printable.ts'
 import {
   asUnsupported,
   blamesMethod,
@@ -15,6 +14,7 @@ import {
 } from '../../../common/dialogue/sasl.ts'
 import { Talk, type TalkOptions } from '../../../common/dialogue/talk.ts'
 import { serverWordsMax } from '../../../common/limits.ts'
+import { printable } from '../../../common/printable.ts'
 import type { TargetOf } from '../../../common/wire/assignment.ts'
 import { isOk, Pop3Parser } from './replies.ts'
 

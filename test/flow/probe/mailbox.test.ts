@@ -256,7 +256,7 @@ describe.skipIf(obstacle !== undefined)('a mail that must arrive in its mailbox'
       config: {
         dnsServers: [],
         ntpServers: [],
-        allowTargets: [{ address: '127.0.0.0', prefix: 8, family: 'ipv4' as const }],
+        allowTargets: ['127.0.0.0/8'],
       },
       orders: { current: () => orders, onChange: () => () => {} },
       passwordOf: async () => dovecot.password,

@@ -33,7 +33,7 @@ async function world(changes: Partial<RelayConfig> = {}, serverChanges = {}) {
   const tester = await probe.start({
     config: {
       ...{ dnsServers: ['127.0.0.1:1'], ntpServers: [] },
-      allowTargets: [{ address: '127.0.0.0', prefix: 8, family: 'ipv4' }],
+      allowTargets: ['127.0.0.0/8'],
       relay: { ...account, perHour: 60, ...changes },
     },
     orders: {

@@ -42,7 +42,7 @@ async function world(order: (plan: TestPlan, nowMs: number) => Assignment[] = ()
     config: {
       dnsServers: [],
       ntpServers: [time.address],
-      allowTargets: [{ address: '127.0.0.0', prefix: 8, family: 'ipv4' as const }],
+      allowTargets: ['127.0.0.0/8'],
     },
     orders: { current: () => orders, onChange: () => () => {} },
   }

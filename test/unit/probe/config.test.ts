@@ -137,9 +137,9 @@ describe("the probe's configuration", () => {
 
   it('takes networks and single addresses as allowed targets, and nothing half right', () => {
     expect(read({ MAILSCOUT_ALLOW_TARGETS: '10.1.0.0/16,127.0.0.1,fd00::/8' }).allowTargets).toEqual([
-      { address: '10.1.0.0', prefix: 16, family: 'ipv4' },
-      { address: '127.0.0.1', prefix: 32, family: 'ipv4' },
-      { address: 'fd00::', prefix: 8, family: 'ipv6' },
+      '10.1.0.0/16',
+      '127.0.0.1',
+      'fd00::/8',
     ])
     for (const text of ['10.0.0.0/33', '10.0.0.0/', 'lan', '10.0.0.0/8/8', '10.0.0.0/x']) {
       expect(faultOf({ ...sound, MAILSCOUT_ALLOW_TARGETS: text })).toContain(

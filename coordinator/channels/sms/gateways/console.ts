@@ -3,7 +3,7 @@
  * count as accepted. Beside a gateway that reaches phones they do not, so the page is tried again.
  */
 import { MailscoutError } from '../../../../common/errors.ts'
-import { printable } from '../../http/printable.ts'
+import { printable } from '../../../../common/printable.ts'
 import type { KindOf } from './kind.ts'
 
 /** Fits a terminal of 80 columns. */
