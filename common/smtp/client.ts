@@ -1,4 +1,5 @@
 /** Hands one mail to one server address (RFC 5321), and reports each stage with its time. */
+import { Fault } from '../dialogue/failure.ts'
 import type { TalkReport } from '../dialogue/talk.ts'
 import { checkAddress, type DsnRequest, type Envelope, encodeBody } from './commands.ts'
 import { type SessionOptions, SmtpDialogue } from './dialogue.ts'
@@ -25,6 +26,8 @@ export const smtpStages = [
 
 export type SendOptions = SessionOptions & {
   envelope: Envelope
+  /** More recipients than `envelope.to`. The message is sent if the server accepts any one of them all. */
+  alsoTo?: readonly string[] | undefined
   /** Asked for if the server offers DSN. */
   dsn?: DsnRequest | undefined
   /** The whole mail, every line ended by CRLF. */
@@ -41,6 +44,8 @@ export type SendResult = TalkReport & {
   capabilities: Capabilities
   /** The server's words of acceptance. */
   reply: ServerWords
+  /** The recipients that did not get it. */
+  rejected: string[]
 }
 
 /**
@@ -49,22 +54,29 @@ export type SendResult = TalkReport & {
  * MAIL_MALFORMED, CONFIG_INVALID) before.
  */
 export async function sendMail(options: SendOptions): Promise<SendResult> {
-  const { runtime, envelope, dsn } = options
+  const { runtime, envelope, dsn, alsoTo = [] } = options
+  const recipients = [envelope.to, ...alsoTo]
   const body = encodeBody(options.message)
   checkAddress(envelope.from, 'envelope.from')
-  checkAddress(envelope.to, 'envelope.to')
+  for (const to of recipients) checkAddress(to, 'envelope.to')
   const dialogue = new SmtpDialogue(options)
   const { talk } = dialogue
   return await talk.run(async () => {
     const started = { startedAtWallMs: runtime.wallMs(), startedAtMonotonicMs: runtime.monotonicMs() }
     const { greeting, capabilities } = await dialogue.open()
     await dialogue.mailFrom(envelope, body, capabilities, dsn)
-    await dialogue.rcptTo(envelope, capabilities, dsn)
+    const rejected: string[] = []
+    for (const to of recipients)
+      await dialogue.rcptTo({ ...envelope, to }, capabilities, dsn).catch((error: unknown) => {
+        rejected.push(to)
+        const isRejection = error instanceof Fault && error.reply !== undefined
+        if (!isRejection || rejected.length === recipients.length) throw error
+      })
     const sent = { sentAtWallMs: 0, endOfDataMonotonicMs: 0 }
     const reply = await dialogue.transmit(body, () => {
       sent.sentAtWallMs = runtime.wallMs()
       sent.endOfDataMonotonicMs = runtime.monotonicMs()
     })
-    return { ...talk.report, ...started, ...sent, greeting, capabilities, reply }
+    return { ...talk.report, ...started, ...sent, greeting, capabilities, reply, rejected }
   })
 }

@@ -41,6 +41,8 @@ export type SessionOptions = TalkOptions & {
   verify?: boolean | undefined
   /** Sent only over verified TLS, or to this machine itself. */
   auth?: Credentials | undefined
+  /** Skips the login if the server offers none. */
+  isAuthOptional?: boolean | undefined
 }
 
 /** A command line has at most 512 octets (RFC 4954 §4). */
@@ -180,8 +182,8 @@ export class SmtpDialogue {
   }
 
   async #authenticate(offered: Capabilities): Promise<void> {
-    const { auth } = this.#options
-    if (auth === undefined) return
+    const { auth, isAuthOptional } = this.#options
+    if (auth === undefined || (isAuthOptional && offered.auth.length === 0)) return
     await this.talk.during('auth', () =>
       logInByFirst(
         mechanismsFor(auth, offered.auth),

@@ -1,4 +1,5 @@
 /** Hands a mail over as a mail server would: finds the servers, and tries them in turn. */
+import { hostname } from 'node:os'
 import { MailscoutError } from '../errors.ts'
 import { domainOf } from '../mail/headers.ts'
 import { type SendOptions, type SendResult, sendMail } from './client.ts'
@@ -6,6 +7,7 @@ import type { TlsMode } from './dialogue.ts'
 import {
   type AddressFamily,
   createResolver,
+  isHostName,
   type MailHost,
   type MailResolver,
   resolveHost,
@@ -15,7 +17,7 @@ import {
 import { type HostsOptions, type Tried, type Turn, tryHosts } from './try-hosts.ts'
 
 /** As for one attempt. `deadlineMs` covers the look-up and all addresses together. */
-export type DeliveryOptions = Omit<SendOptions, keyof Turn> & HostsOptions
+export type DeliveryOptions = Omit<SendOptions, keyof Turn> & HostsOptions & Pick<Turn, 'openingMs'>
 
 export type SubmitOptions = DeliveryOptions & { host: string; resolver?: MailResolver | undefined }
 
@@ -31,6 +33,12 @@ export async function submitMail(
 ): Promise<Delivered> {
   const resolver = options.resolver ?? createResolver()
   return await deliver(options, async () => [await resolveHost(options.host, resolver, options.family)])
+}
+
+/** For EHLO. Undefined unless it is fully qualified, because some servers reject other names. */
+export function machineName(): string | undefined {
+  const name = hostname().toLowerCase()
+  return name.includes('.') && isHostName(name) ? name : undefined
 }
 
 /**
@@ -51,7 +59,9 @@ export async function submitByMx(
 }
 
 const deliver = (options: DeliveryOptions, findHosts: () => Promise<MailHost[]>): Promise<Delivered> =>
-  atHosts(options, findHosts, (turn) => sendMail({ ...options, ...turn }))
+  atHosts(options, findHosts, (turn) =>
+    sendMail({ ...options, ...turn, openingMs: turn.openingMs ?? options.openingMs }),
+  )
 
 /** Looks the hosts up and tries them, all within the deadline. */
 export async function atHosts<T>(

@@ -71,7 +71,7 @@ export async function writeMail(
 }
 
 async function attempt(
-  { database, heavyWork, settings: { smtp } }: Context,
+  { database, heavyWork, runtime, settings: { smtp } }: Context,
   claimed: ClaimedMail,
 ): Promise<Sent> {
   if (claimed.recipients.length === 0)
@@ -83,6 +83,6 @@ async function attempt(
   // Stored first, so that a coordinator that dies from here on leaves nothing for another one to repeat.
   const isOurs = await recordMail(database.system, claimed, 'unknown', 'no response was recorded')
   return isOurs
-    ? await sendMail(smtp, mail)
+    ? await sendMail(smtp, mail, runtime)
     : { outcome: 'unavailable', said: 'another coordinator took over' }
 }

@@ -17,7 +17,6 @@ import type { ProbeConfig } from '../config.ts'
 import { port25Of, readPort25 } from '../port-25.ts'
 import { credentialsOf } from '../relay/credentials.ts'
 import type { RelayAccount } from '../relay/setting.ts'
-import { submitToRelay } from '../relay/submit.ts'
 import { openStore } from '../store.ts'
 
 const blocked = 'port 25: connections time out everywhere, so the hosting provider probably blocks it'
@@ -81,9 +80,16 @@ export async function examineMail(
 const examineRelay = (relay: RelayAccount, proxies: Proxies, runtime: Runtime): Promise<Finding> =>
   examine(`relay ${relay.host}`, 'Check MAILSCOUT_RELAY. Many providers need an app password.', async () => {
     const credentials = credentialsOf(relay, { runtime, proxies, store: openStore(':memory:') })
-    const how = { runtime, credentials, budgetMs: answerMsMax, signal: new AbortController().signal }
-    const { ok, words } = await submitToRelay(relay, undefined, how)
-    if (!ok) throw new Error(words)
+    const { host, port, tls, ca, legacy_tls = false } = relay
+    await checkSmtp(
+      { host, port, tls, legacy_tls, verify_tls: true, ...(ca && { ca }) },
+      {
+        ...{ runtime, login: await credentials(), resolver: createResolver(), sender: '' },
+        ...{ deadlineMs: answerMsMax, signal: new AbortController().signal },
+        // The operator chose this host.
+        admit: () => ({ allowed: true }),
+      },
+    )
     return relay.login === undefined ? 'answers' : 'accepts the login'
   })
 

@@ -94,8 +94,8 @@ const aboutRecipient = /^\d{3}[ -][45]\.1\.(1|2|10)\b/
 /**
  * Never tried again within the test: the wait would make the customer's mail look slow. Pure.
  */
-export function failureOf({ stages, stage, command, code = 0, words }: Rejection, relay: string): Failure {
-  if (command === 'RCPT TO' && aboutRecipient.test(words)) {
+export function failureOf({ stages, stage, smtpStage, code = 0, words }: Rejection, relay: string): Failure {
+  if (smtpStage === 'rcpt' && aboutRecipient.test(words)) {
     const reason = `The relay ${relay} rejected the recipient.`
     const detail = { relay, stage: 'rcpt', reason, server_words: words }
     return { outcome: code >= 500 ? 'refused' : 'dns', permanent: true, stages, detail }

@@ -1,15 +1,22 @@
 /** E-mail, through the operator's SMTP account. */
-import { createTransport, type SendMailOptions } from 'nodemailer'
+
+import type { SendMailOptions } from 'nodemailer'
+import MailComposer from 'nodemailer/lib/mail-composer'
+import { DialogueFailure, formatWords } from '../../../common/dialogue/failure.ts'
 import { errorMessage } from '../../../common/errors.ts'
 import { isMailAddress } from '../../../common/mail/headers.ts'
+import type { Runtime } from '../../../common/runtime.ts'
+import { machineName, submitMail } from '../../../common/smtp/submit.ts'
 import { mailboxFault, readMailbox } from '../../../common/typed.ts'
 import type { Channel, Sent } from '../channel.ts'
 import type { SmtpAccount } from './account.ts'
 import { mailOf } from './render.ts'
 
-const connectMsMax = 10_000
+/** For the connection, the greeting and TLS. */
+const openingMs = 20_000
 /** A content filter may take its time after the message. */
-const responseMsMax = 30_000
+const deadlineMs = 50_000
+const tlsModes = { implicit: 'implicit', starttls: 'required', none: 'never' } as const
 
 export function readAddress(typed: string): string {
   const address = readMailbox(typed)
@@ -29,58 +36,42 @@ export const email: Channel = {
       read: readAddress,
     },
   },
-  send: async ({ address }, parcel, { outlets: { smtp } }) =>
-    smtp === null ? noAccount : await sendMail(smtp, mailOf(smtp.from, address, parcel)),
+  send: async ({ address }, parcel, { outlets: { smtp }, runtime }) =>
+    smtp === null ? noAccount : await sendMail(smtp, mailOf(smtp.from, address, parcel), runtime),
 }
 
 export const noAccount: Sent = { outcome: 'unavailable', said: 'the operator has not set up an SMTP account' }
 
-export async function sendMail(smtp: SmtpAccount, mail: SendMailOptions): Promise<Sent> {
-  let isSent = false
-  const transport = transportFor(smtp, () => {
-    isSent = true
-  })
+export async function sendMail(smtp: SmtpAccount, mail: SendMailOptions, runtime: Runtime): Promise<Sent> {
+  const { host, port, tls, user, password = '' } = smtp
+  const composed = new MailComposer(mail).compile()
+  const {
+    from,
+    to: [to = '', ...alsoTo],
+  } = composed.getEnvelope()
   try {
-    const { response, messageId, rejected } = await transport.sendMail(mail)
-    const said =
-      rejected.length === 0 ? response : `rejected for ${rejected.join(', ')}; otherwise ${response}`
-    return { outcome: 'accepted', said, providerId: messageId }
+    const text = (await composed.build()).toString('latin1').replace(/\r\n?|\n/g, '\r\n')
+    const { reply, rejected } = await submitMail({
+      ...{ host, port, runtime, openingMs, deadlineMs, heloName: machineName() },
+      ...{ tls: tlsModes[tls], verify: tls !== 'none' },
+      ...(user !== undefined && { auth: { user, password }, isAuthOptional: true }),
+      ...{ envelope: { from: from || '', to }, alsoTo, message: Buffer.from(text, 'latin1') },
+    })
+    const others = rejected.length === 0 ? '' : `rejected for ${rejected.join(', ')}; otherwise `
+    return { outcome: 'accepted', said: others + formatWords(reply), providerId: composed.messageId() }
   } catch (error) {
-    return failureOf(error, isSent)
-  } finally {
-    transport.close()
+    return { outcome: outcomeOf(error), said: errorMessage(error) }
   }
-}
-
-const transportFor = ({ host, port, tls, user, password }: SmtpAccount, onData: () => void) =>
-  createTransport({
-    ...{ host, port },
-    secure: tls === 'implicit',
-    requireTLS: tls === 'starttls',
-    ignoreTLS: tls === 'none',
-    ...(user === undefined ? {} : { auth: { user, pass: password ?? '' } }),
-    dnsTimeout: connectMsMax,
-    connectionTimeout: connectMsMax,
-    greetingTimeout: connectMsMax,
-    socketTimeout: responseMsMax,
-    // Nodemailer's errors do not say how far it got, but its log does.
-    transactionLog: true,
-    logger: watchingFor(/^354\b/, onData),
-  })
-
-function watchingFor(response: RegExp, onSeen: () => void) {
-  const ignore = () => {}
-  const debug = (_: unknown, line: unknown) => void (response.test(String(line)) && onSeen())
-  return { level: ignore, trace: ignore, debug, info: ignore, warn: ignore, error: ignore, fatal: ignore }
 }
 
 /**
  * Only an unknown mailbox or a rejected message is final. A rejected login, sender or relay is a fault of the
  * account, which may be corrected during the outage. A repeat has the same Message-ID.
  */
-function failureOf(error: unknown, isSent: boolean): Sent {
-  const { responseCode = 0, command, response = '' } = error as Record<string, never>
-  if (isSent && responseCode === 0) return { outcome: 'unknown', said: errorMessage(error) }
-  const isFinal = responseCode >= 500 && (command === 'DATA' || /\b5\.1\.[1-3]\b/.test(response))
-  return { outcome: isFinal ? 'refused' : 'unavailable', said: errorMessage(error) }
+function outcomeOf(error: unknown): Sent['outcome'] {
+  if (!(error instanceof DialogueFailure)) return 'unavailable'
+  const { acceptedUnknown, category, stage, reply } = error
+  if (acceptedUnknown) return 'unknown'
+  const isAboutMessage = stage === 'data' || stage === 'accept' || /\b5\.1\.[1-3]\b/.test(reply?.text ?? '')
+  return category === 'permanent' && isAboutMessage ? 'refused' : 'unavailable'
 }
