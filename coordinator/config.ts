@@ -20,7 +20,7 @@ import { defaultGateways, type GatewaySettings, parseGateways } from './channels
 import { readPhone } from './core/sms/phone-numbers.ts'
 import { parsePublicUrl } from './settings/public-url.ts'
 import { readSingleSignOn, type SingleSignOn } from './settings/single-sign-on.ts'
-import { readDatabaseUrl, withDefaults } from './store/db/dial/url.ts'
+import { readDatabaseUrl, withDefaults } from './store/db/connection.ts'
 
 export type CoordinatorConfig = {
   port: number

@@ -184,6 +184,14 @@ test('SQL stands in coordinator/store only', () => {
   expect(linesWith(statement, allowed)).toEqual([])
 })
 
+test('postgres.js and its workarounds are used only through store/db/connection.ts', () => {
+  const folder = 'coordinator/store/db/driver/'
+  const users = imports.filter(
+    ({ file, target }) => (target === 'postgres' || target.startsWith(folder)) && !file.startsWith(folder),
+  )
+  expect([...new Set(users.map(({ file }) => file))]).toEqual(['coordinator/store/db/connection.ts'])
+})
+
 test('migrations are numbered one after the other, each number once', () => {
   const names = readdirSync(join(root, 'coordinator/store/migrations')).toSorted()
   expect(names.map((name) => Number(name.slice(0, 4)))).toEqual(names.map((_, index) => index + 1))

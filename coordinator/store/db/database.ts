@@ -11,12 +11,11 @@ import type { Logger } from '../../../common/log.ts'
 import { type Runtime, sleep } from '../../../common/runtime.ts'
 import type { DatabaseProblem } from '../../core/self-monitoring.ts'
 import { connect, type DatabaseAddress, describeAddress, type Sql, type SqlPool } from './connection.ts'
-import { isConnectionLost, isPoolerRefusal } from './faults.ts'
+import { isConnectionLost, isPoolerRefusal, WrongSessionError } from './faults.ts'
 import { Listener } from './listener.ts'
 import { migrate } from './migrate.ts'
 import { appRole, prepareRoles } from './roles.ts'
 import { prepareServerRole } from './server-role.ts'
-import { WrongSessionError } from './session.ts'
 import { Supervisor } from './supervisor.ts'
 
 /** What a worker process needs to connect to a database that is prepared already. */
@@ -66,7 +65,7 @@ const waitMsDefault = 60_000
 const waitPauseMsMax = 2_000
 /**
  * Statements of the flows are short, but may have to wait for a checkpoint on a slow disk. A connection that
- * has gone silent is replaced a few seconds after this (deadlines.ts), which must be within 30 s.
+ * has gone silent is replaced a few seconds after this (driver/deadlines.ts), which must be within 30 s.
  */
 const systemStatementMsMax = 25_000
 /** A person is waiting for the answer. */

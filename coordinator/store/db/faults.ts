@@ -1,6 +1,18 @@
 /** What a failed statement means to its caller. */
+import { MailscoutError } from '../../../common/errors.ts'
 import type { DatabaseProblem } from '../../core/self-monitoring.ts'
-import { WrongSessionError } from './session.ts'
+
+export class WrongSessionError extends MailscoutError {
+  constructor(finding: string) {
+    super(
+      'DATABASE_UNAVAILABLE',
+      `The database connection does not keep its own session (${finding}). ` +
+        'This happens behind a pooler such as PgBouncer in transaction or statement mode. Mailscout needs ' +
+        'the session for its role, its timeouts and LISTEN. Set pool_mode = session, or point DATABASE_URL ' +
+        "directly at PostgreSQL (your provider's direct or session address).",
+    )
+  }
+}
 
 const connectionFaults = new Set([
   // postgres.js

@@ -1,7 +1,7 @@
 /** The weekly tables of results. Migration 0059 has the two functions that may make and drop them. */
 import type { Sql, SqlPool } from '../db/connection.ts'
+import { setStatementTimeout } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
-import { setStatementTimeout } from '../db/transaction.ts'
 
 /** This week and the next, so that a failed try has a week to be repeated. */
 export async function addComingWeeks(sql: Sql): Promise<void> {

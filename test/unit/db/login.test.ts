@@ -2,9 +2,9 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
-import { logIn } from '../../../coordinator/store/db/dial/login.ts'
-import { readDatabaseUrl } from '../../../coordinator/store/db/dial/url.ts'
-import { encode, int32 } from '../../../coordinator/store/db/dial/wire.ts'
+import { logIn } from '../../../coordinator/store/db/driver/dial/login.ts'
+import { readDatabaseUrl } from '../../../coordinator/store/db/driver/dial/url.ts'
+import { encode, int32 } from '../../../coordinator/store/db/driver/dial/wire.ts'
 
 type Answer = (received: string) => Buffer | string
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { readCoordinatorConfig } from '../../../coordinator/config.ts'
 import { describeAddress } from '../../../coordinator/store/db/connection.ts'
-import { readDatabaseUrl } from '../../../coordinator/store/db/dial/url.ts'
+import { readDatabaseUrl } from '../../../coordinator/store/db/driver/dial/url.ts'
 
 const configured = (DATABASE_URL: string, more = {}) =>
   readDatabaseUrl(readCoordinatorConfig({ DATABASE_URL, ...more }).databaseUrl ?? '')

@@ -4,8 +4,8 @@
  * poolers refuse. So it gets a session that is ready: on the right server, logged in, with our settings.
  */
 import { Socket } from 'node:net'
-import { errorMessage } from '../../../../common/errors.ts'
-import { isConnectionLost } from '../faults.ts'
+import { errorMessage } from '../../../../../common/errors.ts'
+import { isConnectionLost } from '../../faults.ts'
 import { chooseServer, withinTimeout } from './choose.ts'
 import type { Caller, Login } from './login.ts'
 import { refuseSharedSessions } from './pooler.ts'

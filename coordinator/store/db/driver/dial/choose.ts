@@ -2,8 +2,8 @@
  * Finds the server that `target_session_attrs` asks for. All are asked at once, so a silent one costs no
  * timeout, and a former primary that still believes it is one loses to its successor.
  */
-import { errorMessage } from '../../../../common/errors.ts'
-import { isConnectionLost } from '../faults.ts'
+import { errorMessage } from '../../../../../common/errors.ts'
+import { isConnectionLost } from '../../faults.ts'
 import { type Caller, type Login, logIn } from './login.ts'
 import { type Destination, describeServer, type Server } from './url.ts'
 import { codedError } from './wire.ts'

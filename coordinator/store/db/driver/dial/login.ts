@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import type { Socket } from 'node:net'
 import { TLSSocket } from 'node:tls'
-import { errorMessage } from '../../../../common/errors.ts'
+import { errorMessage } from '../../../../../common/errors.ts'
 import { boundMechanism, certificateHash, scram } from './scram.ts'
 import { openSocket, startTls, UnreadableFileError } from './transport.ts'
 import type { Destination, Server } from './url.ts'

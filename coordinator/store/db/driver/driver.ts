@@ -3,8 +3,8 @@
  * deadline, and no transaction runs on a connection whose session was not verified.
  */
 import type postgres from 'postgres'
+import { isServerUnusable } from '../faults.ts'
 import { Deadlines, whenSent } from './deadlines.ts'
-import { isServerUnusable } from './faults.ts'
 import { type SessionSettings, verifySession } from './session.ts'
 import { type Begin, careful } from './transaction.ts'
 

@@ -1,7 +1,7 @@
 /** SCRAM-SHA-256 (RFC 5802, RFC 7677), bound to the server's certificate if possible (RFC 5929 §4). */
 import { createHash, createHmac, pbkdf2, type X509Certificate } from 'node:crypto'
 import { promisify } from 'node:util'
-import { systemRuntime } from '../../../../common/runtime.ts'
+import { systemRuntime } from '../../../../../common/runtime.ts'
 import { int32, type Wire } from './wire.ts'
 
 export const boundMechanism = 'SCRAM-SHA-256-PLUS'

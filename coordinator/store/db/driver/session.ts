@@ -1,6 +1,7 @@
 /** The settings that every connection gets when it starts, and the check that they took effect. */
+
 import type postgres from 'postgres'
-import { MailscoutError } from '../../../common/errors.ts'
+import { WrongSessionError } from '../faults.ts'
 
 export type SessionSettings = {
   /** What `pg_stat_activity` shows. */
@@ -34,18 +35,6 @@ export const sessionParameters = (
   // Last, because the role may not be allowed to change the others.
   ...(session.role === undefined ? {} : { role: session.role }),
 })
-
-export class WrongSessionError extends MailscoutError {
-  constructor(finding: string) {
-    super(
-      'DATABASE_UNAVAILABLE',
-      `The database connection does not keep its own session (${finding}). ` +
-        'This happens behind a pooler such as PgBouncer in transaction or statement mode. Mailscout needs ' +
-        'the session for its role, its timeouts and LISTEN. Set pool_mode = session, or point DATABASE_URL ' +
-        "directly at PostgreSQL (your provider's direct or session address).",
-    )
-  }
-}
 
 const timeouts = ['statement_timeout', 'lock_timeout', 'idle_in_transaction_session_timeout'] as const
 
