@@ -47,6 +47,14 @@ test.each<[Name[], string, Name]>([
   expect(await ask(urlOf(names, query), whichPort)).toEqual([{ port: ports[found] }])
 })
 
+test('finds the primary on servers that hide the position of their log', async () => {
+  await first.administer(
+    'create role hosted login; revoke execute on function pg_current_wal_lsn from public',
+  )
+  const url = urlOf(['second', 'first']).replace('postgres:secret', 'hosted')
+  expect(await ask(url, whichPort)).toEqual([{ port: ports.first }])
+})
+
 test('without a primary, the error says what each host answered', async () => {
   const address = urlOf(['closed', 'second', 'silent'], 'connect_timeout=1')
   await expect(

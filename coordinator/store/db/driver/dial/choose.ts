@@ -100,7 +100,10 @@ async function rankOf({ wire }: Login, { target, servers }: Destination): Promis
   if (servers.length === 1) return 0
   // Each promotion starts a higher timeline, with which the names of the log's files begin. Some hosted
   // services hide the log, and have only one primary.
-  const file = await wire.ask('select pg_walfile_name(pg_current_wal_lsn())').catch(() => '0')
+  const file = await wire.ask('select pg_walfile_name(pg_current_wal_lsn())').catch((error: unknown) => {
+    if (isConnectionLost(error)) throw error
+    return '0'
+  })
   return Number.parseInt(file.slice(0, 8), 16)
 }
 

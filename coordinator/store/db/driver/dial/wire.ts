@@ -59,12 +59,18 @@ export class Wire {
     }
   }
 
-  /** Runs statements, and returns the first value of the last row. After an error it cannot be used again. */
+  /** Runs statements, and returns the first value of the last row. */
   async ask(statements: string): Promise<string> {
     this.send('Q', statements, '\0')
     let value = ''
-    for (let message = await this.next(); message.type !== 'Z'; message = await this.next())
-      if (message.type === 'D') value = message.body.toString('utf8', 6, 6 + message.body.readInt32BE(2))
+    try {
+      for (let message = await this.next(); message.type !== 'Z'; message = await this.next())
+        if (message.type === 'D') value = message.body.toString('utf8', 6, 6 + message.body.readInt32BE(2))
+    } catch (error) {
+      // ReadyForQuery follows an error too. Left unread, it would end the next query before its answer.
+      await this.next().catch(() => {})
+      throw error
+    }
     return value
   }
 
