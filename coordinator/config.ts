@@ -39,7 +39,7 @@ export type CoordinatorConfig = {
   hasPublicUrl: boolean
   operatorKey: string | null
   singleSignOn: SingleSignOn | null
-  /** They encrypt the passwords of monitors (secret-keys.ts). Null: a file holds them. */
+  /** They encrypt the passwords of monitors (keys/secret-keys.ts). Null: a file holds them. */
   secretKeys: [string, ...string[]] | null
   /** Null: the one in `dataDir`. */
   secretKeyFile: string | null

@@ -5,10 +5,10 @@
 import { createLogger } from '../common/log.ts'
 import { systemRuntime } from '../common/runtime.ts'
 import { startCoordinator } from './app.ts'
-import { readCommand } from './commands.ts'
+import { readCommand } from './commands/commands.ts'
 import { readCoordinatorConfig } from './config.ts'
-import { outageInOneLine } from './outage-log.ts'
-import { runProcess } from './process.ts'
+import { runProcess } from './process/lifecycle.ts'
+import { outageInOneLine } from './process/outage-log.ts'
 
 const words = process.argv.slice(2)
 

@@ -23,11 +23,11 @@ import { type Coordination, createCoordination } from './link/coordination.ts'
 import { enrol } from './link/enrol.ts'
 import { type Identity, loadIdentity, loadProbeKey } from './link/identity.ts'
 import { serveLocalStatus } from './local-status.ts'
+import { createTester, type Tester } from './schedule/tester.ts'
 import { OwnSending } from './sending/sending.ts'
 import { readStatus } from './status.ts'
 import { startStatusServer } from './status-server.ts'
 import { openStore } from './store.ts'
-import { createTester, type Tester } from './trips/tester.ts'
 import { version } from './version.ts'
 
 /** How long a stop waits, once the tests have ended, for the last results to be sent. */

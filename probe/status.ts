@@ -4,8 +4,8 @@ import type { Deliverability } from './deliverability/deliverability.ts'
 import type { Inbox } from './inbox/inbox.ts'
 import type { Coordination } from './link/coordination.ts'
 import type { Identity } from './link/identity.ts'
+import type { Tester } from './schedule/tester.ts'
 import type { Figures, Status } from './status-server.ts'
-import type { Tester } from './trips/tester.ts'
 
 type Parts = {
   identity: Pick<Identity, 'certificateEndsMs'>

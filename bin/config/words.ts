@@ -1,5 +1,5 @@
 /** What `mailscout apply` prints. */
-import type { Applied } from '../../coordinator/contract/config.ts'
+import type { Applied } from '../../coordinator/contract/config/config.ts'
 import type { LineFault } from './read-yaml.ts'
 
 const signs = { create: '+', change: '~', delete: '-' }

@@ -2,7 +2,7 @@
 import type { RunningCoordinator } from '../../coordinator/app.ts'
 import type { CoordinatorConfig } from '../../coordinator/config.ts'
 import { isLocal } from '../../coordinator/core/readiness/commands.ts'
-import { signInLinkTerms, signInUrl } from '../../coordinator/manage/sign-in-links.ts'
+import { signInLinkTerms, signInUrl } from '../../coordinator/manage/access/sign-in-links.ts'
 
 const command = process.env.npm_lifecycle_event === 'serve' ? 'npm run sign-in' : 'mailscout sign-in'
 

@@ -3,7 +3,7 @@
  * all faults at once, so it also runs patterns and `uniqueItems` on values that it knows to be too large.
  */
 
-import { pemCharsMax } from '../contract/login.ts'
+import { pemCharsMax } from '../contract/monitors/login.ts'
 import { type FieldFault, RequestFault } from '../manage/faults.ts'
 import type { ApiServer } from './context.ts'
 

@@ -11,7 +11,6 @@ import { hourMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import { repeat, type Stop } from '../background.ts'
 import {
   type BackupFile,
   backupsAmong,
@@ -20,7 +19,8 @@ import {
   dueBackup,
   leftovers,
   outdated,
-} from '../core/daily-backups.ts'
+} from '../core/operations/daily-backups.ts'
+import { repeat, type Stop } from '../process/background.ts'
 import type { BackupSettings } from './settings.ts'
 
 type Options = { runtime: Runtime; logger: Logger; environment: NodeJS.ProcessEnv }

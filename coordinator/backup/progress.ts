@@ -1,6 +1,6 @@
 /** One line on a terminal that says how far a backup or a restore is. */
 import type { Runtime } from '../../common/runtime.ts'
-import { several } from '../core/number-words.ts'
+import { several } from '../core/text/numbers.ts'
 import type { Rows, Snapshot } from '../store/db/backup.ts'
 
 const everyMs = 200

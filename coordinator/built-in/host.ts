@@ -1,5 +1,5 @@
 /** What the coordinator needs to run a probe of its own. bin/serve supplies it: the parts share no code. */
-import type { Stop } from '../background.ts'
+import type { Stop } from '../process/background.ts'
 import type { MailAccount, MailServer } from '../settings/mail-account.ts'
 
 export type ProbePlan = { account: MailAccount | null; networks: readonly string[] }

@@ -1,5 +1,5 @@
 import { type Static, type TSchema, Type } from 'typebox'
-import { teamId } from '../core/team.ts'
+import { teamId } from '../core/access/team.ts'
 import { readDuration } from './typed-numbers.ts'
 
 /**

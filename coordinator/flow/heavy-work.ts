@@ -2,8 +2,9 @@
  * Work that grows with a customer's data runs in worker processes, where a deadline and a memory limit can
  * end it. The process that alerts only passes on its input and its result. See worker-pool/.
  */
-import type { CoordinatorKeys } from '../keys.ts'
-import type { ReadSecretKeys } from '../secret-keys.ts'
+
+import type { ReadSecretKeys } from '../keys/secret-keys.ts'
+import type { CoordinatorKeys } from '../keys/signing-keys.ts'
 import type { Replica } from '../store/db/replica.ts'
 import type { DatabaseContext } from './context.ts'
 import type { SetupFacts } from './monitors/backing.ts'

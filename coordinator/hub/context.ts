@@ -5,8 +5,8 @@ import type { Capabilities } from '../../common/wire/capabilities.ts'
 import type { CoordinatorFrame } from '../../common/wire/frames.ts'
 import type { DatabaseContext } from '../flow/context.ts'
 import type { MonitorTokens } from '../flow/monitors/access-tokens.ts'
-import type { CoordinatorKeys } from '../keys.ts'
-import type { ReadSecretKeys } from '../secret-keys.ts'
+import type { ReadSecretKeys } from '../keys/secret-keys.ts'
+import type { CoordinatorKeys } from '../keys/signing-keys.ts'
 import type { LinkedProbe } from '../store/fleet/probe-link.ts'
 
 export type HubContext = DatabaseContext & {

@@ -6,11 +6,11 @@
 
 import { MailscoutError } from '../../common/errors.ts'
 import { uuidv7 } from '../../common/runtime.ts'
-import type { KeyScope } from '../core/roles.ts'
+import type { KeyScope } from '../core/access/roles.ts'
 import type { DatabaseContext } from '../flow/context.ts'
 import type { Setup } from '../flow/monitors/backing.ts'
-import type { CoordinatorKeys } from '../keys.ts'
-import type { ReadSecretKeys } from '../secret-keys.ts'
+import type { ReadSecretKeys } from '../keys/secret-keys.ts'
+import type { CoordinatorKeys } from '../keys/signing-keys.ts'
 import { insertAudit } from '../store/access/audit-log.ts'
 import type { Sql } from '../store/db/connection.ts'
 

@@ -1,8 +1,8 @@
 /** The median and 95th percentile of each day as inline SVG. Its labels are HTML, so they do not shrink. */
 
-import type { Report } from '../contract/reports.ts'
-import { dateWords } from '../core/date-words.ts'
-import { measured } from '../core/number-words.ts'
+import type { Report } from '../contract/history/reports.ts'
+import { dateWords } from '../core/text/dates.ts'
+import { measured } from '../core/text/numbers.ts'
 import { type Html, html } from '../html.ts'
 
 type Day = Report['delivery']['days'][number]

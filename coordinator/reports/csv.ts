@@ -1,7 +1,7 @@
 /** Reports as tables for a spreadsheet. The columns are named like the members of the JSON. */
 import { stringify } from 'csv-stringify/sync'
-import type { CustomerUsage, Report } from '../contract/reports.ts'
-import { hundredthsOf } from '../core/uptime-words.ts'
+import type { CustomerUsage, Report } from '../contract/history/reports.ts'
+import { hundredthsOf } from '../core/text/uptime.ts'
 
 export const csvType = 'text/csv; charset=utf-8'
 

@@ -1,7 +1,7 @@
 /** Adds up the durations of a report's tests: by monitor, and by day for its charts. */
 
-import type { Sources } from '../core/history.ts'
-import { figuresOf, type Sample, sumOf } from '../core/percentiles.ts'
+import type { Sources } from '../core/history/history.ts'
+import { figuresOf, type Sample, sumOf } from '../core/history/percentiles.ts'
 import { type Days, dateAt, datesOf } from '../core/reports/period.ts'
 import { middleOf } from '../core/reports/sources.ts'
 import { samplesOf, type Tested } from '../store/history/histograms.ts'

@@ -1,9 +1,9 @@
 /** The monthly e-mail: the main figures as text, with the page and the table attached. */
 import { domainOf } from '../../common/mail/headers.ts'
 import { automaticHeaders, literal } from '../channels/email/render.ts'
-import type { Report } from '../contract/reports.ts'
-import { amount } from '../core/number-words.ts'
+import type { Report } from '../contract/history/reports.ts'
 import { doubtWords, lengthWords, periodName, targetWords, uptimeWords } from '../core/reports/words.ts'
+import { amount } from '../core/text/numbers.ts'
 import type { Branding } from '../store/access/branding.ts'
 import { csvType, reportCsv } from './csv.ts'
 import { pageHeaders, renderReport, titleOf } from './page.ts'

@@ -1,7 +1,7 @@
 /** Reads a report's monitors a few at a time, so that it holds neither a connection nor the CPU for long. */
-import type { Availability } from '../core/availability.ts'
-import { type Past, uptimeIn } from '../core/gaps.ts'
-import { clipped, type Span } from '../core/spans.ts'
+import type { Availability } from '../core/history/availability.ts'
+import { type Past, uptimeIn } from '../core/history/gaps.ts'
+import { clipped, type Span } from '../core/time/spans.ts'
 import type { Sql } from '../store/db/connection.ts'
 import { readPastMaintenance, readPasts } from '../store/history/past.ts'
 import type { ReportMonitor } from '../store/reports/customers.ts'

@@ -1,5 +1,5 @@
 /** The operator's table of customers: uptime and usage, each in the customer's own time zone. */
-import type { CustomerUsage } from '../contract/reports.ts'
+import type { CustomerUsage } from '../contract/history/reports.ts'
 import { countDays, type Days, monthOf, pastOf } from '../core/reports/period.ts'
 import { uptimeOfAll } from '../core/reports/uptime.ts'
 import { isCutOff } from '../store/history/past.ts'

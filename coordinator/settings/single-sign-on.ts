@@ -1,6 +1,6 @@
 /** The settings of single sign-on. They are not stored, so that nobody can give themselves a role by API. */
 import type { SettingsReader } from '../../common/config.ts'
-import { parseRoleRules, type RoleRule } from '../core/role-rules.ts'
+import { parseRoleRules, type RoleRule } from '../core/access/role-rules.ts'
 
 export type SingleSignOn = {
   issuer: URL

@@ -9,7 +9,7 @@ import type { SmtpAccount } from '../channels/email/account.ts'
 import type { GatewaySettings } from '../channels/sms/gateways/config.ts'
 import type { ShownDestination } from '../channels/stored-destination.ts'
 import type { VoiceAccount } from '../channels/voice/account.ts'
-import type { SecretKeys } from '../secret-keys.ts'
+import type { SecretKeys } from '../keys/secret-keys.ts'
 import type { SettingRow } from '../store/access/settings.ts'
 import type { MailAccount } from './mail-account.ts'
 

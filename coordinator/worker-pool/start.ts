@@ -1,7 +1,7 @@
 import { proxyVariablesOf } from '../../common/http/proxies.ts'
-import type { Stop } from '../background.ts'
 import type { CoordinatorConfig } from '../config.ts'
 import type { HeavyWork, TaskContext } from '../flow/heavy-work.ts'
+import type { Stop } from '../process/background.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
 import { WorkerPool } from './pool.ts'
 

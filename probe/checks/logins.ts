@@ -69,7 +69,10 @@ export class Logins {
     return this.#of(plan).isWorking === true
   }
 
-  /** After a rejected login, the early retry is due at the same time as the re-test (trips/retest.ts). */
+  /**
+   * After a rejected login, the early retry is due at the same time as the re-test
+   * (probe/schedule/retest.ts).
+   */
   failed(plan: TestPlan, outcome: Outcome, testStartedMs: number): void {
     const memory = this.#of(plan)
     memory.isWorking = false

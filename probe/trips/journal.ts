@@ -5,8 +5,8 @@
  */
 import { hourMs } from '../../common/durations.ts'
 import { lateMailMsMax } from '../../common/limits.ts'
+import type { Sequence } from '../schedule/retest.ts'
 import type { Store } from '../store.ts'
-import type { Sequence } from './retest.ts'
 import type { Instant, RoundTrip } from './round-trip-state.ts'
 import type { Trip } from './trip-order.ts'
 

@@ -22,7 +22,7 @@ export type Course = {
   bothWays?: true
   /** The message goes through a relay, so a failure may be the relay's (relayed-failure.ts). */
   relayed?: true
-  /** If its message is overdue, a second one follows (follow-up.ts). */
+  /** If its message is overdue, a second one follows (probe/schedule/follow-up.ts). */
   followUp?: FollowUpTimes
 }
 

@@ -8,8 +8,8 @@
  */
 
 import { isFailure } from '../../common/wire/results.ts'
+import { followUpMarkOf, shortDeadlineOf } from '../schedule/follow-up.ts'
 import { bothArrived, withDirection } from './directions.ts'
-import { followUpMarkOf, shortDeadlineOf } from './follow-up.ts'
 import { confirmedEnding, controlSinceMs, holdEndOf, unconfirmed, withControl } from './relayed-failure.ts'
 import { retryOffsetsMs } from './retry.ts'
 import {

@@ -12,7 +12,7 @@ import {
   withoutFollowUps,
 } from '../../common/wire/assignment.ts'
 import type { MailRoute, TestResult } from '../../common/wire/results.ts'
-import type { Sequence } from './retest.ts'
+import type { Sequence } from '../schedule/retest.ts'
 import type { Course, Instant, RoundTrip } from './round-trip-state.ts'
 
 /** A token stays good this long after the deadline, so that late mail is still recognised. */

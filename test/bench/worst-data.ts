@@ -1,7 +1,7 @@
 /** One customer at every limit at once, in awkward shapes. `scale` shrinks each count that has a limit. */
 import { hourMs, isoTime } from '../../common/durations.ts'
-import { customerLimits as limits } from '../../coordinator/core/customer-limits.ts'
-import { weekdays } from '../../coordinator/core/maintenance.ts'
+import { customerLimits as limits } from '../../coordinator/core/access/customer-limits.ts'
+import { weekdays } from '../../coordinator/core/monitors/maintenance.ts'
 import { openEscalations } from '../../coordinator/store/alerts/reviews.ts'
 import { addLargeInstallation } from '../support/large-installation.ts'
 import type { Coordinator } from './coordinator.ts'

@@ -2,7 +2,7 @@
  * The steps that each incident's escalation had to take, by its policy and its log: when each was due, and
  * when it was taken.
  */
-import { roundGapS } from '../../coordinator/core/escalation.ts'
+import { roundGapS } from '../../coordinator/core/alerting/escalation.ts'
 import {
   type History,
   type IncidentEvent,

@@ -24,7 +24,7 @@ export const alertingMutants: Mutant[] = [
   ...caught(untold, [
     [
       'step-left-out',
-      'escalation',
+      'alerting/escalation',
       'policy.steps[cursor.step + 1]',
       'policy.steps[cursor.step + 2]',
       'The steps follow one another.',

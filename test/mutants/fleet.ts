@@ -163,7 +163,7 @@ export const noticeMutants: Mutant[] = [
   },
   {
     name: 'past-outage-in-maintenance-by-its-start',
-    file: 'coordinator/core/maintenance.ts',
+    file: 'coordinator/core/monitors/maintenance.ts',
     find: 'found !== null && end_ms <= found.ends_ms ? found : null',
     replace: 'found !== null && start_ms <= end_ms ? found : null',
     why: 'Maintenance keeps an outage from the customer only if it covers all of it.',

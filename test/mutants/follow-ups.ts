@@ -15,7 +15,7 @@ export const followUpMutants: Mutant[] = [
   },
   {
     name: 'greylisting-not-waited-out',
-    file: 'probe/trips/follow-up.ts',
+    file: 'probe/schedule/follow-up.ts',
     find: 'failure !== null && mayBeGreylisting(failure)',
     replace: 'failure === undefined && mayBeGreylisting(failure)',
     why: 'Greylisting lasts longer than the short timeout.',

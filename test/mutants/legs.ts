@@ -1,7 +1,7 @@
 /** Mutations of the core: what the runs say of the remote clock. */
 import type { Mutant } from './mutant.ts'
 
-const file = 'coordinator/core/legs.ts'
+const file = 'coordinator/core/history/legs.ts'
 const simulated = {
   file: 'test/sim/remote-clock.test.ts',
   test: 'the remote clock > is truly within its bound after every return, and every step that contradicts is noticed',

@@ -20,7 +20,7 @@ export const probeMutants: Mutant[] = [
   },
   {
     name: 'probe-tests-no-second-time',
-    file: 'probe/trips/retest.ts',
+    file: 'probe/schedule/retest.ts',
     find: "return test.cause === 'slot' && isFailure(outcome) ? firstFailure(test, plan) : undefined",
     replace: "return test.cause === 'open' && isFailure(outcome) ? firstFailure(test, plan) : undefined",
     why: 'The probe itself tests again 30 s after a lost mail.',
@@ -50,7 +50,7 @@ export const probeMutants: Mutant[] = [
   },
   {
     name: 'rhythm-goes-by-wall-clock',
-    file: 'probe/trips/retest.ts',
+    file: 'probe/schedule/retest.ts',
     find: 'startedAt.monotonicMs >= firstStartedAt.monotonicMs',
     replace: 'startedAt.wallMs >= firstStartedAt.wallMs',
     why: 'A pass ends the faster rhythm, also where somebody has set the wall clock.',
@@ -61,7 +61,7 @@ export const probeMutants: Mutant[] = [
   },
   {
     name: 'retest-put-off-over-boot',
-    file: 'probe/trips/retest.ts',
+    file: 'probe/schedule/retest.ts',
     find: 'Math.min(due.wallMs - now.wallMs, waitMs)',
     replace: 'due.wallMs - now.wallMs + 0 * waitMs',
     why: 'A machine that has booted hours behind puts no re-test off for hours.',

@@ -2,7 +2,7 @@
 
 import { dayMs, hourMs, minuteMs, secondMs } from '../../common/durations.ts'
 import type { MonitorRules } from '../../coordinator/core/judgement/evidence.ts'
-import { overdueSOf, repliesRead } from '../../coordinator/core/reply-history.ts'
+import { overdueSOf, repliesRead } from '../../coordinator/core/monitors/reply-history.ts'
 import type { ClockSetting } from './machine-clock.ts'
 import { usualWaitMs } from './mail.ts'
 import type { Random } from './random.ts'

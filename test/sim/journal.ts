@@ -4,9 +4,9 @@
  */
 
 import type { Spool, SpoolRecord } from '../../probe/link/spool.ts'
+import type { Sequence } from '../../probe/schedule/retest.ts'
 import type { AfterCommit, Store } from '../../probe/store.ts'
 import type { Journal, JournalledTrip, PastTrip } from '../../probe/trips/journal.ts'
-import type { Sequence } from '../../probe/trips/retest.ts'
 import type { CrashPoint, Life } from './life.ts'
 
 export type { SpoolRecord } from '../../probe/link/spool.ts'

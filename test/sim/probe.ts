@@ -7,12 +7,12 @@
 import { followUpTimes } from '../../common/follow-up.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Assignment, Job, Reference } from '../../common/wire/assignment.ts'
+import { ControlTurns } from '../../probe/schedule/control-trips.ts'
+import { isStale } from '../../probe/schedule/retest.ts'
+import { Sequences } from '../../probe/schedule/retest-sequences.ts'
+import { Timetable } from '../../probe/schedule/timetable.ts'
 import type { AfterCommit } from '../../probe/store.ts'
-import { ControlTurns } from '../../probe/trips/control-trips.ts'
-import { isStale } from '../../probe/trips/retest.ts'
-import { Sequences } from '../../probe/trips/retest-sequences.ts'
 import type { Instant, SendingOutcome } from '../../probe/trips/round-trip-state.ts'
-import { Timetable } from '../../probe/trips/timetable.ts'
 import {
   followUpOrder,
   jobOrder,
@@ -62,7 +62,7 @@ type Process = Receiver & {
 }
 
 const mailWaitsMsMax = 86_400_000
-/** As probe/trips/scheduler.ts: nobody sleeps longer before looking at the wall clock again. */
+/** As probe/schedule/scheduler.ts: nobody sleeps longer before looking at the wall clock again. */
 const sleepMsMax = 10_000
 
 export class SimProbe {
@@ -105,7 +105,7 @@ export class SimProbe {
     return this.disk.tripsUnderWay === 0 && this.#process.sequences.size === 0 && this.spool.length === 0
   }
 
-  /** As probe/trips/tester.ts: takes up what the disk holds. */
+  /** As probe/schedule/tester.ts: takes up what the disk holds. */
   start(): void {
     const process = this.#newProcess()
     this.#process = process

@@ -8,7 +8,7 @@
  * step, and only if no mail had to show it. Everything else is the product's fault.
  */
 import { hourMs } from '../../common/durations.ts'
-import { errorAt, type LegRun, type RemoteClock } from '../../coordinator/core/legs.ts'
+import { errorAt, type LegRun, type RemoteClock } from '../../coordinator/core/history/legs.ts'
 import type { Passage, RemoteTruth, Step } from './remote-clock-world.ts'
 
 /** A mail that the estimate could use: what truly happened, and what was reported. */

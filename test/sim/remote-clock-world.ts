@@ -4,7 +4,7 @@
  * clocks are wrong by no more than they report.
  */
 import { hourMs, minuteMs, secondMs } from '../../common/durations.ts'
-import type { StampedTest } from '../../coordinator/core/legs.ts'
+import type { StampedTest } from '../../coordinator/core/history/legs.ts'
 import type { Random } from './random.ts'
 
 /**

@@ -8,7 +8,7 @@ import {
   type LegsReading,
   type RemoteClock,
   readLegs,
-} from '../../coordinator/core/legs.ts'
+} from '../../coordinator/core/history/legs.ts'
 import { Random } from './random.ts'
 import { type ClockCounts, type ClockOptions, simulateRemoteClock } from './remote-clock.ts'
 import { judgeClock, type Reread, type Witness } from './remote-clock-oracle.ts'

@@ -3,7 +3,7 @@
  * before, and the oracle knows the truth.
  */
 import { isoTime } from '../../common/durations.ts'
-import { legRunOf, readLegs, windowMs } from '../../coordinator/core/legs.ts'
+import { legRunOf, readLegs, windowMs } from '../../coordinator/core/history/legs.ts'
 import type { Random } from './random.ts'
 import { type ClockVerdict, judgeClock, type Witness } from './remote-clock-oracle.ts'
 import { drawStretch } from './remote-clock-world.ts'

@@ -17,8 +17,8 @@ export function isHeard(sealedAtMs: number, nowMs: number): boolean {
 }
 
 /**
- * What a probe makes of a job by its own clock (probe/link/jobs.ts, then probe/trips/tester.ts); from however
- * far in the future it is run.
+ * What a probe makes of a job by its own clock (probe/link/jobs.ts, then probe/schedule/tester.ts); from
+ * however far in the future it is run.
  */
 export function jobAtProbe(
   job: { givenMs: number; expiresMs: number },

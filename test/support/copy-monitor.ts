@@ -1,4 +1,4 @@
-import { settingNames } from '../../coordinator/contract/monitor-settings.ts'
+import { settingNames } from '../../coordinator/contract/monitors/monitor-settings.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'
 
 /** Adds copies of a monitor and its state, without assignments. Their ids sort before every UUIDv7. */

@@ -1,5 +1,5 @@
 /** What the coordinator would count, for tests of the dashboard without one. */
-import { standings } from '../../coordinator/core/monitor-standing.ts'
+import { standings } from '../../coordinator/core/monitors/monitor-standing.ts'
 import type { Counts, Incident, Monitor } from '../../coordinator/web/api/resources.ts'
 import { inMaintenance } from '../../coordinator/web/words/maintenance.ts'
 import { standingOf } from '../../coordinator/web/words/verdicts.ts'

@@ -1,6 +1,6 @@
 /** Deterministic resources for the dashboard: the same instant gives the same pictures. */
 
-import { showHops } from '../../coordinator/contract/hops.ts'
+import { showHops } from '../../coordinator/contract/history/hops.ts'
 import type { ReadinessFacts } from '../../coordinator/core/readiness/facts.ts'
 import type {
   Availability,

@@ -8,7 +8,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net'
 import { extname, join, normalize } from 'node:path'
 import { securityHeaders } from '../../coordinator/api/security-headers.ts'
-import { figuresOf } from '../../coordinator/core/percentiles.ts'
+import { figuresOf } from '../../coordinator/core/history/percentiles.ts'
 import { judgeReadiness } from '../../coordinator/core/readiness/readiness.ts'
 import type { Incident, Monitor } from '../../coordinator/web/api/resources.ts'
 import { type MonitorQuery, searchMonitors } from '../../coordinator/web/state/select.ts'

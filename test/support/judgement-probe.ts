@@ -1,6 +1,6 @@
 /**
  * The probes of a story of the judgement: what each has tested, and the tests that follow a failing one
- * (probe/trips/retest.ts).
+ * (probe/schedule/retest.ts).
  */
 import { afterFailedLogin, type LoginBackoff } from '../../common/login-backoff.ts'
 import type { MonitorRules, VantageEvidence } from '../../coordinator/core/judgement/evidence.ts'

@@ -9,7 +9,7 @@ import type { Reference } from '../../common/wire/assignment.ts'
 import { directNetwork, type Network } from '../../coordinator/channels/http/network.ts'
 import type { Gateway } from '../../coordinator/channels/sms/gateways/gateway.ts'
 import type { DatabaseContext } from '../../coordinator/flow/context.ts'
-import { type ReadSecretKeys, secretKeysFrom } from '../../coordinator/secret-keys.ts'
+import { type ReadSecretKeys, secretKeysFrom } from '../../coordinator/keys/secret-keys.ts'
 import { InstallationSettings } from '../../coordinator/settings/installation-settings.ts'
 import type { ClaimedPage } from '../../coordinator/store/alerts/outbox.ts'
 

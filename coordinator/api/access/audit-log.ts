@@ -1,5 +1,5 @@
 import { isoTime } from '../../../common/durations.ts'
-import { AuditLine } from '../../contract/audit-log.ts'
+import { AuditLine } from '../../contract/access/audit-log.ts'
 import { listOf, OwnedListQuery } from '../../contract/schemas.ts'
 import { listAudit } from '../../store/access/audit-log.ts'
 import { type ApiServer, type RouteContext, showList } from '../context.ts'

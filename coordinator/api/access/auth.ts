@@ -10,9 +10,9 @@ import { timingSafeEqual } from 'node:crypto'
 import type { IncomingHttpHeaders } from 'node:http'
 import { isMailscoutError, MailscoutError } from '../../../common/errors.ts'
 import type { Runtime } from '../../../common/runtime.ts'
-import { roleOf } from '../../core/roles.ts'
+import { roleOf } from '../../core/access/roles.ts'
+import { hashKey, makeApiKey } from '../../manage/access/api-keys.ts'
 import type { Actor } from '../../manage/actor.ts'
-import { hashKey, makeApiKey } from '../../manage/api-keys.ts'
 import {
   anOperatorKeyIsInForce,
   findKeysInForce,

@@ -1,6 +1,6 @@
 /** The operator's name and logo. Any key may read them, because reports and status pages show them. */
-import { Branding, BrandingChange } from '../../contract/branding.ts'
-import { changeBranding } from '../../manage/branding.ts'
+import { Branding, BrandingChange } from '../../contract/access/branding.ts'
+import { changeBranding } from '../../manage/access/branding.ts'
 import { readBranding } from '../../store/access/branding.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'

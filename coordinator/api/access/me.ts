@@ -1,4 +1,4 @@
-import { Me } from '../../contract/api-keys.ts'
+import { Me } from '../../contract/access/api-keys.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 
 export function registerMe(app: ApiServer, context: ApiContext): void {

@@ -1,15 +1,19 @@
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import { ById, ListQuery } from '../../contract/schemas.ts'
 import {
   LevelPresets,
   NewServiceLevel,
   ServiceLevelChange,
   ShownServiceLevel,
-} from '../../contract/service-levels.ts'
+} from '../../contract/access/service-levels.ts'
+import { ById, ListQuery } from '../../contract/schemas.ts'
+import {
+  changeServiceLevel,
+  createServiceLevel,
+  removeServiceLevel,
+} from '../../manage/access/service-levels.ts'
 import { found } from '../../manage/faults.ts'
-import { presetFigures } from '../../manage/presets.ts'
-import { changeServiceLevel, createServiceLevel, removeServiceLevel } from '../../manage/service-levels.ts'
+import { presetFigures } from '../../manage/monitors/presets.ts'
 import {
   findLevelOfCustomer,
   findServiceLevel,

@@ -1,9 +1,9 @@
 /** The settings that the operator can change without a restart. */
 import type { Static } from 'typebox'
-import { Settings, SettingsChange } from '../../contract/settings.ts'
-import { builtInProbeId } from '../../core/built-in.ts'
+import { Settings, SettingsChange } from '../../contract/access/settings.ts'
+import { builtInProbeId } from '../../core/operations/built-in.ts'
+import { changeSettings, readStored, type SavedSettings, variables } from '../../manage/access/settings.ts'
 import type { Tx } from '../../manage/actor.ts'
-import { changeSettings, readStored, type SavedSettings, variables } from '../../manage/settings.ts'
 import { withMasks } from '../../settings/masks.ts'
 import { disabledOfOperator } from '../../store/alerts/destinations.ts'
 import { showDestination } from '../alerts/destination-view.ts'

@@ -1,5 +1,5 @@
 import type { Static } from 'typebox'
-import { Contact, ContactChange, NewContact } from '../../contract/contacts.ts'
+import { Contact, ContactChange, NewContact } from '../../contract/alerts/contacts.ts'
 import { customerOf } from '../../manage/actor.ts'
 import {
   changeContact,
@@ -7,7 +7,7 @@ import {
   readNumbers,
   removeContact,
   type SavedContact,
-} from '../../manage/contacts.ts'
+} from '../../manage/alerts/contacts.ts'
 import { findContact, listContacts } from '../../store/alerts/contacts.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'

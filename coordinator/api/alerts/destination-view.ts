@@ -2,7 +2,7 @@
 import type { Static } from 'typebox'
 import type { Outlets } from '../../channels/channel.ts'
 import { callFault, numberOf } from '../../channels/voice/account.ts'
-import type { ShownDestination } from '../../contract/destinations.ts'
+import type { ShownDestination } from '../../contract/alerts/destinations.ts'
 import { judgePhone } from '../../core/sms/phone-numbers.ts'
 import type { ContactMethod } from '../../store/alerts/contacts.ts'
 

@@ -1,6 +1,6 @@
-import { NewPolicy, Policy, PolicyChange } from '../../contract/escalation-policies.ts'
+import { NewPolicy, Policy, PolicyChange } from '../../contract/alerts/escalation-policies.ts'
 import { emailOnlyNotice } from '../../core/alerts/email-only.ts'
-import { changePolicy, createPolicy, removePolicy } from '../../manage/escalation-policies.ts'
+import { changePolicy, createPolicy, removePolicy } from '../../manage/alerts/escalation-policies.ts'
 import {
   findEscalationPolicy,
   listEscalationPolicies,

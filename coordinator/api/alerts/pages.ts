@@ -1,5 +1,5 @@
 import { Type } from 'typebox'
-import { Page } from '../../contract/pages.ts'
+import { Page } from '../../contract/alerts/pages.ts'
 import { ById, field, Id, IncidentId, listOf, OwnedListQuery, query } from '../../contract/schemas.ts'
 import { found } from '../../manage/faults.ts'
 import { findPages, listPages } from '../../store/alerts/pages.ts'

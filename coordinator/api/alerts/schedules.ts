@@ -8,11 +8,9 @@ import {
   ScheduleChange,
   Shift,
   ShiftsQuery,
-} from '../../contract/schedules.ts'
+} from '../../contract/alerts/schedules.ts'
 import { query } from '../../contract/schemas.ts'
 import { nowAndNext, type Shift as OnCallShift, shiftsIn } from '../../core/on-call/shifts.ts'
-import { fieldFault, found } from '../../manage/faults.ts'
-import { readTime } from '../../manage/read-time.ts'
 import {
   addOverride,
   changeFeed,
@@ -20,7 +18,9 @@ import {
   createSchedule,
   removeSchedule,
   renewFeed,
-} from '../../manage/schedules.ts'
+} from '../../manage/alerts/schedules.ts'
+import { fieldFault, found } from '../../manage/faults.ts'
+import { readTime } from '../../manage/read-time.ts'
 import { findSchedule, listSchedules, type ScheduleRow } from '../../store/alerts/schedules.ts'
 import { change } from '../change.ts'
 import { type ApiServer, type RouteContext, read } from '../context.ts'

@@ -1,5 +1,5 @@
 /** How the SMS gateways report back. They are configured in the settings. */
-import { SmsGateways } from '../../contract/sms-gateways.ts'
+import { SmsGateways } from '../../contract/alerts/sms-gateways.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 
 export function registerSmsGateways(app: ApiServer, context: ApiContext): void {

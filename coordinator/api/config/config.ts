@@ -1,5 +1,5 @@
 import { MailscoutError } from '../../../common/errors.ts'
-import { Applied, ApplyQuery, Config, ExportQuery } from '../../contract/config.ts'
+import { Applied, ApplyQuery, Config, ExportQuery } from '../../contract/config/config.ts'
 import { nouns } from '../../core/config/entries.ts'
 import { configBytesMax, configTooLarge } from '../../core/config/limits.ts'
 import type { Tx } from '../../manage/actor.ts'

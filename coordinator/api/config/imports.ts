@@ -1,7 +1,7 @@
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
-import { Import, ImportQuery, NewImport } from '../../contract/imports.ts'
+import { Import, ImportQuery, NewImport } from '../../contract/config/imports.ts'
 import { query } from '../../contract/schemas.ts'
 import { importBytesMax, importState } from '../../core/imports/rows.ts'
 import { fieldFault } from '../../manage/faults.ts'

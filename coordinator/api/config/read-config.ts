@@ -1,7 +1,7 @@
 /** From a request to a desired configuration. Each entry is checked by itself, to find all faults. */
 import { MailscoutError } from '../../../common/errors.ts'
-import { entrySchemas } from '../../contract/config.ts'
-import { NewCustomer } from '../../contract/customers.ts'
+import { NewCustomer } from '../../contract/access/customers.ts'
+import { entrySchemas } from '../../contract/config/config.ts'
 import { unheardOf } from '../../contract/expectation.ts'
 import {
   type Desired,

@@ -1,7 +1,7 @@
 /** The changes of a domain's records: all of them, and those that came before an incident. */
 import { Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import { DomainChange, IncidentChange } from '../../contract/domains.ts'
+import { DomainChange, IncidentChange } from '../../contract/domains/domains.ts'
 import { ById, ListQuery, listOf } from '../../contract/schemas.ts'
 import { changeBefore } from '../../core/domains/change-words.ts'
 import { found } from '../../manage/faults.ts'

@@ -1,8 +1,8 @@
 /** Findings as the API and the event stream show them. */
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import type { Finding as Shown } from '../../contract/findings.ts'
-import type { Notice } from '../../contract/monitor-warnings.ts'
+import type { Finding as Shown } from '../../contract/findings/findings.ts'
+import type { Notice } from '../../contract/monitors/monitor-warnings.ts'
 import { type Finding, noticesOf, textOf } from '../../core/findings/finding.ts'
 import { isMailArriving, type Situation } from '../../core/findings/kind.ts'
 import type { FindingRow } from '../../store/findings/findings.ts'

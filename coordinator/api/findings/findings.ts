@@ -1,6 +1,6 @@
-import { Finding, FindingsQuery } from '../../contract/findings.ts'
+import { Finding, FindingsQuery } from '../../contract/findings/findings.ts'
 import { query } from '../../contract/schemas.ts'
-import { acknowledgeFinding, muteOrUnmuteFinding } from '../../manage/findings.ts'
+import { acknowledgeFinding, muteOrUnmuteFinding } from '../../manage/findings/findings.ts'
 import { findFinding, listFindings } from '../../store/findings/findings.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'

@@ -1,6 +1,6 @@
 import { isIP, SocketAddress } from 'node:net'
 import { domainOf } from '../../../common/mail/headers.ts'
-import { ProbeRecords, RecordsQuery } from '../../contract/probe-records.ts'
+import { ProbeRecords, RecordsQuery } from '../../contract/fleet/probe-records.ts'
 import { ById } from '../../contract/schemas.ts'
 import { checkRecords, showDkimRecord } from '../../core/fleet/probe-records.ts'
 import { lookUpRecords } from '../../flow/fleet/probe-records.ts'

@@ -1,5 +1,5 @@
 import type { Static } from 'typebox'
-import { Enrolling, NewProbe, Probe, ProbeChange, TokenRequest } from '../../contract/probes.ts'
+import { Enrolling, NewProbe, Probe, ProbeChange, TokenRequest } from '../../contract/fleet/probes.ts'
 import { ListQuery } from '../../contract/schemas.ts'
 import {
   changeProbe,
@@ -7,7 +7,7 @@ import {
   type Enrollment,
   removeProbe,
   renewEnrollment,
-} from '../../manage/probes.ts'
+} from '../../manage/fleet/probes.ts'
 import { findProbe, listProbes } from '../../store/fleet/probes.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'

@@ -1,5 +1,5 @@
 /** Whether an outage would reach a phone. */
-import { Readiness } from '../../contract/readiness.ts'
+import { Readiness } from '../../contract/fleet/readiness.ts'
 import { readOwnReadiness } from '../../flow/fleet/readiness.ts'
 import type { ApiServer, RouteContext } from '../context.ts'
 

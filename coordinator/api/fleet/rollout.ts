@@ -5,10 +5,10 @@ import {
   RolloutQuery,
   RolloutRequest,
   rolloutMonitorsMax,
-} from '../../contract/rollout.ts'
+} from '../../contract/fleet/rollout.ts'
 import { nextStep } from '../../core/fleet/rollout.ts'
 import { domainsToPin } from '../../core/readiness/return-domains.ts'
-import { raiseQuorum, testFromNewLocations } from '../../manage/rollout.ts'
+import { raiseQuorum, testFromNewLocations } from '../../manage/fleet/rollout.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { returnDomains } from '../../store/fleet/probes.ts'
 import { type RolloutRow, readRollout } from '../../store/fleet/rollout.ts'

@@ -1,5 +1,5 @@
 /** The legs of a monitor's mails of the last day. They are worked out only when somebody asks. */
-import { type LegsReading, legRunOf, readLegs, windowMs } from '../../core/legs.ts'
+import { type LegsReading, legRunOf, readLegs, windowMs } from '../../core/history/legs.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { listStampedTests, type StampedTestRow } from '../../store/history/legs.ts'

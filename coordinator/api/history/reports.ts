@@ -1,7 +1,13 @@
 import { Readable } from 'node:stream'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { hourMs } from '../../../common/durations.ts'
-import { type AskedDays, CustomerUsage, Report, ReportQuery, UsageQuery } from '../../contract/reports.ts'
+import {
+  type AskedDays,
+  CustomerUsage,
+  Report,
+  ReportQuery,
+  UsageQuery,
+} from '../../contract/history/reports.ts'
 import { CustomerId, field, listOf, query } from '../../contract/schemas.ts'
 import { reportLimits } from '../../core/reports/limits.ts'
 import { addMonths, countDays, type Days, dateAt, daysOfMonth, monthAt } from '../../core/reports/period.ts'

@@ -1,7 +1,7 @@
 /** Acknowledging the incidents of a group together. */
 
 import { Type } from 'typebox'
-import { Incident } from '../../contract/incidents.ts'
+import { Incident } from '../../contract/incidents/incidents.ts'
 import { IncidentId, query } from '../../contract/schemas.ts'
 import { acknowledge } from '../../flow/alerts/acknowledge.ts'
 import { audit } from '../../manage/actor.ts'

@@ -2,8 +2,8 @@
 
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import type { Incident } from '../../contract/incidents.ts'
-import { outageBounds } from '../../core/availability.ts'
+import type { Incident } from '../../contract/incidents/incidents.ts'
+import { outageBounds } from '../../core/history/availability.ts'
 import { everyTestFailed } from '../../core/judgement/every-test-failed.ts'
 import type { VoteView } from '../../core/judgement/evidence.ts'
 import type { ReadIncident } from '../../store/incidents/incidents.ts'

@@ -1,6 +1,6 @@
 import { Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import { Incident, IncidentEvent } from '../../contract/incidents.ts'
+import { Incident, IncidentEvent } from '../../contract/incidents/incidents.ts'
 import {
   ById,
   field,

@@ -1,5 +1,5 @@
 import { Type } from 'typebox'
-import { TestUnderWay } from '../../contract/results.ts'
+import { TestUnderWay } from '../../contract/history/results.ts'
 import { ById } from '../../contract/schemas.ts'
 import { found } from '../../manage/faults.ts'
 import { readJobProgress } from '../../store/monitors/job-progress.ts'

@@ -1,4 +1,4 @@
-import { MailSystem, NewSystem, SystemName } from '../../contract/mail-systems.ts'
+import { MailSystem, NewSystem, SystemName } from '../../contract/monitors/mail-systems.ts'
 import { partial } from '../../contract/schemas.ts'
 import {
   changeMailSystem,
@@ -6,7 +6,7 @@ import {
   readMailSystem,
   removeMailSystem,
   type SystemWithMonitors,
-} from '../../manage/mail-systems.ts'
+} from '../../manage/monitors/mail-systems.ts'
 import { listMailSystems, monitorsOfSystems } from '../../store/monitors/mail-systems.ts'
 import { findMonitors } from '../../store/monitors/monitors.ts'
 import type { ApiServer, RouteContext } from '../context.ts'

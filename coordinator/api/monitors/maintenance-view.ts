@@ -1,7 +1,7 @@
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import type { MaintenanceWindow } from '../../contract/maintenance-windows.ts'
-import { nextOccurrence } from '../../core/maintenance.ts'
+import type { MaintenanceWindow } from '../../contract/monitors/maintenance-windows.ts'
+import { nextOccurrence } from '../../core/monitors/maintenance.ts'
 import type { MaintenanceWindowRow } from '../../store/monitors/maintenance.ts'
 import { isoOrNull } from '../views.ts'
 

@@ -2,8 +2,8 @@
 
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import type { Certificate } from '../../contract/monitor-warnings.ts'
-import { certificatesSeen } from '../../core/certificates.ts'
+import type { Certificate } from '../../contract/monitors/monitor-warnings.ts'
+import { certificatesSeen } from '../../core/monitors/certificates.ts'
 import type { MonitorRow } from '../../store/monitors/monitors.ts'
 
 export function showCertificates({

@@ -2,10 +2,10 @@
 
 import { domainToASCII } from 'node:url'
 import { type Static, Type } from 'typebox'
-import { Counts, type Decision, decisions, Monitor } from '../../contract/monitors.ts'
+import { Counts, type Decision, decisions, Monitor } from '../../contract/monitors/monitors.ts'
 import { field, listOf, OwnedListQuery, OwnerFilter, oneOf, query } from '../../contract/schemas.ts'
-import { standings } from '../../core/monitor-standing.ts'
-import { searchWords } from '../../core/search-words.ts'
+import { standings } from '../../core/monitors/monitor-standing.ts'
+import { searchWords } from '../../core/monitors/search-words.ts'
 import { countMonitors, type MonitorCount } from '../../store/monitors/monitor-counts.ts'
 import type { MonitorFilter } from '../../store/monitors/monitor-search.ts'
 import { listMonitors, listMonitorsWorstFirst, type MonitorRow } from '../../store/monitors/monitors.ts'

@@ -2,9 +2,9 @@
 
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import type { Route } from '../../contract/monitor-warnings.ts'
-import type { CheckedRoute } from '../../core/mail-routes.ts'
-import { standingOf } from '../../core/mail-routes.ts'
+import type { Route } from '../../contract/monitors/monitor-warnings.ts'
+import type { CheckedRoute } from '../../core/monitors/mail-routes.ts'
+import { standingOf } from '../../core/monitors/mail-routes.ts'
 import { isoOrNull } from '../views.ts'
 
 export function showRoute(route: CheckedRoute, nowMs: number): Static<typeof Route> {

@@ -6,7 +6,7 @@ import {
   NewMonitor,
   PresetChange,
   PresetResult,
-} from '../../contract/monitors.ts'
+} from '../../contract/monitors/monitors.ts'
 import { query } from '../../contract/schemas.ts'
 import {
   applyPreset,
@@ -15,7 +15,7 @@ import {
   knownMonitor,
   removeMonitor,
   testMonitor,
-} from '../../manage/monitors.ts'
+} from '../../manage/monitors/monitors.ts'
 import { findMonitor, type MonitorRow } from '../../store/monitors/monitors.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'

@@ -1,9 +1,9 @@
 /** Pausing one monitor, or all of a customer. */
 import { Type } from 'typebox'
-import { NewPause } from '../../contract/monitors.ts'
+import { NewPause } from '../../contract/monitors/monitors.ts'
 import { ById, field, Int, query } from '../../contract/schemas.ts'
 import { startCustomerAction } from '../../flow/access/customer-actions.ts'
-import { pauseOrResumeCustomer, pauseOrResumeMonitor } from '../../manage/pauses.ts'
+import { pauseOrResumeCustomer, pauseOrResumeMonitor } from '../../manage/monitors/pauses.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { monitorRoutes } from './monitors.ts'

@@ -1,6 +1,6 @@
 /** What a mail administrator must install, for each mail system. */
 
-import type { ResponderSystem } from '../../contract/responder.ts'
+import type { ResponderSystem } from '../../contract/monitors/responder.ts'
 import {
   dockerMailserverGuide,
   exchangeGuide,

@@ -1,8 +1,8 @@
 /** What the two buttons do. Pressed a second time, or after somebody else, they do nothing. */
 
 import { uuidv7 } from '../../../common/runtime.ts'
+import { teamId } from '../../core/access/team.ts'
 import { channelNames } from '../../core/alerts/channels.ts'
-import { teamId } from '../../core/team.ts'
 import { acknowledge } from '../../flow/alerts/acknowledge.ts'
 import { callNext } from '../../flow/alerts/next-call.ts'
 import { logIncidentEvent } from '../../flow/alerts/write-pages.ts'

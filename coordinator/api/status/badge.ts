@@ -1,5 +1,5 @@
 /** The status as a small image for other sites. */
-import type { PublicStatus } from '../../contract/public-status.ts'
+import type { PublicStatus } from '../../contract/status/public-status.ts'
 import type { Status } from '../../core/status/current.ts'
 import { html } from '../../html.ts'
 import { fitForXml, statusNames } from './words.ts'

@@ -1,7 +1,7 @@
 /** One bar for each day. Bars differ in height and pattern too, and the bad days are also listed as text. */
-import type { PublicDay, PublicMonitor } from '../../contract/public-status.ts'
-import { dateWords } from '../../core/date-words.ts'
-import { percent } from '../../core/uptime-words.ts'
+import type { PublicDay, PublicMonitor } from '../../contract/status/public-status.ts'
+import { dateWords } from '../../core/text/dates.ts'
+import { percent } from '../../core/text/uptime.ts'
 import { type Html, html } from '../../html.ts'
 import { lengthWords } from './words.ts'
 

@@ -1,9 +1,9 @@
 /** The Atom feed (RFC 4287). Each event is an entry of its own, because readers only announce new entries. */
 import { hash } from 'node:crypto'
-import type { PublicIncident, PublicStatus } from '../../contract/public-status.ts'
-import { spanWords } from '../../core/date-words.ts'
+import type { PublicIncident, PublicStatus } from '../../contract/status/public-status.ts'
 import { fileNames } from '../../core/status/address.ts'
 import { updateStateNames } from '../../core/status/updates.ts'
+import { spanWords } from '../../core/text/dates.ts'
 import { html } from '../../html.ts'
 import { affects, fitForXml, incidentTimes, zoneWords } from './words.ts'
 

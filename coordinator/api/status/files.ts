@@ -1,7 +1,7 @@
 /** The responses of a status page, prepared once for all visitors: headers and bytes, plain and gzipped. */
 import { hash } from 'node:crypto'
 import { gzipSync } from 'node:zlib'
-import type { PublicStatus } from '../../contract/public-status.ts'
+import type { PublicStatus } from '../../contract/status/public-status.ts'
 import { fileNames } from '../../core/status/address.ts'
 import { asUnknown } from '../../core/status/current.ts'
 import { securityHeaders } from '../security-headers.ts'

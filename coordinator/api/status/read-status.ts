@@ -1,9 +1,9 @@
 /** Reads what a status page shows, in the same few statements however many monitors it has. */
 import { Value } from 'typebox/value'
 import { isoTime } from '../../../common/durations.ts'
-import { PublicStatus } from '../../contract/public-status.ts'
-import { isActive } from '../../core/maintenance.ts'
-import { byCoverage } from '../../core/maintenance-coverage.ts'
+import { PublicStatus } from '../../contract/status/public-status.ts'
+import { isActive } from '../../core/monitors/maintenance.ts'
+import { byCoverage } from '../../core/monitors/maintenance-coverage.ts'
 import { fileNames, urlOf } from '../../core/status/address.ts'
 import { statusOf, worstOf } from '../../core/status/current.ts'
 import { periodOf, recentDays, uptimeByDay } from '../../core/status/days.ts'

@@ -10,10 +10,15 @@ import {
   StatusUpdate,
   StatusUpdateChange,
   StatusUpdateQuery,
-} from '../../contract/status-pages.ts'
+} from '../../contract/status/status-pages.ts'
 import { fileNames, urlOf } from '../../core/status/address.ts'
-import { changeStatusPage, createStatusPage, removeStatusPage, renewLink } from '../../manage/status-pages.ts'
-import { changeUpdate, postUpdate, removeUpdate } from '../../manage/status-updates.ts'
+import {
+  changeStatusPage,
+  createStatusPage,
+  removeStatusPage,
+  renewLink,
+} from '../../manage/status/status-pages.ts'
+import { changeUpdate, postUpdate, removeUpdate } from '../../manage/status/status-updates.ts'
 import { findStatusPage, listStatusPages, type StatusPageRow } from '../../store/status/pages.ts'
 import { findStatusUpdate, listStatusUpdates, type StatusUpdateRow } from '../../store/status/updates.ts'
 import { change } from '../change.ts'

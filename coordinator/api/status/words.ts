@@ -1,8 +1,8 @@
 /** The wording that the page, the feed and the badge share. */
 import { formatDuration, minuteMs } from '../../../common/durations.ts'
-import type { PublicIncident, PublicStatus } from '../../contract/public-status.ts'
-import { spanWords, timeWords } from '../../core/date-words.ts'
+import type { PublicIncident, PublicStatus } from '../../contract/status/public-status.ts'
 import type { Status } from '../../core/status/current.ts'
+import { spanWords, timeWords } from '../../core/text/dates.ts'
 
 export const statusNames: Record<Status, string> = {
   operational: 'Operational',

@@ -3,7 +3,7 @@ import { dayMs, isoTime } from '../../../common/durations.ts'
 import { roomForNoticeMs } from '../judgement/flapping.ts'
 import { type CustomerWord, customerWord } from '../judgement/unconfirmed.ts'
 import { sawFailure } from '../judgement/votes.ts'
-import { lastEnded, type MaintenanceWindow, maintenanceAt } from '../maintenance.ts'
+import { lastEnded, type MaintenanceWindow, maintenanceAt } from '../monitors/maintenance.ts'
 import type { IncidentSubject, Look, Subject } from './inputs.ts'
 import type { Outcome } from './outcome.ts'
 

@@ -2,10 +2,10 @@
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { Ending, PageKind, WarningAlert } from '../alerts/alert.ts'
 import type { ChannelKind } from '../alerts/channels.ts'
-import type { EscalationPolicy, StepCursor, TakenStep } from '../escalation.ts'
 import type { VoteView } from '../judgement/evidence.ts'
-import type { Maintenance, MaintenanceWindow } from '../maintenance.ts'
+import type { Maintenance, MaintenanceWindow } from '../monitors/maintenance.ts'
 import type { OnCallSchedule } from '../on-call/shifts.ts'
+import type { EscalationPolicy, StepCursor, TakenStep } from './escalation.ts'
 import type { Groupable } from './groups.ts'
 
 export type Policy = EscalationPolicy & { id: string; remind_after_s: number | null }

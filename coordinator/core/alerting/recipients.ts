@@ -1,6 +1,7 @@
 /** Whom the steps of a policy reach at one moment: their contacts, and whoever is on call. */
-import type { EscalationPolicy, StepTargets } from '../escalation.ts'
+
 import { type OnCallSchedule, shiftsIn } from '../on-call/shifts.ts'
+import type { EscalationPolicy, StepTargets } from './escalation.ts'
 import type { Contact, Look, Method } from './inputs.ts'
 
 export class Recipients {

@@ -5,7 +5,7 @@ import { listOf } from '../alerts/summary.ts'
 import type { VoteView } from '../judgement/evidence.ts'
 import { earliestAllClearMs } from '../judgement/flapping.ts'
 import { sawFailure } from '../judgement/votes.ts'
-import { nameWithin } from '../mail-system.ts'
+import { nameWithin } from '../monitors/mail-system.ts'
 import type { IncidentSubject, Look, Subject } from './inputs.ts'
 import type { Line } from './outcome.ts'
 

@@ -1,9 +1,9 @@
 /**
  * What a notification says, as facts. The outbox stores them, and each channel puts them into its own form.
  */
-import type { Urgency } from '../certificates.ts'
-import type { SystemFacts } from '../mail-system.ts'
-import type { Problem } from '../self-monitoring.ts'
+import type { Urgency } from '../monitors/certificates.ts'
+import type { SystemFacts } from '../monitors/mail-system.ts'
+import type { Problem } from '../operations/self-monitoring.ts'
 import type { ChannelKind } from './channels.ts'
 
 /** `alert` should wake somebody. */

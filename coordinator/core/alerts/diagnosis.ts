@@ -7,8 +7,8 @@
  *                                             └► mailbox (lost) ─► responder ─► return leg ─► probe
  */
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
+import type { Legs } from '../history/legs.ts'
 import { isPass } from '../judgement/verdict.ts'
-import type { Legs } from '../legs.ts'
 
 export const places = [
   'name_resolution',

@@ -2,7 +2,7 @@
  * Which stored thing each entry means. An entry is identified by its name within its owner and list. Names
  * need not be unique, so an entry may give an id instead, and ambiguity is a fault, never a guess.
  */
-import { teamId } from '../team.ts'
+import { teamId } from '../access/team.ts'
 import {
   type Desired,
   type Entry,

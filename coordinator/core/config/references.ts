@@ -1,5 +1,5 @@
 /** Where the API has an id, a file has a name: `contact_ids` is `contacts` there. */
-import { teamId } from '../team.ts'
+import { teamId } from '../access/team.ts'
 import type { List } from './entries.ts'
 
 /** `owner`: whose it is, if not that of the entry that refers to it. */

@@ -1,8 +1,8 @@
 /** Turns a probe's discovery report into monitors to choose from, and advice on what limits them. */
 
 import type { DiscoveredService, DiscoveryReport } from '../../../common/wire/discovery.ts'
-import { inUnicode } from '../international-domains.ts'
 import { isAtGoogle, isAtMicrosoft } from '../quotas/providers.ts'
+import { inUnicode } from '../text/international-domains.ts'
 import type { Advice, Proposal } from './proposal.ts'
 
 /** What a probe in service can do. */

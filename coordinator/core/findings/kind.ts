@@ -1,9 +1,9 @@
 /** What a kind of finding provides, and the evidence that it works on. */
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
-import type { SeenCertificate, Urgency } from '../certificates.ts'
 import type { Location, Tally } from '../domains/tally.ts'
 import type { SeenBlock } from '../judgement/blocked.ts'
-import type { CheckedRoute } from '../mail-routes.ts'
+import type { SeenCertificate, Urgency } from '../monitors/certificates.ts'
+import type { CheckedRoute } from '../monitors/mail-routes.ts'
 
 export type { Location }
 export type TestOutcome = { outcome: Outcome; detail: ResultDetail }

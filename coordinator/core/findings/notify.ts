@@ -3,7 +3,7 @@
 import { minuteMs } from '../../../common/durations.ts'
 import type { WarningAlert } from '../alerts/alert.ts'
 import { type ChannelKind, isPaid } from '../alerts/channels.ts'
-import type { Maintenance } from '../maintenance.ts'
+import type { Maintenance } from '../monitors/maintenance.ts'
 import { type CloseReason, type Finding, textOf } from './finding.ts'
 import type { Situation } from './kind.ts'
 import { deliverabilityKinds } from './kinds/deliverability.ts'

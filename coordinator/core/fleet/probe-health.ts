@@ -6,7 +6,7 @@
 import { controlTurnMs } from '../../../common/limits.ts'
 import type { Outcome, Reach } from '../../../common/wire/results.ts'
 import { isPass, proofWaitMs } from '../judgement/verdict.ts'
-import type { Span } from '../spans.ts'
+import type { Span } from '../time/spans.ts'
 
 /**
  * A test as its probe reports it, in ms since the boot. `boot_id`: null in reports from before probes sent

@@ -9,7 +9,7 @@
  *
  * verdict.ts applies these rules to one test. This file adds what only the other locations can tell.
  */
-import type { Span } from '../spans.ts'
+import type { Span } from '../time/spans.ts'
 import { firstPassSince } from './blocked.ts'
 import type { Evidence, Location, Moment, MonitorRules, MonitorState, VantageEvidence } from './evidence.ts'
 import { independentCount } from './failure-domain.ts'

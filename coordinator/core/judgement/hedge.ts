@@ -9,7 +9,7 @@ import type { Effect, Location, Moment, MonitorRules } from './evidence.ts'
 import { effectiveMode, testsSince } from './votes.ts'
 
 /**
- * A slot starts up to 3 s after its time, and up to 30 s late after an absence (probe/trips/timetable.ts).
+ * A slot starts up to 3 s after its time, and up to 30 s late after an absence (probe/schedule/timetable.ts).
  */
 const slotStartSpreadMs = 33_000
 

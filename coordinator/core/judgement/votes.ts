@@ -146,8 +146,9 @@ export const isAbsent = ({ vote, vantage }: CastVote): boolean => vote === 'miss
 
 /**
  * Whether the probe goes on testing by itself. After a failing slot it tests again, and then in the faster
- * rhythm until one of its own mails passes (probe/trips/retest.ts); tests that were asked for do not change
- * that. A test of that rhythm that was under way when the mail passed may still be lost: nothing follows it.
+ * rhythm until one of its own mails passes (probe/schedule/retest.ts); tests that were asked for do not
+ * change that. A test of that rhythm that was under way when the mail passed may still be lost: nothing
+ * follows it.
  */
 export function testsItself(vantage: Location): boolean {
   const { failures, passBefore } = failingRun(vantage)

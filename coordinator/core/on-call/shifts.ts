@@ -3,9 +3,9 @@
  * its local time when the clocks change, and a shift always ends where the next begins.
  */
 import { dayMs } from '../../../common/durations.ts'
-import { instantOf, localDayMs } from '../local-time.ts'
-import { type Weekday, weekdays } from '../maintenance.ts'
-import { merged, type Span, topmost, without } from '../spans.ts'
+import { type Weekday, weekdays } from '../monitors/maintenance.ts'
+import { instantOf, localDayMs } from '../time/local-time.ts'
+import { merged, type Span, topmost, without } from '../time/spans.ts'
 
 /** If `to` is not after `from`, it is on the next day. */
 export type Hours = { days: Weekday[]; from: string; to: string }

@@ -33,7 +33,7 @@ export type Timing = {
 
 /**
  * Seconds for a slot to start (3), decision (2), gateway and failover (20), and 5 spare for a busy machine. A
- * slot that starts later than that does not count: its vantage was away then (probe/trips/timetable.ts).
+ * slot that starts later than that does not count: its vantage was away then (probe/schedule/timetable.ts).
  */
 export const detectionBudgetS = 30
 

@@ -1,6 +1,6 @@
 /** Whether the disk of the embedded database will be full soon. */
 import { dayMs, hourMs } from '../../../common/durations.ts'
-import { keptMs } from '../history.ts'
+import { keptMs } from '../history/history.ts'
 import type { DiskUse, ReadinessFacts } from './facts.ts'
 import { item, plural, type ReadinessItem, step } from './item.ts'
 

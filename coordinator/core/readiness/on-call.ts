@@ -2,7 +2,7 @@
 import { dayMs } from '../../../common/durations.ts'
 import { shortTime } from '../alerts/short-time.ts'
 import { gapsIn, type OnCallSchedule, shiftsIn } from '../on-call/shifts.ts'
-import { merged } from '../spans.ts'
+import { merged } from '../time/spans.ts'
 import { item, type ReadinessItem, some, step } from './item.ts'
 import type { UsedPolicy } from './targets.ts'
 

@@ -1,5 +1,5 @@
 /** Whether the probes can send test messages, and whether the built-in one runs at all. */
-import { builtInProbeId } from '../built-in.ts'
+import { builtInProbeId } from '../operations/built-in.ts'
 import type { ProbeFact, ReadinessFacts } from './facts.ts'
 import { item, type ReadinessItem, type Step, some, step, suggestion } from './item.ts'
 import { concerning, connected, names } from './probes.ts'

@@ -1,7 +1,7 @@
 /** Probes and references: whether an outage is seen, and believed. */
 import { formatDuration, minuteMs, secondMs } from '../../../common/durations.ts'
-import { builtInProbeId } from '../built-in.ts'
 import { type FailureDomain, shareFate, witnesses } from '../judgement/failure-domain.ts'
+import { builtInProbeId } from '../operations/built-in.ts'
 import { canProveItself, provingDomainsMin } from '../promise/promise.ts'
 import { call, ownInbox, probeCommand, probeRecords, setting, withKey } from './commands.ts'
 import type { ProbeFact, ReadinessFacts } from './facts.ts'

@@ -1,5 +1,5 @@
 /** Whom the policies in use may alert sooner or later: their contacts, and all who take turns on call. */
-import type { PolicyStep } from '../escalation.ts'
+import type { PolicyStep } from '../alerting/escalation.ts'
 
 export type UsedPolicy = { id: string; steps: readonly PolicyStep[] }
 /** By the id of the schedule. */

@@ -1,7 +1,7 @@
 /** Which incidents a report lists, and how long each counts. */
-import { outageBounds } from '../availability.ts'
-import { type Past, type PastIncident, uptimeIn } from '../gaps.ts'
-import type { Span } from '../spans.ts'
+import { outageBounds } from '../history/availability.ts'
+import { type Past, type PastIncident, uptimeIn } from '../history/gaps.ts'
+import type { Span } from '../time/spans.ts'
 
 /** `end_ms` is infinite while it is open. */
 export type Listed = Span & { incident: PastIncident }

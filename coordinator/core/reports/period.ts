@@ -1,7 +1,7 @@
 /** The days that a report covers. They are dates of the customer's calendar, written like `2026-11-30`. */
 import { dayMs, isoTime } from '../../../common/durations.ts'
-import { instantOf, localDayMs } from '../local-time.ts'
-import type { Span } from '../spans.ts'
+import { instantOf, localDayMs } from '../time/local-time.ts'
+import type { Span } from '../time/spans.ts'
 
 export type Days = { first_day: string; last_day: string }
 

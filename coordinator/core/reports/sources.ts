@@ -3,8 +3,8 @@
  * and only the ends of the period from those of hours: a month in hours would be 24 times as many rows.
  */
 import { dayMs, hourMs } from '../../../common/durations.ts'
-import { keptMs, type Sources } from '../history.ts'
-import type { Span } from '../spans.ts'
+import { keptMs, type Sources } from '../history/history.ts'
+import type { Span } from '../time/spans.ts'
 
 /** Periods that follow each other get the same edge, so no test is in two reports or in none. */
 export function sourcesFor(period: Span, rolledUpUntilMs: number, nowMs: number): Sources {

@@ -1,6 +1,6 @@
 /** The uptime of several monitors as one figure, and whether it meets a target. */
-import type { Availability } from '../availability.ts'
-import { hundredthsOf } from '../uptime-words.ts'
+import type { Availability } from '../history/availability.ts'
+import { hundredthsOf } from '../text/uptime.ts'
 
 /** Each monitor weighs as much as it was observed, and each outage counts as long as it can have been. */
 export function uptimeOfAll(parts: readonly Availability[], targetPercent: number | null) {

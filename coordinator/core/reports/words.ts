@@ -1,7 +1,7 @@
 /** What the page, the e-mail and the dashboard all say of a report. */
 import { formatDuration } from '../../../common/durations.ts'
-import { dateWords } from '../date-words.ts'
-import { percent } from '../uptime-words.ts'
+import { dateWords } from '../text/dates.ts'
+import { percent } from '../text/uptime.ts'
 import { type Days, monthOf } from './period.ts'
 
 const monthName = new Intl.DateTimeFormat('en', { month: 'long', year: 'numeric', timeZone: 'UTC' })

@@ -1,7 +1,7 @@
 /** What a coordinator tells its operator about itself. Times are wall-clock times. */
 import { formatDuration } from '../../../common/durations.ts'
 import { shortTime } from '../alerts/short-time.ts'
-import type { Problem } from '../self-monitoring.ts'
+import type { Problem } from '../operations/self-monitoring.ts'
 import { compose, nameOf } from './fit-text.ts'
 
 const causes: Record<Exclude<Problem['kind'], 'stalled'>, string> = {

@@ -1,5 +1,5 @@
 /** How an SMS about one monitor of a mail system names the system, and how the others stand. */
-import type { SystemFacts } from '../mail-system.ts'
+import type { SystemFacts } from '../monitors/mail-system.ts'
 import { causeOf, fixed, nameOf, type Piece } from './fit-text.ts'
 import { tidy } from './room.ts'
 import { shortenName, shortestName } from './short-name.ts'

@@ -1,8 +1,8 @@
 /** The uptime of a monitor on a status page: over the whole period, and for each local day. */
 import { dayMs } from '../../../common/durations.ts'
-import { type Past, uptimeIn } from '../gaps.ts'
+import { type Past, uptimeIn } from '../history/gaps.ts'
 import { dateAt, datesOf, pastOf } from '../reports/period.ts'
-import type { Span } from '../spans.ts'
+import type { Span } from '../time/spans.ts'
 
 export const daysShown = 90
 

@@ -1,9 +1,9 @@
 /** The incidents, notices and planned maintenance of a status page, under the monitors' public names. */
 import { dayMs, isoTime } from '../../../common/durations.ts'
-import { outageBounds } from '../availability.ts'
-import type { Past } from '../gaps.ts'
-import { type MaintenanceWindow, nextOccurrence } from '../maintenance.ts'
-import { type Span, without } from '../spans.ts'
+import { outageBounds } from '../history/availability.ts'
+import type { Past } from '../history/gaps.ts'
+import { type MaintenanceWindow, nextOccurrence } from '../monitors/maintenance.ts'
+import { type Span, without } from '../time/spans.ts'
 import { noticesOf, type Update } from './updates.ts'
 
 export const incidentsShownMax = 50

@@ -1,5 +1,5 @@
 /** Acknowledging an incident. It stops one owner's escalation, and the engine does the rest. */
-import { teamId } from '../../core/team.ts'
+import { teamId } from '../../core/access/team.ts'
 import { acknowledgeEscalation, findEscalation, readOwners } from '../../store/alerts/escalations.ts'
 import { countQueued } from '../../store/alerts/outbox.ts'
 import { lockOwner, reviewSubjects } from '../../store/alerts/reviews.ts'

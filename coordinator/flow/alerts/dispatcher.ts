@@ -3,8 +3,9 @@
  * costs a connection and no worker. After a crash between claim and outcome, another coordinator finds the
  * abandoned claim and sends it again: two alerts are better than none.
  */
-import { reportFailure } from '../../background.ts'
+
 import { type Saturated, saturatedBy } from '../../core/alerts/capacity.ts'
+import { reportFailure } from '../../process/background.ts'
 import { claimDuePages, nextPageDue } from '../../store/alerts/claim.ts'
 import type { ClaimedPage } from '../../store/alerts/outbox.ts'
 import { shares, Turns } from '../../store/db/turns.ts'

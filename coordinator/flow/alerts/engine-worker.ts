@@ -1,5 +1,5 @@
 /** Runs the engine. A large look goes to a worker process, and the other owners do not wait for it. */
-import { reportFailure } from '../../background.ts'
+import { reportFailure } from '../../process/background.ts'
 import { nextReviewDue } from '../../store/alerts/reviews.ts'
 import { shares, Turns } from '../../store/db/turns.ts'
 import type { DatabaseContext } from '../context.ts'

@@ -4,11 +4,11 @@
  *   lock an owner ─► read its due groups ─► core/alerting decides ─► messages, log, next look ─► commit
  */
 import { uuidv7 } from '../../../common/runtime.ts'
+import { teamId } from '../../core/access/team.ts'
 import type { Look } from '../../core/alerting/inputs.ts'
 import type { Message } from '../../core/alerting/outcome.ts'
 import { type Plan, planAlerts } from '../../core/alerting/plan.ts'
-import { systemFacts } from '../../core/mail-system.ts'
-import { teamId } from '../../core/team.ts'
+import { systemFacts } from '../../core/monitors/mail-system.ts'
 import { clearAcknowledgements, saveLooks } from '../../store/alerts/escalations.ts'
 import { cancelPages, insertPages } from '../../store/alerts/outbox.ts'
 import { claimDueOwner, lockOwner, postponeReviews } from '../../store/alerts/reviews.ts'

@@ -1,7 +1,8 @@
 /** "Alert the next person": makes the next step of an escalation due now. */
+
+import { teamId } from '../../core/access/team.ts'
+import { type StepCursor, stepAfter } from '../../core/alerting/escalation.ts'
 import { namesOf, Recipients } from '../../core/alerting/recipients.ts'
-import { type StepCursor, stepAfter } from '../../core/escalation.ts'
-import { teamId } from '../../core/team.ts'
 import { findEscalation, saveProgress } from '../../store/alerts/escalations.ts'
 import type { PhoneLink } from '../../store/alerts/phone-links.ts'
 import { lockOwner, reviewSubjects } from '../../store/alerts/reviews.ts'

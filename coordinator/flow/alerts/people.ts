@@ -1,6 +1,7 @@
 /** The contacts and schedules that policies name. */
+
+import type { EscalationPolicy } from '../../core/alerting/escalation.ts'
 import type { Look } from '../../core/alerting/inputs.ts'
-import type { EscalationPolicy } from '../../core/escalation.ts'
 import { readSchedules } from '../../store/alerts/schedules.ts'
 import { readContacts } from '../../store/alerts/subjects.ts'
 import type { Sql } from '../../store/db/connection.ts'

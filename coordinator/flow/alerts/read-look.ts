@@ -1,13 +1,14 @@
 /** Gathers the inputs of one look. */
+
+import { teamId } from '../../core/access/team.ts'
+import { targetIdsOf } from '../../core/alerting/escalation.ts'
 import { withTheirGroups } from '../../core/alerting/groups.ts'
 import { maintenanceMemoryMs, maintenanceStatus } from '../../core/alerting/holds.ts'
 import type { Look, Subject } from '../../core/alerting/inputs.ts'
-import { targetIdsOf } from '../../core/escalation.ts'
 import { isMailArriving } from '../../core/findings/kind.ts'
 import { alertOf } from '../../core/findings/notify.ts'
-import { freshLookMs } from '../../core/maintenance.ts'
-import { byCoverage } from '../../core/maintenance-coverage.ts'
-import { teamId } from '../../core/team.ts'
+import { freshLookMs } from '../../core/monitors/maintenance.ts'
+import { byCoverage } from '../../core/monitors/maintenance-coverage.ts'
 import { deferEdit, dropReviews, takeDueReviews } from '../../store/alerts/reviews.ts'
 import {
   countDestinationsMax,

@@ -3,7 +3,7 @@
  * the provider's response to the send.
  */
 
-import type { IncidentEventType } from '../../contract/incidents.ts'
+import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
 import { type DeliveryChange, evaluateReceipts, type Receipt } from '../../core/alerts/receipts.ts'
 import { addReceipt, changeDelivery, claimDueReceipt, keepWaiting } from '../../store/alerts/receipts.ts'
 import { noteTestReceipt } from '../../store/alerts/tests.ts'

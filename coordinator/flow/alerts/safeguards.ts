@@ -1,11 +1,11 @@
 /** Shows new incidents to the safeguards, which may alert the operator and hold the alerts of customers. */
 
+import { teamId } from '../../core/access/team.ts'
 import { byAge } from '../../core/alerting/groups.ts'
 import { maintenanceHold } from '../../core/alerting/holds.ts'
 import type { IncidentSubject, Look, Subject } from '../../core/alerting/inputs.ts'
 import { isPast, wasInMaintenance } from '../../core/alerting/past.ts'
 import { isRelayCap } from '../../core/alerts/cause.ts'
-import { teamId } from '../../core/team.ts'
 import { saveHeld } from '../../store/alerts/escalations.ts'
 import { countUnjudgedSystems, readOperatorPage } from '../../store/incidents/unconfirmed.ts'
 import type { Transaction } from '../context.ts'

@@ -4,13 +4,13 @@ import { errorMessage } from '../../../common/errors.ts'
 import { voiceSource } from '../../channels/callback-urls.ts'
 import type { Destination, Parcel, Sent } from '../../channels/channel.ts'
 import { channels, sendTo } from '../../channels/kinds.ts'
-import type { IncidentEventType } from '../../contract/incidents.ts'
+import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
+import { teamId } from '../../core/access/team.ts'
 import { perDayMax } from '../../core/alerts/channels.ts'
 import { describeAlert, wholeText } from '../../core/alerts/message.ts'
 import { heldForMs, retryInMs } from '../../core/alerts/retries.ts'
-import { ownCustomerId } from '../../core/built-in.ts'
-import { teamId } from '../../core/team.ts'
-import type { ReadSecretKeys } from '../../secret-keys.ts'
+import { ownCustomerId } from '../../core/operations/built-in.ts'
+import type { ReadSecretKeys } from '../../keys/secret-keys.ts'
 import {
   type DestinationKey,
   findMethodSecret,

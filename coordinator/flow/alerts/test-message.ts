@@ -5,7 +5,7 @@
 import type { Destination, Parcel, Sent } from '../../channels/channel.ts'
 import { parcelOfOwn, sendTo } from '../../channels/kinds.ts'
 import type { Gateway } from '../../channels/sms/gateways/gateway.ts'
-import { teamId } from '../../core/team.ts'
+import { teamId } from '../../core/access/team.ts'
 import { enableDestination } from '../../store/alerts/destinations.ts'
 import { reviewAfterEdit } from '../../store/alerts/reviews.ts'
 import { endTest, saveTestLink, type TestRow } from '../../store/alerts/tests.ts'

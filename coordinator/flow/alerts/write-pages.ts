@@ -1,6 +1,6 @@
 /** Writing notifications and entries of an incident's log, in the caller's transaction. */
 import { uuidv7 } from '../../../common/runtime.ts'
-import type { IncidentEventType } from '../../contract/incidents.ts'
+import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
 import type { Destination } from '../../core/alerting/inputs.ts'
 import type { Alert, Notice, PageKind } from '../../core/alerts/alert.ts'
 import { carries } from '../../core/alerts/carries.ts'

@@ -13,7 +13,7 @@ import { judgeReadiness, type Readiness } from '../../core/readiness/readiness.t
 import { probesOutside } from '../../core/readiness/return-domains.ts'
 import { reviewPhones } from '../../core/readiness/rung-phones.ts'
 import { phoneFault } from '../../core/sms/phone-numbers.ts'
-import type { ReadSecretKeys } from '../../secret-keys.ts'
+import type { ReadSecretKeys } from '../../keys/secret-keys.ts'
 import { disabledOfOperator } from '../../store/alerts/destinations.ts'
 import { listUnreached } from '../../store/alerts/escalations.ts'
 import { readSchedules } from '../../store/alerts/schedules.ts'

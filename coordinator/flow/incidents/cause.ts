@@ -2,8 +2,8 @@
 
 import { type Cause, describeCause, leadingFailures } from '../../core/alerts/cause.ts'
 import type { TestEvidence } from '../../core/alerts/diagnosis.ts'
+import { legRunOf, readLegs, windowMs } from '../../core/history/legs.ts'
 import type { VoteView } from '../../core/judgement/evidence.ts'
-import { legRunOf, readLegs, windowMs } from '../../core/legs.ts'
 import { listStampedTests } from '../../store/history/legs.ts'
 import { readTestEvidence } from '../../store/history/results.ts'
 import type { ClaimedMonitor } from '../../store/incidents/judging.ts'

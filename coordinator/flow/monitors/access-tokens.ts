@@ -11,7 +11,7 @@ import { accessTokenCharsMax } from '../../../common/limits.ts'
 import { type OAuthClient, type PostForm, requestToken } from '../../../common/oauth.ts'
 import type { OAuthGrant } from '../../../common/wire/assignment.ts'
 import { exchange } from '../../channels/http/exchange.ts'
-import type { ReadSecretKeys } from '../../secret-keys.ts'
+import type { ReadSecretKeys } from '../../keys/secret-keys.ts'
 import { type EncryptedSecret, replaceSecret } from '../../store/monitors/secrets.ts'
 import type { DatabaseContext } from '../context.ts'
 

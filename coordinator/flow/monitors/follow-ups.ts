@@ -2,7 +2,7 @@
 import { minuteMs } from '../../../common/durations.ts'
 import { jobStartMsMax } from '../../../common/limits.ts'
 import { type Runtime, uuidv7 } from '../../../common/runtime.ts'
-import { overdueSOf } from '../../core/reply-history.ts'
+import { overdueSOf } from '../../core/monitors/reply-history.ts'
 import { announce, announceAll } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { type ClaimedMonitor, insertJobs } from '../../store/incidents/judging.ts'

@@ -1,7 +1,7 @@
 /** Returned mail that was filed as junk: stored as evidence for a finding, and logged. */
 import type { Logger } from '../../../common/log.ts'
 import type { ReportingProbe } from '../../core/fleet/admission.ts'
-import { type Filing, filingOf } from '../../core/junk-returns.ts'
+import { type Filing, filingOf } from '../../core/monitors/junk-returns.ts'
 import type { Database } from '../../store/db/database.ts'
 import type { AdmittedResult } from '../../store/history/compact-form.ts'
 import { endJunkReturns, insertJunkReturns } from '../../store/monitors/junk-returns.ts'

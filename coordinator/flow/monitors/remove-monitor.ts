@@ -1,5 +1,5 @@
 import { secretsOf } from '../../../common/wire/assignment.ts'
-import type { MonitorSettings } from '../../contract/monitor-settings.ts'
+import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import { announce } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { deleteMonitor } from '../../store/monitors/monitors.ts'

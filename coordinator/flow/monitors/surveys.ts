@@ -1,7 +1,9 @@
-/** Ordering the hourly survey of each monitor's routes, as a job for one vantage (core/surveys.ts). */
+/**
+ * Ordering the hourly survey of each monitor's routes, as a job for one vantage (core/monitors/surveys.ts).
+ */
 import { jobStartMsMax } from '../../../common/limits.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
-import { nextSurveyMs, planSurvey } from '../../core/surveys.ts'
+import { nextSurveyMs, planSurvey } from '../../core/monitors/surveys.ts'
 import { announceAll } from '../../store/db/announce.ts'
 import { insertJobs } from '../../store/incidents/judging.ts'
 import { claimDueSurveys, setNextSurveys, surveysAtOnce } from '../../store/monitors/surveys.ts'

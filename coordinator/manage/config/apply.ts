@@ -1,7 +1,8 @@
 /** Makes the stored configuration match a desired one. Both `mailscout apply` and imports end here. */
+
+import { teamId } from '../../core/access/team.ts'
 import type { Desired, Fault, Stored } from '../../core/config/entries.ts'
 import { isPlaceholder, matchEntries } from '../../core/config/match.ts'
-import { teamId } from '../../core/team.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Actor, Tx } from '../actor.ts'
 import { RequestFault } from '../faults.ts'

@@ -1,8 +1,9 @@
 /** The stored configuration as a file: without secrets, and without the settings that have their defaults. */
 
 import { MailscoutError } from '../../../common/errors.ts'
-import type { MonitorSettings } from '../../contract/monitor-settings.ts'
-import { completeTiming } from '../../contract/monitor-timing.ts'
+import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
+import { completeTiming } from '../../contract/monitors/monitor-timing.ts'
+import { teamId } from '../../core/access/team.ts'
 import { differences } from '../../core/config/differences.ts'
 import { Directory } from '../../core/config/directory.ts'
 import {
@@ -16,14 +17,13 @@ import {
 } from '../../core/config/entries.ts'
 import { configEntriesMax } from '../../core/config/limits.ts'
 import { mapReferences, withWrittenNames } from '../../core/config/references.ts'
-import { teamId } from '../../core/team.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
 import { countMonitorsOf } from '../../store/config/snapshot.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
 import { fieldFault } from '../faults.ts'
-import { showTarget } from '../login.ts'
+import { showTarget } from '../monitors/login.ts'
 import { defaults, type StoredMethod, shownMethods } from './compare.ts'
 import { loadOwned, loadUnowned } from './stored.ts'
 

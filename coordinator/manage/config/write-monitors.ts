@@ -6,7 +6,7 @@
 import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { secretsOf } from '../../../common/wire/assignment.ts'
-import { type MonitorSettings, settingsOf } from '../../contract/monitor-settings.ts'
+import { type MonitorSettings, settingsOf } from '../../contract/monitors/monitor-settings.ts'
 import { differences } from '../../core/config/differences.ts'
 import { setTeamPolicy } from '../../store/access/team.ts'
 import { reviewAfterEdit } from '../../store/alerts/reviews.ts'
@@ -16,10 +16,10 @@ import { insertMonitors, lockMonitorForChange } from '../../store/monitors/monit
 import type { MonitorKey } from '../../store/monitors/pauses.ts'
 import { deleteSecrets } from '../../store/monitors/secrets.ts'
 import { type Actor, audit, type Tx } from '../actor.ts'
-import { showTarget, takeTarget } from '../login.ts'
-import { needsReassignment } from '../monitor-rules.ts'
-import { keepPassword, type NewMonitorRequest } from '../monitors.ts'
-import { goesElsewhere } from '../target-identity.ts'
+import { showTarget, takeTarget } from '../monitors/login.ts'
+import { needsReassignment } from '../monitors/monitor-rules.ts'
+import { keepPassword, type NewMonitorRequest } from '../monitors/monitors.ts'
+import { goesElsewhere } from '../monitors/target-identity.ts'
 import type { Step } from './plan.ts'
 
 type WithTeam = { team_policy_id: string | null }

@@ -1,6 +1,6 @@
 /** What a row adds to the stored configuration. An import never changes or deletes anything. Pure. */
 import type { MonitorTarget } from '../../../common/wire/assignment.ts'
-import { completeTarget } from '../../contract/complete-target.ts'
+import { completeTarget } from '../../contract/monitors/complete-target.ts'
 import {
   type Desired,
   type Entry,
@@ -11,7 +11,7 @@ import {
   type Stored,
 } from '../../core/config/entries.ts'
 import { customerSettings, type RowMonitor, type RowRequest } from '../../core/imports/rows.ts'
-import { goesElsewhere } from '../target-identity.ts'
+import { goesElsewhere } from '../monitors/target-identity.ts'
 
 const nameLengthMax = 120
 

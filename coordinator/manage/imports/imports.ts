@@ -1,7 +1,7 @@
 /** Uploading, starting and discarding an import. `worker.ts` does the rest. */
 
 import { uuidv7 } from '../../../common/runtime.ts'
-import type { Preset } from '../../contract/monitor-settings.ts'
+import type { Preset } from '../../contract/monitors/monitor-settings.ts'
 import { findServiceLevelByName } from '../../store/access/service-levels.ts'
 import {
   deleteImport,

@@ -33,7 +33,7 @@ import { insertDiscovery, lockDiscoveryLoad, readFleetAbilities } from '../../st
 import type { ManageContext } from '../actor.ts'
 import { applyConfig, loadSnapshot } from '../config/apply.ts'
 import { type FieldFault, RequestFault } from '../faults.ts'
-import { applyPreset } from '../monitors.ts'
+import { applyPreset } from '../monitors/monitors.ts'
 import { customerOnly, desiredOf, label } from './desired-row.ts'
 
 type Context = DatabaseContext & { heavyWork: HeavyWork }

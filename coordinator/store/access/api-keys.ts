@@ -1,5 +1,5 @@
 /** API keys. Only a hash of the key is stored; the key itself is shown once. */
-import type { KeyScope } from '../../core/roles.ts'
+import type { KeyScope } from '../../core/access/roles.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/listing.ts'
 

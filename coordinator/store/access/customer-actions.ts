@@ -1,5 +1,5 @@
 /** Pending actions on all monitors of a customer (flow/access/customer-actions.ts). */
-import type { MonitorSettings } from '../../contract/monitor-settings.ts'
+import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, only } from '../db/listing.ts'
 import { settingColumns } from '../monitors/monitors.ts'

@@ -1,5 +1,5 @@
-/** Counts what customers have, for core/customer-limits.ts. */
-import { customerLimits, type Excess, type Limited } from '../../core/customer-limits.ts'
+/** Counts what customers have, for core/access/customer-limits.ts. */
+import { customerLimits, type Excess, type Limited } from '../../core/access/customer-limits.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { notOver } from '../monitors/maintenance.ts'
 

@@ -1,5 +1,5 @@
+import { teamId } from '../../core/access/team.ts'
 import type { Country } from '../../core/sms/phone-numbers.ts'
-import { teamId } from '../../core/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/listing.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'

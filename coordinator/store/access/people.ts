@@ -1,6 +1,6 @@
 /** The keys that stand for people of the identity provider: at most one in force for each. */
-import type { KeyScope } from '../../core/roles.ts'
-import { teamId } from '../../core/team.ts'
+import type { KeyScope } from '../../core/access/roles.ts'
+import { teamId } from '../../core/access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 

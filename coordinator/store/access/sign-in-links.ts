@@ -1,5 +1,5 @@
 /** Single-use links that sign a browser in as the operator. Only a hash of the token is stored. */
-import { signInKeyId } from '../../core/built-in.ts'
+import { signInKeyId } from '../../core/operations/built-in.ts'
 import type { Sql } from '../db/connection.ts'
 
 /** A key that was revoked gets a new secret, so that nothing from before works again. */

@@ -1,5 +1,5 @@
 /** The operator's team as an owner of rows, and the monitors that its policies serve. */
-import { teamId, teamName } from '../../core/team.ts'
+import { teamId, teamName } from '../../core/access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, only, type Whose } from '../db/listing.ts'
 

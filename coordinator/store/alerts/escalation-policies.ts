@@ -1,5 +1,5 @@
+import type { PolicyStep } from '../../core/alerting/escalation.ts'
 import type { PolicyReach } from '../../core/alerts/email-only.ts'
-import type { PolicyStep } from '../../core/escalation.ts'
 import type { WarningChannels } from '../../core/findings/notify.ts'
 import { ofListedOwner } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'

@@ -1,10 +1,10 @@
 /** The record of each subject and owner. Whoever changes one holds the owner's lock (reviews.ts). */
 import { storable } from '../../../common/storable.ts'
+import { teamId } from '../../core/access/team.ts'
 import type { Progress } from '../../core/alerting/inputs.ts'
 import type { UnreachedIncident } from '../../core/alerting/unreached.ts'
 import type { UnreachedAlert } from '../../core/alerts/alert.ts'
 import { fullNameOf } from '../../core/alerts/summary.ts'
-import { teamId } from '../../core/team.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 

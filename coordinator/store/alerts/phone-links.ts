@@ -1,9 +1,9 @@
 /** Links in pages, and whom they belong to. */
 
-import type { IncidentEventType } from '../../contract/incidents.ts'
+import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
+import { teamId } from '../../core/access/team.ts'
 import type { PageKind } from '../../core/alerts/alert.ts'
 import type { ChannelKind } from '../../core/alerts/channels.ts'
-import { teamId } from '../../core/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { isHeard } from './outbox.ts'
 

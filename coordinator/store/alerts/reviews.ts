@@ -1,5 +1,5 @@
 /** The engine's queue. Whoever changes one of its inputs asks for another look here, and decides nothing. */
-import { teamId } from '../../core/team.ts'
+import { teamId } from '../../core/access/team.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import { type Due, earliestDue } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'

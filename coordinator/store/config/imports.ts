@@ -1,9 +1,9 @@
 /** Imports and their rows. Only the operator has any. */
 
 import type { DiscoveryReport } from '../../../common/wire/discovery.ts'
-import type { Preset } from '../../contract/monitor-settings.ts'
+import type { Preset } from '../../contract/monitors/monitor-settings.ts'
+import type { KeyScope } from '../../core/access/roles.ts'
 import type { RowOutcome, RowRequest, RowState } from '../../core/imports/rows.ts'
-import type { KeyScope } from '../../core/roles.ts'
 import type { Part, Sql } from '../db/connection.ts'
 
 type Importer = { key_id: string; scope: KeyScope; customer_id: null; name: string }

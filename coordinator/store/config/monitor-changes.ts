@@ -2,7 +2,7 @@
  * `replaceMonitor` in two parts, for a transaction that changes thousands. Results and evaluation wait for a
  * monitor's state row, but not for its settings, so the state rows are touched last and all at once.
  */
-import type { MonitorSettings } from '../../contract/monitor-settings.ts'
+import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { Sql } from '../db/connection.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
 

@@ -1,7 +1,7 @@
 /** Everything that a configuration describes, read in one statement per table. */
 import type { ShownDestination } from '../../channels/stored-destination.ts'
-import type { MonitorSettings } from '../../contract/monitor-settings.ts'
-import type { Schedule } from '../../core/maintenance.ts'
+import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
+import type { Schedule } from '../../core/monitors/maintenance.ts'
 import type { CustomerRow } from '../access/customers.ts'
 import type { ServiceLevel } from '../access/service-levels.ts'
 import type { EscalationPolicyRow } from '../alerts/escalation-policies.ts'

@@ -9,7 +9,7 @@
 import { errorMessage, MailscoutError } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/log.ts'
 import { type Runtime, sleep } from '../../../common/runtime.ts'
-import type { DatabaseProblem } from '../../core/self-monitoring.ts'
+import type { DatabaseProblem } from '../../core/operations/self-monitoring.ts'
 import { connect, type DatabaseAddress, describeAddress, type Sql, type SqlPool } from './connection.ts'
 import { isConnectionLost, isPoolerRefusal, WrongSessionError } from './faults.ts'
 import { Listener } from './listener.ts'

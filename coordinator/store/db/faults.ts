@@ -1,6 +1,6 @@
 /** What a failed statement means to its caller. */
 import { MailscoutError } from '../../../common/errors.ts'
-import type { DatabaseProblem } from '../../core/self-monitoring.ts'
+import type { DatabaseProblem } from '../../core/operations/self-monitoring.ts'
 
 export class WrongSessionError extends MailscoutError {
   constructor(finding: string) {

@@ -6,7 +6,7 @@
 import { errorMessage } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/log.ts'
 import type { Runtime } from '../../../common/runtime.ts'
-import type { DatabaseProblem } from '../../core/self-monitoring.ts'
+import type { DatabaseProblem } from '../../core/operations/self-monitoring.ts'
 import type { SqlPool } from './connection.ts'
 import { problemOf } from './faults.ts'
 import type { Listener } from './listener.ts'

@@ -1,6 +1,6 @@
 /** Which domain a monitor belongs to. A domain exists for as long as it has a monitor that sends mail. */
 import { domainOf } from '../../../common/mail/headers.ts'
-import type { MonitorSettings } from '../../contract/monitor-settings.ts'
+import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { Tally } from '../../core/domains/tally.ts'
 import type { Sql } from '../db/connection.ts'
 

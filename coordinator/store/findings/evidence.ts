@@ -1,11 +1,11 @@
 /** Loads what a review needs, for many monitors in a fixed number of statements. */
 
-import { certificatesSeen } from '../../core/certificates.ts'
-import type { EscalationPolicy } from '../../core/escalation.ts'
+import type { EscalationPolicy } from '../../core/alerting/escalation.ts'
 import { type FindingEvidence, isMailArriving } from '../../core/findings/kind.ts'
 import type { WarningChannels } from '../../core/findings/notify.ts'
 import type { MonitorState } from '../../core/judgement/evidence.ts'
-import type { Maintenance } from '../../core/maintenance.ts'
+import { certificatesSeen } from '../../core/monitors/certificates.ts'
+import type { Maintenance } from '../../core/monitors/maintenance.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { domainsOfMonitors } from '../domains/links.ts'

@@ -1,5 +1,5 @@
 /** The row of the probe that `mailscout serve` runs. */
-import { builtInProbeId } from '../../core/built-in.ts'
+import { builtInProbeId } from '../../core/operations/built-in.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import { isConnected } from './probes.ts'

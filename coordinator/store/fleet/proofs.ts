@@ -10,7 +10,7 @@ import {
   spanOfTrips,
 } from '../../core/fleet/probe-health.ts'
 import type { Greeting } from '../../core/fleet/service-health.ts'
-import { merged } from '../../core/spans.ts'
+import { merged } from '../../core/time/spans.ts'
 import type { Part, Sql } from '../db/connection.ts'
 
 export type ReportedTest = OwnTest & { probe_id: string }

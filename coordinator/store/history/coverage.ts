@@ -3,8 +3,8 @@
  * start, and a little slack. Coverage adds up like the histograms, so roll-ups keep it exactly.
  */
 import { dayMs, hourMs } from '../../../common/durations.ts'
-import { keptMs } from '../../core/history.ts'
-import type { Span } from '../../core/spans.ts'
+import { keptMs } from '../../core/history/history.ts'
+import type { Span } from '../../core/time/spans.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { eachMonitor, only } from '../db/listing.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'

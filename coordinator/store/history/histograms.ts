@@ -1,8 +1,8 @@
 /** Reading the past of a monitor: days and hours as far as they are rolled up, and results from there on. */
 import { dayMs, hourMs } from '../../../common/durations.ts'
-import type { Sources } from '../../core/history.ts'
-import type { Histogram, Sample } from '../../core/percentiles.ts'
-import type { Span } from '../../core/spans.ts'
+import type { Sources } from '../../core/history/history.ts'
+import type { Histogram, Sample } from '../../core/history/percentiles.ts'
+import type { Span } from '../../core/time/spans.ts'
 import type { Sql } from '../db/connection.ts'
 import { eachMonitor, only } from '../db/listing.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'

@@ -1,5 +1,5 @@
 /** Writing results, each once: passes in the compact form where they fit it, and all others in full. */
-import { lateAfterMs } from '../../core/history.ts'
+import { lateAfterMs } from '../../core/history/history.ts'
 import { arrayOf, linesOf } from '../db/arrays.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { type AdmittedResult, changeOfWords, type Packed, pack } from './compact-form.ts'

@@ -1,5 +1,5 @@
 /** The tests that the legs of a monitor's mail are computed from. */
-import type { StampedTest } from '../../core/legs.ts'
+import type { StampedTest } from '../../core/history/legs.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofTarget } from '../monitors/monitors.ts'
 import { latestOfMonitor } from './result-rows.ts'

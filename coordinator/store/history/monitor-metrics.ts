@@ -1,6 +1,6 @@
 /** What a customer's own monitoring is told of his monitors: two queries, however many there are. */
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
-import type { MonitorSettings } from '../../contract/monitor-settings.ts'
+import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
 import { ofTarget } from '../monitors/monitors.ts'

@@ -1,8 +1,8 @@
 /** What is known of a period beside its tests, for any number of monitors in the same few statements. */
-import { type Past, resultWaitMs, untestedSpans } from '../../core/gaps.ts'
-import { maintenanceSpans } from '../../core/maintenance.ts'
-import { byCoverage } from '../../core/maintenance-coverage.ts'
-import { merged, type Span } from '../../core/spans.ts'
+import { type Past, resultWaitMs, untestedSpans } from '../../core/history/gaps.ts'
+import { maintenanceSpans } from '../../core/monitors/maintenance.ts'
+import { byCoverage } from '../../core/monitors/maintenance-coverage.ts'
+import { merged, type Span } from '../../core/time/spans.ts'
 import type { Sql } from '../db/connection.ts'
 import { eachMonitor } from '../db/listing.ts'
 import { windowsBetween } from '../monitors/maintenance.ts'

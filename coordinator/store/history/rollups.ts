@@ -1,6 +1,9 @@
-/** Writing roll-ups (core/history.ts): hours from results, days from hours, and never by adding to a row. */
+/**
+ * Writing roll-ups (core/history/history.ts): hours from results, days from hours, and never by adding to a
+ * row.
+ */
 import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
-import { keptMs, type Period, rolledUpAfterMs, stepsPerDoubling } from '../../core/history.ts'
+import { keptMs, type Period, rolledUpAfterMs, stepsPerDoubling } from '../../core/history/history.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { setStatementTimeout } from '../db/connection.ts'
 import { coverageOfResult, coverageOfRollup } from './coverage.ts'

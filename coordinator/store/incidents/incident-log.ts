@@ -1,7 +1,7 @@
 /** Opening, changing and ending incidents, and their log. Reading them for the API is in incidents.ts. */
 
 import { storable } from '../../../common/storable.ts'
-import type { IncidentEventType } from '../../contract/incidents.ts'
+import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
 import type { Cause } from '../../core/alerts/cause.ts'
 import type { VoteView } from '../../core/judgement/evidence.ts'
 import type { Sql } from '../db/connection.ts'

@@ -1,9 +1,9 @@
 /** Incidents as people read and acknowledge them. Opening and ending them is in incident-log.ts. */
 
+import { teamId } from '../../core/access/team.ts'
 import type { Cause } from '../../core/alerts/cause.ts'
 import type { VoteView } from '../../core/judgement/evidence.ts'
-import { searchWords } from '../../core/search-words.ts'
-import { teamId } from '../../core/team.ts'
+import { searchWords } from '../../core/monitors/search-words.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 

@@ -1,7 +1,7 @@
 /** Claiming a monitor for a judgement and saving the outcome. Its state stays locked until the commit. */
 import { isDeepStrictEqual } from 'node:util'
 import type { JobCause } from '../../../common/wire/assignment.ts'
-import { type MonitorSettings, settingsOf } from '../../contract/monitor-settings.ts'
+import { type MonitorSettings, settingsOf } from '../../contract/monitors/monitor-settings.ts'
 import type { MonitorRules, MonitorState } from '../../core/judgement/evidence.ts'
 import { lateNewsMs } from '../../core/judgement/past-outage.ts'
 import { type Due, earliestDue } from '../db/clock.ts'

@@ -1,5 +1,5 @@
 /** The monitors of a mail system, as an alert about one of them needs them. */
-import type { Member } from '../../core/mail-system.ts'
+import type { Member } from '../../core/monitors/mail-system.ts'
 import { clockLacks } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { newestResults, vantageOf } from '../history/result-rows.ts'

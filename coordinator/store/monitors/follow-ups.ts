@@ -1,5 +1,5 @@
 /** What monitors with follow-up tests learn from their replies, and which of them can be tested early. */
-import { type Reply, type ReplyHistory, repliesRead } from '../../core/reply-history.ts'
+import { type Reply, type ReplyHistory, repliesRead } from '../../core/monitors/reply-history.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { latestOfMonitor } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'

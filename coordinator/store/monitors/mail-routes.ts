@@ -1,7 +1,12 @@
 /** Tests of routes, and how each route stands. No judgement reads them. */
 import type { MailRoute, Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import { passMemoryMs } from '../../core/judgement/verdict.ts'
-import { type CheckedRoute, type RouteFact, type RouteRecord, routeGoneMs } from '../../core/mail-routes.ts'
+import {
+  type CheckedRoute,
+  type RouteFact,
+  type RouteRecord,
+  routeGoneMs,
+} from '../../core/monitors/mail-routes.ts'
 import type { Sql } from '../db/connection.ts'
 import { isPassed } from '../history/results.ts'
 

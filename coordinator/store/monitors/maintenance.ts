@@ -2,9 +2,9 @@
  * Maintenance windows. A row is one version of a window. Changing or deleting the window ends the version but
  * keeps the row, so that past maintenance stays known and cannot be declared afterwards.
  */
-import { isActive, type MaintenanceWindow, type Schedule } from '../../core/maintenance.ts'
-import { type CoveringWindow, maintenanceByMonitor } from '../../core/maintenance-coverage.ts'
-import type { Span } from '../../core/spans.ts'
+import { isActive, type MaintenanceWindow, type Schedule } from '../../core/monitors/maintenance.ts'
+import { type CoveringWindow, maintenanceByMonitor } from '../../core/monitors/maintenance-coverage.ts'
+import type { Span } from '../../core/time/spans.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 

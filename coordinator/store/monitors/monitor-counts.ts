@@ -1,7 +1,7 @@
 /**
  * How many monitors stand how. The dashboard shows this for all monitors, whichever of them it has loaded.
  */
-import type { Standing } from '../../core/monitor-standing.ts'
+import type { Standing } from '../../core/monitors/monitor-standing.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, only, type Whose } from '../db/listing.ts'
 import { readMaintained } from './maintenance.ts'

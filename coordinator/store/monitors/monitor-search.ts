@@ -1,5 +1,5 @@
 /** Filtering monitors by search words, decision and standing, and listing them with the worst first. */
-import { standings } from '../../core/monitor-standing.ts'
+import { standings } from '../../core/monitors/monitor-standing.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
 import { type Maintained, readMaintained } from './maintenance.ts'
@@ -32,7 +32,7 @@ export const isNotUp = (sql: Sql): Part => sql`(s.decision <> 'up' or ${asDecide
 export const isMaintained = (sql: Sql, { customer_ids, monitor_ids }: Maintained): Part =>
   sql`(m.customer_id = any(${customer_ids}::uuid[]) or m.id = any(${monitor_ids}::uuid[]))`
 
-/** One of the words in core/monitor-standing.ts. */
+/** One of the words in core/monitors/monitor-standing.ts. */
 export const standingOf = (
   sql: Sql,
   { decision, recovering, paused }: Stands,

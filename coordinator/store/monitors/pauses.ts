@@ -1,6 +1,6 @@
 /** Which monitors are paused, and when they were. */
 
-import type { Span } from '../../core/spans.ts'
+import type { Span } from '../../core/time/spans.ts'
 import type { Sql } from '../db/connection.ts'
 import { eachMonitor } from '../db/listing.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'

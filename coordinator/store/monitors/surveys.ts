@@ -1,6 +1,6 @@
 /** Which surveys of routes are due. */
 import type { Decision } from '../../core/judgement/evidence.ts'
-import { nextSurveyMs, type SurveyCase } from '../../core/surveys.ts'
+import { nextSurveyMs, type SurveyCase } from '../../core/monitors/surveys.ts'
 import type { Sql } from '../db/connection.ts'
 import { isLost, relayOf } from '../fleet/probes.ts'
 import type { MonitorKey } from './pauses.ts'

@@ -1,5 +1,5 @@
 /** What is needed to count the messages that monitors cause (core/quotas). */
-import { routeGoneMs } from '../../core/mail-routes.ts'
+import { routeGoneMs } from '../../core/monitors/mail-routes.ts'
 import { type MailboxUse, mailboxUseOf, type TargetNames } from '../../core/quotas/monitor-quota.ts'
 import { lowestHiddenQuota, providerDomains } from '../../core/quotas/providers.ts'
 import type { Traffic } from '../../core/quotas/volume.ts'

@@ -1,7 +1,7 @@
 /** The customers and monitors that reports cover. Deleted ones count for the time in which they existed. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
-import type { Span } from '../../core/spans.ts'
-import { teamId } from '../../core/team.ts'
+import { teamId } from '../../core/access/team.ts'
+import type { Span } from '../../core/time/spans.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'

@@ -1,7 +1,7 @@
 /** What customers have used in a period, for billing. */
 
-import type { Span } from '../../core/spans.ts'
-import { teamId } from '../../core/team.ts'
+import { teamId } from '../../core/access/team.ts'
+import type { Span } from '../../core/time/spans.ts'
 import type { Sql } from '../db/connection.ts'
 import { existedIn } from './customers.ts'
 

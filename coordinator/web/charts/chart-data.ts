@@ -1,6 +1,6 @@
 /** Results as the columns of a chart. Pure: no DOM, no uPlot. */
 
-import { several } from '../../core/number-words.ts'
+import { several } from '../../core/text/numbers.ts'
 import type { History, Incident, Monitor, Outcome, Probe, Result } from '../api/resources.ts'
 import { resultTimeMs } from '../state/reduce.ts'
 import { timeOf } from '../words/time.ts'

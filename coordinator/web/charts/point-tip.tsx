@@ -1,7 +1,7 @@
 /** What one test was, beside its mark on the chart. */
 
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
-import { measured } from '../../core/number-words.ts'
+import { measured } from '../../core/text/numbers.ts'
 import { Mark } from '../parts/mark.tsx'
 import { causeWord, explanation, stageWord } from '../words/results.ts'
 import { zonedTime } from '../words/time.ts'

@@ -1,5 +1,5 @@
 /** Where the axes have their lines: in clock steps (1, 2, 5, 10, 30 s, 1 min …), not powers of ten. Pure. */
-import { measured } from '../../core/number-words.ts'
+import { measured } from '../../core/text/numbers.ts'
 import { clockTime, dayOf, dayStart, zoneOffsetMs } from '../words/time.ts'
 
 export type YScale = 'log' | 'linear'

@@ -1,5 +1,5 @@
 /** Filters whose values stand in the address. */
-import { teamId, teamName } from '../../core/team.ts'
+import { teamId, teamName } from '../../core/access/team.ts'
 import type { Customer } from '../api/resources.ts'
 import { useSession } from '../state/session.tsx'
 import { Select } from './select.tsx'

@@ -1,5 +1,5 @@
 /** The bar at the top: whether the page is live, the time, the colours, and the way out. */
-import { roleOf } from '../../core/roles.ts'
+import { roleOf } from '../../core/access/roles.ts'
 import type { Me } from '../api/resources.ts'
 import type { Theme } from '../browser.ts'
 import { overviewHref, settingsHref } from '../links.ts'

@@ -1,5 +1,5 @@
 /** The servers that a message passed, each with the time that it took to get there. */
-import type { Hop } from '../../contract/hops.ts'
+import type { Hop } from '../../contract/history/hops.ts'
 import { delayWords, legTitles, routeWords, slowestHop } from '../words/hops.ts'
 import { Mark } from './mark.tsx'
 import { Moment } from './time.tsx'

@@ -1,5 +1,5 @@
 /** Warnings about a monitor's settings, with a button that applies the interval that fits. */
-import type { SettingWarning } from '../../core/setting-warnings.ts'
+import type { SettingWarning } from '../../core/monitors/setting-warnings.ts'
 import { seconds } from '../words/time.ts'
 import { StateShape } from './mark.tsx'
 

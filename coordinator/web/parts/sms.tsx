@@ -1,6 +1,6 @@
 /** Notifications on any channel, and what became of them. */
 
-import { measured } from '../../core/number-words.ts'
+import { measured } from '../../core/text/numbers.ts'
 import type { Page } from '../api/resources.ts'
 import { incidentHref } from '../links.ts'
 import { channelName } from '../words/destinations.ts'

@@ -1,5 +1,5 @@
 import { useLayoutEffect } from 'preact/hooks'
-import { roleOf, roles } from '../../core/roles.ts'
+import { roleOf, roles } from '../../core/access/roles.ts'
 import type { ApiKey, Customer } from '../api/resources.ts'
 import { Field } from '../forms/fields.tsx'
 import { useForm } from '../forms/form.tsx'

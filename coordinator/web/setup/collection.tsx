@@ -1,7 +1,7 @@
 /** The three pages of everything that is set up: its list, a new one, and one to change or delete. */
 import type { ComponentChildren, ComponentType } from 'preact'
 import { useRef, useState } from 'preact/hooks'
-import { teamId } from '../../core/team.ts'
+import { teamId } from '../../core/access/team.ts'
 import type { Customer, Destination } from '../api/resources.ts'
 import { Form } from '../forms/form.tsx'
 import { type Params, withQuery } from '../links.ts'

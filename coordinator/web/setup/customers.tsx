@@ -1,6 +1,6 @@
 import { useMemo } from 'preact/hooks'
 import { withoutNull } from '../../contract/expectation.ts'
-import { several } from '../../core/number-words.ts'
+import { several } from '../../core/text/numbers.ts'
 import type { Customer, ServiceLevel } from '../api/resources.ts'
 import { countryOptions } from '../forms/countries.ts'
 import { Field } from '../forms/fields.tsx'
@@ -13,7 +13,7 @@ import { useLoad, useSettled } from '../state/hooks.ts'
 import { useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 import type { Collection } from './collection.tsx'
-import { PauseButtons } from './pause.tsx'
+import { PauseButtons } from './monitors/pause.tsx'
 import { levelWords } from './service-levels.tsx'
 
 export const blankCustomer = {

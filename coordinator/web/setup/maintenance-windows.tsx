@@ -1,5 +1,5 @@
 import { hourMs, isoTime, minuteMs } from '../../../common/durations.ts'
-import { several } from '../../core/number-words.ts'
+import { several } from '../../core/text/numbers.ts'
 import type { MaintenanceWindow, Monitor } from '../api/resources.ts'
 import { Choices, Field } from '../forms/fields.tsx'
 import { useForm } from '../forms/form.tsx'

@@ -1,4 +1,4 @@
-import { several } from '../../core/number-words.ts'
+import { several } from '../../core/text/numbers.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Contact, EscalationPolicy, Schedule } from '../api/resources.ts'
 import { Choices, Entries, Field } from '../forms/fields.tsx'

@@ -1,5 +1,5 @@
 import { paidChannels } from '../../core/alerts/channels.ts'
-import { several } from '../../core/number-words.ts'
+import { several } from '../../core/text/numbers.ts'
 import type { ServiceLevel } from '../api/resources.ts'
 import { Choices, Field } from '../forms/fields.tsx'
 import { channelTitle } from '../words/destinations.ts'

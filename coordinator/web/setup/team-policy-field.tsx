@@ -1,4 +1,4 @@
-import { teamId } from '../../core/team.ts'
+import { teamId } from '../../core/access/team.ts'
 import type { EscalationPolicy } from '../api/resources.ts'
 import { Field } from '../forms/fields.tsx'
 import { useAll } from '../state/lists.ts'

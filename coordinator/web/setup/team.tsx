@@ -1,5 +1,5 @@
 /** The operator's own team: what belongs to no customer, on one page. */
-import { teamId } from '../../core/team.ts'
+import { teamId } from '../../core/access/team.ts'
 import { withQuery } from '../links.ts'
 import { Page } from '../parts/page.tsx'
 import { Loaded, Panel } from '../parts/panel.tsx'

@@ -1,6 +1,6 @@
 /** What views select from the state, and in which order. Pure. */
-import { standings } from '../../core/monitor-standing.ts'
-import { searchWords } from '../../core/search-words.ts'
+import { standings } from '../../core/monitors/monitor-standing.ts'
+import { searchWords } from '../../core/monitors/search-words.ts'
 import type { Counts, Incident, Me, Monitor, Page, Probe } from '../api/resources.ts'
 import { inMaintenance } from '../words/maintenance.ts'
 import { standingOf } from '../words/verdicts.ts'

@@ -2,7 +2,7 @@
 
 import { createContext } from 'preact'
 import { useContext, useEffect, useMemo, useReducer, useRef, useState } from 'preact/hooks'
-import { standings } from '../../core/monitor-standing.ts'
+import { standings } from '../../core/monitors/monitor-standing.ts'
 import { type Api, type ApiOptions, createApi } from '../api/client.ts'
 import { calmly, lastWins, runLive } from '../api/live.ts'
 import { errorSentence } from '../api/problem.ts'

@@ -1,6 +1,6 @@
 /** A period of a monitor: its percentiles by region, and its gaps. */
 import { isoTime, minuteMs } from '../../../common/durations.ts'
-import { amount, measured } from '../../core/number-words.ts'
+import { amount, measured } from '../../core/text/numbers.ts'
 import type { Gap, History, Monitor } from '../api/resources.ts'
 import { HistoryChart } from '../charts/history-chart.tsx'
 import type { YScale } from '../charts/ticks.ts'

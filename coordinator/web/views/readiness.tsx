@@ -1,6 +1,6 @@
 /** What is missing before an outage reaches somebody, for the operator; a single line once all is well. */
 import { useRef } from 'preact/hooks'
-import { builtInProbeId } from '../../core/built-in.ts'
+import { builtInProbeId } from '../../core/operations/built-in.ts'
 import type { Readiness, ReadinessItem } from '../api/resources.ts'
 import { monitorHref, settingsHref } from '../links.ts'
 import { CopyBlock } from '../parts/copy.tsx'

@@ -1,7 +1,8 @@
 /** Choosing a report: all customers in one table, or one customer's main figures and its files. */
-import { amount } from '../../core/number-words.ts'
+
 import { addMonths, daysOfMonth, monthAt } from '../../core/reports/period.ts'
 import { doubtWords, lengthWords, periodWords, targetWords, uptimeWords } from '../../core/reports/words.ts'
+import { amount } from '../../core/text/numbers.ts'
 import type { CustomerUsage, Report } from '../api/resources.ts'
 import { type Params, withQuery } from '../links.ts'
 import { CustomerFilter, TextFilter } from '../parts/filters.tsx'

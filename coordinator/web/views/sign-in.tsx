@@ -1,6 +1,6 @@
 /** Asks for the API key, or leads to the identity provider. */
 import { useState } from 'preact/hooks'
-import type { SignInFault } from '../../contract/api-keys.ts'
+import type { SignInFault } from '../../contract/access/api-keys.ts'
 import { errorSentence } from '../api/problem.ts'
 import { signInFaultFromHash, withQuery } from '../links.ts'
 import { Logo } from '../parts/header.tsx'

@@ -1,6 +1,6 @@
 /** Availability as one line: an interval, because an outage begins and ends between two tests. */
 import { formatDuration, hourMs, minuteMs } from '../../../common/durations.ts'
-import { percent } from '../../core/uptime-words.ts'
+import { percent } from '../../core/text/uptime.ts'
 import type { Availability, Outage } from '../api/resources.ts'
 import { howLong, moment, timeOf } from './time.ts'
 

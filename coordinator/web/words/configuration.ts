@@ -3,7 +3,7 @@
 import { calendarDay, dayMs } from '../../../common/durations.ts'
 import { followUpTimes } from '../../../common/follow-up.ts'
 import { isService } from '../../../common/monitor-types/kinds.ts'
-import { amount, several } from '../../core/number-words.ts'
+import { amount, several } from '../../core/text/numbers.ts'
 import type { Monitor, MonitorCertificate } from '../api/resources.ts'
 import { modeNames, say, targetName, tlsNote } from './kinds.ts'
 import { seconds, timeOf } from './time.ts'

@@ -1,7 +1,7 @@
 /** The events of an incident as sentences. An event that this page does not know is shown as plain facts. */
 
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
-import type { IncidentEventType } from '../../contract/incidents.ts'
+import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
 import { receiptMsMax } from '../../core/alerts/receipts.ts'
 import type { VoteView } from '../../core/judgement/evidence.ts'
 import { asSentence } from '../api/problem.ts'

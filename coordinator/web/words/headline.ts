@@ -1,6 +1,6 @@
 /** The headline of the overview, the facts below it, and the title of the tab. */
 
-import { amount, several } from '../../core/number-words.ts'
+import { amount, several } from '../../core/text/numbers.ts'
 import type { Counts, Incident, Monitor, Probe } from '../api/resources.ts'
 import { untilWords } from './maintenance.ts'
 import { ago, howLong, moment, timeOf } from './time.ts'

@@ -1,6 +1,6 @@
 /** The past of a monitor in words, and day by day. */
 import { dayMs } from '../../../common/durations.ts'
-import { amount, measured, several } from '../../core/number-words.ts'
+import { amount, measured, several } from '../../core/text/numbers.ts'
 import type { Figures, Gap, History } from '../api/resources.ts'
 import { dayOf, dayStart, howLong, timeOf } from './time.ts'
 import type { Mark, Tone } from './verdicts.ts'

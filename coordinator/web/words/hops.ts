@@ -1,5 +1,5 @@
 /** The hops of a message in words. */
-import type { Hop } from '../../contract/hops.ts'
+import type { Hop } from '../../contract/history/hops.ts'
 import { howLong, timeOf } from './time.ts'
 
 export const legTitles: Record<Hop['leg'], string> = {

@@ -3,7 +3,7 @@
  * side, in the table that they belong to.
  */
 import { isService, type Kind } from '../../../common/monitor-types/kinds.ts'
-import { inUnicode } from '../../core/international-domains.ts'
+import { inUnicode } from '../../core/text/international-domains.ts'
 import type { Monitor } from '../api/resources.ts'
 
 export type Said = string | { mail: string; service: string }

@@ -1,6 +1,6 @@
 /** The server's clock and the legs in words: never a bare number, always with its error. */
 import { minuteMs, secondMs } from '../../../common/durations.ts'
-import { measured } from '../../core/number-words.ts'
+import { measured } from '../../core/text/numbers.ts'
 import type { Interval, LegsReading } from '../api/resources.ts'
 import { howLong } from './time.ts'
 

@@ -1,6 +1,6 @@
 /** A probe's own report of its health (`Health` in common/wire/results.ts) and its clock, in a few words. */
 import { minuteMs, secondMs } from '../../../common/durations.ts'
-import { amount, several } from '../../core/number-words.ts'
+import { amount, several } from '../../core/text/numbers.ts'
 import type { Probe } from '../api/resources.ts'
 import { clockOffset } from './time.ts'
 import type { Tone } from './verdicts.ts'

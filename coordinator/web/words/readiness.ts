@@ -1,6 +1,6 @@
 /** The headline of the readiness list, and what became of a test SMS. */
 import { formatDuration } from '../../../common/durations.ts'
-import { several } from '../../core/number-words.ts'
+import { several } from '../../core/text/numbers.ts'
 import type { Readiness, ReadinessStatus, SmsTest } from '../api/resources.ts'
 import { ago } from './time.ts'
 import type { Mark } from './verdicts.ts'

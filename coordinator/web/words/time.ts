@@ -2,7 +2,7 @@
  * Times as the dashboard writes them: with their distance from UTC, and short enough to compare at a glance.
  */
 import { dayMs, formatDuration, hourMs, minuteMs, secondMs } from '../../../common/durations.ts'
-import { measured } from '../../core/number-words.ts'
+import { measured } from '../../core/text/numbers.ts'
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec']
 const two = (amount: number): string => String(amount).padStart(2, '0')

@@ -1,6 +1,6 @@
 /** Every count has a limit, and only a change that raises a count past it is refused. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { customerLimits } from '../../../coordinator/core/customer-limits.ts'
+import { customerLimits } from '../../../coordinator/core/access/customer-limits.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
 
 let api: TestApi

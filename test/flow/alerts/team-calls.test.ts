@@ -1,6 +1,6 @@
 /** The daily limit of calls, where one team is called about many customers. */
 import { expect, onTestFinished, test } from 'vitest'
-import { teamId } from '../../../coordinator/core/team.ts'
+import { teamId } from '../../../coordinator/core/access/team.ts'
 import { type Json, startTestApi } from '../../support/api.ts'
 import { sendNextPage } from '../../support/sending.ts'
 import { testKeys, testSettings } from '../../support/settings.ts'

@@ -1,7 +1,7 @@
 /** The operator's team beside the customers, its rota, and one cause for many incidents. */
 
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { teamId } from '../../../coordinator/core/team.ts'
+import { teamId } from '../../../coordinator/core/access/team.ts'
 import { passAlertTime } from '../../support/alert-time.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
 import { withQuota } from '../../support/findings.ts'

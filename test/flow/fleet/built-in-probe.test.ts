@@ -4,8 +4,11 @@ import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
 import type { ProbeHost } from '../../../coordinator/built-in/host.ts'
 import { BuiltInProbe } from '../../../coordinator/built-in/supervisor.ts'
-import { builtInProbeId, ownCustomerId as customer_id } from '../../../coordinator/core/built-in.ts'
-import { setUpFirstStart } from '../../../coordinator/manage/first-start.ts'
+import {
+  builtInProbeId,
+  ownCustomerId as customer_id,
+} from '../../../coordinator/core/operations/built-in.ts'
+import { setUpFirstStart } from '../../../coordinator/manage/access/first-start.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
 import { testKeys, testSettings } from '../../support/settings.ts'
 

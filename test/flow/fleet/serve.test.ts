@@ -7,7 +7,10 @@ import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { DailyBackup } from '../../../coordinator/backup/daily.ts'
 import { readBackup } from '../../../coordinator/backup/file.ts'
-import { builtInProbeId, ownCustomerId as customer_id } from '../../../coordinator/core/built-in.ts'
+import {
+  builtInProbeId,
+  ownCustomerId as customer_id,
+} from '../../../coordinator/core/operations/built-in.ts'
 import { connect } from '../../../coordinator/store/db/connection.ts'
 import { startProbe } from '../../../probe/app.ts'
 import { readProbeConfig } from '../../../probe/config.ts'

@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
 import type { Reach } from '../../../common/wire/results.ts'
-import type { MonitorSettings } from '../../../coordinator/contract/monitor-settings.ts'
+import type { MonitorSettings } from '../../../coordinator/contract/monitors/monitor-settings.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import { type Told, WatchedMonitor } from '../../support/watched-monitor.ts'
 

@@ -1,6 +1,6 @@
 /** What the coordinator makes of follow-up tests, what it learns from replies, and when it tests early. */
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import type { MonitorSettings } from '../../../coordinator/contract/monitor-settings.ts'
+import type { MonitorSettings } from '../../../coordinator/contract/monitors/monitor-settings.ts'
 import { takeDomainReport } from '../../../coordinator/flow/domains/take-reports.ts'
 import { readJobsToSend } from '../../../coordinator/store/fleet/probe-link.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'

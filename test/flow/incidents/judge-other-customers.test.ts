@@ -3,7 +3,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { createGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
-import type { MonitorSettings } from '../../../coordinator/contract/monitor-settings.ts'
+import type { MonitorSettings } from '../../../coordinator/contract/monitors/monitor-settings.ts'
 import { reviewFleet } from '../../../coordinator/flow/fleet/fleet.ts'
 import { alertOfRejectedProbes } from '../../../coordinator/flow/fleet/rejected-probes.ts'
 import { dropEarlierAlerts } from '../../support/alert-time.ts'

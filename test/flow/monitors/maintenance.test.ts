@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { hourMs, isoTime } from '../../../common/durations.ts'
-import { type Schedule, weekdays } from '../../../coordinator/core/maintenance.ts'
+import { type Schedule, weekdays } from '../../../coordinator/core/monitors/maintenance.ts'
 import { reviewAlertsNext } from '../../../coordinator/flow/alerts/engine.ts'
 import { inTransaction } from '../../../coordinator/flow/context.ts'
 import { endIncidentByHand } from '../../../coordinator/flow/incidents/incident.ts'

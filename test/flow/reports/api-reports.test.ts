@@ -1,7 +1,7 @@
 import { parse } from 'csv-parse/sync'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { dayMs, hourMs, isoTime } from '../../../common/durations.ts'
-import { teamId } from '../../../coordinator/core/team.ts'
+import { teamId } from '../../../coordinator/core/access/team.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import { copyMonitor } from '../../support/copy-monitor.ts'
 import { addCoverage } from '../../support/coverage.ts'

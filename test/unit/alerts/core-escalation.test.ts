@@ -4,7 +4,7 @@ import {
   firstStep,
   roundGapS,
   stepAfter,
-} from '../../../coordinator/core/escalation.ts'
+} from '../../../coordinator/core/alerting/escalation.ts'
 
 const openedMs = Date.UTC(2026, 10, 23, 3, 12)
 const policy = (waits: number[], repeat = 0): EscalationPolicy => ({

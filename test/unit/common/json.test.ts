@@ -3,7 +3,7 @@ import { jsonFault } from '../../../common/json.ts'
 import { asMeant } from '../../../coordinator/api/as-meant.ts'
 import { parseGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
 import { nodeOf } from '../../../coordinator/contract/expectation.ts'
-import { NewMonitor } from '../../../coordinator/contract/monitors.ts'
+import { NewMonitor } from '../../../coordinator/contract/monitors/monitors.ts'
 import { parseResponderConfig } from '../../../responder/config.ts'
 import { root } from '../../support/mails.ts'
 

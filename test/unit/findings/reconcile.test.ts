@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
 import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
 import type { Finding as Reading } from '../../../common/wire/results.ts'
-import type { SeenCertificate } from '../../../coordinator/core/certificates.ts'
 import { type Finding, noticesOf, textOf } from '../../../coordinator/core/findings/finding.ts'
 import type { FindingEvidence } from '../../../coordinator/core/findings/kind.ts'
 import { reconcile, reviewTimes } from '../../../coordinator/core/findings/reconcile.ts'
-import type { CheckedRoute } from '../../../coordinator/core/mail-routes.ts'
+import type { SeenCertificate } from '../../../coordinator/core/monitors/certificates.ts'
+import type { CheckedRoute } from '../../../coordinator/core/monitors/mail-routes.ts'
 
 type Seen = Partial<FindingEvidence>
 const startMs = Date.parse('2026-11-23T12:00:00Z')

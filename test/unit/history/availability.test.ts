@@ -3,7 +3,7 @@
  * are minutes of one day.
  */
 import { describe, expect, test } from 'vitest'
-import { availability, type Incident, outageBounds } from '../../../coordinator/core/availability.ts'
+import { availability, type Incident, outageBounds } from '../../../coordinator/core/history/availability.ts'
 
 const minute = 60_000
 const min = (minutes: number | null): number | null => (minutes === null ? null : minutes * minute)

@@ -10,7 +10,7 @@ import {
   legRunOf,
   readLegs,
   type StampedTest,
-} from '../../../coordinator/core/legs.ts'
+} from '../../../coordinator/core/history/legs.ts'
 
 const dayStartMs = Date.UTC(2026, 10, 23)
 const hourMs = 3_600_000

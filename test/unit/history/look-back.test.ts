@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { gapsOf } from '../../../coordinator/core/gaps.ts'
-import { stepsPerDoubling } from '../../../coordinator/core/history.ts'
-import { figuresOf } from '../../../coordinator/core/percentiles.ts'
-import { merged, type Span, without } from '../../../coordinator/core/spans.ts'
+import { gapsOf } from '../../../coordinator/core/history/gaps.ts'
+import { stepsPerDoubling } from '../../../coordinator/core/history/history.ts'
+import { figuresOf } from '../../../coordinator/core/history/percentiles.ts'
+import { merged, type Span, without } from '../../../coordinator/core/time/spans.ts'
 
 const sampleOf = (ms: number) => ({
   histogram: { [`ok ${Math.round(stepsPerDoubling * Math.log2(ms + 1))}`]: 1 },

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { dayMs, hourMs, isoTime } from '../../../common/durations.ts'
-import { availability } from '../../../coordinator/core/availability.ts'
+import { availability } from '../../../coordinator/core/history/availability.ts'
 import { nextMail, stateAfter } from '../../../coordinator/core/reports/mail.ts'
 import { daysOfMonth, spanOf } from '../../../coordinator/core/reports/period.ts'
 import { sourcesFor } from '../../../coordinator/core/reports/sources.ts'

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { minuteMs } from '../../../common/durations.ts'
 import type { PageFacts } from '../../../coordinator/core/alerts/alert.ts'
-import { type Member, systemFacts } from '../../../coordinator/core/mail-system.ts'
+import { type Member, systemFacts } from '../../../coordinator/core/monitors/mail-system.ts'
 import { septets } from '../../../coordinator/core/sms/gsm7.ts'
 import { downText, resolvedText } from '../../../coordinator/core/sms/text.ts'
 

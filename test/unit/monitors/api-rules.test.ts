@@ -10,15 +10,15 @@ import {
 } from '../../../coordinator/api/cursor.ts'
 import { problemOf } from '../../../coordinator/api/problem.ts'
 import { TokenBuckets } from '../../../coordinator/api/rate-limit.ts'
-import type { MonitorSettings } from '../../../coordinator/contract/monitor-settings.ts'
+import type { MonitorSettings } from '../../../coordinator/contract/monitors/monitor-settings.ts'
 import {
   beyondLevel,
   completeMonitor,
   contradictions,
   modesGranted,
   needsReassignment,
-} from '../../../coordinator/manage/monitor-rules.ts'
-import { goesElsewhere } from '../../../coordinator/manage/target-identity.ts'
+} from '../../../coordinator/manage/monitors/monitor-rules.ts'
+import { goesElsewhere } from '../../../coordinator/manage/monitors/target-identity.ts'
 
 const request = { name: 'M', kind: 'roundtrip', target: { address: 'scout@x.example' } } as const
 

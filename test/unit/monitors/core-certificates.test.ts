@@ -7,7 +7,7 @@ import {
   type Meeting,
   needsNotice,
   urgencyOf,
-} from '../../../coordinator/core/certificates.ts'
+} from '../../../coordinator/core/monitors/certificates.ts'
 
 const nowMs = Date.UTC(2026, 11, 21, 12)
 const lasting = (days: number, leftDays: number) => ({

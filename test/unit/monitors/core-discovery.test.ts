@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import type { DiscoveredService } from '../../../common/wire/discovery.ts'
 import { admitDiscovery, perCustomerHourMax } from '../../../coordinator/core/discovery/admission.ts'
 import { type FleetProbe, propose } from '../../../coordinator/core/discovery/propose.ts'
-import { inUnicode } from '../../../coordinator/core/international-domains.ts'
+import { inUnicode } from '../../../coordinator/core/text/international-domains.ts'
 
 const ports = {
   25: 'mx',

@@ -2,7 +2,12 @@
 import { describe, expect, test } from 'vitest'
 import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
 import type { Outcome } from '../../../common/wire/results.ts'
-import { type RouteFact, recordOf, routeNotice, standingOf } from '../../../coordinator/core/mail-routes.ts'
+import {
+  type RouteFact,
+  recordOf,
+  routeNotice,
+  standingOf,
+} from '../../../coordinator/core/monitors/mail-routes.ts'
 
 const nowMs = Date.UTC(2026, 10, 24, 12, 3)
 

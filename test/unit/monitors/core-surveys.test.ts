@@ -1,7 +1,7 @@
 /** When the routes of a target are surveyed, and by whom. */
 import { describe, expect, test } from 'vitest'
 import { hourMs, minuteMs } from '../../../common/durations.ts'
-import { nextSurveyMs, planSurvey, type SurveyCase } from '../../../coordinator/core/surveys.ts'
+import { nextSurveyMs, planSurvey, type SurveyCase } from '../../../coordinator/core/monitors/surveys.ts'
 
 const nowMs = Date.UTC(2026, 10, 24, 12)
 const well: SurveyCase = {

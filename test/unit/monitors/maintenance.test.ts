@@ -5,7 +5,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { dayMs, hourMs, isoTime } from '../../../common/durations.ts'
-import { instantOf, isTimeZone } from '../../../coordinator/core/local-time.ts'
 import {
   isPermanent,
   lookAheadMs,
@@ -16,9 +15,10 @@ import {
   type Weekday,
   type WeeklySchedule,
   weekdays,
-} from '../../../coordinator/core/maintenance.ts'
-import { maintenanceByMonitor } from '../../../coordinator/core/maintenance-coverage.ts'
-import { lengthMs, within } from '../../../coordinator/core/spans.ts'
+} from '../../../coordinator/core/monitors/maintenance.ts'
+import { maintenanceByMonitor } from '../../../coordinator/core/monitors/maintenance-coverage.ts'
+import { instantOf, isTimeZone } from '../../../coordinator/core/time/local-time.ts'
+import { lengthMs, within } from '../../../coordinator/core/time/spans.ts'
 
 const overlapMs = (windows: MaintenanceWindow[], start_ms: number, end_ms: number): number =>
   lengthMs(within(maintenanceSpans(windows, { start_ms, end_ms }), { start_ms, end_ms }))

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { overdueSOf } from '../../../coordinator/core/reply-history.ts'
+import { overdueSOf } from '../../../coordinator/core/monitors/reply-history.ts'
 
 const replies = (...seconds: number[]) => seconds.map((s) => ({ rtt_ms: s * 1000 }))
 const usual = (count: number) => Array<number>(count).fill(3)

@@ -7,7 +7,7 @@ import {
   isStale,
   resumed,
   type Sequence,
-} from '../../../probe/trips/retest.ts'
+} from '../../../probe/schedule/retest.ts'
 import type { Instant } from '../../../probe/trips/round-trip-state.ts'
 import { testPlan, uuidOf } from '../../support/plans.ts'
 

@@ -2,7 +2,7 @@
 import fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
 import { nodeOf } from '../../../coordinator/contract/expectation.ts'
-import { monitorSettings } from '../../../coordinator/contract/monitor-settings.ts'
+import { monitorSettings } from '../../../coordinator/contract/monitors/monitor-settings.ts'
 import { partial } from '../../../coordinator/contract/schemas.ts'
 import { timeLabels, timeTicks } from '../../../coordinator/web/charts/ticks.ts'
 import { faultSentence, hintOf } from '../../../coordinator/web/forms/labels.ts'

@@ -1,6 +1,6 @@
 /** What the dashboard says. */
 import { describe, expect, it } from 'vitest'
-import { measured } from '../../../coordinator/core/number-words.ts'
+import { measured } from '../../../coordinator/core/text/numbers.ts'
 import { asSentence, problemSentence, readProblem } from '../../../coordinator/web/api/problem.ts'
 import type { Decision, Monitor, MonitorRoute, Probe } from '../../../coordinator/web/api/resources.ts'
 import { keyFromHash, monitorHref, parseRoute } from '../../../coordinator/web/links.ts'

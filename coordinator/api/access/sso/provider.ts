@@ -3,7 +3,7 @@ import * as oidc from 'openid-client'
 import type { Proxies } from '../../../../common/http/proxies.ts'
 import { sendRequest } from '../../../../common/http/send.ts'
 import type { Runtime } from '../../../../common/runtime.ts'
-import type { Person } from '../../../manage/people.ts'
+import type { Person } from '../../../manage/access/people.ts'
 import type { SingleSignOn } from '../../../settings/single-sign-on.ts'
 
 /** What ties the provider's answer to the browser that asked. */

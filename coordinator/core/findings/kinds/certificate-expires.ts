@@ -8,7 +8,7 @@ import {
   needsNotice,
   type SeenCertificate,
   urgencyOf,
-} from '../../certificates.ts'
+} from '../../monitors/certificates.ts'
 import { type Kind, withOthers } from '../kind.ts'
 
 /** Longer than any test interval, so that some result schedules the review for the exact time. */

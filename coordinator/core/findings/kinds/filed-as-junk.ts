@@ -1,5 +1,5 @@
 /** Replies land in the spam folder of one or more probes. */
-import { filingOf, junkNotice } from '../../junk-returns.ts'
+import { filingOf, junkNotice } from '../../monitors/junk-returns.ts'
 import { acrossLocations, type JunkLocation, type Kind } from '../kind.ts'
 
 export const filedAsJunk: Kind<{ locations: JunkLocation[] }> = {

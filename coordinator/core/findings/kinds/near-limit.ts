@@ -1,7 +1,7 @@
 /** A mailbox has reached a `warn` threshold. */
 import type { Finding as Reading } from '../../../../common/wire/results.ts'
 import { isPass } from '../../judgement/verdict.ts'
-import { limitNotice } from '../../mailbox-limits.ts'
+import { limitNotice } from '../../monitors/mailbox-limits.ts'
 import type { FindingEvidence, Kind, Location } from '../kind.ts'
 
 /** All locations look into the same mailbox, so the latest test that could do so speaks for them. */

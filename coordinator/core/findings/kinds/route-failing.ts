@@ -1,5 +1,5 @@
 /** One MX host or address family fails its per-MX check. */
-import { routeNotice, routeStaleMs, type SeenRoute, standingOf } from '../../mail-routes.ts'
+import { routeNotice, routeStaleMs, type SeenRoute, standingOf } from '../../monitors/mail-routes.ts'
 import type { Kind } from '../kind.ts'
 
 export const routeFailing: Kind<SeenRoute & { probe_id: string }> = {

@@ -1,8 +1,8 @@
 /** The second step: tick proposals, confirm where a password goes, and say who is alerted. */
 
 import { useMemo, useState } from 'preact/hooks'
-import type { Preset } from '../../../contract/monitor-settings.ts'
-import { inUnicode } from '../../../core/international-domains.ts'
+import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
+import { inUnicode } from '../../../core/text/international-domains.ts'
 import { ApiError, readProblem } from '../../api/problem.ts'
 import type { Discovery, MailSystem, Monitor, Proposal } from '../../api/resources.ts'
 import { browser } from '../../browser.ts'
@@ -15,8 +15,8 @@ import { useLoad, useNow } from '../../state/hooks.ts'
 import { useAll } from '../../state/lists.ts'
 import { useSession } from '../../state/session.tsx'
 import { ChooseCustomer } from '../choose-customer.tsx'
+import { ChooseAlerting } from '../monitors/who-is-woken.tsx'
 import { Progress, Step } from '../steps.tsx'
-import { ChooseAlerting } from '../who-is-woken.tsx'
 import { AdviceList, ProposalList } from './proposals.tsx'
 import {
   faultOf,

@@ -4,9 +4,9 @@ import { Mark } from '../../parts/mark.tsx'
 import { Panel } from '../../parts/panel.tsx'
 import { useMonitor } from '../../state/monitors.ts'
 import { useSession } from '../../state/session.tsx'
-import { Guide } from '../../views/responder-guide.tsx'
+import { Guide } from '../../views/monitors/responder-guide.tsx'
 import { decisionMark } from '../../words/verdicts.ts'
-import { Reasons, Remedies } from '../first-mail.tsx'
+import { Reasons, Remedies } from '../monitors/first-mail.tsx'
 import { Progress, Step } from '../steps.tsx'
 
 export function Created({ ids }: { ids: readonly string[] }) {

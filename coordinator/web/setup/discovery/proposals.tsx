@@ -1,6 +1,6 @@
 /** A discovery's proposals as check boxes, and its advice with links to the settings that help. */
 import { useId } from 'preact/hooks'
-import { builtInProbeId } from '../../../core/built-in.ts'
+import { builtInProbeId } from '../../../core/operations/built-in.ts'
 import type { Discovery, Proposal } from '../../api/resources.ts'
 import { settingsHref, withQuery } from '../../links.ts'
 import { useSession } from '../../state/session.tsx'

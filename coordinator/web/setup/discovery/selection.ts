@@ -1,8 +1,8 @@
 /** What was ticked and typed among a discovery's proposals, and the monitors that follow from it. Pure. */
 
 import { isService } from '../../../../common/monitor-types/kinds.ts'
-import type { Preset } from '../../../contract/monitor-settings.ts'
-import { inUnicode } from '../../../core/international-domains.ts'
+import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
+import { inUnicode } from '../../../core/text/international-domains.ts'
 import type { Monitor, Proposal } from '../../api/resources.ts'
 import { valueAt, withValue } from '../../forms/values.ts'
 

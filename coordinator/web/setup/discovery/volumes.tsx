@@ -1,9 +1,9 @@
 /** Quick or Classic for the ticked monitors, and whether a sending limit stands against their messages. */
 import { isService } from '../../../../common/monitor-types/kinds.ts'
-import type { Preset } from '../../../contract/monitor-settings.ts'
+import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
 import { SettingWarnings } from '../../parts/setting-warnings.tsx'
-import { PresetChoice, usePresetPreviews } from '../preset-choice.tsx'
-import { targetQuery } from '../target-query.ts'
+import { PresetChoice, usePresetPreviews } from '../monitors/preset-choice.tsx'
+import { targetQuery } from '../monitors/target-query.ts'
 import type { NewMonitor } from './selection.ts'
 
 type Props = {

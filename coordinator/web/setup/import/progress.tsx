@@ -1,7 +1,7 @@
 /** An uploaded import: its preview, its progress and its result. It is stored, so a reload loses nothing. */
 import { useEffect } from 'preact/hooks'
-import type { Import } from '../../../contract/imports.ts'
-import { several } from '../../../core/number-words.ts'
+import type { Import } from '../../../contract/config/imports.ts'
+import { several } from '../../../core/text/numbers.ts'
 import { browser } from '../../browser.ts'
 import { ActionFault, Loaded, Panel } from '../../parts/panel.tsx'
 import { useAction, useLoad } from '../../state/hooks.ts'

@@ -1,8 +1,8 @@
 /** The first step of an import: a file or pasted cells, and the service level of new customers. */
 
 import { useId, useState } from 'preact/hooks'
-import type { Import } from '../../../contract/imports.ts'
-import type { Preset } from '../../../contract/monitor-settings.ts'
+import type { Import } from '../../../contract/config/imports.ts'
+import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
 import { importBytesMax, importRowsMax } from '../../../core/imports/rows.ts'
 import type { LevelPresets, ServiceLevel } from '../../api/resources.ts'
 import { withQuery } from '../../links.ts'
@@ -11,7 +11,7 @@ import { Select } from '../../parts/select.tsx'
 import { useAction, useLoad } from '../../state/hooks.ts'
 import { useAll } from '../../state/lists.ts'
 import { useSession } from '../../state/session.tsx'
-import { PresetChoice } from '../preset-choice.tsx'
+import { PresetChoice } from '../monitors/preset-choice.tsx'
 import { levelWords } from '../service-levels.tsx'
 
 export function Upload() {

@@ -1,7 +1,7 @@
 /** After a location was added: the responders to update, a test from there, and then a quorum of two. */
 import { useState } from 'preact/hooks'
-import { inUnicode } from '../../../core/international-domains.ts'
-import { several } from '../../../core/number-words.ts'
+import { inUnicode } from '../../../core/text/international-domains.ts'
+import { several } from '../../../core/text/numbers.ts'
 import type { Api } from '../../api/client.ts'
 import type { Outcome, Rollout } from '../../api/resources.ts'
 import { monitorHref, settingsHref, withQuery } from '../../links.ts'

@@ -1,7 +1,7 @@
 /** Four weeks of a schedule, day by day, on the clock of its own time zone. */
 import { useState } from 'preact/hooks'
 import { dayMs, isoTime } from '../../../../common/durations.ts'
-import { instantOf, localDayMs, offsetMs } from '../../../core/local-time.ts'
+import { instantOf, localDayMs, offsetMs } from '../../../core/time/local-time.ts'
 import type { Schedule, Shift } from '../../api/resources.ts'
 import { withQuery } from '../../links.ts'
 import { Loaded, Panel } from '../../parts/panel.tsx'

@@ -1,4 +1,4 @@
-import { several } from '../../../core/number-words.ts'
+import { several } from '../../../core/text/numbers.ts'
 import type { Monitor, StatusPage } from '../../api/resources.ts'
 import { Entries, Field } from '../../forms/fields.tsx'
 import { Loaded, Panel } from '../../parts/panel.tsx'

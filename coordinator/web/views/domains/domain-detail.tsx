@@ -1,6 +1,6 @@
 /** One domain: what is wrong first, then all checks, its records and their changes. */
 import { recordKinds, recordTitles } from '../../../../common/deliverability/checks.ts'
-import { inUnicode } from '../../../core/international-domains.ts'
+import { inUnicode } from '../../../core/text/international-domains.ts'
 import type { DomainDetail } from '../../api/resources.ts'
 import { settingsHref } from '../../links.ts'
 import { LoadingPage } from '../../parts/loading-page.tsx'

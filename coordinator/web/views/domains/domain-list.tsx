@@ -2,7 +2,7 @@
 
 import { minuteMs } from '../../../../common/durations.ts'
 import { sendsMail } from '../../../../common/monitor-types/kinds.ts'
-import { inUnicode } from '../../../core/international-domains.ts'
+import { inUnicode } from '../../../core/text/international-domains.ts'
 import type { Domain, List, Monitor } from '../../api/resources.ts'
 import { domainHref, withQuery } from '../../links.ts'
 import { CustomerFilter, TextFilter } from '../../parts/filters.tsx'

@@ -1,0 +1,25 @@
+/** What is done once, with a coordinator's settings, in the place of running it. */
+import { resolve } from 'node:path'
+import { MailscoutError } from '../../common/errors.ts'
+import type { CoordinatorOptions } from '../app.ts'
+import { backUp, move, restore } from '../backup/commands.ts'
+import { runRotation } from './rotate-secrets.ts'
+import { printSignInLink } from './sign-in.ts'
+
+type Command = (options: CoordinatorOptions) => Promise<void>
+
+/** Undefined without words. Throws CONFIG_INVALID. */
+export function readCommand(words: readonly string[]): Command | undefined {
+  const [name, file = ''] = words
+  const hasFile = words.length === 2 && /^[^-]/.test(file)
+  if (name === undefined) return undefined
+  if (name === 'backup' && hasFile) return (options) => backUp(options, resolve(file))
+  if (name === 'restore' && hasFile) return (options) => restore(options, resolve(file))
+  if (name === 'move' && words.length === 1) return move
+  if (name === 'rotate-secrets' && words.length === 1) return runRotation
+  if (name === 'sign-in' && words.length === 1) return printSignInLink
+  throw new MailscoutError(
+    'CONFIG_INVALID',
+    `Unknown command ${words.join(' ')}. Use sign-in, rotate-secrets, backup FILE, restore FILE or move`,
+  )
+}

@@ -1,0 +1,126 @@
+/** `mailscout doctor coordinator`: its machine, its database, the ways to it, and its readiness list. */
+
+import { accessSync, constants } from 'node:fs'
+import { isIPv6 } from 'node:net'
+import { join } from 'node:path'
+import {
+  answerMsMax,
+  examine,
+  examineDisk,
+  judgeClock,
+  reachCoordinator,
+} from '../../common/doctor/examine.ts'
+import { type Finding, remark } from '../../common/doctor/finding.ts'
+import { noProxies } from '../../common/http/proxies.ts'
+import { silentLogger as logger } from '../../common/log.ts'
+import type { Runtime } from '../../common/runtime.ts'
+import type { CoordinatorConfig } from '../config.ts'
+import type { Readiness } from '../core/readiness/readiness.ts'
+import { addSignInLink } from '../manage/access/sign-in-links.ts'
+import { asAdministrator } from '../store/db/database.ts'
+import { actAsOwner, examineDatabase } from '../store/db/examine.ts'
+import { runningConnection } from '../store/embedded/embedded.ts'
+
+export async function examineCoordinator(config: CoordinatorConfig, runtime: Runtime): Promise<Finding[]> {
+  const { dataDir, host, port } = config
+  const local = `http://${isIPv6(host) ? `[${host}]` : host.replace(/^0\.0\.0\.0$/, '127.0.0.1')}:${port}`
+  const publicUrl = config.hasPublicUrl ? config.publicUrl : ((await storedUrl(local)) ?? config.publicUrl)
+  const reach = (what: string, url: string, advice: string, proxies = noProxies) =>
+    examine(`${what} ${url}`, advice, () =>
+      reachCoordinator(`${url.replace(/^http/, 'ws')}/probe`, proxies).then(() => 'answers'),
+    )
+  const findings = await Promise.all([
+    examineDisk(dataDir),
+    examine('keys', 'They are created at the first start. If they are lost, restore a backup.', async () => {
+      accessSync(join(dataDir, 'keys/coordinator.pem'), constants.R_OK)
+      return `in ${join(dataDir, 'keys')}`
+    }),
+    databaseAndClock(config, runtime),
+    reach('coordinator', local, 'Start it and check its log.'),
+    reach(
+      'public address',
+      publicUrl,
+      'Check the public URL, its DNS record and certificate, and that the proxy forwards WebSockets.',
+      config.network.proxies,
+    ),
+    readiness(local, config, runtime),
+  ])
+  return findings.flat()
+}
+
+async function databaseAndClock({ databaseUrl, dataDir }: CoordinatorConfig, runtime: Runtime) {
+  const clock: Finding[] = []
+  const advice =
+    databaseUrl === null
+      ? 'The embedded database runs with the coordinator: start the coordinator.'
+      : 'Check DATABASE_URL and that PostgreSQL is running.'
+  const database = await examine('database', advice, async () => {
+    const address = databaseUrl ?? (await runningConnection({ dataDir, logger, runtime }))
+    const facts = await asAdministrator({ address, logger, runtime, waitMs: 0 }, (pool) =>
+      pool.begin(examineDatabase),
+    )
+    if (databaseUrl !== null) clock.push(judgeClock(facts.now_ms - runtime.wallMs(), 'the database'))
+    const due = facts.migrationsDue === 0 ? '' : '; the next start migrates it'
+    return `PostgreSQL ${facts.version}, ${facts.size}${due}`
+  })
+  return [database, ...clock]
+}
+
+const ask = (url: string, request: RequestInit = {}): Promise<Response | undefined> =>
+  fetch(url, { ...request, signal: AbortSignal.timeout(answerMsMax) }).catch(() => undefined)
+
+async function storedUrl(url: string): Promise<string | undefined> {
+  const session = await (await ask(`${url}/session`))?.json().catch(() => undefined)
+  return (session as { public_url?: string } | undefined)?.public_url
+}
+
+/** The operator of `mailscout serve` has no key, so the doctor signs in by a link, and out again. */
+async function askSignedIn(url: string, path: string, config: CoordinatorConfig, runtime: Runtime) {
+  const address =
+    config.databaseUrl ?? (await runningConnection({ dataDir: config.dataDir, logger, runtime }))
+  const link = await asAdministrator({ address, logger, runtime, waitMs: 0 }, (pool) =>
+    pool.begin(async (sql) => {
+      await actAsOwner(sql)
+      return await addSignInLink(sql, runtime)
+    }),
+  )
+  const json = { 'content-type': 'application/json' }
+  const session = await ask(`${url}/session`, {
+    method: 'POST',
+    headers: json,
+    body: JSON.stringify({ link }),
+  })
+  const headers = { cookie: session?.headers.getSetCookie()[0]?.split(';')[0] ?? '', origin: url }
+  const answer = await ask(url + path, { headers })
+  await ask(`${url}/session`, { method: 'DELETE', headers })
+  return answer
+}
+
+const kinds = { ok: 'ok', warning: 'note', failing: 'fault' } as const
+
+/** It tells of the probes, their clocks and inboxes, the references and the way to the phones. */
+async function readiness(url: string, config: CoordinatorConfig, runtime: Runtime): Promise<Finding[]> {
+  const path = '/v1/readiness'
+  const answer = await (config.operatorKey === null
+    ? askSignedIn(url, path, config, runtime).catch(() => undefined)
+    : ask(url + path, { headers: { authorization: `Bearer ${config.operatorKey}` } }))
+  if (!answer?.ok)
+    return [
+      remark(
+        'probes and phones: not checked',
+        'This needs a running coordinator and MAILSCOUT_OPERATOR_KEY.',
+      ),
+    ]
+  const { items } = (await answer.json()) as Readiness
+  return items.map(({ status, suggestion, title, finding, steps }) => ({
+    kind: suggestion ? 'note' : kinds[status],
+    found: `${title}: ${finding}`,
+    ...((status !== 'ok' || suggestion) &&
+      steps.length > 0 && {
+        advice: steps
+          .flatMap(({ text, code }) => [text, code ?? []])
+          .flat()
+          .join('\n'),
+      }),
+  }))
+}

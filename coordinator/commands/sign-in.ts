@@ -1,0 +1,36 @@
+/** `mailscout sign-in`: prints a link that signs a browser in as the operator. */
+
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { MailscoutError } from '../../common/errors.ts'
+import type { CoordinatorOptions } from '../app.ts'
+import { atInstalledDatabase } from '../backup/commands.ts'
+import { secretKeysFrom } from '../keys/secret-keys.ts'
+import { createSignInLink, signInLinkTerms, signInUrl } from '../manage/access/sign-in-links.ts'
+import { openSettings } from '../settings/stored.ts'
+import { readSettingRows } from '../store/access/settings.ts'
+import { openDatabase } from '../store/db/database.ts'
+
+const waitMs = 5000
+
+export async function printSignInLink(options: CoordinatorOptions): Promise<void> {
+  const { config, runtime, write } = options
+  // The link is all that a person wants to see.
+  const logger = options.logger.child({}, { level: 'error' })
+  if (!existsSync(join(config.dataDir, 'keys/coordinator.pem')))
+    throw new MailscoutError(
+      'NOT_FOUND',
+      `There is no installation in ${config.dataDir}: run this as the service's user, with its DATA_DIR.`,
+    )
+  await atInstalledDatabase({ ...options, logger }, async (address) => {
+    const database = await openDatabase({ address, logger, runtime, waitMs })
+    try {
+      const stored = openSettings(secretKeysFrom(config, runtime)(), await readSettingRows(database.system))
+      const base = (config.hasPublicUrl ? null : stored.public_url) ?? config.publicUrl
+      const token = await database.system.begin((sql) => createSignInLink(sql, runtime))
+      write(`Sign in with this link. It ${signInLinkTerms}:\n\n  ${signInUrl(base, token)}\n\n`)
+    } finally {
+      await database.close()
+    }
+  })
+}

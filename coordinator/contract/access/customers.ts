@@ -1,0 +1,60 @@
+import { Type } from 'typebox'
+import { reportLimits } from '../../core/reports/limits.ts'
+import { type Country as CountryCode, countries } from '../../core/sms/phone-numbers.ts'
+import { isTimeZone } from '../../core/time/local-time.ts'
+import { CustomerId, field, Int, LevelName, Name, orNull, partial, query, Text, Time } from '../schemas.ts'
+import { mailbox } from './setting-fields.ts'
+
+const Country = Type.Unsafe<CountryCode>({
+  type: 'string',
+  enum: countries,
+  expects: 'a two-letter ISO 3166 country code (GB for the United Kingdom)',
+  examples: ['AU'],
+})
+const countryMeaning =
+  "Allows phone numbers in this country's national format. If null, numbers need + and a country code"
+const TimeZone = Type.Refine(
+  Type.String({
+    maxLength: 64,
+    expects: 'an IANA time zone',
+    read: (text: string) => text.replaceAll(' ', '_'),
+    description: 'The time zone of reports and status pages. Default: UTC',
+    examples: ['Australia/Sydney'],
+  }),
+  isTimeZone,
+)
+const recipientsMeaning = 'Who gets the report by e-mail on the first day of each month'
+const settings = {
+  name: field(Name, 'The name of the customer', 'Acme'),
+  service_level: LevelName,
+  country: field(Type.Union([Country, Type.Null()]), countryMeaning),
+  time_zone: TimeZone,
+  report_recipients: Type.Array(
+    // The operator's mail server must not be made to connect to an IP address.
+    Type.Refine(mailbox('A recipient', 'it@acme.example'), (address) => !address.endsWith(']')),
+    { maxItems: reportLimits.recipients, uniqueItems: true, description: recipientsMeaning },
+  ),
+}
+const { name, service_level, ...optional } = settings
+const required = { name, service_level }
+export const NewCustomer = query({ ...required, ...partial(optional).properties })
+export const CustomerChange = partial({
+  ...settings,
+  adjust_monitors: field(
+    Type.Boolean(),
+    "Also adjust the monitors' locations, quorum, intervals and mode to the service level. Settings at the " +
+      "old level's default get the new default; others change only if they exceed the new limits. " +
+      'No monitor is deleted. For customers with up to 500 monitors',
+    true,
+  ),
+})
+export const Customer = Type.Object({
+  id: field(CustomerId, 'The id of the customer'),
+  ...required,
+  country: field(orNull(Text), countryMeaning, 'AU'),
+  time_zone: field(Text, 'The time zone of reports and status pages', 'Australia/Sydney'),
+  report_recipients: field(Type.Array(Text), recipientsMeaning, ['it@acme.example']),
+  monitors: field(Int, 'The number of monitors', 3),
+  monitors_paused: field(Int, 'How many of them were paused by pausing the customer', 0),
+  created_at: field(Time, 'When it was created', '2026-10-05T08:12:30.331Z'),
+})

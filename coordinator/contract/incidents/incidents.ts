@@ -1,0 +1,184 @@
+/** Incidents and their log. */
+
+import { Type } from 'typebox'
+import { outcomes } from '../../../common/wire/results.ts'
+import { Place } from '../history/results.ts'
+import { verdicts } from '../monitors/monitors.ts'
+import {
+  at,
+  CustomerId,
+  Detail,
+  field,
+  Id,
+  IncidentId,
+  MonitorId,
+  oneOf,
+  orNull,
+  ProbeId,
+  Text,
+  Time,
+  Truth,
+} from '../schemas.ts'
+
+export const IncidentVantage = Type.Object({
+  probe_id: ProbeId,
+  region: field(Text, 'The region of the probe', 'us-east-1'),
+  verdict: field(
+    oneOf(...verdicts),
+    "The location's result. `abstain`: it does not count, for example because the probe has not passed its " +
+      'self-check. `no_data`: there is no recent test',
+    'fail',
+  ),
+  outcome: field(
+    Type.Union([oneOf(...outcomes), Type.Null()]),
+    'The outcome of its test; null if there was no test',
+    'unreachable',
+  ),
+})
+
+export const Outage = Type.Object(
+  {
+    earliest_start_at: field(
+      orNull(Time),
+      'When the last passed test before the outage started; null if there was none',
+      at('15:13:48.655'),
+    ),
+    latest_start_at: field(Time, 'When the first failed test started', at('15:33:48.123')),
+    earliest_end_at: field(
+      orNull(Time),
+      'When the last failed test started; null while the outage lasts',
+      at('16:04:22.102'),
+    ),
+    latest_end_at: field(
+      orNull(Time),
+      'When the server first accepted a message or passed a check again; null while the outage lasts',
+      at('16:09:20.310'),
+    ),
+  },
+  { description: 'The exact start and end are unknown, because each falls between two tests' },
+)
+
+const Team = Type.Object({
+  alerted_at: field(
+    orNull(Time),
+    'When an alert to it was first accepted for delivery; null if none was',
+    at('15:54:21.114'),
+  ),
+  acknowledged_at: field(orNull(Time), 'When it acknowledged; null if not yet', at('15:57:02.460')),
+  acknowledged_by: field(orNull(Text), "Who did. Always null for a customer's key", 'Ann Lee'),
+})
+
+export const Incident = Type.Object({
+  id: IncidentId,
+  customer_id: CustomerId,
+  customer_name: field(Text, "The customer's name", 'Acme'),
+  monitor_id: MonitorId,
+  monitor_name: field(Text, "The monitor's name", 'Acme'),
+  monitor_kind: field(Text, "The monitor's type", 'roundtrip'),
+  code: field(Text, 'The short code that identifies the incident in SMS and on the phone', 'K7QX'),
+  kind: field(
+    oneOf('down', 'unconfirmed'),
+    '`down`: a quorum of locations confirmed the failure. `unconfirmed`: too few healthy probes to ' +
+      'determine the status',
+    'down',
+  ),
+  since_at: field(Time, 'When the first failed test started', at('15:33:48.123')),
+  outage: Type.Union([Outage, Type.Null()], {
+    description:
+      'The earliest and latest possible start and end of the outage; null for an `unconfirmed` incident',
+  }),
+  opened_at: field(Time, 'When the incident was opened', at('15:54:21.114')),
+  flapping: field(
+    Truth,
+    'Whether the monitor is flapping. If so, the incident stays open until it is stable',
+    false,
+  ),
+  acknowledged_at: field(orNull(Time), 'When it was acknowledged; null if not yet', at('15:57:02.460')),
+  acknowledged_by: field(orNull(Text), 'Who acknowledged it: a contact or an API key', 'Ann Lee'),
+  resolved_at: field(orNull(Time), 'When it was resolved; null while it is open', at('16:10:05.870')),
+  joined_incident_id: field(
+    orNull(Id),
+    'The incident in the same mail system whose escalation this one follows; null if it has its own',
+    null,
+  ),
+  server: field(
+    orNull(Text),
+    'The IP address or the provider that the failed tests contacted, or through a relay the MX. Open ' +
+      'incidents with the same one are a group. Null if the tests contacted none',
+    '192.0.2.25',
+  ),
+  server_name: field(orNull(Text), 'The host name of that server, if the tests show one', 'mx.acme.example'),
+  team: Type.Union([Team, Type.Null()], {
+    description: "The escalation by the operator's team; null if none of its policies applies",
+  }),
+  cause: Type.Object(
+    {
+      outcome: field(
+        Text,
+        'The most common outcome of the failed tests; `no_data` if no probe has a result',
+        'unreachable',
+      ),
+      place: field(Place, 'The failure stage; null if unknown', 'connection'),
+      text: field(Text, 'The cause as text, as in the SMS', 'no connection to mx.acme.example'),
+    },
+    { description: 'The cause of the incident. It is updated if a missing reply arrives late' },
+  ),
+  vantages: Type.Array(IncidentVantage, { description: 'The result from each location' }),
+  every_test_failed: field(
+    Truth,
+    'For an `unconfirmed` incident: whether no test passed, although too few probes were healthy to ' +
+      'confirm an outage',
+    false,
+  ),
+})
+
+export const IncidentEvent = Type.Object({
+  id: field(Id, 'The id of the event', '01a2091d-8c3a-779e-830c-71c2cdcc6929'),
+  at: field(Time, 'When it happened', at('15:54:21.114')),
+  type: field(
+    Text,
+    'The event type, such as `opened`, `paged`, `acknowledged`, `resolved`, `nobody_to_page` or ' +
+      '`returned_late`. More may be added',
+    'paged',
+  ),
+  detail: field(Detail, 'Details, depending on `type`', { step: 0, round: 0, to: ['Ann Lee'] }),
+})
+
+/** Everything that an incident's log can say. That somebody is not paged is logged too. */
+export type IncidentEventType =
+  | 'opened'
+  | 'confirmed'
+  | 'returned_late'
+  | 'witnessed'
+  | 'passes_again'
+  | 'paged'
+  | 'team_alerted'
+  | 'team_unreached'
+  | 'team_acknowledged'
+  | 'joined'
+  | 'page_suppressed_by_maintenance'
+  | 'page_suppressed_by_flapping'
+  | 'page_suppressed_by_blind_spell'
+  | 'page_held_by_fleet_guard'
+  | 'nobody_to_page'
+  | 'no_policy'
+  | 'policy_exhausted'
+  | 'policy_changed'
+  | 'page_accepted'
+  | 'page_failed'
+  | 'page_cancelled'
+  | 'page_delivered'
+  | 'page_undelivered'
+  | 'page_unanswered'
+  | 'page_receipt_missing'
+  | 'all_clear_waits'
+  | 'fails_again'
+  | 'acknowledged'
+  | 'reminded'
+  | 'next_called'
+  | 'fleet_acknowledged'
+  | 'resolved'
+  | 'resolved_by_hand'
+  | 'monitor_deleted'
+  | 'monitor_paused'
+  | 'target_changed'

@@ -1,0 +1,27 @@
+/** Fills in the port and the TLS mode that a target leaves out. */
+import { isService, type Kind, monitorTypes, type ServiceKind } from '../../../common/monitor-types/kinds.ts'
+import type { MonitorTarget, TargetOf } from '../../../common/wire/assignment.ts'
+
+export function completeTarget(kind: Kind, target: MonitorTarget): MonitorTarget {
+  if (isService(kind)) return withPort(kind, target) as MonitorTarget
+  const { mailbox, submission } = target as Partial<TargetOf<'mailbox'>>
+  if (mailbox === undefined) return target
+  return {
+    ...target,
+    mailbox: withPort(mailbox.protocol, mailbox),
+    ...(submission && { submission: withSubmissionPort(submission) }),
+  } as MonitorTarget
+}
+
+function withSubmissionPort<T extends { port?: number; tls?: string }>(submission: T): T {
+  const { tls = submission.port === 465 ? 'implicit' : 'starttls' } = submission
+  return { ...submission, tls, port: submission.port ?? (tls === 'implicit' ? 465 : 587) }
+}
+
+function withPort<T extends { port?: number; tls?: string }>(kind: ServiceKind, target: T): T {
+  const ports: Record<string, number> = monitorTypes[kind].ports
+  const known = Object.entries(ports)
+  const [usual = ''] = known[0] ?? []
+  const tls = target.tls ?? known.find(([, port]) => port === target.port)?.[0] ?? usual
+  return { ...target, port: target.port ?? ports[tls] ?? ports[usual], tls }
+}

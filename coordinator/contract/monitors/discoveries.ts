@@ -1,0 +1,99 @@
+/** Discoveries: from a domain or a mail address to proposed monitors. */
+import { type Static, Type } from 'typebox'
+import { mailboxFault, readMailbox } from '../../../common/typed.ts'
+import { discoverySources } from '../../../common/wire/discovery.ts'
+import { adviceCodes, proposalRoles, proposalStatuses } from '../../core/discovery/proposal.ts'
+import { CustomerId, field, Id, Int, oneOf, orNull, ProbeId, query, Text, Time, Truth } from '../schemas.ts'
+import { monitorSettings } from './monitor-settings.ts'
+import { readPastedHost } from './pasted-host.ts'
+
+const label = '(?!-)[a-z0-9-]{1,63}(?<!-)'
+const localPart = "[!#-'*+\\-/-9=?A-Z^-~.]{1,64}"
+
+const Subject = Type.String({
+  maxLength: 254,
+  // The last label has a letter, so that an IP address is refused.
+  pattern: `^(${localPart}@)?(${label}\\.)+(?=[0-9-]*[a-z])${label}$`,
+  expects: 'a domain or a mail address',
+  description: 'A domain, or a mail address to also get a mailbox check and the user name for logins',
+  examples: ['anna@acme.example'],
+  read: readSubject,
+  fault: (subject: string) => (/^[^@]*\P{ASCII}[^@]*@/u.test(subject) ? mailboxFault(subject) : undefined),
+})
+
+/** Also takes `@acme.example` and the URL of the domain's web site. */
+function readSubject(typed: string): string {
+  const text = typed.replace(/^@/, '')
+  if (!/^\w+:\/\//.test(text) && text.includes('@')) return readMailbox(text)
+  const url = /^\w+:\/\//.test(text) ? text : `https://${text}`
+  return readPastedHost(url).host.replace(/^www\.(?=.+\.)/, '')
+}
+
+export const NewDiscovery = query({
+  subject: Subject,
+  customer_id: Type.Optional(
+    field(CustomerId, 'The customer it is for. A customer key implies its own; an operator may name none'),
+  ),
+  probe_id: Type.Optional(field(ProbeId, 'The probe to look from. Default: the least busy one')),
+})
+
+const { name, kind, target } = monitorSettings
+
+const Login = Type.Object({
+  field: field(Text, 'Where in `monitor` to put `{"user": …, "password": …}`', 'target.auth'),
+  host: field(
+    Text,
+    'The server that would receive the password. Have the user confirm it',
+    'imap.acme.example',
+  ),
+  port: field(Int, 'Its port', 993),
+  verified: field(Truth, "Whether the monitor verifies that server's certificate", true),
+})
+
+const Proposal = Type.Object({
+  role: field(
+    oneOf(...proposalRoles),
+    'What it tests. `mx`: a server that receives mail. `submission`: one that users send through. ' +
+      '`two_way`: a mailbox check that also tests outgoing mail',
+    'imap',
+  ),
+  monitor: Type.Object(
+    { customer_id: Type.Optional(CustomerId), name, kind, target },
+    { description: 'The body for `POST /v1/monitors`. A mailbox check needs its `logins` filled in first' },
+  ),
+  recommended: field(Truth, 'Whether it works as it is, and no other recommended proposal covers it', true),
+  status: field(
+    oneOf(...proposalStatuses),
+    'What the probe found. `untrusted`: it answers with a certificate that is not trusted. `private`: the ' +
+      'probe may not connect to its address. `untested`: it needs a password or a responder. ' +
+      '`unavailable`: no probe can run it, or it needs an OAuth login',
+    'ok',
+  ),
+  detail: field(Text, 'The same as a sentence', 'Answered in 48 ms.'),
+  sources: Type.Array(oneOf(...discoverySources), {
+    description:
+      'Where the server was learned. `guess`: it has a usual name, but the domain does not publish it',
+    examples: [['srv']],
+  }),
+  logins: Type.Array(Login, { description: 'The logins that the monitor can have. Discovery never logs in' }),
+})
+
+const Advice = Type.Object({
+  code: field(oneOf(...adviceCodes), 'The kind of problem. More may be added', 'port_25_blocked'),
+  text: field(Text, 'The problem and what to do about it', 'The hosting provider probably blocks port 25. …'),
+})
+
+export const Discovery = Type.Object({
+  id: field(Id, 'The id of the discovery', '01a10b2f-3c1e-7a52-8d77-1c9be04f6a13'),
+  customer_id: field(orNull(CustomerId), "The customer it is for; null for an operator's own"),
+  probe_id: field(ProbeId, 'The probe that was asked'),
+  subject: field(Text, 'The domain or address, with the domain in its ASCII form', 'anna@acme.example'),
+  state: field(oneOf('running', 'done', 'failed'), 'Read it again until it is no longer `running`', 'done'),
+  failure: field(orNull(Text), 'Why it failed; otherwise null', null),
+  provider: field(orNull(Text), 'The mail provider, if it is a well-known one', null),
+  proposals: Type.Array(Proposal, { description: 'The monitors that could be created; empty until `done`' }),
+  advice: Type.Array(Advice, { description: 'What limits the proposals', examples: [[]] }),
+  created_at: field(Time, 'When it was requested', '2026-10-05T08:30:41.502Z'),
+  expires_at: field(Time, 'When it is deleted', '2026-10-06T08:30:41.502Z'),
+})
+export type Discovery = Static<typeof Discovery>

@@ -1,0 +1,147 @@
+/**
+ * Every setting of a monitor, declared once. The API's schemas, the dashboard's form, the configuration file
+ * and the columns that are read and written all follow from here.
+ *
+ * A new setting also needs a column, with a default for existing monitors. If probes must know it, add it to
+ * `PlanRules` in common/wire/assignment.ts.
+ */
+
+import { type Static, Type } from 'typebox'
+import { kinds, monitorTypes } from '../../../common/monitor-types/kinds.ts'
+import { type MonitorTarget, planMembers } from '../../../common/wire/assignment.ts'
+import { field, Mode, Name, oneOf, PolicyId, Seconds, SystemId } from '../schemas.ts'
+import { Target } from './target.ts'
+
+const typeSummaries = [...Map.groupBy(kinds, (kind) => monitorTypes[kind].summary)]
+  .map(([summary, group]) => `${group.map((kind) => `\`${kind}\``).join(', ')}: ${summary}`)
+  .join('. ')
+
+/**
+ * The bounds hold for every service level. Defaults that depend on the service level or on other settings are
+ * in monitor-timing.ts.
+ */
+const settings = {
+  name: { schema: field(Name, 'The name of the monitor. It appears at the start of SMS alerts') },
+  kind: { schema: field(oneOf(...kinds), `The monitor type. ${typeSummaries}`, 'roundtrip') },
+  target: { schema: Target },
+  period_s: { schema: field(Seconds(1, 86_400, 1200), 'How often each location runs a test, in seconds') },
+  timeout_s: {
+    schema: field(Seconds(2, 6 * 3600, 600), 'How long a test may take before it fails, in seconds'),
+  },
+  slow_s: {
+    schema: field(Seconds(1, 6 * 3600, 120), 'How long a test may take before it counts as slow, in seconds'),
+  },
+  retest_wait_s: {
+    default: 30,
+    schema: field(
+      Seconds(1, 3600, 30),
+      'How long a probe waits after a failed test before it tests again, in seconds',
+    ),
+  },
+  hard_confirm_s: {
+    default: 180,
+    schema: field(
+      Seconds(0, 3600, 180),
+      'How long a permanent error (such as a 5xx rejection, bounce, unknown domain or failed login) must ' +
+        'last before an alert is sent, in seconds',
+    ),
+  },
+  open_period_s: {
+    schema: field(
+      Seconds(1, 86_400, 300),
+      'How often each location runs a test while an incident is open, in seconds',
+    ),
+  },
+  vantages: {
+    schema: Type.Integer({
+      minimum: 1,
+      maximum: 50,
+      examples: [3],
+      description: 'The number of locations to test from',
+    }),
+  },
+  quorum: {
+    schema: Type.Integer({
+      minimum: 1,
+      maximum: 50,
+      examples: [2],
+      description: 'How many independent locations must see a failure before the monitor is down',
+    }),
+  },
+  mode: { schema: Mode },
+  follow_up: {
+    default: false,
+    schema: field(
+      Type.Boolean(),
+      'For round trips and mailbox checks: when a reply is overdue by the history of the monitor, send ' +
+        'follow-up tests, and fail before `timeout_s` if those go unanswered too',
+      false,
+    ),
+  },
+  accept_echo: {
+    default: false,
+    schema: field(
+      Type.Boolean(),
+      'Also accept a test message that comes back without a responder timestamp, as from a plain forward',
+      false,
+    ),
+  },
+  escalation_policy_id: {
+    default: null,
+    schema: field(
+      Type.Union([PolicyId, Type.Null()]),
+      'The escalation policy that decides who is alerted; null to alert nobody',
+      '01a10b2a-50ee-76b1-af03-675a1600a35a',
+    ),
+  },
+  mail_system_id: {
+    default: null,
+    schema: field(
+      Type.Union([SystemId, Type.Null()]),
+      'The mail system (group of monitors) it belongs to. Monitors of one mail system that fail together ' +
+        'share one alert; null for none',
+      null,
+    ),
+  },
+}
+
+/** No setting: it stands for some of them (manage/monitors/presets.ts). */
+export const Preset = field(
+  oneOf('quick', 'classic'),
+  'Fills in `follow_up` and `period_s` of a round trip or mailbox check, unless they are given too. ' +
+    '`quick`: follow-up tests, at the shortest interval down to 5 minutes that the service level and all ' +
+    'sending limits allow; with three or more locations, 20 minutes. `classic`: none, and 20 minutes',
+  'quick',
+)
+export type Preset = Static<typeof Preset>
+
+type SettingName = keyof typeof settings
+export const settingNames = Object.keys(settings) as SettingName[]
+
+export const monitorSettings = Object.fromEntries(
+  settingNames.map((name) => [name, settings[name].schema]),
+) as {
+  [K in SettingName]: (typeof settings)[K]['schema']
+}
+
+/** As they are stored: the target names a password in the place of holding it (manage/monitors/login.ts). */
+export type MonitorSettings = {
+  [K in SettingName]: K extends 'target' ? MonitorTarget : Static<(typeof monitorSettings)[K]>
+}
+
+type WithDefault = {
+  [K in SettingName]: (typeof settings)[K] extends { default: unknown } ? K : never
+}[SettingName]
+
+export const monitorDefaults = Object.fromEntries(
+  Object.entries(settings).flatMap(([name, setting]) =>
+    'default' in setting ? [[name, setting.default]] : [],
+  ),
+) as Pick<MonitorSettings, WithDefault>
+
+/** The settings alone, of a row that holds more. */
+export const settingsOf = (row: MonitorSettings): MonitorSettings =>
+  Object.fromEntries(settingNames.map((name) => [name, row[name]])) as MonitorSettings
+
+/** What a probe is told of the monitor. */
+export const planSettings = settingNames.filter((name) => planMembers.includes(name))

@@ -1,0 +1,256 @@
+import { type Static, Type } from 'typebox'
+import { standings } from '../../core/monitors/monitor-standing.ts'
+import { type Lack, lacks } from '../../core/promise/lacks.ts'
+import {
+  at,
+  CustomerId,
+  field,
+  Id,
+  IncidentId,
+  Int,
+  LevelName,
+  Mode,
+  MonitorId,
+  NewOwner,
+  Num,
+  oneOf,
+  orNull,
+  PolicyId,
+  ProbeId,
+  ProblemSchema,
+  partial,
+  query,
+  SystemId,
+  TeamPolicyId,
+  Text,
+  Time,
+} from '../schemas.ts'
+import { monitorSettings, Preset } from './monitor-settings.ts'
+import { Certificate, MessagesPerDay, Notice, Route, SettingWarning } from './monitor-warnings.ts'
+
+export const decisions = ['pending', 'up', 'slow', 'suspected', 'partial', 'down', 'unconfirmed'] as const
+export const verdicts = ['pass', 'slow', 'fail', 'abstain', 'no_data'] as const
+
+export const Verdict = Type.Object({
+  probe_id: ProbeId,
+  probe_name: field(Text, 'The name of the probe', 'Virginia'),
+  region: field(Text, 'The region of the probe', 'us-east-1'),
+  verdict: field(
+    oneOf(...verdicts),
+    "The location's result. `abstain`: it does not count, for example because the probe has not passed its " +
+      'self-check. `no_data`: there is no recent test',
+    'pass',
+  ),
+  at: field(orNull(Time), 'When its last test ended; null if it has run none', at('15:13:52.865')),
+  reason: field(Text, 'The reason: `returned`, `failed`, `probe_unproven`, … More may be added', 'returned'),
+  rtt_ms: field(orNull(Num), 'Its round-trip or response time in ms; null if it did not complete', 4210.7),
+})
+
+const InMaintenance = Type.Object({
+  id: field(Id, 'The maintenance window', '01a1f867-e5a7-78e8-8bec-d7b03898d190'),
+  ends_at: field(
+    orNull(Time),
+    'When maintenance ends; null if consecutive windows leave no foreseeable end',
+    '2026-11-29T03:00:00.000Z',
+  ),
+})
+
+const Pause = Type.Object({
+  since: field(Time, 'When it was paused', at('16:09:20.310')),
+  until: field(orNull(Time), 'When testing resumes; null if it must be resumed manually', null),
+  by: field(Text, 'Who paused it', 'Ann Lee'),
+})
+
+const Recovery = Type.Object({
+  since: field(Time, 'When tests started passing again', at('16:09:20.310')),
+  closes_at: field(Time, 'When the incident will be resolved if tests keep passing', at('16:39:20.310')),
+})
+
+const bound =
+  'The maximum time to alert, in seconds, from the start of an outage until a gateway accepts the SMS'
+
+const team_policy_id = TeamPolicyId(
+  "The policy of the operator's team that runs beside the customer's; null for that of the service level. " +
+    'Only the operator can change it',
+)
+
+export const Monitor = Type.Object({
+  id: field(MonitorId, 'The id of the monitor'),
+  customer_id: CustomerId,
+  customer_name: field(Text, "The customer's name", 'Acme'),
+  ...monitorSettings,
+  team_policy_id,
+  alerts_team: field(Type.Boolean(), "Whether a policy of the operator's team applies to it", false),
+  escalation_policy_id: field(orNull(PolicyId), 'The escalation policy; null if nobody is alerted'),
+  mail_system_id: field(orNull(SystemId), 'The mail system it belongs to; null if none', null),
+  mail_system_name: field(orNull(Text), 'The name of that mail system', null),
+  overdue_s: field(
+    orNull(Int),
+    'With `follow_up`: when a reply is overdue, in seconds, as learned from earlier replies. Otherwise null',
+    null,
+  ),
+  generation: field(Int, 'A counter that increases whenever the probes get new assignments for it', 1),
+  created_at: field(Time, 'When it was created', '2026-10-05T08:31:02.071Z'),
+  decision: field(
+    oneOf(...decisions),
+    'The status, evaluated from the results of all locations. `pending`: no test has passed yet. ' +
+      '`suspected`: a test failed and the other locations are checking. `partial`: tests fail from some ' +
+      'locations only, and nobody is alerted. `unconfirmed`: too few healthy probes to determine the status',
+    'up',
+  ),
+  decision_reason: field(
+    Text,
+    'The reason for the status, such as `first_return`, `quorum_fails` or `recovered`. More may be added',
+    'first_return',
+  ),
+  decision_since: field(Time, 'When the monitor entered this status', '2026-10-05T09:02:44.190Z'),
+  incident_id: field(orNull(IncidentId), 'The open incident; null if there is none', null),
+  maintenance: Type.Union([InMaintenance, Type.Null()], {
+    description: 'The active maintenance window, during which nobody is alerted; null if there is none',
+    examples: [null],
+  }),
+  pause: Type.Union([Pause, Type.Null()], {
+    description:
+      'Set while the monitor is paused: no tests run, and `decision` is not current. Otherwise null',
+    examples: [null],
+  }),
+  recovery: Type.Union([Recovery, Type.Null()], {
+    description:
+      'Set while tests pass again but the incident is kept open because of flapping. Otherwise null',
+    examples: [null],
+  }),
+  verdicts: Type.Array(Verdict, { description: 'The latest result from each location' }),
+  notices: Type.Array(Notice, {
+    description:
+      'The open warnings that the latest tests show, with one entry for each affected location or ' +
+      'server. `GET /v1/findings` has their ids and history',
+    examples: [[]],
+  }),
+  messages_per_day: MessagesPerDay,
+  warnings: Type.Array(SettingWarning, {
+    description: 'Warnings about its settings. They are not sent to anybody',
+    examples: [[]],
+  }),
+  routes: Type.Array(Route, {
+    description:
+      'The per-MX checks of a round trip whose target has several MX hosts or IP versions. Every hour, one ' +
+      "location tests each combination separately. These checks never affect the monitor's status",
+  }),
+  certificates: Type.Array(Certificate, {
+    description: 'The TLS certificates seen in the latest tests, one per server',
+  }),
+  detection_bound_s: field(
+    Num,
+    `${bound}, with all locations healthy. In a mass outage it can be up to 180 seconds longer`,
+    1660,
+  ),
+  detection_bound_now_s: field(
+    orNull(Num),
+    `${bound}, with the locations that are healthy now; null if it cannot be guaranteed (see ` +
+      '`detection_bound_lacks`)',
+    1660,
+  ),
+  detection_bound_lacks: Type.Array(
+    Type.Unsafe<Lack>({
+      type: 'string',
+      description: `One of ${lacks.join(', ')}. More may be added`,
+    }),
+    {
+      description:
+        'Why no maximum time to alert can be given right now. `policy`: there is no escalation policy. ' +
+        '`contact`: no step of the policy has a usable phone number. `gateway`: no real SMS gateway is ' +
+        'configured. `gateway_answer`: no gateway accepts messages, or they do not arrive. `return`: no ' +
+        'test has passed yet. `vantages`: too few locations are healthy for the quorum. `proof`: too few ' +
+        'probes pass their self-check, which needs a working reference server. `running`: the monitor is ' +
+        'paused',
+      examples: [[]],
+    },
+  ),
+})
+export type Monitor = Static<typeof Monitor>
+
+const { name, kind, target, ...optional } = monitorSettings
+export const NewMonitor = query({
+  customer_id: NewOwner,
+  name,
+  kind,
+  target,
+  ...partial({ ...optional, preset: Preset }).properties,
+  team_policy_id: Type.Optional(team_policy_id),
+})
+export const MonitorChange = partial({ ...monitorSettings, preset: Preset, team_policy_id })
+export const PresetChange = query({
+  preset: Preset,
+  monitor_ids: Type.Array(MonitorId, {
+    minItems: 1,
+    maxItems: 500,
+    description: 'The monitors. Service checks among them stay as they are',
+  }),
+})
+export const PresetResult = Type.Object({ changed: field(Int, 'How many monitors got other settings', 12) })
+const Job = Type.Object({
+  id: field(Id, 'The id of the test request', '01a2092d-db90-7245-8dab-b4817253edc6'),
+  probe_id: ProbeId,
+})
+export const Jobs = Type.Object({ jobs: Type.Array(Job, { description: 'One test per location' }) })
+
+export const NewPause = query({
+  until: Type.Optional(
+    field(
+      Type.Union([Time, Type.Null()]),
+      'When to resume testing; null or left out to pause until resumed manually',
+      '2026-11-29T03:00:00.000Z',
+    ),
+  ),
+})
+
+const Count = Type.Integer({ minimum: 0 })
+const decisionCounts = Object.fromEntries(
+  decisions.map((decision) => [
+    decision,
+    field(Count, `How many are \`${decision}\``, decision === 'up' ? 41 : decision === 'down' ? 1 : 0),
+  ]),
+) as Record<Decision, typeof Count>
+
+const StandingCount = Type.Object({
+  standing: field(oneOf(...standings), 'The displayed status', 'down'),
+  monitors: field(Int, 'The number of monitors with this status', 1),
+  since: field(
+    Type.Union([Time, Type.Null()]),
+    'The earliest time at which one of them entered this status; null for `up`',
+    at('15:54:21.114'),
+  ),
+  flapping: field(Int, 'How many of them are flapping', 0),
+})
+
+export const Counts = Type.Object({
+  monitors: field(Int, 'The total number of monitors', 42),
+  decisions: Type.Object(decisionCounts, { description: 'The number of monitors per `decision`' }),
+  standings: Type.Array(StandingCount, {
+    description:
+      'The number of monitors per displayed status, worst first. This is their `decision`, except for ' +
+      '`paused` and `maintenance` (which override it) and `recovering` (tests pass again, but the ' +
+      'recovery notification has not been sent yet)',
+  }),
+})
+
+const { follow_up, period_s, open_period_s, timeout_s, slow_s } = monitorSettings
+export const Preview = Type.Object({
+  settings: Type.Object(
+    { follow_up, period_s, open_period_s, timeout_s, slow_s },
+    { description: 'The settings that a `preset` may fill in, as they would be saved' },
+  ),
+  detection_bound_s: field(orNull(Num), 'The maximum time to alert; null if there are `errors`', 1660),
+  errors: field(ProblemSchema.properties.errors, 'Why these settings would be rejected', []),
+  messages_per_day: MessagesPerDay,
+  warnings: Type.Array(SettingWarning, {
+    description: 'What to consider before saving. Only operators get `probe_quota`',
+    examples: [[]],
+  }),
+  service_level: LevelName,
+  period_min_s: field(Int, 'The shortest interval that the service level allows, in seconds', 300),
+  vantages_max: field(Int, 'The maximum number of locations that the service level allows', 3),
+  modes: Type.Array(Mode, { description: 'The modes that the service level allows' }),
+})
+
+export type Decision = (typeof decisions)[number]

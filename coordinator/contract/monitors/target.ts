@@ -1,0 +1,199 @@
+/** Where a monitor's test mail goes: the target of the wire, in every form in which people write it. */
+
+import { type Static, Type } from 'typebox'
+import { domainFault, mailboxFault, readMailbox } from '../../../common/typed.ts'
+import type { MonitorTarget, TargetOf } from '../../../common/wire/assignment.ts'
+import { HostName, Port, Recipient } from '../../../common/wire/schema.ts'
+import { field, oneOf, Seconds } from '../schemas.ts'
+import { Login } from './login.ts'
+import { includesLogin, readPastedHost } from './pasted-host.ts'
+import { tlsOptions } from './tls-options.ts'
+
+/** From `warn` on it is a notice, from `fail` on the test fails. */
+function limit(description: string, usual: number, Amount = Type.Integer({ minimum: 1, maximum: 1e12 })) {
+  const bound = (meaning: string, example: number) => Type.Optional(field(Amount, meaning, example))
+  return Type.Optional(
+    Type.Object(
+      {
+        warn: bound('Show a warning at or above this value', Math.floor(usual * 0.9)),
+        fail: bound('Fail the test at or above this value', usual),
+      },
+      { additionalProperties: false, description, examples: [{ fail: usual }] },
+    ),
+  )
+}
+
+type WithPassword<T> = Omit<T, 'auth'> & { auth?: Static<typeof Login> }
+/** The target of a monitor in requests and answers. login.ts has the way from and to the stored one. */
+export type ApiTarget =
+  | WithPassword<Exclude<MonitorTarget, TargetOf<'mailbox'>>>
+  | (Omit<TargetOf<'mailbox'>, 'mailbox'> & { mailbox: WithPassword<TargetOf<'mailbox'>['mailbox']> })
+
+type TargetRequest = { address?: unknown; host?: unknown; port?: unknown; tls?: unknown }
+
+/** As mail programs call it. */
+const readTls = (tls: string): string => (/^ssl(\/tls)?$/i.test(tls) ? 'implicit' : tls)
+
+const host = (description: string, example: string) =>
+  Type.String({
+    ...HostName,
+    // A colon stands in IPv6 addresses only, which have two or more.
+    pattern: '^([A-Za-z0-9._-]+|[0-9A-Fa-f.]*:[0-9A-Fa-f.]*:[0-9A-Fa-f.:]*)$',
+    expects: 'the name or IP address of a mail server',
+    description,
+    examples: [example],
+    fault: hostFault,
+  })
+const port = (example: number) =>
+  Type.Integer({ ...Port, description: 'Default: set by protocol and TLS mode', examples: [example] })
+const folder = (description: string) =>
+  Type.Optional(
+    Type.String({
+      minLength: 1,
+      maxLength: 200,
+      expects: 'the name of a folder',
+      description,
+      examples: ['INBOX'],
+    }),
+  )
+
+const verifyTls = Type.Optional(
+  field(Type.Boolean(), 'Require a valid, trusted certificate. On by default', true),
+)
+
+const Mailbox = Type.Unsafe<WithPassword<TargetOf<'mailbox'>['mailbox']>>({
+  ...Type.Object(
+    {
+      protocol: field(oneOf('imap', 'pop3'), 'How to read the mailbox. IMAP sees new mail at once', 'imap'),
+      host: host('The server that hosts the mailbox', 'imap.acme.example'),
+      port: Type.Optional(port(993)),
+      tls: Type.Optional(
+        field(
+          { ...oneOf('implicit', 'starttls', 'none'), read: readTls },
+          'The TLS mode. Default: the usual mode for the port, otherwise `implicit`',
+          'implicit',
+        ),
+      ),
+      verify_tls: verifyTls,
+      ...tlsOptions,
+      auth: Login,
+      folder: folder('IMAP only: the folder that the test message is delivered to. Default: INBOX'),
+    },
+    { additionalProperties: false },
+  ),
+  description:
+    'Mailbox checks only: the mailbox in which the probe looks for the test message and then deletes it',
+  read: readTarget,
+})
+
+const Submission = Type.Unsafe<NonNullable<TargetOf<'mailbox'>['submission']>>({
+  ...Type.Object(
+    {
+      host: host('The server through which the user of the mailbox sends mail', 'smtp.acme.example'),
+      port: Type.Optional(port(587)),
+      tls: Type.Optional(
+        field(
+          { ...oneOf('implicit', 'starttls', 'none'), read: readTls },
+          'The TLS mode. Default: `implicit` on port 465, otherwise `starttls`',
+          'starttls',
+        ),
+      ),
+      verify_tls: verifyTls,
+      ...tlsOptions,
+    },
+    { additionalProperties: false },
+  ),
+  description:
+    "Mailbox checks only: also test outgoing mail. The probe logs in here with the mailbox's " +
+    'login, and sends a message to its own return address',
+  read: readTarget,
+})
+
+/** Every member of every kind. Each monitor type lists its own. */
+export const Target = Type.Unsafe<ApiTarget>({
+  ...Type.Object(
+    {
+      address: Type.Optional(
+        Type.String({
+          ...Recipient,
+          expects: 'a mail address',
+          description:
+            'For a round trip, the test address that the responder handles. For a mailbox check, an ' +
+            'address that delivers to the mailbox. For an SMTP check, a recipient that the server must ' +
+            'accept',
+          examples: ['scout@acme.example'],
+          read: readMailbox,
+          fault: mailboxFault,
+        }),
+      ),
+      host: Type.Optional(
+        host(
+          "The host name or IP address of the server. To test delivery, the default is the address's MX",
+          'mx.acme.example',
+        ),
+      ),
+      port: Type.Optional(port(25)),
+      tls: Type.Optional(
+        field(
+          {
+            ...oneOf('opportunistic', 'required', 'never', 'implicit', 'starttls', 'none'),
+            read: readTls,
+          },
+          'The TLS mode. For delivery to an MX: `opportunistic` (the default) encrypts if the server ' +
+            'offers it, `required` fails without a valid certificate, `never` uses plain text. For service ' +
+            'checks: `implicit` (TLS from the start), `starttls` or `none`',
+          'opportunistic',
+        ),
+      ),
+      verify_tls: Type.Optional(
+        field(
+          Type.Boolean(),
+          'Service checks only: require a valid, trusted certificate. On by default, except on port 25 ' +
+            'unless `tls` is `required`',
+          true,
+        ),
+      ),
+      ...tlsOptions,
+      auth: Type.Optional(Login),
+      folder: folder('IMAP only: the folder to open after login. Default: INBOX'),
+      messages: limit('IMAP and POP3 only: limits on the number of messages in the mailbox', 5000),
+      oldest_s: limit(
+        'IMAP only: limits on the age of the oldest message, in seconds',
+        86_400,
+        Seconds(1, 1e12),
+      ),
+      quota_percent: limit('IMAP only: limits on quota usage, in percent', 95),
+      mailbox: Type.Optional(Mailbox),
+      submission: Type.Optional(Submission),
+    },
+    { additionalProperties: false },
+  ),
+  description: 'What to test. The available fields depend on the monitor type',
+  examples: [{ address: 'scout@acme.example' }],
+  read: readTarget,
+})
+
+const schemePorts: Record<string, number> = { imap: 143, imaps: 993, pop3: 110, pop3s: 995 }
+
+/** The port that `imaps://` names. Mail goes to port 25, whatever stands before its server. */
+function schemePort({ address, port, tls }: TargetRequest, host: string): number | undefined {
+  const scheme = /^\W*(\w+):\/\//.exec(host)?.[1]?.toLowerCase() ?? ''
+  if (port !== undefined || tls !== undefined) return undefined
+  return scheme === 'smtps' && address === undefined ? 465 : schemePorts[scheme]
+}
+
+/** Takes the port from `host:port`. If `port` says another, only the caller can know which is meant. */
+function readTarget(target: TargetRequest): TargetRequest {
+  if (typeof target.host !== 'string') return target
+  const { host, port = schemePort(target, target.host) } = readPastedHost(target.host)
+  if (port === undefined) return { ...target, host }
+  return target.port === undefined || target.port === port ? { ...target, host, port } : target
+}
+
+function hostFault(host: string): string | undefined {
+  if (includesLogin(host)) return 'includes a login: enter the user and password in their own fields'
+  const { port } = readPastedHost(host)
+  return port === undefined
+    ? domainFault(host)
+    : `includes port ${port}, which differs from the port field: remove one of them`
+}

@@ -1,0 +1,49 @@
+/**
+ * Everything that a visitor of a status page may learn, in any format. It shares no object with the API's
+ * schemas, so that a field which is added there cannot appear here.
+ */
+import { type Static, Type } from 'typebox'
+import { statuses } from '../../core/status/current.ts'
+import { updateStates } from '../../core/status/updates.ts'
+import { Num, oneOf, orNull, Text } from '../schemas.ts'
+
+const Status = oneOf(...statuses)
+const Texts = Type.Array(Text)
+
+const Day = Type.Object({ date: Text, uptime: orNull(Num), observed_s: Num, down_s: Num })
+
+const Monitor = Type.Object({
+  name: Text,
+  status: Status,
+  uptime: orNull(Num),
+  days: Type.Array(Day),
+  unconfirmed_dates: Texts,
+})
+
+const Incident = Type.Object({
+  kind: oneOf('outage', 'notice'),
+  title: Text,
+  monitors: Texts,
+  started_at: Text,
+  ended_at: orNull(Text),
+  updates: Type.Array(Type.Object({ at: Text, state: oneOf(...updateStates), text: Text })),
+})
+
+export const PublicStatus = Type.Object({
+  title: Text,
+  url: Text,
+  operator: Type.Object({ name: orNull(Text), logo_url: orNull(Text) }),
+  time_zone: Text,
+  updated_at: Text,
+  status: Status,
+  monitors: Type.Array(Monitor),
+  incidents: Type.Array(Incident),
+  maintenance: Type.Array(
+    Type.Object({ starts_at: Text, ends_at: Text, announced_at: Text, monitors: Texts }),
+  ),
+})
+
+export type PublicStatus = Static<typeof PublicStatus>
+export type PublicMonitor = Static<typeof Monitor>
+export type PublicDay = Static<typeof Day>
+export type PublicIncident = Static<typeof Incident>

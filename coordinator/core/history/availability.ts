@@ -1,0 +1,149 @@
+/**
+ * How much of a period mail was available, as an interval. Tests are moments: an outage began after the last
+ * good test was sent and before the first failing one was, and ended after the last failing one and before a
+ * mail was accepted again. Time that nobody can judge (before the first verified return, while too few probes
+ * could decide or none tested) and announced maintenance are left out, and reported as such.
+ */
+import { lengthMs, merged, type Span, within, without } from '../time/spans.ts'
+
+/**
+ * The times of an incident, UTC ms, by the database's clock: the starts of tests, and when a mail was first
+ * accepted again.
+ */
+export type Incident = {
+  kind: 'down' | 'unconfirmed'
+  last_good_ms: number | null
+  since_ms: number
+  opened_ms: number
+  last_fail_ms: number | null
+  first_pass_ms: number | null
+  resolved_ms: number | null
+  /** Of an unconfirmed incident (core/judgement/every-test-failed.ts). */
+  every_test_failed: boolean
+}
+
+/** Where an outage began and ended; null: not known, or not yet. */
+export type OutageBounds = {
+  earliest_start_ms: number | null
+  latest_start_ms: number
+  earliest_end_ms: number | null
+  latest_end_ms: number | null
+}
+
+export function outageBounds(
+  incident: Omit<Incident, 'kind' | 'opened_ms' | 'every_test_failed'>,
+): OutageBounds {
+  const { last_good_ms, since_ms, last_fail_ms, first_pass_ms, resolved_ms } = incident
+  const ended = resolved_ms !== null
+  return {
+    // A good test that was sent after the first failing one says nothing about the beginning.
+    earliest_start_ms: last_good_ms !== null && last_good_ms < since_ms ? last_good_ms : null,
+    latest_start_ms: since_ms,
+    earliest_end_ms: ended ? Math.max(last_fail_ms ?? since_ms, since_ms) : null,
+    // If somebody ended it by hand before a test passed, that moment counts.
+    latest_end_ms: ended ? Math.max(first_pass_ms ?? resolved_ms, last_fail_ms ?? since_ms, since_ms) : null,
+  }
+}
+
+export type Availability = {
+  /** Share of the observed time, 0 to 1; null where nothing was observed. */
+  min: number | null
+  max: number | null
+  observed_ms: number
+  /**
+   * Left out of the observed time: before the first verified return (of each target), during maintenance and
+   * pauses, while too few healthy probes could decide, and while none tested.
+   */
+  pending_ms: number
+  maintenance_ms: number
+  paused_ms: number
+  unconfirmed_ms: number
+  unobserved_ms: number
+  /** The part of `unconfirmed_ms` in which every test failed: nobody may say that all was well. */
+  unconfirmed_failing_ms: number
+  down_min_ms: number
+  down_max_ms: number
+  /** Outages that touch the observed time. */
+  outages: number
+}
+
+export type Period = Span
+
+/**
+ * `period` must not reach into the future. The lists of spans must be merged. An open incident
+ * is down until the period ends.
+ */
+export function availability(
+  period: Period,
+  watchedSinceMs: number | null,
+  incidents: readonly Incident[],
+  maintenance: readonly Span[],
+  pendingAgain: readonly Span[] = [],
+  paused: readonly Span[] = [],
+  untested: readonly Span[] = [],
+): Availability {
+  const everWatched = within(
+    [{ start_ms: watchedSinceMs ?? Number.POSITIVE_INFINITY, end_ms: Number.POSITIVE_INFINITY }],
+    period,
+  )
+  const running = without([period], paused)
+  const watched = without(without(everWatched, pendingAgain), paused)
+  const announced = without(watched, maintenance)
+  const outages = incidents.filter((incident) => incident.kind === 'down').map(outageBounds)
+  // Where it turned out later that mail was gone during a silence, that part is known.
+  const undecidedIn = (some: readonly Incident[]) =>
+    without(merged(some.flatMap(unconfirmedSpans)), merged(outages.map(surely)))
+  const undecided = undecidedIn(incidents)
+  const failing = undecidedIn(
+    incidents.filter(({ kind, every_test_failed }) => kind === 'unconfirmed' && every_test_failed),
+  )
+  const decided = without(announced, undecided)
+  const observed = without(decided, unobservedSpans(untested, outages))
+  const downFor = (spanOf: (bounds: OutageBounds) => Span) =>
+    lengthMs(observed) - lengthMs(without(observed, merged(outages.map(spanOf))))
+  const observedMs = lengthMs(observed)
+  const downMinMs = downFor(surely)
+  const downMaxMs = downFor(perhaps)
+  return {
+    min: observedMs === 0 ? null : 1 - downMaxMs / observedMs,
+    max: observedMs === 0 ? null : 1 - downMinMs / observedMs,
+    observed_ms: observedMs,
+    paused_ms: lengthMs([period]) - lengthMs(running),
+    pending_ms: lengthMs(running) - lengthMs(watched),
+    maintenance_ms: lengthMs(watched) - lengthMs(announced),
+    unconfirmed_ms: lengthMs(announced) - lengthMs(decided),
+    unobserved_ms: lengthMs(decided) - observedMs,
+    unconfirmed_failing_ms: lengthMs(announced) - lengthMs(without(announced, failing)),
+    down_min_ms: downMinMs,
+    down_max_ms: downMaxMs,
+    outages: outages.filter((bounds) => touches(observed, perhaps(bounds))).length,
+  }
+}
+
+/** Between two failing tests of one outage, mail counts as down also where no test ran. */
+export const unobservedSpans = (untested: readonly Span[], outages: readonly OutageBounds[]): Span[] =>
+  without(untested, merged(outages.map(surely)))
+
+const surely = (bounds: OutageBounds): Span => ({
+  start_ms: bounds.latest_start_ms,
+  end_ms: bounds.earliest_end_ms ?? Number.POSITIVE_INFINITY,
+})
+
+const perhaps = (bounds: OutageBounds): Span => ({
+  start_ms: bounds.earliest_start_ms ?? bounds.latest_start_ms,
+  end_ms: bounds.latest_end_ms ?? Number.POSITIVE_INFINITY,
+})
+
+/** A single failing test is certain for no length of time, but is an outage if it was observed. */
+const touches = (observed: readonly Span[], { start_ms, end_ms }: Span): boolean =>
+  observed.some((span) => start_ms < span.end_ms && span.start_ms < Math.max(end_ms, start_ms + 1))
+
+/**
+ * When nobody could tell: from the first failing test, or from the start of a silence, until the votes
+ * decided.
+ */
+export function unconfirmedSpans({ kind, since_ms, opened_ms, resolved_ms }: Incident): Span[] {
+  if (kind === 'unconfirmed') return [{ start_ms: since_ms, end_ms: resolved_ms ?? Number.POSITIVE_INFINITY }]
+  // A silence that turned out to be an outage stays undecided up to its first failing test.
+  return [{ start_ms: opened_ms, end_ms: since_ms }]
+}

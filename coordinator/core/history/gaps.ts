@@ -1,0 +1,111 @@
+/** The times in which a monitor was not simply up, each with one reason. */
+import { minuteMs } from '../../../common/durations.ts'
+import { merged, type Span, within, without } from '../time/spans.ts'
+import {
+  type Availability,
+  availability,
+  type Incident,
+  outageBounds,
+  unconfirmedSpans,
+  unobservedSpans,
+} from './availability.ts'
+
+/** Where several hold, the first is given. */
+export const gapReasons = [
+  'not_created',
+  'paused',
+  'pending',
+  'maintenance',
+  'down',
+  'unconfirmed',
+  'no_tests',
+] as const
+export type GapReason = (typeof gapReasons)[number]
+export type Gap = Span & { reason: GapReason }
+
+export type PastIncident = Incident & {
+  id: string
+  monitor_id: string
+  /** It may quote hosts, addresses and server responses. */
+  cause: string
+  confirmed_ms: number | null
+  /** By the customer or the operator's team, whoever was first. */
+  acknowledged_ms: number | null
+}
+
+/** What is known of a period beside its tests. The spans are merged. */
+export type Past<Known extends Incident = PastIncident> = {
+  watched_since_ms: number | null
+  incidents: readonly Known[]
+  maintenance: readonly Span[]
+  pending_again: readonly Span[]
+  paused: readonly Span[]
+  untested: readonly Span[]
+  /** Before this, `untested` has only whole days. */
+  exact_since_ms: number
+}
+
+/** The one computation of uptime, for the dashboard, reports and status pages. `past` must cover `period`. */
+export const uptimeIn = (period: Span, past: Past): Availability =>
+  availability(
+    period,
+    past.watched_since_ms,
+    past.incidents,
+    past.maintenance,
+    past.pending_again,
+    past.paused,
+    past.untested,
+  )
+
+/** For how long after a test was due its result may still be on its way. */
+export const resultWaitMs = ({ timeout_s }: { timeout_s: number }): number => timeout_s * 1000 + minuteMs
+
+/** The parts of the period that no test covered. `covered` must be known `resultWaitMs` beyond it. */
+export function untestedSpans(
+  period: Span,
+  covered: readonly Span[],
+  monitor: { timeout_s: number; now_ms: number },
+): Span[] {
+  const lastMs = covered.at(-1)?.end_ms ?? Number.NEGATIVE_INFINITY
+  const isAwaited = monitor.now_ms - lastMs < resultWaitMs(monitor)
+  return without(
+    [{ ...period, end_ms: Math.min(period.end_ms, isAwaited ? lastMs : period.end_ms) }],
+    covered,
+  )
+}
+
+/** `tested`: the steps of the period in which tests began, for the time before `exact_since_ms`. */
+export function gapsOf(
+  period: Span,
+  monitor: { created_at: number; period_s: number; timeout_s: number },
+  past: Past<Incident>,
+  tested: readonly Span[],
+): Gap[] {
+  const until = (end_ms: number | null): Span => ({
+    start_ms: period.start_ms,
+    end_ms: end_ms ?? period.end_ms,
+  })
+  const outages = past.incidents.filter(({ kind }) => kind === 'down').map(outageBounds)
+  const unobserved = unobservedSpans(past.untested, outages)
+  const down = outages.map((outage) => ({ ...until(outage.latest_end_ms), start_ms: outage.latest_start_ms }))
+  // The wait for the next test, and for its mail, is no gap.
+  const waitMs = (monitor.period_s + monitor.timeout_s) * 1000
+  const emptySteps = without([until(past.exact_since_ms)], merged(tested))
+  const spans: Record<GapReason, readonly Span[]> = {
+    not_created: [until(monitor.created_at)],
+    paused: past.paused,
+    pending: [until(past.watched_since_ms), ...past.pending_again],
+    maintenance: past.maintenance,
+    down: without(merged(down), unobserved),
+    unconfirmed: past.incidents.flatMap(unconfirmedSpans),
+    no_tests: unobserved,
+  }
+  const gaps: Gap[] = []
+  const unexplained = (some: readonly Span[]) => without(within(merged(some), period), merged(gaps))
+  for (const reason of gapReasons.filter((one) => one !== 'no_tests'))
+    for (const span of unexplained(spans[reason])) gaps.push({ ...span, reason })
+  const longEmpty = unexplained(emptySteps).filter(({ start_ms, end_ms }) => end_ms - start_ms > waitMs)
+  for (const span of unexplained([...spans.no_tests, ...longEmpty]))
+    gaps.push({ ...span, reason: 'no_tests' })
+  return gaps.sort((a, b) => a.start_ms - b.start_ms)
+}

@@ -1,0 +1,80 @@
+/** How the other monitors of a mail system stand, for an alert about one of them. */
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
+import type { Decision } from '../judgement/evidence.ts'
+
+export type Member = {
+  monitor_id: string
+  name: string
+  kind: Kind
+  decision: Decision
+  /** When its newest test that passed began; null: none did in the last two days. */
+  passed_ms: number | null
+  /** Its open incident. */
+  incident: {
+    kind: 'down' | 'unconfirmed'
+    /** Mail is back, and only the all-clear waits. */
+    returns: boolean
+    /** When its first failing test began. */
+    since_ms: number
+    /** When it was confirmed; null: it is unconfirmed. */
+    down_ms: number | null
+  } | null
+}
+
+/** The services of a server that shuts down stop one after the other, and the clocks of probes differ. */
+const shutdownMs = 60_000
+
+type Outage = NonNullable<Member['incident']>
+
+/** With short intervals an outage is confirmed within that minute. Then half of the time is left out. */
+function hasPassedDuring({ passed_ms }: Member, { since_ms, down_ms }: Outage): boolean {
+  if (passed_ms === null || down_ms === null) return false
+  return passed_ms > since_ms + Math.min(shutdownMs, (down_ms - since_ms) / 2)
+}
+
+/** How the monitors of a mail system stand, for a page about one of them. */
+export type SystemFacts = {
+  name: string
+  /** What the page is about, as `SMTP`. */
+  part: string
+  others: { down: string[]; unclear: string[]; well: string[] }
+}
+
+/** `SMTP` for `Acme mail SMTP`, where the name of the mail system stands beside it. */
+export const nameWithin = (system: string, name: string): string =>
+  name.startsWith(`${system} `) ? name.slice(system.length + 1) : name
+
+export function systemFacts(
+  name: string,
+  own: Pick<Member, 'monitor_id' | 'name' | 'kind'>,
+  members: readonly Member[],
+): SystemFacts {
+  const others = members.filter(({ monitor_id }) => monitor_id !== own.monitor_id)
+  const partOf = (part: Pick<Member, 'name' | 'kind'>): string =>
+    [own, ...others].filter(({ kind }) => kind === part.kind).length === 1
+      ? kindName(part.kind)
+      : nameWithin(name, part.name)
+  const outages = members.flatMap(({ incident }) => (incident?.kind === 'down' ? [incident] : []))
+  const standing = (wanted: Standing) =>
+    others.filter((member) => standingOf(member, outages) === wanted).map(partOf)
+  return {
+    name,
+    part: partOf(own),
+    others: { down: standing('down'), unclear: standing('unclear'), well: standing('well') },
+  }
+}
+
+const kindNames: Partial<Record<string, string>> = { roundtrip: 'round trip', mailbox: 'mailbox' }
+export const kindName = (kind: string): string => kindNames[kind] ?? kind.toUpperCase()
+
+type Standing = keyof SystemFacts['others']
+
+/** Null: it has never been well, so nothing can be said of it. */
+function standingOf(member: Member, outages: readonly Outage[]): Standing | null {
+  const { decision, incident } = member
+  if (incident?.kind === 'down') return incident.returns ? 'unclear' : 'down'
+  if (decision === 'pending') return null
+  if (!outages.every((outage) => hasPassedDuring(member, outage))) return 'unclear'
+  // Down without an incident: it ends at this moment.
+  return decision === 'up' || decision === 'slow' || decision === 'down' ? 'well' : 'unclear'
+}

@@ -1,0 +1,22 @@
+/** How a monitor is shown to people, which is not always what was decided about it. */
+import type { Decision } from '../judgement/evidence.ts'
+
+/**
+ * `maintenance`: announced, whatever the decision. `recovering`: mail is back, and only the all-clear is
+ * still to come.
+ */
+export type Standing = Decision | 'recovering' | 'maintenance' | 'paused'
+
+/** Worst first: what needs a person's attention is on top. */
+export const standings = [
+  'down',
+  'unconfirmed',
+  'suspected',
+  'partial',
+  'recovering',
+  'slow',
+  'maintenance',
+  'pending',
+  'paused',
+  'up',
+] as const satisfies readonly Standing[]

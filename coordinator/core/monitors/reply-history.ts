@@ -1,0 +1,30 @@
+/** When a monitor's reply is overdue, by how long its replies have taken. */
+import { overdueSMin, timesFor } from '../../../common/follow-up.ts'
+import type { ResultDetail } from '../../../common/wire/results.ts'
+
+export type Reply = { rtt_ms: number } & Pick<ResultDetail, 'mailbox_wait_ms' | 'login_delay_s'>
+
+/** The newest passes of scheduled tests, and the newest of any kind. */
+export type ReplyHistory = { scheduled: readonly Reply[]; newest: readonly Reply[] }
+export const repliesRead = { scheduled: 30, newest: 2 }
+
+/** A mailbox agent may poll only every five minutes, even if its replies happen to have been quick. */
+const agentSMin = 60
+
+const secondsOf = ({ rtt_ms, mailbox_wait_ms, login_delay_s = 0 }: Reply): number =>
+  Math.max(rtt_ms / 1000, login_delay_s, mailbox_wait_ms === undefined ? 0 : agentSMin)
+
+/** In steps that double, because each change means new assignments. */
+export function overdueSOf({ scheduled, newest }: ReplyHistory): number {
+  const slowestFirst = scheduled.map(secondsOf).toSorted((a, b) => b - a)
+  const usualS = Math.max(
+    slowestFirst[Math.ceil(slowestFirst.length / 10)] ?? 0,
+    // A server that has just become slow ends its scheduled tests early, so only other tests show that.
+    newest.length === 0 ? 0 : Math.min(...newest.map(secondsOf)),
+  )
+  // One deferred message is chance. Two among so few would soon meet as a message and its follow-up.
+  const deferredS = slowestFirst[1] ?? 0
+  let overdueS = overdueSMin
+  while (overdueS < 2 * usualS || timesFor(overdueS).timeoutS <= deferredS) overdueS *= 2
+  return overdueS
+}

@@ -1,0 +1,33 @@
+/** When `mailscout serve` makes its next backup, and which old ones go. */
+import { isoTime } from '../../../common/durations.ts'
+
+export type BackupFile = { name: string; bytes: number }
+/** `problem`: why the latest attempt failed. */
+export type DailyBackups = { folder: string; newest: string | null; problem: string | null }
+
+const ours = /^mailscout-\d{4}-\d\d-\d\d\.backup$/
+const unfinished = /^mailscout-\d{4}-\d\d-\d\d\.backup\.\d+\.unfinished$/
+/** The database may be on the same disk, and a backup must not be what stops it. */
+const reserveBytes = 500_000_000
+
+/** Oldest first. Other files in the folder are never touched. */
+export const backupsAmong = (files: readonly BackupFile[]): BackupFile[] =>
+  files.filter(({ name }) => ours.test(name)).sort((a, b) => (a.name < b.name ? -1 : 1))
+
+/** The name of today's, by UTC; null if it exists. */
+export function dueBackup(files: readonly BackupFile[], nowMs: number): string | null {
+  const today = `mailscout-${isoTime(nowMs).slice(0, 10)}.backup`
+  return files.some(({ name }) => name === today) ? null : today
+}
+
+export const bytesNeeded = (files: readonly BackupFile[]): number =>
+  reserveBytes + 1.5 * (backupsAmong(files).at(-1)?.bytes ?? 0)
+
+export const leftovers = (files: readonly BackupFile[]): string[] =>
+  files.map(({ name }) => name).filter((name) => unfinished.test(name))
+
+/** Once `made` is complete. It stays even if a wrong clock has given others later dates. */
+export function outdated(files: readonly BackupFile[], made: string, keep: number): string[] {
+  const others = backupsAmong(files).filter(({ name }) => name !== made)
+  return others.slice(0, Math.max(0, others.length + 1 - keep)).map(({ name }) => name)
+}

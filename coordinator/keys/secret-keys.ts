@@ -1,0 +1,91 @@
+/**
+ * The keys that encrypt passwords, destinations and stored settings. The first one encrypts, and all of them
+ * decrypt: so a new key takes over while secrets are still under the old one.
+ */
+import { createHmac, hkdfSync } from 'node:crypto'
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { errorMessage, MailscoutError } from '../../common/errors.ts'
+import type { Runtime } from '../../common/runtime.ts'
+import { refuseOpenFile, writePrivateFile } from '../../common/wire/keys.ts'
+import { decrypt, encrypt } from '../../common/wire/secret-box.ts'
+import { type CoordinatorConfig, parseSecretKeys } from '../config.ts'
+import type { EncryptedSecret, SecretName } from '../store/monitors/secrets.ts'
+
+export type SecretKeys = {
+  /** The name of the key that encrypts. */
+  current: string
+  ids: string[]
+  /** A short name for a secret. The same secret gives the same name for as long as the key is current. */
+  fingerprint(secret: string): string
+  encrypt(secret: SecretName, password: string): EncryptedSecret
+  /** @throws MailscoutError SECRET_UNREADABLE where its key is not here. */
+  decrypt(secret: EncryptedSecret): string
+}
+
+/**
+ * From the setting, the file that is named there, or a file in DATA_DIR that is made at the first start. Call
+ * it for each use: a file is read anew, so that another key needs no restart.
+ *
+ * @throws MailscoutError KEY_UNREADABLE
+ */
+export type ReadSecretKeys = () => SecretKeys
+
+export const secretKeysFrom =
+  (
+    config: Pick<CoordinatorConfig, 'dataDir' | 'secretKeys' | 'secretKeyFile'>,
+    runtime: Pick<Runtime, 'randomBytes'>,
+  ): ReadSecretKeys =>
+  () => {
+    const [first, ...others] = config.secretKeys ?? keysInFile(config, runtime)
+    const current = keyOf(first)
+    const all = [current, ...others.map(keyOf)]
+    return {
+      current: current.id,
+      ids: all.map(({ id }) => id),
+      fingerprint: (secret) =>
+        createHmac('sha256', current.fingerprintKey).update(secret).digest('hex').slice(0, 12),
+      encrypt: ({ customer_id, id }, password) => {
+        const box = encrypt(current.key, password, [customer_id, id], runtime)
+        return { customer_id, id, key_id: current.id, box }
+      },
+      decrypt: ({ customer_id, id, key_id, box }) => {
+        const known = all.find((key) => key.id === key_id)
+        if (known !== undefined) return decrypt(known.key, box, [customer_id, id])
+        throw new MailscoutError('SECRET_UNREADABLE', `Its key, ${key_id}, is missing. ${whereKeysAre}`)
+      },
+    }
+  }
+
+export const whereKeysAre =
+  'Add the key from your backup or another coordinator below the current key. If it is lost, enter the ' +
+  'passwords, destinations and settings again'
+
+/** The id follows from the key, and says nothing of it. */
+function keyOf(text: string): { id: string; key: Uint8Array; fingerprintKey: Uint8Array } {
+  const derive = (purpose: string, bytes: number) =>
+    Buffer.from(hkdfSync('sha256', text, '', `mailscout secrets: ${purpose}`, bytes))
+  return {
+    id: derive('id', 9).toString('base64url'),
+    key: derive('key', 32),
+    fingerprintKey: derive('fingerprint', 32),
+  }
+}
+
+function keysInFile(
+  { dataDir, secretKeyFile }: Pick<CoordinatorConfig, 'dataDir' | 'secretKeyFile'>,
+  runtime: Pick<Runtime, 'randomBytes'>,
+): [string, ...string[]] {
+  const own = join(dataDir, 'keys', 'secrets.key')
+  try {
+    // Whoever names a file sees to its rights: Docker shows secrets to all users of a container.
+    if (secretKeyFile !== null) return parseSecretKeys(readFileSync(secretKeyFile, 'utf8'))
+    if (!existsSync(own))
+      writePrivateFile(own, `${Buffer.from(runtime.randomBytes(32)).toString('base64')}\n`)
+    refuseOpenFile(own)
+    return parseSecretKeys(readFileSync(own, 'utf8'))
+  } catch (cause) {
+    const problem = `The password encryption key, ${secretKeyFile ?? own}: ${errorMessage(cause)}`
+    throw new MailscoutError('KEY_UNREADABLE', problem, { cause })
+  }
+}

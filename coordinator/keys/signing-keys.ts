@@ -1,0 +1,109 @@
+/**
+ * The coordinator's keys: the root key, which probes and responders pin, and the key for everyday signing,
+ * which the root key certifies. If the root key is kept off-line, its certificate for the signing key is read
+ * from `coordinator.crt`, and probes need certificates that were issued in advance.
+ */
+import { hkdfSync } from 'node:crypto'
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { MailscoutError } from '../../common/errors.ts'
+import { certificateValidMs } from '../../common/limits.ts'
+import { isPublicKeyX, thumbprint } from '../../common/mail/jws.ts'
+import { mintCertificate } from '../../common/mail/token.ts'
+import type { Runtime } from '../../common/runtime.ts'
+import { installationName, type KeyPair, loadOrCreateKeyPair } from '../../common/wire/keys.ts'
+import { seal } from '../../common/wire/seal.ts'
+
+export type CoordinatorKeys = {
+  rootX: string
+  rootKid: string
+  /** The issuer of what we sign, and the audience of what probes sign for us. */
+  installation: string
+  /** Signs assignments and jobs. */
+  signing: KeyPair
+  /** For the tokens in the URLs at which providers report back. */
+  callbackKey: Uint8Array
+  /** The root key's certificate for `signing`. */
+  certificate(): Promise<string>
+  /** Certifies a probe's key and its one return address; null if the root key is off-line. */
+  certifyProbe(probe: { id: string; x: string; returnAddress: string }): ProbeCertificate | null
+}
+
+export type ProbeCertificate = { certificate: string; notBeforeMs: number; notAfterMs: number }
+
+const coordinatorCertificateMs = 90 * 24 * 3_600_000
+/** So that a probe whose clock is behind ours finds its certificate valid. */
+const backdateMs = 3_600_000
+
+export function loadCoordinatorKeys(dataDir: string, runtime: Runtime): CoordinatorKeys {
+  const folder = join(dataDir, 'keys')
+  const signing = loadOrCreateKeyPair(join(folder, 'coordinator.pem'))
+  const offline = join(folder, 'root.pub')
+  if (existsSync(offline))
+    return offlineKeys(readFileSync(offline, 'utf8').trim(), join(folder, 'coordinator.crt'), signing)
+
+  const root = loadOrCreateKeyPair(join(folder, 'root.pem'))
+  const installation = installationName(root.kid)
+  return {
+    rootX: root.x,
+    rootKid: root.kid,
+    installation,
+    signing,
+    callbackKey: callbackKeyOf(signing),
+    certificate: () =>
+      seal(
+        'coordinator_certificate',
+        { x: signing.x },
+        {
+          key: root,
+          issuer: installation,
+          audience: installation,
+          expiresAtMs: runtime.wallMs() + coordinatorCertificateMs,
+        },
+      ),
+    certifyProbe({ id, x, returnAddress }) {
+      const notBeforeMs = runtime.wallMs() - backdateMs
+      const notAfterMs = runtime.wallMs() + certificateValidMs
+      const claims = {
+        sub: id,
+        x,
+        ret: returnAddress,
+        nbf: Math.floor(notBeforeMs / 1000),
+        exp: Math.floor(notAfterMs / 1000),
+      }
+      return { certificate: mintCertificate(claims, root.privateKey), notBeforeMs, notAfterMs }
+    },
+  }
+}
+
+/** Derived from the signing key, which all coordinators have, even if the root key is off-line. */
+function callbackKeyOf({ privateKey }: KeyPair): Uint8Array {
+  const secret = privateKey.export({ type: 'pkcs8', format: 'der' })
+  return new Uint8Array(hkdfSync('sha256', secret, '', 'mailscout callback URLs', 32))
+}
+
+function offlineKeys(rootX: string, certificatePath: string, signing: KeyPair): CoordinatorKeys {
+  if (!isPublicKeyX(rootX))
+    throw new MailscoutError(
+      'KEY_UNREADABLE',
+      'keys/root.pub must contain the public root key (32 bytes in base64url)',
+    )
+  if (!existsSync(certificatePath)) {
+    throw new MailscoutError(
+      'KEY_UNREADABLE',
+      `The root key is offline and ${certificatePath} is missing: certify the key ${signing.x} with the ` +
+        'root key and save the certificate there',
+    )
+  }
+  const certificate = readFileSync(certificatePath, 'utf8').trim()
+  const rootKid = thumbprint(rootX)
+  return {
+    rootX,
+    rootKid,
+    installation: installationName(rootKid),
+    signing,
+    callbackKey: callbackKeyOf(signing),
+    certificate: async () => certificate,
+    certifyProbe: () => null,
+  }
+}

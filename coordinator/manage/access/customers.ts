@@ -1,0 +1,99 @@
+import type { Static } from 'typebox'
+import { MailscoutError } from '../../../common/errors.ts'
+import { uuidv7 } from '../../../common/runtime.ts'
+import type { CustomerChange, NewCustomer } from '../../contract/access/customers.ts'
+import { saveCustomerAction } from '../../store/access/customer-actions.ts'
+import {
+  type CustomerRow,
+  deleteCustomer,
+  insertCustomer,
+  updateCustomer,
+} from '../../store/access/customers.ts'
+import { findServiceLevelByName, type ServiceLevelRow } from '../../store/access/service-levels.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import { monitorsBeyond } from '../../store/monitors/monitors.ts'
+import { type Actor, audit, type ById, type Tx } from '../actor.ts'
+import { fieldFault, found } from '../faults.ts'
+import { adjustMonitors } from '../monitors/adjust-monitors.ts'
+import { modesGranted, openPeriodMinS } from '../monitors/monitor-rules.ts'
+import { levelOf, lockKnownCustomer } from './known-customer.ts'
+
+export async function createCustomer(
+  tx: Tx,
+  actor: Actor,
+  input: Static<typeof NewCustomer>,
+): Promise<CustomerRow> {
+  const level = await levelNamed(tx.sql, input.service_level)
+  const { service_level: _, ...own } = input
+  const id = uuidv7(tx.runtime)
+  const row = await insertCustomer(tx.sql, { id, ...own, service_level_id: level.id })
+  await audit(tx, actor, 'customer.create', { id, customer_id: id }, { ...input, service_level: level.name })
+  return row
+}
+
+export async function changeCustomer(
+  tx: Tx,
+  actor: Actor,
+  { id, service_level, adjust_monitors, ...own }: ById & Static<typeof CustomerChange>,
+): Promise<CustomerRow> {
+  const level = service_level === undefined ? undefined : await levelNamed(tx.sql, service_level)
+  let monitors_adjusted: number | undefined
+  if (level !== undefined || adjust_monitors) {
+    const customer = await lockKnownCustomer(tx.sql, id)
+    const from = await levelOf(tx.sql, id)
+    const to = level ?? from
+    refuseOverQuota(customer, to)
+    if (adjust_monitors) monitors_adjusted = await adjustMonitors(tx, actor, customer, { from, to })
+    else await refuseMonitorsBeyond(tx.sql, id, to)
+  }
+  const row = found(
+    await updateCustomer(tx.sql, id, { ...own, ...(level && { service_level_id: level.id }) }),
+    'customer',
+  )
+  const detail = {
+    ...own,
+    ...(level && { service_level: level.name }),
+    ...(adjust_monitors && { monitors_adjusted }),
+  }
+  await audit(tx, actor, 'customer.change', { id, customer_id: id }, detail)
+  return row
+}
+
+/** Its monitors are deleted afterwards, in steps (flow/access/customer-actions.ts). */
+export async function removeCustomer(tx: Tx, actor: Actor, { id }: ById): Promise<void> {
+  await lockKnownCustomer(tx.sql, id)
+  await deleteCustomer(tx.sql, id)
+  await saveCustomerAction(tx.sql, { customer_id: id, action: 'delete', actor: actor.name, until_at: null })
+  await audit(tx, actor, 'customer.delete', { id, customer_id: id })
+}
+
+async function levelNamed(sql: Sql, name: string): Promise<ServiceLevelRow> {
+  const level = await findServiceLevelByName(sql, name)
+  if (level === undefined)
+    throw fieldFault('service_level', 'is not the name of a service level: GET /v1/service-levels lists them')
+  return level
+}
+
+/** Only a person can decide which monitors to delete. */
+function refuseOverQuota({ monitors, service_level }: CustomerRow, level: ServiceLevelRow): void {
+  if (level.name !== service_level && level.monitors_max !== null && monitors > level.monitors_max)
+    throw new MailscoutError(
+      'SERVICE_LEVEL_EXCEEDED',
+      `The customer has ${monitors} monitors, and ${level.name} allows ${level.monitors_max}: ` +
+        'delete some first',
+      { field: 'service_level' },
+    )
+}
+
+async function refuseMonitorsBeyond(sql: Sql, customerId: string, level: ServiceLevelRow): Promise<void> {
+  const granted = { ...level, open_period_min_s: openPeriodMinS(level), modes: modesGranted(level) }
+  const beyond = await monitorsBeyond(sql, customerId, granted)
+  if (beyond.length === 0) return
+  throw new MailscoutError(
+    'SERVICE_LEVEL_EXCEEDED',
+    `Some monitors exceed the limits of ${level.name} (period_s, open_period_s, vantages, mode): ` +
+      `change or delete ${beyond.join(', ')} first, ` +
+      'or adjust the monitors in the same step (adjust_monitors)',
+    { field: 'service_level' },
+  )
+}

@@ -1,0 +1,46 @@
+/** A change for a customer that does not exist is refused, and says so. */
+import { MailscoutError } from '../../../common/errors.ts'
+import {
+  type CustomerRow,
+  countMonitors,
+  findCustomer,
+  keepCustomer,
+  lockCustomer,
+} from '../../store/access/customers.ts'
+import { findLevelOfCustomer, type ServiceLevelRow } from '../../store/access/service-levels.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import { fieldFault, found } from '../faults.ts'
+
+const noCustomer = () => fieldFault('customer_id', 'is not the id of a customer')
+
+export async function requireCustomer(sql: Sql, customerId: string): Promise<void> {
+  if (!(await keepCustomer(sql, customerId))) throw noCustomer()
+}
+
+/** What the customer's contract grants. */
+export async function levelOf(sql: Sql, customerId: string): Promise<ServiceLevelRow> {
+  await requireCustomer(sql, customerId)
+  const level = await findLevelOfCustomer(sql, customerId)
+  if (level === undefined) throw noCustomer()
+  return level
+}
+
+/** Waits for changes that add something to the customer, and holds off further ones. */
+export async function lockKnownCustomer(sql: Sql, id: string): Promise<CustomerRow> {
+  await lockCustomer(sql, id)
+  return found(await findCustomer(sql, null, id), 'customer')
+}
+
+/**
+ * Call it after adding a monitor. The insert has locked the customer's counter until the commit, so
+ * concurrent requests see each other's monitors.
+ */
+export async function requireWithinQuota(sql: Sql, customerId: string): Promise<void> {
+  const { name, monitors_max } = await levelOf(sql, customerId)
+  if (monitors_max === null || (await countMonitors(sql, customerId)) <= monitors_max) return
+  throw new MailscoutError(
+    'SERVICE_LEVEL_EXCEEDED',
+    `The service level ${name} allows at most ${monitors_max} monitor${monitors_max === 1 ? '' : 's'}: ` +
+      'delete one, or ask the operator for a larger quota',
+  )
+}

@@ -1,0 +1,180 @@
+/** Changing what the operator sets up in the dashboard: gateways, accounts, references, own destinations. */
+import { isDeepStrictEqual } from 'node:util'
+import type { Static } from 'typebox'
+import { type BlocklistSetting, withKeyApart, zoneFault } from '../../../common/deliverability/blocklists.ts'
+import { errorMessage } from '../../../common/errors.ts'
+import { parseNetwork } from '../../../common/smtp/address-policy.ts'
+import type { SmtpAccount } from '../../channels/email/account.ts'
+import { readServerUrl } from '../../channels/fields.ts'
+import { type GatewaySettings, readGateways } from '../../channels/sms/gateways/config.ts'
+import type { VoiceAccount } from '../../channels/voice/account.ts'
+import type { SettingsChange, Smtp, Voice } from '../../contract/access/settings.ts'
+import { readPhone } from '../../core/sms/phone-numbers.ts'
+import type { FromEnvironment } from '../../settings/installation-settings.ts'
+import { withMasks, withoutMasks } from '../../settings/masks.ts'
+import { readPublicUrl } from '../../settings/public-url.ts'
+import { noSettings, openSettings, type StoredSettings, sealSetting } from '../../settings/stored.ts'
+import { lockSettings, readSettingRows, saveSetting } from '../../store/access/settings.ts'
+import { announce } from '../../store/db/announce.ts'
+import { type Actor, audit, type Tx } from '../actor.ts'
+import { enableChanged, type ReadDestination, readDestinations } from '../alerts/destinations.ts'
+import { fieldFault, RequestFault } from '../faults.ts'
+
+type Change = Static<typeof SettingsChange>
+/** With the signing secrets that were generated just now. */
+export type SavedSettings = Omit<StoredSettings, 'operator_destinations'> & {
+  operator_destinations: ReadDestination[]
+}
+
+export const variables = {
+  sms_gateways: 'MAILSCOUT_SMS_GATEWAYS',
+  references: 'MAILSCOUT_REFERENCES',
+  public_url: 'PUBLIC_URL',
+  destination_networks: 'MAILSCOUT_ALLOW_TARGETS',
+}
+
+export const readStored = async ({ sql, secretKeys }: Tx): Promise<StoredSettings> => ({
+  ...noSettings,
+  ...openSettings(secretKeys(), await readSettingRows(sql)),
+})
+
+export async function changeSettings(
+  tx: Tx,
+  actor: Actor,
+  change: Change,
+  environment: FromEnvironment,
+): Promise<SavedSettings> {
+  await lockSettings(tx.sql)
+  const before = await readStored(tx)
+  const shown = before.mail_account && withMasks(before.mail_account)
+  if (change.mail_account !== undefined && !isDeepStrictEqual(change.mail_account, shown))
+    throw fieldFault('mail_account', 'must be tested first: use PUT or DELETE /v1/settings/mail-account')
+  const changed = readChange(tx, withoutLocked(change, environment), before)
+  for (const [name, value] of Object.entries(changed)) {
+    const stored =
+      name === 'operator_destinations' ? changed[name]?.map(({ new_secret: _, ...one }) => one) : value
+    await saveSetting(tx.sql, sealSetting(tx.secretKeys(), name, stored))
+  }
+  const [was, is] = [before, { ...before, ...changed }].map((one) =>
+    one.operator_destinations.map(({ destination }) => destination),
+  )
+  if (before.operator_contact_id !== null && !isDeepStrictEqual(was, is))
+    await saveSetting(tx.sql, sealSetting(tx.secretKeys(), 'operator_contact_id', 'none'))
+  await enableChanged(tx.sql, null, changed.operator_destinations ?? [], before.operator_destinations)
+  await announce(tx.sql, 'settings')
+  await audit(tx, actor, 'settings.change', { id: 'installation' }, { changed: Object.keys(changed) })
+  return { ...before, ...changed }
+}
+
+/** A client may send back what it read, but not change what the environment sets. */
+function withoutLocked(change: Change, environment: FromEnvironment): Change {
+  const rest = { ...change }
+  for (const name of Object.keys(variables) as (keyof typeof variables)[]) {
+    const locked = environment[name]
+    if (locked === null || change[name] === undefined) continue
+    const shown = name === 'sms_gateways' ? environment.sms_gateways?.map(withMasks) : locked
+    if (!isDeepStrictEqual(change[name], shown))
+      throw fieldFault(
+        name,
+        `is set by ${variables[name]}: change it there, or remove that variable`,
+        'CONFLICT',
+      )
+    delete rest[name]
+  }
+  return rest
+}
+
+function readChange(tx: Tx, change: Change, before: StoredSettings): Partial<SavedSettings> {
+  const { sms_gateways, smtp, voice, references, operator_destinations: destinations } = change
+  const { public_url: url, monitored_networks: monitored, destination_networks: allowed } = change
+  const reading = { list: 'operator_destinations', country: null, isCustomers: false }
+  return {
+    ...(url !== undefined && { public_url: url && readField('public_url', () => readPublicUrl(url)) }),
+    ...(monitored && { monitored_networks: readNetworks('monitored_networks', monitored) }),
+    ...(allowed && { destination_networks: readNetworks('destination_networks', allowed) }),
+    ...(sms_gateways && { sms_gateways: readSmsGateways(sms_gateways, before.sms_gateways) }),
+    ...(smtp !== undefined && { smtp: smtp && readSmtp(unmasked('smtp', smtp, before.smtp)) }),
+    ...(voice !== undefined && { voice: voice && readVoice(unmasked('voice', voice, before.voice)) }),
+    ...(references && { references }),
+    ...(change.blocklists && { blocklists: readBlocklists(change.blocklists, before.blocklists) }),
+    ...(destinations && {
+      operator_destinations: readDestinations(tx, destinations, {
+        ...reading,
+        before: before.operator_destinations,
+      }),
+    }),
+  }
+}
+
+function readField(field: string, reader: () => string): string {
+  try {
+    return reader()
+  } catch (error) {
+    throw fieldFault(field, errorMessage(error))
+  }
+}
+
+function readNetworks(field: string, typed: readonly string[]): string[] {
+  const wrong = typed.find((text) => parseNetwork(text) === undefined || text.includes('%'))
+  if (wrong === undefined) return [...new Set(typed.map((text) => text.toLowerCase()))]
+  throw fieldFault(
+    field,
+    `must be IP addresses or networks like 192.168.1.0/24, not ${JSON.stringify(wrong)}`,
+  )
+}
+
+function unmasked<E extends object>(path: string, typed: E, stored: object | null | undefined): E {
+  const { entry, fault } = withoutMasks(typed, stored)
+  if (fault !== null) throw fieldFault(`${path}.${fault.field}`, fault.message)
+  return entry
+}
+
+function readSmsGateways(
+  typed: Record<string, unknown>[],
+  before: readonly GatewaySettings[],
+): GatewaySettings[] {
+  const whole = typed.map((gateway, index) =>
+    unmasked(
+      `sms_gateways.${index}`,
+      gateway,
+      before.find(({ name }) => name === (gateway.name ?? gateway.kind)),
+    ),
+  )
+  const { settings, faults } = readGateways(whole)
+  if (faults.length === 0) return settings
+  throw new RequestFault(
+    faults.map((fault) => {
+      const [, index, path, message = ''] = /^\[(\d+)\](\S*) (.*)$/s.exec(fault) ?? []
+      return { field: `sms_gateways.${index}${path}`, message }
+    }),
+  )
+}
+
+function readBlocklists(typed: readonly BlocklistSetting[], before: readonly BlocklistSetting[]) {
+  return typed.map(withKeyApart).map((list, index, all) => {
+    const path = `blocklists.${index}`
+    const isSame = ({ zone }: BlocklistSetting) => zone === list.zone
+    const fault = all.findIndex(isSame) < index ? 'is in the list twice' : zoneFault(list.zone)
+    if (fault !== undefined) throw fieldFault(`${path}.zone`, fault)
+    const whole = unmasked(path, list, before.find(isSame))
+    if (whole.secret === undefined || /^[\w-]{1,63}$/.test(whole.secret)) return whole
+    throw fieldFault(`${path}.secret`, 'must be at most 63 letters, digits or hyphens')
+  })
+}
+
+const ports = { starttls: 587, implicit: 465, none: 25 }
+
+function readSmtp(typed: Static<typeof Smtp>): SmtpAccount {
+  const { tls = typed.port === 465 ? 'implicit' : 'starttls', port = ports[tls], user, password } = typed
+  if ((user === undefined) !== (password === undefined))
+    throw fieldFault(`smtp.${user === undefined ? 'user' : 'password'}`, 'is required for a login')
+  return { ...typed, tls, port }
+}
+
+function readVoice({ sender, url, ...typed }: Static<typeof Voice>): VoiceAccount {
+  return {
+    ...typed,
+    sender: readField('voice.sender', () => readPhone(sender)),
+    ...(url !== undefined && { url: readField('voice.url', () => readServerUrl(url)) }),
+  }
+}

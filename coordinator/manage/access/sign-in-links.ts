@@ -1,0 +1,26 @@
+/** Whoever can run commands on the coordinator's host can sign in, with no key to keep or to lose. */
+import type { Runtime } from '../../../common/runtime.ts'
+import { deleteSignInLinks, insertSignInLink, putSignInKey } from '../../store/access/sign-in-links.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import { hashKey, makeApiKey } from './api-keys.ts'
+
+const lastsS = 3600
+export const signInLinkTerms = 'works once, within an hour'
+
+/** Returns the link's token. Earlier links stop working. */
+export async function createSignInLink(sql: Sql, runtime: Runtime): Promise<string> {
+  await putSignInKey(sql, 'Administrator', makeApiKey(runtime).secret_hash)
+  await deleteSignInLinks(sql)
+  return await addSignInLink(sql, runtime)
+}
+
+/** It works only where a link has been created before, and its key is not revoked. */
+export async function addSignInLink(sql: Sql, runtime: Runtime): Promise<string> {
+  // Not base64url: terminals cut a dash off the end of a link.
+  const token = Buffer.from(runtime.randomBytes(16)).toString('hex')
+  await insertSignInLink(sql, hashKey(token), lastsS)
+  return token
+}
+
+/** In the fragment, so that it reaches neither a proxy's log nor a chat's link preview. */
+export const signInUrl = (base: string, token: string): string => `${base}/#link=${token}`

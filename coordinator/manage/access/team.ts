@@ -1,0 +1,34 @@
+/** Giving the operator's team something to own, or a monitor to look after. */
+import { MailscoutError } from '../../../common/errors.ts'
+import { teamId } from '../../core/access/team.ts'
+import { asTeam, keepTeam, setTeamPolicy } from '../../store/access/team.ts'
+import { lockEscalationPolicy } from '../../store/alerts/escalation-policies.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Actor } from '../actor.ts'
+import { fieldFault } from '../faults.ts'
+import { requireCustomer } from './known-customer.ts'
+
+/** For what both a customer and the team can have. `customerOf` keeps customers from naming the team. */
+export const requireOwner = (sql: Sql, ownerId: string): Promise<void> =>
+  ownerId === teamId ? keepTeam(sql) : requireCustomer(sql, ownerId)
+
+export async function requireTeamPolicy(sql: Sql, id: string | null | undefined): Promise<void> {
+  if (id != null && !(await asTeam(sql, () => lockEscalationPolicy(sql, teamId, id))))
+    throw fieldFault('team_policy_id', "is not an escalation policy of the operator's team")
+}
+
+/** A customer may send back the value that it read. */
+export async function changeTeamPolicy(
+  sql: Sql,
+  actor: Actor,
+  monitor: { id: string; team_policy_id: string | null },
+  id: string | null | undefined,
+): Promise<void> {
+  if (id === undefined || id === monitor.team_policy_id) return
+  if (actor.customer_id !== null)
+    throw new MailscoutError('FORBIDDEN', 'Only the operator can change team_policy_id', {
+      field: 'team_policy_id',
+    })
+  await requireTeamPolicy(sql, id)
+  await setTeamPolicy(sql, monitor.id, id)
+}

@@ -1,0 +1,163 @@
+/** Reading the destinations of a request: those of a contact, or the operator's. */
+import { isDeepStrictEqual } from 'node:util'
+import type { Static } from 'typebox'
+import { errorMessage } from '../../../common/errors.ts'
+import { uuidv7 } from '../../../common/runtime.ts'
+import type { Destination, FieldName } from '../../channels/channel.ts'
+import { literalHostFault } from '../../channels/http/network.ts'
+import { channels } from '../../channels/kinds.ts'
+import { isMasked, type ShownDestination, shownOf, urlOf } from '../../channels/stored-destination.ts'
+import { callFault, numberOf } from '../../channels/voice/account.ts'
+import { newSigningSecret } from '../../channels/webhook/channel.ts'
+import type { NewDestination } from '../../contract/alerts/destinations.ts'
+import type { Country } from '../../core/sms/phone-numbers.ts'
+import { enableDestination } from '../../store/alerts/destinations.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { ManageContext } from '../actor.ts'
+import { type FieldFault, fieldFault, RequestFault } from '../faults.ts'
+
+export type TypedDestination = Static<typeof NewDestination>
+/** `destination` null: its secrets cannot be decrypted. */
+export type KnownDestination = ShownDestination & { id: string; destination: Destination | null }
+/** `new_secret`: generated just now, and shown in this response only. */
+export type ReadDestination = ShownDestination & { id: string; destination: Destination; new_secret?: string }
+
+type Reading = {
+  /** The name of the list in the request. */
+  list: string
+  before: readonly KnownDestination[]
+  country: Country | null
+  isCustomers: boolean
+}
+
+const fieldNames: readonly FieldName[] = ['address', 'token', 'url', 'secret']
+
+class Fault extends Error {
+  readonly field: FieldName
+  constructor(field: FieldName, message: string) {
+    super(message)
+    this.field = field
+  }
+}
+
+/** @throws RequestFault with the faults of all of them. */
+export function readDestinations(
+  context: ManageContext,
+  typed: readonly TypedDestination[],
+  reading: Reading,
+): ReadDestination[] {
+  const faults: FieldFault[] = []
+  const all = typed.flatMap((one, index) => {
+    try {
+      return [readOne(context, one, reading)]
+    } catch (error) {
+      if (!(error instanceof Fault)) throw error
+      faults.push({ field: `${reading.list}.${index}.${error.field}`, message: error.message })
+      return []
+    }
+  })
+  if (faults.length > 0) throw new RequestFault(faults)
+  const twice = all.findIndex((one, index) => all.findIndex(({ address }) => address === one.address) < index)
+  if (twice >= 0)
+    throw fieldFault(`${reading.list}.${twice}.address`, 'is listed twice: every alert would be sent twice')
+  return all
+}
+
+/** Whoever corrects a token expects the destination to work again, although its address is the same. */
+export async function enableChanged(
+  sql: Sql,
+  customer_id: string | null,
+  destinations: readonly ReadDestination[],
+  before: readonly KnownDestination[],
+): Promise<void> {
+  for (const { address, destination } of destinations)
+    if (!before.some((known) => isDeepStrictEqual(known.destination, destination)))
+      await enableDestination(sql, { customer_id, address })
+}
+
+function readOne(context: ManageContext, typed: TypedDestination, reading: Reading): ReadDestination {
+  const ofKind = reading.before.filter(({ kind }) => kind === typed.kind)
+  const echoed = ofKind.find(({ address }) => numberOf(address) === typed.address)
+  const address = readAddress(typed, echoed, reading.country)
+  const same = echoed ?? ofKind.find(({ destination }) => destination?.address === address)
+  const replaced =
+    same ?? ofKind.find(({ id }) => id === typed.id) ?? (ofKind.length === 1 ? ofKind[0] : undefined)
+  const destination = withExtras({ kind: typed.kind, address }, typed, replaced?.destination ?? null, same)
+  if (same === undefined || destination.url !== same.destination?.url)
+    checkReach(context, destination, reading)
+  const isUnsigned = destination.kind === 'webhook' && destination.secret === undefined
+  const generated = isUnsigned ? newSigningSecret(context.runtime) : undefined
+  const shown = shownOf(destination, (text) => context.secretKeys().fingerprint(text))
+  return {
+    ...shown,
+    // Pages refer to both, so they stay even if the key has changed since.
+    ...(same === undefined ? { id: uuidv7(context.runtime) } : { id: same.id, address: same.address }),
+    ...(generated === undefined
+      ? { destination }
+      : { destination: { ...destination, secret: generated }, new_secret: generated }),
+  }
+}
+
+/** An address that is stored already is kept as it is, even if it looks wrong today. */
+function readAddress(
+  { kind, address }: TypedDestination,
+  echoed: KnownDestination | undefined,
+  country: Country | null,
+): string {
+  if (echoed?.destination) return echoed.destination.address
+  if (echoed !== undefined) throw new Fault('address', 'cannot be decrypted any more: enter it again')
+  const field = channels[kind].fields.address
+  if (field.secret && isMasked(address))
+    throw new Fault('address', 'is a mask that matches no stored address: enter the whole address')
+  return readField('address', () => field.read(address, country))
+}
+
+/** A stored secret goes only to the host that it was entered for. */
+function withExtras(
+  base: Destination,
+  typed: TypedDestination,
+  before: Destination | null,
+  same: KnownDestination | undefined,
+): Destination {
+  const { fields } = channels[base.kind]
+  const destination = { ...base }
+  const kept: FieldName[] = fields.address.secret && isMasked(typed.address) ? ['address'] : []
+  for (const name of fieldNames.slice(1)) {
+    const [field, text] = [fields[name], typed[name] ?? '']
+    if (field === undefined) {
+      if (text !== '') throw new Fault(name, `is not a field of ${base.kind}: leave it out`)
+    } else if (field.secret && isMasked(text)) {
+      const stored = before?.[name]
+      if (stored === undefined) throw new Fault(name, 'is a mask, but none is stored: enter it')
+      destination[name] = stored
+      kept.push(name)
+    } else if (text !== '') destination[name] = readField(name, () => field.read(text, null))
+    else if (!field.optional) throw new Fault(name, `is required for ${base.kind}`)
+  }
+  const isSameHost = before !== null && urlOf(before)?.origin === urlOf(destination)?.origin
+  if (kept[0] !== undefined && !isSameHost)
+    throw new Fault(kept[0], 'must be entered again, because the host has changed')
+  // Responses show it as null, so null keeps it.
+  const isWrittenBack = same !== undefined || typed.id !== undefined || typed.secret === null
+  if (isSameHost && isWrittenBack && before.secret !== undefined) destination.secret ??= before.secret
+  return destination
+}
+
+function readField(name: FieldName, read: () => string): string {
+  try {
+    return read()
+  } catch (error) {
+    throw new Fault(name, errorMessage(error))
+  }
+}
+
+/** Says now what would otherwise show only in an outage. Sending checks again. */
+function checkReach({ settings }: ManageContext, destination: Destination, { isCustomers }: Reading): void {
+  const url = urlOf(destination)
+  const hostFault = isCustomers && url !== null ? literalHostFault(url, settings.network) : null
+  if (hostFault !== null)
+    throw new Fault(destination.url === undefined ? 'address' : 'url', `cannot be used: ${hostFault}`)
+  if (destination.kind !== 'voice' || settings.voice === null) return
+  const fault = callFault(settings.voice, numberOf(destination.address))
+  if (fault !== null) throw new Fault('address', fault)
+}

@@ -1,0 +1,35 @@
+/**
+ * Somebody who monitors only their own mail is also the operator. Until they choose other destinations,
+ * alerts about Mailscout itself go to their first contact. Its methods are copied into the settings, which
+ * work while the database is down.
+ */
+import { ownCustomerId } from '../../core/operations/built-in.ts'
+import { type StoredSettings, sealSetting } from '../../settings/stored.ts'
+import { lockSettings, saveSetting } from '../../store/access/settings.ts'
+import { announce } from '../../store/db/announce.ts'
+import { readStored } from '../access/settings.ts'
+import type { Actor, Tx } from '../actor.ts'
+import { enableChanged, type ReadDestination } from './destinations.ts'
+
+/** Call it when a contact's methods are saved, and with none when it is deleted. */
+export async function followOwnContact(
+  tx: Tx,
+  actor: Actor,
+  contact: { id: string; customer_id: string },
+  methods: readonly ReadDestination[],
+): Promise<void> {
+  // The operator's destinations may be at any address, so a customer's key must not set them.
+  if (contact.customer_id !== ownCustomerId || actor.scope !== 'operator') return
+  await lockSettings(tx.sql)
+  const before = await readStored(tx)
+  const isFirst = before.operator_destinations.length === 0 && before.operator_contact_id !== 'none'
+  if (before.operator_contact_id !== contact.id && !isFirst) return
+  const changed: Partial<StoredSettings> = {
+    operator_destinations: methods.map(({ new_secret: _, ...method }) => method),
+    operator_contact_id: methods.length === 0 ? null : contact.id,
+  }
+  for (const [name, value] of Object.entries(changed))
+    await saveSetting(tx.sql, sealSetting(tx.secretKeys(), name, value))
+  await enableChanged(tx.sql, null, methods, before.operator_destinations)
+  await announce(tx.sql, 'settings')
+}

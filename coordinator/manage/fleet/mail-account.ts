@@ -1,0 +1,46 @@
+/** Reading and storing the built-in probe's mail account. */
+import type { Static } from 'typebox'
+import { mask } from '../../channels/stored-destination.ts'
+import type { MailAccount as Typed } from '../../contract/fleet/mail-account.ts'
+import type { MailAccount, MailServer } from '../../settings/mail-account.ts'
+import { sealSetting } from '../../settings/stored.ts'
+import { lockSettings, saveSetting } from '../../store/access/settings.ts'
+import { announce } from '../../store/db/announce.ts'
+import { type Actor, audit, type Tx } from '../actor.ts'
+import { fieldFault } from '../faults.ts'
+
+type TypedAccount = Static<typeof Typed>
+
+/** With the defaults filled in, and the stored password in place of its mask. */
+export function readMailAccount(typed: TypedAccount, stored: MailAccount | null): MailAccount {
+  const { address, user = address } = typed
+  const smtp = completeServer('smtp', typed.smtp, { implicit: 465, starttls: 587 }, 'starttls')
+  const imap = completeServer('imap', typed.imap, { implicit: 993, starttls: 143 }, 'implicit')
+  if (typed.password !== mask) return { address, user, password: typed.password, smtp, imap }
+  if (stored === null) throw fieldFault('password', 'is a mask, but none is stored: enter it')
+  if (smtp.host !== stored.smtp.host || imap.host !== stored.imap.host)
+    throw fieldFault('password', 'must be entered again, because a host has changed')
+  return { address, user, password: stored.password, smtp, imap }
+}
+
+function completeServer(
+  field: string,
+  { host, port, tls }: TypedAccount['smtp'],
+  ports: Record<MailServer['tls'], number>,
+  usual: MailServer['tls'],
+): MailServer {
+  const ofPort = (['implicit', 'starttls'] as const).find((way) => ports[way] === port)
+  const way = tls ?? ofPort ?? usual
+  // The mix-up would only show as a timeout.
+  if (ofPort !== undefined && way !== ofPort)
+    throw fieldFault(`${field}.tls`, `does not match port ${port}: leave it at its default`)
+  return { host, port: port ?? ports[way], tls: way }
+}
+
+/** Null removes it. */
+export async function saveMailAccount(tx: Tx, actor: Actor, account: MailAccount | null): Promise<void> {
+  await lockSettings(tx.sql)
+  await saveSetting(tx.sql, sealSetting(tx.secretKeys(), 'mail_account', account))
+  await announce(tx.sql, 'settings')
+  await audit(tx, actor, 'settings.change', { id: 'installation' }, { changed: ['mail_account'] })
+}

@@ -1,0 +1,51 @@
+/** The two steps that bring monitors to new locations: a test from there, then a quorum of two. */
+import { jobStartMsMax } from '../../../common/limits.ts'
+import { uuidv7 } from '../../../common/runtime.ts'
+import { nextStep, rolloutQuorum } from '../../core/fleet/rollout.ts'
+import { announceAll } from '../../store/db/announce.ts'
+import type { RolloutRow } from '../../store/fleet/rollout.ts'
+import { insertJobs } from '../../store/incidents/judging.ts'
+import { type Actor, audit, type Tx } from '../actor.ts'
+import { changeMonitor } from '../monitors/monitors.ts'
+
+/** A test from a probe that is not assigned to the monitor has no vote. Returns the monitors' ids. */
+export async function testFromNewLocations(
+  tx: Tx,
+  actor: Actor,
+  monitors: readonly RolloutRow[],
+): Promise<string[]> {
+  const tested: string[] = []
+  const probeIds = new Set<string>()
+  for (const monitor of monitors) {
+    const { id: monitor_id, customer_id } = monitor
+    const jobs = nextStep(monitor).waiting_for.map(({ probe_id }) => ({ id: uuidv7(tx.runtime), probe_id }))
+    if (jobs.length === 0) continue
+    await insertJobs(
+      tx.sql,
+      jobs.map((job) => ({ ...job, customer_id, monitor_id })),
+      'test_now',
+      jobStartMsMax,
+    )
+    await audit(tx, actor, 'monitor.test', monitor, { jobs })
+    for (const { probe_id } of jobs) probeIds.add(probe_id)
+    tested.push(monitor_id)
+  }
+  await announceAll(
+    tx.sql,
+    'probe',
+    [...probeIds].map((probe_id) => ({ probe_id })),
+  )
+  return tested
+}
+
+/** The target stays the same, so status and history do too. Returns the ids of the changed monitors. */
+export async function raiseQuorum(tx: Tx, actor: Actor, monitors: readonly RolloutRow[]): Promise<string[]> {
+  const changed: string[] = []
+  for (const monitor of monitors) {
+    const { vantages } = nextStep(monitor)
+    if (vantages === null) continue
+    await changeMonitor(tx, actor, { id: monitor.id, vantages, quorum: rolloutQuorum })
+    changed.push(monitor.id)
+  }
+  return changed
+}

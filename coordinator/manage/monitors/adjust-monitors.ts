@@ -1,0 +1,76 @@
+/** Adjusts a customer's monitors to a service level. */
+
+import { MailscoutError } from '../../../common/errors.ts'
+import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
+import { completeTiming } from '../../contract/monitors/monitor-timing.ts'
+import type { CustomerRow } from '../../store/access/customers.ts'
+import type { ServiceLevel } from '../../store/access/service-levels.ts'
+import { announce } from '../../store/db/announce.ts'
+import { lockMonitorsOfCustomer, replaceMonitor } from '../../store/monitors/monitors.ts'
+import { type Actor, audit, type Tx } from '../actor.ts'
+import { modesGranted, needsReassignment, openPeriodMinS } from './monitor-rules.ts'
+
+/** Level and monitors change in one transaction, and results for those monitors wait until it commits. */
+export const adjustableMonitorsMax = 500
+
+type Move = { from: ServiceLevel; to: ServiceLevel }
+type LevelSettings = Pick<MonitorSettings, 'vantages' | 'quorum' | 'mode' | 'period_s' | 'open_period_s'>
+
+/** The caller holds the customer's lock. Returns how many monitors were changed. */
+export async function adjustMonitors(
+  tx: Tx,
+  actor: Actor,
+  customer: CustomerRow,
+  move: Move,
+): Promise<number> {
+  if (customer.monitors > adjustableMonitorsMax)
+    throw new MailscoutError(
+      'CONFLICT',
+      `The customer has ${customer.monitors} monitors, and at most ${adjustableMonitorsMax} can be ` +
+        'adjusted in one step: edit them individually, and change the service level without adjusting them',
+    )
+  let adjusted = 0
+  for (const before of await lockMonitorsOfCustomer(tx.sql, customer.id)) {
+    const settings = adjustedSettings(before, move)
+    const changes = Object.entries(settings).filter(
+      ([name, value]) => before[name as keyof LevelSettings] !== value,
+    )
+    if (changes.length === 0) continue
+    const after = { ...before, ...settings }
+    await replaceMonitor(tx.sql, after, { reassign: needsReassignment(before, after), moved: false })
+    await announce(tx.sql, 'live', { kind: 'monitor', customer_id: customer.id, id: before.id })
+    await audit(tx, actor, 'monitor.change', before, Object.fromEntries(changes))
+    adjusted++
+  }
+  if (adjusted > 0) {
+    await announce(tx.sql, 'assign')
+    await announce(tx.sql, 'judge')
+  }
+  return adjusted
+}
+
+/**
+ * A monitor does not record which of its settings were chosen. One that equals the old level's default is
+ * taken as inherited and gets the new default. Any other changes only as far as the new limits require.
+ */
+function adjustedSettings(monitor: MonitorSettings, { from, to }: Move): LevelSettings {
+  const { kind } = monitor
+  const follow = <K extends keyof LevelSettings>(name: K, old: LevelSettings, next: LevelSettings) =>
+    monitor[name] === old[name] ? next[name] : monitor[name]
+
+  const [oldBase, nextBase] = [completeTiming({ kind }, from), completeTiming({ kind }, to)]
+  const vantages = Math.min(follow('vantages', oldBase, nextBase), to.vantages)
+  const period_s = Math.max(follow('period_s', oldBase, nextBase), to.period_min_s)
+
+  // The defaults of the other three depend on the locations and the interval.
+  const old = completeTiming({ kind, vantages: monitor.vantages, period_s: monitor.period_s }, from)
+  const next = completeTiming({ kind, vantages, period_s }, to)
+  const mode = follow('mode', old, next)
+  return {
+    vantages,
+    quorum: Math.min(follow('quorum', old, next), vantages),
+    mode: vantages > 1 && modesGranted(to).includes(mode) ? mode : next.mode,
+    period_s,
+    open_period_s: Math.min(Math.max(follow('open_period_s', old, next), openPeriodMinS(to)), period_s),
+  }
+}

@@ -1,0 +1,133 @@
+/**
+ * The secret of a monitor's login: taken out of a request, stored encrypted, and shown to nobody. The target
+ * itself only names it.
+ */
+
+import { isDeepStrictEqual } from 'node:util'
+import { errorMessage } from '../../../common/errors.ts'
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
+import { type Access, accessOf, type MonitorTarget } from '../../../common/wire/assignment.ts'
+import { completeTarget } from '../../contract/monitors/complete-target.ts'
+import type { Login } from '../../contract/monitors/login.ts'
+import type { ApiTarget } from '../../contract/monitors/target.ts'
+import type { StoredOAuth } from '../../flow/monitors/access-tokens.ts'
+import type { FieldFault } from '../faults.ts'
+import { secretField, showOAuth, takeOAuth } from './oauth-login.ts'
+import { readCa } from './pem.ts'
+
+/** The target as it is stored, and what is to be stored beside it. */
+export type TakenTarget = {
+  target: MonitorTarget
+  secret?: { id: string; text: string; is_oauth: boolean }
+  faults: FieldFault[]
+}
+
+/**
+ * Without a secret, the login keeps the one that it had `before`, if it goes to the same place, and just as
+ * safely.
+ */
+export function takeTarget(
+  kind: Kind,
+  given: ApiTarget,
+  newId: () => string,
+  before?: MonitorTarget,
+): TakenTarget {
+  const faults: FieldFault[] = []
+  const bare = withTlsOptionsRead(withLogin(given, undefined), 'target', faults)
+  const target = completeTarget(kind, bare as MonitorTarget)
+  const auth = 'mailbox' in given ? given.mailbox.auth : 'auth' in given ? given.auth : undefined
+  if (auth === undefined) return { target, faults }
+  const path = `target.${'mailbox' in given ? 'mailbox.' : ''}auth`
+  const { user, password } = auth
+  const held = before && accessOf(before).auth
+  const oauth = takeOAuth(auth, accessOf(target).host, held?.oauth)
+  for (const { field, message } of [...methodFaults(auth), ...(oauth?.faults ?? [])])
+    faults.push({ field: `${path}.${field}`, message })
+  const withSecret = (secret: string) =>
+    withLogin(target, { user, secret, ...(oauth && { oauth: oauth.grant }) }) as MonitorTarget
+  const stored = oauth?.secrets && ({ ...oauth.grant, ...oauth.secrets, user } satisfies StoredOAuth)
+  const text = oauth === undefined ? password : stored && JSON.stringify(stored)
+  const id = newId()
+  if (text !== undefined)
+    return { target: withSecret(id), secret: { id, text, is_oauth: oauth !== undefined }, faults }
+  const kept = held && withSecret(held.secret)
+  const message = before && kept ? whyAgain(before, kept) : 'is required for a login'
+  if (kept !== undefined && message === undefined) return { target: kept, faults }
+  faults.push({ field: `${path}.${secretField(oauth?.grant)}`, message: message ?? '' })
+  return { target: withSecret(id), faults }
+}
+
+function methodFaults(login: Login): FieldFault[] {
+  const [first, ...others] = (['password', 'oauth', 'service_account'] as const).filter(
+    (name) => login[name] !== undefined,
+  )
+  return others.map((field) => ({ field, message: `cannot be combined with ${first}: use one login method` }))
+}
+
+/** Why the secret of `before` may not serve `after`; undefined if it may. */
+function whyAgain(before: MonitorTarget, after: MonitorTarget): string | undefined {
+  const [known, servers] = [serversOf(before), serversOf(after)]
+  const [held, login] = [accessOf(before).auth, accessOf(after).auth]
+  const any = (isWorse: (now: Server, was: Server | undefined) => boolean) =>
+    servers.some((server, index) => isWorse(server, known[index]))
+  const because = (why: string) => `must be entered again, because ${why}`
+  if (held?.user !== login?.user || any((now, was) => now.name !== was?.name))
+    return because('the host, port or user has changed')
+  if (!isDeepStrictEqual(held?.oauth, login?.oauth)) return because('the OAuth settings have changed')
+  if (any((now, was) => now.safety < (was?.safety ?? 0)))
+    return because('the new tls and verify_tls settings protect it less')
+  if (any((now, was) => now.ca !== was?.ca || now.legacy_tls !== was?.legacy_tls))
+    return because('`ca` or `legacy_tls` has changed')
+  return undefined
+}
+
+/** As answers and the audit log show it. */
+export function showTarget(target: MonitorTarget): ApiTarget {
+  const { auth } = accessOf(target)
+  return withLogin(target, auth && { user: auth.user, ...(auth.oauth && showOAuth(auth.oauth)) }) as ApiTarget
+}
+
+/** The target with this login in the place of its own. */
+function withLogin(target: MonitorTarget | ApiTarget, auth: object | undefined): object {
+  if ('mailbox' in target) return { ...target, mailbox: withLogin(target.mailbox as MonitorTarget, auth) }
+  const { auth: _, ...rest } = target as { auth?: object }
+  return auth === undefined ? rest : { ...rest, auth }
+}
+
+type TlsPart = Pick<Access, 'ca' | 'legacy_tls'> & { mailbox?: TlsPart; submission?: TlsPart }
+
+/** `legacy_tls: false` is left out, because it would keep older probes from the monitor for nothing. */
+function withTlsOptionsRead(part: TlsPart, path: string, faults: FieldFault[]): TlsPart {
+  const { ca, legacy_tls, ...rest } = part
+  const read: TlsPart = { ...rest, ...(legacy_tls && { legacy_tls }) }
+  try {
+    if (ca !== undefined) read.ca = readCa(ca)
+  } catch (error) {
+    faults.push({ field: `${path}.ca`, message: errorMessage(error) })
+  }
+  for (const name of ['mailbox', 'submission'] as const)
+    if (part[name] !== undefined) read[name] = withTlsOptionsRead(part[name], `${path}.${name}`, faults)
+  return read
+}
+
+type Server = Access & { name: string; safety: number }
+
+/** The servers that get the secret. One without a host is found by the domain of the address. */
+function serversOf(target: MonitorTarget): Server[] {
+  const domain = 'address' in target ? target.address?.split('@')[1] : undefined
+  const submission = 'submission' in target && target.submission ? [target.submission] : []
+  return [accessOf(target), ...submission].map((access) => ({
+    ...access,
+    name: `${access.host ?? `MX of ${domain}`} ${access.port}`.toLowerCase(),
+    safety: safetyOf(access),
+  }))
+}
+
+/**
+ * How well a secret is kept from others on its way: 2 by a certificate, 1 by any certificate, 0 perhaps not
+ * at all.
+ */
+function safetyOf({ tls, verify_tls }: Access): number {
+  if (verify_tls !== false) return 2
+  return tls === 'none' || tls === 'opportunistic' ? 0 : 1
+}

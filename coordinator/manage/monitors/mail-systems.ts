@@ -1,0 +1,121 @@
+import { uuidv7 } from '../../../common/runtime.ts'
+import type { NewSystem } from '../../contract/monitors/mail-systems.ts'
+import { kindName } from '../../core/monitors/mail-system.ts'
+import { reviewAfterEdit } from '../../store/alerts/reviews.ts'
+import { announce } from '../../store/db/announce.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Whose } from '../../store/db/listing.ts'
+import {
+  deleteMailSystem,
+  findMailSystem,
+  insertMailSystem,
+  type MailSystemRow,
+  monitorsOfSystems,
+  renameMailSystem,
+} from '../../store/monitors/mail-systems.ts'
+import type { MonitorRow } from '../../store/monitors/monitors.ts'
+import { findMonitors } from '../../store/monitors/monitors.ts'
+import { requireCustomer } from '../access/known-customer.ts'
+import { withinLimits } from '../access/limits.ts'
+import { type Actor, audit, type ById, customerOf, type Tx } from '../actor.ts'
+import { type FieldFault, found, RequestFault } from '../faults.ts'
+import {
+  addMonitor,
+  type NewMonitorRequest,
+  type PreparedMonitor,
+  prepareMonitor,
+  withPresets,
+} from './monitors.ts'
+
+export type SystemWithMonitors = MailSystemRow & { monitors: MonitorRow[] }
+
+export async function createMailSystem(tx: Tx, actor: Actor, input: NewSystem): Promise<SystemWithMonitors> {
+  const customer_id = customerOf(actor, input.customer_id)
+  const system = { id: uuidv7(tx.runtime), customer_id, name: input.name }
+  await requireCustomer(tx.sql, customer_id)
+  await withinLimits(tx, system, ['mail_systems'], () => insertMailSystem(tx.sql, system))
+  for (const monitor of await prepareMembers(tx, customer_id, system.id, input))
+    await addMonitor(tx, customer_id, monitor)
+  const created = await readMailSystem(tx.sql, customer_id, system.id)
+  const monitors = created.monitors.map(({ id }) => id)
+  await audit(tx, actor, 'mail_system.create', system, { name: system.name, monitors })
+  return created
+}
+
+export async function changeMailSystem(
+  tx: Tx,
+  actor: Actor,
+  { id, ...change }: ById & { name?: string },
+): Promise<SystemWithMonitors> {
+  const system = await known(tx.sql, actor.customer_id, id)
+  await renameMailSystem(tx.sql, { ...system, ...change })
+  await tellOf(tx.sql, system)
+  await audit(tx, actor, 'mail_system.change', system, change)
+  return await readMailSystem(tx.sql, actor.customer_id, id)
+}
+
+export async function removeMailSystem(tx: Tx, actor: Actor, { id }: ById): Promise<void> {
+  const system = await known(tx.sql, actor.customer_id, id)
+  await tellOf(tx.sql, system)
+  await reviewAfterEdit(tx.sql, system.customer_id)
+  await deleteMailSystem(tx.sql, system.customer_id, id)
+  await audit(tx, actor, 'mail_system.delete', system)
+}
+
+export async function readMailSystem(sql: Sql, whose: Whose, id: string): Promise<SystemWithMonitors> {
+  const system = await known(sql, whose, id)
+  const ids = (await monitorsOfSystems(sql, [system])).map((monitor) => monitor.id)
+  return { ...system, monitors: await findMonitors(sql, whose, ids) }
+}
+
+const known = async (sql: Sql, whose: Whose, id: string): Promise<MailSystemRow> =>
+  found(await findMailSystem(sql, whose, id), 'mail system')
+
+/** Tells the dashboards that its monitors have changed, and returns their ids. */
+async function tellOf(sql: Sql, system: MailSystemRow): Promise<string[]> {
+  const ids = (await monitorsOfSystems(sql, [system])).map(({ id }) => id)
+  for (const id of ids) await announce(sql, 'live', { kind: 'monitor', customer_id: system.customer_id, id })
+  return ids
+}
+
+/** The monitors as they were asked for, with the shared settings. */
+function membersOf(
+  { customer_id: _, name: systemName, monitors = [], ...common }: NewSystem,
+  mail_system_id: string,
+): (NewMonitorRequest & Pick<NewSystem, 'preset'>)[] {
+  return monitors.map((monitor, index) => {
+    const before = monitors.slice(0, index).filter(({ kind }) => kind === monitor.kind).length
+    const name = `${systemName} ${kindName(monitor.kind)}${before === 0 ? '' : ` ${before + 1}`}`
+    return { name, ...common, ...monitor, mail_system_id }
+  })
+}
+
+/** Throws the faults of all monitors at once, each with its place: `monitors.1.target.host`. */
+async function prepareMembers(
+  tx: Tx,
+  customer_id: string,
+  mail_system_id: string,
+  request: NewSystem,
+): Promise<PreparedMonitor[]> {
+  const { customer_id: _, name: __, monitors: asked = [], ...common } = request
+  const prepared: PreparedMonitor[] = []
+  const faults: RequestFault[] = []
+  const members = await withPresets(tx, customer_id, membersOf(request, mail_system_id))
+  for (const [index, member] of members.entries()) {
+    const place = ({ field, message }: FieldFault): FieldFault => {
+      const [name = ''] = field.split('.')
+      const isShared = name in common && !(name in (asked[index] ?? {}))
+      return { field: isShared ? field : `monitors.${index}.${field}`, message }
+    }
+    try {
+      prepared.push(await prepareMonitor(tx, customer_id, member))
+    } catch (error) {
+      if (!(error instanceof RequestFault)) throw error
+      faults.push(new RequestFault(error.errors.map(place), error.code))
+    }
+  }
+  const [first] = faults
+  if (first === undefined) return prepared
+  const alike = faults.filter(({ code }) => code === first.code).flatMap(({ errors }) => errors)
+  throw new RequestFault([...new Map(alike.map((fault) => [fault.field, fault])).values()], first.code)
+}

@@ -1,0 +1,84 @@
+/** The rules for a monitor's settings: defaults, contradictions, and what the contract grants. */
+
+import { sendsMail } from '../../../common/monitor-types/kinds.ts'
+import { completeTarget } from '../../contract/monitors/complete-target.ts'
+import { type MonitorSettings, planSettings } from '../../contract/monitors/monitor-settings.ts'
+import { completeTiming, openPeriodDefaultS, type Timing } from '../../contract/monitors/monitor-timing.ts'
+import type { Mode } from '../../core/judgement/judgement.ts'
+import type { ServiceLevel } from '../../store/access/service-levels.ts'
+import type { FieldFault } from '../faults.ts'
+import { targetFaults } from './target-rules.ts'
+
+export type MonitorRequest = Partial<MonitorSettings> & Pick<MonitorSettings, 'name' | 'kind' | 'target'>
+
+/**
+ * How often an open incident may be tested: as often as the contract allows, or by default if that is more
+ * often. More would flood a mail system that is already in trouble.
+ */
+export const openPeriodMinS = (level: Pick<ServiceLevel, 'period_min_s'>): number =>
+  Math.min(level.period_min_s, openPeriodDefaultS)
+
+/** From the lightest load on probes and mail systems to the heaviest. A level grants the lighter ones too. */
+const modes: readonly Mode[] = ['seed', 'fast', 'hedged']
+
+export const modesGranted = (level: Pick<ServiceLevel, 'mode'>): Mode[] =>
+  modes.slice(0, modes.indexOf(level.mode) + 1)
+
+export const completeMonitor = (request: MonitorRequest, level: ServiceLevel): MonitorSettings => ({
+  ...completeTiming(request, level),
+  name: request.name,
+  target: completeTarget(request.kind, request.target),
+})
+
+/** Faults where settings contradict each other. */
+export const contradictions = (monitor: MonitorSettings): FieldFault[] => [
+  ...timingFaults(monitor),
+  ...targetFaults(monitor),
+]
+
+export function timingFaults(monitor: Timing): FieldFault[] {
+  const faults: FieldFault[] = []
+  const fault = (field: string, message: string) => faults.push({ field, message })
+  if (monitor.slow_s >= monitor.timeout_s)
+    fault('slow_s', `must be less than timeout_s (${monitor.timeout_s})`)
+  if (monitor.open_period_s > monitor.period_s)
+    fault(
+      'open_period_s',
+      `must be at most period_s (${monitor.period_s}): tests must not be less frequent during an incident`,
+    )
+  if (monitor.quorum > monitor.vantages)
+    fault('quorum', `must be at most vantages (${monitor.vantages}), the number of locations`)
+  if (monitor.vantages >= 2 && monitor.quorum < 2)
+    fault('quorum', 'must be at least 2 when there are several locations')
+  if (monitor.vantages === 1 && monitor.mode !== 'seed')
+    fault('mode', 'must be seed (Retry first) with a single location: only a re-test can confirm a failure')
+  if (monitor.follow_up && !sendsMail(monitor.kind))
+    fault('follow_up', 'is only for round trips and mailbox checks')
+  return faults
+}
+
+/** Faults where settings ask for more than the contract grants. */
+export function beyondLevel(monitor: Timing, level: ServiceLevel): FieldFault[] {
+  const faults: FieldFault[] = []
+  const fault = (field: string, message: string) =>
+    faults.push({ field, message: `${message} in the service level ${level.name}` })
+  if (monitor.period_s < level.period_min_s) fault('period_s', `must be at least ${level.period_min_s}`)
+  if (monitor.open_period_s < openPeriodMinS(level))
+    fault('open_period_s', `must be at least ${openPeriodMinS(level)}`)
+  if (monitor.vantages > level.vantages) fault('vantages', `must be at most ${level.vantages}`)
+  const granted = modesGranted(level)
+  if (!granted.includes(monitor.mode)) fault('mode', `must be ${granted.join(' or ')}`)
+  return faults
+}
+
+/** Whether assignments must be made anew: probes need other orders, or other places in the timetable. */
+export const needsReassignment = (before: MonitorSettings, after: MonitorSettings): boolean =>
+  [...planSettings, 'vantages' as const, 'follow_up' as const].some(
+    (name) => canonical(before[name]) !== canonical(after[name]),
+  )
+
+/** jsonb returns the members of a target, and what is in them, in an order of its own. */
+const canonical = (value: unknown): string =>
+  JSON.stringify(value, (_, inner) =>
+    typeof inner === 'object' && inner !== null ? Object.fromEntries(Object.entries(inner).sort()) : inner,
+  )

@@ -1,0 +1,263 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { Static } from 'typebox'
+import { MailscoutError } from '../../../common/errors.ts'
+import { jobStartMsMax } from '../../../common/limits.ts'
+import { uuidv7 } from '../../../common/runtime.ts'
+import { secretsOf } from '../../../common/wire/assignment.ts'
+import type { MonitorSettings, Preset } from '../../contract/monitors/monitor-settings.ts'
+import type { MonitorChange, NewMonitor, PresetChange } from '../../contract/monitors/monitors.ts'
+import type { ApiTarget } from '../../contract/monitors/target.ts'
+import type { Surroundings } from '../../core/quotas/quick-interval.ts'
+import { removeMonitor as removeWithIncident } from '../../flow/monitors/remove-monitor.ts'
+import { moveTarget } from '../../flow/monitors/target.ts'
+import { lockEscalationPolicy } from '../../store/alerts/escalation-policies.ts'
+import { reviewAfterEdit } from '../../store/alerts/reviews.ts'
+import { announce } from '../../store/db/announce.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { Whose } from '../../store/db/listing.ts'
+import { insertJob } from '../../store/incidents/judging.ts'
+import { keepMailSystem } from '../../store/monitors/mail-systems.ts'
+import {
+  assignedProbes,
+  findBareMonitor,
+  findMonitor,
+  insertMonitors,
+  lockMonitorForChange,
+  type MonitorRow,
+  replaceMonitor,
+} from '../../store/monitors/monitors.ts'
+import { deleteSecrets, insertSecret } from '../../store/monitors/secrets.ts'
+import { levelOf, requireWithinQuota } from '../access/known-customer.ts'
+import { withinSystemLimit } from '../access/limits.ts'
+import { changeTeamPolicy } from '../access/team.ts'
+import { type Actor, audit, type ById, customerOf, type Tx } from '../actor.ts'
+import { type FieldFault, fieldFault, found, RequestFault } from '../faults.ts'
+import { showTarget, type TakenTarget, takeTarget } from './login.ts'
+import {
+  beyondLevel,
+  completeMonitor,
+  contradictions,
+  type MonitorRequest,
+  needsReassignment,
+} from './monitor-rules.ts'
+import { type Draft, presetSettings } from './presets.ts'
+import { goesElsewhere } from './target-identity.ts'
+
+export async function createMonitor(
+  tx: Tx,
+  actor: Actor,
+  { customer_id: named, team_policy_id, ...given }: Static<typeof NewMonitor>,
+): Promise<MonitorRow> {
+  const customer_id = customerOf(actor, named)
+  const [settings = given] = await withPresets(tx, customer_id, [given])
+  const prepared = await prepareMonitor(tx, customer_id, settings)
+  const id = await withinSystemLimit(tx, customer_id, prepared.monitor.mail_system_id, () =>
+    addMonitor(tx, customer_id, prepared),
+  )
+  await changeTeamPolicy(tx.sql, actor, { id, team_policy_id: null }, team_policy_id)
+  const detail = {
+    ...prepared.monitor,
+    ...(team_policy_id && { team_policy_id }),
+    target: showTarget(prepared.monitor.target),
+  }
+  await audit(tx, actor, 'monitor.create', { id, customer_id }, detail)
+  return await knownMonitor(tx.sql, customer_id, id)
+}
+
+export async function changeMonitor(
+  tx: Tx,
+  actor: Actor,
+  change: ById & Static<typeof MonitorChange>,
+): Promise<MonitorRow> {
+  await saveChange(tx, actor, change)
+  return await knownMonitor(tx.sql, actor.customer_id, change.id)
+}
+
+async function saveChange(
+  tx: Tx,
+  actor: Actor,
+  { id, team_policy_id, preset, ...asked }: ById & Static<typeof MonitorChange>,
+): Promise<void> {
+  const { sql } = tx
+  const before = await monitorForChange(sql, actor.customer_id, id)
+  const { customer_id } = before
+  const [filled] = preset
+    ? await presetSettings(tx, preset, [await draftOf(sql, { ...before, ...asked })])
+    : []
+  const change = { ...filled, ...asked }
+  if (preset && asked.period_s && !asked.open_period_s)
+    change.open_period_s = Math.min(before.open_period_s, asked.period_s)
+  if ((change.kind ?? before.kind) !== before.kind)
+    throw fieldFault('kind', 'cannot be changed: create a monitor of that type, and delete this one')
+  const given = change.target ?? showTarget(before.target)
+  const taken = takeTarget(before.kind, given, () => uuidv7(tx.runtime), before.target)
+  const after = { ...before, ...change, target: taken.target }
+  await checkMonitor(sql, customer_id, after, taken.faults)
+  await keepPassword(tx, customer_id, taken)
+  const reassign = needsReassignment(before, after)
+  const moved = goesElsewhere(before.target, after.target)
+  if (moved) await moveTarget(tx, { customer_id, monitor_id: id })
+  const joined = after.mail_system_id === before.mail_system_id ? null : after.mail_system_id
+  await withinSystemLimit(tx, customer_id, joined, () => replaceMonitor(sql, after, { reassign, moved }))
+  if (team_policy_id !== undefined)
+    await changeTeamPolicy(
+      sql,
+      actor,
+      found(await findBareMonitor(sql, customer_id, id), 'monitor'),
+      team_policy_id,
+    )
+  const left = secretsOf(before).filter((secret) => !secretsOf(after).includes(secret))
+  await deleteSecrets(sql, customer_id, left)
+  if (
+    team_policy_id !== undefined ||
+    after.escalation_policy_id !== before.escalation_policy_id ||
+    after.mail_system_id !== before.mail_system_id
+  )
+    await reviewAfterEdit(sql, customer_id)
+  if (reassign) await announce(sql, 'assign')
+  await announce(sql, 'judge')
+  await announce(sql, 'live', { kind: 'monitor', customer_id, id })
+  await audit(tx, actor, 'monitor.change', before, {
+    ...change,
+    ...(team_policy_id !== undefined && { team_policy_id }),
+    ...(change.target && { target: showTarget(after.target) }),
+    ...(taken.secret && { password_changed: true }),
+  })
+}
+
+/** The monitors share their sending limits evenly, which one change after the other would not. */
+export async function applyPreset(
+  tx: Tx,
+  actor: Actor,
+  { preset, monitor_ids }: Static<typeof PresetChange>,
+  later?: Surroundings['later'],
+): Promise<{ changed: number }> {
+  const drafts: (Draft & ById)[] = []
+  // In one order, so that two requests cannot deadlock.
+  for (const id of [...new Set(monitor_ids)].toSorted())
+    drafts.push(await draftOf(tx.sql, await monitorForChange(tx.sql, actor.customer_id, id)))
+  const filled = await presetSettings(tx, preset, drafts, later)
+  const changes = drafts
+    .map(({ id, settings }, index) => ({ id, settings, change: filled[index] ?? {} }))
+    .filter(({ settings, change }) => !isDeepStrictEqual(settings, { ...settings, ...change }))
+  for (const { id, change } of changes) await saveChange(tx, actor, { ...change, id })
+  return { changed: changes.length }
+}
+
+const draftOf = async (sql: Sql, settings: Draft['settings'] & ById & { customer_id: string }) => ({
+  ...{ id: settings.id, customer_id: settings.customer_id, settings },
+  level: await levelOf(sql, settings.customer_id),
+})
+
+/** New monitors with the settings that their presets stand for. Settings that are given win. */
+export async function withPresets<T extends NewMonitorRequest & { preset?: Preset }>(
+  tx: Tx,
+  customer_id: string,
+  requests: readonly T[],
+): Promise<Omit<T, 'preset'>[]> {
+  // A new monitor is Classic by default.
+  const quick = requests.filter(({ preset }) => preset === 'quick')
+  const level = quick.length === 0 ? undefined : await levelOf(tx.sql, customer_id)
+  const filled =
+    level &&
+    (await presetSettings(
+      tx,
+      'quick',
+      quick.map((settings) => ({ id: null, customer_id, level, settings })),
+    ))
+  return requests.map((request) => {
+    const { preset: _, ...given } = request
+    return { ...filled?.[quick.indexOf(request)], ...given }
+  })
+}
+
+export async function removeMonitor(tx: Tx, actor: Actor, { id }: ById): Promise<void> {
+  const monitor = await monitorForChange(tx.sql, actor.customer_id, id)
+  await removeWithIncident(tx, tx.sql, monitor, actor.name)
+  await audit(tx, actor, 'monitor.delete', monitor)
+}
+
+/** Asks every location for a test now. */
+export async function testMonitor(tx: Tx, actor: Actor, { id, customer_id }: MonitorRow) {
+  const probeIds = await assignedProbes(tx.sql, customer_id, id)
+  if (probeIds.length === 0)
+    throw new MailscoutError(
+      'CONFLICT',
+      'No probe has been assigned to this monitor yet: wait, or add a probe',
+    )
+  const jobs = probeIds.map((probe_id) => ({ id: uuidv7(tx.runtime), probe_id }))
+  for (const job of jobs) {
+    await insertJob(tx.sql, {
+      ...job,
+      customer_id,
+      monitor_id: id,
+      cause: 'test_now',
+      expires_in_ms: jobStartMsMax,
+    })
+    await announce(tx.sql, 'probe', { probe_id: job.probe_id })
+  }
+  await audit(tx, actor, 'monitor.test', { id, customer_id }, { jobs })
+  return { jobs }
+}
+
+/** Throws if the settings cannot be had. */
+export async function prepareMonitor(
+  { sql, runtime }: Tx,
+  customer_id: string,
+  { target, ...settings }: NewMonitorRequest,
+): Promise<PreparedMonitor> {
+  const taken = takeTarget(settings.kind, target, () => uuidv7(runtime))
+  const monitor = completeMonitor({ ...settings, target: taken.target }, await levelOf(sql, customer_id))
+  await checkMonitor(sql, customer_id, monitor, taken.faults)
+  return { monitor, taken }
+}
+
+/** Adds a monitor that `prepareMonitor` gave, and returns its id. */
+export async function addMonitor(
+  tx: Tx,
+  customer_id: string,
+  { monitor, taken }: PreparedMonitor,
+): Promise<string> {
+  const id = uuidv7(tx.runtime)
+  await keepPassword(tx, customer_id, taken)
+  await insertMonitors(tx.sql, [{ ...monitor, id, customer_id }])
+  await requireWithinQuota(tx.sql, customer_id)
+  await announce(tx.sql, 'assign')
+  await announce(tx.sql, 'live', { kind: 'monitor', customer_id, id })
+  return id
+}
+
+export async function keepPassword({ sql, secretKeys }: Tx, customer_id: string, { secret }: TakenTarget) {
+  if (secret === undefined) return
+  const { id, text, is_oauth } = secret
+  await insertSecret(sql, { ...secretKeys().encrypt({ customer_id, id }, text), is_oauth })
+}
+
+export const knownMonitor = async (sql: Sql, whose: Whose, id: string): Promise<MonitorRow> =>
+  found(await findMonitor(sql, whose, id), 'monitor')
+
+export const monitorForChange = async (sql: Sql, whose: Whose, id: string) =>
+  found(await lockMonitorForChange(sql, whose, id), 'monitor')
+
+/** As it was asked for: the target may hold a password. */
+export type NewMonitorRequest = Omit<MonitorRequest, 'target'> & { target: ApiTarget }
+/** A monitor with all its settings, and the password that is kept beside it. */
+export type PreparedMonitor = { monitor: MonitorSettings; taken: TakenTarget }
+
+async function checkMonitor(
+  sql: Sql,
+  customerId: string,
+  monitor: MonitorSettings,
+  faultsOfLogin: FieldFault[],
+): Promise<void> {
+  const faults = [...contradictions(monitor), ...faultsOfLogin]
+  const policyId = monitor.escalation_policy_id
+  if (policyId !== null && !(await lockEscalationPolicy(sql, customerId, policyId)))
+    faults.push({ field: 'escalation_policy_id', message: 'is not an escalation policy of this customer' })
+  const systemId = monitor.mail_system_id
+  if (systemId !== null && !(await keepMailSystem(sql, customerId, systemId)))
+    faults.push({ field: 'mail_system_id', message: 'is not a mail system of this customer' })
+  if (faults.length > 0) throw new RequestFault(faults)
+  const beyond = beyondLevel(monitor, await levelOf(sql, customerId))
+  if (beyond.length > 0) throw new RequestFault(beyond, 'SERVICE_LEVEL_EXCEEDED')
+}

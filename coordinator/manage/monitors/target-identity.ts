@@ -1,0 +1,53 @@
+/** Whether two targets are the same, however each is written. Pure. */
+import { isIP, SocketAddress } from 'node:net'
+import { readServer } from '../../../common/typed.ts'
+import type { MonitorTarget } from '../../../common/wire/assignment.ts'
+
+/** Whether something else is tested than before. How it is encrypted, and the limits, do not matter. */
+export const goesElsewhere = (before: MonitorTarget, after: MonitorTarget): boolean =>
+  JSON.stringify(destination(before)) !== JSON.stringify(destination(after))
+
+type Place = Partial<Record<'address' | 'host' | 'folder' | 'protocol', string>> & {
+  port?: number
+  auth?: { user: string }
+  mailbox?: Place
+  submission?: Place
+}
+
+const smtpPort = 25
+
+function destination(target: MonitorTarget | Place): unknown[] {
+  const { address, host, port, protocol, folder, auth, mailbox, submission } = target as Place
+  const server = host === undefined ? undefined : readServer(host)
+  return [
+    address && canonicalAddress(address),
+    server === undefined ? address && literalOf(address) : canonicalHost(server.host),
+    port ?? server?.port ?? smtpPort,
+    protocol,
+    // The folder is opened only after a login.
+    auth && [canonicalAddress(auth.user), canonicalFolder(folder)],
+    mailbox && destination(mailbox),
+    submission && destination(submission),
+  ]
+}
+
+/** Case matters before the @, but not in the domain (RFC 5321 §2.4). */
+function canonicalAddress(address: string): string {
+  const at = address.lastIndexOf('@')
+  if (at < 0) return address
+  return address.slice(0, at + 1) + (literalOf(address) ?? canonicalHost(address.slice(at + 1)))
+}
+
+/** The IP address of `scout@[192.0.2.1]`, which is also its server. */
+function literalOf(address: string): string | undefined {
+  const literal = /@\[(?:IPv6:)?([^@]*)\]$/i.exec(address)?.[1]
+  return literal && canonicalHost(literal)
+}
+
+const canonicalHost = (host: string): string =>
+  isIP(host) === 6
+    ? new SocketAddress({ address: host, family: 'ipv6' }).address
+    : host.toLowerCase().replace(/\.$/, '')
+
+/** INBOX is the default, and the only name in which case never matters (RFC 9051 §5.1). */
+const canonicalFolder = (folder = 'INBOX'): string => (/^inbox$/i.test(folder) ? 'INBOX' : folder)

@@ -1,0 +1,84 @@
+/** What the target of a monitor must and may have, by its kind. The schema has checked each member. */
+
+import { isIP } from 'node:net'
+import { monitorTypes, sendsMail, serviceOnPort, tlsModesOf } from '../../../common/monitor-types/kinds.ts'
+import { bareAddressFault } from '../../../common/typed.ts'
+import { accessOf, type MonitorTarget, type TargetOf } from '../../../common/wire/assignment.ts'
+import { missing, type Node, nodeOf } from '../../contract/expectation.ts'
+import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
+import { Target } from '../../contract/monitors/target.ts'
+import type { FieldFault } from '../faults.ts'
+
+const members: Record<string, Node> = nodeOf(Target).properties ?? {}
+
+const inPlainText =
+  'would send the password in plain text: use implicit or starttls, or allow it by setting ' +
+  'verify_tls to false'
+
+export function targetFaults({ kind, target }: Pick<MonitorSettings, 'kind' | 'target'>): FieldFault[] {
+  const { required, fields: known } = monitorTypes[kind]
+  const given = target as Record<string, unknown> &
+    Partial<Pick<TargetOf<'mailbox'>, 'address' | 'host' | 'mailbox' | 'submission'>>
+  const faults = [
+    ...required
+      .filter((name) => given[name] === undefined)
+      .map((name) => ({ field: `target.${name}`, message: missing(members[name] ?? {}) })),
+    ...Object.keys(given)
+      .filter((name) => !known.includes(name))
+      .map((name) => ({
+        field: `target.${name}`,
+        message: `is not allowed for a monitor of kind ${kind}. Allowed fields: ${known.join(', ')}`,
+      })),
+  ]
+  if (kind === 'smtp' && given.address === undefined && given.host === undefined)
+    faults.push({ field: 'target.host', message: missing(members.host ?? {}) })
+  if (given.mailbox?.protocol === 'pop3' && given.mailbox.folder !== undefined)
+    faults.push({ field: 'target.mailbox.folder', message: 'applies to IMAP only: POP3 has no folders' })
+  const { port } = target
+  const service = sendsMail(kind) || port === undefined ? undefined : serviceOnPort(port)
+  if (service !== undefined && service !== kind)
+    faults.push({
+      field: 'target.port',
+      message: `is a port for ${service.toUpperCase()}, but the monitor is of kind ${kind}`,
+    })
+  const tls = tlsFault(kind, target)
+  if (tls !== undefined) faults.push({ field: 'target.tls', message: tls })
+  else if (tellsPassword(target))
+    faults.push({ field: 'mailbox' in target ? 'target.mailbox.tls' : 'target.tls', message: inPlainText })
+  if (given.submission?.tls === 'none' && given.submission.verify_tls !== false)
+    faults.push({ field: 'target.submission.tls', message: inPlainText })
+  const address = given.address === undefined ? undefined : addressFault(given.address, given.host)
+  return address === undefined ? faults : [...faults, { field: 'target.address', message: address }]
+}
+
+const tlsFault = (kind: MonitorSettings['kind'], { tls }: MonitorTarget): string | undefined =>
+  tls === undefined || tlsModesOf(kind).includes(tls)
+    ? undefined
+    : `must be one of ${tlsModesOf(kind).join(', ')} for a monitor of kind ${kind}`
+
+function tellsPassword(target: MonitorTarget): boolean {
+  const { auth, tls, verify_tls } = accessOf(target)
+  return auth !== undefined && verify_tls !== false && (tls === 'none' || tls === 'opportunistic')
+}
+
+/** Lengths by RFC 5321 §4.5.3.1 and RFC 1035 §2.3.4. The schema has already checked the characters. */
+function addressFault(address: string, host: string | undefined): string | undefined {
+  const [local = '', domain = ''] = address.split('@')
+  if (local.length > 64) return 'must have at most 64 characters before the @, like scout@acme.example'
+  if (local.startsWith('.') || local.endsWith('.') || local.includes('..'))
+    return (
+      'has a leading, trailing or double dot before the @: it should look like ' + 'scout.mail@acme.example'
+    )
+  const literal = /^\[(?:IPv6:)?(.*)\]$/.exec(domain)?.[1]
+  if (literal !== undefined)
+    return isIP(literal) === 0 ? 'has no IP address in its brackets, like scout@[192.0.2.1]' : undefined
+  // Where the server is named, nobody looks the domain up.
+  const bare = host === undefined ? bareAddressFault(address) : undefined
+  if (bare !== undefined) return bare
+  if (!domain.split('.').every((label) => /^(?!-)[A-Za-z0-9-]{1,63}(?<!-)$/.test(label)))
+    return (
+      'has a domain that is not valid: it needs labels of letters, digits and hyphens with dots between ' +
+      'them, like mail.acme.example'
+    )
+  return undefined
+}

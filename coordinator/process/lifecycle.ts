@@ -1,0 +1,76 @@
+/** The life of a process that runs a coordinator: signals, unexpected errors and the exit status. */
+import { mkdirSync } from 'node:fs'
+import { setFlagsFromString } from 'node:v8'
+import { errorMessage, isMailscoutError } from '../../common/errors.ts'
+import type { Logger } from '../../common/log.ts'
+import { systemRuntime } from '../../common/runtime.ts'
+import { unreadWords } from '../../common/setting-names.ts'
+import type { CoordinatorOptions } from '../app.ts'
+import type { CoordinatorConfig } from '../config.ts'
+import { isUnheardFault } from '../store/db/faults.ts'
+import { reportFailure, type Stop } from './background.ts'
+
+/** Whoever waits for us to stop is given up on after this. */
+const stopMsMax = 20_000
+
+type Prepare = (config: CoordinatorConfig, logger: Logger) => CoordinatorOptions
+
+/** `start` returns what keeps running, or nothing if its work is done. */
+export async function runProcess(
+  { isCommand }: { isCommand: boolean },
+  start: (prepare: Prepare) => Promise<{ stop: Stop } | undefined>,
+): Promise<void> {
+  // On a large machine, V8 lets garbage grow to three times the live heap.
+  setFlagsFromString('--heap-growing-percent=50')
+  let running: { stop: Stop } | undefined
+  let ending = false
+  let log: Logger | undefined
+
+  async function end(code: number): Promise<void> {
+    if (ending) return
+    ending = true
+    setTimeout(() => process.exit(code === 0 ? 1 : code), stopMsMax).unref()
+    await running?.stop()
+    process.exit(code)
+  }
+
+  function fail(error: unknown): void {
+    console.error(isMailscoutError(error) ? `${error.code}: ${error.message}` : error)
+    void end(1)
+  }
+
+  const prepare: Prepare = (config, logger) => {
+    log = logger
+    for (const setting of config.unread) logger.warn(unreadWords(setting))
+    for (const warning of config.network.proxies.warnings) logger.warn(warning)
+    // Readable by others, because the embedded server runs as another user; the keys are in a folder of their
+    // own.
+    mkdirSync(config.dataDir, { recursive: true, mode: 0o755 })
+    return {
+      config,
+      logger,
+      runtime: systemRuntime,
+      write: (text) => void process.stdout.write(text),
+      onFatal: (error) => {
+        logger.fatal({ reason: errorMessage(error) }, 'the coordinator stopped with a fatal error')
+        void end(1)
+      },
+    }
+  }
+
+  process.on('uncaughtException', fail)
+  // Nobody waits for that work, and all that is due is in the database, so alerting can go on.
+  process.on('unhandledRejection', (error) => {
+    if (isUnheardFault(error)) return
+    if (log === undefined || isCommand) fail(error)
+    else reportFailure(log, 'unexpected error', error)
+  })
+  // A command that is cut short has not done its work.
+  for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => void end(isCommand ? 1 : 0))
+  try {
+    running = await start(prepare)
+    if (running === undefined) void end(0)
+  } catch (error) {
+    fail(error)
+  }
+}

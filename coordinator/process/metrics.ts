@@ -1,0 +1,128 @@
+/** What Prometheus reads at /metrics. The gauges about due work query the database on each scrape. */
+import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client'
+import type { Runtime } from '../../common/runtime.ts'
+import type { Readiness } from '../core/readiness/readiness.ts'
+import type { Hub } from '../hub/server.ts'
+import type { Database } from '../store/db/database.ts'
+import { type Backlog, readBacklog } from '../store/fleet/backlog.ts'
+import { heavyTasks } from '../worker-pool/pool.ts'
+import { backgroundFailures } from './background.ts'
+
+type WatchedHub = Pick<Hub, 'sessions' | 'counts'>
+export type Metrics = { registry: Registry; watch(hub: WatchedHub): void }
+
+/** Prometheus gives a scrape 10 s. */
+const readinessMsMax = 5_000
+const unreadiness = { ok: 0, warning: 1, failing: 2 }
+
+export function createMetrics(
+  { database, runtime }: { database: Database; runtime: Runtime },
+  readReadiness: () => Promise<Readiness>,
+): Metrics {
+  const registry = new Registry()
+  collectDefaultMetrics({ register: registry })
+  for (const counter of [backgroundFailures, heavyTasks]) registry.registerMetric(counter)
+  let hub: WatchedHub | null = null
+  new Gauge({
+    name: 'mailscout_probe_sessions',
+    help: 'Probes connected to this coordinator',
+    registers: [registry],
+    collect() {
+      this.set(hub?.sessions.size ?? 0)
+    },
+  })
+  new Counter({
+    name: 'mailscout_records_set_aside_total',
+    help: 'Records from probes that the database rejected; each is in the log',
+    registers: [registry],
+    collect() {
+      this.reset()
+      this.inc(hub?.counts.setAside ?? 0)
+    },
+  })
+  let reading: Promise<unknown> | undefined
+  new Gauge({
+    name: 'mailscout_unready',
+    help: 'The items of the readiness list (GET /v1/readiness): 0 ok, 1 warning, 2 failing',
+    labelNames: ['item'],
+    registers: [registry],
+    async collect() {
+      // Scrapes share one reading. If it is late or fails, they get the values of the one before.
+      reading ??= readReadiness()
+        .then(({ items }) => {
+          for (const { id, status } of items) this.set({ item: id }, unreadiness[status])
+        })
+        .catch(() => {})
+        .finally(() => {
+          reading = undefined
+        })
+      const late = Promise.withResolvers<void>()
+      await Promise.race([reading, late.promise]).finally(runtime.setTimer(readinessMsMax, late.resolve))
+    },
+  })
+  addBacklog(registry, database)
+  return {
+    registry,
+    watch(started) {
+      hub = started
+    },
+  }
+}
+
+/** The gauges of a scrape are collected side by side, and all wait for the same reading. */
+function addBacklog(registry: Registry, database: Database): void {
+  let reading: Promise<Backlog> | undefined
+  const read = () => {
+    reading ??= readBacklog(database.system).finally(() => {
+      reading = undefined
+    })
+    return reading
+  }
+  const gauge = (
+    name: string,
+    help: string,
+    label: string | string[],
+    values: (backlog: Backlog) => [string | string[], number][],
+  ) =>
+    new Gauge({
+      name: `mailscout_${name}`,
+      help,
+      labelNames: [label].flat(),
+      registers: [registry],
+      async collect() {
+        const backlog = await read()
+        this.reset()
+        for (const [key, value] of values(backlog)) this.labels(...[key].flat()).inc(value)
+      },
+    })
+  gauge('monitors', 'Monitors by status', 'decision', ({ monitors }) =>
+    monitors.map((count) => [count.decision, count.monitors]),
+  )
+  gauge('pages', 'SMS in the last 24 h, by state', 'state', ({ pages }) =>
+    pages.flatMap(({ channel, state, count }) => (channel === 'sms' ? [[state, count]] : [])),
+  )
+  gauge(
+    'notifications',
+    'Notifications in the last 24 h, by channel and state',
+    ['channel', 'state'],
+    ({ pages }) => pages.map(({ channel, state, count }) => [[channel, state], count]),
+  )
+  gauge(
+    'blocked_monitors',
+    'Monitors whose mail server rejects this probe by policy',
+    'probe',
+    ({ blocked }) => blocked.map(({ probe, count }) => [probe, count]),
+  )
+  gauge(
+    'junk_monitors',
+    'Monitors whose replies to this probe land in the spam folder',
+    'probe',
+    ({ junk }) => junk.map(({ probe, count }) => [probe, count]),
+  )
+  gauge('due_work_oldest_seconds', 'Age of the oldest overdue work, by kind', 'kind', ({ oldest_s }) =>
+    Object.entries(oldest_s),
+  )
+  gauge('rollup_age_seconds', 'Time since the end of the latest rollup', 'period', ({ rollup_age_s }) => [
+    ['hour', rollup_age_s],
+  ])
+}

@@ -1,0 +1,75 @@
+/** Opens the port that the API, the dashboard and the probe link share. */
+import { join } from 'node:path'
+import { errorMessage, MailscoutError } from '../../common/errors.ts'
+import { buildServer, type ServerOptions } from '../api/server.ts'
+import type { DailyBackup } from '../backup/daily.ts'
+import type { BuiltInProbe } from '../built-in/supervisor.ts'
+import type { CoordinatorConfig } from '../config.ts'
+import { readinessFrom, tellReadiness } from '../flow/fleet/readiness.ts'
+import type { Setup } from '../flow/monitors/backing.ts'
+import { startHub } from '../hub/server.ts'
+import type { CoordinatorKeys } from '../keys/signing-keys.ts'
+import type { Replica } from '../store/db/replica.ts'
+import { version } from '../version.ts'
+import type { Stop } from './background.ts'
+import { createMetrics } from './metrics.ts'
+
+type Parts = {
+  publicUrl: () => string
+  builtIn: BuiltInProbe | undefined
+  backups: DailyBackup | undefined
+  replica: Replica | undefined
+}
+
+export function setupOf(config: CoordinatorConfig, { publicUrl, builtIn, backups, replica }: Parts): Setup {
+  // Field by field: the other settings hold secrets, and API answers are made of this.
+  const { returnDomains, dnsServers, trial, unread, dataDir, retentionDays } = config
+  return {
+    get publicUrl() {
+      return publicUrl()
+    },
+    returnDomains,
+    dnsServers,
+    trial,
+    unread,
+    ...(builtIn && { builtIn }),
+    get replica() {
+      return replica && { problem: replica.problem() }
+    },
+    ...(backups && { backups: backups.status }),
+    ...(config.databaseUrl === null && { embedded: { dataDir, retentionDays } }),
+  }
+}
+
+type Serving = Omit<ServerOptions, 'version' | 'registry' | 'webRoot' | 'responderPath'> & {
+  keys: CoordinatorKeys
+}
+
+export async function serve(context: Serving, config: CoordinatorConfig, stops: Stop[]): Promise<void> {
+  const { keys, setup, heavyWork } = context
+  const metrics = createMetrics(context, () => readinessFrom(heavyWork))
+  const built = join(import.meta.dirname, '../../dist')
+  const server = await buildServer({
+    ...context,
+    version,
+    registry: metrics.registry,
+    singleSignOn: config.singleSignOn,
+    webRoot: join(built, 'web'),
+    responderPath: join(built, 'mailscout-responder.cjs'),
+  })
+  stops.push(() => server.close())
+  const hub = await startHub(context, server.server, server.isForStatusHost)
+  stops.push(() => hub.close())
+  metrics.watch(hub)
+  await server.listen({ port: config.port, host: config.host }).catch((error: unknown) => {
+    throw new MailscoutError('CONFLICT', `PORT ${config.port} cannot be used: ${errorMessage(error)}`)
+  })
+  context.logger.info(
+    { port: config.port, url: setup.publicUrl, version, root_key: keys.rootX },
+    'coordinator ready',
+  )
+  // `mailscout serve` leads to the dashboard, which has the list.
+  if (setup.builtIn) return
+  const stopTelling = tellReadiness(context, heavyWork)
+  stops.push(async () => stopTelling())
+}

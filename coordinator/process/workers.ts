@@ -1,0 +1,173 @@
+/** What a coordinator does by itself: the heartbeat, the workers for due work, and regular reviews. */
+
+import { continueCustomerAction } from '../flow/access/customer-actions.ts'
+import { startDispatcher } from '../flow/alerts/dispatcher.ts'
+import { startEngine } from '../flow/alerts/engine-worker.ts'
+import { evaluateNextReceipt } from '../flow/alerts/receipts.ts'
+import type { ChannelContext } from '../flow/alerts/send.ts'
+import { reviewSmsAllowances } from '../flow/alerts/sms-allowance.ts'
+import { reportUnreached } from '../flow/alerts/unreached.ts'
+import type { DatabaseContext } from '../flow/context.ts'
+import { reviewListedProbes } from '../flow/domains/listed-probes.ts'
+import { orderDomainChecks } from '../flow/domains/order-checks.ts'
+import { reviewFindingsNext } from '../flow/findings/review.ts'
+import { assignNext, reviewAssignments } from '../flow/fleet/assign.ts'
+import { reviewFleet } from '../flow/fleet/fleet.ts'
+import { alertOfRejectedProbes } from '../flow/fleet/rejected-probes.ts'
+import type { HeavyWork } from '../flow/heavy-work.ts'
+import { rollUpNext, turnWeeks } from '../flow/history/history.ts'
+import { judgeNext } from '../flow/incidents/judge.ts'
+import { resumeNext } from '../flow/monitors/pause.ts'
+import { surveyNext } from '../flow/monitors/surveys.ts'
+import { startWorker, type Worker } from '../flow/worker.ts'
+import { openEscalations } from '../store/alerts/reviews.ts'
+import type { Due } from '../store/db/clock.ts'
+import type { Database } from '../store/db/database.ts'
+import { tidyUp } from '../store/db/housekeeping.ts'
+import { shares, Turns } from '../store/db/turns.ts'
+import { hastenChecksForIncidents } from '../store/domains/schedule.ts'
+import { nextAssignmentDue } from '../store/fleet/assignments.ts'
+import { beat, signOff } from '../store/fleet/probe-link.ts'
+import { nextJudgementDue } from '../store/incidents/judging.ts'
+import { repeat, type Stop } from './background.ts'
+
+/**
+ * A silent coordinator counts as gone after 5 s (store/alerts/claim.ts) and 10 s
+ * (store/incidents/evidence.ts).
+ */
+const beatMs = 1_000
+const reviewMs = 10_000
+const tidyMs = 3_600_000
+
+/** Tells the other coordinators, and our successor, that we are alive. */
+export async function startHeartbeat(context: DatabaseContext): Promise<Stop> {
+  const { database, coordinatorId, logger } = context
+  await beat(database.system, coordinatorId)
+  let wasAway = false
+  const stopBeating = repeat(context, 'heartbeat', beatMs, async () => {
+    try {
+      await beat(database.system, coordinatorId)
+      if (wasAway) logger.info('the database is back')
+      wasAway = false
+    } catch (error) {
+      wasAway = true
+      throw error
+    }
+  })
+  return async () => {
+    await stopBeating()
+    await signOff(database.system, coordinatorId)
+  }
+}
+
+type WorkContext = ChannelContext & { retentionDays: number | null; heavyWork: HeavyWork }
+
+export type Workers = {
+  /** When each worker that an alert depends on last made progress, by the monotonic clock. */
+  progress(): Record<string, number>
+  stop: Stop
+}
+
+export async function startWorkers(context: WorkContext): Promise<Workers> {
+  const { database, runtime, logger } = context
+  const start = (
+    name: string,
+    concurrency: number,
+    runOne: (context: WorkContext) => Promise<boolean>,
+    nextDue: (sql: Database['system']) => Promise<Due | null>,
+  ): Worker =>
+    startWorker({
+      name,
+      concurrency,
+      runtime,
+      logger,
+      runOne: () => runOne(context),
+      nextDue: () => nextDue(database.system),
+    })
+  const turns = {
+    assign: new Turns(shares.assignments, runtime),
+    judge: new Turns(shares.judgements, runtime),
+    resume: new Turns(shares.resumes, runtime),
+    findings: new Turns(shares.findings, runtime),
+    domains: new Turns(shares.domains, runtime),
+  }
+  const workers = {
+    assign: start('assign', 1, () => assignNext(context, turns.assign), nextAssignmentDue),
+    judge: start('judge', 2, () => judgeNext(context, turns.judge), nextJudgementDue),
+    alerts: startEngine(context),
+    pages: startDispatcher(context),
+    // These can wait for the next poll, and then share a transaction.
+    receipts: start('receipts', 1, evaluateNextReceipt, async () => null),
+    surveys: start('surveys', 1, surveyNext, async () => null),
+    pauses: start(
+      'pauses',
+      1,
+      () => resumeNext(context, turns.resume),
+      async () => null,
+    ),
+    findings: start(
+      'findings',
+      1,
+      () => reviewFindingsNext(context, turns.findings),
+      async () => null,
+    ),
+    domains: start(
+      'domains',
+      1,
+      () => orderDomainChecks(context, turns.domains),
+      async () => null,
+    ),
+    customers: start('customer actions', 1, continueCustomerAction, async () => null),
+    rollups: start('rollups', 1, rollUpNext, async () => null),
+  }
+  const stopWorkers = () => stopAll(Object.values(workers).map((worker) => worker.stop))
+  const listening = Promise.all(
+    (['assign', 'judge', 'alerts', 'pages'] as const).map((channel) =>
+      database.listen(channel, workers[channel].wake, workers[channel].wake),
+    ),
+  )
+  const unlisten = await listening.catch(async (error: unknown) => {
+    // The start is tried again and then has workers of its own.
+    await stopWorkers()
+    throw error
+  })
+  const stopReviews = startReviews(context)
+  return {
+    progress: () => ({
+      assignment: workers.assign.progressMs(),
+      evaluation: workers.judge.progressMs(),
+      escalation: workers.alerts.progressMs(),
+      notification: workers.pages.progressMs(),
+    }),
+    async stop() {
+      await stopReviews()
+      await stopAll(unlisten)
+      await stopWorkers()
+    },
+  }
+}
+
+function startReviews(context: WorkContext): Stop {
+  const { database, logger } = context
+  const stops = [
+    repeat(context, 'reviewing assignments', reviewMs, () => reviewAssignments(context)),
+    repeat(context, 'reviewing the fleet', reviewMs, () => reviewFleet(context)),
+    repeat(context, 'alerting of rejected probes', reviewMs, () => alertOfRejectedProbes(context)),
+    repeat(context, 'reviewing listed probes', reviewMs, () => reviewListedProbes(context)),
+    repeat(context, 'checking the domains of incidents', reviewMs, () =>
+      hastenChecksForIncidents(database.system),
+    ),
+    repeat(context, 'involving the team', reviewMs, () => openEscalations(database.system)),
+    repeat(context, 'reporting alerts that reach nobody', reviewMs, () => reportUnreached(context)),
+    repeat(context, 'counting SMS', reviewMs, () => reviewSmsAllowances(context)),
+    repeat(context, 'turning the weeks of results', tidyMs, () => turnWeeks(context, context.retentionDays)),
+    repeat(context, 'tidying up', tidyMs, async () =>
+      logger.debug({ removed: await tidyUp(database.system) }, 'tidied up'),
+    ),
+  ]
+  return () => stopAll(stops)
+}
+
+async function stopAll(stops: readonly Stop[]): Promise<void> {
+  await Promise.all(stops.map((stop) => stop()))
+}

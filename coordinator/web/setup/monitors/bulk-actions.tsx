@@ -1,0 +1,250 @@
+/** Pausing, maintenance, and a change of policy or preset for the selected monitors. */
+
+import type { ComponentChildren } from 'preact'
+import { useState } from 'preact/hooks'
+import { isoTime } from '../../../../common/durations.ts'
+import { isService } from '../../../../common/monitor-types/kinds.ts'
+import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
+import { teamId } from '../../../core/access/team.ts'
+import { several } from '../../../core/text/numbers.ts'
+import { errorSentence } from '../../api/problem.ts'
+import type { EscalationPolicy, Monitor } from '../../api/resources.ts'
+import { browser } from '../../browser.ts'
+import { Dialog } from '../../parts/dialog.tsx'
+import { Loaded } from '../../parts/panel.tsx'
+import { Select } from '../../parts/select.tsx'
+import { useAction } from '../../state/hooks.ts'
+import { useAll } from '../../state/lists.ts'
+import { useSession } from '../../state/session.tsx'
+import { seconds } from '../../words/time.ts'
+import { PresetChoice } from './preset-choice.tsx'
+
+type Selected = { monitors: readonly Monitor[] }
+/** One request, and what to call it if it fails. */
+type Task = { name: string; run: () => Promise<unknown> }
+
+const lengths = [3600, 4 * 3600, 86_400, 7 * 86_400].map((s) => ({ id: String(s), name: seconds(s) }))
+
+export function BulkActions({ monitors }: Selected) {
+  const what = several(monitors.length, 'monitor')
+  const paused = monitors.filter(({ pause }) => pause !== null)
+  const sending = monitors.filter(({ kind }) => !isService(kind))
+  const { api } = useSession()
+  return (
+    <div class="bulk actions">
+      <p role="status">{what} selected</p>
+      <Dialog button="Pause" title={`Pause ${what}?`}>
+        {(close) => <Pause monitors={monitors} close={close} />}
+      </Dialog>
+      {paused.length > 0 && (
+        <Dialog button="Resume" title={`Resume ${several(paused.length, 'monitor')}?`}>
+          {(close) => (
+            <Run
+              submit="Resume now"
+              close={close}
+              tasks={() =>
+                paused.map(({ id, name }) => ({ name, run: () => api.post(`/monitors/${id}/resume`) }))
+              }
+            />
+          )}
+        </Dialog>
+      )}
+      <Dialog button="Start maintenance" title={`Start maintenance for ${what}?`}>
+        {(close) => <Maintenance monitors={monitors} close={close} />}
+      </Dialog>
+      <Dialog button="Change policy" title={`Change the policy of ${what}`}>
+        {(close) => <Policy monitors={monitors} close={close} />}
+      </Dialog>
+      {sending.length > 0 && (
+        <Dialog button="Quick or Classic" title={`Switch ${several(sending.length, 'monitor')}`}>
+          {(close) => <Presets monitors={sending} close={close} />}
+        </Dialog>
+      )}
+    </div>
+  )
+}
+
+type DialogProps = Selected & { close: () => void }
+
+function useFromNow(): (lengthS: number) => string {
+  const { serverOffsetMs } = useSession()
+  return (lengthS) => isoTime(Math.round(browser.wallMs() + serverOffsetMs) + lengthS * 1000)
+}
+
+function Pause({ monitors, close }: DialogProps) {
+  const { api } = useSession()
+  const [length, setLength] = useState('')
+  const fromNow = useFromNow()
+  const tasks = () => {
+    const until = length === '' ? null : fromNow(Number(length))
+    return monitors.map(({ id, name }) => ({
+      name,
+      run: () => api.send('POST', `/monitors/${id}/pause`, { until }),
+    }))
+  }
+  return (
+    <Run submit="Pause now" tasks={tasks} close={close}>
+      <p>Pausing stops tests and alerts, and closes open incidents.</p>
+      <Select
+        label="Duration"
+        none="Until resumed"
+        options={lengths}
+        value={length}
+        onChange={(value) => setLength(value ?? '')}
+      />
+    </Run>
+  )
+}
+
+function Maintenance({ monitors, close }: DialogProps) {
+  const { api } = useSession()
+  const [length, setLength] = useState('3600')
+  const fromNow = useFromNow()
+  const tasks = () => {
+    const span = { name: 'Maintenance', starts_at: fromNow(0), ends_at: fromNow(Number(length)) }
+    return [...Map.groupBy(monitors, ({ customer_id }) => customer_id)].map(([customer_id, its]) => ({
+      name: its[0]?.customer_name ?? '',
+      run: () =>
+        api.send('POST', '/maintenance-windows', {
+          ...span,
+          customer_id,
+          monitor_ids: its.map(({ id }) => id),
+        }),
+    }))
+  }
+  return (
+    <Run submit="Start now" tasks={tasks} close={close}>
+      <p>Tests keep running, but no alerts are sent. Each customer gets a maintenance window of its own.</p>
+      <Select
+        label="Duration"
+        options={lengths}
+        value={length}
+        onChange={(value) => setLength(value ?? length)}
+      />
+    </Run>
+  )
+}
+
+function Policy({ monitors, close }: DialogProps) {
+  const { api, me } = useSession()
+  const [change, setChange] = useState<Record<string, string | null>>({})
+  const owners = [...new Set(monitors.map(({ customer_id }) => customer_id))]
+  const choice = (member: string, ownerId: string, label: string, none: string) => (
+    <PolicyChoice
+      {...{ ownerId, label, none }}
+      value={change[member]}
+      onChange={(id) => {
+        const { [member]: _, ...others } = change
+        setChange(id === undefined ? others : { ...others, [member]: id })
+      }}
+    />
+  )
+  const tasks = () =>
+    Object.keys(change).length === 0
+      ? []
+      : monitors.map(({ id, name }) => ({ name, run: () => api.send('PATCH', `/monitors/${id}`, change) }))
+  return (
+    <Run submit="Save" tasks={tasks} close={close}>
+      {owners.length === 1 ? (
+        choice('escalation_policy_id', owners[0] ?? '', 'Escalation policy', 'None')
+      ) : (
+        <p>To change a customer's own policy, select only that customer's monitors.</p>
+      )}
+      {me.customer_id === null &&
+        choice('team_policy_id', teamId, 'Team policy', 'That of the service level')}
+    </Run>
+  )
+}
+
+/** As many as one request takes. */
+const presetBatch = 500
+
+function Presets({ monitors, close }: DialogProps) {
+  const { api } = useSession()
+  const [preset, setPreset] = useState<Preset>('quick')
+  const tasks = () =>
+    [...Map.groupBy(monitors, (_, index) => Math.floor(index / presetBatch)).values()].map((batch) => ({
+      name: several(batch.length, 'monitor'),
+      run: () => api.send('POST', '/monitors/preset', { preset, monitor_ids: batch.map(({ id }) => id) }),
+    }))
+  const note = 'This also sets the interval. Monitors that share a sending limit get the same one.'
+  return (
+    <Run submit="Switch" tasks={tasks} close={close}>
+      <PresetChoice value={preset} onChange={setPreset} figures={undefined} note={note} />
+    </Run>
+  )
+}
+
+type ChoiceProps = {
+  ownerId: string
+  label: string
+  none: string
+  /** Undefined: leave it as it is. */
+  value: string | null | undefined
+  onChange: (id: string | null | undefined) => void
+}
+
+function PolicyChoice({ ownerId, label, none, value, onChange }: ChoiceProps) {
+  return (
+    <Loaded of={useAll<EscalationPolicy>('/escalation-policies', ownerId)} what="the policies">
+      {(policies) => (
+        <Select
+          label={label}
+          none="Leave as it is"
+          options={[{ id: 'none', name: none }, ...policies]}
+          value={value === null ? 'none' : value}
+          onChange={(id) => onChange(id === 'none' ? null : id || undefined)}
+        />
+      )}
+    </Loaded>
+  )
+}
+
+type RunProps = { submit: string; tasks: () => Task[]; close: () => void; children?: ComponentChildren }
+
+/** One request after the other. One that fails does not stop the rest, and is named. */
+function Run({ submit, tasks, close, children }: RunProps) {
+  const { reload } = useSession()
+  const [progress, setProgress] = useState('')
+  const [faults, setFaults] = useState<string[]>([])
+  const [doing, start] = useAction(async () => {
+    const failed: string[] = []
+    const all = tasks()
+    for (const [index, { name, run }] of all.entries()) {
+      setProgress(`${index + 1} of ${all.length}…`)
+      await run().catch((error: unknown) => failed.push(`${name}: ${errorSentence(error)}`))
+    }
+    setProgress(`${all.length - failed.length} of ${all.length} done.`)
+    setFaults(failed)
+    reload()
+    if (failed.length === 0) close()
+  })
+  return (
+    <>
+      {children}
+      <p role="status">{progress}</p>
+      {faults.length > 0 && (
+        <ul class="action-fault" role="alert">
+          {faults.map((fault) => (
+            <li key={fault}>{fault}</li>
+          ))}
+        </ul>
+      )}
+      <div class="actions">
+        {faults.length === 0 && (
+          <button
+            type="button"
+            class="button button-primary"
+            aria-disabled={doing.state === 'busy'}
+            onClick={start}
+          >
+            {submit}
+          </button>
+        )}
+        <button type="button" class="button" onClick={close}>
+          {faults.length === 0 ? 'Cancel' : 'Close'}
+        </button>
+      </div>
+    </>
+  )
+}

@@ -1,0 +1,83 @@
+/** The last step of "Add monitor": what to install, and the wait for the first test that passes. */
+
+import type { Monitor, Result, TestUnderWay } from '../../api/resources.ts'
+import { monitorHref, withQuery } from '../../links.ts'
+import { Panel } from '../../parts/panel.tsx'
+import { useLoad, useNow } from '../../state/hooks.ts'
+import { useFetchMonitor } from '../../state/monitors.ts'
+import { useSession } from '../../state/session.tsx'
+import { EscalationPanel } from '../../views/incidents/escalation.tsx'
+import { TestNow } from '../../views/monitors/monitor-actions.tsx'
+import { Guide } from '../../views/monitors/responder-guide.tsx'
+import { whyStillWaiting } from '../../words/first-mail.ts'
+import { boundSentence } from '../../words/promise.ts'
+import { Progress, Step } from '../steps.tsx'
+
+export function FirstMail({ monitor }: { monitor: Monitor }) {
+  const { id, kind, decision, verdicts } = monitor
+  const done = decision !== 'pending'
+  return (
+    <Step at="First test">
+      <Progress done={done} title={done ? 'The first test passed' : 'Waiting for the first test…'}>
+        {done ? <p>{boundSentence(monitor)}</p> : <Reasons monitor={monitor} />}
+        <div class="actions">
+          {!done && <Remedies monitor={monitor} />}
+          <a class={done ? 'button button-primary' : 'button'} href={monitorHref(id)}>
+            View monitor
+          </a>
+        </div>
+      </Progress>
+      {/* The steps name the probes' domains. */}
+      {!done && kind === 'roundtrip' && verdicts.length > 0 && (
+        <Panel title="Install the responder">
+          <Guide key={verdicts.length} monitorId={id} />
+        </Panel>
+      )}
+      <EscalationPanel monitor={monitor} />
+    </Step>
+  )
+}
+
+export function Remedies({ monitor }: { monitor: Monitor }) {
+  const { me, route } = useSession()
+  return (
+    <>
+      {monitor.verdicts.length > 0 && <TestNow monitor={monitor} />}
+      {monitor.verdicts.length < monitor.quorum && me.scope === 'operator' && (
+        <a class="button" href="#/probes/new">
+          Add probe
+        </a>
+      )}
+      <a class="button" href={withQuery(`${monitorHref(monitor.id)}/settings`, route.params)}>
+        Edit monitor
+      </a>
+    </>
+  )
+}
+
+/** No event tells how far a test is. */
+const askMs = 2000
+
+export function Reasons({ monitor }: { monitor: Monitor }) {
+  const { api } = useSession()
+  const fetchMonitor = useFetchMonitor(monitor.id)
+  const path = `/monitors/${monitor.id}`
+  const [loading] = useLoad(
+    () =>
+      Promise.all([
+        api.list<Result>(`${path}/results`, 20),
+        api.get<{ tests: TestUnderWay[] }>(`${path}/progress`),
+        fetchMonitor(),
+      ]),
+    String(Math.floor(useNow() / askMs)),
+  )
+  const [results, progress] = loading.state === 'ready' ? loading.value : []
+  const reasons = whyStillWaiting(monitor, results?.items.toReversed() ?? [], progress?.tests ?? [])
+  return (
+    <ul aria-live="polite">
+      {reasons.map((reason) => (
+        <li key={reason}>{reason}</li>
+      ))}
+    </ul>
+  )
+}

@@ -1,0 +1,81 @@
+/** What the settings in a monitor's form would promise, and what the contract grants. */
+
+import { several } from '../../../core/text/numbers.ts'
+import type { MonitorPreview } from '../../api/resources.ts'
+import { useForm } from '../../forms/form.tsx'
+import { choiceLabel, faultSentence } from '../../forms/labels.ts'
+import { type Fault, faultsOf, settable } from '../../forms/values.ts'
+import { type Params, withQuery } from '../../links.ts'
+import { Loaded } from '../../parts/panel.tsx'
+import { SettingWarnings } from '../../parts/setting-warnings.tsx'
+import { useLoad, useSettled } from '../../state/hooks.ts'
+import { useSession } from '../../state/session.tsx'
+import { volumeWords } from '../../words/configuration.ts'
+import { seconds } from '../../words/time.ts'
+import { targetQuery } from './target-query.ts'
+
+type Props = { customerId: string; beforeS?: number; monitorId?: string }
+
+export function Preview({ customerId, beforeS, monitorId }: Props) {
+  const { api, hasOneCustomer } = useSession()
+  const { forms, values, set } = useForm()
+  const schema = forms.requests['GET /monitors/preview'] ?? {}
+  const asked = settable(schema, {
+    ...values,
+    ...targetQuery(values.target),
+    customer_id: customerId,
+    monitor_id: monitorId,
+  })
+  const faults = faultsOf(schema, asked)
+  const path = useSettled(faults.length > 0 ? '' : withQuery('/monitors/preview', asked as Params), 200)
+  const within = (boundS: number) => seconds(Math.ceil(boundS))
+  const preview = useLoad(() => api.get<MonitorPreview>(path), path || null)
+  // Invalid settings are not sent, so there is no response to wait for.
+  if (faults.length > 0 && preview[0].state !== 'ready')
+    return (
+      <div class="promise field-wide" role="status">
+        <Faults of={faults} />
+      </div>
+    )
+  return (
+    <div class="promise field-wide" role="status">
+      <Loaded of={preview} what="the maximum time to alert">
+        {({
+          detection_bound_s: boundS,
+          errors = [],
+          service_level,
+          vantages_max,
+          period_min_s,
+          modes,
+          ...more
+        }) => (
+          <>
+            {boundS === null || faults.length > 0 ? (
+              <Faults of={faults.length > 0 ? faults : errors} />
+            ) : (
+              <p>
+                Maximum time to alert: {within(boundS)}
+                {beforeS !== undefined && beforeS !== boundS && ` (currently ${within(beforeS)})`}.
+              </p>
+            )}
+            <p class="fact-note">
+              Measured from the start of an outage to the alert, with all locations healthy.
+              {!hasOneCustomer &&
+                ` Service level “${service_level}” allows ${several(vantages_max, 'location')}, ` +
+                  `an interval of ${seconds(period_min_s)} or longer, and mode ` +
+                  `${modes.map((mode) => `“${choiceLabel(mode)}”`).join(' or ')}.`}
+            </p>
+            {more.messages_per_day.received > 0 && (
+              <p class="fact-note">Messages a day in the mailbox: {volumeWords(more.messages_per_day)}.</p>
+            )}
+            <SettingWarnings warnings={more.warnings} onInterval={(periodS) => set('period_s', periodS)} />
+          </>
+        )}
+      </Loaded>
+    </div>
+  )
+}
+
+function Faults({ of }: { of: readonly Fault[] }) {
+  return <p class="field-fault">{of.map((fault) => faultSentence(fault)).join(' ')}</p>
+}

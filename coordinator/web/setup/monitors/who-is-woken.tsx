@@ -1,0 +1,140 @@
+/** Who is alerted about new monitors. A contact and a policy that are missing are made here. */
+import { useMemo, useState } from 'preact/hooks'
+import type { Contact, EscalationPolicy, Monitor } from '../../api/resources.ts'
+import { browser } from '../../browser.ts'
+import { blankDestination, DestinationFields } from '../../forms/destination-fields.tsx'
+import { Field, Group } from '../../forms/fields.tsx'
+import { Form } from '../../forms/form.tsx'
+import { monitorHref, withQuery } from '../../links.ts'
+import { useShowSecrets } from '../../parts/new-secrets.tsx'
+import { ActionFault, Loaded } from '../../parts/panel.tsx'
+import { Select } from '../../parts/select.tsx'
+import { useAction } from '../../state/hooks.ts'
+import { useAll } from '../../state/lists.ts'
+import { useSession } from '../../state/session.tsx'
+import { Step } from '../steps.tsx'
+
+/** The third step of adding a monitor by hand. */
+export function WhoIsWoken({ monitor: { id, customer_id, escalation_policy_id } }: { monitor: Monitor }) {
+  const { api, route, dispatch } = useSession()
+  const follow = async (policyId: string | null) => {
+    const changed = await api.send<Monitor>('PATCH', `/monitors/${id}`, { escalation_policy_id: policyId })
+    dispatch({ type: 'monitors_loaded', monitors: [changed] })
+    location.assign(withQuery(`${monitorHref(id)}/install`, route.params))
+  }
+  return (
+    <Step at="Alerting">
+      <div class="panel stack">
+        <ChooseAlerting
+          customerId={customer_id}
+          policyId={escalation_policy_id}
+          submit="Next"
+          onChosen={follow}
+        />
+      </div>
+    </Step>
+  )
+}
+
+type Props = {
+  customerId: string
+  /** The policy to offer first. */
+  policyId: string | null
+  submit: string
+  /** What keeps the caller from going on. No contact is created until that is mended. */
+  fault?: string | undefined
+  /** If it rejects, the reason is shown and the choice can be submitted again. */
+  onChosen: (policyId: string | null) => Promise<void>
+}
+
+export function ChooseAlerting(props: Props) {
+  const policies = useAll<EscalationPolicy>('/escalation-policies', props.customerId)
+  const contacts = useAll<Contact>('/contacts', props.customerId)
+  return (
+    <Loaded of={policies} what="the escalation policies">
+      {(policies) => (
+        <Loaded of={contacts} what="the contacts">
+          {(contacts) => <Choice {...props} policies={policies} contacts={contacts} />}
+        </Loaded>
+      )}
+    </Loaded>
+  )
+}
+
+function Choice(props: Props & { policies: EscalationPolicy[]; contacts: Contact[] }) {
+  const { customerId: customer_id, policyId, submit, fault, onChosen, policies, contacts } = props
+  const { api, hasSmsGateway, reload } = useSession()
+  const showSecrets = useShowSecrets()
+  const hasOwnPolicy = (contact: Contact) =>
+    policies.some(({ steps }) => steps.flatMap((step) => step.contact_ids).join() === contact.id)
+  const options = [
+    ...policies.map((policy) => ({ id: policy.id, name: `Policy: ${policy.name}` })),
+    ...contacts.filter((contact) => !hasOwnPolicy(contact)),
+    { id: 'new', name: 'New contact' },
+    { id: '', name: 'No one (dashboard only)' },
+  ]
+  const [chosen, choose] = useState(policyId ?? options[0]?.id)
+  const once = useMemo(browser.randomId, [])
+  const wake = async (contact: Contact) => {
+    const policy = {
+      customer_id,
+      name: contact.name,
+      steps: [{ after_s: 0, contact_ids: [contact.id] }],
+      repeat_until_acknowledged: true,
+    }
+    await onChosen(
+      (await api.send<EscalationPolicy>('POST', '/escalation-policies', policy, once + contact.id)).id,
+    )
+  }
+  const onCreated = (contact: Contact) => {
+    showSecrets(contact.methods)
+    return wake(contact).finally(reload)
+  }
+  const contact = contacts.find((one) => one.id === chosen)
+  const [doing, goOn] = useAction(() => (contact ? wake(contact) : onChosen(chosen || null)))
+  const obstacle = fault && (
+    <p class="field-fault" role="status">
+      {fault}
+    </p>
+  )
+  return (
+    <>
+      <div class="fields">
+        <Select label="Send alerts to" options={options} value={chosen} onChange={choose} />
+      </div>
+      {chosen === 'new' ? (
+        <div onSubmitCapture={(event) => fault && refuse(event)}>
+          <Form
+            request="POST /contacts"
+            initial={{
+              customer_id,
+              ...(contacts.length === 0 && { name: 'Administrator' }),
+              methods: [blankDestination(hasSmsGateway)],
+            }}
+            submit={submit}
+            onDone={onCreated}
+            beside={obstacle}
+          >
+            <Field name="name" label="Contact name" />
+            <Group title="How to alert them">
+              <DestinationFields name="methods.0" />
+            </Group>
+          </Form>
+        </div>
+      ) : (
+        <div class="actions">
+          <button type="button" class="button button-primary" disabled={Boolean(fault)} onClick={goOn}>
+            {submit}
+          </button>
+          {obstacle}
+          <ActionFault of={[doing]} />
+        </div>
+      )}
+    </>
+  )
+}
+
+function refuse(event: Event): void {
+  event.preventDefault()
+  event.stopPropagation()
+}

@@ -1,0 +1,110 @@
+/** An incident as a card: what fails, since when, why, who says so, and what a person can do. */
+import { asSentence } from '../../api/problem.ts'
+import type { Incident, Monitor } from '../../api/resources.ts'
+import { incidentHref, monitorHref } from '../../links.ts'
+import { IncidentActions } from '../../parts/incident-actions.tsx'
+import { Way } from '../../parts/mail-way.tsx'
+import { Badge } from '../../parts/mark.tsx'
+import { Moment } from '../../parts/time.tsx'
+import { VoteChips } from '../../parts/votes.tsx'
+import { useNow } from '../../state/hooks.ts'
+import { acknowledgementFor } from '../../state/incident-groups.ts'
+import { useMonitor } from '../../state/monitors.ts'
+import { recoveryOf, showsCustomers } from '../../state/select.ts'
+import { useSession } from '../../state/session.tsx'
+import { failingSentence, incidentSpan, recoverySentence } from '../../words/incidents.ts'
+import { maintenanceMark } from '../../words/maintenance.ts'
+import { type Mark, standingMark } from '../../words/verdicts.ts'
+
+/** The current state of an incident, by its monitor. `maintenance` is set only while the incident is open. */
+export function useIncidentMarks(incident: Incident): {
+  mark: Mark
+  maintenance: Mark | null
+  recovery: Monitor['recovery']
+  kind: Monitor['kind']
+} {
+  const now = useNow()
+  const { state } = useSession()
+  const { monitor } = useMonitor(incident.monitor_id, incident.resolved_at === null)
+  const recovery = recoveryOf(state, incident)
+  const maintenance =
+    monitor === undefined || incident.resolved_at !== null ? null : maintenanceMark(monitor, now)
+  const kind = incident.monitor_kind
+  const mark = standingMark(recovery === null ? incident.kind : 'recovering', kind)
+  return { mark, maintenance, recovery, kind }
+}
+
+export function IncidentCard({ incident }: { incident: Incident }) {
+  const session = useSession()
+  const now = useNow()
+  const { mark, maintenance, recovery, kind } = useIncidentMarks(incident)
+  return (
+    <article class={`incident tone-${(maintenance ?? mark).tone}`}>
+      <header class="incident-head">
+        <Badge mark={mark} />
+        {maintenance !== null && <Badge mark={maintenance} />}
+        <h3>
+          <a href={monitorHref(incident.monitor_id)}>{incident.monitor_name}</a>{' '}
+          {showsCustomers(session) && <span class="quiet small">{incident.customer_name}</span>}
+        </h3>
+        <a class="code" href={incidentHref(incident.id)} aria-label={`Incident ${incident.code}`}>
+          {incident.code}
+        </a>
+      </header>
+      <p class="incident-span num">{incidentSpan(incident, now)}</p>
+      {recovery === null ? (
+        <Trouble incident={incident} kind={kind} />
+      ) : (
+        <p>{recoverySentence(recovery, now, kind)}</p>
+      )}
+      <footer class="incident-foot">
+        <Acknowledgement incident={incident} />
+        <IncidentActions incident={incident} />
+      </footer>
+    </article>
+  )
+}
+
+/** Why it was opened. It is not shown once it works again. */
+function Trouble({ incident, kind }: { incident: Incident; kind: Monitor['kind'] }) {
+  const { cause, vantages } = incident
+  const failing = failingSentence(incident)
+  return (
+    <>
+      {failing !== null && <p>{failing}</p>}
+      {cause !== null && <p class="incident-cause">{asSentence(cause.text)}</p>}
+      {cause !== null && cause.place !== null && <Way place={cause.place} kind={kind} />}
+      <VoteChips vantages={vantages} kind={kind} />
+    </>
+  )
+}
+
+export function Acknowledgement({ incident }: { incident: Incident }) {
+  const { me } = useSession()
+  const { at, by } = acknowledgementFor(me, incident)
+  return (
+    <p class="quiet">
+      {at === null && (incident.resolved_at === null ? 'Not acknowledged yet.' : 'Not acknowledged.')}
+      {at !== null && (
+        <>
+          Acknowledged <Moment time={at} />
+          {by !== null && <> by {by}</>}
+        </>
+      )}
+      <OtherSide incident={incident} />
+    </p>
+  )
+}
+
+/** Where the customer's policy and the team's both run, each side sees how far the other is. */
+function OtherSide({ incident: { team, acknowledged_at, acknowledged_by } }: { incident: Incident }) {
+  const isOperator = useSession().me.customer_id === null
+  if (!team?.alerted_at || acknowledged_by === 'operator') return null
+  if (isOperator)
+    return acknowledged_at === null ? null : <span class="fact-note">The customer has acknowledged it.</span>
+  return (
+    <span class="fact-note">
+      The operator {team.acknowledged_at === null ? 'was alerted' : 'has acknowledged it'}.
+    </span>
+  )
+}

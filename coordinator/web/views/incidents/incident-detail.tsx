@@ -1,0 +1,171 @@
+/** One incident: what happened in which order, who voted how, who was paged. */
+import type { Kind } from '../../../../common/monitor-types/kinds.ts'
+import { asSentence } from '../../api/problem.ts'
+import type { Incident, IncidentEvent, Page } from '../../api/resources.ts'
+import { monitorHref } from '../../links.ts'
+import { IncidentActions } from '../../parts/incident-actions.tsx'
+import { BackLink, LoadingPage } from '../../parts/loading-page.tsx'
+import { Way } from '../../parts/mail-way.tsx'
+import { Badge } from '../../parts/mark.tsx'
+import { Empty, Failure, Panel, Waiting } from '../../parts/panel.tsx'
+import { SmsList } from '../../parts/sms.tsx'
+import { VoteChips } from '../../parts/votes.tsx'
+import { IncidentUpdates } from '../../setup/status/updates.tsx'
+import { useLoad, useNow } from '../../state/hooks.ts'
+import { pagesOf, showsCustomers } from '../../state/select.ts'
+import { useSession } from '../../state/session.tsx'
+import { outageWords } from '../../words/availability.ts'
+import { eventWords } from '../../words/events.ts'
+import { failingSentence, incidentSpan, recoverySentence } from '../../words/incidents.ts'
+import { clockTime, dayOf, timeOf } from '../../words/time.ts'
+import { decisionMark } from '../../words/verdicts.ts'
+import { IncidentChanges } from '../domains/changes.tsx'
+import { Acknowledgement, useIncidentMarks } from './incident-card.tsx'
+
+export function IncidentDetail({ id }: { id: string }) {
+  const { api, state, dispatch } = useSession()
+  const incident = state.incidents.get(id)
+  const [loading, reload] = useLoad(
+    async () => {
+      dispatch({
+        type: 'incidents_loaded',
+        incidents: [await api.get<Incident>(`/incidents/${encodeURIComponent(id)}`)],
+      })
+    },
+    state.loaded && incident === undefined ? id : null,
+  )
+  if (incident === undefined) return <LoadingPage what="the incident" loading={loading} onRetry={reload} />
+  return <LoadedIncident incident={incident} key={id} />
+}
+
+function LoadedIncident({ incident }: { incident: Incident }) {
+  const session = useSession()
+  const { api, state, dispatch } = session
+  const now = useNow()
+  const failing = failingSentence(incident)
+  const { mark, maintenance, recovery, kind } = useIncidentMarks(incident)
+  const pages = pagesOf(state, incident.id)
+  const [pagesLoading] = useLoad(async () => {
+    const { items } = await api.list<Page>(`/pages?incident_id=${encodeURIComponent(incident.id)}`, 100)
+    dispatch({ type: 'pages_loaded', pages: items })
+  }, incident.id)
+  return (
+    <main class="page">
+      <BackLink />
+      <header class="head">
+        <div class="head-name">
+          <h1>
+            <a href={monitorHref(incident.monitor_id)}>{incident.monitor_name}</a>
+          </h1>
+          <p>
+            Incident <span class="code">{incident.code}</span>
+            {showsCustomers(session) && ` · ${incident.customer_name}`}
+          </p>
+        </div>
+        <div class="head-state">
+          {incident.resolved_at === null ? (
+            <>
+              {maintenance !== null && <Badge mark={maintenance} />} <Badge mark={mark} />
+            </>
+          ) : (
+            <Badge mark={{ ...decisionMark('up', kind), word: 'Resolved' }} />
+          )}
+          <p class="quiet num">{incidentSpan(incident, now)}</p>
+          {failing !== null && <p>{failing}</p>}
+          {recovery !== null && <p>{recoverySentence(recovery, now, kind)}</p>}
+        </div>
+        <div class="head-action">
+          <IncidentActions incident={incident} />
+        </div>
+      </header>
+      <div class="columns">
+        <div class="column">
+          <Panel title="Timeline">
+            <Timeline incident={incident} />
+          </Panel>
+          <IncidentChanges incident={incident} />
+          <IncidentUpdates incident={incident} />
+        </div>
+        <div class="column column-side">
+          <Panel title="Cause">
+            {incident.cause !== null && <p class="incident-cause">{asSentence(incident.cause.text)}</p>}
+            {incident.cause !== null && incident.cause.place !== null && (
+              <Way place={incident.cause.place} kind={kind} />
+            )}
+            <VoteChips vantages={incident.vantages} kind={kind} />
+            {incident.outage !== null && (
+              <p class="quiet num">{asSentence(outageWords(incident.outage, now))}</p>
+            )}
+            <Acknowledgement incident={incident} />
+          </Panel>
+          <Panel title="Notifications">
+            {pages.length === 0 && pagesLoading.state !== 'loading' && (
+              <Empty title="No notifications for this incident.">
+                <p>Either no alert is due yet, or the timeline shows why none was sent.</p>
+              </Empty>
+            )}
+            <SmsList pages={pages} />
+          </Panel>
+        </div>
+      </div>
+    </main>
+  )
+}
+
+const eventsMax = 500
+
+/** The events, oldest first. */
+function Timeline({ incident }: { incident: Incident }) {
+  const { api, state } = useSession()
+  const now = useNow()
+  // Every change of the incident and each of its pages adds an event.
+  const changes = [
+    incident.kind,
+    incident.cause?.text,
+    incident.acknowledged_at,
+    incident.resolved_at,
+    ...pagesOf(state, incident.id).map((page) => page.id + page.state + page.delivery),
+  ]
+  const [loading, reload] = useLoad(
+    async () =>
+      (await api.list<IncidentEvent>(`/incidents/${encodeURIComponent(incident.id)}/events`, eventsMax))
+        .items,
+    `${incident.id} ${state.loads} ${changes.join()}`,
+  )
+  if (loading.state === 'loading') return <Waiting what="the events" />
+  if (loading.state === 'failed') return <Failure sentence={loading.sentence} onRetry={reload} />
+  const events = [...loading.value].sort((a, b) => timeOf(a.at) - timeOf(b.at))
+  if (events.length === 0) return <Empty title="No events yet." />
+  const days = new Set(events.map((event) => dayOf(event.at, now)))
+  return (
+    <ol class="timeline">
+      {events.map((event) => (
+        <TimelineEvent
+          key={event.id}
+          event={event}
+          kind={incident.monitor_kind}
+          day={days.size > 1 ? dayOf(event.at, now) : null}
+        />
+      ))}
+    </ol>
+  )
+}
+
+type EventProps = { event: IncidentEvent; kind: Kind; day: string | null }
+
+function TimelineEvent({ event, kind, day }: EventProps) {
+  const { title, text, votes } = eventWords(event, kind)
+  return (
+    <li>
+      <time class="num" dateTime={event.at} title={event.at}>
+        {day !== null && <span class="quiet">{day} </span>}
+        {clockTime(event.at, true)}
+      </time>
+      <div>
+        <p class="timeline-type">{title}</p>
+        {text !== null && <p class="quiet">{text}</p>}
+        {votes.length > 0 && <VoteChips vantages={votes} kind={kind} />}
+      </div>
+    </li>
+  )
+}

@@ -1,0 +1,50 @@
+/** An incident in a few lines, for lists. */
+import { asSentence } from '../../api/problem.ts'
+import type { Incident } from '../../api/resources.ts'
+import { incidentHref, monitorHref } from '../../links.ts'
+import { StateShape } from '../../parts/mark.tsx'
+import { useNow } from '../../state/hooks.ts'
+import { incidentSpan, recoverySentence } from '../../words/incidents.ts'
+import { Acknowledgement, useIncidentMarks } from './incident-card.tsx'
+
+/** `named`: with the name of its monitor. */
+export function IncidentRow({
+  incident,
+  named = false,
+  customer,
+}: {
+  incident: Incident
+  named?: boolean
+  customer?: string | undefined
+}) {
+  const now = useNow()
+  const { mark, maintenance, recovery, kind } = useIncidentMarks(incident)
+  const shown =
+    incident.resolved_at === null ? (maintenance ?? mark) : ({ tone: 'idle', shape: 'check' } as const)
+  return (
+    <li class={`incident-row tone-${shown.tone}`}>
+      <StateShape shape={shown.shape} />
+      <div>
+        {named && (
+          <h3>
+            <a href={monitorHref(incident.monitor_id)}>{incident.monitor_name}</a>{' '}
+            <span class="quiet small">{customer}</span>
+          </h3>
+        )}
+        <p>
+          <a class="code" href={incidentHref(incident.id)}>
+            {incident.code}
+          </a>{' '}
+          <span class="num">{incidentSpan(incident, now)}</span>
+          {maintenance !== null && <> · {maintenance.word}</>}
+        </p>
+        <p class="quiet incident-cause">
+          {recovery !== null
+            ? recoverySentence(recovery, now, kind)
+            : incident.cause !== null && asSentence(incident.cause.text)}
+        </p>
+        <Acknowledgement incident={incident} />
+      </div>
+    </li>
+  )
+}

@@ -1,0 +1,75 @@
+/** What can be done to a monitor. */
+
+import { isService } from '../../../../common/monitor-types/kinds.ts'
+import type { Monitor } from '../../api/resources.ts'
+import { monitorHref } from '../../links.ts'
+import { ActionFault } from '../../parts/panel.tsx'
+import { PauseButtons } from '../../setup/monitors/pause.tsx'
+import { useAction } from '../../state/hooks.ts'
+import { useFetchMonitor } from '../../state/monitors.ts'
+import { useSession } from '../../state/session.tsx'
+
+export function MonitorActions({ monitor }: { monitor: Monitor }) {
+  const { id, name, pause } = monitor
+  const hasPolicy = monitor.escalation_policy_id !== null || monitor.alerts_team
+  return (
+    <div class="actions head-tools">
+      {pause === null && <TestNow monitor={monitor} />}
+      <PauseButtons of="monitors" id={id} name={name} pause={pause} onChange={useFetchMonitor(id)} />
+      {!isService(monitor.kind) && !monitor.follow_up && <SwitchToQuick id={id} />}
+      <a class="button" href={`${monitorHref(id)}/settings`}>
+        Edit monitor
+      </a>
+      {monitor.decision === 'pending' && (
+        <a class="button" href={`${monitorHref(id)}/${hasPolicy ? 'install' : 'woken'}`}>
+          Continue setup
+        </a>
+      )}
+    </div>
+  )
+}
+
+function SwitchToQuick({ id }: { id: string }) {
+  const { api, mayAct, dispatch } = useSession()
+  const [doing, start] = useAction(async () => {
+    const changed = await api.send<Monitor>('PATCH', `/monitors/${id}`, { preset: 'quick' })
+    dispatch({ type: 'monitors_loaded', monitors: [changed] })
+  })
+  if (!mayAct) return null
+  return (
+    <>
+      <button
+        type="button"
+        class="button"
+        title="Alert sooner, with follow-up tests and possibly a shorter interval"
+        aria-disabled={doing.state === 'busy'}
+        onClick={start}
+      >
+        Switch to Quick
+      </button>
+      <ActionFault of={[doing]} />
+    </>
+  )
+}
+
+export function TestNow({ monitor }: { monitor: Monitor }) {
+  const { api, mayAct } = useSession()
+  const [doing, start] = useAction(() => api.post(`/monitors/${monitor.id}/test`))
+  if (!mayAct) return null
+  return (
+    <>
+      <button
+        type="button"
+        class="button button-primary"
+        aria-disabled={doing.state === 'busy'}
+        onClick={start}
+      >
+        Test now
+      </button>
+      <p class="small quiet action-note" role="status">
+        {doing.state === 'done' && 'Testing from all locations.'}
+      </p>
+      <ActionFault of={[doing]} />
+    </>
+  )
+}

@@ -1,0 +1,176 @@
+/** The panel around the chart: it loads the results, and offers a choice of period and scale. */
+
+import { useContext, useMemo, useState } from 'preact/hooks'
+import type { History, Incident, Monitor, Result } from '../../api/resources.ts'
+import {
+  chartData,
+  chartSummary,
+  incidentSpans,
+  seriesOf,
+  testsShownS,
+  type Window,
+  windowFor,
+  windows,
+} from '../../charts/chart-data.ts'
+import { RoundTripChart } from '../../charts/round-trip-chart.tsx'
+import type { YScale } from '../../charts/ticks.ts'
+import { Legend } from '../../parts/chart-legend.tsx'
+import { Failure, Panel, Waiting } from '../../parts/panel.tsx'
+import { Segments } from '../../parts/segments.tsx'
+import { ThemeContext } from '../../parts/theme.ts'
+import { type Loading, useLoad, useNow } from '../../state/hooks.ts'
+import { resultsPerMonitorMax, resultTimeMs } from '../../state/reduce.ts'
+import { useSession } from '../../state/session.tsx'
+import { labels, say } from '../../words/kinds.ts'
+import { moment } from '../../words/time.ts'
+import { MonitorHistory, useHistory } from '../history.tsx'
+
+const noResults: readonly Result[] = []
+/** At most ten calls of the API. One is enough for a day of an ordinary monitor. */
+const loadedResultsMax = Math.min(5000, resultsPerMonitorMax)
+
+type Props = { monitor: Monitor; incidents: readonly Incident[] }
+
+const rangeOf = ({ label }: Window): string => label.replace(' ', '')
+
+export function MonitorChart({ monitor, incidents }: Props) {
+  const { route, setParams, zone } = useSession()
+  const [scale, setScale] = useState<YScale>('log')
+  const lengthS =
+    windows.find((one) => rangeOf(one) === route.params.range)?.lengthS ?? windowFor(monitor.period_s)
+  const choose = (chosenS: number) =>
+    setParams({ range: windows.filter((one) => one.lengthS === chosenS).map(rangeOf)[0] })
+  const isLong = lengthS > testsShownS
+  // The table of results needs them also where the chart does not.
+  const results = useResults(monitor.id, isLong ? windowFor(monitor.period_s) : lengthS)
+  const history = useHistory(monitor, lengthS)
+  const untested = history[0].state === 'ready' ? history[0].value.untested : undefined
+  const tools = <ChartTools lengthS={lengthS} onLength={choose} scale={scale} onScale={setScale} />
+  return (
+    <Panel key={zone} title={say(labels.durations, monitor.kind)} tools={tools} class="chart-panel">
+      {!isLong && (
+        <Tests
+          monitor={monitor}
+          incidents={incidents}
+          lengthS={lengthS}
+          scale={scale}
+          untested={untested}
+          of={results}
+        />
+      )}
+      <MonitorHistory loading={history} scale={isLong ? scale : null} />
+    </Panel>
+  )
+}
+
+type TestsProps = Props & {
+  lengthS: number
+  scale: YScale
+  untested: History['untested'] | undefined
+  of: ReturnType<typeof useResults>
+}
+
+function Tests({ monitor, incidents, lengthS, scale, untested, of: [loading, reload] }: TestsProps) {
+  const { state } = useSession()
+  const theme = useContext(ThemeContext)
+  const now = useNow()
+  const window = windows.find((candidate) => candidate.lengthS === lengthS)
+  const results = state.results.get(monitor.id) ?? noResults
+  // The right edge moves about once per pixel, not every second.
+  const stepMs = Math.max(1000, lengthS * 1.25)
+  const toMs = Math.ceil(now / stepMs) * stepMs
+  const fromMs = toMs - lengthS * 1000
+  const series = useMemo(
+    () => seriesOf(monitor, results, state.probes?.values() ?? []),
+    [monitor.verdicts, results, state.probes],
+  )
+  const data = useMemo(
+    () => chartData(results, series, fromMs, monitor.accept_echo, untested),
+    [results, series, fromMs, monitor.accept_echo, untested],
+  )
+  const limits = useMemo(
+    () => [
+      { ms: monitor.slow_s * 1000, label: 'slow', tone: 'warn' as const },
+      { ms: monitor.timeout_s * 1000, label: 'timeout', tone: 'bad' as const },
+    ],
+    [monitor.slow_s, monitor.timeout_s],
+  )
+  const spans = useMemo(
+    () => incidentSpans(incidents, fromMs, toMs),
+    [incidents.length, incidents[0], fromMs, toMs],
+  )
+  const summary = chartSummary(data, series, window?.name ?? '')
+  if (loading.state === 'loading' && data.points.length === 0) return <Waiting what="the tests" />
+  return (
+    <>
+      {' '}
+      <Legend series={series} />
+      <RoundTripChart
+        data={data}
+        series={series}
+        spans={spans}
+        limits={limits}
+        fromMs={fromMs}
+        toMs={toMs}
+        scale={scale}
+        kind={monitor.kind}
+        summary={summary}
+        theme={theme}
+      />
+      <p class="quiet small chart-summary">
+        {summary}
+        {loading.state === 'ready' &&
+          loading.value !== null &&
+          ` Only the latest ${loadedResultsMax} tests are shown, since ${moment(loading.value, now)}.`}
+      </p>
+      {loading.state === 'failed' && <Failure sentence={loading.sentence} onRetry={reload} />}
+    </>
+  )
+}
+
+/** Loads the results of a period. Ready: the time of the oldest one if there are more than can be shown. */
+function useResults(monitorId: string, lengthS: number): [Loading<number | null>, () => void] {
+  const { api, state, dispatch } = useSession()
+  const now = useNow()
+  return useLoad(async () => {
+    const since = new Date(now - lengthS * 1000).toISOString()
+    const { items, complete } = await api.list<Result>(
+      `/monitors/${encodeURIComponent(monitorId)}/results?since=${encodeURIComponent(since)}`,
+      loadedResultsMax,
+    )
+    dispatch({ type: 'results_loaded', monitorId, results: items })
+    const oldest = items.at(-1)
+    return complete || oldest === undefined ? null : resultTimeMs(oldest)
+  }, `${monitorId} ${lengthS} ${state.loads}`)
+}
+
+type ToolsProps = {
+  lengthS: number
+  onLength: (lengthS: number) => void
+  scale: YScale
+  onScale: (scale: YScale) => void
+}
+
+function ChartTools({ lengthS, onLength, scale, onScale }: ToolsProps) {
+  return (
+    <div class="chart-tools">
+      <Segments
+        legend="Time range"
+        name="window"
+        options={windows.map((option) => ({ value: option.lengthS, label: option.label }))}
+        value={lengthS}
+        onChange={onLength}
+      />
+      <Segments
+        legend="Vertical scale"
+        name="scale"
+        options={[
+          { value: 'log', label: 'Log' },
+          { value: 'linear', label: 'Linear' },
+        ]}
+        value={scale}
+        onChange={onScale}
+      />
+    </div>
+  )
+}

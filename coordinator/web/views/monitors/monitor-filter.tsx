@@ -1,0 +1,58 @@
+/** How a person finds monitors: by words, or by their standing. */
+
+import { amount } from '../../../core/text/numbers.ts'
+import type { Counts } from '../../api/resources.ts'
+import { Segments } from '../../parts/segments.tsx'
+import { useLoad } from '../../state/hooks.ts'
+import { useSession } from '../../state/session.tsx'
+import { type Standing, standingMark } from '../../words/verdicts.ts'
+
+export function MonitorSearch() {
+  const { query, setParams, hasOneCustomer } = useSession()
+  const searched = hasOneCustomer ? 'Name, address, code' : 'Name, address, customer, code'
+  return (
+    <label class="search">
+      <span class="hidden">Search monitors: {searched.toLowerCase()}</span>
+      <input
+        type="search"
+        placeholder={searched}
+        maxLength={400}
+        value={query.search}
+        onInput={(event) => setParams({ search: event.currentTarget.value })}
+      />
+    </label>
+  )
+}
+
+type Choice = Counts['standings'][number]['standing'] | 'all'
+const words: Partial<Record<Choice, string>> = { all: 'All', maintenance: 'Maintenance' }
+const word = (choice: Choice): string => words[choice] ?? standingMark(choice as Standing).word
+
+/** One choice for each standing that some monitor has. The chosen one stays even if no monitor has it now. */
+export function MonitorFilter() {
+  const { api, state, query, setParams } = useSession()
+  const { customer } = query
+  const [own] = useLoad(
+    () => api.get<Counts>(`/monitors/counts?customer_id=${customer}`),
+    customer ? customer + JSON.stringify(state.counts) : null,
+  )
+  const { monitors, standings } = customer && own.state === 'ready' ? own.value : state.counts
+  const counted = new Map<Choice, number>([
+    ['all', monitors],
+    ...standings.map((count) => [count.standing, count.monitors] as const),
+  ])
+  const chosen = query.standing ?? 'all'
+  if (!counted.has(chosen)) counted.set(chosen, 0)
+  if (counted.size < 3 && chosen === 'all') return null
+  return (
+    <div class="filter">
+      <Segments
+        legend="Filter by status"
+        name="standing"
+        options={[...counted].map(([value, count]) => ({ value, label: `${word(value)} ${amount(count)}` }))}
+        value={chosen}
+        onChange={(choice) => setParams({ standing: choice === 'all' ? '' : choice })}
+      />
+    </div>
+  )
+}

@@ -1,0 +1,125 @@
+/** The latest tests, one row each, with their stages and the server's words. */
+
+import { useState } from 'preact/hooks'
+import type { Kind } from '../../../../common/monitor-types/kinds.ts'
+import { measured, several } from '../../../core/text/numbers.ts'
+import type { Monitor, Result, Stage } from '../../api/resources.ts'
+import { Hops } from '../../parts/hops.tsx'
+import { Mark } from '../../parts/mark.tsx'
+import { Empty, Panel, Waiting } from '../../parts/panel.tsx'
+import { Moment } from '../../parts/time.tsx'
+import { useSession } from '../../state/session.tsx'
+import { labels, say } from '../../words/kinds.ts'
+import { placeBeside, placeMeaning } from '../../words/places.ts'
+import { causeWord, explanation, relayNote, stageWord } from '../../words/results.ts'
+import { outcomeMark } from '../../words/verdicts.ts'
+
+const rowsStep = 10
+
+export function ResultsTable({ monitor }: { monitor: Monitor }) {
+  const { state } = useSession()
+  const [rows, setRows] = useState(rowsStep)
+  const [failedOnly, setFailedOnly] = useState(false)
+  const all = state.results.get(monitor.id) ?? []
+  const wanted = failedOnly ? all.filter((result) => outcomeMark(result.outcome).tone !== 'good') : all
+  const results = wanted.slice(-rows).reverse()
+  const note = relayNote(results)
+  const tools = (
+    <label class="check">
+      <input
+        type="checkbox"
+        checked={failedOnly}
+        onChange={(event) => setFailedOnly(event.currentTarget.checked)}
+      />
+      Failures only
+    </label>
+  )
+  return (
+    <Panel title="Recent tests" tools={tools}>
+      {!state.results.has(monitor.id) ? (
+        <Waiting what="the tests" />
+      ) : results.length === 0 ? (
+        <Empty title={failedOnly ? 'No failed tests.' : 'No tests yet.'}>
+          {!failedOnly && <p>Wait for the first scheduled test, or start one with “Test now”.</p>}
+        </Empty>
+      ) : (
+        <table class="results">
+          <thead>
+            <tr>
+              <th scope="col">{say(labels.started, monitor.kind)}</th>
+              <th scope="col">Location</th>
+              <th scope="col">Result</th>
+              <th scope="col" class="right">
+                {say(labels.duration, monitor.kind)}
+              </th>
+              <th scope="col">Stages</th>
+            </tr>
+          </thead>
+          <tbody>
+            {results.map((result) => (
+              <ResultRow key={result.id} result={result} kind={monitor.kind} />
+            ))}
+          </tbody>
+        </table>
+      )}
+      {note !== null && <p class="quiet small">{note}</p>}
+      {wanted.length > rows && (
+        <button type="button" class="button button-wide" onClick={() => setRows(rows + rowsStep)}>
+          Show more
+        </button>
+      )}
+    </Panel>
+  )
+}
+
+function ResultRow({ result, kind }: { result: Result; kind: Kind }) {
+  const said = explanation(result)
+  const place = placeBeside(result)
+  const cause = causeWord(result)
+  return (
+    <tr>
+      <td class="result-time">
+        <Moment time={result.sent_at ?? result.started_at} seconds />
+      </td>
+      <td class="result-from">
+        {result.region}
+        {cause !== undefined && <span class="quiet small"> {cause}</span>}
+      </td>
+      <td class="result-outcome">
+        <Mark mark={outcomeMark(result.outcome, kind)} />
+        {place !== null && (
+          <span
+            class="result-place"
+            title={result.place === null ? undefined : placeMeaning(result.place, kind)}
+          >
+            {place}
+          </span>
+        )}
+      </td>
+      <td class="result-rtt right num">{measured(result.rtt_ms)}</td>
+      <td class="result-stages">
+        <Stages stages={result.stages} />
+        {said !== null && <p class="words">{said}</p>}
+        {result.hops.length > 0 && (
+          <details class="result-hops">
+            <summary>{several(result.hops.length, 'hop')}</summary>
+            <Hops hops={result.hops} />
+          </details>
+        )}
+      </td>
+    </tr>
+  )
+}
+
+function Stages({ stages }: { stages: readonly Stage[] }) {
+  if (stages.length === 0) return null
+  return (
+    <ul class="stages">
+      {stages.map((stage) => (
+        <li key={stage.name}>
+          <span class="quiet">{stageWord(stage.name)}</span> <span class="num">{measured(stage.ms)}</span>
+        </li>
+      ))}
+    </ul>
+  )
+}

@@ -1,0 +1,245 @@
+/**
+ * Starts every test at its time: slots, re-tests and control trips when they are due, jobs when they arrive.
+ * One timer wakes all of it. What is due is decided in `timetable`, `retest` and `control-trips`.
+ */
+
+import { hourMs } from '../../common/durations.ts'
+import { errorMessage } from '../../common/errors.ts'
+import type { Logger } from '../../common/log.ts'
+import { instantNow, type Runtime, uuidv7 } from '../../common/runtime.ts'
+import type { Orders } from '../link/assignments.ts'
+import { type AfterCommit, storeRetryMs } from '../store.ts'
+import type { Journal } from '../trips/journal.ts'
+import type { Instant } from '../trips/round-trip-state.ts'
+import type { Routing } from '../trips/routing.ts'
+import { sequenceOrder, slotOrder, type TestOrder } from '../trips/trip-order.ts'
+import type { Trips } from '../trips/trips.ts'
+import type { ControlTurns } from './control-trips.ts'
+import { isStale } from './retest.ts'
+import type { Sequences } from './retest-sequences.ts'
+import { Timetable } from './timetable.ts'
+
+export type SchedulerOptions = {
+  runtime: Runtime
+  orders: Orders
+  journal: Pick<Journal, 'prune'>
+  trips: Trips
+  sequences: Sequences
+  controls: ControlTurns
+  routing: Routing
+  /** Tests under way at once, shared fairly among customers. Any beyond that are reported as not run. */
+  testsMax: number
+  logger: Pick<Logger, 'error'>
+}
+
+export type SchedulerCounts = {
+  started: number
+  refused: number
+  missedSlots: number
+  lateSlots: number
+  pendingRetests: number
+}
+
+/**
+ * Tests under way at once for one monitor, so that it cannot crowd out the others. In an outage a monitor
+ * that is tested every minute with a timeout of ten has ten slots, ten tests of the faster rhythm, a re-test
+ * and about 30 jobs under way: half of this.
+ */
+const testsOfMonitorMax = 100
+/** Somebody may set the wall clock at any time, so it is read at least this often. */
+const sleepMsMax = 10_000
+
+export class Scheduler {
+  readonly #options: SchedulerOptions
+  readonly #timetable = new Timetable()
+  #started = 0
+  #refused = 0
+  #running = false
+  #prunedAtMs = Number.NEGATIVE_INFINITY
+  /** When the timer goes off, monotonic. */
+  #wakeAtMs = Number.NaN
+  #cancelWake = (): void => {}
+  #endSubscription = (): void => {}
+
+  constructor(options: SchedulerOptions) {
+    this.#options = options
+  }
+
+  get isRunning(): boolean {
+    return this.#running
+  }
+
+  start(): void {
+    this.#running = true
+    this.#endSubscription = this.#options.orders.onChange(() => this.#takeOrders())
+    this.#takeOrders()
+  }
+
+  stop(): void {
+    this.#running = false
+    this.#endSubscription()
+    this.#cancelWake()
+    this.#wakeAtMs = Number.NaN
+  }
+
+  counts(): SchedulerCounts {
+    const { missed: missedSlots, late: lateSlots } = this.#timetable
+    const pendingRetests = this.#options.sequences.size
+    return { started: this.#started, refused: this.#refused, missedSlots, lateSlots, pendingRetests }
+  }
+
+  /**
+   * Begins a test, or reports it as not run for the reason in `refusal`. A test that cannot be written down
+   * is not run at all: by the time the disk is repaired its slot has passed.
+   */
+  begin(order: TestOrder, refusal?: string): void {
+    try {
+      this.#begin(order, { refusal })
+    } catch (error) {
+      this.#logUnwritten(error)
+    }
+  }
+
+  /** Sets the timer for whatever is due next. Call it when that may have changed. */
+  sleep(): void {
+    if (!this.#running) return
+    const { trips, sequences, controls, runtime } = this.#options
+    const { wallMs, monotonicMs } = this.#now()
+    const slotAtMs = this.#timetable.nextWakeAt()
+    const wakes = [trips.nextWakeAt(), sequences.nextWakeAt(), controls.nextWakeAt()]
+    const delays = wakes.filter((wake) => wake !== null).map((wake) => wake - monotonicMs)
+    if (slotAtMs !== null) delays.push(slotAtMs - wallMs)
+    const delayMs = Math.max(0, Math.min(sleepMsMax, ...delays))
+    const wakeAtMs = monotonicMs + delayMs
+    // Most events of a trip change nothing: only the wall clock's fraction of a millisecond differs.
+    if (Math.abs(wakeAtMs - this.#wakeAtMs) < 1) return
+    this.#cancelWake()
+    this.#wakeAtMs = wakeAtMs
+    this.#cancelWake = runtime.setTimer(delayMs, () => this.#work())
+  }
+
+  #takeOrders(): void {
+    const { orders, controls, routing, runtime } = this.#options
+    const { assignments, references } = orders.current()
+    this.#timetable.replace(assignments, runtime.wallMs())
+    const idle = routing.controlsWhenIdle && assignments.length === 0
+    controls.setReferences(routing.references(references), { idle })
+    this.#work()
+  }
+
+  /** Does everything that is due, then sleeps until the next thing is. */
+  #work(): void {
+    this.#wakeAtMs = Number.NaN
+    if (!this.#running) return
+    const { wallMs, monotonicMs } = this.#now()
+    this.#startSlots({ wallMs, monotonicMs })
+    this.#startRetests()
+    this.#options.trips.wake(monotonicMs)
+    this.#startControlTrips()
+    this.#prune()
+    this.sleep()
+  }
+
+  #startSlots({ wallMs, monotonicMs }: Instant): void {
+    const { trips, routing } = this.#options
+    const slots = this.#timetable.due(wallMs)
+    try {
+      const due = slots.map(({ assignment, slot, slotAtMs }) =>
+        routing.test(slotOrder(this.#newId(), assignment, slot, slotAtMs), monotonicMs),
+      )
+      trips.beginAll(due, ({ order, refusal: unrouted }) => {
+        const refusal = unrouted ?? this.#findPlace(order)
+        this.#count(refusal)
+        return refusal
+      })
+    } catch (error) {
+      this.#logUnwritten(error)
+    }
+  }
+
+  #startRetests(): void {
+    const { sequences } = this.#options
+    const now = this.#now()
+    for (const sequence of sequences.takeDue(now.monotonicMs)) {
+      const holder = this.#timetable.holderOf(sequence.monitorId, now.wallMs)
+      try {
+        // This probe no longer has the monitor, or it was silent for so long that the slots have taken over.
+        if (holder === undefined || isStale(sequence, holder.plan, now)) sequences.drop(sequence)
+        else {
+          this.#begin(sequenceOrder(this.#newId(), holder, sequence), {
+            alongside: (afterCommit) => sequences.testBegun(sequence, holder.plan, now, afterCommit),
+          })
+        }
+      } catch (error) {
+        this.#logUnwritten(error)
+        sequences.putBack(sequence, now.monotonicMs + storeRetryMs)
+      }
+    }
+  }
+
+  #startControlTrips(): void {
+    const { controls, trips, routing } = this.#options
+    const { monotonicMs } = this.#now()
+    for (let turn = controls.next(monotonicMs); turn !== undefined; turn = controls.next(monotonicMs)) {
+      const { references, timeoutMs } = turn
+      const orders = references.map((reference) => ({ id: this.#newId(), reference }))
+      const ids = orders.map(({ id }) => id)
+      controls.started(ids, turn, monotonicMs)
+      for (const order of orders) {
+        try {
+          trips.begin(routing.control({ kind: 'control', ...order, timeoutMs }))
+        } catch (error) {
+          this.#logUnwritten(error)
+          controls.ended(order.id, false)
+        }
+      }
+    }
+  }
+
+  /** Throws what the store throws. */
+  #begin(
+    given: TestOrder,
+    options: { refusal?: string | undefined; alongside?: (afterCommit: AfterCommit) => void },
+  ): void {
+    if (!this.#running) return
+    const { order, refusal: unrouted } = this.#options.routing.test(given, this.#now().monotonicMs)
+    const refusal = options.refusal ?? unrouted ?? this.#findPlace(order)
+    if (this.#options.trips.begin(order, { ...options, refusal })) this.#count(refusal)
+  }
+
+  #count(refusal: string | undefined): void {
+    if (refusal === undefined) this.#started += 1
+    else this.#refused += 1
+  }
+
+  /** Why there is no place for this test; undefined if there is one. */
+  #findPlace(order: TestOrder): string | undefined {
+    const { trips, testsMax } = this.#options
+    if (trips.testsOf(order.plan.monitor_id) >= testsOfMonitorMax)
+      return `This probe is already running ${testsOfMonitorMax} tests of this monitor.`
+    return trips.makeRoom(order, testsMax) ? undefined : `This probe is already running ${testsMax} tests.`
+  }
+
+  #prune(): void {
+    const { wallMs, monotonicMs } = this.#now()
+    if (monotonicMs - this.#prunedAtMs < hourMs) return
+    this.#prunedAtMs = monotonicMs
+    try {
+      this.#options.journal.prune(wallMs)
+    } catch (error) {
+      this.#logUnwritten(error)
+    }
+  }
+
+  #logUnwritten(error: unknown): void {
+    this.#options.logger.error(`the journal cannot be written: ${errorMessage(error)}`)
+  }
+
+  #newId(): string {
+    return uuidv7(this.#options.runtime)
+  }
+
+  #now(): Instant {
+    return instantNow(this.#options.runtime)
+  }
+}

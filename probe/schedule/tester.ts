@@ -1,0 +1,248 @@
+/**
+ * Everything that tests, put together:
+ *
+ *   slots, jobs, re-tests, control trips ─► scheduler ─► trips ─► send-mail ─► the mail world
+ *   the mail world ─► inbox ─► match-mail ─► trips ─► spool
+ */
+
+import type { Logger } from '../../common/log.ts'
+import { instantNow, uuidv7 } from '../../common/runtime.ts'
+import type { NotePort25 } from '../../common/smtp/try-hosts.ts'
+import { isReturnAddress } from '../../common/wire/abilities.ts'
+import type { Job } from '../../common/wire/assignment.ts'
+import { type Abilities, type Health, isFailure } from '../../common/wire/results.ts'
+import { type Clock, createClock } from '../clock.ts'
+import type { ProbeConfig } from '../config.ts'
+import type { OnMail } from '../inbox/inbox.ts'
+import type { Orders } from '../link/assignments.ts'
+import type { Spool } from '../link/spool.ts'
+import { machineTimeServers } from '../machine-time-servers.ts'
+import type { AfterCommit } from '../store.ts'
+import type { Courier } from '../trips/courier.ts'
+import { followJobs, type TellProgress } from '../trips/job-progress.ts'
+import { createJournal } from '../trips/journal.ts'
+import { type MailAccess, type MailAccessOptions, mailAccess } from '../trips/mail-access.ts'
+import { createMatcher, type MailFate, type MatcherOptions } from '../trips/match-mail.ts'
+import { createRouting } from '../trips/routing.ts'
+import type { Survey } from '../trips/survey.ts'
+import { followUpOrder, isRelayed, jobOrder, type Trip } from '../trips/trip-order.ts'
+import { Trips } from '../trips/trips.ts'
+import { ControlTurns } from './control-trips.ts'
+import { Sequences } from './retest-sequences.ts'
+import { testRoutes } from './route-tests.ts'
+import { Scheduler, type SchedulerCounts } from './scheduler.ts'
+
+export type TesterOptions = MailAccessOptions & {
+  config: Pick<ProbeConfig, 'ntpServers'>
+  spool: Pick<Spool, 'put'>
+  orders: Orders
+  logger: Logger
+  tellProgress?: TellProgress
+  onReply?: MatcherOptions['onReply']
+  /** Carries the mails; by default SMTP to the target's mail servers. */
+  courier?: Courier
+  /** Finds the routes of a target; by default from DNS and this machine's network. */
+  survey?: Survey
+  /** Tests under way at once; any beyond that are reported as not run. */
+  testsMax?: number
+}
+
+export type TesterCounts = SchedulerCounts & { mails: Readonly<Partial<Record<MailFate, number>>> }
+
+/** A probe of 10,000 monitors has about 30 under way, and this many only if most of them fail at once. */
+const testsMaxDefault = 2000
+/** Route tests get at most one place for every four tests. */
+const routeTestsShare = 4
+/** How long a stop waits for open dialogues, so that no mail is cut off in the middle. */
+const stopMsMax = 5000
+
+export class Tester {
+  readonly #options: TesterOptions
+  readonly #access: MailAccess
+  readonly #sequences: Sequences
+  readonly #controls = new ControlTurns()
+  readonly #clock: Clock
+  readonly #trips: Trips
+  readonly #scheduler: Scheduler
+  readonly #testRoutes: (job: Job) => void
+  readonly #progress: ReturnType<typeof followJobs> | undefined
+  readonly #matcher: OnMail
+  readonly #mails: Partial<Record<MailFate, number>> = {}
+  readonly #listeners = new Set<(isRoutine: boolean) => void>()
+  readonly #started = Promise.withResolvers<void>()
+
+  constructor(options: TesterOptions) {
+    const { runtime, config, identity, store, spool, orders, logger } = options
+    const { testsMax = testsMaxDefault, tellProgress: tell } = options
+    this.#access = mailAccess(options)
+    const { courier, survey } = { ...this.#access, ...options }
+    const routing = createRouting(identity.returnAddress, config.relay)
+    const journal = createJournal({ store, bootId: runtime.bootId })
+    const onRecord = (isRoutine = false) => {
+      for (const callback of this.#listeners) callback(isRoutine)
+    }
+    this.#options = options
+    this.#sequences = new Sequences(journal)
+    const timeServers = config.ntpServers ?? machineTimeServers(logger)
+    this.#clock = createClock({ runtime, servers: timeServers, logger })
+    this.#trips = new Trips({
+      runtime,
+      store,
+      journal,
+      spool,
+      courier,
+      clock: () => this.#clock.reading(),
+      onEnd: (trip, afterCommit) => this.#ended(trip, afterCommit),
+      onControlWanted: (sinceMs, testTimeoutMs, trip) => {
+        if (routing.grantsControl(trip, orders.current().references, runtime.monotonicMs()))
+          this.#controls.request(sinceMs, testTimeoutMs)
+      },
+      followUp: (first) => {
+        const id = uuidv7(runtime)
+        this.#scheduler.begin(followUpOrder(id, first))
+        return id
+      },
+      onRecord,
+      onChange: () => this.#scheduler.sleep(),
+      logger,
+    })
+    const [trips, sequences, controls] = [this.#trips, this.#sequences, this.#controls]
+    this.#scheduler = new Scheduler({
+      runtime,
+      orders,
+      journal,
+      trips,
+      sequences,
+      controls,
+      routing,
+      testsMax,
+      logger,
+    })
+    const routes = {
+      survey,
+      trips,
+      newId: () => uuidv7(runtime),
+      isRunning: () => this.#scheduler.isRunning,
+      routeTestsMax: testsMax / routeTestsShare,
+      logger,
+    }
+    this.#testRoutes = (job) => void testRoutes(routes, job)
+    this.#progress = tell && followJobs({ runtime, stateOf: (id) => trips.stateOf(id), tell })
+    this.#matcher = createMatcher({
+      runtime,
+      store,
+      journal,
+      spool,
+      trips,
+      trusted: { rootX: identity.rootX, probeX: identity.keyPair.x },
+      onFate: (fate) => {
+        this.#mails[fate] = (this.#mails[fate] ?? 0) + 1
+      },
+      onRecord,
+      onReply: options.onReply,
+      logger,
+    })
+  }
+
+  /** Resumes what the journal holds and begins to work. The inbox should be open by then. */
+  start(): void {
+    const { runtime } = this.#options
+    this.#sequences.load(runtime.bootId, instantNow(runtime))
+    this.#trips.resume()
+    this.#started.resolve()
+    this.#scheduler.start()
+    this.#clock.start()
+  }
+
+  /** Starts nothing more and lets open dialogues end. The next start resumes the rest from the journal. */
+  async stop(): Promise<void> {
+    this.#scheduler.stop()
+    this.#clock.stop()
+    this.#progress?.stop()
+    this.#access.port25.stop()
+    await this.#trips.stop(stopMsMax)
+  }
+
+  /** Runs a job at once. One that arrives too late is reported as not run. */
+  startJob(job: Job, startBeforeMs = Number.POSITIVE_INFINITY): void {
+    const { runtime } = this.#options
+    const isLate = runtime.wallMs() >= startBeforeMs
+    const refusal = isLate ? 'The test request arrived after its start deadline.' : undefined
+    if (job.cause === 'routes') {
+      // A survey that arrives too late is dropped without a report: the next one is due in an hour.
+      if (!isLate) this.#testRoutes(job)
+      return
+    }
+    const order = jobOrder(uuidv7(runtime), job)
+    this.#scheduler.begin(order, refusal)
+    if (job.cause === 'test_now') this.#progress?.follow(job.id, order.id, job.customer_id)
+  }
+
+  /** Takes a mail from the inbox; before the start it waits. Rejects if the mail could not be recorded. */
+  readonly receive: OnMail = async (mail) => {
+    await this.#started.promise
+    return await this.#matcher(mail)
+  }
+
+  /** Calls back whenever something new is in the spool; the returned function ends that. */
+  onRecord(callback: (isRoutine: boolean) => void): () => void {
+    this.#listeners.add(callback)
+    return () => this.#listeners.delete(callback)
+  }
+
+  health(): Pick<Health, 'tests_running' | 'clock_offset_ms' | 'clock_error_ms' | 'relay_per_hour'> {
+    const reading = this.#clock.reading()
+    const { relay } = this.#options.config
+    return {
+      tests_running: this.#trips.running('test'),
+      clock_offset_ms: reading?.offsetMs ?? null,
+      clock_error_ms: reading?.errorMs ?? null,
+      ...(relay && { relay_per_hour: relay.perHour }),
+    }
+  }
+
+  abilities(): Abilities {
+    const { identity, config } = this.#options
+    return {
+      return_mail: isReturnAddress(identity.returnAddress),
+      relay: config.relay?.host ?? null,
+      relay_problem: this.#access.relay?.problem() ?? null,
+      port_25: this.#access.port25.state(),
+    }
+  }
+
+  /** For other parts of the probe that connect to port 25. */
+  readonly notePort25: NotePort25 = (address, what) => this.#access.port25.note(address, what)
+
+  counts(): TesterCounts {
+    return { ...this.#scheduler.counts(), mails: this.#mails }
+  }
+
+  /** What follows from the end of a trip: a re-test, or another control trip. */
+  #ended({ order, state }: Trip, afterCommit: AfterCommit): void {
+    const { ending, startedAt } = state
+    if (order.kind === 'control') afterCommit(() => this.#controls.ended(order.id, state.back !== null))
+    if (isRelayed(order)) afterCommit(() => this.#relayedEnded({ order, state }))
+    if (ending === null || order.kind === 'control') return
+    const { id, plan } = order
+    const level = isFailure(ending.outcome) ? 'info' : 'debug'
+    const about = { test: id, monitor: plan.monitor_id, outcome: ending.outcome, ...ending.detail }
+    if (order.kind === 'route') {
+      this.#options.logger[level]({ ...about, ...order.route }, 'per-MX check ended')
+    } else {
+      const { cause, attempt } = order
+      this.#options.logger[level]({ ...about, cause }, 'test ended')
+      const test = { id, monitorId: plan.monitor_id, cause, attempt, startedAt, ending }
+      this.#sequences.testEnded(test, plan, afterCommit)
+    }
+  }
+
+  #relayedEnded({ order, state }: Trip): void {
+    const returned = state.back !== null
+    if (returned || order.kind === 'control') this.#access.relay?.noteDelivery(returned)
+    if (order.kind === 'control')
+      this.#trips.tellRelayed({ kind: 'control_ended', startedMs: state.startedAt.monotonicMs, returned })
+  }
+}
+
+export const createTester = (options: TesterOptions): Tester => new Tester(options)
