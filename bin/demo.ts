@@ -108,15 +108,15 @@ export async function setUpMonitor(api: Api, server: { host: string; port: numbe
 
 /** Publishes a status page with the demo monitor. Returns its address. */
 export async function setUpStatusPage(api: Api, monitor_id: string): Promise<string> {
-  type Page = { url: string }
+  type Notification = { url: string }
   // Any page will do, because whoever tries the dashboard may have changed the demo's.
-  const { data } = await api.get<{ data: Page[] }>('/v1/status-pages?limit=500')
+  const { data } = await api.get<{ data: Notification[] }>('/v1/status-pages?limit=500')
   const known = data.at(-1)
   if (known !== undefined) return known.url
   const { customer_id } = await api.get<{ customer_id: string }>(`/v1/monitors/${monitor_id}`)
   const monitors = [{ monitor_id, name: 'Mail delivery' }]
-  const page = { customer_id, title: 'Demo customer e-mail', slug: 'demo', published: true, monitors }
-  return (await api.post<Page>('/v1/status-pages', page)).url
+  const notification = { customer_id, title: 'Demo customer e-mail', slug: 'demo', published: true, monitors }
+  return (await api.post<Notification>('/v1/status-pages', notification)).url
 }
 
 /** The configuration of a responder that answers by SMTP; `inboxOf` says where each probe receives mail. */

@@ -29,7 +29,7 @@ import { registerSettings } from './access/settings.ts'
 import { registerSingleSignOn } from './access/sso/routes.ts'
 import { registerContacts } from './alerts/contacts.ts'
 import { registerEscalationPolicies } from './alerts/escalation-policies.ts'
-import { registerPages } from './alerts/pages.ts'
+import { registerNotifications } from './alerts/notifications.ts'
 import { registerScheduleFeeds } from './alerts/schedule-feed.ts'
 import { registerSchedules } from './alerts/schedules.ts'
 import { registerSmsGateways } from './alerts/sms-gateways.ts'
@@ -186,7 +186,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerFindings(app, context)
   registerDomains(app, context)
   registerDomainChanges(app, context)
-  registerPages(app, context)
+  registerNotifications(app, context)
   registerMaintenanceWindows(app, context)
   registerStatusPages(app, context)
   registerBranding(app, context)

@@ -4,7 +4,7 @@ import type { Static } from 'typebox'
 import { isoTime } from '../../common/durations.ts'
 import { isReturnAddress } from '../../common/wire/abilities.ts'
 import { numberOf } from '../channels/voice/account.ts'
-import type { Page } from '../contract/alerts/pages.ts'
+import type { Notification } from '../contract/alerts/notifications.ts'
 import type { Probe } from '../contract/fleet/probes.ts'
 import { showHops } from '../contract/history/hops.ts'
 import type { Place, Result } from '../contract/history/results.ts'
@@ -13,7 +13,7 @@ import type { Legs } from '../core/history/legs.ts'
 import { failsWidely } from '../core/judgement/verdict.ts'
 import { quotaWarnings } from '../core/monitors/setting-warnings.ts'
 import { probeExcesses, probeVolume } from '../core/quotas/probe-quota.ts'
-import type { PageRow } from '../store/alerts/pages.ts'
+import type { NotificationRow } from '../store/alerts/notifications.ts'
 import type { ProbeRow } from '../store/fleet/probes.ts'
 import type { ResultRow } from '../store/history/results.ts'
 
@@ -49,7 +49,7 @@ function placeOf({ outcome, detail, late_rtt_ms }: ResultRow, legs: Legs | null)
   return diagnose({ outcome, detail, late })?.place ?? null
 }
 
-export const showPage = ({ recipient: _, ...row }: PageRow): Static<typeof Page> => ({
+export const showPage = ({ recipient: _, ...row }: NotificationRow): Static<typeof Notification> => ({
   ...row,
   address: numberOf(row.address),
   due_at: isoTime(row.due_at),

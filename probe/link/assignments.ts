@@ -112,7 +112,7 @@ export class OrderBook implements Orders {
   }
 
   /** Returns `applied` with the last missing page. Throws a coded error. */
-  async acceptPage(hash: string, jws: string): Promise<ProbeFrame | undefined> {
+  async acceptNotification(hash: string, jws: string): Promise<ProbeFrame | undefined> {
     if (!this.#arriving?.missing.has(hash))
       throw new MailscoutError('FRAME_UNEXPECTED', `The page ${hash} was not requested`)
     const assignments = await this.#readPage(hash, jws, this.#options.runtime.wallMs())

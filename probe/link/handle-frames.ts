@@ -59,7 +59,7 @@ export function createFrameHandler(options: FrameHandlerOptions): (frame: Delive
   }
 
   const takePage = async (hash: string, page: string): Promise<void> => {
-    const answer = await orders.acceptPage(hash, page)
+    const answer = await orders.acceptNotification(hash, page)
     if (answer !== undefined) send(answer)
   }
 

@@ -12,7 +12,7 @@ import {
   overlaps,
   readyTimes,
   type SeenIncident,
-  type SeenPage,
+  type SeenNotification,
   type Sms,
   servedShare,
   serviceTimes,
@@ -44,7 +44,7 @@ export const checks: Readonly<Record<string, Check>> = {
   'a slot was missed': missedSlots,
   'an unmarked SMS came twice': unmarkedDuplicates,
   'a due step was late': lateSteps,
-  'a page was late at the gateway': latePages,
+  'a page was late at the gateway': lateNotifications,
   'a webhook event was lost, doubled or out of order': webhookFaults,
   'an incident is stuck': stuckIncidents,
   'an incident was not told of': untoldIncidents,
@@ -138,7 +138,7 @@ function lateSteps(history: History): string[] {
     })
 }
 
-export type Handover = { page: SeenPage; atMs: number | null; servedMs: number }
+export type Handover = { page: SeenNotification; atMs: number | null; servedMs: number }
 
 /** From writing a page to the first request at the gateway. */
 export function handovers(history: History): Handover[] {
@@ -159,16 +159,17 @@ const behindMsMax = 45_000
 /** A coordinator gives up on a gateway sooner than this, and a killed one is replaced sooner. */
 const onItsWayMsMax = 20_000
 
-function dueMs({ kind, incidentId, to, writtenMs }: SeenPage, { pages, sms }: History): number {
+function dueMs({ kind, incidentId, to, writtenMs }: SeenNotification, { pages, sms }: History): number {
   if (kind !== 'resolved' && kind !== 'unconfirmed_resolved') return writtenMs
-  const isOnItsWay = (trouble: SeenPage): boolean => {
+  const isOnItsWay = (trouble: SeenNotification): boolean => {
     const requests = sms.filter(({ pageId }) => pageId === trouble.id)
     return requests.length === 0 || requests.some(({ atMs }) => atMs > writtenMs - onItsWayMsMax)
   }
   const troubles = pages.filter(
-    (page) => page.incidentId === incidentId && page.to === to && page.kind !== kind,
+    (notification) =>
+      notification.incidentId === incidentId && notification.to === to && notification.kind !== kind,
   )
-  return troubles.some((page) => page.writtenMs <= writtenMs && isOnItsWay(page))
+  return troubles.some((notification) => notification.writtenMs <= writtenMs && isOnItsWay(notification))
     ? writtenMs + behindMsMax
     : writtenMs
 }
@@ -182,7 +183,7 @@ const firstRequests = (sms: readonly Sms[]): Map<string, Sms> => {
 /** If a coordinator is killed between taking a page and handing it over, another takes the page after 5 s. */
 const takeoverMsMax = 5_000
 
-function latePages(history: History): string[] {
+function lateNotifications(history: History): string[] {
   return handovers(history)
     .filter(({ servedMs }) => servedMs > stepMsMax + takeoverMsMax)
     .map(({ page, atMs }) => {

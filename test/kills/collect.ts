@@ -2,7 +2,14 @@
  * Gathers what a run has left at its end: from the public API, from the gateway's record, and from what was
  * acknowledged on the wire.
  */
-import type { History, IncidentEvent, Interval, SeenIncident, SeenPage, SeenResult } from './history.ts'
+import type {
+  History,
+  IncidentEvent,
+  Interval,
+  SeenIncident,
+  SeenNotification,
+  SeenResult,
+} from './history.ts'
 import type { Installation } from './installation.ts'
 
 type Incident = {
@@ -16,7 +23,7 @@ type Incident = {
   flapping: boolean
 }
 type Event = { type: string; at: string; detail: IncidentEvent['detail'] }
-type Page = {
+type Notification = {
   id: string
   incident_id: string
   kind: string
@@ -49,7 +56,9 @@ export async function collect(
   for (const incident of await api.all<Incident>('/v1/incidents')) {
     incidents.push(seenIncident(incident, await api.all<Event>(`/v1/incidents/${incident.id}/events`)))
   }
-  const pages = (await api.all<Page>('/v1/pages')).filter(({ channel }) => channel === 'sms').map(seenPage)
+  const pages = (await api.all<Notification>('/v1/pages'))
+    .filter(({ channel }) => channel === 'sms')
+    .map(seenNotification)
   return {
     endedMs,
     coordinators: { a: coordinators.a.lives, b: coordinators.b.lives },
@@ -92,7 +101,15 @@ const seenIncident = (incident: Incident, events: Event[]): SeenIncident => ({
 })
 
 /** A page's id is a UUIDv7 (RFC 9562 §5.7): its first 48 bits are the time at which the row was made. */
-const seenPage = ({ id, incident_id, kind, step, round, address, state }: Page): SeenPage => ({
+const seenNotification = ({
+  id,
+  incident_id,
+  kind,
+  step,
+  round,
+  address,
+  state,
+}: Notification): SeenNotification => ({
   id,
   incidentId: incident_id,
   kind,

@@ -53,7 +53,7 @@ export type SeenIncident = {
   events: readonly IncidentEvent[]
 }
 
-export type SeenPage = {
+export type SeenNotification = {
   id: string
   incidentId: string
   kind: string
@@ -95,7 +95,7 @@ export type History = {
   results: readonly SeenResult[]
   incidents: readonly SeenIncident[]
   /** Those by SMS. */
-  pages: readonly SeenPage[]
+  pages: readonly SeenNotification[]
   sms: readonly Sms[]
   hooks: readonly Hook[]
   /** Processes that ended although nobody killed them. */

@@ -37,14 +37,14 @@ export async function atRest({ api, coordinators }: Installation, signal: AbortS
   for (const coordinator of Object.values(coordinators)) await coordinator.ready()
   const deadlineMs = Date.now() + restMsMax
   for (;;) {
-    const [monitors, open, pages] = await Promise.all([
+    const [monitors, open, notifications] = await Promise.all([
       api.all<Monitor>('/v1/monitors'),
       api.all<{ id: string; monitor_id: string; flapping: boolean; acknowledged_at: string | null }>(
         '/v1/incidents?open=true',
       ),
       api.get<{ data: { incident_id: string | null; state: string }[] }>('/v1/pages?limit=500'),
     ])
-    const told = new Set(pages.data.map(({ incident_id }) => incident_id))
+    const told = new Set(notifications.data.map(({ incident_id }) => incident_id))
     // If mail is back and only the all-clear waits, an incident may stay open for up to an hour; but the
     // fleet guard may still be holding its first page.
     const recovering = new Set(monitors.flatMap(({ id, recovery }) => (recovery === null ? [] : [id])))
@@ -56,7 +56,9 @@ export async function atRest({ api, coordinators }: Installation, signal: AbortS
         !recovering.has(monitor_id) || (!told.has(id) && acknowledged_at === null),
     )
     const busy = unwell.length + unsettled.length
-    const waiting = pages.data.filter(({ state }) => state === 'pending' || state === 'sending').length
+    const waiting = notifications.data.filter(
+      ({ state }) => state === 'pending' || state === 'sending',
+    ).length
     if (busy + waiting === 0) return
     if (Date.now() > deadlineMs)
       return say(`not at rest after ${restMsMax / 1000} s: ${busy} monitors or incidents, ${waiting} pages`)

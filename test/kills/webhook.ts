@@ -44,10 +44,10 @@ const order = ['incident.opened', 'incident.acknowledged', 'incident.resolved']
 export function webhookFaults({ incidents, hooks }: History): string[] {
   const ofIncident = Map.groupBy(hooks, ({ incidentId }) => incidentId)
   return incidents.flatMap(({ id, code, kind, events, resolvedMs }) => {
-    const pagedAt = events.findIndex(({ type, detail }) => type === 'paged' && detail.step === 0)
+    const alertedAt = events.findIndex(({ type, detail }) => type === 'paged' && detail.step === 0)
     // The operator's acknowledgement of an unconfirmed incident is not the customer's business.
-    if (pagedAt < 0 || kind !== 'down') return []
-    const isAcknowledged = events.slice(pagedAt).some(({ type }) => type === 'acknowledged')
+    if (alertedAt < 0 || kind !== 'down') return []
+    const isAcknowledged = events.slice(alertedAt).some(({ type }) => type === 'acknowledged')
     const owed = order.filter((_, place) => [true, isAcknowledged, resolvedMs !== null][place])
     const requests = (ofIncident.get(id) ?? []).filter(({ type }) => order.includes(type))
     const taken = [...new Set(requests.flatMap((request) => (request.taken ? [request.type] : [])))]

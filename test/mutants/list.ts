@@ -10,7 +10,7 @@ import { boundMutants, incidentMutants, suspicionMutants } from './judgement.ts'
 import { legsMutants } from './legs.ts'
 import type { Mutant } from './mutant.ts'
 import { newLocationMutants } from './new-locations.ts'
-import { commitMutants, pagingMutants, unconfirmedMutants } from './paging.ts'
+import { commitMutants, notificationMutants, unconfirmedMutants } from './notifications.ts'
 import { phoneMutants } from './phones.ts'
 import { probeMutants } from './probe.ts'
 import { routeMutants } from './routes.ts'
@@ -26,7 +26,7 @@ export const mutants: Mutant[] = [
   ...boundMutants,
   ...commitMutants,
   ...alertingMutants,
-  ...pagingMutants,
+  ...notificationMutants,
   ...unconfirmedMutants,
   ...flowMutants,
   ...phoneMutants,

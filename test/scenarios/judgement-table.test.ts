@@ -19,13 +19,16 @@ const historyCount = 600
 const stepOf = ({ from, to, reason }: Change): string =>
   from === to ? `${to} stands: ${reason}` : `${from} → ${to}: ${reason}`
 
-const page = readFileSync(join(import.meta.dirname, '../../docs/internals/evaluation-rules.md'), 'utf8')
+const notification = readFileSync(
+  join(import.meta.dirname, '../../docs/internals/evaluation-rules.md'),
+  'utf8',
+)
 const words = (cell: string): string[] => cell.replaceAll('`', '').split(', ')
-const turns = [...page.matchAll(/^\| ([`\w, ]+) \| ([\w, ]+) \| `(\w+)` \| .+ \|$/gm)].flatMap(
+const turns = [...notification.matchAll(/^\| ([`\w, ]+) \| ([\w, ]+) \| `(\w+)` \| .+ \|$/gm)].flatMap(
   ([, to = '', from = '', reason = '']) =>
     words(to).flatMap((one) => words(from).map((other) => `${other} → ${one}: ${reason}`)),
 )
-const standing = [...page.matchAll(/^\| ((?:`\w+`(?:, )?)+) \| `(\w+)` \| .+ \|$/gm)].flatMap(
+const standing = [...notification.matchAll(/^\| ((?:`\w+`(?:, )?)+) \| `(\w+)` \| .+ \|$/gm)].flatMap(
   ([, to = '', reason = '']) => words(to).map((one) => `${one} stands: ${reason}`),
 )
 const listed = [...turns, ...standing]

@@ -90,8 +90,11 @@ function voteOn({ test: latest, vantage, suspected, ...circumstances }: Situatio
   return `${vote} ${reason}`
 }
 
-const page = readFileSync(join(import.meta.dirname, '../../docs/internals/evaluation-rules.md'), 'utf8')
-const rows = [...page.matchAll(/^\| .+ \| (pass|fail|abstain|missing) \| `(\w+)` \|$/gm)].map(
+const notification = readFileSync(
+  join(import.meta.dirname, '../../docs/internals/evaluation-rules.md'),
+  'utf8',
+)
+const rows = [...notification.matchAll(/^\| .+ \| (pass|fail|abstain|missing) \| `(\w+)` \|$/gm)].map(
   ([, vote = '', reason = '']) => ({
     vote,
     reason: reason as VoteView['reason'],

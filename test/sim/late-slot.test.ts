@@ -13,7 +13,8 @@ import { promptWorld } from './sweep.ts'
 import { firstSlotMs, World } from './world.ts'
 
 /**
- * The outage begins when the slot of the first vantage has started. The slot of the second is due 400 s later.
+ * The outage begins when the slot of the first vantage has started. The slot of the second is due 400 s
+ * later.
  */
 const afterSlotS = 4
 const untilSlotS = 400 - afterSlotS
@@ -38,8 +39,8 @@ function story(mode: 'seed' | 'fast' | 'hedged', lateS: number) {
     watches: world.watches,
     failedMails: new Set(),
   })
-  const pagedMs = world.pages.find(({ kind }) => kind === 'down')?.atMs ?? Number.NaN
-  return { account, sinceOutageS: (pagedMs - fromMs) / 1000, sinceReturnS: (pagedMs - returnMs) / 1000 }
+  const alertedMs = world.pages.find(({ kind }) => kind === 'down')?.atMs ?? Number.NaN
+  return { account, sinceOutageS: (alertedMs - fromMs) / 1000, sinceReturnS: (alertedMs - returnMs) / 1000 }
 }
 
 describe.each(['seed', 'fast', 'hedged'] as const)('a slot that starts late, in mode %s', (mode) => {

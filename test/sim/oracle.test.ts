@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest'
 import { hourMs, minuteMs } from '../../common/durations.ts'
 import type { VoteView } from '../../coordinator/core/judgement/evidence.ts'
+import type { Notification } from './notifications.ts'
 import { judgeHistory } from './oracle.ts'
-import type { Page } from './pages.ts'
 import type { Trouble } from './setting.ts'
 import { promptWorld } from './sweep.ts'
 
@@ -21,7 +21,7 @@ const trouble = { fromMs: startMs + hourMs, toMs: startMs + 3 * hourMs }
 const healthy = setting.probes.map(({ id }, index) => ({ probeId: id, startsMs: index * 400_000 }))
 
 /** A page twenty minutes into the trouble, by the failing votes of the first two probes. */
-const page: Page = {
+const notification: Notification = {
   atMs: trouble.fromMs + 20 * minuteMs,
   kind: 'down',
   sinceMs: trouble.fromMs + minuteMs,
@@ -38,9 +38,9 @@ const page: Page = {
   resolvedMs: trouble.toMs + minuteMs,
 }
 
-const pageAfterwards: Page = { ...page, kind: 'past', atMs: trouble.toMs + minuteMs }
+const pageAfterwards: Notification = { ...notification, kind: 'past', atMs: trouble.toMs + minuteMs }
 
-type Row = { what: string; troubles: Trouble[]; pages: Page[]; lost?: string[]; says: string[] }
+type Row = { what: string; troubles: Trouble[]; pages: Notification[]; lost?: string[]; says: string[] }
 
 const everybody = { regions: null, ...trouble }
 const one = { regions: ['region-0'], ...trouble }
@@ -50,7 +50,7 @@ const rows: Row[] = [
   {
     what: 'returns that are lost for all are an outage',
     troubles: [{ kind: 'mail', fault: 'return_lost', ...everybody }],
-    pages: [page],
+    pages: [notification],
     says: [],
   },
   {
@@ -80,7 +80,7 @@ const rows: Row[] = [
   {
     what: 'nor may they',
     troubles: [{ kind: 'mail', fault: 'return_lost', ...one }],
-    pages: [page],
+    pages: [notification],
     lost: ['probe-0-1'],
     says: ['false_page'],
   },
@@ -122,34 +122,34 @@ const rows: Row[] = [
   {
     what: 'it may, where a quorum lost mails in it',
     troubles: [{ kind: 'brownout', share: 0.9, ...trouble }],
-    pages: [page],
+    pages: [notification],
     lost: both,
     says: ['in_brownout'],
   },
   {
     what: 'not where fewer did',
     troubles: [{ kind: 'brownout', share: 0.9, ...trouble }],
-    pages: [page],
+    pages: [notification],
     lost: ['probe-0-1'],
     says: ['false_page'],
   },
   {
     what: 'a quorum that lost mails without one is chance',
     troubles: [],
-    pages: [page],
+    pages: [notification],
     lost: both,
     says: ['coincidence'],
   },
   {
     what: 'a probe refused by policy is nothing to tell the customer',
     troubles: [{ kind: 'blocked', way: 'refused', ...one }],
-    pages: [page],
+    pages: [notification],
     says: ['false_page'],
   },
   {
     what: 'all of them are',
     troubles: [{ kind: 'blocked', way: 'bounced', ...everybody }],
-    pages: [page],
+    pages: [notification],
     says: [],
   },
   {
@@ -158,20 +158,20 @@ const rows: Row[] = [
       { kind: 'blocked', way: 'deferred', regions: ['region-1'], ...trouble },
       { kind: 'mail', fault: 'swallowed', ...one },
     ],
-    pages: [page],
+    pages: [notification],
     lost: ['probe-0-1'],
     says: [],
   },
   {
     what: 'the operator may hear of it',
     troubles: [{ kind: 'blocked', way: 'refused', ...everybody }],
-    pages: [{ ...page, kind: 'unconfirmed', votes: [] }],
+    pages: [{ ...notification, kind: 'unconfirmed', votes: [] }],
     says: [],
   },
   {
     what: 'but not of nothing',
     troubles: [],
-    pages: [{ ...page, kind: 'unconfirmed', votes: [] }],
+    pages: [{ ...notification, kind: 'unconfirmed', votes: [] }],
     says: ['baseless_operator_page'],
   },
 ]

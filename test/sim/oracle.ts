@@ -3,7 +3,7 @@
  * and whether a page had a cause. The oracle knows the promised bound, and none of the product's code.
  */
 import type { FailureDomain } from '../../coordinator/core/judgement/failure-domain.ts'
-import type { Page } from './pages.ts'
+import type { Notification } from './notifications.ts'
 import type { Trouble, WorldSetting } from './setting.ts'
 import { addWatch, seeingOf, type Watch } from './watch.ts'
 
@@ -51,7 +51,7 @@ export type Span = { fromMs: number; toMs: number }
 export type History = {
   setting: WorldSetting
   troubles: readonly Trouble[]
-  pages: readonly Page[]
+  pages: readonly Notification[]
   watches: readonly Watch[]
   /** Tests whose mail was lost in the mail world, and not on a probe's side. */
   failedMails: ReadonlySet<string>
@@ -85,7 +85,7 @@ export function judgeHistory(history: History): Account {
       violations.push({ kind: 'late', atMs: fromMs, what })
     }
   }
-  return { outages, violations: [...violations, ...pageFaults(history, total)] }
+  return { outages, violations: [...violations, ...notificationFaults(history, total)] }
 }
 
 /** When mail failed for everybody. */
@@ -164,15 +164,17 @@ export function witnessCount(domains: readonly FailureDomain[]): number {
 function accountOf(
   setting: WorldSetting,
   outage: Span,
-  pages: readonly Page[],
+  notifications: readonly Notification[],
   watches: readonly Watch[],
 ): OutageAccount {
-  const told = pages.find(
-    (page) =>
-      (page.kind === 'down' &&
-        page.atMs < outage.toMs + marginMs &&
-        (page.resolvedMs ?? Number.POSITIVE_INFINITY) > outage.fromMs) ||
-      (page.kind === 'past' && page.atMs > outage.fromMs && page.sinceMs < outage.toMs),
+  const told = notifications.find(
+    (notification) =>
+      (notification.kind === 'down' &&
+        notification.atMs < outage.toMs + marginMs &&
+        (notification.resolvedMs ?? Number.POSITIVE_INFINITY) > outage.fromMs) ||
+      (notification.kind === 'past' &&
+        notification.atMs > outage.fromMs &&
+        notification.sinceMs < outage.toMs),
   )
   const must = duty(setting, outage, watches)
   const detectionMs = told === undefined ? null : Math.max(0, told.atMs - (must?.fromMs ?? outage.fromMs))
@@ -186,7 +188,7 @@ function accountOf(
 function isSilent(
   setting: WorldSetting,
   outage: Span,
-  pages: readonly Page[],
+  notifications: readonly Notification[],
   watches: readonly Watch[],
 ): boolean {
   const { timeout_s, retest_wait_s, hard_confirm_s } = setting.rules
@@ -196,7 +198,7 @@ function isSilent(
   const givenUpMs = (2 * timeout_s + retest_wait_s + hard_confirm_s) * 1000 + marginMs
   const due = duty(setting, outage, seen, givenUpMs)
   if (due === null) return false
-  return !pages.some(
+  return !notifications.some(
     ({ kind, witnessedMs = null, resolvedMs }) =>
       kind === 'unconfirmed' &&
       witnessedMs !== null &&
@@ -231,7 +233,7 @@ function duty(
 }
 
 /** Pages without a cause, too many pages, too few witnesses, and an all-clear in the middle of an outage. */
-function pageFaults(
+function notificationFaults(
   { setting, troubles, pages, failedMails }: History,
   total: readonly Span[],
 ): Account['violations'] {
@@ -244,49 +246,55 @@ function pageFaults(
         (trouble.kind === 'mail' && !coversQuorum(setting, trouble.regions, 'all')),
     ),
   )
-  for (const page of pages) {
-    const since = `since ${new Date(page.sinceMs).toISOString()}`
-    if (page.kind === 'unconfirmed') {
+  for (const notification of pages) {
+    const since = `since ${new Date(notification.sinceMs).toISOString()}`
+    if (notification.kind === 'unconfirmed') {
       if (!blinded && blurred.length === 0)
         faults.push({
           kind: 'baseless_operator_page',
-          atMs: page.atMs,
+          atMs: notification.atMs,
           what: `all vantages were there, ${since}`,
         })
       continue
     }
-    const failing = page.votes.filter(({ vote }) => vote === 'fail').map(({ probe_id }) => probe_id)
+    const failing = notification.votes.filter(({ vote }) => vote === 'fail').map(({ probe_id }) => probe_id)
     const domains = setting.probes.filter(({ id }) => failing.includes(id)).map(({ domain }) => domain)
-    if (!hasCause(setting, troubles, page)) {
-      const lost = page.votes.filter(
+    if (!hasCause(setting, troubles, notification)) {
+      const lost = notification.votes.filter(
         ({ vote, test_id }) => vote === 'fail' && test_id !== null && failedMails.has(test_id),
       )
       // While no location passes, a rejection counts beside a mail that was lost by chance.
-      const rejections = lost.length > 0 && nonePasses(page) ? page.votes.filter(isRejection) : []
+      const rejections =
+        lost.length > 0 && nonePasses(notification) ? notification.votes.filter(isRejection) : []
       const met = [...lost, ...rejections]
       const metDomains = setting.probes
         .filter(({ id }) => met.some(({ probe_id }) => probe_id === id))
         .map(({ domain }) => domain)
       const metQuorum = witnessCount(metDomains) >= setting.rules.quorum
-      const chance = near(setting, troubles, page).some(({ kind }) => kind === 'brownout')
+      const chance = near(setting, troubles, notification).some(({ kind }) => kind === 'brownout')
         ? 'in_brownout'
         : 'coincidence'
-      faults.push({ kind: metQuorum ? chance : 'false_page', atMs: page.atMs, what: `no outage, ${since}` })
+      faults.push({
+        kind: metQuorum ? chance : 'false_page',
+        atMs: notification.atMs,
+        what: `no outage, ${since}`,
+      })
     }
     if (witnessCount(domains) < setting.rules.quorum)
-      faults.push({ kind: 'no_quorum', atMs: page.atMs, what: `only ${failing.join(', ')} failed` })
+      faults.push({ kind: 'no_quorum', atMs: notification.atMs, what: `only ${failing.join(', ')} failed` })
   }
   for (const outage of total) {
     const told = pages.filter(
-      (page) => page.kind === 'down' && page.atMs > outage.fromMs && page.atMs < outage.toMs,
+      (notification) =>
+        notification.kind === 'down' && notification.atMs > outage.fromMs && notification.atMs < outage.toMs,
     )
-    for (const page of told.slice(1))
-      faults.push({ kind: 'duplicate_page', atMs: page.atMs, what: 'this outage had been told of' })
-    for (const page of pages) {
-      const { resolvedMs } = page
+    for (const notification of told.slice(1))
+      faults.push({ kind: 'duplicate_page', atMs: notification.atMs, what: 'this outage had been told of' })
+    for (const notification of pages) {
+      const { resolvedMs } = notification
       const inMidst =
         resolvedMs !== null && resolvedMs > outage.fromMs + settledMs(setting) && resolvedMs < outage.toMs
-      if (page.kind === 'down' && inMidst)
+      if (notification.kind === 'down' && inMidst)
         faults.push({ kind: 'false_all_clear', atMs: resolvedMs, what: 'the outage went on' })
     }
   }
@@ -301,24 +309,26 @@ const settledMs = ({ rules }: WorldSetting): number => rules.timeout_s * 1000 + 
  * because a link or a coordinator was away, or because a clock that was set cut its probe off; they count
  * from then.
  */
-function near(setting: WorldSetting, troubles: readonly Trouble[], page: Page): Trouble[] {
+function near(setting: WorldSetting, troubles: readonly Trouble[], notification: Notification): Trouble[] {
   const { period_s, timeout_s, retest_wait_s, hard_confirm_s } = setting.rules
   const awayMs = troubles.reduce(
     (sum, trouble) => (keepsNewsBack(trouble) ? sum + trouble.toMs - trouble.fromMs : sum),
     0,
   )
   const spanMs = (period_s + 3 * timeout_s + retest_wait_s + hard_confirm_s) * 1000 + marginMs + awayMs
-  return troubles.filter((trouble) => trouble.fromMs < page.atMs && trouble.toMs > page.atMs - spanMs)
+  return troubles.filter(
+    (trouble) => trouble.fromMs < notification.atMs && trouble.toMs > notification.atMs - spanMs,
+  )
 }
 
 /**
  * Mail did fail for a quorum, for long enough to be believed. What a brownout loses is judged mail by mail.
  */
-function hasCause(setting: WorldSetting, troubles: readonly Trouble[], page: Page): boolean {
-  const around = near(setting, troubles, page)
+function hasCause(setting: WorldSetting, troubles: readonly Trouble[], notification: Notification): boolean {
+  const around = near(setting, troubles, notification)
   const blocked = around.filter((trouble) => trouble.kind === 'blocked')
   // While no location passes, a server that rejects ours by policy fails as one that loses their mail does.
-  const refusesAll = nonePasses(page) || regionsOf(blocked) === null
+  const refusesAll = nonePasses(notification) || regionsOf(blocked) === null
   const mail = [...around.filter((trouble) => trouble.kind === 'mail'), ...(refusesAll ? blocked : [])]
   const regions = regionsOf(mail)
   if (mail.length === 0 || !coversQuorum(setting, regions, 'quorum')) return false
@@ -327,8 +337,8 @@ function hasCause(setting: WorldSetting, troubles: readonly Trouble[], page: Pag
   return lastedMs >= shortestMs(setting)
 }
 
-const nonePasses = ({ votes }: Page): boolean => !votes.some(({ vote }) => vote === 'pass')
-const isRejection = ({ vote, outcome }: Page['votes'][number]): boolean =>
+const nonePasses = ({ votes }: Notification): boolean => !votes.some(({ vote }) => vote === 'pass')
+const isRejection = ({ vote, outcome }: Notification['votes'][number]): boolean =>
   vote === 'fail' && outcome === 'blocked'
 
 /** Null: all of them. */

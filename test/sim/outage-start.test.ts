@@ -7,8 +7,8 @@ import { hourMs, minuteMs } from '../../common/durations.ts'
 import type { Outcome } from '../../common/wire/results.ts'
 import type { KnownTest } from './known-tests.ts'
 import type { Loss } from './mail.ts'
+import { carryOut, type Notification, type Told } from './notifications.ts'
 import { emptyStartCounts, judgeStarts, type StartCounts, type StartHistory } from './outage-start.ts'
-import { carryOut, type Page, type Told } from './pages.ts'
 import { Random } from './random.ts'
 import { restMs } from './run.ts'
 import type { MailFault, Trouble } from './setting.ts'
@@ -122,23 +122,23 @@ describe('the oracle of the start', () => {
   const good = tested('good', 'ok', fromMs - 5 * minuteMs)
   const failing = tested('failing', 'timeout', fromMs + minuteMs)
   const met: Loss = { why: 'mail', atMs: failing.beganMs + 10 }
-  const page: Page = {
+  const notification: Notification = {
     ...{ atMs: fromMs + 20 * minuteMs, kind: 'down', votes: [], resolvedMs: null },
     ...{ sinceMs: failing.startedMs, lastGoodMs: good.startedMs },
   }
   const truth: StartHistory = {
-    ...{ setting, troubles: [outage], pages: [page], tests: [good, failing] },
+    ...{ setting, troubles: [outage], pages: [notification], tests: [good, failing] },
     losses: new Map([['failing', met]]),
   }
   const early = tested('failing', 'timeout', fromMs - minuteMs)
   const told = (test: KnownTest): Partial<StartHistory> => ({
     tests: [good, test],
-    pages: [{ ...page, sinceMs: test.startedMs }],
+    pages: [{ ...notification, sinceMs: test.startedMs }],
   })
   const because = (loss?: Loss) => ({ losses: new Map(loss === undefined ? [] : [['failing', loss]]) })
   const short = { ...outage, toMs: fromMs + 8 * minuteMs }
   const late = tested('good', 'ok', fromMs + minuteMs / 2)
-  const lateGood = { tests: [late, failing], pages: [{ ...page, lastGoodMs: late.startedMs }] }
+  const lateGood = { tests: [late, failing], pages: [{ ...notification, lastGoodMs: late.startedMs }] }
 
   type Row = { what: string; history: Partial<StartHistory>; counts?: Partial<StartCounts>; wrong?: string }
   const preceded = (why: keyof StartCounts['preceded']) => ({
@@ -150,31 +150,31 @@ describe('the oracle of the start', () => {
     { what: 'asks nothing where no outage was', history: { troubles: [] }, counts: { checked: 0 } },
     {
       what: 'asks nothing of what nobody could confirm',
-      history: { pages: [{ ...page, kind: 'unconfirmed' }] },
+      history: { pages: [{ ...notification, kind: 'unconfirmed' }] },
       counts: { checked: 0 },
     },
     {
       what: 'names a start that is no test',
-      history: { pages: [{ ...page, sinceMs: page.sinceMs + 1 }] },
+      history: { pages: [{ ...notification, sinceMs: notification.sinceMs + 1 }] },
       counts: { checked: 0 },
       wrong: 'no failing test',
     },
     {
       what: 'names a start of which nobody had told',
-      history: { tests: [good, { ...failing, toldMs: page.atMs + 1 }] },
+      history: { tests: [good, { ...failing, toldMs: notification.atMs + 1 }] },
       counts: { checked: 0 },
       wrong: 'no failing test',
     },
     {
       what: 'names an interval that begins with the first failing test',
-      history: { pages: [{ ...page, lastGoodMs: page.sinceMs }] },
+      history: { pages: [{ ...notification, lastGoodMs: notification.sinceMs }] },
       wrong: 'no good test',
     },
     {
       what: 'and one whose good test was sent after the failing one, true as it is',
       history: {
-        tests: [good, failing, tested('later', 'ok', page.sinceMs + minuteMs)],
-        pages: [{ ...page, lastGoodMs: page.sinceMs + minuteMs }],
+        tests: [good, failing, tested('later', 'ok', notification.sinceMs + minuteMs)],
+        pages: [{ ...notification, lastGoodMs: notification.sinceMs + minuteMs }],
       },
       wrong: 'no good test',
     },
@@ -197,7 +197,7 @@ describe('the oracle of the start', () => {
       what: 'and names one that was on its way for longer than it is waited for',
       history: {
         tests: [tested('good', 'ok', fromMs - hourMs), tested('failing', 'timeout', fromMs - 11 * minuteMs)],
-        pages: [{ ...page, sinceMs: fromMs - 11 * minuteMs, lastGoodMs: fromMs - hourMs }],
+        pages: [{ ...notification, sinceMs: fromMs - 11 * minuteMs, lastGoodMs: fromMs - hourMs }],
         ...because({ why: 'mail', atMs: fromMs }),
       },
       wrong: 'longer than a mail is waited for',
@@ -250,7 +250,7 @@ describe('the oracle of the start', () => {
     },
     {
       what: 'counts an interval without a beginning',
-      history: { pages: [{ ...page, lastGoodMs: null }] },
+      history: { pages: [{ ...notification, lastGoodMs: null }] },
       counts: { without_good: 1, wider: { good: 1, failing: 0 } },
     },
     {

@@ -6,8 +6,8 @@
 import { hourMs } from '../../common/durations.ts'
 import { isLost, isReturned, type KnownTest } from './known-tests.ts'
 import type { Loss } from './mail.ts'
+import type { Notification } from './notifications.ts'
 import { type Span, totalOutages } from './oracle.ts'
-import type { Page } from './pages.ts'
 import type { ProbeSetting, Trouble, WorldSetting } from './setting.ts'
 
 /** Why the first failing test of an incident failed, where the outage had not begun and had no part in it. */
@@ -43,7 +43,7 @@ export type StartViolation = { kind: 'wrong_start'; atMs: number; what: string }
 export type StartHistory = {
   setting: WorldSetting
   troubles: readonly Trouble[]
-  pages: readonly Page[]
+  pages: readonly Notification[]
   tests: readonly KnownTest[]
   losses: ReadonlyMap<string, Loss>
 }
@@ -71,11 +71,13 @@ export function judgeStarts(history: StartHistory): { counts: StartCounts; viola
   const outages = totalOutages(history.troubles)
   const violations = history.pages
     .filter(({ kind }) => kind !== 'unconfirmed')
-    .flatMap((page) => startFaults(history, outages, page, counts).map((what) => violation(page, what)))
+    .flatMap((notification) =>
+      startFaults(history, outages, notification, counts).map((what) => violation(notification, what)),
+    )
   return { counts, violations }
 }
 
-const violation = ({ atMs, sinceMs }: Page, what: string): StartViolation => ({
+const violation = ({ atMs, sinceMs }: Notification, what: string): StartViolation => ({
   kind: 'wrong_start',
   atMs,
   what: `since ${new Date(sinceMs).toISOString()}: ${what}`,
@@ -85,23 +87,23 @@ const violation = ({ atMs, sinceMs }: Page, what: string): StartViolation => ({
 function startFaults(
   history: StartHistory,
   outages: readonly Span[],
-  page: Page,
+  notification: Notification,
   counts: StartCounts,
 ): string[] {
-  const known = history.tests.filter(({ toldMs }) => toldMs <= page.atMs)
+  const known = history.tests.filter(({ toldMs }) => toldMs <= notification.atMs)
   // A server that refuses all regions by policy fails from the first refusal on.
   const fails = (outcome: KnownTest['outcome']) => isLost(outcome) || outcome === 'blocked'
-  const failing = known.find(({ startedMs, outcome }) => startedMs === page.sinceMs && fails(outcome))
+  const failing = known.find(({ startedMs, outcome }) => startedMs === notification.sinceMs && fails(outcome))
   if (failing === undefined) return ['no failing test that is known began then']
   const loss = history.losses.get(failing.id)
-  const outage = outageBehind(outages, failing, loss, page)
+  const outage = outageBehind(outages, failing, loss, notification)
   if (outage === undefined) return []
   counts.checked += 1
-  const goodMs = page.lastGoodMs
+  const goodMs = notification.lastGoodMs
   // One that was sent after the failing one, or with it, says nothing of the beginning, and must not be kept
   // as if it did.
   const isIt = ({ startedMs, outcome }: KnownTest) =>
-    startedMs === goodMs && startedMs < page.sinceMs && isReturned(outcome)
+    startedMs === goodMs && startedMs < notification.sinceMs && isReturned(outcome)
   const good = known.find(isIt)
   if (goodMs === null) counts.without_good += 1
   else if (good === undefined) return ['no good test that is known began at its earliest']
@@ -121,14 +123,14 @@ function outageBehind(
   outages: readonly Span[],
   failing: KnownTest,
   loss: Loss | undefined,
-  page: Page,
+  notification: Notification,
 ): Span | undefined {
   const at = (ms: number) => outages.find(({ fromMs, toMs }) => fromMs <= ms && ms <= toMs)
   const met = loss?.why === 'mail' ? at(loss.atMs) : undefined
   return (
     met ??
     at(failing.beganMs) ??
-    outages.find(({ fromMs }) => fromMs > failing.beganMs && fromMs <= page.atMs)
+    outages.find(({ fromMs }) => fromMs > failing.beganMs && fromMs <= notification.atMs)
   )
 }
 

@@ -7,8 +7,8 @@ import { hourMs, minuteMs } from '../../common/durations.ts'
 import type { Outcome } from '../../common/wire/results.ts'
 import type { KnownTest } from './known-tests.ts'
 import type { Loss } from './mail.ts'
+import type { Notification } from './notifications.ts'
 import { judgeHistory } from './oracle.ts'
-import type { Page } from './pages.ts'
 import {
   emptyPastCounts,
   judgePastOutages,
@@ -132,12 +132,18 @@ describe('the oracle of outages that were over', () => {
   const again = tested('again', 'probe-0', one.endedMs + minuteMs / 2)
   const met = (...tests: KnownTest[]) =>
     new Map(tests.map(({ id, beganMs: atMs }): [string, Loss] => [id, { why: 'mail', atMs: atMs + 10 }]))
-  const page: Page = {
+  const notification: Notification = {
     ...{ atMs: awayUntilMs + 5000, kind: 'past', votes: [], resolvedMs: awayUntilMs + 5000 },
     ...{ sinceMs: beganMs, lastGoodMs: beganMs - hourMs, endedMs: outage.toMs + minuteMs },
   }
   const truth: PastHistory = {
-    ...{ setting, troubles: [outage, nobodyThere], pages: [page], withheld: [], tests: [one, other, again] },
+    ...{
+      setting,
+      troubles: [outage, nobodyThere],
+      pages: [notification],
+      withheld: [],
+      tests: [one, other, again],
+    },
     outages: [{ fromMs: outage.fromMs, toMs: outage.toMs, must: null, detectionMs: null }],
     losses: met(one, other, again),
     holders: setting.probes.map(({ id }) => ({ probeId: id, assignedMs: setting.startMs })),
@@ -169,27 +175,27 @@ describe('the oracle of outages that were over', () => {
     { what: 'names what was told to nobody', history: { pages: [] }, says: missed },
     {
       what: 'takes no word to the operator for it',
-      history: { pages: [{ ...page, kind: 'unconfirmed' }] },
+      history: { pages: [{ ...notification, kind: 'unconfirmed' }] },
       says: missed,
     },
     {
       what: 'nor what was told hours later',
-      history: { pages: [{ ...page, atMs: awayUntilMs + 2 * hourMs }] },
+      history: { pages: [{ ...notification, atMs: awayUntilMs + 2 * hourMs }] },
       says: missed,
     },
     {
       what: 'nor an outage that was over before it',
-      history: { pages: [{ ...page, sinceMs: startMs, endedMs: outage.fromMs - minuteMs }] },
+      history: { pages: [{ ...notification, sinceMs: startMs, endedMs: outage.fromMs - minuteMs }] },
       says: missed,
     },
     {
       what: 'nor one that began after it',
-      history: { pages: [{ ...page, sinceMs: outage.toMs + minuteMs }] },
+      history: { pages: [{ ...notification, sinceMs: outage.toMs + minuteMs }] },
       says: missed,
     },
     {
       what: 'takes one that was opened for it',
-      history: { pages: [{ ...page, kind: 'down', resolvedMs: awayUntilMs + hourMs }] },
+      history: { pages: [{ ...notification, kind: 'down', resolvedMs: awayUntilMs + hourMs }] },
       says: due,
     },
     {
@@ -298,7 +304,7 @@ describe('the oracle of outages that were over', () => {
     },
     {
       what: 'and names it where a later one alone was told of',
-      history: { pages: [{ ...page, sinceMs: outage.toMs + minuteMs }] },
+      history: { pages: [{ ...notification, sinceMs: outage.toMs + minuteMs }] },
       says: missed,
     },
     {

@@ -7,8 +7,8 @@
 import { minuteMs, secondMs } from '../../common/durations.ts'
 import { isLost, isReturned, type KnownTest } from './known-tests.ts'
 import type { Loss } from './mail.ts'
+import type { Notification } from './notifications.ts'
 import { type OutageAccount, type Span, witnessCount } from './oracle.ts'
-import type { Page } from './pages.ts'
 import type { Trouble, WorldSetting } from './setting.ts'
 
 /**
@@ -45,7 +45,7 @@ export type PastHistory = {
   setting: WorldSetting
   troubles: readonly Trouble[]
   outages: readonly OutageAccount[]
-  pages: readonly Page[]
+  pages: readonly Notification[]
   /** Of outages that are told of in the log alone. */
   withheld: readonly Span[]
   tests: readonly KnownTest[]
@@ -80,7 +80,7 @@ export function judgePastOutages(history: PastHistory): { counts: PastCounts; vi
       continue
     }
     counts.due += 1
-    if (history.pages.some((page) => covers(page, outage, asked))) continue
+    if (history.pages.some((notification) => covers(notification, outage, asked))) continue
     if (history.withheld.some((span) => overlap(span, outage))) counts.withheld += 1
     else {
       counts.missed += 1
@@ -101,11 +101,14 @@ type Due = { decidedMs: number; arrivedMs: number; byMs: number }
 const slackMs = 10 * secondMs
 const overlap = (a: Span, b: Span): boolean => a.fromMs < b.toMs + slackMs && a.toMs > b.fromMs - slackMs
 
-function covers(page: Page, outage: Span, { byMs }: Due): boolean {
-  if (page.kind === 'unconfirmed' || page.atMs > byMs || page.atMs < outage.fromMs) return false
+function covers(notification: Notification, outage: Span, { byMs }: Due): boolean {
+  if (notification.kind === 'unconfirmed' || notification.atMs > byMs || notification.atMs < outage.fromMs)
+    return false
   const toMs =
-    page.kind === 'past' ? (page.endedMs ?? page.atMs) : (page.resolvedMs ?? Number.POSITIVE_INFINITY)
-  return overlap({ fromMs: page.sinceMs, toMs }, outage)
+    notification.kind === 'past'
+      ? (notification.endedMs ?? notification.atMs)
+      : (notification.resolvedMs ?? Number.POSITIVE_INFINITY)
+  return overlap({ fromMs: notification.sinceMs, toMs }, outage)
 }
 
 /** Fewer than a judgement reads of a vantage, by what it is asked for meanwhile. */

@@ -45,13 +45,13 @@ function settingOf(mode: MonitorRules['mode'], behindS: number, knows: boolean):
 }
 
 /** After how many seconds the customer is paged, where the mail fails from then on. */
-function pagedAfterS(setting: WorldSetting, fault: MailFault, fromS: number): number {
+function alertedAfterS(setting: WorldSetting, fault: MailFault, fromS: number): number {
   const world = new World(setting, new Random(1n))
   const fromMs = startMs + fromS * 1000
   const outage = { kind: 'mail' as const, fault, regions: null, fromMs, toMs: fromMs + 3_600_000 }
   world.play([outage], outage.toMs + 7_200_000)
-  const [page] = world.pages.filter(({ kind }) => kind !== 'unconfirmed')
-  return page === undefined ? Number.POSITIVE_INFINITY : (page.atMs - fromMs) / 1000
+  const [notification] = world.pages.filter(({ kind }) => kind !== 'unconfirmed')
+  return notification === undefined ? Number.POSITIVE_INFINITY : (notification.atMs - fromMs) / 1000
 }
 
 const moments = Array.from({ length: 30 }, (_, index) => 2400 + index * 40)
@@ -67,7 +67,7 @@ describe.each(['seed', 'fast', 'hedged'] as const)('mode %s', (mode) => {
         WorldSetting,
       ]
       const apartS = moments.map(
-        (fromS) => pagedAfterS(unknown, fault, fromS) - pagedAfterS(known, fault, fromS),
+        (fromS) => alertedAfterS(unknown, fault, fromS) - alertedAfterS(known, fault, fromS),
       )
       // By as much as a batch may be on its way, and the second in which it was sealed.
       expect(apartS.filter((seconds) => !(Math.abs(seconds) <= 2))).toEqual([])
@@ -84,7 +84,7 @@ test('the clock of eu is 4.9 s ahead: an outage is told of as if it knew, in mod
     WorldSetting,
   ]
   const apartS = moments.map(
-    (fromS) => pagedAfterS(unknown, 'swallowed', fromS) - pagedAfterS(known, 'swallowed', fromS),
+    (fromS) => alertedAfterS(unknown, 'swallowed', fromS) - alertedAfterS(known, 'swallowed', fromS),
   )
   expect(apartS.filter((seconds) => !(Math.abs(seconds) <= 2))).toEqual([])
 })

@@ -4,6 +4,7 @@
  */
 import { dayMs, hourMs } from '../../common/durations.ts'
 import { drawSetting, drawTroubles, type Weather } from './draw.ts'
+import type { Notification } from './notifications.ts'
 import { type Account, judgeHistory, type OutageAccount } from './oracle.ts'
 import {
   addStartCounts,
@@ -12,7 +13,6 @@ import {
   type StartCounts,
   type StartViolation,
 } from './outage-start.ts'
-import type { Page } from './pages.ts'
 import {
   addPastCounts,
   emptyPastCounts,
@@ -115,7 +115,7 @@ function accountForStarts(
   report: RunReport,
   world: World,
   troubles: readonly Trouble[],
-  pages: readonly Page[],
+  pages: readonly Notification[],
 ): void {
   const { setting, tests, mail } = world
   const { counts, violations } = judgeStarts({

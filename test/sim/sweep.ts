@@ -72,8 +72,8 @@ export function detectionS(rules: MonitorRules, atS: number): number {
     fromMs + 7_200_000,
     () => world.pages.length > 0,
   )
-  const page = world.pages.find(({ kind }) => kind === 'down')
-  return page === undefined ? Number.POSITIVE_INFINITY : (page.atMs - fromMs) / 1000
+  const notification = world.pages.find(({ kind }) => kind === 'down')
+  return notification === undefined ? Number.POSITIVE_INFINITY : (notification.atMs - fromMs) / 1000
 }
 
 export function measure(course: Course, stepS: number): Measured {

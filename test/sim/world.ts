@@ -13,8 +13,8 @@ import { KnownTests } from './known-tests.ts'
 import type { CrashPoint } from './life.ts'
 import { Links } from './links.ts'
 import { MailWorld } from './mail.ts'
+import { carryOut, type JudgedEffect, type Notification } from './notifications.ts'
 import type { Span } from './oracle.ts'
-import { carryOut, type JudgedEffect, type Page } from './pages.ts'
 import { SimProbe } from './probe.ts'
 import { ProbeCrashes } from './probe-crashes.ts'
 import { ProbePromises } from './probe-promises.ts'
@@ -41,7 +41,7 @@ export class World {
   readonly setting: WorldSetting
   readonly probes: SimProbe[]
   readonly coordinator: SimCoordinator
-  readonly pages: Page[] = []
+  readonly pages: Notification[] = []
   readonly withheld: Span[] = []
   readonly watches: Watch[] = []
   readonly failedMails = new Set<string>()

@@ -38,7 +38,7 @@ import { type ClaimedMonitor, lockMonitor, saveJudgement } from '../../coordinat
 import { AlertScene, operatorPhone, type Span } from './alert-scene.ts'
 import type { ClockedDatabase } from './database-clock.ts'
 import { clock, startMs } from './judgement-words.ts'
-import { reviewAlerts, type SendContext, sendNextPage } from './sending.ts'
+import { reviewAlerts, type SendContext, sendNextNotification } from './sending.ts'
 import { testKeys, testSettings } from './settings.ts'
 import { newId } from './watched-monitor.ts'
 
@@ -185,7 +185,7 @@ export class AlertStory {
       await reviewAlerts(this.#context)
       await reportUnreached(this.#context)
       do await this.#tellEvents()
-      while (await sendNextPage(this.#context))
+      while (await sendNextNotification(this.#context))
       await this.#tellEvents()
       if (this.#nowMs === endMs) return this.#lines.splice(0)
       const [next] = await this.#own.admin<{ ms: number | null }[]>`

@@ -27,7 +27,7 @@ export async function openIncident(
     id,
     incident: () => read(`incidents/${id}`),
     page: async () => (await read(`pages?incident_id=${id}`)).data.at(-1),
-    pageEvents: async () => (await monitor.events()).filter((type) => type.startsWith('page_')),
+    notificationEvents: async () => (await monitor.events()).filter((type) => type.startsWith('page_')),
     audit: async (): Promise<string[]> => {
       const rows = await api.admin`select actor from audit_log where object = ${`incident ${id}`}`
       return rows.map(({ actor }) => actor)

@@ -13,8 +13,8 @@ import type {
   MaintenanceWindow,
   Me,
   Monitor,
+  Notification,
   Outcome,
-  Page,
   Probe,
   Result,
   SmsTest,
@@ -40,7 +40,7 @@ export type DashboardData = {
   monitors: Monitor[]
   incidents: Incident[]
   events: Record<string, IncidentEvent[]>
-  pages: Page[]
+  pages: Notification[]
   probes: Probe[]
   results: Record<string, Result[]>
   windows: MaintenanceWindow[]
@@ -166,7 +166,7 @@ function putInMaintenance(data: DashboardData, nowMs: number): void {
   if (monitor === undefined || incident === undefined || window === undefined) return
   const ends_at = iso(nowMs + 34 * minuteMs - 14 * secondMs)
   monitor.maintenance = { id: window.id, ends_at }
-  data.pages = data.pages.filter((page) => page.incident_id !== incident.id)
+  data.pages = data.pages.filter((notification) => notification.incident_id !== incident.id)
   const [opened] = (data.events[incident.id] ?? []).toReversed()
   const held = { id: fixtureId(6, 9), at: opened?.at ?? iso(nowMs), type: 'page_suppressed_by_maintenance' }
   data.events[incident.id] = [
@@ -537,7 +537,7 @@ function addOpenIncident(data: DashboardData, sinceMs: number, nowMs: number): v
     .map(([atMs, type, detail], index) => ({ id: fixtureId(6, index + 1), at: iso(atMs), type, detail }))
     .reverse()
   data.pages.unshift(
-    page({
+    notification({
       index: 3,
       step: 1,
       dueMs: nowMs - 2 * minuteMs,
@@ -545,11 +545,18 @@ function addOpenIncident(data: DashboardData, sinceMs: number, nowMs: number): v
       address: '+61 491 570 157',
       accepted: false,
     }),
-    page({ index: 2, step: 0, dueMs: openedMs, text: downText, address: '+61 491 570 156', accepted: true }),
+    notification({
+      index: 2,
+      step: 0,
+      dueMs: openedMs,
+      text: downText,
+      address: '+61 491 570 156',
+      accepted: true,
+    }),
   )
 }
 
-type PageSpec = {
+type NotificationSpec = {
   index: number
   step: number
   dueMs: number
@@ -559,7 +566,15 @@ type PageSpec = {
   kind?: string
 }
 
-const page = ({ index, step, dueMs, text, address, accepted, kind = 'down' }: PageSpec): Page => ({
+const notification = ({
+  index,
+  step,
+  dueMs,
+  text,
+  address,
+  accepted,
+  kind = 'down',
+}: NotificationSpec): Notification => ({
   id: fixtureId(4, index),
   customer_id: fixtureId(9, 1),
   incident_id: fixtureId(3, kind === 'resolved' ? 2 : 1),
@@ -617,7 +632,7 @@ function addPastIncident(data: DashboardData, nowMs: number): void {
   const text =
     'UP Head office mail since 04:13 UTC 20 Nov, after 47 min. Mail returns to: ap, eu, us. Code M3RT'
   data.pages.push(
-    page({
+    notification({
       index: 1,
       step: 0,
       dueMs: resolvedMs,

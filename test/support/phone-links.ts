@@ -3,7 +3,7 @@
  */
 
 import type { Gateway, Sms } from '../../coordinator/channels/sms/gateways/gateway.ts'
-import { type SendContext, sendNextPage } from './sending.ts'
+import { type SendContext, sendNextNotification } from './sending.ts'
 import { sendingThrough } from './settings.ts'
 import { newId, type WatchedMonitor } from './watched-monitor.ts'
 
@@ -44,7 +44,7 @@ export async function sendDue(
     },
   }
   const context: SendContext = sendingThrough(monitor.context, [gateway])
-  while (await sendNextPage(context));
+  while (await sendNextNotification(context));
   return sent
 }
 

@@ -9,7 +9,7 @@ import { createKeyPair } from '../../common/wire/keys.ts'
 import type { Outcome } from '../../common/wire/results.ts'
 import { initialMonitorState } from '../../coordinator/core/judgement/judgement.ts'
 import { newIncident } from '../../coordinator/core/judgement/suspicion.ts'
-import { insertPages } from '../../coordinator/store/alerts/outbox.ts'
+import { insertNotifications } from '../../coordinator/store/alerts/outbox.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'
 import { saveFinding } from '../../coordinator/store/findings/findings.ts'
 import { insertAssignments } from '../../coordinator/store/fleet/assignments.ts'
@@ -103,7 +103,7 @@ export async function addIncident(
   monitor: RecordedMonitor,
   probeId: string,
   code: string,
-): Promise<{ id: string; pageId: string; operatorPageId: string }> {
+): Promise<{ id: string; pageId: string; operatorNotificationId: string }> {
   const { customer_id, id: monitor_id } = monitor
   const nowMs = systemRuntime.wallMs()
   const incident = { customer_id, id: newId() }
@@ -143,7 +143,7 @@ export async function addIncident(
   await insertIncidentEvents(sql, [
     { customer_id, incident_id: incident.id, id: newId(), at_ms: nowMs, type: 'opened', detail: { code } },
   ])
-  const page = {
+  const notification = {
     customer_id,
     about_id: customer_id,
     incident_id: incident.id,
@@ -157,12 +157,12 @@ export async function addIncident(
   }
   const shown = { address: '+61412345678', text: `DOWN ${code} since ${isoTime(nowMs)}` }
   const pageId = newId()
-  const operatorPageId = newId()
-  await insertPages(
+  const operatorNotificationId = newId()
+  await insertNotifications(
     sql,
     [
-      { ...page, ...shown, id: pageId, recipient: newId() },
-      { ...page, ...shown, id: operatorPageId, recipient: 'operator', kind: 'unconfirmed' },
+      { ...notification, ...shown, id: pageId, recipient: newId() },
+      { ...notification, ...shown, id: operatorNotificationId, recipient: 'operator', kind: 'unconfirmed' },
     ],
     nowMs,
   )
@@ -176,7 +176,7 @@ export async function addIncident(
     update monitor_states set state = ${sql.json(state as never)}, decision = 'down',
       incident_id = ${incident.id}
     where monitor_id = ${monitor_id}`
-  return { id: incident.id, pageId, operatorPageId }
+  return { id: incident.id, pageId, operatorNotificationId }
 }
 
 /** An open warning about a mailbox. Returns its id. */

@@ -1,13 +1,13 @@
 /** The dispatcher's work, one notification at a time. */
 import { channelKinds } from '../../coordinator/core/alerts/channels.ts'
-import { takePages } from '../../coordinator/flow/alerts/dispatcher.ts'
+import { takeNotifications } from '../../coordinator/flow/alerts/dispatcher.ts'
 import { reviewAlertsNext } from '../../coordinator/flow/alerts/engine.ts'
-import { type ChannelContext, sendPage } from '../../coordinator/flow/alerts/send.ts'
+import { type ChannelContext, sendNotification } from '../../coordinator/flow/alerts/send.ts'
 import type { DatabaseContext } from '../../coordinator/flow/context.ts'
-import type { ClaimedPage } from '../../coordinator/store/alerts/outbox.ts'
+import type { ClaimedNotification } from '../../coordinator/store/alerts/outbox.ts'
 
 /** `inHand`: what this coordinator is sending. */
-export type SendContext = ChannelContext & { inHand: Set<ClaimedPage> }
+export type SendContext = ChannelContext & { inHand: Set<ClaimedNotification> }
 
 /** Runs the alerting engine until nothing is due, and returns how many looks that took. */
 export async function reviewAlerts(context: DatabaseContext): Promise<number> {
@@ -18,26 +18,26 @@ export async function reviewAlerts(context: DatabaseContext): Promise<number> {
 }
 
 /** Lets the engine catch up, and then sends one due notification on these channels. False if none is due. */
-export async function sendNextPage(
+export async function sendNextNotification(
   context: SendContext,
   only: readonly string[] = ['sms'],
 ): Promise<boolean> {
   await reviewAlerts(context)
   const inHand = [...context.inHand]
   const channels = channelKinds.filter((channel) => !only.includes(channel))
-  const [page] = await takePages(context, inHand, {
+  const [notification] = await takeNotifications(context, inHand, {
     channels,
     destinations: [],
     customers: [],
     allCustomers: false,
     room: 1,
   })
-  if (page === undefined) return false
-  context.inHand.add(page)
+  if (notification === undefined) return false
+  context.inHand.add(notification)
   try {
-    await sendPage(context, page)
+    await sendNotification(context, notification)
   } finally {
-    context.inHand.delete(page)
+    context.inHand.delete(notification)
   }
   return true
 }

@@ -11,7 +11,7 @@ import type { Gateway } from '../../coordinator/channels/sms/gateways/gateway.ts
 import type { DatabaseContext } from '../../coordinator/flow/context.ts'
 import { type ReadSecretKeys, secretKeysFrom } from '../../coordinator/keys/secret-keys.ts'
 import { InstallationSettings } from '../../coordinator/settings/installation-settings.ts'
-import type { ClaimedPage } from '../../coordinator/store/alerts/outbox.ts'
+import type { ClaimedNotification } from '../../coordinator/store/alerts/outbox.ts'
 
 type Given = {
   gateways?: readonly Gateway[]
@@ -56,6 +56,6 @@ export function sendingThrough<C extends DatabaseContext>(context: C, gateways: 
     ...context,
     settings: testSettings({ gateways, operatorPhone, references: [...references] }),
     secretKeys: testKeys,
-    inHand: new Set<ClaimedPage>(),
+    inHand: new Set<ClaimedNotification>(),
   }
 }

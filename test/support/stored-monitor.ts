@@ -1,7 +1,7 @@
 /** For tests of the store: a new monitor for each test, and rows about it that no flow has written. */
 import { afterAll, beforeAll, beforeEach } from 'vitest'
 import type { Outcome } from '../../common/wire/results.ts'
-import { insertPages, type NewPage } from '../../coordinator/store/alerts/outbox.ts'
+import { insertNotifications, type NewNotification } from '../../coordinator/store/alerts/outbox.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'
 import { insertLateReturns } from '../../coordinator/store/fleet/ingest.ts'
 import { closeIncident, insertIncident } from '../../coordinator/store/incidents/incident-log.ts'
@@ -59,15 +59,15 @@ export function storedMonitor() {
     close: async (id: string, byHand = false) =>
       closeIncident(monitor.sql, monitor.customerId, id, await nowMs(), byHand),
 
-    async addPage(incident_id: string, changes: Partial<NewPage> = {}): Promise<string> {
+    async addNotification(incident_id: string, changes: Partial<NewNotification> = {}): Promise<string> {
       const { customerId, methodId } = monitor
-      const page: NewPage = {
+      const notification: NewNotification = {
         ...{ id: newId(), customer_id: customerId, about_id: customerId, incident_id, finding_id: null },
         ...{ kind: 'down', step: 0, round: 0, recipient: methodId, contact_method_id: methodId },
         ...{ channel: 'sms', address: '+61400000001', text: 'DOWN', facts: null, ...changes },
       }
-      await insertPages(monitor.sql, [page], await nowMs())
-      return page.id
+      await insertNotifications(monitor.sql, [notification], await nowMs())
+      return notification.id
     },
 
     /** Also makes the coordinators' heartbeats older. */

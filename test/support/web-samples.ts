@@ -3,7 +3,7 @@
  * filled in.
  */
 
-import type { Incident, Monitor, Page, Probe, Result } from '../../coordinator/web/api/resources.ts'
+import type { Incident, Monitor, Notification, Probe, Result } from '../../coordinator/web/api/resources.ts'
 import { sampleRules } from './sample-settings.ts'
 
 export const nightMs = Date.UTC(2026, 10, 23, 3, 26, 14)
@@ -114,7 +114,7 @@ export const sampleIncident = (given: Partial<Incident> = {}): Incident => ({
   ...given,
 })
 
-export const samplePage = (given: Partial<Page> = {}): Page => ({
+export const sampleNotification = (given: Partial<Notification> = {}): Notification => ({
   id: 's1',
   customer_id: 'c1',
   incident_id: 'i1',

@@ -5,7 +5,7 @@
 
 import { describe, expect, test } from 'vitest'
 import { judge } from '../kills/checks.ts'
-import type { History, Hook, IncidentEvent, SeenIncident, SeenPage, Sms } from '../kills/history.ts'
+import type { History, Hook, IncidentEvent, SeenIncident, SeenNotification, Sms } from '../kills/history.ts'
 import { drawBlows } from '../kills/plan.ts'
 import { Random } from '../sim/random.ts'
 
@@ -30,7 +30,13 @@ const incident: SeenIncident = {
   ],
 }
 
-const page = (id: string, kind: string, to: string, writtenMs: number, step = 0): SeenPage => ({
+const notification = (
+  id: string,
+  kind: string,
+  to: string,
+  writtenMs: number,
+  step = 0,
+): SeenNotification => ({
   id,
   incidentId: 'incident',
   kind,
@@ -98,10 +104,10 @@ const well: History = {
   })),
   incidents: [incident],
   pages: [
-    page('first', 'down', phone, 120_000),
-    page('then', 'down', second, 126_100, 1),
-    page('clear', 'resolved', phone, 150_000),
-    page('clear too', 'resolved', second, 150_000),
+    notification('first', 'down', phone, 120_000),
+    notification('then', 'down', second, 126_100, 1),
+    notification('clear', 'resolved', phone, 150_000),
+    notification('clear too', 'resolved', second, 150_000),
   ],
   sms: [
     sms('first', phone, 'DOWN broken-1 1. Code K7QX', 120_050),
@@ -161,7 +167,7 @@ describe('results', () => {
 })
 
 describe('pages', () => {
-  const again = (text: string, pageId = 'first'): Sms => sms(pageId, phone, text, 124_000)
+  const again = (text: string, notificationId = 'first'): Sms => sms(notificationId, phone, text, 124_000)
 
   test('a second SMS of the same page is marked, or a fault', () => {
     expect(spoiled({ sms: [...well.sms, again('(repeat) DOWN broken-1 1. Code K7QX')] })).toEqual([])
@@ -174,7 +180,7 @@ describe('pages', () => {
     'a second round rings once more with the words %s, and the first only once',
     (word) => {
       const text = `${word} broken-1 1. Code K7QX`
-      const pages = [...well.pages, { ...page('round', 'down', phone, 124_000), round: 1 }]
+      const pages = [...well.pages, { ...notification('round', 'down', phone, 124_000), round: 1 }]
       const rung = [
         ...well.sms.map((one) => (one.pageId === 'first' ? { ...one, text } : one)),
         again(text, 'round'),
@@ -189,7 +195,7 @@ describe('pages', () => {
   )
 
   test('a page of the same kind, step, round and phone is a double, whatever its id', () => {
-    const pages = [...well.pages, { ...page('other', 'down', phone, 121_000), state: 'cancelled' }]
+    const pages = [...well.pages, { ...notification('other', 'down', phone, 121_000), state: 'cancelled' }]
     expect(spoiled({ pages })).toEqual(['an unmarked SMS came twice'])
   })
 

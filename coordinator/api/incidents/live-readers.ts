@@ -1,7 +1,7 @@
 /** What the event stream sends for a notice: the resource as its own route shows it. */
 
 import type { ReadBacking } from '../../flow/monitors/backing.ts'
-import { findPages } from '../../store/alerts/pages.ts'
+import { findNotifications } from '../../store/alerts/notifications.ts'
 import { findFindings } from '../../store/findings/findings.ts'
 import { findProbes } from '../../store/fleet/probes.ts'
 import { findResults } from '../../store/history/results.ts'
@@ -26,7 +26,7 @@ export const liveReaders = (backing: ReadBacking): Record<LiveKind, LiveReader> 
   },
   incident: async (sql, whose, notices) =>
     (await findIncidents(sql, whose, idsOf(notices))).map(showIncident),
-  page: async (sql, whose, notices) => (await findPages(sql, whose, idsOf(notices))).map(showPage),
+  page: async (sql, whose, notices) => (await findNotifications(sql, whose, idsOf(notices))).map(showPage),
   finding: async (sql, whose, notices) => (await findFindings(sql, whose, idsOf(notices))).map(showFinding),
   probe: async (sql, whose, notices) =>
     whose === null ? (await findProbes(sql, idsOf(notices))).map(showProbe) : [],

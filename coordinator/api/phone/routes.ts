@@ -76,8 +76,8 @@ export function registerPhonePages(root: ApiServer, context: ApiContext): void {
   )
 }
 
-const sendOr404 = (reply: FastifyReply, page: string | null): FastifyReply =>
-  page === null ? reply.code(404).send(unknownLink) : reply.send(page)
+const sendOr404 = (reply: FastifyReply, notification: string | null): FastifyReply =>
+  notification === null ? reply.code(404).send(unknownLink) : reply.send(notification)
 
 /** With the rights of whoever has the link: contacts see only the rows of their own customer. */
 async function within<T>(

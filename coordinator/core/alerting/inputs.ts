@@ -1,6 +1,6 @@
 /** What the alerting engine (plan.ts) decides from. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
-import type { Ending, PageKind, WarningAlert } from '../alerts/alert.ts'
+import type { Ending, NotificationKind, WarningAlert } from '../alerts/alert.ts'
 import type { ChannelKind } from '../alerts/channels.ts'
 import type { VoteView } from '../judgement/evidence.ts'
 import type { Maintenance, MaintenanceWindow } from '../monitors/maintenance.ts'
@@ -23,7 +23,7 @@ export type Contact = { id: string; name: string; methods: Method[] }
 /** One entry of the notification log: a message to a destination said this about a subject. */
 export type Entry = Destination & {
   message_id: string
-  kind: PageKind
+  kind: NotificationKind
   /** `failed` includes a message that was accepted and then reported as not delivered. */
   state: 'pending' | 'sending' | 'sent' | 'failed' | 'cancelled'
   /** An attempt may have arrived, whatever the state. */

@@ -1,9 +1,9 @@
 /** Collects what one look decides. */
-import type { Alert, PageKind } from '../alerts/alert.ts'
+import type { Alert, NotificationKind } from '../alerts/alert.ts'
 import type { Destination, Subject } from './inputs.ts'
 
 /** What a message says about one subject. It becomes an entry of the notification log. */
-export type Line = { subject: Subject; kind: PageKind; step?: number; round?: number }
+export type Line = { subject: Subject; kind: NotificationKind; step?: number; round?: number }
 
 export type Message = {
   to: Destination

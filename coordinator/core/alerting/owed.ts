@@ -1,6 +1,6 @@
 /** Compares one subject with what one destination was told of it. The same for people and for programs. */
 import { secondMs } from '../../../common/durations.ts'
-import type { PageKind } from '../alerts/alert.ts'
+import type { NotificationKind } from '../alerts/alert.ts'
 import { carries } from '../alerts/carries.ts'
 import { isSystem } from '../alerts/channels.ts'
 import { allClearMs } from '../judgement/flapping.ts'
@@ -19,7 +19,12 @@ export function owedTo(scene: Scene, escalated: Escalated, to: Addressee, entrie
   const { incident, end, progress } = subject
   const method = due.get(to.address)
   const lines: Line[] = []
-  const owe = (kind: PageKind, type: Parameters<typeof carries>[1]['type'], fromMs = 0, place = {}) => {
+  const owe = (
+    kind: NotificationKind,
+    type: Parameters<typeof carries>[1]['type'],
+    fromMs = 0,
+    place = {},
+  ) => {
     const againMs = retryMs(subject, entries, kind)
     if (!carries(to.channel, { type }) || (againMs > 0 && to.contact_name === undefined)) return
     if (!scene.out.isDue(subject, Math.max(fromMs, againMs))) return

@@ -1,6 +1,6 @@
 /** Reading the notification log: what one destination knows of one subject, and what it is owed. */
 import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
-import type { PageKind } from '../alerts/alert.ts'
+import type { NotificationKind } from '../alerts/alert.ts'
 import type { Entry, Subject } from './inputs.ts'
 
 const retryMsMin = 2 * minuteMs
@@ -8,7 +8,7 @@ const retryMsMax = hourMs
 /** After that, news of an outage that is over is given up. */
 export const followUpMsMax = dayMs
 
-export const alertKindOf = ({ warning }: Subject): PageKind => (warning === null ? 'down' : 'warning')
+export const alertKindOf = ({ warning }: Subject): NotificationKind => (warning === null ? 'down' : 'warning')
 
 export const isQueued = ({ state }: Entry): boolean => state === 'pending' || state === 'sending'
 
@@ -18,8 +18,11 @@ export const counts = (entry: Entry): boolean =>
 
 export const mayHaveArrived = (entry: Entry): boolean => counts(entry) || entry.in_doubt
 
-export const has = (entries: readonly Entry[], kind: PageKind, test: (entry: Entry) => boolean = counts) =>
-  entries.some((entry) => entry.kind === kind && test(entry))
+export const has = (
+  entries: readonly Entry[],
+  kind: NotificationKind,
+  test: (entry: Entry) => boolean = counts,
+) => entries.some((entry) => entry.kind === kind && test(entry))
 
 /** The destination may believe that the incident is still open. */
 export const believesDown = (entries: readonly Entry[]): boolean =>
@@ -30,7 +33,7 @@ export const believesDown = (entries: readonly Entry[]): boolean =>
  * When a message of this kind may be written again after a failed one; 0 if none failed. Waiting as long as
  * the news is old doubles the pause each time.
  */
-export function retryMs(subject: Subject, entries: readonly Entry[], kind: PageKind): number {
+export function retryMs(subject: Subject, entries: readonly Entry[], kind: NotificationKind): number {
   const failedMs = Math.max(
     ...entries.flatMap((entry) => (entry.kind === kind && entry.state === 'failed' ? entry.written_ms : [])),
   )

@@ -3,7 +3,7 @@
  * differs from what they were told. At most one message is on its way, so they arrive in order.
  */
 import { minuteMs } from '../../../common/durations.ts'
-import type { PageKind } from '../alerts/alert.ts'
+import type { NotificationKind } from '../alerts/alert.ts'
 import type { Entry, Subject } from './inputs.ts'
 import type { Line, Message } from './outcome.ts'
 import { type Addressee, owedTo } from './owed.ts'
@@ -46,7 +46,7 @@ const isDown = ({ subject: { incident, end, is_failing, progress }, entries }: M
 
 /** The queued message is no longer true, or no longer wanted. */
 function isOutdated(to: Addressee, members: readonly Member[]): boolean {
-  const saying = (...kinds: PageKind[]) =>
+  const saying = (...kinds: NotificationKind[]) =>
     members.filter(({ entries }) =>
       entries.some(({ kind, state }) => state === 'pending' && kinds.includes(kind)),
     )
@@ -80,7 +80,7 @@ function nextMessage(
   // Servers come back one service after the other, so a partial recovery waits for the rest.
   const settledMs =
     recoveries.reduce((ms, { subject }) => Math.min(ms, subject.end?.at_ms ?? ms), out.nowMs) + updateEveryMs
-  const dueMs: [PageKind, number][] = [
+  const dueMs: [NotificationKind, number][] = [
     // The steps of a single outage keep the times of their policy.
     ['down', down.length <= 1 ? 0 : spacedMs],
     ['resolved', down.length === 0 || isDue ? 0 : Math.max(spacedMs, settledMs)],

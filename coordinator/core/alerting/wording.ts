@@ -1,5 +1,5 @@
 /** The facts that a message carries: those of one subject, or a summary of several. */
-import type { Alert, IncidentAlert, PageFacts, SummaryAlert } from '../alerts/alert.ts'
+import type { Alert, IncidentAlert, NotificationFacts, SummaryAlert } from '../alerts/alert.ts'
 import { withoutDoubt } from '../alerts/cause.ts'
 import { listOf } from '../alerts/summary.ts'
 import type { VoteView } from '../judgement/evidence.ts'
@@ -14,7 +14,7 @@ const regionsOf = (votes: readonly VoteView[]): string[] => [...new Set(votes.ma
 export function factsOf(
   { incident, monitor_name, since_ms }: IncidentSubject,
   votes = incident.votes,
-): PageFacts {
+): NotificationFacts {
   const { code, cause, flapping } = incident
   return {
     ...{ monitor_name, code, cause, since_ms, flapping },

@@ -12,7 +12,7 @@ export type Level = 'alert' | 'warning' | 'recovery' | 'info'
 /** Only in notifications to the operator's team. The others belong to their customer. */
 type OfCustomer = { customer?: { id: string; name: string } }
 
-export type PageFacts = OfCustomer & {
+export type NotificationFacts = OfCustomer & {
   monitor_name: string
   /** Null or absent: the monitor belongs to no mail system. */
   system?: SystemFacts | null
@@ -40,7 +40,7 @@ export const closings = {
 
 export type Ending = 'resolved' | keyof typeof closings
 
-export type IncidentAlert = PageFacts &
+export type IncidentAlert = NotificationFacts &
   (
     | { type: 'down' | 'maybe_down' | 'unconfirmed' }
     | { type: 'not_watched'; others: number }
@@ -129,7 +129,7 @@ export type Alert =
   | { type: 'text'; text: string }
 
 /** The role of a notification in the outbox, which the API shows as its `kind`. */
-export type PageKind =
+export type NotificationKind =
   | 'down'
   | 'acknowledged'
   | 'reminder'

@@ -32,32 +32,34 @@ export type Saturated = {
 const ownerOf = ({ recipient, customer_id }: InFlight) => (recipient === 'operator' ? null : customer_id)
 
 export function saturatedBy(inFlight: readonly InFlight[]): Saturated {
-  const ofCustomers = inFlight.filter((page) => ownerOf(page) !== null)
+  const ofCustomers = inFlight.filter((notification) => ownerOf(notification) !== null)
   const direct = ofCustomers.filter(({ channel }) => !accountChannels.includes(channel))
   const left = [...Map.groupBy(direct, ownerOf).values()].map(({ length }) => perCustomerMax - length)
   return {
     room: Math.min(perClaimMax, ...[...left, allCustomersMax - direct.length].filter((count) => count > 0)),
     destinations: full(
       inFlight,
-      (page) => `${ownerOf(page)} ${page.address}`,
+      (notification) => `${ownerOf(notification)} ${notification.address}`,
       ({ channel }) => perDestinationMax(channel),
-    ).map((page) => ({ owner: ownerOf(page), address: page.address })),
+    ).map((notification) => ({ owner: ownerOf(notification), address: notification.address })),
     channels: full(
       ofCustomers,
       ({ channel }) => channel,
       ({ channel }) => perChannelMax[channel] ?? allCustomersMax,
     ).map(({ channel }) => channel),
-    customers: full(direct, ownerOf, () => perCustomerMax).flatMap((page) => ownerOf(page) ?? []),
+    customers: full(direct, ownerOf, () => perCustomerMax).flatMap(
+      (notification) => ownerOf(notification) ?? [],
+    ),
     allCustomers: direct.length >= allCustomersMax,
   }
 }
 
 /** One page of each group that has reached its maximum. */
 const full = (
-  pages: readonly InFlight[],
-  keyOf: (page: InFlight) => string | null,
-  maxOf: (page: InFlight) => number,
+  notifications: readonly InFlight[],
+  keyOf: (notification: InFlight) => string | null,
+  maxOf: (notification: InFlight) => number,
 ): InFlight[] =>
-  [...Map.groupBy(pages, keyOf).values()].flatMap((same) =>
-    same.slice(0, 1).filter((page) => same.length >= maxOf(page)),
+  [...Map.groupBy(notifications, keyOf).values()].flatMap((same) =>
+    same.slice(0, 1).filter((notification) => same.length >= maxOf(notification)),
   )

@@ -14,7 +14,7 @@ export type DeliveryState = (typeof deliveryStates)[number]
 /** A receipt that comes later still counts. */
 export const receiptMsMax = 5 * minuteMs
 
-export type AcceptedPage = {
+export type AcceptedNotification = {
   channel: ChannelKind
   gateway: string
   receipts: Receipts
@@ -36,19 +36,19 @@ export type DeliveryChange = {
 
 /** Null: nothing new. */
 export function evaluateReceipts(
-  page: AcceptedPage,
+  notification: AcceptedNotification,
   gateways: readonly GatewayName[],
 ): DeliveryChange | null {
-  const { receipts, channel, queued_by, is_handled } = page
+  const { receipts, channel, queued_by, is_handled } = notification
   // An earlier attempt with an unknown outcome may be the one that arrived.
   const gateway =
-    Object.keys(receipts).find((name) => receipts[name]?.delivery === 'delivered') ?? page.gateway
+    Object.keys(receipts).find((name) => receipts[name]?.delivery === 'delivered') ?? notification.gateway
   const receipt = Object.hasOwn(receipts, gateway) ? receipts[gateway] : undefined
   if (receipt === undefined) {
-    const isMissing = page.delivery === 'awaited' && page.waited_ms >= receiptMsMax
+    const isMissing = notification.delivery === 'awaited' && notification.waited_ms >= receiptMsMax
     return isMissing ? { delivery: 'missing', gateway, said: null, movesOn: false } : null
   }
-  if (receipt.delivery === page.delivery) return null
+  if (receipt.delivery === notification.delivery) return null
   const isAnyLeft = untried(gateways, receipts).some(
     (one) => !isConsole(one) && !queued_by.includes(one.name),
   )

@@ -1,13 +1,19 @@
 /** When a notification that was not accepted is tried again, and when it is given up. */
 import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
-import type { PageKind } from './alert.ts'
+import type { NotificationKind } from './alert.ts'
 import { type ChannelKind, isSystem } from './channels.ts'
 
 /** `doubts`: how many earlier attempts may have arrived. */
-type Tried = { channel: ChannelKind; attempts: number; doubts: number; age_ms: number; kind: PageKind }
+type Tried = {
+  channel: ChannelKind
+  attempts: number
+  doubts: number
+  age_ms: number
+  kind: NotificationKind
+}
 
 /** The engine cancels these once they no longer matter. */
-const awaitedKinds: readonly PageKind[] = ['down', 'unconfirmed', 'blind']
+const awaitedKinds: readonly NotificationKind[] = ['down', 'unconfirmed', 'blind']
 
 const firstRetryMs = 2_000
 const retryMsMax = minuteMs
@@ -39,15 +45,15 @@ export const heldForMs = (retryAfterMs: number): number =>
  * The pause before the next attempt; null: give up. `inDoubt`: this attempt may have arrived. Nothing that
  * somebody is waiting for is given up.
  */
-export function retryInMs(page: Tried, inDoubt: boolean): number | null {
-  const { attempts, doubts, age_ms } = page
-  const awaited = awaitedKinds.includes(page.kind)
+export function retryInMs(notification: Tried, inDoubt: boolean): number | null {
+  const { attempts, doubts, age_ms } = notification
+  const awaited = awaitedKinds.includes(notification.kind)
   const growingMs = firstRetryMs * 2 ** (attempts - 1)
   // A program recognizes a repeat by its id, so doubt costs nothing.
-  if (isSystem(page.channel)) {
+  if (isSystem(notification.channel)) {
     if (age_ms > systemAgeMsMax) return null
     return Math.min(growingMs, awaited || age_ms < hourMs ? retryMsMax : systemRetryMsMax)
   }
-  if (!awaited && (inDoubt ? isDoubtfulForLong(page) : attempts >= attemptsMax)) return null
+  if (!awaited && (inDoubt ? isDoubtfulForLong(notification) : attempts >= attemptsMax)) return null
   return inDoubt ? Math.min(firstDoubtMs * 2 ** doubts, doubtMsMax) : Math.min(growingMs, retryMsMax)
 }

@@ -57,7 +57,7 @@ export function promise(
     has_phone: hasSms && has_phone,
     channels: channels.filter((channel) => !backing.without_account.includes(channel)),
   }))
-  const firstS = firstPageS(working ?? null)
+  const firstS = firstAlertS(working ?? null)
   const needsSms = firstS === null && (reach?.some((step) => step.has_phone) || !backing.has_other_channels)
   // Before the first return there are no verdicts, but whether the vantages could report an outage is known.
   const seats = monitor.pending
@@ -89,10 +89,10 @@ export function promise(
 }
 
 export const contractS = (timing: Timing, reach: Reach): number =>
-  detectionBoundS(timing) + (firstPageS(reach) ?? 0)
+  detectionBoundS(timing) + (firstAlertS(reach) ?? 0)
 
 /** From the opening of the incident until the first step that reaches anybody; null: none does. */
-function firstPageS(reach: Reach): number | null {
+function firstAlertS(reach: Reach): number | null {
   let waitS = 0
   for (const { after_s, has_phone, channels = [] } of reach ?? []) {
     waitS += after_s

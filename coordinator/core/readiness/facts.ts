@@ -9,7 +9,7 @@ import type { TripToReference } from '../promise/promise.ts'
 import type { MailboxUse } from '../quotas/monitor-quota.ts'
 import type { LoadedProbe } from '../quotas/probe-quota.ts'
 import type { RelayLoad } from '../quotas/relay-cap.ts'
-import type { GatewayName, StuckPages, TestOfWay } from '../sms/way.ts'
+import type { GatewayName, StuckNotifications, TestOfWay } from '../sms/way.ts'
 import type { Named, Some } from './item.ts'
 import type { OnCallGap } from './on-call.ts'
 
@@ -78,7 +78,7 @@ export type ReadinessFacts = {
   /** Those policies that reach nobody but by e-mail. */
   email_only: Some<Named & { customer: string }>
   operator_tests: readonly (TestOfWay & { id: string; state: string })[]
-  stuck: StuckPages | null
+  stuck: StuckNotifications | null
   probes: readonly ProbeFact[]
   /** `listings`: in whole sentences. */
   listed_probes: readonly (Named & { listings: string })[]

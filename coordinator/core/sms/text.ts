@@ -7,18 +7,18 @@
  */
 
 import { formatDuration } from '../../../common/durations.ts'
-import { closings, type PageFacts } from '../alerts/alert.ts'
+import { closings, type NotificationFacts } from '../alerts/alert.ts'
 import { shortTime } from '../alerts/short-time.ts'
 import { causeOf, codeOf, compose, fixed, nameOf, type Piece, witnesses } from './fit-text.ts'
 import { alphabetFor, cutEnd } from './room.ts'
 import { isAllWell, othersNow, partOf, stillOthers, systemName } from './system-text.ts'
 
 /** ` since 03:12 UTC 24 Nov` */
-const since = ({ since_ms }: Pick<PageFacts, 'since_ms'>): Piece =>
+const since = ({ since_ms }: Pick<NotificationFacts, 'since_ms'>): Piece =>
   fixed(` since ${shortTime(since_ms)}`, ` ${shortTime(since_ms)}`)
 
 /** `linkRoom`: how much to leave free for a link, here and below. */
-export function downText(facts: PageFacts, linkRoom = 0): string {
+export function downText(facts: NotificationFacts, linkRoom = 0): string {
   const state = facts.flapping ? 'UNSTABLE ' : 'DOWN '
   const { system } = facts
   const name = system ? systemName(system) : nameOf(facts)
@@ -32,19 +32,19 @@ export function downText(facts: PageFacts, linkRoom = 0): string {
 /**
  * UNSTABLE follows two notices within the hour, so the reader must know that the next one will take its time.
  */
-function nextWord({ flapping, up_from_ms }: PageFacts): Piece {
+function nextWord({ flapping, up_from_ms }: NotificationFacts): Piece {
   if (!flapping || up_from_ms === undefined) return fixed('')
   const time = shortTime(up_from_ms).slice(0, 'hh:mm'.length)
   return fixed(`, down again, no UP before ${time}`, `, down, no UP before ${time}`)
 }
 
-const agreed = ({ failing_regions, passing_regions }: PageFacts): Piece =>
+const agreed = ({ failing_regions, passing_regions }: NotificationFacts): Piece =>
   witnesses(
     '. Seen by: ',
     regions(failing_regions) + (passing_regions.length === 0 ? '' : `; ${regions(passing_regions)} ok`),
   )
 
-export function resolvedText(facts: PageFacts & { resolved_ms: number }): string {
+export function resolvedText(facts: NotificationFacts & { resolved_ms: number }): string {
   const when = ` since ${shortTime(facts.resolved_ms)}, after ${lasted(facts)}`
   const { system, passing_regions } = facts
   const back = witnesses(facts.is_service ? '. OK from: ' : '. Mail OK from: ', regions(passing_regions))
@@ -55,13 +55,13 @@ export function resolvedText(facts: PageFacts & { resolved_ms: number }): string
 }
 
 /** Somebody has acknowledged the incident, and it lasts. */
-export function stillOpenText(facts: PageFacts & { by: string }): string {
+export function stillOpenText(facts: NotificationFacts & { by: string }): string {
   const who = witnesses('. Acknowledged by ', facts.by)
   return compose(['STILL DOWN ', nameOf(facts), since(facts), ': ', causeOf(facts), who, codeOf(facts)])
 }
 
 /** Nobody was woken: the outage was over before we heard of it. */
-export function pastText(facts: PageFacts & { ended_ms: number }): string {
+export function pastText(facts: NotificationFacts & { ended_ms: number }): string {
   const when = ` ${shortTime(facts.since_ms)} for ${formatDuration(facts.ended_ms - facts.since_ms)}`
   const who = witnesses('. Seen by: ', regions(facts.failing_regions))
   return compose([
@@ -114,19 +114,22 @@ export function blindOverText(spell: {
 }
 
 /** A person has ended the incident, or its target is no longer monitored. Nobody says that mail returns. */
-export function closedText(facts: PageFacts & { resolved_ms: number }, by: keyof typeof closings): string {
+export function closedText(
+  facts: NotificationFacts & { resolved_ms: number },
+  by: keyof typeof closings,
+): string {
   const when = ` at ${shortTime(facts.resolved_ms)}, after ${lasted(facts)}: `
   return compose(['CLOSED ', nameOf(facts), when, closings[by], codeOf(facts)])
 }
 
 /** To the operator: nobody can tell whether the customer's mail works. */
-export function unconfirmedText(facts: PageFacts, linkRoom = 0): string {
+export function unconfirmedText(facts: NotificationFacts, linkRoom = 0): string {
   const why = fixed(', too few healthy probes: ', ': ')
   return compose(['UNCONFIRMED ', nameOf(facts), since(facts), why, causeOf(facts), codeOf(facts)], linkRoom)
 }
 
 /** To the customer: regions saw his mail fail, but our probes have not proved their own health. */
-export function maybeDownText(facts: PageFacts, linkRoom = 0): string {
+export function maybeDownText(facts: NotificationFacts, linkRoom = 0): string {
   const seenBy = witnesses('. Seen by: ', regions(facts.failing_regions))
   return compose(
     [
@@ -146,7 +149,7 @@ export function maybeDownText(facts: PageFacts, linkRoom = 0): string {
  * To the customer, about the first of his monitors that nobody can judge; `others`: how many more there are.
  */
 export function notWatchedText(
-  facts: Pick<PageFacts, 'monitor_name' | 'since_ms' | 'code'> & { others: number },
+  facts: Pick<NotificationFacts, 'monitor_name' | 'since_ms' | 'code'> & { others: number },
   linkRoom = 0,
 ): string {
   const more = facts.others > 0 ? ` and ${facts.others} more` : ''
@@ -157,13 +160,13 @@ export function notWatchedText(
   return compose(['NOT WATCHED ', nameOf(facts), more, since(facts), ': ', what, codeOf(facts)], linkRoom)
 }
 
-export function unconfirmedResolvedText(facts: PageFacts & { resolved_ms: number }): string {
+export function unconfirmedResolvedText(facts: NotificationFacts & { resolved_ms: number }): string {
   const what = facts.is_service ? 'the service is up' : 'mail is working'
   const when = ` at ${shortTime(facts.resolved_ms)}: enough probes are reporting, ${what}`
   return compose(['CONFIRMED OK ', nameOf(facts), when, codeOf(facts)])
 }
 
-const lasted = (facts: PageFacts & { resolved_ms: number }): string =>
+const lasted = (facts: NotificationFacts & { resolved_ms: number }): string =>
   formatDuration(facts.resolved_ms - facts.since_ms)
 
 const regions = (names: string[]): string => (names.length === 0 ? 'none' : names.join(', '))

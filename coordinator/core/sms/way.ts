@@ -8,7 +8,7 @@ export type TestOfWay = {
   arrived: boolean | null
 }
 /** Pages that no gateway has taken for minutes; null: there are none. */
-export type StuckPages = { count: number; since_ms: number; error: string }
+export type StuckNotifications = { count: number; since_ms: number; error: string }
 
 export type GatewayStanding =
   | { standing: 'untested' }
@@ -38,7 +38,7 @@ export const isConsole = ({ kind }: GatewayName): boolean => kind === 'console'
 export function smsWay(
   { gateways, trial }: { gateways: readonly GatewayName[]; trial: boolean },
   tests: readonly TestOfWay[],
-  stuck: StuckPages | null,
+  stuck: StuckNotifications | null,
 ): SmsWay {
   const real = gateways.filter((gateway) => !isConsole(gateway))
   if (real.length === 0) return trial ? 'terminal' : 'console'

@@ -8,7 +8,7 @@ import { databaseNowMs } from '../../store/db/clock.ts'
 import { lockBlindSpell } from '../../store/fleet/fleet.ts'
 import { listUnjudged, putOffIncident } from '../../store/incidents/unconfirmed.ts'
 import type { Transaction } from '../context.ts'
-import { logIncidentEvent } from './write-pages.ts'
+import { logIncidentEvent } from './write-notifications.ts'
 
 type Key = { customer_id: string; id: string; monitor_id: string }
 type Named = Key & { kind: 'down' | 'unconfirmed' }

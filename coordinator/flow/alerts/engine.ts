@@ -10,7 +10,7 @@ import type { Message } from '../../core/alerting/outcome.ts'
 import { type Plan, planAlerts } from '../../core/alerting/plan.ts'
 import { systemFacts } from '../../core/monitors/mail-system.ts'
 import { clearAcknowledgements, saveLooks } from '../../store/alerts/escalations.ts'
-import { cancelPages, insertPages } from '../../store/alerts/outbox.ts'
+import { cancelNotifications, insertNotifications } from '../../store/alerts/outbox.ts'
 import { claimDueOwner, lockOwner, postponeReviews } from '../../store/alerts/reviews.ts'
 import { announceAll } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
@@ -20,7 +20,7 @@ import { insertIncidentEvents } from '../../store/incidents/incident-log.ts'
 import { readMembers } from '../../store/incidents/mail-systems.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
 import { type LoadedLook, LookTooLarge, readLook, subjectsIn } from './read-look.ts'
-import { pageOf } from './write-pages.ts'
+import { pageOf } from './write-notifications.ts'
 
 const pauseAfterFaultMsMax = 30_000
 
@@ -86,7 +86,7 @@ export async function postponeAfter(
 async function save(tx: Transaction, ownerId: string, look: LoadedLook, plan: Plan): Promise<void> {
   const { sql, runtime } = tx
   const { messages, events, subjects, wakes } = plan
-  const cancelled = await cancelPages(sql, [...plan.cancelled])
+  const cancelled = await cancelNotifications(sql, [...plan.cancelled])
   const withdrawn = subjects.flatMap((subject) =>
     subject.log.flatMap((entry) => (plan.cancelled.has(entry.message_id) ? { subject, ...entry } : [])),
   )
@@ -99,7 +99,7 @@ async function save(tx: Transaction, ownerId: string, look: LoadedLook, plan: Pl
     look,
     messages.filter(({ to }) => !busy.has(to.address)),
   )
-  const pages = sent.flatMap(({ to, alert, lines, listed = null, is_update = false }) => {
+  const notifications = sent.flatMap(({ to, alert, lines, listed = null, is_update = false }) => {
     const first = {
       ...pageOf(tx, { customer_id: ownerId, id: null }, { kind: lines[0].kind, alert }, to),
       listed,
@@ -141,7 +141,7 @@ async function save(tx: Transaction, ownerId: string, look: LoadedLook, plan: Pl
     ),
   ]
   await Promise.all([
-    insertPages(sql, pages, look.now_ms),
+    insertNotifications(sql, notifications, look.now_ms),
     insertIncidentEvents(sql, logged),
     clearAcknowledgements(
       sql,

@@ -6,13 +6,13 @@ import {
   disableDestination,
   listFallbacks,
 } from '../../store/alerts/destinations.ts'
-import type { ClaimedPage } from '../../store/alerts/outbox.ts'
+import type { ClaimedNotification } from '../../store/alerts/outbox.ts'
 import type { Transaction } from '../context.ts'
-import { writeNotices } from './write-pages.ts'
+import { writeNotices } from './write-notifications.ts'
 
 export async function disableGone(
   tx: Transaction,
-  { channel, address, contact_method_id }: ClaimedPage,
+  { channel, address, contact_method_id }: ClaimedNotification,
   key: DestinationKey,
   reason: string,
 ): Promise<void> {

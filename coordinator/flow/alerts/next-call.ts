@@ -12,7 +12,7 @@ import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Transaction } from '../context.ts'
 import { readPeople } from './people.ts'
-import { logIncidentEvent } from './write-pages.ts'
+import { logIncidentEvent } from './write-notifications.ts'
 
 /** `due_ms`: when the step is due anyway. `held`: maintenance holds it. */
 export type NextCall = StepCursor & { names: string[]; held: boolean }

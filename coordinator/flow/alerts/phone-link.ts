@@ -2,16 +2,16 @@
 
 import { createHash } from 'node:crypto'
 import type { Runtime } from '../../../common/runtime.ts'
-import type { PageKind } from '../../core/alerts/alert.ts'
-import type { ClaimedPage } from '../../store/alerts/outbox.ts'
+import type { NotificationKind } from '../../core/alerts/alert.ts'
+import type { ClaimedNotification } from '../../store/alerts/outbox.ts'
 import { insertPhoneLink } from '../../store/alerts/phone-links.ts'
 import type { DatabaseContext } from '../context.ts'
 
 export const phonePath = '/a'
-export const linkedKinds: readonly PageKind[] = ['down', 'unconfirmed', 'fleet', 'blind']
+export const linkedKinds: readonly NotificationKind[] = ['down', 'unconfirmed', 'fleet', 'blind']
 
 /** Asks for an answer. A customer need not answer the message that his mail is not watched. */
-const isQuestion = ({ kind, recipient, listed }: ClaimedPage): boolean =>
+const isQuestion = ({ kind, recipient, listed }: ClaimedNotification): boolean =>
   (listed ?? []).length > 0 ||
   (linkedKinds.includes(kind) && (kind !== 'unconfirmed' || recipient === 'operator'))
 
@@ -55,14 +55,17 @@ export function linkRoom(context: Linking): number {
 }
 
 /** Stored before the page is sent, so that every link that arrives works. */
-export async function giveLink(context: DatabaseContext, page: ClaimedPage): Promise<string | null> {
-  const url = page.channel === 'sms' ? urlForPhones(context) : baseOfLinks(context)
-  if (url === null || page.customer_id === null || !isQuestion(page)) return null
+export async function giveLink(
+  context: DatabaseContext,
+  notification: ClaimedNotification,
+): Promise<string | null> {
+  const url = notification.channel === 'sms' ? urlForPhones(context) : baseOfLinks(context)
+  if (url === null || notification.customer_id === null || !isQuestion(notification)) return null
   const { link, token_hash } = makeLink(url, context.runtime)
   await insertPhoneLink(context.database.system, {
     token_hash,
-    customer_id: page.customer_id,
-    page_id: page.id,
+    customer_id: notification.customer_id,
+    page_id: notification.id,
   })
   return link
 }

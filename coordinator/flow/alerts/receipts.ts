@@ -41,19 +41,19 @@ export const evaluateNextReceipt = (context: DatabaseContext): Promise<boolean> 
   context.database.system.begin((sql) => evaluateDue(context, sql))
 
 async function evaluateDue(context: DatabaseContext, sql: Sql, id?: string): Promise<boolean> {
-  const page = await claimDueReceipt(sql, id)
-  if (page === undefined) return false
-  const change = evaluateReceipts(page, context.settings.gateways)
+  const notification = await claimDueReceipt(sql, id)
+  if (notification === undefined) return false
+  const change = evaluateReceipts(notification, context.settings.gateways)
   if (change === null) {
-    await keepWaiting(sql, page.id)
+    await keepWaiting(sql, notification.id)
     return true
   }
   const { delivery, gateway, said, movesOn } = change
   const tx = { ...context, sql }
-  await changeDelivery(sql, page.id, change)
-  await logOutcome(tx, page, events[delivery], { gateway, said, ...(movesOn && { moves_on: true }) })
+  await changeDelivery(sql, notification.id, change)
+  await logOutcome(tx, notification, events[delivery], { gateway, said, ...(movesOn && { moves_on: true }) })
   if (movesOn) await announce(tx.sql, 'pages')
   if (delivery === 'failed')
-    context.logger.warn({ page: page.id, gateway, reason: said }, 'a notification was not delivered')
+    context.logger.warn({ page: notification.id, gateway, reason: said }, 'a notification was not delivered')
   return true
 }

@@ -7,10 +7,10 @@ import type { IncidentSubject, Look, Subject } from '../../core/alerting/inputs.
 import { isPast, wasInMaintenance } from '../../core/alerting/past.ts'
 import { isRelayCap } from '../../core/alerts/cause.ts'
 import { saveHeld } from '../../store/alerts/escalations.ts'
-import { countUnjudgedSystems, readOperatorPage } from '../../store/incidents/unconfirmed.ts'
+import { countUnjudgedSystems, readOperatorNotification } from '../../store/incidents/unconfirmed.ts'
 import type { Transaction } from '../context.ts'
 import { massOutageHold } from '../fleet/fleet.ts'
-import { pageUnjudged } from '../incidents/blind-spell.ts'
+import { notifyUnjudged } from '../incidents/blind-spell.ts'
 
 /** By then all gateways in a row have answered, or timed out. */
 const sendingMsMax = 45_000
@@ -48,7 +48,7 @@ export async function screen(
   const isCustomers = ownerId !== teamId
   // At a relay's cap a monitor comes and goes. The operator has had one alert about the cap itself.
   const unknown = (fresh.get('unconfirmed') ?? []).filter(({ incident }) => !isRelayCap(incident.cause))
-  await pageUnjudged(tx, isCustomers ? unknown : [], nowMs)
+  await notifyUnjudged(tx, isCustomers ? unknown : [], nowMs)
   const waiting = free.filter(({ progress }) => progress.last === undefined)
   const mass_outage =
     waiting.length === 0 && !fresh.has('down')
@@ -56,10 +56,11 @@ export async function screen(
       : await massOutageHold(tx, fresh.get('down')?.at(-1), nowMs)
   const operator = { wait_ms: tx.operatorWaitMs, hears_until_ms: 0, unjudged_systems: 0 }
   if (!waiting.some(({ incident }) => incident.status === 'unconfirmed')) return { mass_outage, operator }
-  const page = await readOperatorPage(sql)
-  const isOut = page !== null && page.state !== 'accepted' && page.state !== 'cancelled'
+  const notification = await readOperatorNotification(sql)
+  const isOut =
+    notification !== null && notification.state !== 'accepted' && notification.state !== 'cancelled'
   if (settings.operator.length > 0)
-    operator.hears_until_ms = isOut ? page.created_ms + sendingMsMax : Number.POSITIVE_INFINITY
+    operator.hears_until_ms = isOut ? notification.created_ms + sendingMsMax : Number.POSITIVE_INFINITY
   // If the trouble is ours, customers are spared the alert, but our own team is not.
   if (isCustomers) operator.unjudged_systems = await countUnjudgedSystems(sql, ownerId)
   return { mass_outage, operator }

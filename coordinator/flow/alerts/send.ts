@@ -18,44 +18,55 @@ import {
   readSendingFacts,
   type SendingFacts,
 } from '../../store/alerts/destinations.ts'
-import { acceptPage, type ClaimedPage, failAttempt, noteQueued } from '../../store/alerts/outbox.ts'
+import {
+  acceptNotification,
+  type ClaimedNotification,
+  failAttempt,
+  noteQueued,
+} from '../../store/alerts/outbox.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
 import { disableGone } from './gone-destination.ts'
 import { giveLink } from './phone-link.ts'
-import { logIncidentEvent } from './write-pages.ts'
+import { logIncidentEvent } from './write-notifications.ts'
 
 export type ChannelContext = DatabaseContext & { secretKeys: ReadSecretKeys }
 
-export async function sendPage(context: ChannelContext, page: ClaimedPage): Promise<void> {
-  const key = { customer_id: page.recipient === 'operator' ? null : page.customer_id, address: page.address }
+export async function sendNotification(
+  context: ChannelContext,
+  notification: ClaimedNotification,
+): Promise<void> {
+  const key = {
+    customer_id: notification.recipient === 'operator' ? null : notification.customer_id,
+    address: notification.address,
+  }
   const [facts, link] = await Promise.all([
-    readSendingFacts(context.database.system, page, key),
-    giveLink(context, page),
+    readSendingFacts(context.database.system, notification, key),
+    giveLink(context, notification),
   ])
   const receiptUrl =
-    page.channel === 'voice' ? context.callbackUrls?.receipt(voiceSource, page.id) : undefined
+    notification.channel === 'voice' ? context.callbackUrls?.receipt(voiceSource, notification.id) : undefined
   const earlier = {
-    ...page,
+    ...notification,
     noteQueued: (gateway: string) =>
-      noteQueued(context.database.system, page, context.coordinatorId, gateway),
+      noteQueued(context.database.system, notification, context.coordinatorId, gateway),
   }
-  const parcel = { ...parcelOf(page, facts, link), receiptUrl, earlier }
-  const sent = refusalOf(page, facts) ?? (await attempt(context, page, key, parcel))
+  const parcel = { ...parcelOf(notification, facts, link), receiptUrl, earlier }
+  const sent = refusalOf(notification, facts) ?? (await attempt(context, notification, key, parcel))
   if (sent.outcome !== 'accepted') {
-    const { id, channel, address } = page
+    const { id, channel, address } = notification
     context.logger.warn({ page: id, channel, address, reason: sent.said }, 'a notification was not accepted')
   }
-  await recordSent(context, page, key, { text: wholeText(parcel.message), ...sent })
+  await recordSent(context, notification, key, { text: wholeText(parcel.message), ...sent })
 }
 
 function parcelOf(
-  page: ClaimedPage,
+  notification: ClaimedNotification,
   { customer_name, monitor_id, escalated }: SendingFacts,
   link: string | null,
 ): Parcel {
-  const { id, created_ms, customer_id, incident_id } = page
-  const alert = page.facts ?? { type: 'text', text: page.text }
+  const { id, created_ms, customer_id, incident_id } = notification
+  const alert = notification.facts ?? { type: 'text', text: notification.text }
   // These merely borrow the incident of one customer.
   const isOfMany = ['fleet', 'blind', 'blind_over'].includes(alert.type)
   const owner =
@@ -71,7 +82,10 @@ function parcelOf(
   }
 }
 
-function refusalOf({ channel }: ClaimedPage, { disabled_reason, accepted_today }: SendingFacts): Sent | null {
+function refusalOf(
+  { channel }: ClaimedNotification,
+  { disabled_reason, accepted_today }: SendingFacts,
+): Sent | null {
   if (disabled_reason !== null) return { outcome: 'refused', said: `it is disabled: ${disabled_reason}` }
   const max = perDayMax[channel]
   if (max === undefined || accepted_today < max) return null
@@ -83,11 +97,11 @@ function refusalOf({ channel }: ClaimedPage, { disabled_reason, accepted_today }
 
 async function attempt(
   context: ChannelContext,
-  page: ClaimedPage,
+  notification: ClaimedNotification,
   key: DestinationKey,
   parcel: Parcel,
 ): Promise<Sent> {
-  const destination = await destinationOf(context, page, key)
+  const destination = await destinationOf(context, notification, key)
   if ('outcome' in destination) return destination
   const { settings: outlets, runtime, callbackUrls } = context
   return await sendTo(destination, parcel, {
@@ -101,7 +115,7 @@ async function attempt(
 /** Read for each attempt, so that a token that is corrected during an outage is used. */
 async function destinationOf(
   { database, settings, secretKeys }: ChannelContext,
-  { channel, address, contact_method_id }: ClaimedPage,
+  { channel, address, contact_method_id }: ClaimedNotification,
   key: DestinationKey,
 ): Promise<Destination | Sent> {
   const removed: Sent = { outcome: 'refused', said: 'the destination has been removed' }
@@ -119,41 +133,53 @@ async function destinationOf(
 
 function recordSent(
   context: ChannelContext,
-  page: ClaimedPage,
+  notification: ClaimedNotification,
   key: DestinationKey,
   sent: Sent & { text: string },
 ) {
-  const { outcome, said: error, text, gateway = page.channel, providerId = null, givesReceipt = false } = sent
+  const {
+    outcome,
+    said: error,
+    text,
+    gateway = notification.channel,
+    providerId = null,
+    givesReceipt = false,
+  } = sent
   const tried = sent.attempts && { attempts: sent.attempts }
   return inTransaction(context, async (tx) => {
     const { sql, coordinatorId } = tx
     if (outcome === 'accepted') {
-      await acceptPage(sql, page, coordinatorId, { gateway, providerId, text, givesReceipt })
-      return await logOutcome(tx, page, 'page_accepted', { gateway, ...tried })
+      await acceptNotification(sql, notification, coordinatorId, { gateway, providerId, text, givesReceipt })
+      return await logOutcome(tx, notification, 'page_accepted', { gateway, ...tried })
     }
     const pauseMs =
-      outcome === 'unknown' || outcome === 'unavailable' ? retryInMs(page, outcome === 'unknown') : null
+      outcome === 'unknown' || outcome === 'unavailable'
+        ? retryInMs(notification, outcome === 'unknown')
+        : null
     const heldMs = heldForMs(sent.retryAfterMs ?? 0)
     const delayMs = pauseMs === null ? null : Math.max(pauseMs, heldMs)
-    await failAttempt(sql, page, coordinatorId, {
+    await failAttempt(sql, notification, coordinatorId, {
       delayMs,
       error,
       inDoubt: sent.inDoubt ?? outcome === 'unknown',
     })
     if (delayMs !== null) return await holdDestination(sql, key, heldMs)
-    if (outcome === 'gone') await disableGone(tx, page, key, error)
-    await logOutcome(tx, page, 'page_failed', { error, ...tried })
+    if (outcome === 'gone') await disableGone(tx, notification, key, error)
+    await logOutcome(tx, notification, 'page_failed', { error, ...tried })
   })
 }
 
 /** The customer reads the incident's log, so the team's notifications are not in it. */
 export async function logOutcome(
   tx: Transaction,
-  page: Pick<ClaimedPage, 'id' | 'customer_id' | 'incident_id' | 'kind' | 'channel' | 'address'>,
+  notification: Pick<
+    ClaimedNotification,
+    'id' | 'customer_id' | 'incident_id' | 'kind' | 'channel' | 'address'
+  >,
   event: IncidentEventType,
   detail: Record<string, unknown>,
 ): Promise<void> {
-  const { id, customer_id, incident_id, kind, channel, address } = page
+  const { id, customer_id, incident_id, kind, channel, address } = notification
   if (customer_id === null || customer_id === teamId || incident_id === null) return
   const named = { page_id: id, kind, to: address, ...(channel === 'sms' ? {} : { channel }), ...detail }
   await logIncidentEvent(tx, { customer_id, id: incident_id }, await databaseNowMs(tx.sql), event, named)

@@ -7,7 +7,7 @@ import { dayMs } from '../../../common/durations.ts'
 import { claimOverdrafts } from '../../store/alerts/sms-allowance.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { DatabaseContext } from '../context.ts'
-import { pageOperator } from './write-pages.ts'
+import { notifyOperator } from './write-notifications.ts'
 
 export async function reviewSmsAllowances(context: DatabaseContext): Promise<void> {
   const told = await context.database.system.begin(async (sql) => {
@@ -18,7 +18,7 @@ export async function reviewSmsAllowances(context: DatabaseContext): Promise<voi
     const round = Math.floor(nowMs / dayMs)
     for (const { customer_id, incident_id: id, code, ...overdraft } of overdrafts) {
       const alert = { type: 'sms_exceeded', ...overdraft, code } as const
-      await pageOperator(tx, { customer_id, id, code }, nowMs, { kind: 'sms_exceeded', alert, round })
+      await notifyOperator(tx, { customer_id, id, code }, nowMs, { kind: 'sms_exceeded', alert, round })
     }
     return overdrafts
   })

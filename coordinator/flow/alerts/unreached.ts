@@ -3,7 +3,7 @@ import { unreachedNotice } from '../../core/alerting/unreached.ts'
 import { listUnreached, lockLastUnreached } from '../../store/alerts/escalations.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import { type DatabaseContext, inTransaction } from '../context.ts'
-import { operatorsOf, writeNotices } from './write-pages.ts'
+import { operatorsOf, writeNotices } from './write-notifications.ts'
 
 export const reportUnreached = (context: DatabaseContext): Promise<void> =>
   inTransaction(context, async (tx) => {

@@ -1,6 +1,6 @@
 /** Has the probes' addresses looked up in the blocklists, and tells the operator once a day of a listing. */
 import { addProbeChecks, claimListedProbes } from '../../store/domains/listed-probes.ts'
-import { writeNotices } from '../alerts/write-pages.ts'
+import { writeNotices } from '../alerts/write-notifications.ts'
 import type { DatabaseContext } from '../context.ts'
 
 export async function reviewListedProbes(context: DatabaseContext): Promise<void> {

@@ -10,7 +10,7 @@ import type { Sql } from '../../store/db/connection.ts'
 import type { ReviewedMonitor, ReviewedPolicy } from '../../store/findings/evidence.ts'
 import { isSentForOtherMonitor, readWarned } from '../../store/findings/notifications.ts'
 import { readPeople } from '../alerts/people.ts'
-import { writeNotices } from '../alerts/write-pages.ts'
+import { writeNotices } from '../alerts/write-notifications.ts'
 import type { DatabaseContext } from '../context.ts'
 
 /** What changes in the finding, and when to look again if a notification has to wait. */

@@ -18,7 +18,7 @@ import {
   saveFleetGuard,
   saveProbeCounts,
 } from '../../store/fleet/fleet.ts'
-import { pageOperator } from '../alerts/write-pages.ts'
+import { notifyOperator } from '../alerts/write-notifications.ts'
 import type { DatabaseContext, Transaction } from '../context.ts'
 
 /** Runs every few seconds, so that a probe that fails for many monitors is found before its votes decide. */
@@ -75,7 +75,7 @@ export async function massOutageHold(
     const { code } = fresh.incident
     tx.logger.error({ ...fleet, until: isoTime(until_ms) }, 'many domains failing at once: alerts held')
     const incident = { customer_id: fresh.customer.id, id: fresh.id, code }
-    await pageOperator(tx, incident, nowMs, {
+    await notifyOperator(tx, incident, nowMs, {
       kind: 'fleet',
       alert: { type: 'fleet', ...fleet, until_ms, code },
     })

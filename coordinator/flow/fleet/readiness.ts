@@ -18,7 +18,7 @@ import { disabledOfOperator } from '../../store/alerts/destinations.ts'
 import { listUnreached } from '../../store/alerts/escalations.ts'
 import { readSchedules } from '../../store/alerts/schedules.ts'
 import { listOverdrafts } from '../../store/alerts/sms-allowance.ts'
-import { countedDomains, listOperatorTests, readStuckPages } from '../../store/alerts/sms-way.ts'
+import { countedDomains, listOperatorTests, readStuckNotifications } from '../../store/alerts/sms-way.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Database } from '../../store/db/database.ts'
@@ -124,7 +124,7 @@ async function readFacts({
       readPhoneFacts(sql, settings),
       listOverdrafts(sql),
       listOperatorTests(sql, operatorPhone),
-      readStuckPages(sql),
+      readStuckNotifications(sql),
       countedDomains(sql),
     ])
   const [busy_mailboxes, loaded_probes] = await Promise.all([listBusyMailboxes(sql), listLoadedProbes(sql)])

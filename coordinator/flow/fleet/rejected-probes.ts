@@ -2,7 +2,7 @@
 import { dayMs } from '../../../common/durations.ts'
 import { isRejectedWidely } from '../../core/judgement/verdict.ts'
 import { claimRejectionAlert, listRejectedProbes } from '../../store/fleet/rejected-probes.ts'
-import { writeNotices } from '../alerts/write-pages.ts'
+import { writeNotices } from '../alerts/write-notifications.ts'
 import type { DatabaseContext } from '../context.ts'
 
 export async function alertOfRejectedProbes(context: DatabaseContext): Promise<void> {

@@ -4,11 +4,11 @@ import { factsOf } from '../../core/alerting/wording.ts'
 import { isSpellOver, tellUnjudged } from '../../core/fleet/blind-spell.ts'
 import { withdrawBlind } from '../../store/alerts/outbox.ts'
 import { lockBlindSpell, saveBlindSpell } from '../../store/fleet/fleet.ts'
-import { logIncidentEvent, pageOperator, writePages } from '../alerts/write-pages.ts'
+import { logIncidentEvent, notifyOperator, writeNotifications } from '../alerts/write-notifications.ts'
 import type { Transaction } from '../context.ts'
 
 /** For unconfirmed incidents that nothing holds, oldest first. The count includes all of them already. */
-export async function pageUnjudged(tx: Transaction, subjects: readonly IncidentSubject[], nowMs: number) {
+export async function notifyUnjudged(tx: Transaction, subjects: readonly IncidentSubject[], nowMs: number) {
   if (subjects.length === 0) return
   const locked = await lockBlindSpell(tx.sql, subjects.length)
   let { spell } = locked
@@ -19,7 +19,7 @@ export async function pageUnjudged(tx: Transaction, subjects: readonly IncidentS
     if (next !== spell) await saveBlindSpell(tx.sql, next)
     spell = next
     if (telling === 'alone' || next === null) {
-      await pageOperator(tx, incident, nowMs, {
+      await notifyOperator(tx, incident, nowMs, {
         kind: 'unconfirmed',
         alert: { type: 'unconfirmed', ...factsOf(subject) },
       })
@@ -30,7 +30,7 @@ export async function pageUnjudged(tx: Transaction, subjects: readonly IncidentS
       await logIncidentEvent(tx, incident, nowMs, 'page_suppressed_by_blind_spell', { code, unjudged })
     if (telling === 'not') continue
     tx.logger.error({ unjudged, code }, 'monitoring outage: many monitors have unknown status')
-    await pageOperator(tx, { customer_id, id, code }, nowMs, {
+    await notifyOperator(tx, { customer_id, id, code }, nowMs, {
       kind: 'blind',
       alert: { type: 'blind', unjudged, code },
       round,
@@ -49,7 +49,7 @@ export async function endBlindSpell(tx: Transaction, nowMs: number): Promise<voi
   const { customer_id, incident_id: id, code, since_ms } = spell
   tx.logger.info({ unjudged, code }, 'the monitoring outage is over')
   const alert = { type: 'blind_over', code, since_ms, over_ms: nowMs, unjudged } as const
-  await writePages(
+  await writeNotifications(
     tx,
     { customer_id, id },
     { kind: 'blind_resolved', alert },

@@ -26,7 +26,7 @@ import { insertJob, lockMonitor, saveJudgement } from '../../store/incidents/jud
 import { joinedMonitors } from '../../store/incidents/mail-systems.ts'
 import { witnessIncident } from '../../store/incidents/unconfirmed.ts'
 import { assignedProbes } from '../../store/monitors/monitors.ts'
-import { logIncidentEvent } from '../alerts/write-pages.ts'
+import { logIncidentEvent } from '../alerts/write-notifications.ts'
 import type { Transaction } from '../context.ts'
 import { endBlindSpell } from './blind-spell.ts'
 import { findCause } from './cause.ts'

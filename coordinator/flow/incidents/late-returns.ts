@@ -11,7 +11,7 @@ import { readIncident, setIncidentCause } from '../../store/incidents/incident-l
 import type { ClaimedMonitor } from '../../store/incidents/judging.ts'
 import type { LateReturnRow } from '../../store/incidents/late-returns.ts'
 import { listUnloggedReturns } from '../../store/incidents/late-returns.ts'
-import { logIncidentEvent } from '../alerts/write-pages.ts'
+import { logIncidentEvent } from '../alerts/write-notifications.ts'
 import type { Transaction } from '../context.ts'
 import { readEvidence } from './cause.ts'
 

@@ -15,7 +15,7 @@ import {
   countedDomains,
   hasOtherChannels,
   listOperatorTests,
-  readStuckPages,
+  readStuckNotifications,
 } from '../../store/alerts/sms-way.ts'
 import type { Database } from '../../store/db/database.ts'
 
@@ -57,7 +57,7 @@ export function createBacking(
     const { system } = database
     const [tests, stuck, watched_domains, hasOthers] = await Promise.all([
       listOperatorTests(system, operatorPhoneOf(settings)),
-      readStuckPages(system),
+      readStuckNotifications(system),
       countedDomains(system),
       hasOtherChannels(system, channelsWithoutAccount(settings)),
     ])

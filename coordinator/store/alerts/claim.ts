@@ -1,10 +1,10 @@
 /** Claiming due notifications, of all channels. */
-import type { PageKind } from '../../core/alerts/alert.ts'
+import type { NotificationKind } from '../../core/alerts/alert.ts'
 import { accountChannels, type Saturated } from '../../core/alerts/capacity.ts'
 import { type Due, earliestDue } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
-import type { ClaimedPage } from './outbox.ts'
+import type { ClaimedNotification } from './outbox.ts'
 
 export type Claim = {
   coordinatorId: string
@@ -18,11 +18,11 @@ export type Claim = {
  * one more doubt. So is one that carries our own claim but is not `inHand`: the database went away before the
  * claim reached us, or before the outcome reached the database.
  */
-export function claimDuePages(sql: Sql, claim: Claim, turns?: Turns): Promise<ClaimedPage[]> {
+export function claimDueNotifications(sql: Sql, claim: Claim, turns?: Turns): Promise<ClaimedNotification[]> {
   const { coordinatorId, leaseMs, inHand, saturated } = claim
   // Materialized, because the planner may run a plain subquery once per row. Each run would skip the rows
   // that are locked already, and so claim more pages than the caller learns of.
-  const find = (inTurn: Part) => sql<ClaimedPage[]>`
+  const find = (inTurn: Part) => sql<ClaimedNotification[]>`
     with due as materialized (
       select id, due_at, channel, address from pages
       where state in ('pending', 'sending') and merged_into is null and due_at <= now()
@@ -52,7 +52,7 @@ export function claimDuePages(sql: Sql, claim: Claim, turns?: Turns): Promise<Cl
 }
 
 /** By kind, because the times and ids of two transactions need not be in the order of their commits. */
-const laterKinds: PageKind[] = [
+const laterKinds: NotificationKind[] = [
   'acknowledged',
   'reminder',
   'resolved',
@@ -92,5 +92,5 @@ function isFree(sql: Sql, { channels, customers, destinations, allCustomers }: S
 }
 
 /** What is due already but could not be claimed waits for the end of a send, or for the next poll. */
-export const nextPageDue = (sql: Sql): Promise<Due | null> =>
+export const nextNotificationDue = (sql: Sql): Promise<Due | null> =>
   earliestDue(sql, sql`due_at`, sql`pages where state = 'pending' and merged_into is null and due_at > now()`)

@@ -5,7 +5,7 @@ import type { Destination } from '../../core/alerting/inputs.ts'
 import { perDayMax } from '../../core/alerts/channels.ts'
 import type { Sql } from '../db/connection.ts'
 import type { EncryptedSecret } from '../monitors/secrets.ts'
-import type { ClaimedPage } from './outbox.ts'
+import type { ClaimedNotification } from './outbox.ts'
 
 /** `customer_id` null: one of the operator's. */
 export type DestinationKey = { customer_id: string | null; address: string }
@@ -62,10 +62,10 @@ export type SendingFacts = {
 
 export async function readSendingFacts(
   sql: Sql,
-  page: ClaimedPage,
+  notification: ClaimedNotification,
   key: DestinationKey,
 ): Promise<SendingFacts> {
-  const { id, customer_id, incident_id, finding_id, kind, step, round, address, channel } = page
+  const { id, customer_id, incident_id, finding_id, kind, step, round, address, channel } = notification
   // Chosen here, because PostgreSQL plans a statement anew each time if a parameter switches a part off.
   const escalated =
     kind === 'down' || kind === 'warning'

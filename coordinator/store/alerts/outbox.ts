@@ -4,20 +4,20 @@
  */
 import { storable } from '../../../common/storable.ts'
 import type { Destination } from '../../core/alerting/inputs.ts'
-import type { Alert, PageKind } from '../../core/alerts/alert.ts'
+import type { Alert, NotificationKind } from '../../core/alerts/alert.ts'
 import { systemChannels } from '../../core/alerts/channels.ts'
 import { type Receipts, receiptMsMax } from '../../core/alerts/receipts.ts'
 import { announce, announceAll } from '../db/announce.ts'
 import type { Part, Sql } from '../db/connection.ts'
 
-export type NewPage = Destination & {
+export type NewNotification = Destination & {
   id: string
   /** The owner. Null: for the operator, and about no customer. */
   customer_id: string | null
   about_id: string | null
   incident_id: string | null
   finding_id: string | null
-  kind: PageKind
+  kind: NotificationKind
   step: number
   round: number
   /** Null in merged rows, and in those of versions before 0.3, which are sent as their `text`. */
@@ -31,31 +31,35 @@ export type NewPage = Destination & {
 
 type Changed = { id: string; customer_id: string | null; incident_id: string | null }
 
-const announcePages = (sql: Sql, pages: readonly Changed[]): Promise<void> =>
+const announceNotifications = (sql: Sql, notifications: readonly Changed[]): Promise<void> =>
   announceAll(
     sql,
     'live',
-    pages.flatMap(({ id, customer_id, incident_id }) =>
+    notifications.flatMap(({ id, customer_id, incident_id }) =>
       incident_id === null ? [] : { kind: 'page' as const, customer_id, id },
     ),
   )
 
 /** They are due at once. */
-export async function insertPages(sql: Sql, pages: NewPage[], nowMs: number): Promise<void> {
-  if (pages.length === 0) return
+export async function insertNotifications(
+  sql: Sql,
+  notifications: NewNotification[],
+  nowMs: number,
+): Promise<void> {
+  if (notifications.length === 0) return
   const columns = sql`id, customer_id, about_id, incident_id, finding_id, kind, step, round, recipient,
     contact_method_id, channel, address, facts, text, merged_into, listed`
   await Promise.all([
     sql`
       insert into pages (${columns}, is_update, created_at, due_at)
       select ${columns}, is_update is true, ${nowMs}, now()
-      from jsonb_populate_recordset(null::pages, ${sql.json(storable(pages) as never)})`,
-    announcePages(sql, pages),
+      from jsonb_populate_recordset(null::pages, ${sql.json(storable(notifications) as never)})`,
+    announceNotifications(sql, notifications),
     announce(sql, 'pages'),
   ])
 }
 
-export type ClaimedPage = NewPage & {
+export type ClaimedNotification = NewNotification & {
   attempts: number
   /** How often it may have arrived: the provider gave no answer, or the sender died. */
   doubts: number
@@ -68,7 +72,7 @@ export type ClaimedPage = NewPage & {
 }
 
 /** Changes messages and the rows that are merged into them, and has the engine look at their subjects. */
-export async function changePages(sql: Sql, set: Part, where: Part): Promise<Changed[]> {
+export async function changeNotifications(sql: Sql, set: Part, where: Part): Promise<Changed[]> {
   const changed = await sql<Changed[]>`
     with own as (update pages set ${set} where ${where} returning *),
     merged as (
@@ -84,13 +88,13 @@ export async function changePages(sql: Sql, set: Part, where: Part): Promise<Cha
       join escalations e on e.subject_id = coalesce(p.incident_id, p.finding_id)
         and e.owner_id = p.customer_id)
     select id, customer_id, incident_id from every`
-  await announcePages(sql, changed)
+  await announceNotifications(sql, changed)
   return changed
 }
 
 /** Does nothing if another coordinator holds the claim by now. */
-const endAttempt = (sql: Sql, { id }: ClaimedPage, coordinatorId: string, set: Part) =>
-  changePages(
+const endAttempt = (sql: Sql, { id }: ClaimedNotification, coordinatorId: string, set: Part) =>
+  changeNotifications(
     sql,
     sql`${set}, claimed_by = null, claimed_until = null`,
     sql`id = ${id} and state = 'sending' and claimed_by = ${coordinatorId}`,
@@ -98,10 +102,15 @@ const endAttempt = (sql: Sql, { id }: ClaimedPage, coordinatorId: string, set: P
 
 type Accepted = { gateway: string; providerId: string | null; text: string; givesReceipt: boolean }
 
-export const acceptPage = (sql: Sql, page: ClaimedPage, coordinatorId: string, accepted: Accepted) =>
+export const acceptNotification = (
+  sql: Sql,
+  notification: ClaimedNotification,
+  coordinatorId: string,
+  accepted: Accepted,
+) =>
   endAttempt(
     sql,
-    page,
+    notification,
     coordinatorId,
     sql`state = 'accepted', accepted_at = clock_timestamp(), gateway = ${accepted.gateway},
       provider_id = ${accepted.providerId}, text = ${accepted.text}, last_error = null,
@@ -113,13 +122,13 @@ export const acceptPage = (sql: Sql, page: ClaimedPage, coordinatorId: string, a
 /** With `delayMs` it is tried again then; with null it is given up. */
 export const failAttempt = (
   sql: Sql,
-  page: ClaimedPage,
+  notification: ClaimedNotification,
   coordinatorId: string,
   { delayMs, error, inDoubt }: { delayMs: number | null; error: string; inDoubt: boolean },
 ) =>
   endAttempt(
     sql,
-    page,
+    notification,
     coordinatorId,
     sql`state = ${delayMs === null ? 'failed' : 'pending'}, last_error = ${error},
       due_at = now() + ${delayMs ?? 0} * interval '1 millisecond', doubts = doubts + ${inDoubt ? 1 : 0}`,
@@ -128,16 +137,21 @@ export const failAttempt = (
 /**
  * The gateway holds it but cannot send it yet. It may go out at any time; that gateway is not asked again.
  */
-export async function noteQueued(sql: Sql, { id }: ClaimedPage, coordinatorId: string, gateway: string) {
+export async function noteQueued(
+  sql: Sql,
+  { id }: ClaimedNotification,
+  coordinatorId: string,
+  gateway: string,
+) {
   await sql`
     update pages set queued_by = array_append(queued_by, ${gateway}), doubts = doubts + 1
     where id = ${id} and state = 'sending' and claimed_by = ${coordinatorId}`
 }
 
 /** Returns those that no dispatcher has claimed meanwhile. */
-export async function cancelPages(sql: Sql, ids: readonly string[]): Promise<Set<string>> {
+export async function cancelNotifications(sql: Sql, ids: readonly string[]): Promise<Set<string>> {
   if (ids.length === 0) return new Set()
-  const changed = await changePages(
+  const changed = await changeNotifications(
     sql,
     sql`state = 'cancelled'`,
     sql`id = any(${ids}::uuid[]) and state = 'pending'`,
@@ -166,7 +180,7 @@ export async function countQueued(sql: Sql, { customer_id, id }: { customer_id: 
 /** Cancels the alerts about a monitoring outage that is over, and returns who is to hear of its end. */
 export async function withdrawBlind(sql: Sql, incidentId: string): Promise<Destination[]> {
   const ofSpell = sql`incident_id = ${incidentId} and kind = 'blind'`
-  await changePages(
+  await changeNotifications(
     sql,
     sql`state = 'cancelled'`,
     sql`${ofSpell} and state = 'pending' and ${isToPerson(sql)}`,

@@ -2,7 +2,7 @@
 
 import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
 import { teamId } from '../../core/access/team.ts'
-import type { PageKind } from '../../core/alerts/alert.ts'
+import type { NotificationKind } from '../../core/alerts/alert.ts'
 import type { ChannelKind } from '../../core/alerts/channels.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { isHeard } from './outbox.ts'
@@ -12,7 +12,7 @@ export type PhoneLink = {
   page_id: string
   incident_id: string
   monitor_id: string
-  kind: PageKind
+  kind: NotificationKind
   channel: ChannelKind
   /** Where it was sent to. */
   address: string
@@ -36,21 +36,22 @@ export const findPhoneLink = (sql: Sql, tokenHash: string): Promise<PhoneLink | 
   findRecipient(sql, sql`p.id = (select page_id from phone_links where token_hash = ${tokenHash})`)
 
 /** As for a link: a customer has nothing to acknowledge in the message that their mail is not watched. */
-const isQuestion = (sql: Sql, kinds: readonly PageKind[]) => sql`
+const isQuestion = (sql: Sql, kinds: readonly NotificationKind[]) => sql`
   p.kind = any(${kinds as string[]}::text[]) and (p.kind <> 'unconfirmed' or p.recipient = 'operator')`
 
 export const findAlerted = (
   sql: Sql,
-  pageId: string,
-  kinds: readonly PageKind[],
-): Promise<PhoneLink | null> => findRecipient(sql, sql`p.id = ${pageId} and ${isQuestion(sql, kinds)}`)
+  notificationId: string,
+  kinds: readonly NotificationKind[],
+): Promise<PhoneLink | null> =>
+  findRecipient(sql, sql`p.id = ${notificationId} and ${isQuestion(sql, kinds)}`)
 
 /** Who at one of these addresses was alerted, or may have been, for the open incident with this code. */
 export const findAlertedByCode = (
   sql: Sql,
   code: string,
   addresses: string[],
-  kinds: readonly PageKind[],
+  kinds: readonly NotificationKind[],
 ): Promise<PhoneLink | null> =>
   findRecipient(
     sql,
@@ -94,9 +95,10 @@ export const groupMax = 500
  * The open incidents that this message listed and that its owner has yet to acknowledge. With `withUpdates`,
  * also those that later messages to the same destination listed beside them.
  */
-export const readListed = (sql: Sql, pageId: string, withUpdates: boolean): Promise<GroupMember[]> =>
+export const readListed = (sql: Sql, notificationId: string, withUpdates: boolean): Promise<GroupMember[]> =>
   sql<GroupMember[]>`
-    with own as (select *, coalesce(listed, '{}') || incident_id as ids from pages where id = ${pageId})
+    with own as (select *, coalesce(listed, '{}') || incident_id as ids from pages
+      where id = ${notificationId})
     select i.customer_id, i.id, i.monitor_id, i.code, m.name as monitor_name, c.name as customer_name,
       coalesce(i.server_name, i.server) as server
     from own

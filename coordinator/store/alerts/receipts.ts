@@ -1,15 +1,15 @@
 /** Delivery receipts of notifications. */
 
 import { storable } from '../../../common/storable.ts'
-import type { PageKind } from '../../core/alerts/alert.ts'
+import type { NotificationKind } from '../../core/alerts/alert.ts'
 import {
-  type AcceptedPage,
+  type AcceptedNotification,
   type DeliveryChange,
   type Receipt,
   receiptMsMax,
 } from '../../core/alerts/receipts.ts'
 import type { Sql } from '../db/connection.ts'
-import { changePages } from './outbox.ts'
+import { changeNotifications } from './outbox.ts'
 
 /** Keeps the first receipt of each gateway, and makes an accepted page due. False: there is no such page. */
 export async function addReceipt(sql: Sql, id: string, gateway: string, receipt: Receipt): Promise<boolean> {
@@ -20,17 +20,17 @@ export async function addReceipt(sql: Sql, id: string, gateway: string, receipt:
   return count > 0
 }
 
-export type DuePage = AcceptedPage & {
+export type DueNotification = AcceptedNotification & {
   id: string
   customer_id: string | null
   incident_id: string | null
-  kind: PageKind
+  kind: NotificationKind
   address: string
 }
 
 /** Locks a page whose receipts are due: the one with `id`, or else the oldest. */
-export async function claimDueReceipt(sql: Sql, id?: string): Promise<DuePage | undefined> {
-  const [page] = await sql<DuePage[]>`
+export async function claimDueReceipt(sql: Sql, id?: string): Promise<DueNotification | undefined> {
+  const [notification] = await sql<DueNotification[]>`
     select p.id, p.customer_id, p.incident_id, p.kind, channel, address, gateway, receipts, queued_by,
       delivery, (extract(epoch from now() - accepted_at) * 1000)::float8 as waited_ms,
       p.kind in ('down', 'unconfirmed') and (e.acknowledged_at is not null or i.resolved_at is not null)
@@ -40,7 +40,7 @@ export async function claimDueReceipt(sql: Sql, id?: string): Promise<DuePage | 
     left join escalations e on e.subject_id = p.incident_id and e.owner_id = p.customer_id
     where receipt_due_at <= now() and ${id === undefined ? sql`true` : sql`p.id = ${id}`}
     order by receipt_due_at limit 1 for no key update of p skip locked`
-  return page
+  return notification
 }
 
 /** After receipts that changed nothing. */
@@ -55,7 +55,7 @@ export async function changeDelivery(sql: Sql, id: string, change: DeliveryChang
   const { delivery, gateway, said, movesOn } = change
   const error = delivery === 'failed' ? sql`, last_error = ${`${gateway}: ${said}`}` : sql``
   const again = movesOn ? sql`, state = 'pending', due_at = now()` : sql``
-  await changePages(
+  await changeNotifications(
     sql,
     sql`delivery = ${delivery}, receipt_due_at = null ${error} ${again}`,
     sql`id = ${id}`,

@@ -7,7 +7,7 @@ import type { Sql } from '../db/connection.ts'
 const aDayAgo = (sql: Sql) => sql`now() - interval '24 hours'`
 
 /** SMS to the customer's contacts. Pages to the operator do not count. */
-const acceptedPages = (sql: Sql) => sql`
+const acceptedNotifications = (sql: Sql) => sql`
   select customer_id, count(*)::int as sms from pages
   where accepted_at > ${aDayAgo(sql)} and recipient <> 'operator' and channel = 'sms' and merged_into is null
   group by customer_id`
@@ -24,7 +24,7 @@ export type Overdraft = {
 export function listOverdrafts(sql: Sql): Promise<Overdraft[]> {
   return sql<Overdraft[]>`
     select c.id as customer_id, c.name, l.name as service_level, p.sms, l.sms_per_day
-    from (${acceptedPages(sql)}) p
+    from (${acceptedNotifications(sql)}) p
     join customers c on c.id = p.customer_id
     join service_levels l on l.id = c.service_level_id
     where p.sms > l.sms_per_day

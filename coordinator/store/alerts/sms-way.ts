@@ -1,6 +1,6 @@
 /** What is known about whether an SMS gets out of this installation. */
 
-import type { StuckPages, TestOfWay } from '../../core/sms/way.ts'
+import type { StuckNotifications, TestOfWay } from '../../core/sms/way.ts'
 import type { Sql } from '../db/connection.ts'
 import { disabledReason } from './destinations.ts'
 
@@ -26,7 +26,7 @@ const stuckAfter = (sql: Sql) => sql`now() - interval '2 minutes'`
  * Pages that were tried but not accepted, if no other page has gone out since. A single wrong phone number
  * does not mean that the gateways fail.
  */
-export async function readStuckPages(sql: Sql): Promise<StuckPages | null> {
+export async function readStuckNotifications(sql: Sql): Promise<StuckNotifications | null> {
   const [row] = await sql<{ count: number; since_ms: number | null; error: string | null }[]>`
     select count(*)::int as count, min(created_at) as since_ms, min(last_error) as error from pages
     where state in ('pending', 'sending') and attempts > 1 and last_error is not null and channel = 'sms'

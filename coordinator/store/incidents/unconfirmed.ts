@@ -48,13 +48,15 @@ export async function countUnjudgedSystems(sql: Sql, customerId: string): Promis
 }
 
 /** The state of the newest page to the operator; null: there was none. */
-export async function readOperatorPage(sql: Sql): Promise<{ state: string; created_ms: number } | null> {
-  const [page] = await sql<{ state: string; created_ms: number }[]>`
+export async function readOperatorNotification(
+  sql: Sql,
+): Promise<{ state: string; created_ms: number } | null> {
+  const [notification] = await sql<{ state: string; created_ms: number }[]>`
     select state, created_at as created_ms from pages
     where recipient = 'operator'
     -- It may have gone to several destinations, and one is enough.
     order by created_at desc, state = 'accepted' desc limit 1`
-  return page ?? null
+  return notification ?? null
 }
 
 /**

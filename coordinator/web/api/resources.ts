@@ -15,7 +15,7 @@ import type * as settings from '../../contract/access/settings.ts'
 import type * as contacts from '../../contract/alerts/contacts.ts'
 import type * as destinations from '../../contract/alerts/destinations.ts'
 import type * as policies from '../../contract/alerts/escalation-policies.ts'
-import type * as pages from '../../contract/alerts/pages.ts'
+import type * as notifications from '../../contract/alerts/notifications.ts'
 import type * as schedules from '../../contract/alerts/schedules.ts'
 import type * as smsGateways from '../../contract/alerts/sms-gateways.ts'
 import type * as smsTests from '../../contract/alerts/sms-tests.ts'
@@ -107,7 +107,7 @@ export type DomainChange = Static<typeof domains.DomainChange>
 export type IncidentChange = Static<typeof domains.IncidentChange>
 
 export type SmsGateway = Static<typeof smsGateways.SmsGateway>
-export type Page = Static<typeof pages.Page>
+export type Notification = Static<typeof notifications.Notification>
 export type Contact = Static<typeof contacts.Contact>
 export type Destination = Static<typeof destinations.ShownDestination>
 export type NewTestMessage = Static<typeof testMessages.NewTestMessage>

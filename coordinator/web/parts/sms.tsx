@@ -1,34 +1,34 @@
 /** Notifications on any channel, and what became of them. */
 
 import { measured } from '../../core/text/numbers.ts'
-import type { Page } from '../api/resources.ts'
+import type { Notification } from '../api/resources.ts'
 import { incidentHref } from '../links.ts'
 import { channelName } from '../words/destinations.ts'
 import { timeOf } from '../words/time.ts'
-import { deliveryMark, pageMark, pageWord } from '../words/verdicts.ts'
+import { deliveryMark, notificationMark, notificationWord } from '../words/verdicts.ts'
 import { Mark } from './mark.tsx'
 import { Moment } from './time.tsx'
 
-export function SmsList({ pages }: { pages: readonly Page[] }) {
+export function SmsList({ pages }: { pages: readonly Notification[] }) {
   return (
     <ol class="sms-list">
-      {pages.map((page) => (
-        <Sms key={page.id} page={page} />
+      {pages.map((notification) => (
+        <Sms key={notification.id} page={notification} />
       ))}
     </ol>
   )
 }
 
-function Sms({ page }: { page: Page }) {
+function Sms({ page }: { page: Notification }) {
   return (
     <li class="sms">
       <p class="sms-head">
         <Moment time={page.accepted_at ?? page.due_at} seconds />
         <span>
           {page.incident_id === null ? (
-            pageWord(page)
+            notificationWord(page)
           ) : (
-            <a href={incidentHref(page.incident_id)}>{pageWord(page)}</a>
+            <a href={incidentHref(page.incident_id)}>{notificationWord(page)}</a>
           )}
           {` via ${channelName(page.channel)} to `}
           <span class="sms-address num">{page.address}</span>
@@ -40,7 +40,7 @@ function Sms({ page }: { page: Page }) {
         {page.text}
       </p>
       <p class="sms-foot">
-        <Mark mark={pageMark(page.state)} />
+        <Mark mark={notificationMark(page.state)} />
         <span>{fate(page)}</span>
         {page.delivery !== null && <Mark mark={deliveryMark(page.delivery)} />}
       </p>
@@ -52,12 +52,15 @@ function Sms({ page }: { page: Page }) {
 }
 
 /** Which gateway took it, how fast, and at which attempt. */
-function fate(page: Page): string {
+function fate(notification: Notification): string {
   const parts: string[] = []
-  if (page.channel === 'sms' && page.gateway !== null)
-    parts.push(page.state === 'accepted' ? `by ${page.gateway}` : `via ${page.gateway}`)
-  if (page.accepted_at !== null)
-    parts.push(`${measured(Math.max(0, timeOf(page.accepted_at) - timeOf(page.due_at)))} after it was due`)
-  if (page.attempts > 1) parts.push(`attempt ${page.attempts}`)
+  if (notification.channel === 'sms' && notification.gateway !== null)
+    parts.push(
+      notification.state === 'accepted' ? `by ${notification.gateway}` : `via ${notification.gateway}`,
+    )
+  const { accepted_at, due_at } = notification
+  if (accepted_at !== null)
+    parts.push(`${measured(Math.max(0, timeOf(accepted_at) - timeOf(due_at)))} after it was due`)
+  if (notification.attempts > 1) parts.push(`attempt ${notification.attempts}`)
   return parts.join(', ')
 }

@@ -79,7 +79,7 @@ function applyPicture(state: State, picture: Picture): State {
     incidents: withAll(withoutEnded(state.incidents, picture.open), picture.open.incidents),
     moreOpen: !picture.open.complete,
     findings: new Map(),
-    pages: newestPages(withAll(state.pages, picture.pages)),
+    pages: newestNotifications(withAll(state.pages, picture.pages)),
     probes: picture.probes === null ? null : byId(picture.probes),
     duringLoad: null,
     lastResultAtMs: newest(
@@ -116,7 +116,7 @@ function applyEvent(state: State, event: StreamEvent): State {
     case 'finding':
       return { ...state, findings: withOne(state.findings, event.resource) }
     case 'page':
-      return { ...state, pages: newestPages(withOne(state.pages, event.resource)) }
+      return { ...state, pages: newestNotifications(withOne(state.pages, event.resource)) }
     case 'probe':
       return { ...state, probes: withOne(state.probes ?? new Map(), event.resource) }
   }
@@ -201,9 +201,13 @@ const withOne = <T extends Identified>(all: ReadonlyMap<string, T>, item: T) =>
 const withAll = <T extends Identified>(all: ReadonlyMap<string, T>, items: readonly T[]) =>
   new Map([...all, ...byId(items)])
 
-function newestPages<T extends { due_at: string }>(pages: Map<string, T>): ReadonlyMap<string, T> {
-  if (pages.size <= pagesMax) return pages
-  return new Map([...pages].sort(([, a], [, b]) => b.due_at.localeCompare(a.due_at)).slice(0, pagesMax))
+function newestNotifications<T extends { due_at: string }>(
+  notifications: Map<string, T>,
+): ReadonlyMap<string, T> {
+  if (notifications.size <= pagesMax) return notifications
+  return new Map(
+    [...notifications].sort(([, a], [, b]) => b.due_at.localeCompare(a.due_at)).slice(0, pagesMax),
+  )
 }
 
 function newest(knownMs: number | null, times: readonly (string | null)[]): number | null {

@@ -1,7 +1,7 @@
 /** What views select from the state, and in which order. Pure. */
 import { standings } from '../../core/monitors/monitor-standing.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
-import type { Counts, Incident, Me, Monitor, Page, Probe } from '../api/resources.ts'
+import type { Counts, Incident, Me, Monitor, Notification, Probe } from '../api/resources.ts'
 import { inMaintenance } from '../words/maintenance.ts'
 import { standingOf } from '../words/verdicts.ts'
 import type { State, StreamEvent } from './state.ts'
@@ -142,18 +142,22 @@ export const incidentsOf = (state: State, monitorId: string): Incident[] =>
     .filter((incident) => incident.monitor_id === monitorId)
     .sort((a, b) => compareText(b.opened_at, a.opened_at))
 
-export const pagesInOrder = (pages: Iterable<Page>): Page[] =>
-  [...new Map([...pages].map((page) => [messageOf(page), page])).values()].sort(
+export const notificationsInOrder = (notifications: Iterable<Notification>): Notification[] =>
+  [
+    ...new Map([...notifications].map((notification) => [messageOf(notification), notification])).values(),
+  ].sort(
     (a, b) => compareText(b.accepted_at ?? b.due_at, a.accepted_at ?? a.due_at) || compareText(b.id, a.id),
   )
 
 /** The notifications that went out as one summary are shown once. */
-function messageOf({ id, accepted_at, address, text }: Page): string {
+function messageOf({ id, accepted_at, address, text }: Notification): string {
   return accepted_at === null ? id : `${accepted_at} ${address} ${text}`
 }
 
-export const pagesOf = (state: State, incidentId: string): Page[] =>
-  pagesInOrder([...state.pages.values()].filter((page) => page.incident_id === incidentId))
+export const notificationsOf = (state: State, incidentId: string): Notification[] =>
+  notificationsInOrder(
+    [...state.pages.values()].filter((notification) => notification.incident_id === incidentId),
+  )
 
 const probeStates: readonly Probe['state'][] = ['lost', 'pending', 'connected', 'retired']
 

@@ -6,7 +6,7 @@ import { standings } from '../../core/monitors/monitor-standing.ts'
 import { type Api, type ApiOptions, createApi } from '../api/client.ts'
 import { calmly, lastWins, runLive } from '../api/live.ts'
 import { errorSentence } from '../api/problem.ts'
-import type { Counts, Entrance, Incident, Me, Monitor, Page, Probe } from '../api/resources.ts'
+import type { Counts, Entrance, Incident, Me, Monitor, Notification, Probe } from '../api/resources.ts'
 import { browser } from '../browser.ts'
 import type { Zone } from '../words/time.ts'
 import { standingOf } from '../words/verdicts.ts'
@@ -57,7 +57,7 @@ export function useSession(): Session {
 const monitorsFirst = 50
 const monitorsMax = 500
 const incidentsMax = 500
-const pagesShownMax = 100
+const notificationsShownMax = 100
 const probesMax = 1000
 /** Whatever no event reports is visible after this time at the latest. */
 const reloadMs = 5 * 60_000
@@ -156,11 +156,11 @@ function useRecount({ monitors, loads }: State, recount: () => void): void {
 /** Loads at least as many monitors as were listed before, so that none vanishes while somebody reads. */
 async function loadPicture(api: Api, me: Me, { listed }: State): Promise<Picture> {
   const worstFirst = '/monitors?order=worst_first'
-  const [counts, first, open, pages, probes] = await Promise.all([
+  const [counts, first, open, notifications, probes] = await Promise.all([
     api.get<Counts>('/monitors/counts'),
     api.list<Monitor>(worstFirst, Math.min(monitorsMax, Math.max(monitorsFirst, listed.ids.size))),
     api.list<Incident>('/incidents?open=true', incidentsMax),
-    api.list<Page>('/pages', pagesShownMax),
+    api.list<Notification>('/pages', notificationsShownMax),
     me.customer_id === null ? api.list<Probe>('/probes', probesMax) : null,
   ])
   const missing = Math.min(troubledShownMax, troubledCount(counts)) - first.items.length
@@ -173,7 +173,7 @@ async function loadPicture(api: Api, me: Me, { listed }: State): Promise<Picture
       next: rest === null ? first.next : rest.next,
     },
     open: { incidents: open.items, complete: open.complete },
-    pages: pages.items,
+    pages: notifications.items,
     probes: probes?.items ?? null,
   }
 }

@@ -1,12 +1,12 @@
 /** What the dashboard knows, and what can happen to it. */
-import type { Counts, Finding, Incident, Monitor, Page, Probe, Result } from '../api/resources.ts'
+import type { Counts, Finding, Incident, Monitor, Notification, Probe, Result } from '../api/resources.ts'
 
 export type StreamEvent =
   | { kind: 'result'; resource: Result }
   | { kind: 'monitor'; resource: Monitor }
   | { kind: 'incident'; resource: Incident }
   | { kind: 'finding'; resource: Finding }
-  | { kind: 'page'; resource: Page }
+  | { kind: 'page'; resource: Notification }
   | { kind: 'probe'; resource: Probe }
 
 /** The connection to the coordinator. `liveAtMs` is when the picture was last known to be complete. */
@@ -23,7 +23,7 @@ export type Picture = {
   list: MonitorPage
   /** The open incidents, newest first. */
   open: { incidents: Incident[]; complete: boolean }
-  pages: Page[]
+  pages: Notification[]
   /** null if this key may not see the probes. */
   probes: Probe[] | null
 }
@@ -48,7 +48,7 @@ export type State = {
   moreOpen: boolean
   /** Warnings that have changed since the last complete load. Views load the others themselves. */
   findings: ReadonlyMap<string, Finding>
-  pages: ReadonlyMap<string, Page>
+  pages: ReadonlyMap<string, Notification>
   probes: ReadonlyMap<string, Probe> | null
   /** Results by monitor, oldest first; only for monitors that a view asked for. */
   results: ReadonlyMap<string, readonly Result[]>
@@ -75,7 +75,7 @@ export type Action =
   | { type: 'deleted'; id: string }
   | { type: 'results_loaded'; monitorId: string; results: readonly Result[] }
   | { type: 'incidents_loaded'; incidents: readonly Incident[] }
-  | { type: 'pages_loaded'; pages: readonly Page[] }
+  | { type: 'pages_loaded'; pages: readonly Notification[] }
 
 export const initialState: State = {
   link: { state: 'connecting', liveAtMs: null },

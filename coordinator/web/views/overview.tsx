@@ -7,7 +7,7 @@ import { Empty, Panel } from '../parts/panel.tsx'
 import { SmsList } from '../parts/sms.tsx'
 import { useNow } from '../state/hooks.ts'
 import { byServer } from '../state/incident-groups.ts'
-import { openIncidents, pagesInOrder, showsCustomers } from '../state/select.ts'
+import { notificationsInOrder, openIncidents, showsCustomers } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 import { freshnessSentence, probeSentence, statusSentence, whyUnconfirmed } from '../words/headline.ts'
 import { inMaintenance } from '../words/maintenance.ts'
@@ -23,7 +23,7 @@ const pagesShown = 6
 
 export function Overview() {
   const { state } = useSession()
-  const pages = pagesInOrder(state.pages.values())
+  const pages = notificationsInOrder(state.pages.values())
   return (
     <main class="overview">
       <Status />

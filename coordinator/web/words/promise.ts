@@ -4,7 +4,7 @@ import { seconds } from './time.ts'
 import type { Mark } from './verdicts.ts'
 
 /** Warns that an outage would page nobody, which is easily overlooked; null if somebody can be paged. */
-export function unpagedMark(
+export function noAlertsMark(
   monitor: Pick<Monitor, 'escalation_policy_id' | 'alerts_team' | 'detection_bound_lacks'>,
 ): Mark | null {
   const warn = { tone: 'warn', shape: 'alert' } as const

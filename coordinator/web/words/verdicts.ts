@@ -1,7 +1,7 @@
 /** The words, shapes and tones of everything that has a state. A state never shows by colour alone. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
-import type { PageKind } from '../../core/alerts/alert.ts'
-import type { Decision, Monitor, Outcome, Page, Probe, VerdictWord } from '../api/resources.ts'
+import type { NotificationKind } from '../../core/alerts/alert.ts'
+import type { Decision, Monitor, Notification, Outcome, Probe, VerdictWord } from '../api/resources.ts'
 import { type Said, say } from './kinds.ts'
 
 export type Tone = 'good' | 'warn' | 'bad' | 'unsure' | 'idle'
@@ -146,7 +146,7 @@ const outcomes: Record<Outcome, MarkByKind> = {
   not_run: byKind('idle', 'dash', 'not run', 'The probe could not run this test. The result does not count.'),
 }
 
-const pageStates: Record<Page['state'], Mark> = {
+const notificationStates: Record<Notification['state'], Mark> = {
   pending: mark('idle', 'ring', 'queued', 'Not yet submitted to the provider.'),
   sending: mark('idle', 'clock', 'sending', 'Being submitted to the provider.'),
   accepted: mark('good', 'check', 'accepted', 'Accepted by the provider.'),
@@ -154,7 +154,7 @@ const pageStates: Record<Page['state'], Mark> = {
   cancelled: mark('idle', 'dash', 'cancelled', 'No longer needed.'),
 }
 
-const deliveryStates: Record<NonNullable<Page['delivery']>, Mark> = {
+const deliveryStates: Record<NonNullable<Notification['delivery']>, Mark> = {
   awaited: mark('idle', 'clock', 'receipt awaited', 'The provider has not reported the delivery yet.'),
   delivered: mark('good', 'check', 'delivered', 'The provider reports that it reached the phone.'),
   failed: mark('bad', 'cross', 'not delivered', 'The provider reports that it did not reach the phone.'),
@@ -163,7 +163,7 @@ const deliveryStates: Record<NonNullable<Page['delivery']>, Mark> = {
 }
 
 /** What a page is about. `resolved` includes incidents that a person has closed. */
-const pageKinds: Record<PageKind, string> = {
+const notificationKinds: Record<NotificationKind, string> = {
   down: 'Down',
   resolved: 'Resolved',
   past: 'Past outage',
@@ -210,11 +210,12 @@ export const verdictMark = (verdict: VerdictWord, kind: Kind = 'roundtrip'): Mar
   markOf(verdicts[verdict] ?? unknownMark(verdict), kind)
 export const outcomeMark = (outcome: Outcome, kind: Kind = 'roundtrip'): Mark =>
   markOf(outcomes[outcome] ?? unknownMark(outcome), kind)
-export const pageMark = (state: Page['state']): Mark => pageStates[state] ?? unknownMark(state)
-export const deliveryMark = (state: NonNullable<Page['delivery']>): Mark =>
+export const notificationMark = (state: Notification['state']): Mark =>
+  notificationStates[state] ?? unknownMark(state)
+export const deliveryMark = (state: NonNullable<Notification['delivery']>): Mark =>
   deliveryStates[state] ?? unknownMark(state)
-export const pageWord = ({ kind }: Pick<Page, 'kind'>): string =>
-  pageKinds[kind as PageKind] ?? humanise(kind)
+export const notificationWord = ({ kind }: Pick<Notification, 'kind'>): string =>
+  notificationKinds[kind as NotificationKind] ?? humanise(kind)
 export const probeMark = (state: Probe['state']): Mark => probeStates[state] ?? unknownMark(state)
 
 /** `responder_silent` → `Responder silent`; a sentence stays as it is. */

@@ -2,9 +2,9 @@
 
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
-import { takePages } from '../../../coordinator/flow/alerts/dispatcher.ts'
+import { takeNotifications } from '../../../coordinator/flow/alerts/dispatcher.ts'
 import { reviewAlertsNext } from '../../../coordinator/flow/alerts/engine.ts'
-import { sendPage } from '../../../coordinator/flow/alerts/send.ts'
+import { sendNotification } from '../../../coordinator/flow/alerts/send.ts'
 import { assignNext } from '../../../coordinator/flow/fleet/assign.ts'
 import { judgeNext } from '../../../coordinator/flow/incidents/judge.ts'
 import { resumeNext } from '../../../coordinator/flow/monitors/pause.ts'
@@ -115,8 +115,8 @@ test('pages', async () => {
   const sender = sending()
   const turns = new Turns(shares.pages, systemRuntime)
   const step = async () => {
-    const [page] = await takePages(sender, [], undefined, turns)
-    if (page !== undefined) await sendPage(sender, page)
+    const [page] = await takeNotifications(sender, [], undefined, turns)
+    if (page !== undefined) await sendNotification(sender, page)
     return page !== undefined
   }
   expect(await stepsUntilServed(step, "pages where state = 'pending'")).toBe(9)
@@ -134,11 +134,11 @@ test("SMS go out while a customer's webhooks, or those of all customers, have no
     { ...room, allCustomers: true },
   ]) {
     await own.admin`update pages set state = 'pending' where ${ofBoth()}`
-    const sms = await takePages(context, [], saturated)
+    const sms = await takeNotifications(context, [], saturated)
     expect(sms).toMatchObject([{ channel: 'sms' }])
-    expect(await takePages(context, sms, saturated)).toEqual([])
+    expect(await takeNotifications(context, sms, saturated)).toEqual([])
   }
-  expect(await takePages(context, [], room)).toMatchObject([{ channel: 'webhook' }])
+  expect(await takeNotifications(context, [], room)).toMatchObject([{ channel: 'webhook' }])
 })
 
 test("running workers alert the operator while customers' SMS fill all eight places, and finish a stored pause", async () => {

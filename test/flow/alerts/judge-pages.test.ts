@@ -11,12 +11,12 @@ import { startDispatcher } from '../../../coordinator/flow/alerts/dispatcher.ts'
 import { reviewAlertsNext } from '../../../coordinator/flow/alerts/engine.ts'
 import { inTransaction } from '../../../coordinator/flow/context.ts'
 import { endIncidentByHand } from '../../../coordinator/flow/incidents/incident.ts'
-import type { ClaimedPage } from '../../../coordinator/store/alerts/outbox.ts'
+import type { ClaimedNotification } from '../../../coordinator/store/alerts/outbox.ts'
 import { readBacklog } from '../../../coordinator/store/fleet/backlog.ts'
 import { beat } from '../../../coordinator/store/fleet/probe-link.ts'
 import { dropEarlierAlerts } from '../../support/alert-time.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { reviewAlerts, type SendContext, sendNextPage } from '../../support/sending.ts'
+import { reviewAlerts, type SendContext, sendNextNotification } from '../../support/sending.ts'
 import { sendingThrough } from '../../support/settings.ts'
 import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
 
@@ -47,7 +47,7 @@ function gateway(name: string, ...answers: Answer[]): Gateway & { sent: string[]
 
 async function send(context: SendContext): Promise<number> {
   let count = 0
-  while (await sendNextPage(context)) count += 1
+  while (await sendNextNotification(context)) count += 1
   return count
 }
 
@@ -55,7 +55,7 @@ const down = async (options: Parameters<typeof WatchedMonitor.create>[1] = {}) =
   await dropEarlierAlerts(own.admin)
   const monitor = await WatchedMonitor.create(own, options)
   const incidentId = await monitor.goDown()
-  const inHand = new Set<ClaimedPage>()
+  const inHand = new Set<ClaimedNotification>()
   const sending = (...gateways: Gateway[]): SendContext => ({
     ...sendingThrough(monitor.context, gateways),
     inHand,
@@ -361,7 +361,7 @@ describe('sending', () => {
     const vanished = { ...monitor.context, coordinatorId: newId() }
     await beat(monitor.sql, vanished.coordinatorId)
     const hanging: Gateway = { name: 'hanging', kind: 'played', send: () => new Promise(() => {}) }
-    void sendNextPage(sendingThrough(vanished, [hanging]))
+    void sendNextNotification(sendingThrough(vanished, [hanging]))
     await expect.poll(async () => (await monitor.pages()).map(({ state }) => state)).toEqual(['sending'])
     const sound = gateway('sound', 'accepts')
     // While the other coordinator lives, the page is its own.
@@ -379,7 +379,7 @@ describe('sending', () => {
     const context = sending(sound)
     // The claim is committed, but the outcome cannot be.
     await own.admin`alter table pages add constraint away check (state <> 'accepted') not valid`
-    await expect(sendNextPage(context)).rejects.toThrow('away')
+    await expect(sendNextNotification(context)).rejects.toThrow('away')
     await own.admin`alter table pages drop constraint away`
     expect(await monitor.pages()).toMatchObject([{ state: 'sending' }])
     expect(await send(context)).toBe(1)
@@ -401,7 +401,7 @@ describe('sending', () => {
   test('a coordinator whose heartbeat is late does not take a page from itself', async () => {
     const { monitor, sending } = await down()
     const hanging: Gateway = { name: 'hanging', kind: 'played', send: () => new Promise(() => {}) }
-    void sendNextPage(sending(hanging))
+    void sendNextNotification(sending(hanging))
     await expect.poll(async () => (await monitor.pages()).map(({ state }) => state)).toEqual(['sending'])
     await own.admin`update coordinators set seen_at = now() - interval '6 seconds'
       where id = ${monitor.context.coordinatorId}`
@@ -422,7 +422,7 @@ describe('the end of an incident', () => {
     const sound = gateway('sound', 'accepts')
     const answer = Promise.withResolvers<never>()
     const slow: Gateway = { name: 'slow', kind: 'played', send: () => answer.promise }
-    const underWay = sendNextPage(sending(slow))
+    const underWay = sendNextNotification(sending(slow))
     await expect.poll(async () => (await monitor.pages()).map(({ state }) => state)).toEqual(['sending'])
     await monitor.recover()
     answer.reject(new MailscoutError('GATEWAY_UNAVAILABLE', 'busy'))
@@ -444,7 +444,9 @@ describe('the end of an incident', () => {
   ] as const)('while the first page is being sent, and the gateway %s', async (_, error, told) => {
     const { monitor, sending } = await down()
     const answer = Promise.withResolvers<never>()
-    const underWay = sendNextPage(sending({ name: 'slow', kind: 'played', send: () => answer.promise }))
+    const underWay = sendNextNotification(
+      sending({ name: 'slow', kind: 'played', send: () => answer.promise }),
+    )
     await expect.poll(async () => (await monitor.pages()).map(({ state }) => state)).toEqual(['sending'])
     await monitor.recover()
     answer.reject(new MailscoutError(error, 'no'))
@@ -484,7 +486,9 @@ describe('the end of an incident', () => {
     await monitor.goDownAgain()
     await monitor.passTime(2)
     const answer = Promise.withResolvers<never>()
-    const underWay = sendNextPage(sending({ name: 'slow', kind: 'played', send: () => answer.promise }))
+    const underWay = sendNextNotification(
+      sending({ name: 'slow', kind: 'played', send: () => answer.promise }),
+    )
     await expect.poll(async () => (await monitor.pages()).map(({ state }) => state)).toContain('sending')
     await monitor.passTime(10)
     const sound = gateway('sound', 'accepts')

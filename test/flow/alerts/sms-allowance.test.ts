@@ -8,7 +8,7 @@ import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway
 import { reviewSmsAllowances } from '../../../coordinator/flow/alerts/sms-allowance.ts'
 import { listOverdrafts } from '../../../coordinator/store/alerts/sms-allowance.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { sendNextPage } from '../../support/sending.ts'
+import { sendNextNotification } from '../../support/sending.ts'
 import { sendingThrough } from '../../support/settings.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
 
@@ -31,7 +31,7 @@ test('the operator is told once a day, and the pages have gone out', async () =>
   }
   const sending = sendingThrough(monitor.context, [gateway])
   const sendAll = async () => {
-    while (await sendNextPage(sending)) {}
+    while (await sendNextNotification(sending)) {}
     return sent.splice(0)
   }
   const customer = own.admin`(select service_level_id from customers where id = ${monitor.customerId})`

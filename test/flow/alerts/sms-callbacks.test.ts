@@ -10,7 +10,7 @@ import { startTestApi, type TestApi } from '../../support/api.ts'
 import { callBack, callbackUrls, openIncident } from '../../support/calling-back.ts'
 import { alicesPhone, bobsPhone, publicUrl, putBobOnCall } from '../../support/phone-links.ts'
 import { callingProviders, fromTwilio, vonageSignatureSecret } from '../../support/provider-callbacks.ts'
-import { sendNextPage } from '../../support/sending.ts'
+import { sendNextNotification } from '../../support/sending.ts'
 import { sendingThrough, testSettings } from '../../support/settings.ts'
 import { type Provider, type ProviderServer, providers, serveProvider } from '../../support/sms-providers.ts'
 
@@ -60,7 +60,7 @@ async function outage(prepare?: Parameters<typeof openIncident>[1]) {
   const opened = await openIncident(api, prepare)
   const context = { ...sendingThrough(opened.monitor.context, gateways), publicUrl, callbackUrls }
   const send = async () => {
-    while ((await sendNextPage(context)) || (await evaluateNextReceipt(context)));
+    while ((await sendNextNotification(context)) || (await evaluateNextReceipt(context)));
   }
   return { ...opened, context, send }
 }
@@ -77,13 +77,13 @@ async function reply(kind: Kind, sms: { id: string; from: string; text: string }
 
 test.for(kinds)('%s reports the delivery, and passes on a reply that acknowledges', async (kind) => {
   use(kind)
-  const { send, page, pageEvents, incident, audit } = await outage()
+  const { send, page, notificationEvents, incident, audit } = await outage()
   await send()
   await report('on its way')
   expect(await page()).toMatchObject({ state: 'accepted', delivery: 'awaited' })
   for (const status of ['delivered', 'delivered', 'failed'] as const) await report(status)
   expect(await page()).toMatchObject({ state: 'accepted', delivery: 'delivered' })
-  expect(await pageEvents()).toEqual(['page_accepted', 'page_delivered'])
+  expect(await notificationEvents()).toEqual(['page_accepted', 'page_delivered'])
 
   const text = ` ack  ${(await incident()).code.toLowerCase()} a&b=c`
   const { statusCode, body } = await reply(kind, { id: 'm1', from: alicesPhone, text })
@@ -97,7 +97,7 @@ test.for(kinds)('%s reports the delivery, and passes on a reply that acknowledge
 describe('a failed receipt', () => {
   test('moves on through each gateway once, and then stops', async () => {
     use(...kinds)
-    const { send, page, pageEvents } = await outage()
+    const { send, page, notificationEvents } = await outage()
     for (const _ of kinds) {
       await send()
       await report('failed', 0)
@@ -105,7 +105,7 @@ describe('a failed receipt', () => {
     }
     await send()
     expect(asked.map(({ kind }) => kind)).toEqual(kinds)
-    expect(await pageEvents()).toEqual(kinds.flatMap(() => ['page_accepted', 'page_undelivered']))
+    expect(await notificationEvents()).toEqual(kinds.flatMap(() => ['page_accepted', 'page_undelivered']))
     expect(await page()).toMatchObject({
       state: 'accepted',
       delivery: 'failed',
@@ -136,7 +136,7 @@ describe('a failed receipt', () => {
 
 test('a receipt is missing after five minutes, and still counts later', async () => {
   use('twilio', '46elks')
-  const { id, send, page, pageEvents } = await outage()
+  const { id, send, page, notificationEvents } = await outage()
   await send()
   await api.admin`
     update pages set accepted_at = accepted_at - interval '5 minutes',
@@ -145,7 +145,7 @@ test('a receipt is missing after five minutes, and still counts later', async ()
   await send()
   expect([(await page()).delivery, asked.length]).toEqual(['missing', 1])
   await report('delivered')
-  expect(await pageEvents()).toEqual(['page_accepted', 'page_receipt_missing', 'page_delivered'])
+  expect(await notificationEvents()).toEqual(['page_accepted', 'page_receipt_missing', 'page_delivered'])
 })
 
 test('an SMS goes without a receipt if the provider rejects the URL', async () => {

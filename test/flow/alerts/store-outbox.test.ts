@@ -2,11 +2,11 @@
 
 import { describe, expect, test } from 'vitest'
 import { saturatedBy } from '../../../coordinator/core/alerts/capacity.ts'
-import { claimDuePages, nextPageDue } from '../../../coordinator/store/alerts/claim.ts'
+import { claimDueNotifications, nextNotificationDue } from '../../../coordinator/store/alerts/claim.ts'
 import {
-  acceptPage,
-  type ClaimedPage,
-  cancelPages,
+  acceptNotification,
+  type ClaimedNotification,
+  cancelNotifications,
   failAttempt,
   noteQueued,
 } from '../../../coordinator/store/alerts/outbox.ts'
@@ -16,7 +16,7 @@ import { alive, other, storedMonitor } from '../../support/stored-monitor.ts'
 import { newId } from '../../support/watched-monitor.ts'
 
 const stage = storedMonitor()
-const { open, close, addPage, customerId, holding } = stage
+const { open, close, addNotification, customerId, holding } = stage
 
 const leaseMs = 120_000
 const claimOf = (coordinatorId: string, inHand: string[] = []) => ({
@@ -26,19 +26,19 @@ const claimOf = (coordinatorId: string, inHand: string[] = []) => ({
   saturated: saturatedBy([]),
 })
 const claim = async (coordinatorId = alive, inHand: string[] = []) =>
-  (await claimDuePages(stage.sql, claimOf(coordinatorId, inHand)))[0]
+  (await claimDueNotifications(stage.sql, claimOf(coordinatorId, inHand)))[0]
 const accepted = { gateway: 'first', providerId: null, text: '(repeat) DOWN', givesReceipt: false }
 
-async function claimed(): Promise<ClaimedPage> {
-  const page = await claim()
-  if (page === undefined) throw new Error('nothing is due')
-  return page
+async function claimed(): Promise<ClaimedNotification> {
+  const notification = await claim()
+  if (notification === undefined) throw new Error('nothing is due')
+  return notification
 }
 
 /** An alert that a living coordinator has claimed. */
-async function inFlight(): Promise<ClaimedPage> {
+async function inFlight(): Promise<ClaimedNotification> {
   await beat(stage.sql, alive)
-  await addPage(await open())
+  await addNotification(await open())
   return await claimed()
 }
 
@@ -46,12 +46,12 @@ describe('a notification', () => {
   test('is claimed when it is due, by one, with a lease', async () => {
     const incident_id = await open()
     const dueMs = (await stage.nowMs()) + 10_000
-    await stage.sql`update pages set due_at = ${dueMs} where id = ${await addPage(incident_id)}`
-    expect((await nextPageDue(stage.sql))?.due_ms).toBe(dueMs)
+    await stage.sql`update pages set due_at = ${dueMs} where id = ${await addNotification(incident_id)}`
+    expect((await nextNotificationDue(stage.sql))?.due_ms).toBe(dueMs)
     expect(await claim()).toBeUndefined()
     await stage.passTime(10)
     await beat(stage.sql, alive)
-    const first = await holding((sql) => claimDuePages(sql, claimOf(alive)))
+    const first = await holding((sql) => claimDueNotifications(sql, claimOf(alive)))
     expect(first.value).toMatchObject([{ incident_id, attempts: 1, doubts: 0 }])
     expect(await claim(other)).toBeUndefined()
     await first.end()
@@ -80,83 +80,88 @@ describe('a notification', () => {
   })
 
   test('is settled by the holder of its claim and nobody else', async () => {
-    const page = await inFlight()
+    const notification = await inFlight()
     for (const delayMs of [null, 0])
-      await failAttempt(stage.sql, page, other, { delayMs, error: 'not mine', inDoubt: true })
-    expect(await cancelPages(stage.sql, [page.id])).toEqual(new Set())
-    expect(await acceptPage(stage.sql, page, other, accepted)).toHaveLength(0)
+      await failAttempt(stage.sql, notification, other, { delayMs, error: 'not mine', inDoubt: true })
+    expect(await cancelNotifications(stage.sql, [notification.id])).toEqual(new Set())
+    expect(await acceptNotification(stage.sql, notification, other, accepted)).toHaveLength(0)
     expect(await stage.monitor.pages()).toMatchObject([{ state: 'sending', claimed_by: alive, doubts: 0 }])
-    expect(await acceptPage(stage.sql, page, alive, accepted)).toHaveLength(1)
-    expect(await acceptPage(stage.sql, page, alive, accepted)).toHaveLength(0)
+    expect(await acceptNotification(stage.sql, notification, alive, accepted)).toHaveLength(1)
+    expect(await acceptNotification(stage.sql, notification, alive, accepted)).toHaveLength(0)
     expect(await stage.monitor.pages()).toMatchObject([
       { state: 'accepted', gateway: 'first', text: '(repeat) DOWN', claimed_by: null },
     ])
   })
 
   test('that is postponed comes again, and keeps its doubt', async () => {
-    let page = await inFlight()
+    let notification = await inFlight()
     for (const inDoubt of [true, false]) {
-      await failAttempt(stage.sql, page, alive, { delayMs: 15_000, error: 'busy', inDoubt })
+      await failAttempt(stage.sql, notification, alive, { delayMs: 15_000, error: 'busy', inDoubt })
       expect(await stage.monitor.pages()).toMatchObject([{ state: 'pending', last_error: 'busy', doubts: 1 }])
       expect(await claim()).toBeUndefined()
       await stage.passTime(15)
-      page = await claimed()
+      notification = await claimed()
     }
-    expect(page).toMatchObject({ attempts: 3, doubts: 1 })
+    expect(notification).toMatchObject({ attempts: 3, doubts: 1 })
   })
 
   test('that a gateway has queued is in doubt, and whoever claims it next knows which one', async () => {
-    const page = await inFlight()
-    expect(page.queued_by).toEqual([])
-    await noteQueued(stage.sql, page, other, 'not mine')
-    for (const gateway of ['first', 'second']) await noteQueued(stage.sql, page, alive, gateway)
+    const notification = await inFlight()
+    expect(notification.queued_by).toEqual([])
+    await noteQueued(stage.sql, notification, other, 'not mine')
+    for (const gateway of ['first', 'second']) await noteQueued(stage.sql, notification, alive, gateway)
     expect(await stage.monitor.pages()).toMatchObject([{ state: 'sending', claimed_by: alive }])
-    await failAttempt(stage.sql, page, alive, { delayMs: 0, error: 'queued', inDoubt: false })
+    await failAttempt(stage.sql, notification, alive, { delayMs: 0, error: 'queued', inDoubt: false })
     expect(await claim()).toMatchObject({ queued_by: ['first', 'second'], doubts: 2 })
   })
 
   test('waits for the alert about the same incident to its destination, whichever was written first', async () => {
     const id = await open()
-    await addPage(id, { kind: 'resolved' })
-    await addPage(id)
+    await addNotification(id, { kind: 'resolved' })
+    await addNotification(id)
     const alert = await claimed()
     expect([alert.kind, await claim(alive, [alert.id])]).toEqual(['down', undefined])
-    await acceptPage(stage.sql, alert, alive, accepted)
+    await acceptNotification(stage.sql, alert, alive, accepted)
     expect(await claim()).toMatchObject({ kind: 'resolved' })
   })
 })
 
 test('a claim takes no more pages than it was asked for, however the planner runs it', async () => {
   const id = await open()
-  for (let step = 0; step < 10; step++) await addPage(id, { step, address: `+6140000100${step}` })
-  const [page] = await stage.sql.begin(async (sql) => {
+  for (let step = 0; step < 10; step++) await addNotification(id, { step, address: `+6140000100${step}` })
+  const [notification] = await stage.sql.begin(async (sql) => {
     // Without these, only a join remains that runs its inner side once per row.
     for (const way of ['hashjoin', 'mergejoin', 'hashagg', 'sort', 'material'])
       await sql.unsafe(`set local enable_${way} = off`)
-    return await claimDuePages(sql, claimOf(alive))
+    return await claimDueNotifications(sql, claimOf(alive))
   })
-  expect(await stage.sql`select id from pages where state = 'sending'`).toEqual([{ id: page?.id }])
+  expect(await stage.sql`select id from pages where state = 'sending'`).toEqual([{ id: notification?.id }])
 })
 
 test('a claim takes one notification for each destination, as many as there is room for', async () => {
   const id = await open()
   for (const [step, name] of [...'aabcd'].entries())
-    await addPage(id, { step, incident_id: null, channel: 'webhook', address: `https://${name}.example` })
+    await addNotification(id, {
+      step,
+      incident_id: null,
+      channel: 'webhook',
+      address: `https://${name}.example`,
+    })
   const take = async (room: number) => {
-    const pages = await claimDuePages(stage.sql, {
+    const notifications = await claimDueNotifications(stage.sql, {
       ...claimOf(alive),
       saturated: { ...saturatedBy([]), room },
     })
-    return pages.map(({ address }) => address).toSorted()
+    return notifications.map(({ address }) => address).toSorted()
   }
   expect(await take(4)).toEqual(['https://a.example', 'https://b.example', 'https://c.example'])
 })
 
 describe('links', () => {
-  const linkTo = async (changes: Parameters<typeof addPage>[1]) => {
+  const linkTo = async (changes: Parameters<typeof addNotification>[1]) => {
     const incident_id = await open()
     const [token_hash, page_id] = [newId(), newId()]
-    await addPage(incident_id, { id: page_id, ...changes })
+    await addNotification(incident_id, { id: page_id, ...changes })
     await insertPhoneLink(stage.sql, { token_hash, customer_id: customerId(), page_id })
     return { incident_id, page_id, found: await findPhoneLink(stage.sql, token_hash) }
   }

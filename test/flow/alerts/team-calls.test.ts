@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { teamId } from '../../../coordinator/core/access/team.ts'
 import { type Json, startTestApi } from '../../support/api.ts'
-import { sendNextPage } from '../../support/sending.ts'
+import { sendNextNotification } from '../../support/sending.ts'
 import { testKeys, testSettings } from '../../support/settings.ts'
 import { serveProvider } from '../../support/sms-providers.ts'
 import { startTeam } from '../../support/team.ts'
@@ -38,7 +38,7 @@ test("one customer's outages use up only its own calls, and a withheld call show
 
   const ids = [await noisy.goDown(), await quiet.goDown()]
   const context = { ...noisy.context, settings, secretKeys: testKeys, inHand: new Set<never>() }
-  while (await sendNextPage(context, ['voice']));
+  while (await sendNextNotification(context, ['voice']));
   expect(calls).toEqual([expect.stringContaining('down: quiet')])
   const teams = await Promise.all(ids.map(async (id) => (await team.must('GET', `incidents/${id}`)).team))
   expect(teams).toMatchObject([{ alerted_at: null }, { alerted_at: expect.any(String) }])
@@ -51,6 +51,6 @@ test("one customer's outages use up only its own calls, and a withheld call show
   // Once there is room again, the next attempt goes out.
   await api.admin`update pages set accepted_at = accepted_at - interval '1 day' where incident_id is null`
   await team.sentAfter(120)
-  while (await sendNextPage(context, ['voice']));
+  while (await sendNextNotification(context, ['voice']));
   expect(calls.at(-1)).toContain('down: noisy')
 })

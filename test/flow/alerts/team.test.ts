@@ -140,13 +140,13 @@ test('one server: the first alert at once, one summary, one acknowledgement, one
   expect(await api.admin`select from pages where channel = 'webhook' and due_at <= now()`).toHaveLength(6)
   expect(await api.admin`select from pages where kind = 'fleet'`).toHaveLength(0)
 
-  const page = await openLink(linkIn(sent[0]))
-  expect(page).toContain('6 monitors at mx.host.example')
+  const notification = await openLink(linkIn(sent[0]))
+  expect(notification).toContain('6 monitors at mx.host.example')
   const lateId = await fail(late)
   expect(await team.sentAfter(1)).toEqual([])
   await openLink(
     linkIn(sent[0]),
-    `answer=have&codes=${/name="codes" value="([^"]+)"/.exec(page)?.[1]?.replaceAll(' ', '+')}`,
+    `answer=have&codes=${/name="codes" value="([^"]+)"/.exec(notification)?.[1]?.replaceAll(' ', '+')}`,
   )
   const open = (await team.must('GET', 'incidents?acknowledged=false&server=192.0.2.25')).data
   expect(open.map(({ id }: Json) => id)).toEqual([lateId])

@@ -11,7 +11,7 @@ import { migrationsFolder } from '../../../coordinator/store/db/migrate.ts'
 import { findIncidents } from '../../../coordinator/store/incidents/incidents.ts'
 import { emptyDatabase } from '../../support/database.ts'
 import { clockedDatabase } from '../../support/database-clock.ts'
-import { sendNextPage } from '../../support/sending.ts'
+import { sendNextNotification } from '../../support/sending.ts'
 import { sendingThrough, testSettings } from '../../support/settings.ts'
 import { newId } from '../../support/watched-monitor.ts'
 
@@ -49,7 +49,7 @@ test('incidents that were open in 0.3 go on from their steps, with nothing repea
   )
   for (; minute <= 30; minute++) {
     await own.setClock(Date.parse(storedAt) + minute * 60_000)
-    while (await sendNextPage(context));
+    while (await sendNextNotification(context));
   }
   expect(sent).toEqual([
     // These two were queued.
@@ -117,7 +117,7 @@ test('an SMS that 0.2 had queued or was sending, as a bare text, goes out with i
     },
     [{ name: 'kannel', kind: 'played', send }],
   )
-  while (await sendNextPage(context));
+  while (await sendNextNotification(context));
   expect(sent).toEqual([
     expect.stringMatching(/^\+61400000001 DOWN Mail. Code K7QX https:..scout.example.a./),
     expect.stringMatching(/^\+61400000002 \(repeat\) DOWN Mail. Code K7QX/),

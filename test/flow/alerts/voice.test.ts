@@ -2,12 +2,12 @@
 
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { twimlOf } from '../../../coordinator/channels/voice/render.ts'
-import type { ClaimedPage } from '../../../coordinator/store/alerts/outbox.ts'
+import type { ClaimedNotification } from '../../../coordinator/store/alerts/outbox.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import { callBack, callbackUrls, openIncident } from '../../support/calling-back.ts'
 import { publicUrl } from '../../support/phone-links.ts'
 import { fromTwilio } from '../../support/provider-callbacks.ts'
-import { sendNextPage } from '../../support/sending.ts'
+import { sendNextNotification } from '../../support/sending.ts'
 import { testKeys, testSettings } from '../../support/settings.ts'
 import { type ProviderServer, serveProvider } from '../../support/sms-providers.ts'
 
@@ -56,7 +56,7 @@ async function outage(number = '+61412345678') {
   const context = { ...opened.monitor.context, settings, publicUrl, callbackUrls, secretKeys: testKeys }
   const send = async () => {
     await opened.monitor.passTime(60)
-    await sendNextPage({ ...context, inHand: new Set<ClaimedPage>() }, ['voice'])
+    await sendNextNotification({ ...context, inHand: new Set<ClaimedNotification>() }, ['voice'])
     return await opened.page()
   }
   return { ...opened, send }
@@ -100,11 +100,11 @@ test.for([
 ] as const)(
   'a call that ends with %s is shown as %s, and repeated only if it has failed',
   async ([status, delivery, event, count]) => {
-    const { send, page, pageEvents } = await outage()
+    const { send, page, notificationEvents } = await outage()
     await send()
     for (const said of ['ringing', status]) await end(said)
     expect(await page()).toMatchObject({ state: 'accepted', delivery })
-    expect(await pageEvents()).toEqual(['page_accepted', event])
+    expect(await notificationEvents()).toEqual(['page_accepted', event])
     await send()
     expect(calls).toHaveLength(count)
   },

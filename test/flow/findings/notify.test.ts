@@ -37,7 +37,9 @@ async function watch() {
     select kind, channel, state, facts from pages where customer_id = ${monitor.customerId}
     order by created_at, channel`
   const sent = async () =>
-    (await pages()).filter(({ state }) => state !== 'cancelled').map((page) => `${page.kind} ${page.channel}`)
+    (await pages())
+      .filter(({ state }) => state !== 'cancelled')
+      .map((notification) => `${notification.kind} ${notification.channel}`)
   return { ...service, pages, sent }
 }
 const both = ['warning ntfy', 'warning_cleared ntfy']

@@ -11,7 +11,7 @@ import { findProbe } from '../../../coordinator/store/fleet/probes.ts'
 import { insertMaintenanceWindow } from '../../../coordinator/store/monitors/maintenance.ts'
 import { passAlertTime } from '../../support/alert-time.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { reviewAlerts, sendNextPage } from '../../support/sending.ts'
+import { reviewAlerts, sendNextNotification } from '../../support/sending.ts'
 import { sendingThrough } from '../../support/settings.ts'
 import { type KnownProbe, newId, WatchedMonitor } from '../../support/watched-monitor.ts'
 
@@ -48,8 +48,8 @@ describe('a mass failure', () => {
     expect(kinds).toEqual([['down'], ['down'], ['down'], ['down'], ['fleet'], []])
     const [fifth, sixth] = monitors.slice(4)
     expect(await sixth?.events()).toEqual(['opened', 'page_held_by_fleet_guard'])
-    const [operatorPage] = (await fifth?.pages()) ?? []
-    expect(operatorPage).toMatchObject({
+    const [operatorNotification] = (await fifth?.pages()) ?? []
+    expect(operatorNotification).toMatchObject({
       recipient: 'operator',
       text: expect.stringMatching(/^FLEET 5 mail domains failing at once\./),
     })
@@ -138,7 +138,7 @@ describe('monitors that cannot be judged', () => {
     const send = async ({ text }: { text: string }) => ({ providerId: String(sent.push(text)) })
     const tell = async ({ context }: WatchedMonitor) => {
       const sending = sendingThrough(context, [{ name: 'played', kind: 'played', send }])
-      while (await sendNextPage(sending)) {}
+      while (await sendNextNotification(sending)) {}
       return sent.splice(0).toSorted()
     }
     return { tell }
@@ -305,7 +305,7 @@ describe('an outage that was over before we heard of it', () => {
     }
     const sending = sendingThrough(last.context, [gateway])
     const sendAll = async () => {
-      while (await sendNextPage(sending)) {}
+      while (await sendNextNotification(sending)) {}
       return sent.splice(0).map((text) =>
         text
           .split(' ')
@@ -337,8 +337,8 @@ describe('an outage that was over before we heard of it', () => {
     expect(incident?.resolved_at).toBe(incident?.opened_at)
     expect(Number(incident?.since_at)).toBe(monitor.startMs - 7_000_000)
     expect(await monitor.events()).toEqual(['opened', 'resolved', 'paged'])
-    const pages = await monitor.pages()
-    expect(pages).toMatchObject([{ kind: 'past', text: expect.stringMatching(/^WAS DOWN late /) }])
+    const notifications = await monitor.pages()
+    expect(notifications).toMatchObject([{ kind: 'past', text: expect.stringMatching(/^WAS DOWN late /) }])
     expect((await monitor.state()).state).toMatchObject({ decision: 'up', incident: null, late: null })
 
     const sent: string[] = []
@@ -347,8 +347,8 @@ describe('an outage that was over before we heard of it', () => {
       kind: 'played',
       send: async ({ text }: { text: string }) => ({ providerId: String(sent.push(text)) }),
     }
-    expect(await sendNextPage(sendingThrough(monitor.context, [gateway]))).toBe(true)
-    expect(sent).toEqual([pages[0]?.text])
+    expect(await sendNextNotification(sendingThrough(monitor.context, [gateway]))).toBe(true)
+    expect(sent).toEqual([notifications[0]?.text])
     await monitor.report('eu', [{ outcome: 'ok', agoS: 5, cause: 'open' }])
     await monitor.judge()
     expect(await monitor.incidents()).toHaveLength(1)

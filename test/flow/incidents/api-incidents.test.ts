@@ -272,12 +272,12 @@ test('an incident is read with its story and its pages', async () => {
   expect((await ask('GET', `/v1/incidents?monitor_id=${monitor.id}&open=false`)).body.data).toEqual([])
   const events = (await ask('GET', `/v1/incidents/${incident.id}/events`)).body.data
   expect(events).toMatchObject([{ type: 'opened', detail: { code: 'K7QX' } }])
-  const pages = (await ask('GET', `/v1/pages?incident_id=${incident.id}`)).body.data
-  expect(pages).toMatchObject([
+  const notifications = (await ask('GET', `/v1/pages?incident_id=${incident.id}`)).body.data
+  expect(notifications).toMatchObject([
     { id: incident.pageId, kind: 'down', state: 'pending', address: '+61412345678', attempts: 0 },
   ])
-  expect((await ask('GET', `/v1/pages/${incident.pageId}`)).body).toEqual(pages[0])
-  expect((await ask('GET', `/v1/pages/${incident.operatorPageId}`)).status).toBe(404)
+  expect((await ask('GET', `/v1/pages/${incident.pageId}`)).body).toEqual(notifications[0])
+  expect((await ask('GET', `/v1/pages/${incident.operatorNotificationId}`)).status).toBe(404)
 })
 
 test('an acknowledgement stops the escalation, once', async () => {

@@ -82,7 +82,7 @@ test('changes are told as the resource is given elsewhere, each to those who may
   const customer_id = acme.id
   await announce(api.admin, 'live', { kind: 'result', customer_id, id: resultId, monitor_id: monitor.id })
   await announce(api.admin, 'live', { kind: 'incident', customer_id, id: incident.id })
-  await announce(api.admin, 'live', { kind: 'page', customer_id, id: incident.operatorPageId })
+  await announce(api.admin, 'live', { kind: 'page', customer_id, id: incident.operatorNotificationId })
   await announce(api.admin, 'live', { kind: 'page', customer_id, id: incident.pageId })
   await announce(api.admin, 'live', { kind: 'probe', customer_id: null, id: probe.id })
   expect((await acmes.until('result', resultId)).data).toMatchObject({
@@ -96,7 +96,7 @@ test('changes are told as the resource is given elsewhere, each to those who may
   const findingId = await addFinding(api.admin, monitor)
   const { body: muted } = await acme.ask('POST', `/v1/findings/${findingId}/mute`)
   expect((await acmes.until('finding', findingId)).data).toEqual(muted)
-  await operators.until('page', incident.operatorPageId)
+  await operators.until('page', incident.operatorNotificationId)
   expect((await operators.until('probe', probe.id)).data).toMatchObject({ state: 'connected' })
 
   const { body: theirs } = await other.ask('POST', '/v1/monitors', {
@@ -107,9 +107,9 @@ test('changes are told as the resource is given elsewhere, each to those who may
   await others.until('monitor', theirs.id)
   await operators.until('monitor', theirs.id)
   expect(others.seen.every(({ data }) => data.customer_id === other.id)).toBe(true)
-  expect(acmes.seen.every(({ data }) => data.id !== incident.operatorPageId && data.id !== probe.id)).toBe(
-    true,
-  )
+  expect(
+    acmes.seen.every(({ data }) => data.id !== incident.operatorNotificationId && data.id !== probe.id),
+  ).toBe(true)
   for (const stream of [operators, acmes, others]) stream.close()
 })
 

@@ -61,9 +61,9 @@ describe('vantages that say nothing', () => {
     for (const region of ['eu', 'us']) await monitor.report(region, [blocked(7900), blocked(10)])
     await monitor.report('ap', [other('ok', 100)])
     expect(await judged()).toBe('unconfirmed, 1 pages')
-    const [page] = await monitor.pages()
-    expect(page).toMatchObject({ recipient: 'operator', kind: 'unconfirmed' })
-    expect(page?.text).toMatch(/our probe is blocked: 554 5\.7\.1 Client host .* blocked using zen/)
+    const [notification] = await monitor.pages()
+    expect(notification).toMatchObject({ recipient: 'operator', kind: 'unconfirmed' })
+    expect(notification?.text).toMatch(/our probe is blocked: 554 5\.7\.1 Client host .* blocked using zen/)
   })
 
   test('and fewer witnesses than the quorum: the operator is told who is left, and what to do', async () => {
@@ -97,8 +97,8 @@ test('a server that rejects all locations is down, and the customer is told so',
   expect(await monitor.pages()).toMatchObject([
     { kind: 'down', recipient: expect.not.stringMatching('operator') },
   ])
-  const [page] = await monitor.pages()
-  expect(page?.text).toMatch(/all our locations are rejected: 554 5\.7\.1 .*\(ap, eu, us\)/)
+  const [notification] = await monitor.pages()
+  expect(notification?.text).toMatch(/all our locations are rejected: 554 5\.7\.1 .*\(ap, eu, us\)/)
 })
 
 describe('a vantage whose address is refused by policy', () => {

@@ -73,8 +73,8 @@ const lines = () => own.admin<{ detail: Row }[]>`
 describe('a mail behind an open incident that comes back late', () => {
   test('is told of in the log, and the cause says so; the decision and what was sent stay', async () => {
     await goDown()
-    const [page] = await monitor.pages()
-    expect(page?.text).toContain('mail accepted, not back in 10 min')
+    const [notification] = await monitor.pages()
+    expect(notification?.text).toContain('mail accepted, not back in 10 min')
     await tell('eu', [await returned('eu')])
     expect(await monitor.events()).toEqual(['opened', 'paged', 'policy_exhausted', 'returned_late'])
     const eu = monitor.probe('eu').id
@@ -90,7 +90,7 @@ describe('a mail behind an open incident that comes back late', () => {
       vantages: [{ vote: 'fail' }, { vote: 'fail' }, { vote: 'fail' }],
     })
     expect((await monitor.state()).decision).toBe('down')
-    expect(await monitor.pages()).toEqual([page])
+    expect(await monitor.pages()).toEqual([notification])
   })
 
   test('is held on its way back where the two clocks tell', async () => {

@@ -8,7 +8,7 @@ import { reviewFleet } from '../../../coordinator/flow/fleet/fleet.ts'
 import { alertOfRejectedProbes } from '../../../coordinator/flow/fleet/rejected-probes.ts'
 import { dropEarlierAlerts } from '../../support/alert-time.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
-import { sendNextPage } from '../../support/sending.ts'
+import { sendNextNotification } from '../../support/sending.ts'
 import { sendingThrough } from '../../support/settings.ts'
 import { type Told, WatchedMonitor } from '../../support/watched-monitor.ts'
 
@@ -129,7 +129,7 @@ test('the operator is told of a probe that many systems reject, until they accep
   })
   await dropEarlierAlerts(api.admin)
   for (const _ of ['first', 'again']) await alertOfRejectedProbes(monitor.context)
-  while (await sendNextPage(sendingThrough(monitor.context, gateways)));
+  while (await sendNextNotification(sendingThrough(monitor.context, gateways)));
   expect(sent).toEqual([expect.stringMatching(/PROBE REJECTED eu .*3 domains reject its mail/)])
   for (const other of rejecting) await tell(other, 'eu', { outcome: 'ok', agoS: 10 })
   await reviewFleet(monitor.context)

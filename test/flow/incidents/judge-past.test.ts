@@ -86,8 +86,8 @@ describe('what was over before we heard of it, told a result at a time beside a 
         ['eu', spooled(monitor, 'xxxxxxxxxxxxxxx......', 0)],
         ['us', spooled(monitor, 'xxxxxxxxxxxxxxx......', 6)],
       )
-      const pages = await monitor.pages()
-      expect(pages).toMatchObject([
+      const notifications = await monitor.pages()
+      expect(notifications).toMatchObject([
         { kind: 'past', text: expect.stringMatching(/^WAS DOWN .* for 5 h, reported late/) },
       ])
       expect(await count(monitor, 'opened')).toBe(1)

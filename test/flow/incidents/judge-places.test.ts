@@ -98,13 +98,13 @@ async function toldOf(monitor: WatchedMonitor) {
   const [incident, ...more] = await monitor.incidents()
   expect(more).toEqual([])
   const shown = (await api.operator('GET', `/v1/incidents/${incident?.id}`)).body
-  const [page] = await monitor.pages()
+  const [notification] = await monitor.pages()
   return {
     kind: shown.kind,
     outcome: shown.cause.outcome,
     place: shown.cause.place,
     text: shown.cause.text,
-    sms: page?.text,
+    sms: notification?.text,
   }
 }
 

@@ -37,11 +37,11 @@ describe('from results to an incident', () => {
       text: 'mail accepted, not back in 10 min',
     })
     expect(await monitor.events()).toEqual(['opened', 'paged', 'policy_exhausted'])
-    const pages = await monitor.pages()
-    expect(pages).toMatchObject([
+    const notifications = await monitor.pages()
+    expect(notifications).toMatchObject([
       { kind: 'down', state: 'pending', address: '+61400000001', step: 0, round: 0 },
     ])
-    expect(pages[0]?.text).toMatch(
+    expect(notifications[0]?.text).toMatch(
       /^DOWN Mail of Example since \d\d:\d\d UTC .*: mail accepted, not back in 10 min\. Seen by: eu, us\. Code \w{4}$/,
     )
     expect((await monitor.state()).decision).toBe('down')

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from 'vitest'
 import { saveProgress } from '../../../coordinator/store/alerts/escalations.ts'
-import { cancelPages } from '../../../coordinator/store/alerts/outbox.ts'
+import { cancelNotifications } from '../../../coordinator/store/alerts/outbox.ts'
 import { readTold } from '../../../coordinator/store/incidents/customer-told.ts'
 import {
   codeIsFree,
@@ -17,14 +17,14 @@ import {
   countUnjudgedSystems,
   listUnjudged,
   putOffIncident,
-  readOperatorPage,
+  readOperatorNotification,
   witnessIncident,
 } from '../../../coordinator/store/incidents/unconfirmed.ts'
 import { cause, storedMonitor } from '../../support/stored-monitor.ts'
 import { newId } from '../../support/watched-monitor.ts'
 
 const stage = storedMonitor()
-const { open, close, addPage, customerId } = stage
+const { open, close, addNotification, customerId } = stage
 
 const read = async (id: string) => (await stage.monitor.incidents()).find((incident) => incident.id === id)
 const named = (id: string) => ({ customer_id: customerId(), id })
@@ -170,14 +170,18 @@ describe('an unconfirmed incident', () => {
 
   test("learns from the operator's newest notification whether those arrive", async () => {
     const id = await open('unconfirmed')
-    expect(await readOperatorPage(stage.sql)).toBeNull()
-    const pageId = await addPage(id, { kind: 'unconfirmed', recipient: 'operator', contact_method_id: null })
-    expect(await readOperatorPage(stage.sql)).toMatchObject({
+    expect(await readOperatorNotification(stage.sql)).toBeNull()
+    const notificationId = await addNotification(id, {
+      kind: 'unconfirmed',
+      recipient: 'operator',
+      contact_method_id: null,
+    })
+    expect(await readOperatorNotification(stage.sql)).toMatchObject({
       state: 'pending',
       created_ms: expect.any(Number),
     })
-    await stage.sql`update pages set state = 'accepted' where id = ${pageId}`
-    expect(await readOperatorPage(stage.sql)).toMatchObject({ state: 'accepted' })
+    await stage.sql`update pages set state = 'accepted' where id = ${notificationId}`
+    expect(await readOperatorNotification(stage.sql)).toMatchObject({ state: 'accepted' })
   })
 })
 
@@ -186,17 +190,17 @@ describe('the flapping limit', () => {
 
   test('counts one notification for all steps and recipients, unless nobody gets it', async () => {
     const id = await open()
-    await addPage(id, { kind: 'unconfirmed' })
-    await addPage(id, { kind: 'fleet' })
+    await addNotification(id, { kind: 'unconfirmed' })
+    await addNotification(id, { kind: 'fleet' })
     expect(await notices()).toEqual([])
-    const alerts = [await addPage(id), await addPage(id, { recipient: 'b', step: 1 })]
+    const alerts = [await addNotification(id), await addNotification(id, { recipient: 'b', step: 1 })]
     const told = await notices()
     expect(told).toHaveLength(1)
     expect(Math.abs((told[0] ?? 0) - (await stage.nowMs()))).toBeLessThan(60_000)
-    await cancelPages(stage.sql, alerts)
+    await cancelNotifications(stage.sql, alerts)
     expect(await notices()).toEqual([])
-    await addPage(id, { kind: 'resolved' })
-    await addPage(id, { kind: 'past' })
+    await addNotification(id, { kind: 'resolved' })
+    await addNotification(id, { kind: 'past' })
     expect(await notices()).toHaveLength(2)
   })
 
@@ -205,10 +209,10 @@ describe('the flapping limit', () => {
     [false, 2],
   ])('leaves out an incident only if a person has closed it: %s', async (byHand, count) => {
     const id = await open()
-    await addPage(id)
+    await addNotification(id)
     expect(await notices()).toHaveLength(1)
     await close(id, byHand)
-    await addPage(id, { kind: 'resolved' })
+    await addNotification(id, { kind: 'resolved' })
     expect(await notices()).toHaveLength(count)
   })
 })

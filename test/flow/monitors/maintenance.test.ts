@@ -381,11 +381,11 @@ describe('an outage that is heard of when it is over', () => {
     ['in it, all of it, is told to nobody, though the window is over', [180, 60], 0, 1],
     ['and outlasted it is told of', [180, 130], 1, 0],
     ['and began before it is told of', [130, 60], 1, 0],
-  ] as const)('and was %s', async (_, [fromMin, toMin], pages, suppressed) => {
+  ] as const)('and was %s', async (_, [fromMin, toMin], notifications, suppressed) => {
     const monitor = await WatchedMonitor.create(own, { regions: ['eu', 'us'] })
     await announce(monitor, fromMin, toMin)
     await wasDown(monitor, 100)
-    expect(await told(monitor)).toMatchObject({ pages: Array(pages).fill('past 0'), suppressed })
+    expect(await told(monitor)).toMatchObject({ pages: Array(notifications).fill('past 0'), suppressed })
   })
 
   test('and outlasted a weekly window is told of', async () => {

@@ -102,7 +102,7 @@ test('the table of customers counts what was sent in the period, and only the op
       },
       ...changes,
     })}) copy where p.id = ${incident.pageId}`
-  await api.admin`update pages set accepted_at = now() where id = ${incident.operatorPageId}`
+  await api.admin`update pages set accepted_at = now() where id = ${incident.operatorNotificationId}`
   await api.admin`update pages set accepted_at = null where id = ${incident.pageId}`
   for (const changes of [
     {},

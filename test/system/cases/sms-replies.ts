@@ -9,7 +9,7 @@ import { until } from '../lab/until.ts'
 const lab = useLab()
 const soon = { withinMs: 20_000 }
 
-type Page = { incident_id: string; address: string; delivery: string | null }
+type Notification = { incident_id: string; address: string; delivery: string | null }
 
 test('Kannel reports the delivery of an alert, and passes on the reply', async (context) => {
   const mailscout = await useMailscout()
@@ -44,17 +44,17 @@ test('Kannel reports the delivery of an alert, and passes on the reply', async (
     () => kannel.received().find((sms) => sms.includes(`${phone} text DOWN`)),
     { withinMs: 90_000 },
   )
-  const page = await until(
+  const notification = await until(
     'the receipt',
     async () => {
-      const pages = await api.list<Page>('/v1/pages?limit=100')
-      return pages.find(({ address, delivery }) => address === phone && delivery === 'delivered')
+      const notifications = await api.list<Notification>('/v1/pages?limit=100')
+      return notifications.find(({ address, delivery }) => address === phone && delivery === 'delivered')
     },
     soon,
   )
 
   kannel.sendFromPhone(phone, `ack  ${/Code (\w{4})/.exec(alert)?.[1]?.toLowerCase()}`)
-  const read = () => api.get<{ acknowledged_by: string | null }>(`/v1/incidents/${page.incident_id}`)
+  const read = () => api.get<{ acknowledged_by: string | null }>(`/v1/incidents/${notification.incident_id}`)
   assert.equal(
     await until('the acknowledgement', async () => (await read()).acknowledged_by ?? false, soon),
     'answered 1',

@@ -83,8 +83,8 @@ describe('survival', () => {
     // repeat. That is another case.
     await watched.until('the first page to be noted as accepted', 10_000, async () => {
       const [incident] = await watched.incidents()
-      const [page] = incident === undefined ? [] : await watched.pages(incident.id)
-      return page?.state === 'accepted'
+      const [notification] = incident === undefined ? [] : await watched.pages(incident.id)
+      return notification?.state === 'accepted'
     })
     await mailscout.coordinator.kill()
     const killedMs = Date.now()
@@ -102,8 +102,8 @@ describe('survival', () => {
     assert.equal(watched.sms().length, 1, 'the first phone rang once')
     const [incident, ...more] = await watched.incidents()
     assert.deepEqual(more, [])
-    const pages = await watched.pages(incident?.id ?? '')
-    assert.deepEqual(pages.map(({ kind, step, state }) => `${kind} ${step} ${state}`).sort(), [
+    const notifications = await watched.pages(incident?.id ?? '')
+    assert.deepEqual(notifications.map(({ kind, step, state }) => `${kind} ${step} ${state}`).sort(), [
       'down 0 accepted',
       'down 1 accepted',
     ])

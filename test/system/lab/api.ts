@@ -53,7 +53,7 @@ export type Incident = {
   vantages: { region: string; verdict: string; outcome: string | null }[]
 }
 
-export type Page = { kind: string; step: number; address: string; state: string; text: string }
+export type Notification = { kind: string; step: number; address: string; state: string; text: string }
 export type Probe = {
   id: string
   region: string

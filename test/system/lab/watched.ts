@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Api, Decision, Incident, Monitor, Page, Result } from './api.ts'
+import type { Api, Decision, Incident, Monitor, Notification, Result } from './api.ts'
 import type { MailHost } from './mail-host.ts'
 import type { SmsGateway, SmsRequest } from './sms-gateway.ts'
 import { until } from './until.ts'
@@ -93,8 +93,8 @@ export class Watched {
     return (await this.#api.list<Incident>(`/v1/incidents?monitor_id=${this.id}`)).reverse()
   }
 
-  async pages(incidentId: string): Promise<Page[]> {
-    return await this.#api.list<Page>(`/v1/pages?incident_id=${incidentId}`)
+  async pages(incidentId: string): Promise<Notification[]> {
+    return await this.#api.list<Notification>(`/v1/pages?incident_id=${incidentId}`)
   }
 
   /** The messages that reached the phone of this step. */

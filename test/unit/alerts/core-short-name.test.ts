@@ -1,7 +1,7 @@
 /** Shortened names: whoever has several monitors must see at a glance which one it is. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import type { PageFacts } from '../../../coordinator/core/alerts/alert.ts'
+import type { NotificationFacts } from '../../../coordinator/core/alerts/alert.ts'
 import { shortenName } from '../../../coordinator/core/sms/short-name.ts'
 import {
   downText,
@@ -74,7 +74,7 @@ describe('two names that differ', () => {
   }
   const names = [...new Set(fc.sample(realistic, { seed: 7, numRuns: 400 }))]
 
-  test.each<[string, (facts: PageFacts, linkRoom: number) => string]>([
+  test.each<[string, (facts: NotificationFacts, linkRoom: number) => string]>([
     ['DOWN', downText],
     ['UNSTABLE', (told, linkRoom) => downText({ ...told, flapping: true, up_from_ms: 0 }, linkRoom)],
     ['MAYBE DOWN', maybeDownText],

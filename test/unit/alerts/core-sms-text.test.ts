@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import type { PageFacts } from '../../../coordinator/core/alerts/alert.ts'
+import type { NotificationFacts } from '../../../coordinator/core/alerts/alert.ts'
 import { shortTime } from '../../../coordinator/core/alerts/short-time.ts'
 import { septets, toGsm7 } from '../../../coordinator/core/sms/gsm7.ts'
 import {
@@ -19,7 +19,7 @@ import {
   unconfirmedText,
 } from '../../../coordinator/core/sms/text.ts'
 
-const facts: PageFacts & { resolved_ms: number } = {
+const facts: NotificationFacts & { resolved_ms: number } = {
   monitor_name: 'Mail of Example',
   code: 'K7QX',
   cause: 'mail accepted, not back in 10 min',
@@ -211,7 +211,7 @@ describe('an SMTP response in an SMS', () => {
 
 describe('a link', () => {
   const link = 'https://scout.northwind-hosting.com/a/AbCdEfGh1234'
-  const ordinary: PageFacts = {
+  const ordinary: NotificationFacts = {
     ...facts,
     monitor_name: 'Acme head office Brisbane',
     failing_regions: ['eu', 'us', 'ap'],

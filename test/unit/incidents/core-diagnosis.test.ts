@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { outcomes, type ResultDetail } from '../../../common/wire/results.ts'
-import type { PageFacts } from '../../../coordinator/core/alerts/alert.ts'
+import type { NotificationFacts } from '../../../coordinator/core/alerts/alert.ts'
 import { describeCause } from '../../../coordinator/core/alerts/cause.ts'
 import {
   diagnose,
@@ -350,11 +350,11 @@ describe('where did it die', () => {
   })
 
   it('stands in docs/internals/evaluation-rules.md as it stands in the code', () => {
-    const page = readFileSync(
+    const notification = readFileSync(
       join(import.meta.dirname, '../../../docs/internals/evaluation-rules.md'),
       'utf8',
     )
-    const section = page.split(/^## /m).find((text) => text.startsWith('Causes of failure'))
+    const section = notification.split(/^## /m).find((text) => text.startsWith('Causes of failure'))
     const rows = [...(section ?? '').matchAll(/^\| (.+?) \| `(\w+)` \|$/gm)].map(([, means, place]) => ({
       means,
       place,
@@ -472,7 +472,7 @@ describe('the SMS of a cause', () => {
     names.flatMap((monitor_name) => splits.map((split) => ({ mx, monitor_name, ...split }))),
   )
   const anHour = 3_600_000
-  const texts: [string, number, (facts: PageFacts) => string, Partial<VoteView>][] = [
+  const texts: [string, number, (facts: NotificationFacts) => string, Partial<VoteView>][] = [
     ['DOWN', 10, downText, {}],
     ['UNSTABLE', 6, (facts) => downText({ ...facts, flapping: true }), {}],
     [

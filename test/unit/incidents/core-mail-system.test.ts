@@ -1,7 +1,7 @@
 /** What an alert about one monitor of a mail system says of the others. */
 import { describe, expect, test } from 'vitest'
 import { minuteMs } from '../../../common/durations.ts'
-import type { PageFacts } from '../../../coordinator/core/alerts/alert.ts'
+import type { NotificationFacts } from '../../../coordinator/core/alerts/alert.ts'
 import { type Member, systemFacts } from '../../../coordinator/core/monitors/mail-system.ts'
 import { septets } from '../../../coordinator/core/sms/gsm7.ts'
 import { downText, resolvedText } from '../../../coordinator/core/sms/text.ts'
@@ -31,7 +31,7 @@ const failing = (kind: Member['kind'], changes: Partial<NonNullable<Member['inci
   })
 
 describe('an SMS about a monitor of a mail system', () => {
-  const facts: PageFacts & { resolved_ms: number } = {
+  const facts: NotificationFacts & { resolved_ms: number } = {
     monitor_name: 'Acme mail smtp',
     code: 'K7QX',
     cause: 'no connection to mx.acme.example',

@@ -44,9 +44,9 @@ async function openBook(options: { store?: Store; runtime?: FakeRuntime; admit?:
     const signed = await sign(version, pages, changes)
     const answer = await book.acceptManifest(signed.manifest)
     if (answer.type !== 'want_pages') return answer
-    let last: Awaited<ReturnType<OrderBook['acceptPage']>>
+    let last: Awaited<ReturnType<OrderBook['acceptNotification']>>
     for (const { hash, jws } of signed.pages)
-      if (answer.hashes.includes(hash)) last = await book.acceptPage(hash, jws)
+      if (answer.hashes.includes(hash)) last = await book.acceptNotification(hash, jws)
     return last
   }
   return {
@@ -71,9 +71,9 @@ describe('standing orders', () => {
       type: 'want_pages',
       hashes: [first.hash, second.hash],
     })
-    expect(await book.acceptPage(second.hash, second.jws)).toBeUndefined()
+    expect(await book.acceptNotification(second.hash, second.jws)).toBeUndefined()
     expect(ids()).toEqual([])
-    expect(await book.acceptPage(first.hash, first.jws)).toEqual({
+    expect(await book.acceptNotification(first.hash, first.jws)).toEqual({
       v: 1,
       type: 'applied',
       manifest_version: 1,
@@ -166,16 +166,22 @@ describe('standing orders', () => {
     if (page === undefined) throw new Error('one page')
     await book.acceptManifest(manifest)
     const other = await home.page(two, probeId)
-    await expect(book.acceptPage(page.hash, other.jws)).rejects.toMatchObject({ code: 'SIGNATURE_INVALID' })
-    await expect(book.acceptPage(other.hash, other.jws)).rejects.toMatchObject({ code: 'FRAME_UNEXPECTED' })
+    await expect(book.acceptNotification(page.hash, other.jws)).rejects.toMatchObject({
+      code: 'SIGNATURE_INVALID',
+    })
+    await expect(book.acceptNotification(other.hash, other.jws)).rejects.toMatchObject({
+      code: 'FRAME_UNEXPECTED',
+    })
     expect(ids()).toEqual([])
-    expect(await book.acceptPage(page.hash, page.jws)).toMatchObject({ type: 'applied' })
+    expect(await book.acceptNotification(page.hash, page.jws)).toMatchObject({ type: 'applied' })
 
     const forged = await stranger.page(two, probeId, { issuer: home.name })
     await book.acceptManifest(
       await home.manifest({ version: 2, page_hashes: [forged.hash] }, probeId, runtime.wallMs()),
     )
-    await expect(book.acceptPage(forged.hash, forged.jws)).rejects.toMatchObject({ code: 'ISSUER_UNKNOWN' })
+    await expect(book.acceptNotification(forged.hash, forged.jws)).rejects.toMatchObject({
+      code: 'ISSUER_UNKNOWN',
+    })
     expect(ids()).toEqual([uuidOf(101)])
   })
 
@@ -238,7 +244,7 @@ describe('standing orders after a restart', () => {
     const { store, book, sign, runtime } = await openBook()
     const { manifest, pages } = await sign(1, [one, two])
     await book.acceptManifest(manifest)
-    await book.acceptPage(pages[0]?.hash ?? '', pages[0]?.jws ?? '')
+    await book.acceptNotification(pages[0]?.hash ?? '', pages[0]?.jws ?? '')
     const again = await openBook({ store, runtime })
     expect(await again.book.acceptManifest(manifest)).toMatchObject({
       type: 'want_pages',

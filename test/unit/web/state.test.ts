@@ -9,7 +9,7 @@ import {
   retryDelayMs,
   runLive,
 } from '../../../coordinator/web/api/live.ts'
-import type { Incident, Monitor, Page } from '../../../coordinator/web/api/resources.ts'
+import type { Incident, Monitor, Notification } from '../../../coordinator/web/api/resources.ts'
 import {
   mergeResults,
   pagesMax,
@@ -23,8 +23,8 @@ import {
   listedMonitors,
   type MonitorQuery,
   monitorsInOrder,
+  notificationsInOrder,
   openIncidents,
-  pagesInOrder,
   probesInOrder,
   searchMonitors,
 } from '../../../coordinator/web/state/select.ts'
@@ -43,7 +43,7 @@ import {
   nightMs,
   sampleIncident,
   sampleMonitor,
-  samplePage,
+  sampleNotification,
   sampleProbe,
   sampleResult,
 } from '../../support/web-samples.ts'
@@ -53,7 +53,7 @@ type Told = {
   next?: string | null
   incidents?: Incident[]
   complete?: boolean
-  pages?: Page[]
+  pages?: Notification[]
 }
 const picture = ({
   monitors = [sampleMonitor()],
@@ -156,7 +156,7 @@ describe('the picture', () => {
 
   it('lets the oldest pages go', () => {
     const many = Array.from({ length: pagesMax + 5 }, (_, index) =>
-      samplePage({ id: `s${index}`, due_at: at(1000 - index) }),
+      sampleNotification({ id: `s${index}`, due_at: at(1000 - index) }),
     )
     const state = play(loaded({ pages: many }))
     expect(state.pages.size).toBe(pagesMax)
@@ -312,9 +312,10 @@ describe('orders', () => {
     )
     expect(openIncidents(state, nightMs).map(({ id }) => id)).toEqual(['i2', 'i1'])
     expect(
-      pagesInOrder([samplePage(), samplePage({ id: 's2', accepted_at: null, due_at: at(5) })]).map(
-        ({ id }) => id,
-      ),
+      notificationsInOrder([
+        sampleNotification(),
+        sampleNotification({ id: 's2', accepted_at: null, due_at: at(5) }),
+      ]).map(({ id }) => id),
     ).toEqual(['s2', 's1'])
   })
   it('find monitors by every word of a search', () => {

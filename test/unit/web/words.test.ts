@@ -21,15 +21,15 @@ import {
 import { routeMark, routeName, routeNote } from '../../../coordinator/web/words/mail-routes.ts'
 import { plainFacts } from '../../../coordinator/web/words/plain-facts.ts'
 import { clockWords, healthWords } from '../../../coordinator/web/words/probe-health.ts'
-import { boundSentence, unpagedMark } from '../../../coordinator/web/words/promise.ts'
+import { boundSentence, noAlertsMark } from '../../../coordinator/web/words/promise.ts'
 import { decisionReason } from '../../../coordinator/web/words/reasons.ts'
 import { explanation } from '../../../coordinator/web/words/results.ts'
 import { ago, clockOffset, howLong, measuredShort, moment } from '../../../coordinator/web/words/time.ts'
 import {
   decisionMark,
   humanise,
+  notificationWord,
   outcomeMark,
-  pageWord,
   verdictMark,
 } from '../../../coordinator/web/words/verdicts.ts'
 import { countsOf } from '../../support/dashboard-counts.ts'
@@ -285,7 +285,7 @@ describe('pages', () => {
     ['past', 'Past outage'],
     ['blind_resolved', 'Monitoring restored'],
     ['carrier_pigeon', 'Carrier pigeon'],
-  ])('of the kind %s are called %s', (kind, word) => expect(pageWord({ kind })).toBe(word))
+  ])('of the kind %s are called %s', (kind, word) => expect(notificationWord({ kind })).toBe(word))
 })
 
 describe('words that a newer coordinator brings', () => {
@@ -367,12 +367,12 @@ describe('a monitor and its parts', () => {
   })
 
   it('warns of a monitor for which nobody can be paged', () => {
-    expect(unpagedMark(sampleMonitor())).toBeNull()
-    expect(unpagedMark(sampleMonitor({ escalation_policy_id: null }))?.word).toBe(
+    expect(noAlertsMark(sampleMonitor())).toBeNull()
+    expect(noAlertsMark(sampleMonitor({ escalation_policy_id: null }))?.word).toBe(
       'No alerts: no escalation policy',
     )
     const unreachable = sampleMonitor({ detection_bound_lacks: ['contact'] })
-    expect(unpagedMark(unreachable)?.word).toBe('No alerts: no working destination in the escalation policy')
+    expect(noAlertsMark(unreachable)?.word).toBe('No alerts: no working destination in the escalation policy')
   })
 
   it('promises no time where the probes could not prove their health', () => {

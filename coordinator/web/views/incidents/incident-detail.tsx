@@ -1,7 +1,7 @@
 /** One incident: what happened in which order, who voted how, who was paged. */
 import type { Kind } from '../../../../common/monitor-types/kinds.ts'
 import { asSentence } from '../../api/problem.ts'
-import type { Incident, IncidentEvent, Page } from '../../api/resources.ts'
+import type { Incident, IncidentEvent, Notification } from '../../api/resources.ts'
 import { monitorHref } from '../../links.ts'
 import { IncidentActions } from '../../parts/incident-actions.tsx'
 import { BackLink, LoadingPage } from '../../parts/loading-page.tsx'
@@ -12,7 +12,7 @@ import { SmsList } from '../../parts/sms.tsx'
 import { VoteChips } from '../../parts/votes.tsx'
 import { IncidentUpdates } from '../../setup/status/updates.tsx'
 import { useLoad, useNow } from '../../state/hooks.ts'
-import { pagesOf, showsCustomers } from '../../state/select.ts'
+import { notificationsOf, showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
 import { outageWords } from '../../words/availability.ts'
 import { eventWords } from '../../words/events.ts'
@@ -44,9 +44,12 @@ function LoadedIncident({ incident }: { incident: Incident }) {
   const now = useNow()
   const failing = failingSentence(incident)
   const { mark, maintenance, recovery, kind } = useIncidentMarks(incident)
-  const pages = pagesOf(state, incident.id)
+  const notifications = notificationsOf(state, incident.id)
   const [pagesLoading] = useLoad(async () => {
-    const { items } = await api.list<Page>(`/pages?incident_id=${encodeURIComponent(incident.id)}`, 100)
+    const { items } = await api.list<Notification>(
+      `/pages?incident_id=${encodeURIComponent(incident.id)}`,
+      100,
+    )
     dispatch({ type: 'pages_loaded', pages: items })
   }, incident.id)
   return (
@@ -99,12 +102,12 @@ function LoadedIncident({ incident }: { incident: Incident }) {
             <Acknowledgement incident={incident} />
           </Panel>
           <Panel title="Notifications">
-            {pages.length === 0 && pagesLoading.state !== 'loading' && (
+            {notifications.length === 0 && pagesLoading.state !== 'loading' && (
               <Empty title="No notifications for this incident.">
                 <p>Either no alert is due yet, or the timeline shows why none was sent.</p>
               </Empty>
             )}
-            <SmsList pages={pages} />
+            <SmsList pages={notifications} />
           </Panel>
         </div>
       </div>
@@ -124,7 +127,9 @@ function Timeline({ incident }: { incident: Incident }) {
     incident.cause?.text,
     incident.acknowledged_at,
     incident.resolved_at,
-    ...pagesOf(state, incident.id).map((page) => page.id + page.state + page.delivery),
+    ...notificationsOf(state, incident.id).map(
+      (notification) => notification.id + notification.state + notification.delivery,
+    ),
   ]
   const [loading, reload] = useLoad(
     async () =>

@@ -13,7 +13,7 @@ import { incidentsOf, showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
 import { monitorFacts } from '../../words/configuration.ts'
 import { targetName } from '../../words/kinds.ts'
-import { boundExceptions, boundSentence, unpagedMark } from '../../words/promise.ts'
+import { boundExceptions, boundSentence, noAlertsMark } from '../../words/promise.ts'
 import { decisionReason } from '../../words/reasons.ts'
 import { howLong, moment, timeOf } from '../../words/time.ts'
 import { standingMark, standingOf } from '../../words/verdicts.ts'
@@ -46,7 +46,7 @@ export function MonitorDetail({ monitor }: { monitor: Monitor }) {
       <MonitorHead monitor={monitor} />
       {open !== undefined && <IncidentCard incident={open} />}
       <PauseNotice monitor={monitor} />
-      <UnpagedNotice monitor={monitor} />
+      <NoAlertsNotice monitor={monitor} />
       <SettingWarnings warnings={monitor.warnings} />
       <MonitorWarnings monitor={monitor} />
       {isPending && guide}
@@ -87,8 +87,8 @@ function PauseNotice({ monitor: { pause } }: { monitor: Monitor }) {
   )
 }
 
-function UnpagedNotice({ monitor }: { monitor: Monitor }) {
-  const mark = unpagedMark(monitor)
+function NoAlertsNotice({ monitor }: { monitor: Monitor }) {
+  const mark = noAlertsMark(monitor)
   return mark === null ? null : (
     <p class={`notice tone-${mark.tone}`} role="note">
       <StateShape shape={mark.shape} />

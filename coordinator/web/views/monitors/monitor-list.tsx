@@ -22,7 +22,7 @@ import {
 } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
 import { targetName } from '../../words/kinds.ts'
-import { unpagedMark } from '../../words/promise.ts'
+import { noAlertsMark } from '../../words/promise.ts'
 import { decisionReason } from '../../words/reasons.ts'
 import { standingMark, standingOf } from '../../words/verdicts.ts'
 import { DayBars } from '../day-bars.tsx'
@@ -172,7 +172,7 @@ function MonitorRow({ monitor }: { monitor: Monitor }) {
   const seen = useSeen(row)
   const results = useRecentResults(monitor.id, seen)
   const mark = standingMark(standingOf(monitor), monitor.kind)
-  const unpaged = unpagedMark(monitor)
+  const unpaged = noAlertsMark(monitor)
   return (
     <li class="monitor" ref={row}>
       <div class="monitor-name">

@@ -14,7 +14,7 @@ import { useSession } from '../../state/session.tsx'
 import { useUptimes } from '../../state/uptimes.ts'
 import { targetName } from '../../words/kinds.ts'
 import { maintenanceMark } from '../../words/maintenance.ts'
-import { unpagedMark } from '../../words/promise.ts'
+import { noAlertsMark } from '../../words/promise.ts'
 import { standingMark, standingOf } from '../../words/verdicts.ts'
 
 /** The coordinator orders by status only, so any other order needs the whole list. */
@@ -106,7 +106,7 @@ type CellProps = { monitor: Monitor; uptime: number | null | undefined; withCust
 
 function Cells({ monitor, uptime, withCustomer }: CellProps) {
   const latency = monitor.pause ? null : latencyOf(monitor)
-  const unpaged = unpagedMark(monitor)
+  const unpaged = noAlertsMark(monitor)
   return (
     <>
       <th scope="row" class="of-name">

@@ -15,7 +15,7 @@ import {
   Time,
 } from '../schemas.ts'
 
-export const Page = Type.Object({
+export const Notification = Type.Object({
   id: field(Id, 'The id of the notification', '01a2091d-8c3a-730a-965e-da32dae44550'),
   customer_id: CustomerId,
   incident_id: field(orNull(IncidentId), 'The incident; null for a notification about a warning'),

@@ -11,7 +11,7 @@ import { beat } from '../../../coordinator/store/fleet/probe-link.ts'
 import { dropEarlierAlerts } from '../../support/alert-time.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
-import { type SendContext, sendNextPage } from '../../support/sending.ts'
+import { type SendContext, sendNextNotification } from '../../support/sending.ts'
 import { sendingThrough } from '../../support/settings.ts'
 import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
 
@@ -49,16 +49,16 @@ async function send(...gateways: Gateway[]): Promise<void> {
   const coordinatorId = newId()
   await beat(monitor.sql, coordinatorId)
   const context: SendContext = sendingThrough({ ...monitor.context, coordinatorId }, gateways)
-  while (await sendNextPage(context));
+  while (await sendNextNotification(context));
 }
-const page = async () => (await monitor.pages())[0]
+const notification = async () => (await monitor.pages())[0]
 
 describe('a gateway that has the page and no way to send it', () => {
   test('is no acceptance: the next one gets it at once, marked as a repeat', async () => {
     const [kannel, next] = [gateway('kannel', 'queues'), gateway('next', 'takes')]
     await send(kannel, next)
     expect(next.sent).toEqual(['(repeat) DOWN'])
-    expect(await page()).toMatchObject({
+    expect(await notification()).toMatchObject({
       state: 'accepted',
       gateway: 'next',
       text: expect.stringMatching(/^\(repeat\) DOWN/),
@@ -73,13 +73,13 @@ describe('a gateway that has the page and no way to send it', () => {
     }
     expect(kannel.sent).toHaveLength(1)
     expect(next.sent).toEqual(Array(5).fill('(repeat) DOWN'))
-    expect(await page()).toMatchObject({
+    expect(await notification()).toMatchObject({
       state: 'pending',
       last_error: 'kannel: queued there by an earlier attempt, but not sent; next: next refuses',
     })
     next.way = 'takes'
     await send(kannel, next)
-    expect(await page()).toMatchObject({ state: 'accepted', gateway: 'next' })
+    expect(await notification()).toMatchObject({ state: 'accepted', gateway: 'next' })
   })
 
   test('is asked no more where its coordinator dies before the next one has answered', async () => {
@@ -87,8 +87,8 @@ describe('a gateway that has the page and no way to send it', () => {
     const died = newId()
     await beat(monitor.sql, died)
     const hanging: Gateway = { name: 'next', kind: 'played', send: () => new Promise(() => {}) }
-    void sendNextPage(sendingThrough({ ...monitor.context, coordinatorId: died }, [kannel, hanging]))
-    await expect.poll(async () => (await page())?.queued_by).toEqual(['kannel'])
+    void sendNextNotification(sendingThrough({ ...monitor.context, coordinatorId: died }, [kannel, hanging]))
+    await expect.poll(async () => (await notification())?.queued_by).toEqual(['kannel'])
     await own.admin`update coordinators set seen_at = now() - interval '6 seconds' where id = ${died}`
     const next = gateway('next', 'takes')
     await send(kannel, next)
@@ -98,7 +98,7 @@ describe('a gateway that has the page and no way to send it', () => {
   test('alone: the page stays open and says why, and whoever may be told later hears of the end', async () => {
     const kannel = gateway('kannel', 'queues')
     await send(kannel)
-    expect(await page()).toMatchObject({ state: 'pending', last_error: 'kannel: kannel queues' })
+    expect(await notification()).toMatchObject({ state: 'pending', last_error: 'kannel: kannel queues' })
     await monitor.passTime(60)
     await send(kannel)
     expect(kannel.sent).toHaveLength(1)
@@ -117,7 +117,7 @@ describe('a gateway that has the page and no way to send it', () => {
     ]
     await send(kannel, silent, last)
     expect([kannel, silent, last].map(({ sent }) => sent.length)).toEqual([1, 1, 1])
-    expect(await page()).toMatchObject({ state: 'accepted', gateway: 'last' })
+    expect(await notification()).toMatchObject({ state: 'accepted', gateway: 'last' })
   })
 
   test('may have told somebody: acknowledging still cancels the alert, and the recovery follows', async () => {
@@ -127,7 +127,7 @@ describe('a gateway that has the page and no way to send it', () => {
     const next = gateway('next', 'takes')
     await monitor.passTime(60)
     await send(gateway('kannel', 'queues'), next)
-    expect([next.sent, (await page())?.state]).toEqual([[], 'cancelled'])
+    expect([next.sent, (await notification())?.state]).toEqual([[], 'cancelled'])
     await monitor.recover()
     await send(next)
     expect(next.sent).toEqual([expect.stringMatching(/^UP /)])
@@ -151,20 +151,20 @@ describe('a console at the end of the list', () => {
     }
     expect(real.sent).toHaveLength(3)
     expect(printed).toHaveLength(1)
-    expect(await page()).toMatchObject({
+    expect(await notification()).toMatchObject({
       state: 'pending',
       last_error: expect.stringMatching(/^real: real refuses; console: .*cannot reach a phone/),
     })
     real.way = 'takes'
     await send(real, console)
-    expect(await page()).toMatchObject({ state: 'accepted', gateway: 'real' })
+    expect(await notification()).toMatchObject({ state: 'accepted', gateway: 'real' })
   })
 
   test('alone takes every page, as in a trial', async () => {
     const { printed, console } = consoleBeside([])
     await send(console)
     expect(printed.join()).toContain('DOWN Mail of Example')
-    expect(await page()).toMatchObject({ state: 'accepted', gateway: 'console' })
+    expect(await notification()).toMatchObject({ state: 'accepted', gateway: 'console' })
   })
 })
 
@@ -174,5 +174,5 @@ test("a gateway's answer with half an emoji or a NUL is recorded, so the page is
     send: () => Promise.reject(new MailscoutError('GATEWAY_REFUSED', 'no credit \ud83d')),
   }
   await send(broken, { ...gateway('next', 'takes'), send: async () => ({ providerId: 'id\0' }) })
-  expect(await page()).toMatchObject({ state: 'accepted', gateway: 'next' })
+  expect(await notification()).toMatchObject({ state: 'accepted', gateway: 'next' })
 })

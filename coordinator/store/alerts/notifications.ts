@@ -5,7 +5,7 @@ import type { DeliveryState } from '../../core/alerts/receipts.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 
-export type PageRow = {
+export type NotificationRow = {
   id: string
   customer_id: string
   incident_id: string | null
@@ -34,15 +34,15 @@ const columns = (sql: Sql) => sql`
   state, delivery, due_at, accepted_at, gateway, provider_id, attempts, last_error`
 
 /** Customers do not see pages to the operator, which are about his installation. */
-export async function listPages(
+export async function listNotifications(
   sql: Sql,
   reader: { whose: Whose; rights: 'operator' | 'customer' },
   { incident_id, finding_id }: { incident_id?: string; finding_id?: string },
   paging: Paging,
-): Promise<PageRow[]> {
+): Promise<NotificationRow[]> {
   // A summary is one message, however many incidents it is about.
   const isSentItself = sql`merged_into is null`
-  return sql<PageRow[]>`
+  return sql<NotificationRow[]>`
     select ${columns(sql)} from pages
     where ${ofCustomer(sql, reader.whose)} and ${olderThan(sql, paging)}
       and ${reader.rights === 'operator' ? sql`true` : sql`recipient <> 'operator'`}
@@ -52,8 +52,8 @@ export async function listPages(
 }
 
 /** With null also the pages to the operator. */
-export async function findPages(sql: Sql, whose: Whose, ids: string[]): Promise<PageRow[]> {
-  return sql<PageRow[]>`
+export async function findNotifications(sql: Sql, whose: Whose, ids: string[]): Promise<NotificationRow[]> {
+  return sql<NotificationRow[]>`
     select ${columns(sql)} from pages
     where id = any(${ids}::uuid[]) and customer_id is not null
       and ${whose === null ? sql`true` : sql`customer_id = ${whose} and recipient <> 'operator'`}`

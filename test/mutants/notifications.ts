@@ -37,7 +37,7 @@ export const commitMutants: Mutant[] = [
   },
 ]
 
-export const pagingMutants: Mutant[] = [
+export const notificationMutants: Mutant[] = [
   {
     name: 'unconfirmed-pages-the-customer',
     file: 'coordinator/core/alerting/holds.ts',
@@ -93,7 +93,7 @@ export const pagingMutants: Mutant[] = [
   {
     name: 'given-up-at-the-first-doubt',
     file: 'coordinator/core/alerts/retries.ts',
-    find: 'isDoubtfulForLong(page) : attempts',
+    find: 'isDoubtfulForLong(notification) : attempts',
     replace: 'attempts >= doubtsMax : attempts',
     why: 'Attempts in which no gateway was there do not count as doubts.',
     caughtBy: {

@@ -1,13 +1,13 @@
 import { Type } from 'typebox'
-import { Page } from '../../contract/alerts/pages.ts'
+import { Notification } from '../../contract/alerts/notifications.ts'
 import { ById, field, Id, IncidentId, listOf, OwnedListQuery, query } from '../../contract/schemas.ts'
 import { found } from '../../manage/faults.ts'
-import { findPages, listPages } from '../../store/alerts/pages.ts'
+import { findNotifications, listNotifications } from '../../store/alerts/notifications.ts'
 import { rightsOf } from '../access/auth.ts'
 import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
 import { showPage } from '../views.ts'
 
-const PagesQuery = query({
+const NotificationsQuery = query({
   ...OwnedListQuery.properties,
   incident_id: Type.Optional(field(IncidentId, 'Filter by incident')),
   finding_id: Type.Optional(
@@ -15,7 +15,7 @@ const PagesQuery = query({
   ),
 })
 
-export function registerPages(app: ApiServer, context: ApiContext): void {
+export function registerNotifications(app: ApiServer, context: ApiContext): void {
   const schema = { tags: ['pages'] }
 
   app.get(
@@ -25,8 +25,8 @@ export function registerPages(app: ApiServer, context: ApiContext): void {
       schema: {
         ...schema,
         summary: 'List notifications',
-        querystring: PagesQuery,
-        response: { 200: listOf(Page) },
+        querystring: NotificationsQuery,
+        response: { 200: listOf(Notification) },
       },
     },
     async (request) => {
@@ -35,7 +35,7 @@ export function registerPages(app: ApiServer, context: ApiContext): void {
       return showList(
         context,
         request,
-        (sql, whose, paging) => listPages(sql, { whose, rights }, request.query, paging),
+        (sql, whose, paging) => listNotifications(sql, { whose, rights }, request.query, paging),
         showPage,
       )
     },
@@ -45,11 +45,11 @@ export function registerPages(app: ApiServer, context: ApiContext): void {
     '/pages/:id',
     {
       config: { needs: 'read' },
-      schema: { ...schema, summary: 'Show a notification', params: ById, response: { 200: Page } },
+      schema: { ...schema, summary: 'Show a notification', params: ById, response: { 200: Notification } },
     },
     async (request) => {
       const whose = request.identity.customer_id
-      const [row] = await read(context, whose, (sql) => findPages(sql, whose, [request.params.id]))
+      const [row] = await read(context, whose, (sql) => findNotifications(sql, whose, [request.params.id]))
       return showPage(found(row, 'page'))
     },
   )

@@ -2,11 +2,11 @@
 import { uuidv7 } from '../../../common/runtime.ts'
 import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
 import type { Destination } from '../../core/alerting/inputs.ts'
-import type { Alert, Notice, PageKind } from '../../core/alerts/alert.ts'
+import type { Alert, Notice, NotificationKind } from '../../core/alerts/alert.ts'
 import { carries } from '../../core/alerts/carries.ts'
 import { describeAlert, wholeText } from '../../core/alerts/message.ts'
 import { smsText } from '../../core/sms/alert-text.ts'
-import { insertPages, type NewPage } from '../../store/alerts/outbox.ts'
+import { insertNotifications, type NewNotification } from '../../store/alerts/outbox.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import { insertIncidentEvents } from '../../store/incidents/incident-log.ts'
 import type { Transaction } from '../context.ts'
@@ -14,7 +14,7 @@ import { linkRoom } from './phone-link.ts'
 
 /** Whose notification it is, and about which incident. */
 type Filed = { customer_id: string | null; id: string | null }
-type Draft = { kind: PageKind; alert: Alert; round?: number }
+type Draft = { kind: NotificationKind; alert: Alert; round?: number }
 
 export const operatorsOf = ({ settings }: Transaction): Destination[] =>
   settings.operator.map(({ address, destination }) => ({
@@ -29,7 +29,7 @@ export function pageOf(
   filed: Filed,
   { kind, alert, round = 0 }: Draft,
   to: Destination,
-): NewPage {
+): NewNotification {
   const { recipient, contact_method_id, channel, address } = to
   return {
     ...{ id: uuidv7(tx.runtime), kind, step: 0, round, recipient, contact_method_id, channel, address },
@@ -41,13 +41,18 @@ export function pageOf(
 }
 
 /** For what the engine does not send. The caller makes sure that it is written only once. */
-export async function writePages(tx: Transaction, filed: Filed, draft: Draft, to: readonly Destination[]) {
+export async function writeNotifications(
+  tx: Transaction,
+  filed: Filed,
+  draft: Draft,
+  to: readonly Destination[],
+) {
   // Several contacts may share a destination, for example a phone that is handed over with the duty.
   const distinct = [...new Map(to.map((one) => [one.address, one])).values()]
-  const pages = distinct
+  const notifications = distinct
     .filter(({ channel }) => carries(channel, draft.alert))
     .map((one) => pageOf(tx, filed, draft, one))
-  await insertPages(tx.sql, pages, await databaseNowMs(tx.sql))
+  await insertNotifications(tx.sql, notifications, await databaseNowMs(tx.sql))
 }
 
 /** A notification that belongs to no incident. */
@@ -56,10 +61,10 @@ export const writeNotices = (
   customer_id: string | null,
   alert: Notice,
   to: readonly Destination[] = operatorsOf(tx),
-): Promise<void> => writePages(tx, { customer_id, id: null }, { kind: alert.type, alert }, to)
+): Promise<void> => writeNotifications(tx, { customer_id, id: null }, { kind: alert.type, alert }, to)
 
 /** About trouble of our own, or if nobody can tell whether a customer's mail works. */
-export async function pageOperator(
+export async function notifyOperator(
   tx: Transaction,
   incident: { customer_id: string; id: string; code: string },
   nowMs: number,
@@ -74,7 +79,7 @@ export async function pageOperator(
     )
     return
   }
-  await writePages(tx, incident, draft, operatorsOf(tx))
+  await writeNotifications(tx, incident, draft, operatorsOf(tx))
   await logIncidentEvent(tx, incident, nowMs, 'paged', { kind, to: ['operator'] })
 }
 

@@ -2,7 +2,7 @@
 import type { Effect, VoteView } from '../../coordinator/core/judgement/evidence.ts'
 import type { Span } from './oracle.ts'
 
-export type Page = {
+export type Notification = {
   atMs: number
   kind: 'down' | 'past' | 'unconfirmed'
   sinceMs: number
@@ -19,12 +19,12 @@ export type Page = {
 /** What a judgement causes besides tests. */
 export type JudgedEffect = Exclude<Effect, { kind: 'ask' }>
 /** A block is shown as a notice, and nobody is told. */
-type PagingEffect = Exclude<JudgedEffect, { kind: 'sender_blocked' | 'block_ended' }>
+type AlertingEffect = Exclude<JudgedEffect, { kind: 'sender_blocked' | 'block_ended' }>
 
 /**
  * What people were told, and the past outages that are only in the log because the hour had had its notices.
  */
-export type Told = { pages: Page[]; withheld: Span[] }
+export type Told = { pages: Notification[]; withheld: Span[] }
 
 /** Adds it to the pages, or ends them. Returns the line for the log. */
 export function carryOut(told: Told, effect: JudgedEffect, votes: VoteView[], atMs: number): string {
@@ -40,9 +40,9 @@ export function carryOut(told: Told, effect: JudgedEffect, votes: VoteView[], at
 const stillGoodMs = (knownMs: number | null | undefined, sinceMs: number): number | null =>
   typeof knownMs === 'number' && knownMs < sinceMs ? knownMs : null
 
-function tell({ pages, withheld }: Told, effect: PagingEffect, votes: VoteView[], atMs: number): string {
+function tell({ pages, withheld }: Told, effect: AlertingEffect, votes: VoteView[], atMs: number): string {
   if (effect.kind === 'resolve_incident') {
-    for (const page of pages) page.resolvedMs ??= atMs
+    for (const notification of pages) notification.resolvedMs ??= atMs
     return 'RESOLVED'
   }
   if (effect.kind === 'past_incident') {
@@ -64,11 +64,11 @@ function tell({ pages, withheld }: Told, effect: PagingEffect, votes: VoteView[]
   }
   if (effect.kind === 'series_over') return 'a series no longer'
   if (effect.kind === 'witness_incident') {
-    const open = pages.findLast((page) => page.resolvedMs === null)
+    const open = pages.findLast((notification) => notification.resolvedMs === null)
     if (open !== undefined && effect.witnessed) open.witnessedMs ??= atMs
     return effect.witnessed ? 'a quorum has seen it' : 'mail passes again for some'
   }
-  const open = pages.findLast((page) => page.resolvedMs === null)
+  const open = pages.findLast((notification) => notification.resolvedMs === null)
   const kind = effect.kind === 'confirm_incident' ? 'down' : effect.incident_kind
   if (effect.kind === 'confirm_incident' && open !== undefined) open.resolvedMs = atMs
   const told = effect.votes.length > 0 ? effect.votes : votes
