@@ -10,7 +10,7 @@ export const clockToleranceMs = 60_000
 /** A page holds at most 500 assignments of about 700 bytes, base64 in a JWS: 470 KiB. */
 export const frameBytesMax = 1024 * 1024
 /** Small, because one changed monitor makes its whole page travel again. */
-export const assignmentsPerPageMax = 500
+export const assignmentsPerChunkMax = 500
 /** Of the longest kind, encrypted and base64 in a JWS, one takes 2 KiB of a frame. */
 export const secretsPerFrameMax = 400
 export const passwordCharsMax = 256

@@ -26,7 +26,7 @@ export function readStatus({
 }: Parts): Status {
   const nowMs = runtime.wallMs()
   const orders = coordination.orders.current()
-  const ordersHold = orders.validUntilMs > nowMs
+  const assignmentsHold = orders.validUntilMs > nowMs
   const { ok, detail } = inbox.state()
   const trouble = coordination.trouble()
   const { relay_problem: relayProblem } = tester.abilities()
@@ -34,7 +34,7 @@ export function readStatus({
     trouble === undefined ? undefined : `the coordinator: ${trouble}`,
     ok ? undefined : `the inbox: ${detail}`,
     relayProblem ?? undefined,
-    ordersHold ? undefined : 'no assignments: the probe is waiting for its coordinator',
+    assignmentsHold ? undefined : 'no assignments: the probe is waiting for its coordinator',
     identity.certificateEndsMs() > nowMs
       ? undefined
       : "the probe certificate has expired: responders will not trust this probe's clock",
@@ -46,7 +46,7 @@ export function readStatus({
     },
     inbox_ok: { value: Number(ok), help: '1 while the probe can receive replies' },
     orders_version: {
-      value: coordination.ordersVersion(),
+      value: coordination.assignmentsVersion(),
       help: 'Version of the current assignments',
     },
     orders_left_seconds: {

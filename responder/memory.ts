@@ -28,7 +28,7 @@ const rememberMs = 3 * dayMs
  * Ten times what 10,000 monitors leave in one file. Each mail reads the whole file, and a stolen probe could
  * make ids that all belong to the same one.
  */
-const shelfBytesMax = 100_000
+const bucketBytesMax = 100_000
 const stateDirDefault = '/var/lib/mailscout-responder'
 
 /** The given directory or the default, then one in the home of the user that runs the delivery. */
@@ -95,8 +95,8 @@ function claimStamp(seenDir: string, tid: string, stampMs: number): number {
   makeFolder(seenDir, today, (name) => Math.abs(Date.parse(name) - Date.parse(today)) > rememberMs)
   const known = knownStamp(seenDir, tid)
   if (known !== undefined) return known
-  const path = join(seenDir, today, shelfOf(tid))
-  if (sizeOf(path) < shelfBytesMax) appendFileSync(path, `${tid} ${stampMs}\n`, { mode: 0o600 })
+  const path = join(seenDir, today, bucketOf(tid))
+  if (sizeOf(path) < bucketBytesMax) appendFileSync(path, `${tid} ${stampMs}\n`, { mode: 0o600 })
   return readStamp(join(seenDir, today), tid) ?? stampMs
 }
 
@@ -112,10 +112,10 @@ function knownStamp(seenDir: string, tid: string): number | undefined {
  * One file for each test would use up the inodes of a small disk. The random end of the id spreads tests over
  * 4096 files a day.
  */
-const shelfOf = (tid: string): string => tid.slice(-3)
+const bucketOf = (tid: string): string => tid.slice(-3)
 
 function readStamp(dayDir: string, tid: string): number | undefined {
-  const line = new RegExp(`^${tid} (\\d{1,15})\n`, 'm').exec(readText(join(dayDir, shelfOf(tid))))
+  const line = new RegExp(`^${tid} (\\d{1,15})\n`, 'm').exec(readText(join(dayDir, bucketOf(tid))))
   return line?.[1] === undefined ? undefined : Number(line[1])
 }
 

@@ -3,7 +3,7 @@
  */
 
 import { type Static, Type } from 'typebox'
-import { assignmentsPerPageMax, resultsPerBatchMax, secretsPerFrameMax } from '../limits.ts'
+import { assignmentsPerChunkMax, resultsPerBatchMax, secretsPerFrameMax } from '../limits.ts'
 import { TokenAnswer, TokenRequest } from './access-token.ts'
 import { Assignment, Job, Reference } from './assignment.ts'
 import { DomainCheckReport, DomainCheckRequest, MessageSample } from './deliverability.ts'
@@ -12,8 +12,8 @@ import { BootId, ControlTrip, Health, LateReturn, Overdue, RouteTest, TestResult
 import { Base64Url, MailAddress, Nonce, PublicKeyX, strict, Thumbprint, TimeMs, Uuid } from './schema.ts'
 
 /** One page of a probe's assignments. The same content gives the same bytes, so its hash is its name. */
-export const Page = strict({ assignments: Type.Array(Assignment, { maxItems: assignmentsPerPageMax }) })
-export type Page = Static<typeof Page>
+export const Chunk = strict({ assignments: Type.Array(Assignment, { maxItems: assignmentsPerChunkMax }) })
+export type Chunk = Static<typeof Chunk>
 
 /** The whole of a probe's standing orders: the pages by hash, and until when they hold. */
 export const Manifest = strict({
@@ -76,7 +76,7 @@ export const documents = {
   probe_proof: { typ: 'mailscout-probe-proof+jwt', schema: ProbeProof },
   enrolment: { typ: 'mailscout-enrolment+jwt', schema: Enrolment },
   manifest: { typ: 'mailscout-manifest+jwt', schema: Manifest },
-  page: { typ: 'mailscout-page+jwt', schema: Page },
+  page: { typ: 'mailscout-page+jwt', schema: Chunk },
   job: { typ: 'mailscout-job+jwt', schema: Job },
   secrets_request: { typ: 'mailscout-secrets-request+jwt', schema: SecretsRequest },
   secrets: { typ: 'mailscout-secrets+jwt', schema: Secrets },

@@ -18,7 +18,7 @@ export type HubContext = DatabaseContext & {
 export type LinkContext = HubContext & { counts: { setAside: number }; tokens: Pick<MonitorTokens, 'of'> }
 
 /** Its signed pages are deflated: those of a million monitors would take 2 GB. */
-export type Shelf = { size: number; mark: string | null; pages: [hash: string, page: Buffer][] }
+export type Bucket = { size: number; mark: string | null; pages: [hash: string, page: Buffer][] }
 
 export type Session = {
   id: string
@@ -29,7 +29,7 @@ export type Session = {
   capabilities: Capabilities
   socket: Pick<WebSocket, 'close'> & { sendFrame(frame: CoordinatorFrame): void }
   /** Of the last manifest. The probe asks for the pages that it lacks. */
-  shelves: readonly Shelf[]
+  shelves: readonly Bucket[]
   /** The version of the manifest last sent. */
   manifestVersion: number
   /** Jobs sent of late, with their expiry, so that none is sent twice before the probe answers. */

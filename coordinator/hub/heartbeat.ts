@@ -2,10 +2,10 @@ import { errorMessage } from '../../common/errors.ts'
 import { heartbeatMs, linkSilenceMsMax, manifestRenewMs } from '../../common/limits.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
 import { touchSessions } from '../store/fleet/probe-link.ts'
+import { sendManifest } from './assignments.ts'
 import { closeCodes } from './close-codes.ts'
 import type { HubContext, Session } from './context.ts'
 import { currentCertificate } from './handshake.ts'
-import { sendManifest } from './orders.ts'
 import type { ProbeSocket } from './socket.ts'
 
 const lookMs = 250

@@ -14,11 +14,11 @@ import { openSession } from '../store/fleet/probe-link.ts'
 import { saveJobProgress } from '../store/monitors/job-progress.ts'
 import { version as ownVersion } from '../version.ts'
 import { sendToken } from './access-tokens.ts'
+import { noteJobTaken, sendChunks, sendJobs } from './assignments.ts'
 import type { HubContext, LinkContext, Session } from './context.ts'
 import { receiveDiscovery, sendDiscoveries } from './discoveries.ts'
 import { receiveCheckFrame } from './domain-checks.ts'
 import { type Challenged, challenge, checkProof, currentCertificate, enrol, signedBy } from './handshake.ts'
-import { noteJobTaken, sendJobs, sendPages } from './orders.ts'
 import { sendSecrets } from './secrets.ts'
 
 export type Connection = Session['socket'] & {
@@ -91,7 +91,7 @@ async function receiveReport(context: LinkContext, session: Session, frame: Prob
     case 'batch':
       return await receiveBatch(context, session, frame)
     case 'want_pages':
-      return await sendPages(session, frame.hashes)
+      return await sendChunks(session, frame.hashes)
     case 'want_secrets':
       return await sendSecrets(context, session, frame)
     case 'want_token':

@@ -5,11 +5,11 @@
 import { type RawData, WebSocket } from 'ws'
 import { errorMessage, isMailscoutError } from '../../common/errors.ts'
 import { type CoordinatorFrame, readProbeFrame, wireVersion, writeFrame } from '../../common/wire/frames.ts'
+import { sendManifest } from './assignments.ts'
 import { closeCodes } from './close-codes.ts'
 import type { LinkContext, Session } from './context.ts'
 import type { Challenged } from './handshake.ts'
 import { inTurn } from './in-turn.ts'
-import { sendManifest } from './orders.ts'
 import { type Connection, receive } from './session.ts'
 
 /** Frames that may wait while one is handled. Beyond that a probe has to wait, and a stranger to go. */

@@ -3,11 +3,11 @@ import { errorMessage } from '../../common/errors.ts'
 import { sleep } from '../../common/runtime.ts'
 import type { Channels, Spots } from '../store/db/announce.ts'
 import { findProbe } from '../store/fleet/probe-link.ts'
+import { sendJobs, sendManifest } from './assignments.ts'
 import { closeCodes } from './close-codes.ts'
 import type { HubContext, Session } from './context.ts'
 import { sendDiscoveries } from './discoveries.ts'
 import { sendDomainChecks } from './domain-checks.ts'
-import { sendJobs, sendManifest } from './orders.ts'
 
 type Also = Pick<Channels['probe'], 'discoveries' | 'domains'>
 

@@ -16,25 +16,25 @@ import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { sha256 } from '../../common/wire/keys.ts'
 import { type OpenOptions, open } from '../../common/wire/seal.ts'
 import type { Store } from '../store.ts'
+import { type AssignmentStore, createAssignmentStore } from './assignment-store.ts'
 import type { CoordinatorKeys } from './coordinator-keys.ts'
 import type { Identity } from './identity.ts'
-import { createOrderStore, type OrderStore } from './order-store.ts'
 
-export type StandingOrders = {
+export type CurrentAssignments = {
   readonly assignments: readonly Assignment[]
   readonly references: readonly Reference[]
   /** UTC, ms since 1970; 0 where there have never been orders. */
   readonly validUntilMs: number
 }
 
-export type Orders = {
+export type AssignmentSet = {
   /** The orders in force; none once they have expired. */
-  current(): StandingOrders
+  current(): CurrentAssignments
   /** Calls back after each change, renewal and expiry included; the returned function ends that. */
   onChange(callback: () => void): () => void
 }
 
-export type OrderBookOptions = {
+export type AssignmentBookOptions = {
   runtime: Runtime
   store: Store
   identity: Pick<Identity, 'probeId' | 'installation'>
@@ -44,25 +44,25 @@ export type OrderBookOptions = {
 
 type Signed = { manifest: Manifest; jws: string }
 
-const nothing: StandingOrders = { assignments: [], references: [], validUntilMs: 0 }
+const nothing: CurrentAssignments = { assignments: [], references: [], validUntilMs: 0 }
 
-export class OrderBook implements Orders {
-  readonly #options: OrderBookOptions
-  readonly #orderStore: OrderStore
+export class AssignmentBook implements AssignmentSet {
+  readonly #options: AssignmentBookOptions
+  readonly #assignmentStore: AssignmentStore
   /** Every page at hand, of the manifest in force and of the one that is arriving. */
-  readonly #pages = new Map<string, readonly Assignment[]>()
+  readonly #chunks = new Map<string, readonly Assignment[]>()
   readonly #listeners = new Set<() => void>()
   #accepted: Signed | undefined
   #arriving: (Signed & { missing: Set<string> }) | undefined
   #orders = nothing
   #cancelExpiry = (): void => {}
 
-  constructor(options: OrderBookOptions) {
+  constructor(options: AssignmentBookOptions) {
     this.#options = options
-    this.#orderStore = createOrderStore(options.store)
+    this.#assignmentStore = createAssignmentStore(options.store)
   }
 
-  current(): StandingOrders {
+  current(): CurrentAssignments {
     if (this.#orders.validUntilMs > this.#options.runtime.wallMs()) return this.#orders
     return { ...nothing, validUntilMs: this.#orders.validUntilMs }
   }
@@ -80,17 +80,17 @@ export class OrderBook implements Orders {
   /** Takes up what is on disk, verified again. What fails is logged and left out. */
   async load(): Promise<void> {
     const { runtime, logger } = this.#options
-    const saved = this.#orderStore.manifest()
+    const saved = this.#assignmentStore.manifest()
     // Checked as of when they were accepted: a coordinator's key may have ended since, but the orders hold
     // until `valid_until`.
     const asOfMs = saved?.acceptedMs ?? runtime.wallMs()
-    await this.#loadPages(asOfMs)
+    await this.#loadChunks(asOfMs)
     if (saved === undefined) return
     try {
       const { body: manifest } = await open('manifest', saved.jws, this.#trust(asOfMs))
       // Its version stays the minimum, even if the orders cannot be followed.
       this.#accepted = { manifest, jws: saved.jws }
-      const missing = this.#missingPages(manifest)
+      const missing = this.#missingChunks(manifest)
       if (missing.length > 0)
         throw new MailscoutError('DOCUMENT_MALFORMED', `${missing.length} of its pages are missing`)
       this.#follow(this.#accepted)
@@ -105,7 +105,7 @@ export class OrderBook implements Orders {
     const nowMs = this.#options.runtime.wallMs()
     const { body: manifest } = await open('manifest', jws, this.#trust(nowMs))
     checkSuccession(manifest, this.#arriving?.manifest ?? this.#accepted?.manifest, nowMs)
-    const missing = this.#missingPages(manifest)
+    const missing = this.#missingChunks(manifest)
     if (missing.length === 0) return this.#swap({ manifest, jws })
     this.#arriving = { manifest, jws, missing: new Set(missing) }
     return { v: wireVersion, type: 'want_pages', hashes: missing }
@@ -115,9 +115,9 @@ export class OrderBook implements Orders {
   async acceptNotification(hash: string, jws: string): Promise<ProbeFrame | undefined> {
     if (!this.#arriving?.missing.has(hash))
       throw new MailscoutError('FRAME_UNEXPECTED', `The page ${hash} was not requested`)
-    const assignments = await this.#readPage(hash, jws, this.#options.runtime.wallMs())
-    this.#orderStore.savePage(hash, jws)
-    this.#pages.set(hash, assignments)
+    const assignments = await this.#readChunk(hash, jws, this.#options.runtime.wallMs())
+    this.#assignmentStore.saveChunk(hash, jws)
+    this.#chunks.set(hash, assignments)
     this.#arriving?.missing.delete(hash)
     return this.#arriving?.missing.size === 0 ? this.#swap(this.#arriving) : undefined
   }
@@ -141,7 +141,7 @@ export class OrderBook implements Orders {
     }
   }
 
-  async #readPage(hash: string, jws: string, nowMs: number): Promise<readonly Assignment[]> {
+  async #readChunk(hash: string, jws: string, nowMs: number): Promise<readonly Assignment[]> {
     if (sha256(jws) !== hash) {
       throw new MailscoutError(
         'SIGNATURE_INVALID',
@@ -151,23 +151,23 @@ export class OrderBook implements Orders {
     return (await open('page', jws, this.#trust(nowMs))).body.assignments
   }
 
-  async #loadPages(asOfMs: number): Promise<void> {
-    for (const { hash, jws } of this.#orderStore.pages()) {
+  async #loadChunks(asOfMs: number): Promise<void> {
+    for (const { hash, jws } of this.#assignmentStore.pages()) {
       try {
-        this.#pages.set(hash, await this.#readPage(hash, jws, asOfMs))
+        this.#chunks.set(hash, await this.#readChunk(hash, jws, asOfMs))
       } catch (error) {
         if (!isMailscoutError(error)) throw error
         this.#options.logger.error(
           { code: error.code, hash },
           `a page of assignments on disk is unusable and will be requested again: ${error.message}`,
         )
-        this.#orderStore.forgetPage(hash)
+        this.#assignmentStore.forgetChunk(hash)
       }
     }
   }
 
-  #missingPages(manifest: Manifest): string[] {
-    return [...new Set(manifest.page_hashes)].filter((hash) => !this.#pages.has(hash))
+  #missingChunks(manifest: Manifest): string[] {
+    return [...new Set(manifest.page_hashes)].filter((hash) => !this.#chunks.has(hash))
   }
 
   #swap(next: Signed): ProbeFrame {
@@ -175,9 +175,9 @@ export class OrderBook implements Orders {
     const { version, page_hashes: pageHashes, valid_until: validUntil } = next.manifest
     this.#arriving = undefined
     if (next.jws !== this.#accepted?.jws || this.#orders === nothing) {
-      this.#orderStore.swap({ jws: next.jws, acceptedMs: runtime.wallMs(), pageHashes })
+      this.#assignmentStore.swap({ jws: next.jws, acceptedMs: runtime.wallMs(), pageHashes })
       const keep = new Set(pageHashes)
-      for (const hash of this.#pages.keys()) if (!keep.has(hash)) this.#pages.delete(hash)
+      for (const hash of this.#chunks.keys()) if (!keep.has(hash)) this.#chunks.delete(hash)
       this.#follow(next)
       logger.info(
         { version, assignments: this.#orders.assignments.length, valid_until: validUntil },
@@ -190,7 +190,7 @@ export class OrderBook implements Orders {
   #follow(next: Signed): void {
     this.#accepted = next
     this.#orders = {
-      assignments: next.manifest.page_hashes.flatMap((hash) => this.#pages.get(hash) ?? []),
+      assignments: next.manifest.page_hashes.flatMap((hash) => this.#chunks.get(hash) ?? []),
       references: next.manifest.references,
       validUntilMs: next.manifest.valid_until,
     }

@@ -15,7 +15,7 @@ import { knowsMembersOf02 } from '../../common/wire/knows.ts'
 import type { Health, Progress } from '../../common/wire/results.ts'
 import type { Store } from '../store.ts'
 import { AccessTokens } from './access-tokens.ts'
-import { OrderBook, type Orders } from './assignments.ts'
+import { AssignmentBook, type AssignmentSet } from './assignments.ts'
 import { withDetailFor } from './batch.ts'
 import { createCoordinatorKeys } from './coordinator-keys.ts'
 import { type Discover, Discoveries } from './discoveries.ts'
@@ -39,7 +39,7 @@ type Parts = {
 
 export type Coordination = {
   readonly spool: Spool
-  readonly orders: Orders
+  readonly orders: AssignmentSet
   /**
    * The password or access token of a login, for which it waits so long. Rejects with a reason for people.
    */
@@ -57,7 +57,7 @@ export type Coordination = {
   isConnected(): boolean
   /** Why no coordinator will talk to us until somebody fixes it here; undefined if nothing is known. */
   trouble(): string | undefined
-  ordersVersion(): number
+  assignmentsVersion(): number
   counts(): ReturnType<Reporter['counts']>
   /** Resolves when the coordinator has acknowledged everything, or cannot be reached. */
   drained(): Promise<void>
@@ -80,7 +80,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
   const spool = createSpool({ store, logger })
   const keys = createCoordinatorKeys({ store, root: identity.root, logger })
   await keys.load(runtime.wallMs())
-  const orders = new OrderBook({ runtime, store, identity, keys, logger })
+  const orders = new AssignmentBook({ runtime, store, identity, keys, logger })
   await orders.load()
   const jobs = createJobs({ runtime, store, identity, keys })
   let parts: Parts | undefined
@@ -177,7 +177,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     wake: (isRoutine) => reporter.wake(isRoutine),
     isConnected: () => link.isOpen(),
     trouble: () => link.trouble(),
-    ordersVersion: () => orders.version(),
+    assignmentsVersion: () => orders.version(),
     counts: () => reporter.counts(),
     drained: () => reporter.drained(),
     stop() {

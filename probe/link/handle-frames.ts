@@ -6,7 +6,7 @@ import type { Runtime } from '../../common/runtime.ts'
 import type { Job } from '../../common/wire/assignment.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import type { AccessTokens } from './access-tokens.ts'
-import type { OrderBook } from './assignments.ts'
+import type { AssignmentBook } from './assignments.ts'
 import type { Discoveries } from './discoveries.ts'
 import type { DomainChecks } from './domain-checks.ts'
 import type { Identity } from './identity.ts'
@@ -21,7 +21,7 @@ const clockDifferenceMsMax = 30 * secondMs
 export type FrameHandlerOptions = {
   runtime: Runtime
   identity: Identity
-  orders: OrderBook
+  orders: AssignmentBook
   jobs: Jobs
   reporter: Reporter
   secrets: Secrets
@@ -58,8 +58,8 @@ export function createFrameHandler(options: FrameHandlerOptions): (frame: Delive
     send({ v: wireVersion, type: 'job_taken', job_id: job.id })
   }
 
-  const takePage = async (hash: string, page: string): Promise<void> => {
-    const answer = await orders.acceptNotification(hash, page)
+  const takeChunk = async (hash: string, chunk: string): Promise<void> => {
+    const answer = await orders.acceptNotification(hash, chunk)
     if (answer !== undefined) send(answer)
   }
 
@@ -73,7 +73,7 @@ export function createFrameHandler(options: FrameHandlerOptions): (frame: Delive
       case 'manifest':
         return send(await orders.acceptManifest(frame.manifest))
       case 'page':
-        return await takePage(frame.hash, frame.page)
+        return await takeChunk(frame.hash, frame.page)
       case 'job':
         return await takeJob(frame.job)
       case 'secrets':

@@ -14,7 +14,7 @@ import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { knowsSecrets } from '../../common/wire/knows.ts'
 import { open, seal } from '../../common/wire/seal.ts'
 import { agreedKey, createBoxKeyPair, decrypt } from '../../common/wire/secret-box.ts'
-import type { Orders } from './assignments.ts'
+import type { AssignmentSet } from './assignments.ts'
 import type { CoordinatorKeys } from './coordinator-keys.ts'
 import type { Identity } from './identity.ts'
 import { fromCoordinator, toCoordinator } from './parties.ts'
@@ -28,7 +28,7 @@ export type SecretsOptions = {
   runtime: Runtime
   identity: Pick<Identity, 'probeId' | 'keyPair' | 'installation'>
   keys: CoordinatorKeys
-  orders: Orders
+  orders: AssignmentSet
   send: (frame: ProbeFrame) => void
   logger: Logger
 }

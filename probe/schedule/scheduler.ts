@@ -7,7 +7,7 @@ import { hourMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import { instantNow, type Runtime, uuidv7 } from '../../common/runtime.ts'
-import type { Orders } from '../link/assignments.ts'
+import type { AssignmentSet } from '../link/assignments.ts'
 import { type AfterCommit, storeRetryMs } from '../store.ts'
 import type { Journal } from '../trips/journal.ts'
 import type { Instant } from '../trips/round-trip-state.ts'
@@ -21,7 +21,7 @@ import { Timetable } from './timetable.ts'
 
 export type SchedulerOptions = {
   runtime: Runtime
-  orders: Orders
+  orders: AssignmentSet
   journal: Pick<Journal, 'prune'>
   trips: Trips
   sequences: Sequences
@@ -71,8 +71,8 @@ export class Scheduler {
 
   start(): void {
     this.#running = true
-    this.#endSubscription = this.#options.orders.onChange(() => this.#takeOrders())
-    this.#takeOrders()
+    this.#endSubscription = this.#options.orders.onChange(() => this.#takeAssignments())
+    this.#takeAssignments()
   }
 
   stop(): void {
@@ -118,7 +118,7 @@ export class Scheduler {
     this.#cancelWake = runtime.setTimer(delayMs, () => this.#work())
   }
 
-  #takeOrders(): void {
+  #takeAssignments(): void {
     const { orders, controls, routing, runtime } = this.#options
     const { assignments, references } = orders.current()
     this.#timetable.replace(assignments, runtime.wallMs())

@@ -14,7 +14,7 @@ import { type Abilities, type Health, isFailure } from '../../common/wire/result
 import { type Clock, createClock } from '../clock.ts'
 import type { ProbeConfig } from '../config.ts'
 import type { OnMail } from '../inbox/inbox.ts'
-import type { Orders } from '../link/assignments.ts'
+import type { AssignmentSet } from '../link/assignments.ts'
 import type { Spool } from '../link/spool.ts'
 import { machineTimeServers } from '../machine-time-servers.ts'
 import type { AfterCommit } from '../store.ts'
@@ -35,7 +35,7 @@ import { Scheduler, type SchedulerCounts } from './scheduler.ts'
 export type TesterOptions = MailAccessOptions & {
   config: Pick<ProbeConfig, 'ntpServers'>
   spool: Pick<Spool, 'put'>
-  orders: Orders
+  orders: AssignmentSet
   logger: Logger
   tellProgress?: TellProgress
   onReply?: MatcherOptions['onReply']

@@ -10,7 +10,7 @@ import { benchDecisionToGateway } from './decision-to-gateway.ts'
 import { benchGrowth } from './growth.ts'
 import { benchIngest } from './ingest.ts'
 import { benchMassOutage } from './mass-outage.ts'
-import { benchOrders } from './orders.ts'
+import { benchAssignments } from './orders.ts'
 import { benchProbeCpu } from './probe-cpu.ts'
 import { print, type Row } from './report.ts'
 import { benchReport } from './report-time.ts'
@@ -26,7 +26,7 @@ type Bench = () => Promise<Row | Row[] | string>
 const benches: Record<string, Bench> = {
   'probe-cpu-round-trip': benchProbeCpu,
   'responder-cpu': benchResponderCpu,
-  orders: benchOrders,
+  orders: benchAssignments,
   apply: benchApply,
   report: benchReport,
   growth: benchGrowth,

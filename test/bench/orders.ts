@@ -22,7 +22,7 @@ const goalS = 60
 const waitSMax = 300
 const key = 'the-key-of-the-operator-of-this-measurement'
 
-export async function benchOrders(): Promise<Row | string> {
+export async function benchAssignments(): Promise<Row | string> {
   const directory = temporaryDirectory()
   const at = (name: string) => join(directory.path, name)
   chmodSync(directory.path, 0o755)

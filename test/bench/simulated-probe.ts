@@ -4,7 +4,7 @@ import { WebSocket } from 'ws'
 import { resultsPerBatchMax } from '../../common/limits.ts'
 import { systemRuntime as runtime, uuidv7 } from '../../common/runtime.ts'
 import type { Job } from '../../common/wire/assignment.ts'
-import type { Manifest, Page } from '../../common/wire/documents.ts'
+import type { Chunk, Manifest } from '../../common/wire/documents.ts'
 import type { CoordinatorFrame } from '../../common/wire/frames.ts'
 import { createKeyPair, type KeyPair } from '../../common/wire/keys.ts'
 import type { TestResult } from '../../common/wire/results.ts'
@@ -38,7 +38,7 @@ export class SimulatedProbe {
   readonly #socket: WebSocket
   readonly #sent = new Map<string, number>()
   readonly #waiting: TestResult[] = []
-  #pages = new Map<string, { monitors: string[]; originsMs: number[]; firstsMs: number[] } | undefined>()
+  #chunks = new Map<string, { monitors: string[]; originsMs: number[]; firstsMs: number[] } | undefined>()
   #installation = ''
   #servers: ReadonlyMap<string, string> | null = null
 
@@ -60,7 +60,7 @@ export class SimulatedProbe {
 
   get assignments(): number {
     if (this.#socket.readyState === WebSocket.CLOSED) throw new Error('a probe was cut off')
-    return [...this.#pages.values()].reduce((sum, page) => sum + (page?.monitors.length ?? 0), 0)
+    return [...this.#chunks.values()].reduce((sum, chunk) => sum + (chunk?.monitors.length ?? 0), 0)
   }
 
   get unreported(): number {
@@ -93,12 +93,12 @@ export class SimulatedProbe {
 
   /** Reports the slots that began in this span. */
   test(fromMs: number, toMs: number): void {
-    for (const page of this.#pages.values())
-      page?.originsMs.forEach((originMs, n) => {
+    for (const chunk of this.#chunks.values())
+      chunk?.originsMs.forEach((originMs, n) => {
         const slot = Math.ceil((fromMs - originMs) / periodMs)
         const startMs = originMs + slot * periodMs
-        if (startMs < toMs && startMs >= (page.firstsMs[n] ?? 0))
-          this.#add(passedTest(page.monitors[n] ?? '', slot, startMs))
+        if (startMs < toMs && startMs >= (chunk.firstsMs[n] ?? 0))
+          this.#add(passedTest(chunk.monitors[n] ?? '', slot, startMs))
       })
     void this.report()
   }
@@ -127,18 +127,18 @@ export class SimulatedProbe {
         })
       case 'manifest': {
         const { page_hashes } = bodyOf<Manifest>(frame.manifest)
-        this.#pages = new Map(page_hashes.map((hash) => [hash, this.#pages.get(hash)]))
+        this.#chunks = new Map(page_hashes.map((hash) => [hash, this.#chunks.get(hash)]))
         return this.send({
           type: 'want_pages',
-          hashes: page_hashes.filter((hash) => !this.#pages.get(hash)),
+          hashes: page_hashes.filter((hash) => !this.#chunks.get(hash)),
         })
       }
       case 'page': {
-        const { assignments } = bodyOf<Page>(frame.page)
+        const { assignments } = bodyOf<Chunk>(frame.page)
         const monitors = assignments.map(({ plan }) => plan.monitor_id)
         const originsMs = assignments.map(({ epoch_ms, phase_ms }) => epoch_ms + phase_ms)
         const firstsMs = assignments.map((one) => one.epoch_ms + one.phase_ms + one.first_slot * periodMs)
-        if (this.#pages.has(frame.hash)) this.#pages.set(frame.hash, { monitors, originsMs, firstsMs })
+        if (this.#chunks.has(frame.hash)) this.#chunks.set(frame.hash, { monitors, originsMs, firstsMs })
         return
       }
       case 'job': {

@@ -32,6 +32,6 @@ export type Surroundings = {
   judgingMs: () => number
   onEffect: (effect: Exclude<Effect, { kind: 'ask' }>, votes: VoteView[]) => void
   onJob: (job: SimJob) => void
-  onOrders: (probe: SimProbe) => void
+  onAssignments: (probe: SimProbe) => void
   note: (line: () => string) => void
 }

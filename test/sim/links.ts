@@ -16,7 +16,7 @@ export type LinkSurroundings = {
   /** Whether a session can be open now, as far as the way is concerned. */
   isOpen: (probe: SimProbe) => boolean
   /** Whether what the coordinator says reaches the probe. */
-  ordersPass: (probe: SimProbe) => boolean
+  assignmentsPass: (probe: SimProbe) => boolean
   deliver: (probe: SimProbe, batch: SimBatch) => void
   onOpen: (probe: SimProbe) => void
   onChange: () => void
@@ -103,7 +103,7 @@ export class Links {
     if (session === undefined || !session.connected) return
     const { number, probe } = session
     this.#around.events.after(this.#latency(), () => {
-      if (session.connected && session.number === number && this.#around.ordersPass(probe)) arrive()
+      if (session.connected && session.number === number && this.#around.assignmentsPass(probe)) arrive()
     })
   }
 
@@ -121,11 +121,11 @@ export class Links {
     this.#around.events.after(gatherMs + this.#latency(), () => {
       if (session.number !== number || !session.connected) return
       session.sending = false
-      const { events, random, setting, ordersPass } = this.#around
+      const { events, random, setting, assignmentsPass } = this.#around
       const heard = isHeard(sealedAtMs, events.nowMs)
       const records = [...probe.spool]
       if (heard) this.#around.deliver(probe, { records, sealedAtMs })
-      if (!heard || !ordersPass(probe) || random.chance(setting.chances.unacknowledged)) {
+      if (!heard || !assignmentsPass(probe) || random.chance(setting.chances.unacknowledged)) {
         this.#around.note(() => `${probe.id} gets no acknowledgement${heard ? '' : ': its clock is wrong'}`)
         this.#break(session)
         this.#reopen(session, acknowledgementMsMax)

@@ -113,7 +113,7 @@ export class SimProbe {
       process.controls.setReferences(this.#around.references)
       process.sequences.load(this.disk.bootId, this.#now())
       process.trips.resume()
-      this.takeOrders(this.assignments)
+      this.takeAssignments(this.assignments)
     })
   }
 
@@ -123,7 +123,7 @@ export class SimProbe {
     if (reboot) this.disk.bootId = `boot-${++this.#boots}`
   }
 
-  takeOrders(assignments: readonly Assignment[]): void {
+  takeAssignments(assignments: readonly Assignment[]): void {
     this.assignments = assignments
     this.#process?.timetable.replace(assignments, this.#wallMs())
     this.#work()

@@ -1,6 +1,6 @@
 /**
- * Who holds the monitor, and who held it: an in-memory version of coordinator/flow/fleet/assign.ts and its tables,
- * with the product's placement.
+ * Who holds the monitor, and who held it: an in-memory version of coordinator/flow/fleet/assign.ts and its
+ * tables, with the product's placement.
  */
 
 import { firstSlotFrom, slotStartMs } from '../../common/timetable.ts'
@@ -37,7 +37,7 @@ export class Seats {
   holdingsOf = (probeId: string): Holding[] => this.#holdings.filter((holding) => holding.probeId === probeId)
 
   /** The standing orders of a probe: what it holds, and what it must still bring to an end. */
-  ordersOf(probeId: string): Assignment[] {
+  assignmentsOf(probeId: string): Assignment[] {
     return [...this.#held, ...this.#ended]
       .filter((seat) => seat.probeId === probeId)
       .map(({ assignment }) => assignment)
@@ -105,7 +105,7 @@ export class Seats {
       last_slot: null,
     })
     this.#around.note(() => `position ${position} to ${probe.id} from slot ${first_slot}`)
-    this.#around.onOrders(probe)
+    this.#around.onAssignments(probe)
   }
 
   #unseat(seat: Seat, nowMs: number): void {
@@ -122,7 +122,7 @@ export class Seats {
         : holding,
     )
     this.#ended = [...this.#ended.slice(-5), { ...seat, assignment: { ...assignment, last_slot } }]
-    this.#around.onOrders(this.#probe(seat.probeId))
+    this.#around.onAssignments(this.#probe(seat.probeId))
   }
 
   #probe(probeId: string): SimProbe {

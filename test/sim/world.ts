@@ -94,7 +94,7 @@ export class World {
         this.coordinator.isUp &&
         !this.#has('uplink', probe.id) &&
         !this.#has('link', probe.id, { direction: 'both' }),
-      ordersPass: (probe) => !this.#has('link', probe.id, { direction: 'orders' }),
+      assignmentsPass: (probe) => !this.#has('link', probe.id, { direction: 'orders' }),
       deliver: (probe, batch) => this.#ingest(probe, batch),
       onOpen: (probe) => this.#opened(probe),
       onChange: () => {
@@ -118,15 +118,17 @@ export class World {
         judgingMs: () => this.#lasting(setting.pace.judging),
         onEffect: (effect, votes) => this.#carryOut(effect, votes),
         onJob: (job) => this.#links.send(job.probeId, () => this.#startJob(job)),
-        onOrders: (probe) =>
-          this.#links.send(probe.id, () => probe.takeOrders(this.coordinator.seats.ordersOf(probe.id))),
+        onAssignments: (probe) =>
+          this.#links.send(probe.id, () =>
+            probe.takeAssignments(this.coordinator.seats.assignmentsOf(probe.id)),
+          ),
         note,
       },
       this.probes.slice(0, setting.rules.vantages),
     )
     for (const probe of this.probes) {
       this.#links.connect(probe)
-      probe.takeOrders(this.coordinator.seats.ordersOf(probe.id))
+      probe.takeAssignments(this.coordinator.seats.assignmentsOf(probe.id))
     }
     for (const probe of this.probes.slice(0, setting.rules.vantages)) this.mail.knows(probe.id)
     this.#watch()
@@ -258,7 +260,7 @@ export class World {
 
   #opened(probe: SimProbe): void {
     this.#links.send(probe.id, () => {
-      probe.takeOrders(this.coordinator.seats.ordersOf(probe.id))
+      probe.takeAssignments(this.coordinator.seats.assignmentsOf(probe.id))
       for (const job of this.coordinator.jobsFor(probe.id)) this.#startJob(job)
     })
   }

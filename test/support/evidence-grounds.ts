@@ -191,7 +191,7 @@ export async function simulatedEvidence(): Promise<EvidenceGround> {
       assignmentId: () => newId(),
       sideWorks: () => true,
       note: () => {},
-      onOrders: () => {},
+      onAssignments: () => {},
     },
     lastSeenMs: (id: string) => heard.get(id)?.heardMs ?? 0,
     connectedMs: (id: string) => heard.get(id)?.connectedMs ?? 0,

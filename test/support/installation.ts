@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { jobStartMsMax, manifestValidMs } from '../../common/limits.ts'
 import { mintCertificate } from '../../common/mail/token.ts'
 import type { Job } from '../../common/wire/assignment.ts'
-import type { Manifest, Page } from '../../common/wire/documents.ts'
+import type { Chunk, Manifest } from '../../common/wire/documents.ts'
 import { writeEnrolmentToken } from '../../common/wire/enrolment-token.ts'
 import { createKeyPair, installationName, type KeyPair, sha256 } from '../../common/wire/keys.ts'
 import { type SealOptions, seal } from '../../common/wire/seal.ts'
@@ -54,7 +54,7 @@ export class Installation {
   }
 
   async page(
-    assignments: Page['assignments'],
+    assignments: Chunk['assignments'],
     probeId: string,
     changes: Partial<SealOptions> = {},
   ): Promise<{ hash: string; jws: string }> {

@@ -18,7 +18,7 @@ export type ProbeCandidate = {
 } & FailureDomain
 
 /** An assignment without an end. */
-export type StandingAssignment = {
+export type CurrentAssignment = {
   id: string
   probe_id: string
   generation: number
@@ -50,7 +50,7 @@ export type Succession = {
 
 export function succession(
   monitor: MonitorToAssign,
-  standing: readonly StandingAssignment[],
+  standing: readonly CurrentAssignment[],
   probes: readonly ProbeCandidate[],
 ): Succession {
   const { generation, epoch_ms, vantages, idle, plan, now_ms } = monitor
@@ -58,14 +58,14 @@ export function succession(
     probe_id,
     phase_ms: phaseMs(plan.period_s, position, vantages),
   }))
-  const holds = (held: StandingAssignment, { probe_id, phase_ms }: (typeof wanted)[number]) =>
+  const holds = (held: CurrentAssignment, { probe_id, phase_ms }: (typeof wanted)[number]) =>
     held.probe_id === probe_id && held.generation === generation && held.phase_ms === phase_ms
-  const isOfOldTarget = (held: StandingAssignment) => held.generation < monitor.target_generation
+  const isOfOldTarget = (held: CurrentAssignment) => held.generation < monitor.target_generation
   const firstSlot = (phase_ms: number) =>
     Math.max(0, firstSlotFrom({ epoch_ms, period_s: plan.period_s, phase_ms }, now_ms))
   // One period more, the longer of the two: by then the successor has started, wherever it is. An old target
   // is mailed no longer.
-  const lastSlot = (held: StandingAssignment) =>
+  const lastSlot = (held: CurrentAssignment) =>
     idle || isOfOldTarget(held)
       ? firstSlotFrom(held, now_ms) - 1
       : firstSlotFrom(held, now_ms + Math.max(held.period_s, plan.period_s) * 1000)
@@ -91,7 +91,7 @@ export function succession(
 
 function chooseHolders(
   { plan, vantages }: MonitorToAssign,
-  standing: readonly StandingAssignment[],
+  standing: readonly CurrentAssignment[],
   probes: readonly ProbeCandidate[],
 ): Holder[] {
   const knowing = probes.filter(({ version }) => knowsPlan(version, plan))

@@ -55,7 +55,7 @@ export async function assignNext(
         : [],
     )
     await insertJobs(sql, jobs, 'test_now', jobStartMsMax)
-    await announceOrders(sql, [
+    await announceAssignments(sql, [
       ...(await insertAssignments(sql, given)),
       ...(await endAssignments(sql, ended)),
     ])
@@ -76,7 +76,7 @@ export async function assignNext(
   })
 }
 
-async function announceOrders(sql: Sql, changed: readonly ChangedOrder[]): Promise<void> {
+async function announceAssignments(sql: Sql, changed: readonly ChangedOrder[]): Promise<void> {
   for (const [probe_id, its] of Map.groupBy(changed, ({ probe_id }) => probe_id))
     await announce(sql, 'probe', {
       probe_id,
@@ -88,5 +88,5 @@ async function announceOrders(sql: Sql, changed: readonly ChangedOrder[]): Promi
 export async function reviewAssignments({ database: { system } }: DatabaseContext): Promise<void> {
   const waiting = (await reassignShort(system)) + (await reassignLost(system))
   if (waiting > 0) await announce(system, 'assign')
-  await system.begin(async (sql) => announceOrders(sql, await withdrawEnded(sql)))
+  await system.begin(async (sql) => announceAssignments(sql, await withdrawEnded(sql)))
 }

@@ -6,7 +6,7 @@ import type { Sql } from './connection.ts'
 
 export type LiveKind = 'result' | 'monitor' | 'incident' | 'page' | 'probe' | 'finding'
 
-/** Where assignments have changed (hub/order-pages.ts). */
+/** Where assignments have changed (hub/assignment-chunks.ts). */
 export type Spots = readonly number[] | 'all'
 
 export type Channels = {

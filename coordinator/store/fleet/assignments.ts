@@ -1,7 +1,7 @@
 /** Who tests what, now and before. */
 
 import type { Assignment } from '../../../common/wire/assignment.ts'
-import type { MonitorToAssign, ProbeCandidate, StandingAssignment } from '../../core/fleet/succession.ts'
+import type { CurrentAssignment, MonitorToAssign, ProbeCandidate } from '../../core/fleet/succession.ts'
 import { type Due, earliestDue } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
@@ -63,8 +63,8 @@ export const readCandidates = async (sql: Sql) =>
 export async function readStanding(
   sql: Sql,
   monitors: readonly MonitorToAssign[],
-): Promise<Map<string, StandingAssignment[]>> {
-  const rows = await sql<(StandingAssignment & { monitor_id: string })[]>`
+): Promise<Map<string, CurrentAssignment[]>> {
+  const rows = await sql<(CurrentAssignment & { monitor_id: string })[]>`
     select a.*
     from unnest(${monitors.map(({ customer_id }) => customer_id)}::uuid[],
       ${monitors.map(({ plan }) => plan.monitor_id)}::uuid[]) as m (customer_id, id)

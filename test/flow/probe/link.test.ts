@@ -106,20 +106,20 @@ async function startOpenProbe(coordinators = [coordinator.url]) {
   return probe
 }
 
-async function sendOrders(
+async function sendAssignments(
   version: number,
   assignmentIds: number[],
   plan: Partial<TestPlan> = {},
 ): Promise<void> {
-  const page = await home.page(
+  const chunk = await home.page(
     assignmentIds.map((n) => assignmentOf({ id: uuidOf(n) }, plan)),
     probeId,
   )
-  const manifest = await home.manifest({ version, page_hashes: [page.hash] }, probeId, runtime.wallMs())
+  const manifest = await home.manifest({ version, page_hashes: [chunk.hash] }, probeId, runtime.wallMs())
   coordinator.send({ v: 1, type: 'manifest', manifest })
   const wanted = await coordinator.take('want_pages')
-  expect(wanted.hashes).toEqual([page.hash])
-  coordinator.send({ v: 1, type: 'page', hash: page.hash, page: page.jws })
+  expect(wanted.hashes).toEqual([chunk.hash])
+  coordinator.send({ v: 1, type: 'page', hash: chunk.hash, page: chunk.jws })
   expect((await coordinator.take('applied')).manifest_version).toBe(version)
 }
 const ids = ({ orders }: Coordination): string[] => orders.current().assignments.map(({ id }) => id)
@@ -276,7 +276,7 @@ describe('a session', () => {
 describe('orders over the link', () => {
   it('are followed, and after a restart without any coordinator followed still', async () => {
     const { coordination, store } = await startOpenProbe()
-    await sendOrders(1, [101, 102])
+    await sendAssignments(1, [101, 102])
     expect(ids(coordination)).toEqual([uuidOf(101), uuidOf(102)])
     coordination.stop()
     store.close()
@@ -287,7 +287,7 @@ describe('orders over the link', () => {
 
   it('are refused with a code when outdated, foreign or with a page of the wrong hash, and the old ones stay', async () => {
     const { coordination, lines } = await startOpenProbe()
-    await sendOrders(5, [101])
+    await sendAssignments(5, [101])
     const nowMs = runtime.wallMs()
     const refused = async (manifest: string, code: string) => {
       coordinator.send({ v: 1, type: 'manifest', manifest })
@@ -399,7 +399,7 @@ describe('the password of a login', () => {
   it('is asked for once orders name it, and again after a restart: it is in memory alone', async () => {
     coordinator.version = '0.2.0'
     const { coordination, store, lines } = await startOpenProbe()
-    await sendOrders(1, [1, 2], login)
+    await sendAssignments(1, [1, 2], login)
     const waiting = coordination.passwordOf(secret, secondMs)
     await give('hunter2')
     expect(await waiting).toBe('hunter2')
@@ -416,7 +416,7 @@ describe('the password of a login', () => {
   it('that did not come is asked for again in the next session', async () => {
     coordinator.version = '0.2.0'
     const { coordination, logged } = await startOpenProbe()
-    await sendOrders(1, [1], login)
+    await sendAssignments(1, [1], login)
     await coordinator.take('want_secrets')
     coordinator.drop()
     await logged('reconnecting')
@@ -428,7 +428,7 @@ describe('the password of a login', () => {
 
   it('is not asked for at a coordinator that does not know how to give it', async () => {
     const { coordination } = await startOpenProbe()
-    await sendOrders(1, [1], login)
+    await sendAssignments(1, [1], login)
     const refused = expect(coordination.passwordOf(secret, secondMs)).rejects.toMatchObject({
       code: 'NOT_READY',
       message: expect.stringContaining('not connected to a coordinator'),

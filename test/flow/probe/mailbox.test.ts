@@ -9,7 +9,7 @@ import type { TargetOf, TestPlan } from '../../../common/wire/assignment.ts'
 import { TestResult } from '../../../common/wire/results.ts'
 import { checker } from '../../../common/wire/schema.ts'
 import { Pop3Reader } from '../../../probe/checks/mailbox/pop3-reader.ts'
-import type { StandingOrders } from '../../../probe/link/assignments.ts'
+import type { CurrentAssignments } from '../../../probe/link/assignments.ts'
 import { createCourier } from '../../../probe/trips/courier.ts'
 import { isMailboxOrder, jobOrder } from '../../../probe/trips/trip-order.ts'
 import { makeCertificate } from '../../support/certificate.ts'
@@ -251,7 +251,11 @@ describe.skipIf(obstacle !== undefined)('a mail that must arrive in its mailbox'
       },
     }
     const plan = testPlan({ kind: 'mailbox', target, timeout_s: 600, slow_s: 300 })
-    const orders: StandingOrders = { assignments: [], references: [], validUntilMs: Number.MAX_SAFE_INTEGER }
+    const orders: CurrentAssignments = {
+      assignments: [],
+      references: [],
+      validUntilMs: Number.MAX_SAFE_INTEGER,
+    }
     const options = {
       config: {
         dnsServers: [],

@@ -3,7 +3,7 @@ import type { Assignment, Reference, TestPlan } from '../../../common/wire/assig
 import { TestResult } from '../../../common/wire/results.ts'
 import { checker } from '../../../common/wire/schema.ts'
 import { estimateRemoteClock, legRunOf } from '../../../coordinator/core/history/legs.ts'
-import type { StandingOrders } from '../../../probe/link/assignments.ts'
+import type { CurrentAssignments } from '../../../probe/link/assignments.ts'
 import type { CustomerServer } from '../../support/customer-server.ts'
 import { loopbackProbe } from '../../support/loopback-probe.ts'
 import { ntpServer } from '../../support/ntp-server.ts'
@@ -33,7 +33,7 @@ async function world(order: (plan: TestPlan, nowMs: number) => Assignment[] = ()
     hard_confirm_s: 10,
     open_period_s: 20,
   })
-  const orders: StandingOrders = {
+  const orders: CurrentAssignments = {
     assignments: order(plan, probe.runtime.wallMs()),
     references: [targetOf(reference)],
     validUntilMs: Number.MAX_SAFE_INTEGER,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { hourMs } from '../../../common/durations.ts'
-import type { Page } from '../../../common/wire/documents.ts'
-import { OrderBook } from '../../../probe/link/assignments.ts'
+import type { Chunk } from '../../../common/wire/documents.ts'
+import { AssignmentBook } from '../../../probe/link/assignments.ts'
 import { createCoordinatorKeys } from '../../../probe/link/coordinator-keys.ts'
 import { rootFromX } from '../../../probe/link/identity.ts'
 import { openStore, type Store } from '../../../probe/store.ts'
@@ -24,27 +24,33 @@ async function openBook(options: { store?: Store; runtime?: FakeRuntime; admit?:
   await keys.load(runtime.wallMs())
   if (options.admit ?? true)
     await keys.admit(await home.coordinatorCertificate(runtime.wallMs()), runtime.wallMs())
-  const book = new OrderBook({ runtime, store, identity: { probeId, installation: home.name }, keys, logger })
+  const book = new AssignmentBook({
+    runtime,
+    store,
+    identity: { probeId, installation: home.name },
+    keys,
+    logger,
+  })
   await book.load()
   const sign = async (
     version: number,
-    pages: Page['assignments'][],
+    chunks: Chunk['assignments'][],
     changes: { validForMs?: number } = {},
   ) => {
-    const signed = await Promise.all(pages.map((page) => home.page(page, probeId)))
+    const signed = await Promise.all(chunks.map((chunk) => home.page(chunk, probeId)))
     const validUntil = runtime.wallMs() + (changes.validForMs ?? 72 * hourMs)
     const body = { version, valid_until: validUntil, page_hashes: signed.map(({ hash }) => hash) }
     return { pages: signed, manifest: await home.manifest(body, probeId, runtime.wallMs()) }
   }
   const receive = async (
     version: number,
-    pages: Page['assignments'][],
+    chunks: Chunk['assignments'][],
     changes: { validForMs?: number } = {},
   ) => {
-    const signed = await sign(version, pages, changes)
+    const signed = await sign(version, chunks, changes)
     const answer = await book.acceptManifest(signed.manifest)
     if (answer.type !== 'want_pages') return answer
-    let last: Awaited<ReturnType<OrderBook['acceptNotification']>>
+    let last: Awaited<ReturnType<AssignmentBook['acceptNotification']>>
     for (const { hash, jws } of signed.pages)
       if (answer.hashes.includes(hash)) last = await book.acceptNotification(hash, jws)
     return last
@@ -162,18 +168,18 @@ describe('standing orders', () => {
   it('refuse a page of the wrong hash, of the wrong signer, or that nobody asked for, and wait for the right one', async () => {
     const { book, sign, ids, runtime } = await openBook()
     const { manifest, pages } = await sign(1, [one])
-    const [page] = pages
-    if (page === undefined) throw new Error('one page')
+    const [chunk] = pages
+    if (chunk === undefined) throw new Error('one page')
     await book.acceptManifest(manifest)
     const other = await home.page(two, probeId)
-    await expect(book.acceptNotification(page.hash, other.jws)).rejects.toMatchObject({
+    await expect(book.acceptNotification(chunk.hash, other.jws)).rejects.toMatchObject({
       code: 'SIGNATURE_INVALID',
     })
     await expect(book.acceptNotification(other.hash, other.jws)).rejects.toMatchObject({
       code: 'FRAME_UNEXPECTED',
     })
     expect(ids()).toEqual([])
-    expect(await book.acceptNotification(page.hash, page.jws)).toMatchObject({ type: 'applied' })
+    expect(await book.acceptNotification(chunk.hash, chunk.jws)).toMatchObject({ type: 'applied' })
 
     const forged = await stranger.page(two, probeId, { issuer: home.name })
     await book.acceptManifest(

@@ -3,7 +3,7 @@ import { silentLogger } from '../../../common/log.ts'
 import type { Assignment, Reference } from '../../../common/wire/assignment.ts'
 import { ControlTrip, LateReturn, Overdue, RouteTest, TestResult } from '../../../common/wire/results.ts'
 import { checker } from '../../../common/wire/schema.ts'
-import type { StandingOrders } from '../../../probe/link/assignments.ts'
+import type { CurrentAssignments } from '../../../probe/link/assignments.ts'
 import { createSpool } from '../../../probe/link/spool.ts'
 import { Tester } from '../../../probe/schedule/tester.ts'
 import { openStore } from '../../../probe/store.ts'
@@ -42,7 +42,7 @@ function probe(assignments: Assignment[], options: { references?: Reference[]; t
     store.close()
     directory.remove()
   })
-  const orders: StandingOrders = {
+  const orders: CurrentAssignments = {
     assignments,
     references: options.references ?? [],
     validUntilMs: Number.MAX_SAFE_INTEGER,
@@ -146,7 +146,7 @@ function probe(assignments: Assignment[], options: { references?: Reference[]; t
       for (const order of earlyReturns) void returnMail(order)
       machinery.start()
     },
-    newOrders: (changed: Assignment[]) => {
+    newAssignments: (changed: Assignment[]) => {
       world.orders = { ...world.orders, assignments: changed }
       for (const callback of listeners) callback()
     },
@@ -503,11 +503,11 @@ describe('the machinery of a probe', () => {
   })
 
   it('drops the sequence of a monitor that is taken away', async () => {
-    const { runtime, world, newOrders, machinery } = probe([ordered()])
+    const { runtime, world, newAssignments, machinery } = probe([ordered()])
     world.fate = 'lost'
     await runtime.advanceAsync(minutes(10) + 10_000)
     expect(machinery().counts().pendingRetests).toBe(1)
-    newOrders([])
+    newAssignments([])
     await runtime.advanceAsync(minutes(2))
     expect(world.sends).toHaveLength(1)
     expect(machinery().counts().pendingRetests).toBe(0)

@@ -3,68 +3,68 @@
  * spots, so that one change touches one shelf, and only that is read and signed again.
  */
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
-import { assignmentsPerPageMax, frameBytesMax } from '../../common/limits.ts'
+import { assignmentsPerChunkMax, frameBytesMax } from '../../common/limits.ts'
 import { type Assignment, type TestPlan, withoutFollowUps } from '../../common/wire/assignment.ts'
 import { sha256 } from '../../common/wire/keys.ts'
 import { knowsPlan } from '../../common/wire/knows.ts'
 import { seal } from '../../common/wire/seal.ts'
 import type { Spots } from '../store/db/announce.ts'
-import { countOrders, markShelves, readShelves } from '../store/fleet/orders.ts'
-import type { HubContext, Session, Shelf } from './context.ts'
+import { countAssignments, markBuckets, readBuckets } from '../store/fleet/assignment-buckets.ts'
+import type { Bucket, HubContext, Session } from './context.ts'
 import { inTurn } from './in-turn.ts'
 
 const spots = 2 ** 16
 /** Half of what a page takes, because shelves fill unevenly. One that is fuller gets a second page. */
-const assignmentsPerShelf = assignmentsPerPageMax / 2
+const assignmentsPerBucket = assignmentsPerChunkMax / 2
 /** Few, so that other work has its turn in between. */
-const shelvesAtOnce = 4
+const bucketsAtOnce = 4
 
 /** A power of two, so that growth rarely moves assignments. */
-const shelvesFor = (assignments: number): number =>
-  2 ** Math.ceil(Math.log2(Math.max(1, assignments / assignmentsPerShelf)))
+const bucketsFor = (assignments: number): number =>
+  2 ** Math.ceil(Math.log2(Math.max(1, assignments / assignmentsPerBucket)))
 
-export async function currentShelves(
+export async function currentBuckets(
   context: HubContext,
   session: Session,
   changed: Spots,
-): Promise<Shelf[]> {
+): Promise<Bucket[]> {
   const known = session.shelves
   if (changed !== 'all' && known.length > 0) {
     const touched = new Set(changed.map((spot) => Math.floor((spot * known.length) / spots)))
-    const shelves = await refill(context, session, known, [...touched])
-    if (shelvesFor(shelves.reduce((sum, { size }) => sum + size, 0)) === known.length) return shelves
+    const buckets = await refill(context, session, known, [...touched])
+    if (bucketsFor(buckets.reduce((sum, { size }) => sum + size, 0)) === known.length) return buckets
   }
-  const count = shelvesFor(await countOrders(context.database.system, session.probe.id))
-  const before = count === known.length ? known : Array<Shelf>(count).fill(emptyShelf)
+  const count = bucketsFor(await countAssignments(context.database.system, session.probe.id))
+  const before = count === known.length ? known : Array<Bucket>(count).fill(emptyBucket)
   return await refill(context, session, before, [...before.keys()])
 }
 
-const emptyShelf: Shelf = { size: 0, mark: null, pages: [] }
+const emptyBucket: Bucket = { size: 0, mark: null, pages: [] }
 
 async function refill(
   context: HubContext,
   session: Session,
-  before: readonly Shelf[],
+  before: readonly Bucket[],
   places: number[],
-): Promise<Shelf[]> {
+): Promise<Bucket[]> {
   const { system } = context.database
-  const shelves = before.slice()
-  const width = spots / shelves.length
+  const buckets = before.slice()
+  const width = spots / buckets.length
   const of = { probeId: session.probe.id, width }
   const refillNext = async () => {
-    const next = places.splice(0, shelvesAtOnce).map((place) => place * width)
-    const marks = await markShelves(system, { ...of, shelves: next })
-    const changed = marks.filter(({ shelf, mark }) => mark !== shelves[shelf / width]?.mark)
+    const next = places.splice(0, bucketsAtOnce).map((place) => place * width)
+    const marks = await markBuckets(system, { ...of, shelves: next })
+    const changed = marks.filter(({ shelf, mark }) => mark !== buckets[shelf / width]?.mark)
     if (changed.length === 0) return
-    const read = await readShelves(system, { ...of, shelves: changed.map(({ shelf }) => shelf) })
+    const read = await readBuckets(system, { ...of, shelves: changed.map(({ shelf }) => shelf) })
     for (const { shelf, size, mark } of changed) {
       const assignments = read.find((row) => row.shelf === shelf)?.assignments ?? []
-      shelves[shelf / width] = { size, mark, pages: await sign(context, session, assignments) }
+      buckets[shelf / width] = { size, mark, pages: await sign(context, session, assignments) }
     }
   }
   // After a start all probes want their orders at once, and would take every connection to the database.
   while (places.length > 0) await inTurn(context, refillNext)
-  return shelves
+  return buckets
 }
 
 /** An older probe would refuse the whole document. It tests without follow-ups. */
@@ -72,7 +72,7 @@ export const planFor = ({ capabilities }: Session, plan: TestPlan): TestPlan =>
   capabilities.includes('follow_ups') ? plan : withoutFollowUps(plan)
 
 /** Leaves room for the frame around a page. */
-const pageBytesMax = frameBytesMax - 1024
+const chunkBytesMax = frameBytesMax - 1024
 
 async function sign({ keys }: HubContext, session: Session, assignments: Assignment[]) {
   const signer = { key: keys.signing, issuer: keys.installation, audience: session.probe.id }
@@ -82,28 +82,28 @@ async function sign({ keys }: HubContext, session: Session, assignments: Assignm
   const left = session.capabilities.includes('fair_share')
     ? known
     : known.map(({ customer_id: _, ...assignment }) => assignment)
-  const pages: Shelf['pages'] = []
-  for (let count = assignmentsPerPageMax; left.length > 0; ) {
-    const page = await seal('page', { assignments: left.slice(0, count) }, signer)
+  const chunks: Bucket['pages'] = []
+  for (let count = assignmentsPerChunkMax; left.length > 0; ) {
+    const chunk = await seal('page', { assignments: left.slice(0, count) }, signer)
     // Long targets can make a page too large, and a probe that lacks one page applies none.
-    if (page.length > pageBytesMax && count > 1) count = Math.ceil(count / 2)
+    if (chunk.length > chunkBytesMax && count > 1) count = Math.ceil(count / 2)
     else {
-      pages.push([sha256(page), deflateRawSync(page, { level: 1 })])
+      chunks.push([sha256(chunk), deflateRawSync(chunk, { level: 1 })])
       left.splice(0, count)
     }
   }
-  return pages
+  return chunks
 }
 
-export const hashesOn = (shelves: readonly Shelf[]): string[] =>
-  shelves.flatMap(({ pages }) => pages.map(([hash]) => hash))
+export const hashesOn = (buckets: readonly Bucket[]): string[] =>
+  buckets.flatMap(({ pages }) => pages.map(([hash]) => hash))
 
 /** Those of the pages that are still there. */
-export function* pagesOn(
-  shelves: readonly Shelf[],
+export function* chunksOn(
+  buckets: readonly Bucket[],
   hashes: string[],
 ): Iterable<{ hash: string; page: string }> {
   const wanted = new Set(hashes)
-  for (const [hash, packed] of shelves.flatMap(({ pages }) => pages))
+  for (const [hash, packed] of buckets.flatMap(({ pages }) => pages))
     if (wanted.has(hash)) yield { hash, page: inflateRawSync(packed).toString() }
 }

@@ -6,12 +6,12 @@ import type { AddressInfo } from 'node:net'
 import { decodeJwt } from 'jose'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import type { Job } from '../../../common/wire/assignment.ts'
-import type { Manifest, Page } from '../../../common/wire/documents.ts'
+import type { Chunk, Manifest } from '../../../common/wire/documents.ts'
 import { type CoordinatorFrame, readCoordinatorFrame, writeFrame } from '../../../common/wire/frames.ts'
 import { assignNext } from '../../../coordinator/flow/fleet/assign.ts'
+import { chunksOn } from '../../../coordinator/hub/assignment-chunks.ts'
+import { noteJobTaken, sendJobs, sendManifest } from '../../../coordinator/hub/assignments.ts'
 import type { HubContext, Session } from '../../../coordinator/hub/context.ts'
-import { pagesOn } from '../../../coordinator/hub/order-pages.ts'
-import { noteJobTaken, sendJobs, sendManifest } from '../../../coordinator/hub/orders.ts'
 import { startHub } from '../../../coordinator/hub/server.ts'
 import { wakeSessions } from '../../../coordinator/hub/wake.ts'
 import { loadCoordinatorKeys } from '../../../coordinator/keys/signing-keys.ts'
@@ -74,8 +74,8 @@ async function connect(capabilities: Session['capabilities'] = []) {
   } as unknown as Session
   await sendManifest(context, session)
   const assignments = () =>
-    [...pagesOn(session.shelves, manifests.at(-1)?.page_hashes ?? [])].flatMap(
-      ({ page }) => bodyOf<Page>(page).assignments,
+    [...chunksOn(session.shelves, manifests.at(-1)?.page_hashes ?? [])].flatMap(
+      ({ page }) => bodyOf<Chunk>(page).assignments,
     )
   return { session, manifests, jobs, assignments }
 }
@@ -222,8 +222,8 @@ test('a page of the longest targets still fits into a frame', async () => {
     where id in (select id from assignments where withdrawn_at is null offset 1000)`
   await own.admin`update assignments set plan = plan || ${long}`
   const { session, manifests, assignments } = await connect()
-  for (const page of pagesOn(session.shelves, manifests[0]?.page_hashes ?? []))
-    expect(readCoordinatorFrame(writeFrame({ v: 1, type: 'page', ...page })).type).toBe('page')
+  for (const chunk of chunksOn(session.shelves, manifests[0]?.page_hashes ?? []))
+    expect(readCoordinatorFrame(writeFrame({ v: 1, type: 'page', ...chunk })).type).toBe('page')
   expect(assignments().filter(({ plan }) => plan.kind === 'mailbox')).toHaveLength(1000)
 })
 

@@ -7,7 +7,7 @@ import { wireVersion } from '../../common/wire/frames.ts'
 import { sha256 } from '../../common/wire/keys.ts'
 import { seal } from '../../common/wire/seal.ts'
 import type { Spots } from '../store/db/announce.ts'
-import { versionManifest } from '../store/fleet/orders.ts'
+import { versionManifest } from '../store/fleet/assignment-buckets.ts'
 import {
   type JobToSend,
   markJobsSent,
@@ -16,9 +16,9 @@ import {
   readJobsToSend,
   testsNowAtOnce,
 } from '../store/fleet/probe-link.ts'
+import { chunksOn, currentBuckets, hashesOn, planFor } from './assignment-chunks.ts'
 import type { HubContext, Session } from './context.ts'
 import { inTurn } from './in-turn.ts'
-import { currentShelves, hashesOn, pagesOn, planFor } from './order-pages.ts'
 
 /**
  * Sends the manifest: a new version if the orders have changed, else the old one with a later end. With
@@ -35,12 +35,12 @@ async function makeManifest(
   changed: Spots | undefined,
 ): Promise<void> {
   const { keys, runtime, settings, database } = context
-  const shelves = await currentShelves(context, session, changed ?? 'all')
+  const buckets = await currentBuckets(context, session, changed ?? 'all')
   const references = [...settings.references]
-  const page_hashes = hashesOn(shelves)
+  const page_hashes = hashesOn(buckets)
   const hash = sha256(JSON.stringify([page_hashes, references]))
   const version = await versionManifest(database.system, session.probe.id, hash)
-  session.shelves = shelves
+  session.shelves = buckets
   if (changed !== undefined && version === session.manifestVersion) return
   session.manifestVersion = version
   const nowMs = runtime.wallMs()
@@ -58,9 +58,9 @@ async function makeManifest(
   session.socket.sendFrame({ v: wireVersion, type: 'manifest', manifest })
 }
 
-export async function sendPages(session: Session, hashes: string[]): Promise<void> {
-  for (const page of pagesOn(session.shelves, hashes)) {
-    session.socket.sendFrame({ v: wireVersion, type: 'page', ...page })
+export async function sendChunks(session: Session, hashes: string[]): Promise<void> {
+  for (const chunk of chunksOn(session.shelves, hashes)) {
+    session.socket.sendFrame({ v: wireVersion, type: 'page', ...chunk })
     // There may be thousands, and others are waiting.
     await setImmediate()
   }

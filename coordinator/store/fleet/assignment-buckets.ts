@@ -1,38 +1,38 @@
-/** The assignments that a probe is to follow, shelf by shelf (hub/order-pages.ts), and its manifest. */
+/** The assignments that a probe is to follow, shelf by shelf (hub/assignment-chunks.ts), and its manifest. */
 import type { Assignment } from '../../../common/wire/assignment.ts'
 import type { Part, Sql } from '../db/connection.ts'
 
 /** Some shelves of a probe, each by its first spot. All are `width` spots wide. */
-export type WantedShelves = { probeId: string; width: number; shelves: number[] }
+export type WantedBuckets = { probeId: string; width: number; shelves: number[] }
 
-const ordersOf = (sql: Sql, probeId: string): Part =>
+const assignmentsOf = (sql: Sql, probeId: string): Part =>
   sql`assignments where probe_id = ${probeId} and withdrawn_at is null`
 
-const onShelf = (sql: Sql, { probeId, width }: WantedShelves): Part =>
-  sql`${ordersOf(sql, probeId)} and spot >= shelf and spot < shelf + ${width}`
+const onBucket = (sql: Sql, { probeId, width }: WantedBuckets): Part =>
+  sql`${assignmentsOf(sql, probeId)} and spot >= shelf and spot < shelf + ${width}`
 
-export async function countOrders(sql: Sql, probeId: string): Promise<number> {
-  const [row] = await sql<{ count: number }[]>`select count(*) from ${ordersOf(sql, probeId)}`
+export async function countAssignments(sql: Sql, probeId: string): Promise<number> {
+  const [row] = await sql<{ count: number }[]>`select count(*) from ${assignmentsOf(sql, probeId)}`
   return row?.count ?? 0
 }
 
 type Marked = { shelf: number; size: number; mark: string | null }
 
 /** A mark changes with what is on its shelf. Nothing but its end ever changes in an assignment. */
-export const markShelves = (sql: Sql, wanted: WantedShelves): Promise<Marked[]> =>
+export const markBuckets = (sql: Sql, wanted: WantedBuckets): Promise<Marked[]> =>
   sql<Marked[]>`
     select * from unnest(${wanted.shelves}::int[]) shelf cross join lateral (
       select count(*) as size, sum(hashtextextended(concat(id, last_slot), 0)) as mark
-      from ${onShelf(sql, wanted)}) marked`
+      from ${onBucket(sql, wanted)}) marked`
 
-type Shelf = { shelf: number; assignments: Assignment[] | null }
+type Bucket = { shelf: number; assignments: Assignment[] | null }
 
-export const readShelves = (sql: Sql, wanted: WantedShelves): Promise<Shelf[]> =>
-  sql<Shelf[]>`
+export const readBuckets = (sql: Sql, wanted: WantedBuckets): Promise<Bucket[]> =>
+  sql<Bucket[]>`
     select shelf, (
       select json_agg(a order by id) from (
         select id, generation, epoch_ms, phase_ms, first_slot, last_slot, plan, customer_id
-        from ${onShelf(sql, wanted)}) a
+        from ${onBucket(sql, wanted)}) a
       ) as assignments
     from unnest(${wanted.shelves}::int[]) shelf`
 
