@@ -17,7 +17,7 @@ import type { Row } from './report.ts'
 import { withScratchDatabase } from './scratch-database.ts'
 
 const bytesMax = 275
-const samplesPerVantage = 3
+const samplesPerLocation = 3
 const [customers, monitorsPerCustomer] = [20, 3]
 const periodMs = 20 * minuteMs
 /** A week, but for the last slot, whose tests would start in the next. */
@@ -65,7 +65,7 @@ async function collectSamples(): Promise<Record<string, Sample[][]>> {
 }
 
 const isEnough = (samples: Sample[]): boolean =>
-  regions.every((region) => samples.filter((one) => one.region === region).length >= samplesPerVantage)
+  regions.every((region) => samples.filter((one) => one.region === region).length >= samplesPerLocation)
 
 async function readPasses(lab: Lab, monitorId: string): Promise<Sample[]> {
   const inMs = times.map((name) => `'${name}', extract(epoch from ${name}) * 1000`)

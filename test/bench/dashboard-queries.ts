@@ -27,7 +27,7 @@ import { testSettings } from '../support/settings.ts'
 import { benchOverview } from './dashboard-browser.ts'
 import { againstGoal, type Row } from './report.ts'
 
-const size = { monitors: 10_000, customers: 400, resultsPerVantage: 10, pastIncidents: 20_000 }
+const size = { monitors: 10_000, customers: 400, resultsPerLocation: 10, pastIncidents: 20_000 }
 const goalMs = 50
 const runs = 200
 const warmUps = 20

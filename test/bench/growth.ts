@@ -96,7 +96,7 @@ async function measure(coordinator: Coordinator, monitors: number) {
 }
 
 async function load(sql: Sql, monitors: number, groups: number): Promise<void> {
-  const size = { monitors, customers: Math.ceil(monitors / 25), resultsPerVantage: 0, pastIncidents: 0 }
+  const size = { monitors, customers: Math.ceil(monitors / 25), resultsPerLocation: 0, pastIncidents: 0 }
   await addCustomers(sql, size)
   await sql`analyze`
   await addMonitors(sql, size, runtime.wallMs())

@@ -13,7 +13,7 @@ import { type Coordinator, startCoordinator } from './coordinator.ts'
 import { againstGoal, type Row } from './report.ts'
 import { enrolProbes, SimulatedProbe } from './simulated-probe.ts'
 
-const size = { monitors: 10_000, customers: 400, resultsPerVantage: 0, pastIncidents: 0 }
+const size = { monitors: 10_000, customers: 400, resultsPerLocation: 0, pastIncidents: 0 }
 /** For the assignments to reach the probes. */
 const leadS = 60
 const waitSMax = 900

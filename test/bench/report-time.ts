@@ -8,7 +8,7 @@ import { addMadeUpYear } from '../support/made-up-year.ts'
 import { startCoordinator } from './coordinator.ts'
 import { againstGoal, median, type Row } from './report.ts'
 
-const size = { monitors: 1000, customers: 1, resultsPerVantage: 4, pastIncidents: 500 }
+const size = { monitors: 1000, customers: 1, resultsPerLocation: 4, pastIncidents: 500 }
 const zone = 'Australia/Sydney'
 const goalMs = 2000
 const runs = 5

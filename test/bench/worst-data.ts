@@ -76,7 +76,12 @@ function windows(scale: number, monitorIds: readonly string[]) {
 
 export async function addWorstCustomer({ admin, api }: Coordinator, scale: number, sink: string) {
   const monitors = monitorsAt(scale)
-  await addLargeInstallation(admin, { monitors, customers: 1, resultsPerVantage: 1, pastIncidents: monitors })
+  await addLargeInstallation(admin, {
+    monitors,
+    customers: 1,
+    resultsPerLocation: 1,
+    pastIncidents: monitors,
+  })
   await admin`update probes set last_seen_at = now() + interval '1 day'`
   const [{ id: customer_id } = { id: '' }] = await admin<{ id: string }[]>`select id from customers`
   const monitorIds = (await admin<{ id: string }[]>`select id from monitors order by id`).map(({ id }) => id)

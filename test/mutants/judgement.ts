@@ -36,8 +36,8 @@ export const suspicionMutants: Mutant[] = [
   {
     name: 'slot-of-the-away-waited-for',
     file: 'coordinator/core/judgement/asking.ts',
-    find: 'vantage.connected_ms > startedMs',
-    replace: 'vantage.connected_ms < 0',
+    find: 'location.connected_ms > startedMs',
+    replace: 'location.connected_ms < 0',
     why: 'A probe that was away when its slot was due may have missed it.',
     caughtBy: { file: transcripts, test: 'lost-vantage > who comes back after its slot was due is asked' },
   },
@@ -55,8 +55,8 @@ export const suspicionMutants: Mutant[] = [
   {
     name: 'overdue-answer-asked-for-at-each-return',
     file: 'coordinator/core/judgement/asking.ts',
-    find: 'return !vantage.overdue.some(',
-    replace: 'return askedMs > 0 || !vantage.overdue.some(',
+    find: 'return !location.overdue.some(',
+    replace: 'return askedMs > 0 || !location.overdue.some(',
     why: 'A link that comes and goes causes no flood of questions: an overdue test is still under way.',
     caughtBy: {
       file: evidence,
@@ -137,8 +137,8 @@ export const suspicionMutants: Mutant[] = [
   {
     name: 'earlier-test-votes',
     file: 'coordinator/core/judgement/votes.ts',
-    find: 'vantage.tests.filter((test) => test.started_ms >= sinceMs)',
-    replace: 'vantage.tests.filter((test) => test.finished_ms >= sinceMs)',
+    find: 'location.tests.filter((test) => test.started_ms >= sinceMs)',
+    replace: 'location.tests.filter((test) => test.finished_ms >= sinceMs)',
     why: 'Only tests sent since the first failing test of the suspicion vote.',
     caughtBy: { file: transcripts, test: 'votes > a test that was sent before and ends after is no vote' },
   },

@@ -5,9 +5,9 @@ import { describe, expect, test } from 'vitest'
 import type { Outcome } from '../../common/wire/results.ts'
 import type {
   Evidence,
+  LocationEvidence,
   MonitorState,
   OpenIncident,
-  VantageEvidence,
 } from '../../coordinator/core/judgement/evidence.ts'
 import { initialMonitorState, judge } from '../../coordinator/core/judgement/judgement.ts'
 import { newIncident } from '../../coordinator/core/judgement/suspicion.ts'
@@ -35,11 +35,11 @@ const ended = (
   proved: false,
   proved_since: true,
 })
-const vantage = (
+const location = (
   region: string,
   tests: TestFact[],
-  changes: Partial<VantageEvidence> = {},
-): VantageEvidence => ({
+  changes: Partial<LocationEvidence> = {},
+): LocationEvidence => ({
   probe_id: region,
   region,
   domain: { region, asn: null, return_domain: `${region}.example` },
@@ -56,7 +56,7 @@ const vantage = (
   monitors_held: 1,
   ...changes,
 })
-const evidence = (vantages: VantageEvidence[], changes: Partial<Evidence> = {}): Evidence => ({
+const evidence = (vantages: LocationEvidence[], changes: Partial<Evidence> = {}): Evidence => ({
   vantages,
   pool: [],
   observing_since_ms: ago(86_400),
@@ -99,53 +99,53 @@ describe('a suspicion', () => {
         substitutes: {},
       },
     }
-    expect(effects(since, evidence([vantage('eu', lostTwice), vantage('us', [old])]))).toEqual([
+    expect(effects(since, evidence([location('eu', lostTwice), location('us', [old])]))).toEqual([
       'open_incident',
       'ask us',
     ])
     expect(
-      judge(since, defaultRules, evidence([vantage('eu', lostTwice), vantage('us', [old])]), nowMs).state
+      judge(since, defaultRules, evidence([location('eu', lostTwice), location('us', [old])]), nowMs).state
         .decision,
     ).toBe('unconfirmed')
-    const oldPass = vantage('us', [ended('ok', 4000, 3990, 'job')])
+    const oldPass = location('us', [ended('ok', 4000, 3990, 'job')])
     expect(
-      judge(since, defaultRules, evidence([vantage('eu', lostTwice), oldPass]), nowMs).votes,
+      judge(since, defaultRules, evidence([location('eu', lostTwice), oldPass]), nowMs).votes,
     ).toContainEqual(expect.objectContaining({ probe_id: 'us', vote: 'missing', reason: 'stale' }))
   })
 
   test('is not settled in the turn that seats a substitute: its vote is missing', () => {
-    const passing = vantage('us', [ended('ok', 100, 96)])
-    const lost = vantage('ap', [], { lost: true })
+    const passing = location('us', [ended('ok', 100, 96)])
+    const lost = location('ap', [], { lost: true })
     const { state } = judge(
       up,
       defaultRules,
-      evidence([vantage('eu', lostTwice), passing, lost], { pool }),
+      evidence([location('eu', lostTwice), passing, lost], { pool }),
       nowMs,
     )
     expect(state).toMatchObject({ decision: 'suspected', suspicion: { substitutes: { ap: 'sa' } } })
   })
 
   test('is not opened by old news', () => {
-    const well = (region: string) => vantage(region, [ended('ok', 9, 5)])
-    const old = evidence([vantage('eu', [ended('timeout', 5000, 4400)]), well('us'), well('ap')])
+    const well = (region: string) => location(region, [ended('ok', 9, 5)])
+    const old = evidence([location('eu', [ended('timeout', 5000, 4400)]), well('us'), well('ap')])
     expect(effects(up, old)).toEqual([])
     expect(judge(up, defaultRules, old, nowMs).state).toMatchObject({ decision: 'up', suspicion: null })
   })
 })
 
 describe('a test that was not run', () => {
-  const failing = vantage('eu', lostTwice)
+  const failing = location('eu', lostTwice)
   const suspected = judge(
     up,
     defaultRules,
-    evidence([failing, vantage('us', []), vantage('ap', [])]),
+    evidence([failing, location('us', []), location('ap', [])]),
     nowMs,
   ).state
   const asksUs = (test: TestFact, afterS: number) =>
     judge(
       suspected,
       defaultRules,
-      evidence([failing, vantage('us', [test]), vantage('ap', [])]),
+      evidence([failing, location('us', [test]), location('ap', [])]),
       nowMs + afterS * 1000,
     ).effects.some((effect) => effect.kind === 'ask' && effect.probe_id === 'us')
 
@@ -155,7 +155,7 @@ describe('a test that was not run', () => {
   })
 
   test('is asked for again once: what was asked since has the time to answer', () => {
-    const news = evidence([failing, vantage('us', [ended('not_run', -1, -5, 'job')]), vantage('ap', [])])
+    const news = evidence([failing, location('us', [ended('not_run', -1, -5, 'job')]), location('ap', [])])
     const asked: number[] = []
     let state = suspected
     for (let afterS = 6; afterS <= 600; afterS += 1) {
@@ -169,14 +169,14 @@ describe('a test that was not run', () => {
 
   test('nor does it keep a late mail from asking its probe', () => {
     const hedged = { ...defaultRules, mode: 'hedged' as const }
-    const late = vantage('eu', [ended('ok', 1330, 1325)], {
+    const late = location('eu', [ended('ok', 1330, 1325)], {
       overdue: [{ test_id: 'late', started_ms: ago(130) }],
       slot_started_ms: ago(130),
     })
     expect(
       effects(
         up,
-        evidence([late, vantage('us', [ended('not_run', 100, 20, 'slot')], { passed_ms: ago(1300) })]),
+        evidence([late, location('us', [ended('not_run', 100, 20, 'slot')], { passed_ms: ago(1300) })]),
         hedged,
       ),
     ).toEqual(['ask us'])
@@ -184,18 +184,18 @@ describe('a test that was not run', () => {
 })
 
 describe('a probe that has connected anew since it was asked', () => {
-  const failing = vantage('eu', lostTwice)
+  const failing = location('eu', lostTwice)
   const suspected = judge(
     up,
     defaultRules,
-    evidence([failing, vantage('us', []), vantage('ap', [])]),
+    evidence([failing, location('us', []), location('ap', [])]),
     nowMs,
   ).state
-  const asksUs = (afterS: number, changes: Partial<VantageEvidence>) =>
+  const asksUs = (afterS: number, changes: Partial<LocationEvidence>) =>
     judge(
       suspected,
       defaultRules,
-      evidence([failing, vantage('us', [], changes), vantage('ap', [])]),
+      evidence([failing, location('us', [], changes), location('ap', [])]),
       nowMs + afterS * 1000,
     ).effects.some((effect) => effect.kind === 'ask' && effect.probe_id === 'us')
 
@@ -222,8 +222,8 @@ describe('a mail that is told of as overdue while an older failure is under disc
     ['is not asked about again and again where it is dated in the future', 1500, -900, 0],
   ])('%s', (_, sentInS, slotInS, times) => {
     const hedged = { ...defaultRules, mode: 'hedged' as const }
-    const eu = vantage('eu', [ended('timeout', 601, 1)])
-    const slow = vantage('ap', [ended('ok', 1300, 1290)], {
+    const eu = location('eu', [ended('timeout', 601, 1)])
+    const slow = location('ap', [ended('ok', 1300, 1290)], {
       overdue: [{ test_id: 'slow', started_ms: nowMs + sentInS * 1000 }],
       slot_started_ms: nowMs + slotInS * 1000,
     })
@@ -231,7 +231,7 @@ describe('a mail that is told of as overdue while an older failure is under disc
     let asked = 0
     for (let seconds = 0; seconds < 60; seconds += 5) {
       // It passes within 4 s each time it is asked.
-      const us = vantage('us', [
+      const us = location('us', [
         ended('ok', 300, 295),
         ...(asked === 0 ? [] : [ended('ok', 4 - seconds, 0 - seconds, 'job')]),
       ])
@@ -249,16 +249,16 @@ describe('a probe whose clock is ahead by seconds that nobody knows of: its slot
     ['what was started half a minute before the slot starts nobody', 30, []],
   ])('%s', (_, aheadS, asked) => {
     const hedged = { ...defaultRules, mode: 'hedged' as const }
-    const late = vantage('eu', [ended('ok', 1330, 1325)], {
+    const late = location('eu', [ended('ok', 1330, 1325)], {
       overdue: [{ test_id: 'late', started_ms: ago(130) }],
       slot_started_ms: ago(130 - aheadS),
     })
-    expect(effects(up, evidence([late, vantage('us', [ended('ok', 700, 695)])]), hedged)).toEqual(asked)
+    expect(effects(up, evidence([late, location('us', [ended('ok', 700, 695)])]), hedged)).toEqual(asked)
   })
 
   test('a slot that has answered is not waited for', () => {
-    const failing = vantage('eu', [ended('refused', 58, 57)])
-    const answered = vantage('us', [ended('ok', 60, 58)], { slot_started_ms: ago(55) })
+    const failing = location('eu', [ended('refused', 58, 57)])
+    const answered = location('us', [ended('ok', 60, 58)], { slot_started_ms: ago(55) })
     expect(effects(up, evidence([failing, answered]))).toEqual(['ask us'])
   })
 })
@@ -271,7 +271,7 @@ describe('an open incident', () => {
   test('is not resolved by tests sent before it was opened', () => {
     const state = down({ since_ms: ago(1230), opened_ms: ago(20) })
     const sent = (startedAgo: number) =>
-      ['eu', 'us'].map((region) => vantage(region, [ended('ok', startedAgo, 5)]))
+      ['eu', 'us'].map((region) => location(region, [ended('ok', startedAgo, 5)]))
     expect(effects(state, evidence(sent(21)))).not.toContain('resolve_incident')
     expect(effects(state, evidence(sent(20)))).toContain('resolve_incident')
   })
@@ -286,7 +286,7 @@ describe('without a suspicion', () => {
 test('failed logins that take minutes to end do not multiply the retries', () => {
   const asked = { ...up, login_retries: { eu: { test_id: 'earlier', asked_ms: ago(200) } } }
   const retriesAfter = (failed: TestFact) => {
-    const locations = [vantage('eu', [failed]), vantage('us', [ended('ok', 20, 19)])]
+    const locations = [location('eu', [failed]), location('us', [ended('ok', 20, 19)])]
     const { state } = judge(asked, defaultRules, evidence(locations), nowMs)
     return state.login_retries?.eu?.asked_ms === nowMs
   }

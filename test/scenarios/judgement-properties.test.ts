@@ -4,9 +4,9 @@ import { describe, expect, test } from 'vitest'
 import { isFailure, type Outcome, outcomes } from '../../common/wire/results.ts'
 import type {
   Evidence,
+  LocationEvidence,
   MonitorRules,
   MonitorState,
-  VantageEvidence,
 } from '../../coordinator/core/judgement/evidence.ts'
 import { witnesses } from '../../coordinator/core/judgement/failure-domain.ts'
 import { withNotices } from '../../coordinator/core/judgement/flapping.ts'
@@ -44,7 +44,7 @@ const drawnTest = fc.record({
   proved: fc.constantFrom(false, true),
 })
 
-const drawnVantage = fc.record({
+const drawnLocation = fc.record({
   region: fc.constantFrom('eu', 'us', 'ap', 'sa'),
   asn: fc.constantFrom(null, 1, 2),
   planned: fc.boolean(),
@@ -57,10 +57,10 @@ const drawnVantage = fc.record({
   tests: fc.array(drawnTest, { maxLength: 5 }),
 })
 
-const vantageOf = (
-  drawn: typeof drawnVantage extends fc.Arbitrary<infer T> ? T : never,
+const locationOf = (
+  drawn: typeof drawnLocation extends fc.Arbitrary<infer T> ? T : never,
   index: number,
-): VantageEvidence => ({
+): LocationEvidence => ({
   probe_id: `probe-${index}`,
   region: drawn.region,
   domain: { region: drawn.region, asn: drawn.asn, return_domain: `${index}.example` },
@@ -98,7 +98,7 @@ const vantageOf = (
 })
 
 const evidenceOf = fc.record({
-  vantages: fc.array(drawnVantage, { maxLength: 5 }).map((drawn) => drawn.map(vantageOf)),
+  vantages: fc.array(drawnLocation, { maxLength: 5 }).map((drawn) => drawn.map(locationOf)),
   pool: fc.constantFrom<Evidence['pool']>(
     [],
     [{ probe_id: 'spare', domain: { region: 'af', asn: null, return_domain: 'af.example' } }],
@@ -172,18 +172,18 @@ describe('whatever the evidence', () => {
             continue
           seen += 1
           const failing = effect.votes.filter(({ vote }) => vote === 'fail')
-          const vantages = failing.flatMap(({ probe_id }) =>
-            evidence.vantages.filter((vantage) => vantage.probe_id === probe_id),
+          const locations = failing.flatMap(({ probe_id }) =>
+            evidence.vantages.filter((location) => location.probe_id === probe_id),
           )
           for (const { test_id, probe_id } of failing) {
-            const vantage = evidence.vantages.find((other) => other.probe_id === probe_id)
-            const failed = vantage?.tests.find(({ id }) => id === test_id)
+            const location = evidence.vantages.find((other) => other.probe_id === probe_id)
+            const failed = location?.tests.find(({ id }) => id === test_id)
             expect(failed && (isFailure(failed.outcome) || failed.outcome === 'blocked')).toBe(true)
             expect(failed?.doubted).toBe(false)
             expect(failed?.proved || failed?.proved_since).toBe(true)
             expect(failed?.started_ms).toBeGreaterThanOrEqual(effect.since_ms)
           }
-          expect(new Set(witnesses(vantages.map(({ domain }) => domain))).size).toBeGreaterThanOrEqual(
+          expect(new Set(witnesses(locations.map(({ domain }) => domain))).size).toBeGreaterThanOrEqual(
             rules.quorum,
           )
         }
@@ -198,9 +198,9 @@ describe('whatever the evidence', () => {
       fc.property(rulesOf, evidenceOf, (rules, evidence) => {
         const silent = {
           ...evidence,
-          vantages: evidence.vantages.map((vantage) => ({
-            ...vantage,
-            tests: vantage.tests.filter(({ outcome }) => outcome !== 'ok' && outcome !== 'slow'),
+          vantages: evidence.vantages.map((location) => ({
+            ...location,
+            tests: location.tests.filter(({ outcome }) => outcome !== 'ok' && outcome !== 'slow'),
           })),
         }
         const { effects, state } = judge(initialMonitorState(nowMs), rules, silent, nowMs)

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import type { VantageEvidence, VoteView } from '../../coordinator/core/judgement/evidence.ts'
+import type { LocationEvidence, VoteView } from '../../coordinator/core/judgement/evidence.ts'
 import { type Circumstances, type TestFact, verdictOf } from '../../coordinator/core/judgement/verdict.ts'
 import { castVote } from '../../coordinator/core/judgement/votes.ts'
 import { defaultRules } from '../support/judgement-setting.ts'
@@ -17,7 +17,7 @@ const sinceMs = ago(7200)
 /** A test that was lost a moment ago, by a probe that has proved its health, where no re-test is needed. */
 type Situation = {
   test: TestFact | null
-  vantage: Partial<VantageEvidence>
+  vantage: Partial<LocationEvidence>
   suspected: boolean
 } & Circumstances
 const lost: TestFact = {
@@ -33,7 +33,7 @@ const ended =
     test: situation.test && { ...situation.test, ...changes },
   })
 const known =
-  (changes: Partial<VantageEvidence>) =>
+  (changes: Partial<LocationEvidence>) =>
   (situation: Situation): Situation => ({ ...situation, vantage: { ...situation.vantage, ...changes } })
 const longAgo = ended({
   started_ms: ago(1200 + 600 + 60 + 180 + 601),
@@ -63,7 +63,7 @@ const outcomes = ['returned', 'returned_slow', 'not_run', 'sender_blocked', 'nev
 const ages = ['stale', 'probe_unproven', 'awaiting_proof']
 
 function voteOn({ test: latest, vantage, suspected, ...circumstances }: Situation): string {
-  const evidence: VantageEvidence = {
+  const evidence: LocationEvidence = {
     ...{
       probe_id: 'eu',
       region: 'eu',

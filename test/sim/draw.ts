@@ -22,16 +22,16 @@ const timings: Omit<MonitorRules, 'vantages' | 'quorum' | 'mode'>[] = [
   { period_s: 3600, timeout_s: 900, slow_s: 300, retest_wait_s: 60, hard_confirm_s: 180, open_period_s: 600 },
 ]
 
-const quickPeriodS = (vantages: number): number => (vantages < 3 ? 300 : 1200)
+const quickPeriodS = (locations: number): number => (locations < 3 ? 300 : 1200)
 
 /** The preset Quick, after it has learned how long this server's replies take. */
-function quickTiming(vantages: number, slowness: WorldSetting['slowness'], random: Random) {
+function quickTiming(locations: number, slowness: WorldSetting['slowness'], random: Random) {
   const replies = Array.from({ length: repliesRead.scheduled }, () => ({
     rtt_ms: random.lognormal(3500, 0.6) + usualWaitMs(slowness ? { slowness } : {}, random),
     ...(slowness?.pollMs ? { mailbox_wait_ms: 0 } : {}),
   }))
   const overdue_s = overdueSOf({ scheduled: replies, newest: replies.slice(0, repliesRead.newest) })
-  return { ...timings[0], period_s: quickPeriodS(vantages), overdue_s }
+  return { ...timings[0], period_s: quickPeriodS(locations), overdue_s }
 }
 
 /** One server in five. Its replies take up to a third of `roomS`. */

@@ -18,7 +18,7 @@ import {
   sameMomentMs,
 } from '../../coordinator/core/fleet/probe-health.ts'
 import { domainOfTarget } from '../../coordinator/core/judgement/contradiction.ts'
-import type { Evidence, MonitorState, VantageEvidence } from '../../coordinator/core/judgement/evidence.ts'
+import type { Evidence, LocationEvidence, MonitorState } from '../../coordinator/core/judgement/evidence.ts'
 import { isLateNews } from '../../coordinator/core/judgement/past-outage.ts'
 import { isPass, mayFail, type TestFact } from '../../coordinator/core/judgement/verdict.ts'
 import type { LateReturnRow } from '../../coordinator/store/incidents/late-returns.ts'
@@ -176,7 +176,7 @@ export class Results {
     const asked = [state.suspicion?.since_ms, state.incident?.since_ms, this.#lateSinceMs ?? undefined]
     const sinceMs = Math.min(...asked.filter((ms) => ms !== undefined))
     return {
-      vantages: voting.map((probe) => this.#vantage(probe, seats, sinceMs)),
+      vantages: voting.map((probe) => this.#location(probe, seats, sinceMs)),
       pool: probes
         .filter((probe) => !voting.includes(probe) && events.nowMs - lastSeenMs(probe.id) <= poolFreshMs)
         .map((probe) => ({ probe_id: probe.id, domain: probe.domain })),
@@ -225,7 +225,7 @@ export class Results {
       }),
     )
 
-  #vantage(probe: SimProbe, seats: Seats, sinceMs: number): VantageEvidence {
+  #location(probe: SimProbe, seats: Seats, sinceMs: number): LocationEvidence {
     const { events, plan, rules, lastSeenMs, connectedMs } = this.#around
     const nowMs = events.nowMs
     const seat = seats.of(probe.id)

@@ -316,7 +316,7 @@ type Outage = { fromMs: number; toMs: number }
  */
 function results(
   spec: Monitor,
-  vantages: number,
+  locations: number,
   nowMs: number,
   outage: Outage | null,
   extraMs: number,
@@ -324,9 +324,9 @@ function results(
   const periodMs = spec.period_s * secondMs
   const made: Result[] = []
   for (let slot = -288; slot <= 0; slot += 1) {
-    for (let place = 0; place < vantages; place += 1) {
+    for (let place = 0; place < locations; place += 1) {
       const startedMs =
-        Math.floor(nowMs / periodMs) * periodMs + slot * periodMs + (place * periodMs) / vantages
+        Math.floor(nowMs / periodMs) * periodMs + slot * periodMs + (place * periodMs) / locations
       const down = outage !== null && startedMs >= outage.fromMs - 20_000 && startedMs < outage.toMs
       const rttMs = Math.round(
         (regionDelayMs[place] ?? 1000) * (0.75 + 0.7 * noise(slot, place)) + spike(slot, place) + extraMs,
@@ -432,8 +432,8 @@ function resultBase(spec: Monitor, slot: number, place: number, startedMs: numbe
 const verdictOf = (outcome: Outcome): VerdictWord =>
   outcome === 'ok' ? 'pass' : outcome === 'slow' ? 'slow' : 'fail'
 
-function verdictsFrom(all: readonly Result[], vantages: number, decision: Decision): Verdict[] {
-  return Array.from({ length: vantages }, (_, place): Verdict => {
+function verdictsFrom(all: readonly Result[], locations: number, decision: Decision): Verdict[] {
+  return Array.from({ length: locations }, (_, place): Verdict => {
     const last = all.findLast((result) => result.probe_id === probeId(place))
     const verdict = last === undefined || decision === 'pending' ? 'no_data' : verdictOf(last.outcome)
     return {

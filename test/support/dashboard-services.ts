@@ -88,7 +88,7 @@ export function asServices(data: DashboardData): DashboardData {
     monitor_name: first?.name ?? '',
     monitor_kind: 'imap' as const,
     cause: { outcome: 'tls' as const, place: 'tls' as const, text: `certificate ${problem} (${host})` },
-    vantages: incident.vantages.map((vantage) => ({ ...vantage, outcome: 'tls' as const })),
+    vantages: incident.vantages.map((location) => ({ ...location, outcome: 'tls' as const })),
   }))
   const results = Object.fromEntries(Object.entries(data.results).map(([id, all]) => [id, all.map(asCheck)]))
   return { ...data, monitors, incidents, results }

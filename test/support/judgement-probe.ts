@@ -3,7 +3,7 @@
  * (probe/schedule/retest.ts).
  */
 import { afterFailedLogin, type LoginBackoff } from '../../common/login-backoff.ts'
-import type { MonitorRules, VantageEvidence } from '../../coordinator/core/judgement/evidence.ts'
+import type { LocationEvidence, MonitorRules } from '../../coordinator/core/judgement/evidence.ts'
 import type { TestFact } from '../../coordinator/core/judgement/verdict.ts'
 
 export type Probe = {
@@ -44,7 +44,7 @@ export const makeProbe = (region: string, planned: boolean, phase: number, start
 export const evidenceOf = (
   probe: Probe,
   assignedMs: number,
-): Omit<VantageEvidence, 'domain' | 'lost' | 'contradicted' | 'monitors_held'> => ({
+): Omit<LocationEvidence, 'domain' | 'lost' | 'contradicted' | 'monitors_held'> => ({
   probe_id: probe.region,
   region: probe.region,
   planned: probe.planned,

@@ -16,7 +16,7 @@ import { passedTest } from '../bench/passed-test.ts'
 import { addProbe } from './records.ts'
 import { startUptimeOf } from './uptime.ts'
 
-export type Size = { monitors: number; customers: number; resultsPerVantage: number; pastIncidents: number }
+export type Size = { monitors: number; customers: number; resultsPerLocation: number; pastIncidents: number }
 
 const regions = ['ap', 'eu', 'us']
 const periodS = 1200
@@ -85,7 +85,7 @@ async function addResults(
       select customer_id, gen_random_uuid(), id, ${id}, 1, ${place * 400_000}, 0, ${nowMs},
         jsonb_build_object('period_s', period_s, 'target', target)
       from monitors`
-    for (let age = size.resultsPerVantage - 1; age >= 0; age--) {
+    for (let age = size.resultsPerLocation - 1; age >= 0; age--) {
       const results = monitors.map(({ customer_id, id: monitorId }) => {
         const startedMs = nowMs - 1000 - Math.round((age * periodS + place * 400 * Math.random()) * 1000)
         return {

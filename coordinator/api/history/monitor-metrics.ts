@@ -78,7 +78,7 @@ export function metricsOf(monitors: readonly MeasuredMonitor[], nowMs: number): 
       if (passed_ms !== null) add(passed, passed_ms / 1000, { region })
     }
     const port = target.port ?? smtpPort
-    const met = certificatesOf(vantages.map((vantage) => ({ ...vantage, port })))
+    const met = certificatesOf(vantages.map((location) => ({ ...location, port })))
     // Of several behind one name, the one that ends first.
     const lastToEnd = met.toSorted((a, b) => b.valid_until - a.valid_until)
     for (const { host, valid_until } of lastOf(lastToEnd, ({ host }) => host))

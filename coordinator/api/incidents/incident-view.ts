@@ -11,7 +11,7 @@ import { isoOrNull } from '../views.ts'
 
 const verdictOfVote = { pass: 'pass', fail: 'fail', abstain: 'abstain', missing: 'no_data' } as const
 
-const showVantage = ({ probe_id, region, vote, outcome }: VoteView) => ({
+const showLocation = ({ probe_id, region, vote, outcome }: VoteView) => ({
   probe_id,
   region,
   verdict: verdictOfVote[vote],
@@ -67,6 +67,6 @@ export const showIncident = (row: ReadIncident): Static<typeof Incident> => ({
   resolved_at: isoOrNull(row.resolved_at),
   // Incidents from before the first release have no place.
   cause: { ...row.cause, place: row.cause.place ?? null },
-  vantages: row.vantages.map(showVantage),
+  vantages: row.vantages.map(showLocation),
   every_test_failed: row.kind === 'unconfirmed' && everyTestFailed(row.vantages),
 })

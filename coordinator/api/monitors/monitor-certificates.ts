@@ -11,8 +11,8 @@ export function showCertificates({
   standing,
   routes,
 }: Pick<MonitorRow, 'target' | 'standing' | 'routes'>): Static<typeof Certificate>[] {
-  const tests = standing.flatMap(({ test, detail, ...vantage }) =>
-    test === null || detail === null ? [] : [{ ...vantage, ...test, detail }],
+  const tests = standing.flatMap(({ test, detail, ...location }) =>
+    test === null || detail === null ? [] : [{ ...location, ...test, detail }],
   )
   return certificatesSeen({ tests, routes }, target.port ?? null).map(
     ({ probe_id: _, region: __, refused: ___, ...certificate }) => ({

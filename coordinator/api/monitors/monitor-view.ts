@@ -9,7 +9,7 @@ import { isMailArriving } from '../../core/findings/kind.ts'
 import { domainOfTarget } from '../../core/judgement/contradiction.ts'
 import { standingVerdict, verdictOf } from '../../core/judgement/verdict.ts'
 import { allowsLegacyTls, legacyTlsWarning, quotaWarnings } from '../../core/monitors/setting-warnings.ts'
-import { type Backing, isProofWaived, type PromisedVantage, promise } from '../../core/promise/promise.ts'
+import { type Backing, isProofWaived, type PromisedLocation, promise } from '../../core/promise/promise.ts'
 import { mailboxExcess, mailboxUseOf } from '../../core/quotas/monitor-quota.ts'
 import { relayExcess } from '../../core/quotas/relay-cap.ts'
 import { volumeOf } from '../../core/quotas/volume.ts'
@@ -41,9 +41,9 @@ export function showMonitor(
   backing: Backing,
 ): Monitor {
   const known = { proof_waived: isProofWaived(row, backing), port_confirmed: decision === 'down' }
-  const vantages = standing.map(({ test, ...vantage }) => {
-    const weighed = test && { ...test, ...verdictOf(test, vantage, now_ms, { ...known, ...test }) }
-    return { ...vantage, test, ...standingVerdict(weighed, row, now_ms) }
+  const locations = standing.map(({ test, ...location }) => {
+    const weighed = test && { ...test, ...verdictOf(test, location, now_ms, { ...known, ...test }) }
+    return { ...location, test, ...standingVerdict(weighed, row, now_ms) }
   })
   // Before the first return nobody is paged.
   const watched = {
@@ -54,7 +54,7 @@ export function showMonitor(
     overdue_s: standing.every(({ follows_up }) => follows_up) ? row.overdue_s : null,
   }
   const situation = { now_ms, mail_arrives: isMailArriving(decision) }
-  const promised = promise(watched, vantages.map(promisedVantage), steps, backing)
+  const promised = promise(watched, locations.map(promisedLocation), steps, backing)
   const mx = [...routes.map(({ mx }) => mx), ...standing.flatMap(({ detail }) => detail?.mx ?? [])]
   const use = mailboxUseOf(row, { mx, routes: routes.length })
   const isRelayed = sendsMail(row.kind) && isRelayable(row.target) && pause === null
@@ -78,7 +78,7 @@ export function showMonitor(
     decision: decision as Monitor['decision'],
     created_at: isoTime(created_at),
     decision_since: isoTime(decision_since),
-    verdicts: vantages.map(showVerdict),
+    verdicts: locations.map(showVerdict),
     notices: findings.flatMap((finding) => showNotices(finding, situation)),
     messages_per_day: volumeOf(use),
     warnings: [
@@ -94,7 +94,7 @@ export function showMonitor(
   }
 }
 
-type JudgedVantage = StandingTest & ReturnType<typeof standingVerdict>
+type JudgedLocation = StandingTest & ReturnType<typeof standingVerdict>
 
 function showVerdict({
   test,
@@ -104,7 +104,7 @@ function showVerdict({
   rtt_ms,
   verdict,
   reason,
-}: JudgedVantage): Static<typeof Verdict> {
+}: JudgedLocation): Static<typeof Verdict> {
   return {
     probe_id,
     probe_name,
@@ -120,13 +120,13 @@ function showVerdict({
  * Slots start by the probe's own clock, so its offset counts, rounded to seconds: the budget covers the rest.
  * A vantage that still awaits its proof of health could not report an outage either.
  */
-function promisedVantage({
+function promisedLocation({
   phase_ms,
   clock_offset_ms,
   verdict,
   reason,
-  ...vantage
-}: JudgedVantage): PromisedVantage {
+  ...location
+}: JudgedLocation): PromisedLocation {
   const start_ms = phase_ms + Math.round((clock_offset_ms ?? 0) / 1000) * 1000
-  return { ...vantage, start_ms, verdict: reason === 'awaiting_proof' ? 'abstain' : verdict }
+  return { ...location, start_ms, verdict: reason === 'awaiting_proof' ? 'abstain' : verdict }
 }

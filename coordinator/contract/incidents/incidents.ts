@@ -20,7 +20,7 @@ import {
   Truth,
 } from '../schemas.ts'
 
-export const IncidentVantage = Type.Object({
+export const IncidentLocation = Type.Object({
   probe_id: ProbeId,
   region: field(Text, 'The region of the probe', 'us-east-1'),
   verdict: field(
@@ -123,7 +123,7 @@ export const Incident = Type.Object({
     },
     { description: 'The cause of the incident. It is updated if a missing reply arrives late' },
   ),
-  vantages: Type.Array(IncidentVantage, { description: 'The result from each location' }),
+  vantages: Type.Array(IncidentLocation, { description: 'The result from each location' }),
   every_test_failed: field(
     Truth,
     'For an `unconfirmed` incident: whether no test passed, although too few probes were healthy to ' +

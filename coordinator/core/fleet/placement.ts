@@ -12,7 +12,7 @@ export type Candidate = { probe_id: string; domain: FailureDomain }
  * failure domain with one already chosen is taken only when nothing else is left. The order of the input does
  * not matter.
  */
-export function chooseVantages(
+export function chooseLocations(
   monitorId: string,
   candidates: readonly Candidate[],
   count: number,
@@ -82,7 +82,7 @@ export function fillPositions(
     }
   }
   const healthy = candidates.filter((candidate) => candidate.healthy)
-  const ranked = chooseVantages(monitorId, healthy, healthy.length)
+  const ranked = chooseLocations(monitorId, healthy, healthy.length)
   stay((holder) => holder.healthy && !clashes(holder))
   seatAll(ranked, (candidate) => !clashes(candidate))
   stay((holder) => holder.healthy)

@@ -36,7 +36,7 @@ export type RolloutStep = {
 
 export const rolloutQuorum = 2
 /** One more than the quorum, so that an outage is still confirmed while a probe is offline. */
-const vantagesWanted = 3
+const locationsWanted = 3
 
 /**
  * A quorum is offered only after tests have passed from two independent locations. A firewall or a private
@@ -54,7 +54,7 @@ export function nextStep(monitor: RolloutMonitor): RolloutStep {
   return {
     missing_domains,
     waiting_for: able.filter(({ passed }) => !passed),
-    vantages: isReady ? Math.min(vantagesWanted, monitor.vantages_max, able.length) : null,
+    vantages: isReady ? Math.min(locationsWanted, monitor.vantages_max, able.length) : null,
   }
 }
 

@@ -122,14 +122,14 @@ function voteOutMs(cast: CastVote, askedMs: number | undefined, round: Round): n
  * has reported the test as overdue: then the answer will come, however often the link drops.
  */
 function mayBeForgotten(
-  vantage: Location,
+  location: Location,
   askedMs: number,
   sinceMs: number,
   rules: MonitorRules,
   nowMs: number,
 ): boolean {
-  if (vantage.connected_ms === null || vantage.connected_ms <= askedMs) return false
-  return !vantage.overdue.some(
+  if (location.connected_ms === null || location.connected_ms <= askedMs) return false
+  return !location.overdue.some(
     ({ started_ms }) => started_ms >= sinceMs && nowMs < started_ms + answerMs(rules),
   )
 }
@@ -167,15 +167,15 @@ function voteMayChangeMs({ vote, reason, test }: CastVote, { incidentOpen, nowMs
  * for.
  */
 export function slotAnswersMs(
-  vantage: Location,
+  location: Location,
   sinceMs: number,
   rules: MonitorRules,
   nowMs: number,
 ): number | null {
-  const startedMs = vantage.slot_started_ms
-  if (startedMs === null || startedMs < sinceMs || vantage.lost) return null
-  if (vantage.connected_ms !== null && vantage.connected_ms > startedMs) return null
-  if (vantage.tests.some((test) => test.cause === 'slot' && test.started_ms >= startedMs - unnoticedMs))
+  const startedMs = location.slot_started_ms
+  if (startedMs === null || startedMs < sinceMs || location.lost) return null
+  if (location.connected_ms !== null && location.connected_ms > startedMs) return null
+  if (location.tests.some((test) => test.cause === 'slot' && test.started_ms >= startedMs - unnoticedMs))
     return null
   const answersMs = startedMs + answerMs(rules)
   return nowMs < answersMs ? answersMs : null

@@ -3,7 +3,7 @@
  * location passes, that is no outage (counting.ts), and their tests count for nothing until somebody lets
  * them through. A notice is shown from the first refusal until a mail passes again.
  */
-import type { Effect, Evidence, MonitorState, VantageEvidence } from './evidence.ts'
+import type { Effect, Evidence, LocationEvidence, MonitorState } from './evidence.ts'
 import { isPass } from './verdict.ts'
 
 type Blocked = MonitorState['blocked']
@@ -33,7 +33,7 @@ export function findBlocked(before: Blocked, evidence: Evidence): { blocked: Blo
  * Blocked if a test was refused since the last pass. Other outcomes change nothing. `tests`: newest first.
  */
 function blockOf(
-  tests: VantageEvidence['tests'],
+  tests: LocationEvidence['tests'],
   before: Blocked[string] | undefined,
 ): Blocked[string] | undefined {
   const passed = tests.findIndex(({ outcome }) => isPass(outcome))

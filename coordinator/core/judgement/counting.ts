@@ -11,7 +11,7 @@
  */
 import type { Span } from '../time/spans.ts'
 import { firstPassSince } from './blocked.ts'
-import type { Evidence, Location, Moment, MonitorRules, MonitorState, VantageEvidence } from './evidence.ts'
+import type { Evidence, Location, LocationEvidence, Moment, MonitorRules, MonitorState } from './evidence.ts'
 import { independentCount } from './failure-domain.ts'
 import type { Circumstances, TestFact } from './verdict.ts'
 import { isKnownThere, isPass, isProven, isRejectedWidely, verdictOf } from './verdict.ts'
@@ -24,22 +24,22 @@ export function weigh(state: Known, rules: MonitorRules, evidence: Evidence, now
   // Without a reference server there may be no proof. A re-test stands in where nobody else has to agree.
   const waives = evidence.without_references && (rules.quorum === 1 || hasTooFewLocations(rules, evidence))
   const port_confirmed = independentCount(evidence.vantages.filter(hasProvenOutage)) >= 2
-  const weighAll = (vantage: VantageEvidence, more = (_: TestFact): Circumstances => ({})): Location => ({
-    ...vantage,
-    tests: vantage.tests.map((test) => {
+  const weighAll = (location: LocationEvidence, more = (_: TestFact): Circumstances => ({})): Location => ({
+    ...location,
+    tests: location.tests.map((test) => {
       const rejects_all = rejections.some(
         (at) => test.started_ms >= at.start_ms && test.started_ms < at.end_ms,
       )
-      const proof_waived = Boolean(waives) && !isProven(test) && !wasCutOff(vantage, test, evidence)
+      const proof_waived = Boolean(waives) && !isProven(test) && !wasCutOff(location, test, evidence)
       const circumstances = { rejects_all, proof_waived, port_confirmed, ...more(test) }
-      return { ...test, proof_waived, ...verdictOf(test, vantage, nowMs, circumstances) }
+      return { ...test, proof_waived, ...verdictOf(test, location, nowMs, circumstances) }
     }),
   })
   const answered = evidence.vantages.filter(({ unanswered }) => !unanswered).map((one) => weighAll(one))
   const vantages = evidence.vantages.map(
-    (vantage) =>
-      answered.find(({ probe_id }) => probe_id === vantage.probe_id) ??
-      weighAll(vantage, (test) => (test.outcome === 'timeout' ? agreement(test, answered) : {})),
+    (location) =>
+      answered.find(({ probe_id }) => probe_id === location.probe_id) ??
+      weighAll(location, (test) => (test.outcome === 'timeout' ? agreement(test, answered) : {})),
   )
   return { rules, evidence: { ...evidence, vantages }, nowMs }
 }
@@ -49,9 +49,10 @@ export function weigh(state: Known, rules: MonitorRules, evidence: Evidence, now
  * location that used to pass is rejected, every rejection counts until any location passes.
  */
 function rejectsEverybody({ blocked, incident }: Known, evidence: Evidence): Span[] {
-  return evidence.vantages.flatMap((vantage): Span[] => {
-    const block = blocked[vantage.probe_id]
-    if (block === undefined || !isKnownThere(block.since_ms, vantage) || isRejectedWidely(vantage)) return []
+  return evidence.vantages.flatMap((location): Span[] => {
+    const block = blocked[location.probe_id]
+    if (block === undefined || !isKnownThere(block.since_ms, location) || isRejectedWidely(location))
+      return []
     if (!block.passed_elsewhere) return [{ start_ms: block.since_ms, end_ms: Number.POSITIVE_INFINITY }]
     // An open incident goes on until the locations that were rejected have tested again.
     const isOfIncident = incident?.kind === 'down' && block.since_ms >= incident.since_ms
@@ -61,7 +62,7 @@ function rejectsEverybody({ blocked, incident }: Known, evidence: Evidence): Spa
 }
 
 /** It used to pass, and has failed since although its self-check passed. */
-function hasProvenOutage({ tests, passed_ms }: VantageEvidence): boolean {
+function hasProvenOutage({ tests, passed_ms }: LocationEvidence): boolean {
   const telling = tests.find((test) => isPass(test.outcome) || (test.outcome !== 'not_run' && isProven(test)))
   return passed_ms !== null && telling !== undefined && !isPass(telling.outcome)
 }
@@ -70,7 +71,7 @@ function hasProvenOutage({ tests, passed_ms }: VantageEvidence): boolean {
 const reportMsMax = 10_000
 
 /** The result had to wait for a new link although a coordinator was there: the probe's network was down. */
-function wasCutOff({ connected_ms }: VantageEvidence, test: TestFact, evidence: Evidence): boolean {
+function wasCutOff({ connected_ms }: LocationEvidence, test: TestFact, evidence: Evidence): boolean {
   const { started_ms, finished_ms, reported_ms = finished_ms } = test
   const waited = reported_ms > finished_ms + reportMsMax && (connected_ms ?? 0) > finished_ms
   return waited && evidence.observing_since_ms < started_ms
@@ -83,12 +84,12 @@ function wasCutOff({ connected_ms }: VantageEvidence, test: TestFact, evidence: 
 function agreement({ started_ms }: TestFact, answered: readonly Location[]): Circumstances {
   const newestUpTo = (atMs: number, { tests }: Location) =>
     tests.find((test) => test.started_ms <= atMs && (isPass(test.outcome) || sawFailure(test)))
-  const latest = answered.flatMap((vantage) => {
-    const test = newestUpTo(Number.POSITIVE_INFINITY, vantage)
+  const latest = answered.flatMap((location) => {
+    const test = newestUpTo(Number.POSITIVE_INFINITY, location)
     // What a location said before it went offline is no objection, and no support.
-    return test === undefined || (vantage.lost && test.started_ms < started_ms) ? [] : [test]
+    return test === undefined || (location.lost && test.started_ms < started_ms) ? [] : [test]
   })
-  const hadBegun = answered.flatMap((vantage) => newestUpTo(started_ms, vantage) ?? []).some(sawFailure)
+  const hadBegun = answered.flatMap((location) => newestUpTo(started_ms, location) ?? []).some(sawFailure)
   const passedSince = firstPassSince(started_ms, { vantages: [...answered] }) !== null
   const allFail = latest.length > 0 && latest.every(sawFailure)
   if (!hadBegun || passedSince || !allFail) return { maybe_ignored: true }

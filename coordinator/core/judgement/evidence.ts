@@ -22,7 +22,7 @@ export type MonitorRules = {
   overdue_s?: number | null
 }
 
-export type VantageEvidence<Test = TestFact> = {
+export type LocationEvidence<Test = TestFact> = {
   probe_id: string
   region: string
   domain: FailureDomain
@@ -49,10 +49,10 @@ export type VantageEvidence<Test = TestFact> = {
 }
 
 /** With a verdict on each of its tests (counting.ts). */
-export type Location = VantageEvidence<WeighedTest>
+export type Location = LocationEvidence<WeighedTest>
 
 export type Evidence<Test = TestFact> = {
-  vantages: VantageEvidence<Test>[]
+  vantages: LocationEvidence<Test>[]
   /** Healthy, connected probes that are not vantages of this monitor. */
   pool: { probe_id: string; domain: FailureDomain }[]
   /** Since when a coordinator has been there without a break to receive results. */

@@ -50,8 +50,8 @@ export function hedge(askedBefore: Record<string, number>, { rules, evidence, no
   return { asked, effects, wake_ms: first.started_ms + answerMs(rules) }
 }
 
-const hasRunSince = (vantage: Location, sinceMs: number): boolean =>
-  testsSince(vantage, sinceMs).some(({ outcome }) => outcome !== 'not_run')
+const hasRunSince = (location: Location, sinceMs: number): boolean =>
+  testsSince(location, sinceMs).some(({ outcome }) => outcome !== 'not_run')
 
 function isSlotStart(startedMs: number, { slot_started_ms }: Location, { period_s }: MonitorRules): boolean {
   if (slot_started_ms === null) return false

@@ -20,14 +20,14 @@ export function withoutSkippedLogins(rules: MonitorRules, evidence: Evidence): E
     tests.find(({ outcome }) => isPass(outcome))?.started_ms ?? 0,
   ])
   const loggedInMs = Math.max(0, ...passes)
-  const vantages = evidence.vantages.map((vantage) => {
-    const hasSkipped = vantage.tests[0]?.login_skipped === 'backoff'
+  const vantages = evidence.vantages.map((location) => {
+    const hasSkipped = location.tests[0]?.login_skipped === 'backoff'
     // A slot that was skipped will not answer, and must not be waited for.
-    const isSlotOver = hasSkipped && (vantage.tests[0]?.finished_ms ?? 0) >= (vantage.slot_started_ms ?? 0)
+    const isSlotOver = hasSkipped && (location.tests[0]?.finished_ms ?? 0) >= (location.slot_started_ms ?? 0)
     return {
-      ...vantage,
-      tests: withoutBackoff(vantage.tests).map((test) => withDelayJudged(test, loggedInMs, rules)),
-      slot_started_ms: isSlotOver ? null : vantage.slot_started_ms,
+      ...location,
+      tests: withoutBackoff(location.tests).map((test) => withDelayJudged(test, loggedInMs, rules)),
+      slot_started_ms: isSlotOver ? null : location.slot_started_ms,
     }
   })
   return { ...evidence, vantages }

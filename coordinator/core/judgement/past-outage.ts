@@ -9,10 +9,10 @@ import type {
   Effect,
   Evidence,
   LateNews,
+  LocationEvidence,
   Moment,
   MonitorRules,
   MonitorState,
-  VantageEvidence,
 } from './evidence.ts'
 import { afterNotices, isSeries } from './flapping.ts'
 import { recovered } from './incident.ts'
@@ -31,9 +31,9 @@ export const isLateNews = (finishedMs: number, nowMs: number): boolean => finish
 
 export type PastOutage = { since_ms: number; decided_ms: number; votes: CastVote[] }
 
-const unsettledFailures = (state: MonitorState, vantage: VantageEvidence): TestFact[] => {
-  const afterMs = settledMs(asBeforeNews(state), vantage)
-  return vantage.tests.filter(
+const unsettledFailures = (state: MonitorState, location: LocationEvidence): TestFact[] => {
+  const afterMs = settledMs(asBeforeNews(state), location)
+  return location.tests.filter(
     (test) => mayFail(test.outcome) && test.started_ms > afterMs && !isTold(state, test),
   )
 }
@@ -44,9 +44,9 @@ const asBeforeNews = (state: MonitorState): MonitorState => ({
   settled_all_ms: state.late?.settled_all_ms ?? state.settled_all_ms,
 })
 
-const withoutTold = (state: MonitorState, vantage: VantageEvidence): VantageEvidence => ({
-  ...vantage,
-  tests: vantage.tests.filter((test) => !(mayFail(test.outcome) && isTold(state, test))),
+const withoutTold = (state: MonitorState, location: LocationEvidence): LocationEvidence => ({
+  ...location,
+  tests: location.tests.filter((test) => !(mayFail(test.outcome) && isTold(state, test))),
 })
 
 /** The failure belongs to a past outage that has been reported. */
@@ -64,7 +64,7 @@ function hasLateNews(
 ): boolean {
   if (late_since_ms === null) return false
   const failing = vantages
-    .map((vantage) => unsettledFailures(state, vantage).filter(({ started_ms }) => started_ms < beforeMs))
+    .map((location) => unsettledFailures(state, location).filter(({ started_ms }) => started_ms < beforeMs))
     .filter(({ length }) => length > 0)
   return failing.length > 1 || failing.flat().some(({ outcome }) => outcome !== 'blocked')
 }
@@ -103,9 +103,9 @@ export function findPastOutage(
 ): PastOutage | null {
   if (!hasLateNews(state, evidence)) return null
   let asked = asBeforeNews(state)
-  const vantages = evidence.vantages.map((vantage) => withoutTold(state, vantage))
+  const vantages = evidence.vantages.map((location) => withoutTold(state, location))
   const failing = evidence.vantages
-    .map((vantage) => unsettledFailures(state, vantage))
+    .map((location) => unsettledFailures(state, location))
     .filter(({ length }) => length > 0)
   if (failing.length < rules.quorum) return null
   const firstMs = Math.min(...failing.map((tests) => tests.at(-1)?.started_ms ?? 0))
@@ -122,7 +122,7 @@ export function findPastOutage(
 
 const withTests = <T>(isKept: (test: T) => boolean, evidence: Evidence<T>): Evidence<T> => ({
   ...evidence,
-  vantages: evidence.vantages.map((vantage) => ({ ...vantage, tests: vantage.tests.filter(isKept) })),
+  vantages: evidence.vantages.map((location) => ({ ...location, tests: location.tests.filter(isKept) })),
 })
 
 /**
@@ -205,8 +205,8 @@ function lastFailMs(sinceMs: number, endedMs: number, { vantages }: Moment['evid
   const passAgain = vantages.filter(({ tests }) =>
     tests.some((test) => test.started_ms >= endedMs && isPass(test.outcome)),
   )
-  const starts = (passAgain.length > 0 ? passAgain : vantages).flatMap((vantage) =>
-    vantage.tests.flatMap((test) =>
+  const starts = (passAgain.length > 0 ? passAgain : vantages).flatMap((location) =>
+    location.tests.flatMap((test) =>
       test.started_ms < endedMs && (test.outcome === 'blocked' || test.verdict === 'fail')
         ? [test.started_ms]
         : [],

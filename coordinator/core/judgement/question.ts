@@ -70,14 +70,14 @@ export function otherQuestions(
   suspicion: Suspicion,
   { rules, evidence, nowMs }: Moment,
 ): Suspicion[] {
-  const questions = evidence.vantages.flatMap((vantage): Suspicion[] => {
-    const test = beganToFail(vantage, settledMs(state, vantage) + 1)
+  const questions = evidence.vantages.flatMap((location): Suspicion[] => {
+    const test = beganToFail(location, settledMs(state, location) + 1)
     if (test === null || test.id === suspicion.first_test_id) return []
     return [
       {
         ...suspicion,
         first_test_id: test.id,
-        first_probe_id: vantage.probe_id,
+        first_probe_id: location.probe_id,
         since_ms: test.started_ms,
         deadline_ms: deadlineOf(test, false, rules, Math.min(nowMs, test.finished_ms)),
         asked: askedSince(test.started_ms, suspicion.asked),

@@ -21,8 +21,8 @@ export function* replay(
   rules: MonitorRules,
   evidence: Evidence,
 ): Generator<Moment & { test: TestFact; isPlanned: boolean }> {
-  const vantages = evidence.vantages.map((vantage) => ({
-    ...vantage,
+  const locations = evidence.vantages.map((location) => ({
+    ...location,
     // Every probe counts as connected.
     ...{ lost: false, overdue: [], slot_started_ms: null },
     tests: [] as TestFact[],
@@ -36,23 +36,23 @@ export function* replay(
   const pending: typeof ends = []
   let blocked: MonitorState['blocked'] = {}
   for (const [place, { test, index }] of ends.entries()) {
-    const vantage = vantages[index]
-    if (vantage === undefined) continue
+    const location = locations[index]
+    if (location === undefined) continue
     const nowMs = test.finished_ms
     // A probe that was faulty proves its health as soon as it has recovered, so only the control trips beside
     // a test say how it was then.
-    const tests = [{ ...test, proved_since: false }, ...vantage.tests]
+    const tests = [{ ...test, proved_since: false }, ...location.tests]
       .sort((a, b) => b.started_ms - a.started_ms)
       .filter(({ finished_ms }, age) => age < newestKept || finished_ms >= nowMs - memoryMs(rules))
-    vantages[index] = { ...vantage, tests }
+    locations[index] = { ...location, tests }
     if (test.started_ms >= sinceMs) pending.push({ test, index })
     // Tests that ended at the same instant are seen together.
     if (ends[place + 1]?.test.finished_ms === nowMs) continue
     if (pending.length === 0) continue
-    const known = { ...evidence, vantages: [...vantages], pool: [] }
+    const known = { ...evidence, vantages: [...locations], pool: [] }
     blocked = findBlocked(blocked, known).blocked
     const moment = weigh({ blocked, incident: null }, rules, known, nowMs)
     for (const step of pending.splice(0))
-      yield { ...moment, test: step.test, isPlanned: vantages[step.index]?.planned ?? false }
+      yield { ...moment, test: step.test, isPlanned: locations[step.index]?.planned ?? false }
   }
 }

@@ -1,11 +1,11 @@
 /** What has been judged already: failures that open no new question. */
-import type { Evidence, MonitorState, VantageEvidence } from './evidence.ts'
+import type { Evidence, LocationEvidence, MonitorState } from './evidence.ts'
 import type { CastVote } from './votes.ts'
 
 /** The vantage's tests that started up to here have been judged, and open no new question. */
 export const settledMs = (
   { settled, settled_all_ms }: Pick<MonitorState, 'settled' | 'settled_all_ms'>,
-  { probe_id }: VantageEvidence,
+  { probe_id }: LocationEvidence,
 ): number => Math.max(settled_all_ms, settled[probe_id] ?? 0)
 
 /**
@@ -17,11 +17,11 @@ export const settleKnown = (state: MonitorState, evidence: Evidence): MonitorSta
 
 /** Settles what was sent up to then. A vantage's newest pass settles its earlier failures in any case. */
 export function settleUpTo(untilMs: number, state: MonitorState, evidence: Evidence): MonitorState {
-  const settled = evidence.vantages.flatMap((vantage) => {
-    const [newest] = vantage.tests
+  const settled = evidence.vantages.flatMap((location) => {
+    const [newest] = location.tests
     return newest === undefined
       ? []
-      : [[vantage.probe_id, Math.max(settledMs(state, vantage), Math.min(newest.started_ms, untilMs))]]
+      : [[location.probe_id, Math.max(settledMs(state, location), Math.min(newest.started_ms, untilMs))]]
   })
   return { ...state, settled: { ...state.settled, ...Object.fromEntries(settled) } }
 }

@@ -70,21 +70,21 @@ function quorumIsFreshUntil(
 }
 
 function byWitness(planned: readonly Location[]): Location[][] {
-  const group = witnesses(planned.map((vantage) => vantage.domain))
-  return [...Map.groupBy(planned, (vantage) => group[planned.indexOf(vantage)]).values()]
+  const group = witnesses(planned.map((location) => location.domain))
+  return [...Map.groupBy(planned, (location) => group[planned.indexOf(location)]).values()]
 }
 
 /** The planned vantages by witness: their latest verdicts, and until when one of these is fresh. */
 function standingWitnesses(graceFromMs: number | null, { rules, evidence, nowMs }: Moment): Witness[] {
-  const heardMs = (vantage: Location): number => {
-    const spokeMs = lastWordMs(vantage, rules)
-    return graceFromMs === null ? spokeMs : Math.max(spokeMs, startsByMs(vantage, evidence), graceFromMs)
+  const heardMs = (location: Location): number => {
+    const spokeMs = lastWordMs(location, rules)
+    return graceFromMs === null ? spokeMs : Math.max(spokeMs, startsByMs(location, evidence), graceFromMs)
   }
-  return byWitness(plannedOf(evidence)).map((vantages) => ({
+  return byWitness(plannedOf(evidence)).map((locations) => ({
     verdicts: new Set(
-      vantages.map((vantage) => standingVerdict(vantage.tests[0] ?? null, rules, nowMs).verdict),
+      locations.map((location) => standingVerdict(location.tests[0] ?? null, rules, nowMs).verdict),
     ),
-    freshUntilMs: Math.max(...vantages.map(heardMs)) + staleAfterMs(rules),
+    freshUntilMs: Math.max(...locations.map(heardMs)) + staleAfterMs(rules),
   }))
 }
 
@@ -105,12 +105,12 @@ function startsByMs({ assigned_ms, lost, tests }: Location, evidence: Evidence):
  * When the vantage last said anything about the customer's mail. A test that abstains says nothing, but a
  * single one is no silence yet: such a vantage gets one period more, counted from its last mail that passed.
  */
-const lastWordMs = (vantage: Location, rules: MonitorRules): number =>
-  (toldMs(vantage) ?? 0) + (saysNothing(vantage) ? rules.period_s * 1000 : 0)
+const lastWordMs = (location: Location, rules: MonitorRules): number =>
+  (toldMs(location) ?? 0) + (saysNothing(location) ? rules.period_s * 1000 : 0)
 
 /** When its newest test ended or, if that abstains, when its last mail that passed was sent; null: never. */
-const toldMs = (vantage: Location): number | null =>
-  (saysNothing(vantage) ? vantage.passed_ms : vantage.tests.slice(0, 1).map(currentUntilMs)[0]) ?? null
+const toldMs = (location: Location): number | null =>
+  (saysNothing(location) ? location.passed_ms : location.tests.slice(0, 1).map(currentUntilMs)[0]) ?? null
 
 const saysNothing = ({ tests }: Location): boolean => tests[0]?.verdict === 'abstain'
 
@@ -124,9 +124,9 @@ function judgeSilence(
   const planned = plannedOf(evidence)
   const tooFew = witnessCount < rules.quorum
   // Tests that abstain tell the operator why. Where there are too few witnesses, all that are left are shown.
-  const telling = planned.filter((vantage) => tooFew || saysNothing(vantage))
-  const cast = (vantages: readonly Location[]) =>
-    vantages.map((vantage) => castVote(vantage, 0, { rules, nowMs }))
+  const telling = planned.filter((location) => tooFew || saysNothing(location))
+  const cast = (locations: readonly Location[]) =>
+    locations.map((location) => castVote(location, 0, { rules, nowMs }))
   const votes = cast(telling).map(viewOf)
   const wake_ms = nowMs + rules.open_period_s * 1000
   const speechless = votes.length > 0 ? 'tests_say_nothing' : 'no_fresh_results'
@@ -152,9 +152,9 @@ function judgeSilence(
  * silent since it was assigned.
  */
 function silentSinceMs(planned: readonly Location[], rules: MonitorRules, nowMs: number): number {
-  const heardMs = (vantage: Location): number => toldMs(vantage) ?? vantage.assigned_ms
+  const heardMs = (location: Location): number => toldMs(location) ?? location.assigned_ms
   const heard = byWitness(planned)
-    .map((vantages) => Math.max(...vantages.map(heardMs)))
+    .map((locations) => Math.max(...locations.map(heardMs)))
     .toSorted((a, b) => b - a)
   return Math.min(heard[rules.quorum - 1] ?? nowMs, nowMs)
 }

@@ -58,7 +58,7 @@ export type Circumstances = Partial<
 type Weight = { verdict: Exclude<Verdict, 'no_data'> | 'waiting'; reason: VerdictReason }
 export type WeighedTest = TestFact & Weight & Pick<Circumstances, 'proof_waived'>
 
-export type VantageContext = {
+export type LocationContext = {
   /** Start of the newest test whose mail passed from this probe to this recipient; null: none is known. */
   passed_ms: number | null
   /** Since when the probe has had its return address; null: it never had another. */
@@ -94,7 +94,7 @@ export const isHardFailure = (outcome: Outcome): boolean => hardFailures.has(out
 
 export function verdictOf(
   test: TestFact,
-  context: VantageContext,
+  context: LocationContext,
   nowMs: number,
   { rejects_all, maybe_ignored, unsupported, port_confirmed, proof_waived }: Circumstances = {},
 ): Weight {
@@ -125,7 +125,7 @@ export const passMemoryMs = 30 * dayMs
  */
 export const isKnownThere = (
   atMs: number,
-  { passed_ms, address_since_ms }: Pick<VantageContext, 'passed_ms' | 'address_since_ms'>,
+  { passed_ms, address_since_ms }: Pick<LocationContext, 'passed_ms' | 'address_since_ms'>,
 ): boolean => passed_ms !== null && passed_ms >= atMs - passMemoryMs && passed_ms >= (address_since_ms ?? 0)
 
 /**
@@ -147,7 +147,7 @@ const contradictedShare = 0.1
 export function failsWidely({
   contradicted,
   monitors_held,
-}: Pick<VantageContext, 'contradicted' | 'monitors_held'>): boolean {
+}: Pick<LocationContext, 'contradicted' | 'monitors_held'>): boolean {
   const tooMany = Math.min(contradictedMax, monitors_held * contradictedShare)
   return contradicted >= Math.max(contradictedMin, tooMany)
 }
@@ -156,7 +156,7 @@ export function failsWidely({
 export const isRejectedWidely = ({
   rejected_by = 0,
   monitors_held,
-}: Pick<VantageContext, 'rejected_by' | 'monitors_held'>): boolean =>
+}: Pick<LocationContext, 'rejected_by' | 'monitors_held'>): boolean =>
   failsWidely({ contradicted: rejected_by, monitors_held })
 
 /** Until when the test is the location's current word: a skipped login does not age it. */

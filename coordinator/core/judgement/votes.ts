@@ -6,10 +6,10 @@ import { followUpTimes } from '../../../common/follow-up.ts'
 import type {
   Evidence,
   Location,
+  LocationEvidence,
   Moment,
   MonitorRules,
   Suspicion,
-  VantageEvidence,
   VoteView,
 } from './evidence.ts'
 import { independentCount } from './failure-domain.ts'
@@ -30,8 +30,8 @@ export type CastVote = VoteView & { vantage: Location; test: WeighedTest | null 
 export const effectiveMode = (rules: Pick<MonitorRules, 'vantages' | 'mode'>): MonitorRules['mode'] =>
   rules.vantages === 1 ? 'seed' : rules.mode
 
-export const testsSince = (vantage: Location, sinceMs: number): WeighedTest[] =>
-  vantage.tests.filter((test) => test.started_ms >= sinceMs)
+export const testsSince = (location: Location, sinceMs: number): WeighedTest[] =>
+  location.tests.filter((test) => test.started_ms >= sinceMs)
 
 /** A vote counts for as long as a standing verdict, plus the time that a hard failure must last. */
 const voteLastsMs = (rules: MonitorRules): number => staleAfterMs(rules) + rules.hard_confirm_s * 1000
@@ -102,11 +102,11 @@ export function suspicionVotes(suspicion: Suspicion, moment: Moment): CastVote[]
   const substitutes = new Set(Object.values(suspicion.substitutes))
   const isAlone = hasTooFewLocations(rules, evidence)
   return evidence.vantages
-    .filter((vantage) => vantage.planned || substitutes.has(vantage.probe_id))
-    .map((vantage) => {
-      const isFirst = effectiveMode(rules) === 'seed' && vantage.probe_id === suspicion.first_probe_id
+    .filter((location) => location.planned || substitutes.has(location.probe_id))
+    .map((location) => {
+      const isFirst = effectiveMode(rules) === 'seed' && location.probe_id === suspicion.first_probe_id
       return castVote(
-        vantage,
+        location,
         suspicion.since_ms,
         moment,
         (test) => isFirst || isAlone || !!test.proof_waived,
@@ -116,12 +116,12 @@ export function suspicionVotes(suspicion: Suspicion, moment: Moment): CastVote[]
 }
 
 /** The vantages that hold an assignment of the monitor, without substitutes. */
-export const plannedOf = <T>({ vantages }: Evidence<T>): VantageEvidence<T>[] =>
+export const plannedOf = <T>({ vantages }: Evidence<T>): LocationEvidence<T>[] =>
   vantages.filter(({ planned }) => planned)
 
 /** The votes of the planned vantages by what they have sent since then. A single failure will do. */
 export const votesSince = (sinceMs: number, moment: Moment): CastVote[] =>
-  plannedOf(moment.evidence).map((vantage) => castVote(vantage, sinceMs, moment))
+  plannedOf(moment.evidence).map((location) => castVote(location, sinceMs, moment))
 
 /** Fewer independent locations hold the monitor than its quorum needs. */
 export const hasTooFewLocations = (rules: MonitorRules, evidence: Evidence): boolean =>
@@ -135,8 +135,8 @@ export function failingRun({ tests }: Location): { failures: TestFact[]; passBef
 }
 
 /** The first failure of a vantage that has begun to fail since then; null: it passes, or failed before. */
-export function beganToFail(vantage: Location, sinceMs: number): TestFact | null {
-  const { failures, passBefore } = failingRun(vantage)
+export function beganToFail(location: Location, sinceMs: number): TestFact | null {
+  const { failures, passBefore } = failingRun(location)
   const first = failures.at(-1)
   return first !== undefined && passBefore !== null && first.started_ms >= sinceMs ? first : null
 }
@@ -150,8 +150,8 @@ export const isAbsent = ({ vote, vantage }: CastVote): boolean => vote === 'miss
  * change that. A test of that rhythm that was under way when the mail passed may still be lost: nothing
  * follows it.
  */
-export function testsItself(vantage: Location): boolean {
-  const { failures, passBefore } = failingRun(vantage)
+export function testsItself(location: Location): boolean {
+  const { failures, passBefore } = failingRun(location)
   // To the probe a refusal by policy is no failure: no test follows it.
   if (failures.find((test) => !isExtra(test))?.outcome === 'blocked') return false
   if (failures.some(({ cause }) => cause === 'slot' || cause === 'retest')) return true

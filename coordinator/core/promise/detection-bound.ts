@@ -47,7 +47,7 @@ export type Watcher = { start_ms: number; witness: number }
  * A vantage at present. `start_ms`: when in the period its slots start, by the true time as far as that is
  * known.
  */
-export type StandingVantage = { start_ms: number; domain: FailureDomain; lost: boolean; verdict: Verdict }
+export type StandingLocation = { start_ms: number; domain: FailureDomain; lost: boolean; verdict: Verdict }
 
 /** The contract's bound in seconds, with all planned vantages well. */
 export function detectionBoundS(timing: Timing): number {
@@ -68,7 +68,7 @@ export function boundS(timing: Timing, watchers: readonly Watcher[]): number | n
 }
 
 /** The vantages that could report an outage now: connected, with a latest verdict that counts. */
-export function watchersNow(standing: readonly StandingVantage[]): Watcher[] {
+export function watchersNow(standing: readonly StandingLocation[]): Watcher[] {
   const groups = witnesses(standing.map(({ domain }) => domain))
   return standing.flatMap(({ start_ms, lost, verdict }, index) =>
     lost || verdict === 'abstain' || verdict === 'no_data'

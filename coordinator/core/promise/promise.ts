@@ -6,7 +6,13 @@
 import type { ChannelKind } from '../alerts/channels.ts'
 import { failsWidely } from '../judgement/verdict.ts'
 import type { SmsWay } from '../sms/way.ts'
-import { boundS, detectionBoundS, type StandingVantage, type Timing, watchersNow } from './detection-bound.ts'
+import {
+  boundS,
+  detectionBoundS,
+  type StandingLocation,
+  type Timing,
+  watchersNow,
+} from './detection-bound.ts'
 import { type Lack, lacks } from './lacks.ts'
 
 /** What is the same for all monitors. */
@@ -25,7 +31,7 @@ export type Backing = {
 /** A control trip that has ended. */
 export type TripToReference = { reference: string; domain: string; returned: boolean }
 
-export type PromisedVantage = StandingVantage & {
+export type PromisedLocation = StandingLocation & {
   /** Newest first. */
   trips: readonly TripToReference[]
   contradicted: number
@@ -47,7 +53,7 @@ export type Promised = {
 
 export function promise(
   monitor: Timing & { domain: string; pending: boolean; paused?: boolean },
-  vantages: readonly PromisedVantage[],
+  locations: readonly PromisedLocation[],
   reach: Reach,
   backing: Backing,
 ): Promised {
@@ -61,14 +67,14 @@ export function promise(
   const needsSms = firstS === null && (reach?.some((step) => step.has_phone) || !backing.has_other_channels)
   // Before the first return there are no verdicts, but whether the vantages could report an outage is known.
   const seats = monitor.pending
-    ? vantages.map((vantage) => ({ ...vantage, verdict: 'pass' as const }))
-    : vantages
+    ? locations.map((location) => ({ ...location, verdict: 'pass' as const }))
+    : locations
   const watching = boundS(monitor, watchersNow(seats))
   // Without a proof, it takes two failed tests (core/judgement/counting.ts).
   const isWaived = isProofWaived(monitor, backing) && !canProveItself([], null, backing)
   const proving = boundS(
     isWaived ? { ...monitor, mode: 'seed' } : monitor,
-    watchersNow(seats.map((vantage) => unlessProven(vantage, monitor.domain, backing, isWaived))),
+    watchersNow(seats.map((location) => unlessProven(location, monitor.domain, backing, isWaived))),
   )
   const missing: Record<Lack, boolean> = {
     running: monitor.paused === true,
@@ -106,16 +112,16 @@ export const isProofWaived = ({ quorum }: Pick<Timing, 'quorum'>, { references }
 
 /** A vantage whose failing tests would not count does not watch. */
 const unlessProven = (
-  vantage: PromisedVantage,
+  location: PromisedLocation,
   domain: string,
   backing: Backing,
   isWaived: boolean,
-): PromisedVantage =>
+): PromisedLocation =>
   // A probe with a relay brings its own proof: a control message to itself.
-  (isWaived || vantage.domain.relay != null || canProveItself(vantage.trips, domain, backing)) &&
-  !failsWidely(vantage)
-    ? vantage
-    : { ...vantage, lost: true }
+  (isWaived || location.domain.relay != null || canProveItself(location.trips, domain, backing)) &&
+  !failsWidely(location)
+    ? location
+    : { ...location, lost: true }
 
 /**
  * Without a reference, this many watched mail domains are enough: mail of another customer is then always on

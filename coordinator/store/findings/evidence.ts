@@ -9,7 +9,7 @@ import type { Maintenance } from '../../core/monitors/maintenance.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { domainsOfMonitors } from '../domains/links.ts'
-import { newestResults, vantageOf } from '../history/result-rows.ts'
+import { locationOf, newestResults } from '../history/result-rows.ts'
 import { isBackedOff } from '../history/results.ts'
 import { blocksOfMonitors } from '../monitors/blocks.ts'
 import { junkOfMonitors } from '../monitors/junk-returns.ts'
@@ -106,7 +106,7 @@ async function latestTests(sql: Sql, monitorIds: string[]) {
     join assignments a on a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null
       and a.last_slot is null
     join probes p on p.id = a.probe_id
-    cross join lateral ${newestResults(sql, vantageOf(sql, 'm', 'p'), 1, counts)} r
+    cross join lateral ${newestResults(sql, locationOf(sql, 'm', 'p'), 1, counts)} r
     where m.id = any(${monitorIds}::uuid[])
     order by p.region, p.id`
   return Map.groupBy(rows, ({ monitor_id }) => monitor_id)

@@ -1,7 +1,7 @@
 /** Monitors that may not be using all locations yet, with what each connected probe has seen of them. */
 import type { RolloutMonitor } from '../../core/fleet/rollout.ts'
 import type { Sql } from '../db/connection.ts'
-import { newestResults, vantageOf } from '../history/result-rows.ts'
+import { locationOf, newestResults } from '../history/result-rows.ts'
 import { isCurrent, isUnanswered, lastPassOf } from '../incidents/unanswered.ts'
 import { isConnected, relayOf, skillsOf } from './probes.ts'
 
@@ -24,7 +24,7 @@ export function readRollout(sql: Sql, scope: RolloutScope, named: readonly strin
         select p.id as probe_id, p.name, p.version, p.region, p.asn, ${relayOf(sql)} as relay,
           lower(split_part(p.return_address, '@', 2)) as return_domain, ${skillsOf(sql)} as abilities,
           ${lastPassOf(sql, 'p')} is not null as passed, ${isUnanswered(sql, named)} as unanswered,
-          (select outcome from ${newestResults(sql, vantageOf(sql, 'm', 'p'), 1, isCurrent(sql, 'p'))} r)
+          (select outcome from ${newestResults(sql, locationOf(sql, 'm', 'p'), 1, isCurrent(sql, 'p'))} r)
             as last_outcome
         from probes p where p.retired_at is null and p.health is not null and ${isConnected(sql)}
       ) location), '[]') as locations

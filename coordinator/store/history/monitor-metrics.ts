@@ -4,7 +4,7 @@ import type { MonitorSettings } from '../../contract/monitors/monitor-settings.t
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
 import { ofTarget } from '../monitors/monitors.ts'
-import { newestResults, vantageOf } from './result-rows.ts'
+import { locationOf, newestResults } from './result-rows.ts'
 import { isPassed } from './results.ts'
 
 export type MeasuredMonitor = Pick<MonitorSettings, 'name' | 'target'> & {
@@ -14,11 +14,11 @@ export type MeasuredMonitor = Pick<MonitorSettings, 'name' | 'target'> & {
   decision: string
   has_incident: boolean
   is_paused: boolean
-  vantages: MeasuredVantage[]
+  vantages: MeasuredLocation[]
 }
 
 /** The newest test of one vantage. */
-export type MeasuredVantage = {
+export type MeasuredLocation = {
   probe_id: string
   region: string
   started_ms: number
@@ -46,8 +46,8 @@ export async function readMeasuredMonitors(
   if (monitors.length > limit) return null
   const current = ofTarget(sql, sql`r`, sql`m.target_generation`)
   const newest = (where: Part) =>
-    newestResults(sql, vantageOf(sql, 'm', 'p'), 1, sql`${current} and ${where}`)
-  const vantages = await sql<(MeasuredVantage & { monitor_id: string })[]>`
+    newestResults(sql, locationOf(sql, 'm', 'p'), 1, sql`${current} and ${where}`)
+  const locations = await sql<(MeasuredLocation & { monitor_id: string })[]>`
     select m.id as monitor_id, p.id as probe_id, p.region, newest.started_at as started_ms, newest.outcome,
       newest.rtt_ms,
       case when ${isPassed(sql, 'newest')} then newest.finished_at else passed.finished_at end as passed_ms,
@@ -62,6 +62,6 @@ export async function readMeasuredMonitors(
     cross join lateral ${newest(sql`true`)} newest
     left join lateral ${newest(sql`${isPassed(sql, 'r')} and not ${isPassed(sql, 'newest')}`)} passed on true
     order by p.region, newest.started_at`
-  const byMonitor = Map.groupBy(vantages, ({ monitor_id }) => monitor_id)
+  const byMonitor = Map.groupBy(locations, ({ monitor_id }) => monitor_id)
   return monitors.map((monitor) => ({ ...monitor, vantages: byMonitor.get(monitor.id) ?? [] }))
 }

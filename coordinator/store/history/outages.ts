@@ -29,7 +29,7 @@ export async function recordOutageEnd(
 ): Promise<void> {
   const clockOffset = clockLacks(sql, 'r')
   const rightStart = sql`(r.started_at + ${clockOffset})`
-  const vantage = { customer_id: customerId, monitor_id: sql`o.monitor_id`, probe_id: sql`v.probe_id` }
+  const location = { customer_id: customerId, monitor_id: sql`o.monitor_id`, probe_id: sql`v.probe_id` }
   // The index holds the uncorrected start. This margin covers the error, and then the corrected start
   // decides.
   const margin = sql`interval '5 minutes'`
@@ -49,13 +49,13 @@ export async function recordOutageEnd(
       select coalesce(max(${rightStart}), min(o.since_at)) as at
       from outage o
       left join lateral unnest(o.probe_ids) as v (probe_id) on true
-      left join lateral ${newestResults(sql, vantage, 1, failed)} r on true),
+      left join lateral ${newestResults(sql, location, 1, failed)} r on true),
     first_pass as (
       select min(coalesce(r.sent_at, r.started_at) + ${clockOffset}) as at
       from outage o
       cross join last_fail
       cross join lateral unnest(o.probe_ids) as v (probe_id)
-      cross join lateral ${resultsOf(sql, vantage, passed)} r)
+      cross join lateral ${resultsOf(sql, location, passed)} r)
     update incidents i set last_fail_at = last_fail.at, first_pass_at = first_pass.at
     from last_fail, first_pass
     where i.customer_id = ${customerId} and i.id = ${incidentId} and i.kind = 'down'`

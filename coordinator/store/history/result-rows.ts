@@ -7,10 +7,10 @@
 import type { Part, Sql } from '../db/connection.ts'
 
 type Id = string | Part
-export type Vantage = { customer_id: Id; monitor_id: Id; probe_id: Id }
+export type Location = { customer_id: Id; monitor_id: Id; probe_id: Id }
 
 /** Of a row `monitor` of `monitors`, and a row `probe` of `probes`. */
-export const vantageOf = (sql: Sql, monitor: string, probe: string): Vantage => ({
+export const locationOf = (sql: Sql, monitor: string, probe: string): Location => ({
   customer_id: sql`${sql(monitor)}.customer_id`,
   monitor_id: sql`${sql(monitor)}.id`,
   probe_id: sql`${sql(probe)}.id`,
@@ -25,8 +25,8 @@ type First = { order: Part; count: number }
 const ending = (sql: Sql, first: First | undefined, count?: Part): Part =>
   first === undefined ? sql`offset 0` : sql`order by ${first.order} limit ${count ?? first.count}`
 
-export function resultsOf(sql: Sql, vantage: Vantage, where: Part, first?: First): Part {
-  const { customer_id, monitor_id, probe_id } = vantage
+export function resultsOf(sql: Sql, location: Location, where: Part, first?: First): Part {
+  const { customer_id, monitor_id, probe_id } = location
   // Subqueries hide these from the planner. It then expects one row in each week (see `add_result_week`) and
   // a limit below that, and so follows the index instead of reading and sorting all rows of the vantage.
   const key = sql`(select vantage_key(${customer_id}, ${monitor_id}, ${probe_id}))`
@@ -40,13 +40,13 @@ export function resultsOf(sql: Sql, vantage: Vantage, where: Part, first?: First
     ${ending(sql, first)})`
 }
 
-export const newestResults = (sql: Sql, vantage: Vantage, count: number, where: Part = sql`true`): Part =>
-  resultsOf(sql, vantage, where, { order: sql`started_at desc`, count })
+export const newestResults = (sql: Sql, location: Location, count: number, where: Part = sql`true`): Part =>
+  resultsOf(sql, location, where, { order: sql`started_at desc`, count })
 
 /** From all probes. `first` applies to each of them. */
 export const resultsOfMonitor = (
   sql: Sql,
-  monitor: Omit<Vantage, 'probe_id'>,
+  monitor: Omit<Location, 'probe_id'>,
   where: Part,
   first?: First,
 ): Part => sql`(

@@ -9,7 +9,7 @@ import { type OwnTest, seemsOwnFault, withoutOlderTroubles } from '../../core/fl
 import { healthOf } from '../../core/fleet/service-health.ts'
 import { type CountsByCustomer, countFor } from '../../core/fleet/system-counts.ts'
 import { mailSystemOf } from '../../core/judgement/contradiction.ts'
-import type { Evidence, VantageEvidence } from '../../core/judgement/evidence.ts'
+import type { Evidence, LocationEvidence } from '../../core/judgement/evidence.ts'
 import type { FailureDomain } from '../../core/judgement/failure-domain.ts'
 import { type TestFact, verdictOf } from '../../core/judgement/verdict.ts'
 import { clockLacks } from '../db/clock.ts'
@@ -24,7 +24,7 @@ import { readTold } from './customer-told.ts'
 import type { ClaimedMonitor } from './judging.ts'
 import { readUnanswered } from './unanswered.ts'
 
-type VantageRow = {
+type LocationRow = {
   probe_id: string
   region: string
   asn: number | null
@@ -51,7 +51,7 @@ export async function loadEvidence(
 ): Promise<Evidence> {
   const { state } = monitor
   const substitutes = Object.values(state.suspicion?.substitutes ?? {})
-  const rows = await loadVantages(sql, monitor, substitutes)
+  const rows = await loadLocations(sql, monitor, substitutes)
   const probeIds = rows.map((row) => row.probe_id)
   const sinceMs = Math.min(
     state.suspicion?.since_ms ?? Number.POSITIVE_INFINITY,
@@ -66,7 +66,7 @@ export async function loadEvidence(
     ? probeIds.map((probe_id) => ({ monitor_id: monitor.monitor_id, probe_id }))
     : []
   const unanswered = (await readUnanswered(sql, locations, returnDomains)).map(({ probe_id }) => probe_id)
-  const needsPasses = (row: VantageRow) =>
+  const needsPasses = (row: LocationRow) =>
     unanswered.includes(row.probe_id) || testsOf(row.probe_id).some((test) => maySayNothing(test, row))
   const passes = rows.some(needsPasses) ? await loadPasses(sql, monitor, probeIds) : new Map<string, number>()
   const vantages = rows.map(
@@ -78,7 +78,7 @@ export async function loadEvidence(
       rejected_by,
       inbox_ok: _,
       ...row
-    }): VantageEvidence => ({
+    }): LocationEvidence => ({
       ...row,
       contradicted: countFor(monitor.customer_id, row.contradicted, counts.contradicted),
       ...(rejected_by > 0
@@ -94,7 +94,7 @@ export async function loadEvidence(
     }),
   )
   const isAloneAndRejected = vantages.length === 1 && vantages[0]?.tests[0]?.outcome === 'blocked'
-  const needsPool = isAloneAndRejected || vantages.some((vantage) => vantage.lost)
+  const needsPool = isAloneAndRejected || vantages.some((location) => location.lost)
   return {
     vantages,
     ...(withoutReferences ? { without_references: true } : {}),
@@ -121,16 +121,16 @@ function loadOverdue(
       and least(o.at + ${lacks}, o.ingested_at) > now() - ${rules.timeout_s + 60} * interval '1 second'`
 }
 
-function loadVantages(
+function loadLocations(
   sql: Sql,
   { customer_id, monitor_id }: ClaimedMonitor,
   substitutes: string[],
-): Promise<VantageRow[]> {
+): Promise<LocationRow[]> {
   const nowMs = sql`extract(epoch from clock_timestamp()) * 1000`
   const lacksMs = sql`coalesce(p.clock_offset_ms, 0)`
   const firstStartMs = sql`(a.epoch_ms + a.phase_ms)`
   const periodMs = sql`((a.plan->>'period_s')::int * 1000)`
-  return sql<VantageRow[]>`
+  return sql<LocationRow[]>`
     select p.id as probe_id, p.region, p.asn, split_part(p.return_address, '@', 2) as return_domain,
       ${relayOf(sql)} as relay, a.id is not null as planned, ${isLost(sql)} as lost,
       -- Where a new assignment is due, it counts as given now: no test was made by it yet.
@@ -174,11 +174,11 @@ type TestRow = Omit<TestFact, 'doubted' | 'proved' | 'proved_since'> &
 async function loadTests(
   sql: Sql,
   monitor: ClaimedMonitor,
-  vantages: readonly VantageRow[],
+  locations: readonly LocationRow[],
   { sinceMs, withoutReferences }: { sinceMs: number; withoutReferences: boolean },
 ): Promise<(TestFact & { probe_id: string })[]> {
   const { customer_id, monitor_id, target_domain, port, target_generation, rules, late_since_ms } = monitor
-  const probeIds = vantages.map(({ probe_id }) => probe_id)
+  const probeIds = locations.map(({ probe_id }) => probe_id)
   const jobGiven = sql`(
     select j.created_at from jobs j
     where j.customer_id = r.customer_id and j.id = r.job_id)`
@@ -193,10 +193,10 @@ async function loadTests(
     (detail->>'login_delay_s')::int as login_delay_s, detail->>'address' as address,
     detail ? 'short_timeout_s' as is_short`
   const current = ofTarget(sql, sql`r`, sql`${target_generation}`)
-  const vantage = { customer_id, monitor_id, probe_id: sql`v.probe_id` }
+  const location = { customer_id, monitor_id, probe_id: sql`v.probe_id` }
   const ran = sql`not ${isBackedOff(sql, 'r')}`
   const newest = (count: number, since: Part) =>
-    sql`(select ${columns} from ${newestResults(sql, vantage, count, sql`${current} and ${since}`)} r)`
+    sql`(select ${columns} from ${newestResults(sql, location, count, sql`${current} and ${since}`)} r)`
   const lacks = clockLacks(sql, 'p')
   const probeNow = sql`now() - ${lacks} + ${clockMarginS} * interval '1 second'`
   const slotBefore = (atMs: number) =>
@@ -229,7 +229,7 @@ async function loadTests(
     const target = { domain: target_domain, system: mailSystemOf(target_domain, mx ?? undefined), port }
     const record = withoutOlderTroubles(recordOf(row.probe_id), troubleSinceMs)
     const health = healthOf(row, record, { ...target, address })
-    const inboxOk = vantages.some(({ probe_id, inbox_ok }) => probe_id === row.probe_id && inbox_ok)
+    const inboxOk = locations.some(({ probe_id, inbox_ok }) => probe_id === row.probe_id && inbox_ok)
     const doubted =
       health.doubted || (withoutReferences && seemsOwnFault(row, health, record, target, inboxOk))
     const login = login_skipped || login_delay_s ? { login_skipped, login_delay_s } : {}
@@ -245,7 +245,7 @@ async function loadTests(
 }
 
 /** Whether the test abstains, now or if its proof never comes. Only then does the last pass matter. */
-const maySayNothing = (test: TestFact, row: VantageRow): boolean =>
+const maySayNothing = (test: TestFact, row: LocationRow): boolean =>
   Boolean(test.login_delay_s) ||
   verdictOf(test, { ...row, passed_ms: null }, Number.POSITIVE_INFINITY).verdict === 'abstain'
 
@@ -255,13 +255,13 @@ async function loadPasses(
   { customer_id, monitor_id, target_generation }: ClaimedMonitor,
   probeIds: string[],
 ): Promise<Map<string, number>> {
-  const vantage = { customer_id, monitor_id, probe_id: sql`v.probe_id` }
+  const location = { customer_id, monitor_id, probe_id: sql`v.probe_id` }
   const passed = sql`${ofTarget(sql, sql`r`, sql`${target_generation}`)} and ${isPassed(sql, 'r')}`
   const rows = await sql<{ probe_id: string; started_ms: number }[]>`
     select v.probe_id, pass.started_at + ${clockLacks(sql, 'p')} as started_ms
     from unnest(${probeIds}::uuid[]) as v (probe_id)
     join probes p on p.id = v.probe_id
-    cross join lateral ${newestResults(sql, vantage, 1, passed)} pass`
+    cross join lateral ${newestResults(sql, location, 1, passed)} pass`
   return new Map(rows.map((row) => [row.probe_id, row.started_ms]))
 }
 

@@ -2,7 +2,7 @@
 import type { Member } from '../../core/monitors/mail-system.ts'
 import { clockLacks } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { newestResults, vantageOf } from '../history/result-rows.ts'
+import { locationOf, newestResults } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
 
 /** The monitors of the system that are not paused, by name. */
@@ -13,7 +13,7 @@ export async function readMembers(sql: Sql, customerId: string, systemId: string
   return sql<Member[]>`
     select m.id as monitor_id, m.name, m.kind, s.decision,
       (select max(r.started_at + ${clockLacks(sql, 'r')})
-        from probes p cross join lateral ${newestResults(sql, vantageOf(sql, 'm', 'p'), 1, passed)} r)
+        from probes p cross join lateral ${newestResults(sql, locationOf(sql, 'm', 'p'), 1, passed)} r)
         as passed_ms,
       case when i.id is not null then jsonb_build_object('kind', i.kind,
         'returns', s.state #>> '{incident,well_since_ms}' is not null,

@@ -1,6 +1,6 @@
 /** Whether the responder of a round trip is known to answer a probe (core/judgement/counting.ts). */
 import type { Part, Sql } from '../db/connection.ts'
-import { newestResults, resultsOf, vantageOf } from '../history/result-rows.ts'
+import { locationOf, newestResults, resultsOf } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
 
 const domainOf = (sql: Sql, probe: string): Part =>
@@ -18,7 +18,7 @@ export const isCurrent = (sql: Sql, probe: string): Part => sql`
 /** When the probe's newest passing test of `monitors m` began; null: none is known. */
 export function lastPassOf(sql: Sql, probe: string): Part {
   const passed = sql`${isCurrent(sql, probe)} and ${isPassed(sql, 'r')}`
-  return sql`(select started_at from ${newestResults(sql, vantageOf(sql, 'm', probe), 1, passed)} r)`
+  return sql`(select started_at from ${newestResults(sql, locationOf(sql, 'm', probe), 1, passed)} r)`
 }
 
 /**
@@ -37,7 +37,7 @@ export function isUnanswered(sql: Sql, named: readonly string[]): Part {
       where ${isAbove} and greatest(q.enrolled_at, q.return_address_since) <= m.created_at
         and coalesce(q.retired_at > m.created_at, true)))`
   const lost = sql`${isCurrent(sql, 'p')} and r.outcome = 'timeout'`
-  const oldest = resultsOf(sql, vantageOf(sql, 'm', 'p'), lost, { order: sql`started_at`, count: 1 })
+  const oldest = resultsOf(sql, locationOf(sql, 'm', 'p'), lost, { order: sql`started_at`, count: 1 })
   const firstLost = sql`(select started_at from ${oldest} r)`
   return sql`case
     when m.kind <> 'roundtrip' then false

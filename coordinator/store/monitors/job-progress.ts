@@ -2,7 +2,7 @@
 import type { Progress } from '../../../common/wire/results.ts'
 import type { Sql } from '../db/connection.ts'
 import { isJobOf } from '../fleet/probe-link.ts'
-import { newestResults, vantageOf } from '../history/result-rows.ts'
+import { locationOf, newestResults } from '../history/result-rows.ts'
 import { ofTarget } from './monitors.ts'
 import type { MonitorKey } from './pauses.ts'
 
@@ -30,5 +30,5 @@ export const readJobProgress = (sql: Sql, { customer_id, id }: MonitorKey) =>
         and expires_at > now() - m.timeout_s * interval '1 second'
       order by id desc limit 1) j
     where m.customer_id = ${customer_id} and m.id = ${id} and not exists (
-      select from ${newestResults(sql, vantageOf(sql, 'm', 'p'), 1, endsJob(sql))} r)
+      select from ${newestResults(sql, locationOf(sql, 'm', 'p'), 1, endsJob(sql))} r)
     order by p.region`

@@ -25,7 +25,7 @@ export async function insertJunkReturns(
 ): Promise<Named[]> {
   if (tests.length === 0) return []
   const { customers, monitors, starts } = columns(tests)
-  const vantage = { customer_id: sql`told.customer_id`, monitor_id: sql`told.monitor_id`, probe_id: probeId }
+  const location = { customer_id: sql`told.customer_id`, monitor_id: sql`told.monitor_id`, probe_id: probeId }
   const inInboxSince = sql`r.started_at > told.started_at and ${isPassed(sql, 'r')}
     and not r.detail ? 'filed_as_junk'`
   // A row that was updated, not inserted, has the transaction of the update in `xmax`.
@@ -34,7 +34,7 @@ export async function insertJunkReturns(
     select customer_id, monitor_id, ${probeId}, min(started_at), max(started_at)
     from unnest(${customers}::uuid[], ${monitors}::uuid[], ${starts}::timestamptz[])
       as told (customer_id, monitor_id, started_at)
-    where not exists (select from ${newestResults(sql, vantage, 1, inInboxSince)} r)
+    where not exists (select from ${newestResults(sql, location, 1, inInboxSince)} r)
     group by customer_id, monitor_id
     on conflict (customer_id, monitor_id, probe_id) do update
       set newest_at = greatest(j.newest_at, excluded.newest_at)

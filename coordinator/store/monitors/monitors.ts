@@ -24,7 +24,7 @@ import { closeFindings, observedFindings } from '../findings/findings.ts'
 import { isLost, relayOf } from '../fleet/probes.ts'
 import { type HealthRecord, readProbeRecords } from '../fleet/proofs.ts'
 import { listRelayLoads } from '../fleet/relay-caps.ts'
-import { newestResults, vantageOf } from '../history/result-rows.ts'
+import { locationOf, newestResults } from '../history/result-rows.ts'
 import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
 import { type Recovery, readRecovery } from '../incidents/customer-told.ts'
 import { readUnanswered } from '../incidents/unanswered.ts'
@@ -212,7 +212,7 @@ export async function findBareMonitor(sql: Sql, whose: Whose, id: string): Promi
 async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise<MonitorRow[]> {
   if (monitors.length === 0) return []
   const current = ofTarget(sql, sql`r`, sql`m.target_generation`)
-  const newest = (where: Part) => newestResults(sql, vantageOf(sql, 'm', 'p'), 1, where)
+  const newest = (where: Part) => newestResults(sql, locationOf(sql, 'm', 'p'), 1, where)
   const rows = await sql<StandingColumns[]>`
     select a.monitor_id, a.probe_id, a.phase_ms, p.name as probe_name, p.region, p.asn,
       ${relayOf(sql)} as relay, coalesce('follow_ups' = any(p.capabilities), false) as follows_up,
@@ -309,7 +309,7 @@ function standingOf(
     ...told
   } = rest
   const contradicted = countFor(customer_id, all, counts_by_customer.contradicted)
-  const vantage = {
+  const location = {
     probe_id,
     probe_name,
     region,
@@ -319,7 +319,7 @@ function standingOf(
     lost,
     follows_up,
   }
-  const standing = { ...vantage, rtt_ms, detail, passed_ms, address_since_ms, contradicted, monitors_held }
+  const standing = { ...location, rtt_ms, detail, passed_ms, address_since_ms, contradicted, monitors_held }
   if (!isTold(told)) return { ...standing, test: null }
   const { boot_id: __, started_uptime_ms: ___, finished_uptime_ms: ____, ...shown } = told
   const { mx, port, ...test } = shown

@@ -3,7 +3,7 @@ import type { Evaluated } from '../../core/status/current.ts'
 import type { Sql } from '../db/connection.ts'
 import { eachMonitor, only } from '../db/listing.ts'
 import { isLost } from '../fleet/probes.ts'
-import { newestResults, vantageOf } from '../history/result-rows.ts'
+import { locationOf, newestResults } from '../history/result-rows.ts'
 import { asDecided } from '../monitors/monitor-search.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
 
@@ -18,7 +18,7 @@ export async function readEvaluated(sql: Sql, keys: readonly MonitorKey[]): Prom
         select max(r.finished_at)
         from assignments a
         join probes p on p.id = a.probe_id and not ${isLost(sql)}
-        cross join lateral ${newestResults(sql, vantageOf(sql, 'm', 'p'), 1)} r
+        cross join lateral ${newestResults(sql, locationOf(sql, 'm', 'p'), 1)} r
         where a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null
           and r.outcome <> 'not_run') as tested_ms
     from ${eachMonitor(sql, keys)} join monitors own using (customer_id, id)

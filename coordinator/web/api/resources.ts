@@ -90,7 +90,7 @@ export type Figures = Omit<History['steps'][number], 'from'>
 export type Gap = History['gaps'][number]
 
 export type Incident = With<Static<typeof incidents.Incident>, { monitor_kind: Monitor['kind'] }>
-export type IncidentVantage = Static<typeof incidents.IncidentVantage>
+export type IncidentLocation = Static<typeof incidents.IncidentLocation>
 export type IncidentEvent = Static<typeof incidents.IncidentEvent>
 export type Outage = Static<typeof incidents.Outage>
 

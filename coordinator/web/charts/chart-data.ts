@@ -51,20 +51,20 @@ export function seriesOf(
   probes: Iterable<Probe>,
 ): Series[] {
   const names = new Map([...probes].map((probe) => [probe.id, probe.name]))
-  const vantages = new Map<string, { region: string; name: string }>()
+  const locations = new Map<string, { region: string; name: string }>()
   for (const verdict of monitor?.verdicts ?? [])
-    vantages.set(verdict.probe_id, { region: verdict.region, name: verdict.probe_name })
+    locations.set(verdict.probe_id, { region: verdict.region, name: verdict.probe_name })
   for (const result of results) {
-    if (vantages.has(result.probe_id)) continue
-    vantages.set(result.probe_id, {
+    if (locations.has(result.probe_id)) continue
+    locations.set(result.probe_id, {
       region: result.region,
       name: names.get(result.probe_id) ?? result.probe_id,
     })
   }
-  const ordered = [...vantages].sort(([, a], [, b]) =>
+  const ordered = [...locations].sort(([, a], [, b]) =>
     compare(`${a.region} ${a.name}`, `${b.region} ${b.name}`),
   )
-  const shared = (region: string) => ordered.filter(([, vantage]) => vantage.region === region).length > 1
+  const shared = (region: string) => ordered.filter(([, location]) => location.region === region).length > 1
   return ordered.map(([probeId, { region, name }], place) => ({
     probeId,
     label: shared(region) && name !== region ? `${region} · ${name}` : region,

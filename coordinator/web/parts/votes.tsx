@@ -1,6 +1,6 @@
 /** Verdicts and votes of the vantages, as chips. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
-import type { IncidentVantage, Verdict } from '../api/resources.ts'
+import type { IncidentLocation, Verdict } from '../api/resources.ts'
 import { verdictReason } from '../words/reasons.ts'
 import { measuredShort } from '../words/time.ts'
 import { outcomeMark, verdictMark } from '../words/verdicts.ts'
@@ -43,20 +43,20 @@ export function VerdictChips({ verdicts, kind }: { verdicts: readonly Verdict[];
 }
 
 /** The votes that opened an incident. */
-export function VoteChips({ vantages, kind }: { vantages: readonly IncidentVantage[]; kind: Kind }) {
+export function VoteChips({ vantages, kind }: { vantages: readonly IncidentLocation[]; kind: Kind }) {
   return (
     <ul class="votes" aria-label="Results by location">
-      {vantages.map((vantage) => {
-        const mark = verdictMark(vantage.verdict)
-        const outcome = vantage.outcome === null ? null : outcomeMark(vantage.outcome, kind)
+      {vantages.map((location) => {
+        const mark = verdictMark(location.verdict)
+        const outcome = location.outcome === null ? null : outcomeMark(location.outcome, kind)
         // "no data" would be wrong for a test that has an outcome but does not count yet.
-        const saysWord = vantage.verdict !== 'no_data' || outcome === null
+        const saysWord = location.verdict !== 'no_data' || outcome === null
         return (
-          <li key={vantage.probe_id} class={`vote tone-${mark.tone}`}>
+          <li key={location.probe_id} class={`vote tone-${mark.tone}`}>
             <StateShape shape={mark.shape} />
-            <span class="verdict-region">{vantage.region}</span>
+            <span class="verdict-region">{location.region}</span>
             {saysWord && <span class="verdict-word">{mark.word}</span>}
-            {outcome !== null && vantage.verdict !== 'pass' && <span class="quiet">{outcome.word}</span>}
+            {outcome !== null && location.verdict !== 'pass' && <span class="quiet">{outcome.word}</span>}
           </li>
         )
       })}

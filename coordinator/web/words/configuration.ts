@@ -18,7 +18,7 @@ const modes: Record<Monitor['mode'], string> = {
 
 export function monitorFacts(monitor: Monitor, nowMs: number): Fact[] {
   const { kind, target } = monitor
-  const vantages = monitor.vantages === 1 ? '1 location' : `each of ${monitor.vantages} locations`
+  const locations = monitor.vantages === 1 ? '1 location' : `each of ${monitor.vantages} locations`
   const spacingS = monitor.vantages > 1 ? Math.round(monitor.period_s / monitor.vantages) : null
   return [
     {
@@ -30,7 +30,7 @@ export function monitorFacts(monitor: Monitor, nowMs: number): Fact[] {
     ...mailboxFacts(monitor),
     {
       term: 'Interval',
-      value: `every ${seconds(monitor.period_s)} from ${vantages}`,
+      value: `every ${seconds(monitor.period_s)} from ${locations}`,
       note: spacingS === null ? null : `staggered: one test every ${seconds(spacingS)}`,
     },
     ...(isService(kind) ? [] : [volumeFact(monitor)]),

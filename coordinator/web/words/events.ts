@@ -5,7 +5,7 @@ import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
 import { receiptMsMax } from '../../core/alerts/receipts.ts'
 import type { VoteView } from '../../core/judgement/evidence.ts'
 import { asSentence } from '../api/problem.ts'
-import type { IncidentEvent, IncidentVantage, Interval } from '../api/resources.ts'
+import type { IncidentEvent, IncidentLocation, Interval } from '../api/resources.ts'
 import { channelName } from './destinations.ts'
 import { type Said, say } from './kinds.ts'
 import { intervalWords } from './legs.ts'
@@ -13,7 +13,7 @@ import { plainFacts } from './plain-facts.ts'
 import { dayOf, howLong, timeOf, zonedTime } from './time.ts'
 import { humanise } from './verdicts.ts'
 
-export type EventWords = { title: string; text: string | null; votes: IncidentVantage[] }
+export type EventWords = { title: string; text: string | null; votes: IncidentLocation[] }
 
 type Detail = Readonly<Record<string, unknown>>
 
@@ -122,14 +122,14 @@ export function eventWords(
   }
 }
 
-const verdictOfVote: Record<VoteView['vote'], IncidentVantage['verdict']> = {
+const verdictOfVote: Record<VoteView['vote'], IncidentLocation['verdict']> = {
   pass: 'pass',
   fail: 'fail',
   abstain: 'abstain',
   missing: 'no_data',
 }
 
-function votesOf(votes: unknown): IncidentVantage[] {
+function votesOf(votes: unknown): IncidentLocation[] {
   if (!Array.isArray(votes)) return []
   return votes.filter(isObject).map((vote) => {
     const { probe_id, region, vote: cast, outcome } = vote as unknown as VoteView

@@ -42,7 +42,7 @@ export function boundSentence(monitor: Monitor): string {
   if (nowS === null || nowS === contractS) return `Maximum time to alert: ${time(contractS)} ${from}.`
   return (
     `Maximum time to alert: currently ${time(nowS)} ${from}, ` +
-    `because ${missingVantages(monitor)}. With all locations healthy, it is ${time(contractS)}.`
+    `because ${missingLocations(monitor)}. With all locations healthy, it is ${time(contractS)}.`
   )
 }
 
@@ -50,7 +50,7 @@ export function boundSentence(monitor: Monitor): string {
 function obstacleTo(monitor: Monitor): string | null {
   const lacks = monitor.detection_bound_lacks
   if (lacks.includes('proof')) return unproven
-  return lacks.includes('vantages') ? tooFewVantages(monitor) : null
+  return lacks.includes('vantages') ? tooFewLocations(monitor) : null
 }
 
 /** Why no alert would reach anybody, whatever the vantages find. */
@@ -80,12 +80,12 @@ export const boundExceptions =
   'in case the probes are at fault.'
 
 /** `verdicts` still has a lost vantage, but none that never had a probe or whose probe was retired. */
-function missingVantages({ vantages, verdicts }: Monitor): string {
+function missingLocations({ vantages, verdicts }: Monitor): string {
   if (verdicts.length >= vantages) return 'some locations are unhealthy'
   return `only ${verdicts.length} of ${vantages} locations have a probe`
 }
 
-function tooFewVantages({ vantages, quorum, verdicts }: Monitor): string {
+function tooFewLocations({ vantages, quorum, verdicts }: Monitor): string {
   const told = 'The operator is alerted if a test fails or results stay missing.'
   if (vantages === 1)
     return `the location ${verdicts.length === 0 ? 'has no probe' : 'is not working'}. ${told}`

@@ -167,10 +167,10 @@ test('the newest results are found without reading the others', async () => {
   const earlier = (n: number) => pass(monitor, passedTest(monitor.id, 0, Date.now() - n * 1000))
   await store(Array.from({ length: 2000 }, (_, n) => earlier(n)))
   await own.admin`analyze compact_results, result_shapes`
-  const vantage = { customer_id: monitor.customer_id, monitor_id: monitor.id, probe_id: probe.id }
+  const location = { customer_id: monitor.customer_id, monitor_id: monitor.id, probe_id: probe.id }
   const plan = await own.database.asCustomer(
     monitor.customer_id,
-    (sql) => sql`explain (analyze, format json) select * from ${newestResults(sql, vantage, 60)} r`,
+    (sql) => sql`explain (analyze, format json) select * from ${newestResults(sql, location, 60)} r`,
   )
   const rowsRead = [...JSON.stringify(plan).matchAll(/"Actual Rows":(\d+)/g)].map(([, rows]) => Number(rows))
   expect(Math.max(...rowsRead)).toBe(60)

@@ -4,9 +4,9 @@
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import type {
+  LocationEvidence,
   MonitorState,
   Suspicion,
-  VantageEvidence,
 } from '../../../coordinator/core/judgement/evidence.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import {
@@ -40,7 +40,7 @@ describe.each([
    */
   const about = (ms: number | null): number | null =>
     ms === null ? null : Math.round((ground.startMs - ms) / 60_000)
-  const vantage = async (region: Region, state: Partial<MonitorState> = {}): Promise<VantageEvidence> => {
+  const location = async (region: Region, state: Partial<MonitorState> = {}): Promise<LocationEvidence> => {
     const { vantages } = await ground.evidence(state)
     const found = vantages.find(({ probe_id }) => probe_id === ground.probeId(region))
     if (found === undefined) throw new Error(`${region} is no vantage`)
@@ -52,13 +52,13 @@ describe.each([
     return { suspicion: { ...first, since_ms, deadline_ms: since_ms, asked: {}, substitutes } }
   }
   const startsOf = async (region: Region, state: Partial<MonitorState> = {}) =>
-    (await vantage(region, state)).tests.map(({ started_ms }) => ago(started_ms))
+    (await location(region, state)).tests.map(({ started_ms }) => ago(started_ms))
 
   describe('a vantage', () => {
     test('is whoever holds the monitor, with its failure domain', async () => {
       const { vantages } = await ground.evidence()
       expect(vantages.map(({ region }) => region).sort()).toEqual(['ap', 'eu', 'us'])
-      const { assigned_ms, slot_started_ms: _, connected_ms, ...eu } = await vantage('eu')
+      const { assigned_ms, slot_started_ms: _, connected_ms, ...eu } = await location('eu')
       expect(eu).toEqual({
         probe_id: ground.probeId('eu'),
         region: 'eu',
@@ -80,7 +80,7 @@ describe.each([
     test('is lost a minute after it was last heard, and says when it was connected anew', async () => {
       await ground.hear('eu', { connectedMin: 30, heardMin: 0.1 })
       await ground.hear('us', { connectedMin: 40, heardMin: 1.1 })
-      const [eu, us] = [await vantage('eu'), await vantage('us')]
+      const [eu, us] = [await location('eu'), await location('us')]
       expect([eu.lost, us.lost]).toEqual([false, true])
       expect([ago(eu.connected_ms), ago(us.connected_ms)]).toEqual([30, 40])
     })
@@ -94,13 +94,13 @@ describe.each([
       'whose clock lacks $lacksMin min began its last slot $agoMin min ago',
       async ({ lacksMin, agoMin }) => {
         await ground.knowClock('eu', lacksMin)
-        expect(ago((await vantage('eu')).slot_started_ms)).toBe(agoMin)
+        expect(ago((await location('eu')).slot_started_ms)).toBe(agoMin)
       },
     )
 
     test('that stands in for a lost one is none that is planned, and has no slots', async () => {
       const [lost, substitute] = [ground.probeId('us'), ground.probeId(standby)]
-      const seated = await vantage(standby, suspicion(5, { [lost]: substitute }))
+      const seated = await location(standby, suspicion(5, { [lost]: substitute }))
       expect(seated).toMatchObject({ planned: false, lost: false, slot_started_ms: null, tests: [] })
       expect(about(seated.assigned_ms)).toBeCloseTo(0, 0)
     })
@@ -153,7 +153,7 @@ describe.each([
           { outcome: 'slow', agoMin: 15, tookMin: 5, cause: 'retest' },
         ],
       })
-      const told = (await vantage('eu')).tests.map(({ id: _, started_ms, finished_ms, ...fact }) => ({
+      const told = (await location('eu')).tests.map(({ id: _, started_ms, finished_ms, ...fact }) => ({
         ...fact,
         ran: [ago(started_ms), ago(finished_ms)],
       }))
@@ -176,12 +176,12 @@ describe.each([
 
     test('one whose probe does not know its clock is put right by when the batch was sealed', async () => {
       await ground.tell('eu', { tests: [{ outcome: 'refused', agoMin: 49 }] }, 9)
-      expect((await vantage('eu')).tests.map(({ started_ms }) => about(started_ms))).toEqual([40])
+      expect((await location('eu')).tests.map(({ started_ms }) => about(started_ms))).toEqual([40])
     })
 
     test('none ended after it was told of', async () => {
       await ground.tell('eu', { tests: [{ outcome: 'timeout', agoMin: 20, tookMin: 10, offsetMin: 30 }] })
-      const [told] = (await vantage('eu')).tests
+      const [told] = (await location('eu')).tests
       expect([about(told?.started_ms ?? null), about(told?.finished_ms ?? null)]).toEqual([
         expect.closeTo(10, 0),
         expect.closeTo(0, 0),
@@ -209,7 +209,7 @@ describe.each([
   describe('beside a failing test', () => {
     const failing = { outcome: 'timeout' as const, agoMin: 30, tookMin: 10 }
     const health = async () => {
-      const [{ doubted, proved, proved_since } = {}] = (await vantage('eu')).tests
+      const [{ doubted, proved, proved_since } = {}] = (await location('eu')).tests
       return { doubted, proved, proved_since }
     }
 
@@ -262,7 +262,7 @@ describe.each([
 
   describe('a mail that is overdue', () => {
     const overdue = async (region: Region = 'eu') =>
-      (await vantage(region)).overdue.map(({ started_ms }) => about(started_ms))
+      (await location(region)).overdue.map(({ started_ms }) => about(started_ms))
 
     test('was sent when it was told, its clock put right', async () => {
       await ground.knowClock('us', 8)
@@ -299,8 +299,8 @@ describe.each([
       await ground.tell('eu', { tests: [{ outcome: 'ok', agoMin: 200 }] })
       await ground.tell('eu', { tests: [{ outcome: 'slow', agoMin: 150, tookMin: 5 }] })
       await ground.tell('eu', { tests: [{ outcome: 'deferred', agoMin: 30, tookMin: 10 }] })
-      expect(ago((await vantage('eu')).passed_ms)).toBe(150)
-      expect((await vantage('us')).passed_ms).toBeNull()
+      expect(ago((await location('eu')).passed_ms)).toBe(150)
+      expect((await location('us')).passed_ms).toBeNull()
     })
   })
 

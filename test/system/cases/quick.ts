@@ -89,13 +89,13 @@ describe('Quick', { concurrency: true, timeout: 25 * minuteMs }, () => {
 
   const untilTime = (atMs: number) => until('its time', () => Date.now() >= atMs, { withinMs: 15 * minuteMs })
 
-  for (const [name, vantages, minutes] of [
+  for (const [name, locations, minutes] of [
     ['lose', 1, 9],
     ['lose3', 3, 11],
     ['rlose', 1, 9],
   ] as const)
     test(`${name}: discarding mail just after a test alerts within ${minutes} minutes`, async (t) => {
-      const { watched, on } = await watch(name, vantages)
+      const { watched, on } = await watch(name, locations)
       const { detection_bound_s } = await watched.monitor()
       assert.ok(detection_bound_s <= minutes * 60, `it states ${detection_bound_s} s`)
       on.discard()

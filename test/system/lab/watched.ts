@@ -37,7 +37,7 @@ type Parts = {
 /** The API is polled more slowly than a file. */
 const everyMs = 400
 const upWithinMs = 90_000
-const vantages = 3
+const locations = 3
 
 /** Where the responder of a user keeps its state and its log. */
 export const responderState = (on: MailHost, user: string): string => join(on.home(user), 'state')
@@ -106,7 +106,7 @@ export class Watched {
   async awaitUp(withinMs = upWithinMs): Promise<void> {
     await this.until('mail to return from every region', withinMs, async () => {
       const { decision, verdicts } = await this.monitor()
-      return decision === 'up' && verdicts.filter(({ verdict }) => verdict === 'pass').length === vantages
+      return decision === 'up' && verdicts.filter(({ verdict }) => verdict === 'pass').length === locations
     })
   }
 

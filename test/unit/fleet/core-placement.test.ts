@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   type Candidate,
-  chooseVantages,
+  chooseLocations,
   fillPositions,
   type Holder,
   phaseMs,
@@ -39,7 +39,7 @@ describe('choosing vantages', () => {
   test('takes as many distinct regions as there are, and only then a second one of the same', () => {
     fc.assert(
       fc.property(monitorId, probes, fc.integer({ min: 1, max: 5 }), (id, all, count) => {
-        const chosen = chooseVantages(id, all, count)
+        const chosen = chooseLocations(id, all, count)
         expect(chosen).toHaveLength(Math.min(count, all.length))
         expect(distinctRegions(chosen)).toBe(Math.min(count, distinctRegions(all)))
       }),
@@ -49,14 +49,14 @@ describe('choosing vantages', () => {
   test('does not depend on the order of the candidates', () => {
     fc.assert(
       fc.property(monitorId, probes, fc.integer({ min: 1, max: 5 }), (id, all, count) => {
-        expect(chooseVantages(id, all.toReversed(), count)).toEqual(chooseVantages(id, all, count))
+        expect(chooseLocations(id, all.toReversed(), count)).toEqual(chooseLocations(id, all, count))
       }),
     )
   })
 
   test('spreads monitors over the probes of a region', () => {
     const all = ['a', 'b', 'c', 'd'].map((id) => candidate(id, 'eu'))
-    const chosen = Array.from({ length: 400 }, (_, n) => chooseVantages(`monitor-${n}`, all, 1)[0]?.probe_id)
+    const chosen = Array.from({ length: 400 }, (_, n) => chooseLocations(`monitor-${n}`, all, 1)[0]?.probe_id)
     for (const { probe_id } of all) expect(chosen.filter((id) => id === probe_id).length).toBeGreaterThan(60)
   })
 

@@ -2,18 +2,18 @@
 import { describe, expect, test } from 'vitest'
 import type { Outcome } from '../../../common/wire/results.ts'
 import { blockedNotice, findBlocked } from '../../../coordinator/core/judgement/blocked.ts'
-import type { Evidence, VantageEvidence } from '../../../coordinator/core/judgement/evidence.ts'
+import type { Evidence, LocationEvidence } from '../../../coordinator/core/judgement/evidence.ts'
 
 /** Newest first; each was sent at the second of its place, counted from the oldest. */
-const vantageOf = (outcomes: Outcome[], planned = true): Evidence =>
+const locationOf = (outcomes: Outcome[], planned = true): Evidence =>
   ({
     vantages: [
       {
-        ...({ probe_id: 'eu', planned } as VantageEvidence),
+        ...({ probe_id: 'eu', planned } as LocationEvidence),
         tests: outcomes.map((outcome, index) => {
           const started_ms = (outcomes.length - index) * 1000
           return {
-            ...({ id: `test-${outcomes.length - index}` } as VantageEvidence['tests'][number]),
+            ...({ id: `test-${outcomes.length - index}` } as LocationEvidence['tests'][number]),
             started_ms,
             outcome,
           }
@@ -29,36 +29,36 @@ describe('a vantage', () => {
     [
       'that is refused is blocked',
       {},
-      vantageOf(['blocked', 'ok']),
+      locationOf(['blocked', 'ok']),
       { eu: { since_ms: 2000, test_id: 'test-2' } },
       ['sender_blocked'],
     ],
     [
       'that is refused again stays so since the first',
       standing,
-      vantageOf(['blocked']),
+      locationOf(['blocked']),
       { eu: { since_ms: 7, test_id: 'test-1' } },
       [],
     ],
-    ['that fails otherwise stays blocked', standing, vantageOf(['timeout', 'not_run']), standing, []],
-    ['that has no test yet stays blocked', standing, vantageOf([]), standing, []],
+    ['that fails otherwise stays blocked', standing, locationOf(['timeout', 'not_run']), standing, []],
+    ['that has no test yet stays blocked', standing, locationOf([]), standing, []],
     [
       'that was refused before a failure is blocked',
       {},
-      vantageOf(['timeout', 'blocked']),
+      locationOf(['timeout', 'blocked']),
       { eu: { since_ms: 1000, test_id: 'test-1' } },
       ['sender_blocked'],
     ],
-    ['whose mail passes is not', standing, vantageOf(['ok', 'blocked']), {}, ['block_ended']],
+    ['whose mail passes is not', standing, locationOf(['ok', 'blocked']), {}, ['block_ended']],
     [
       'whose mail passes slowly is not',
       standing,
-      vantageOf(['timeout', 'slow', 'blocked']),
+      locationOf(['timeout', 'slow', 'blocked']),
       {},
       ['block_ended'],
     ],
-    ['that tests no longer is not', standing, vantageOf(['blocked'], false), {}, ['block_ended']],
-    ['that only stands in is not told of', {}, vantageOf(['blocked'], false), {}, []],
+    ['that tests no longer is not', standing, locationOf(['blocked'], false), {}, ['block_ended']],
+    ['that only stands in is not told of', {}, locationOf(['blocked'], false), {}, []],
   ])('%s', (_, before, evidence, blocked, effects) => {
     const found = findBlocked(before, evidence)
     expect([found.blocked, found.effects.map(({ kind }) => kind)]).toEqual([blocked, effects])

@@ -3,7 +3,11 @@
  */
 import { describe, expect, test } from 'vitest'
 import type { Outcome } from '../../../common/wire/results.ts'
-import type { Evidence, MonitorState, VantageEvidence } from '../../../coordinator/core/judgement/evidence.ts'
+import type {
+  Evidence,
+  LocationEvidence,
+  MonitorState,
+} from '../../../coordinator/core/judgement/evidence.ts'
 import { initialMonitorState, judge } from '../../../coordinator/core/judgement/judgement.ts'
 import { findPastOutage } from '../../../coordinator/core/judgement/past-outage.ts'
 import { newIncident } from '../../../coordinator/core/judgement/suspicion.ts'
@@ -34,7 +38,7 @@ const sent = (
   finished_ms: at(finishedS),
   ...changes,
 })
-const vantage = (region: string, tests: TestFact[]): VantageEvidence => ({
+const location = (region: string, tests: TestFact[]): LocationEvidence => ({
   ...{
     probe_id: region,
     region,
@@ -52,7 +56,7 @@ const vantage = (region: string, tests: TestFact[]): VantageEvidence => ({
   passed_ms: at(-9999),
   address_since_ms: null,
 })
-const evidence = (vantages: VantageEvidence[], late_since_ms: number | null = null): Evidence => ({
+const evidence = (vantages: LocationEvidence[], late_since_ms: number | null = null): Evidence => ({
   ...{ vantages, pool: [], observing_since_ms: at(-99_999), late_since_ms, told_ms: [], incident_told: true },
 })
 const up: MonitorState = {
@@ -66,9 +70,9 @@ test('the all-clear settles no failure that was sent after the passes', () => {
   const incident = { ...newIncident('down', at(-2000), at(0)), asked_ms: at(90) }
   const down: MonitorState = { ...up, decision: 'down', reason: 'quorum_fails', incident }
   const told = [
-    vantage('eu', [sent(200, 201, 'refused')]),
-    vantage('us', [sent(100, 104, 'ok')]),
-    vantage('ap', [sent(195, 205, 'ok')]),
+    location('eu', [sent(200, 201, 'refused')]),
+    location('us', [sent(100, 104, 'ok')]),
+    location('ap', [sent(195, 205, 'ok')]),
   ]
   const { state, effects } = judge(down, fastRules, evidence(told), at(205))
   expect(effects.map(({ kind }) => kind)).toEqual(['resolve_incident', 'ask', 'ask'])
@@ -76,7 +80,7 @@ test('the all-clear settles no failure that was sent after the passes', () => {
 })
 
 test('the first return settles no failure that was sent after it', () => {
-  const told = [vantage('eu', [sent(200, 201, 'refused')]), vantage('us', [sent(100, 230, 'slow')])]
+  const told = [location('eu', [sent(200, 201, 'refused')]), location('us', [sent(100, 230, 'slow')])]
   const { state } = judge(
     initialMonitorState(at(-9999)),
     { ...fastRules, vantages: 2 },
@@ -87,17 +91,17 @@ test('the first return settles no failure that was sent after it', () => {
 })
 
 test('the first return settles the failures before it, also of a vantage that is heard later', () => {
-  const passes = vantage('us', [sent(100, 104, 'ok')])
+  const passes = location('us', [sent(100, 104, 'ok')])
   const { state } = judge(
     initialMonitorState(at(-9999)),
     fastRules,
-    evidence([vantage('eu', []), passes]),
+    evidence([location('eu', []), passes]),
     at(104),
   )
   const { state: later } = judge(
     state,
     fastRules,
-    evidence([vantage('eu', [sent(90, 120, 'refused')]), passes]),
+    evidence([location('eu', [sent(90, 120, 'refused')]), passes]),
     at(120),
   )
   expect(later).toMatchObject({ watched: true, suspicion: null })
@@ -117,7 +121,7 @@ describe('a test that was asked for', () => {
     const asked: Record<string, number> = {}
     let state: MonitorState = { ...up, settled: { eu: at(-300), ap: at(-280) } }
     for (let second = 1; second <= seconds; second += 2) {
-      const told = Object.entries(tests).map(([region, facts]) => vantage(region, facts))
+      const told = Object.entries(tests).map(([region, facts]) => location(region, facts))
       const judgement = judge(state, { ...fastRules, quorum: 3 }, evidence(told), at(second))
       state = judgement.state
       for (const effect of judgement.effects) {
@@ -150,7 +154,7 @@ describe('a test that was asked for', () => {
     const { state } = judge(
       { ...up, settled_all_ms: at(-10) },
       fastRules,
-      evidence([vantage('eu', failing), vantage('us', [])]),
+      evidence([location('eu', failing), location('us', [])]),
       at(2),
     )
     expect(state.suspicion?.since_ms).toBe(at(0))
@@ -158,15 +162,15 @@ describe('a test that was asked for', () => {
 
   test('counts in an outage that is over, although its vantage failed before', () => {
     const asked = sent(0, 600, 'timeout', { cause: 'job' })
-    const eu = vantage('eu', [
+    const eu = location('eu', [
       sent(3000, 3004, 'ok'),
       asked,
       sent(-300, -299, 'refused'),
       sent(-9000, -8999, 'ok'),
     ])
-    const us = vantage('us', [sent(3000, 3004, 'ok'), sent(60, 660, 'timeout'), sent(-9000, -8999, 'ok')])
+    const us = location('us', [sent(3000, 3004, 'ok'), sent(60, 660, 'timeout'), sent(-9000, -8999, 'ok')])
     const state: MonitorState = { ...up, settled: { eu: at(-300) } }
-    expect(findPastOutage(state, fastRules, evidence([eu, us, vantage('ap', [])], at(0)))?.since_ms).toBe(
+    expect(findPastOutage(state, fastRules, evidence([eu, us, location('ap', [])], at(0)))?.since_ms).toBe(
       at(0),
     )
   })

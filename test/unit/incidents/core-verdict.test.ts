@@ -3,9 +3,9 @@ import { describe, expect, test } from 'vitest'
 import { dayMs } from '../../../common/durations.ts'
 import { type Outcome, outcomes } from '../../../common/wire/results.ts'
 import {
+  type LocationContext,
   standingVerdict,
   type TestFact,
-  type VantageContext,
   verdictOf,
 } from '../../../coordinator/core/judgement/verdict.ts'
 
@@ -22,7 +22,7 @@ const ended = (outcome: Outcome): TestFact => ({
   proved: false,
   proved_since: true,
 })
-const proven: VantageContext = {
+const proven: LocationContext = {
   passed_ms: startedMs - dayMs,
   address_since_ms: null,
   contradicted: 0,
@@ -55,7 +55,7 @@ describe('a verdict', () => {
     for (const outcome of outcomes) expect(verdictOf(ended(outcome), proven, soon).reason).not.toBe('')
   })
 
-  test.each<[string, Partial<VantageContext & TestFact>, number, string]>([
+  test.each<[string, Partial<LocationContext & TestFact>, number, string]>([
     ['without proof yet, it is waited for', { proved_since: false }, soon, 'waiting awaiting_proof'],
     [
       'after a minute without proof the word does not count',

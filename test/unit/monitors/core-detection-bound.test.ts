@@ -8,7 +8,7 @@ import {
   boundS,
   detectionBoundS,
   detectionBudgetS,
-  type StandingVantage,
+  type StandingLocation,
   type Timing,
   watchersNow,
 } from '../../../coordinator/core/promise/detection-bound.ts'
@@ -27,8 +27,9 @@ describe('the detection bound', () => {
     [3, 27.2, 23.3, 18.7],
     [4, 25.5, 20.0, 17.0],
     [8, 23.0, 15.0, 14.5],
-  ])('with %i vantages is %d min (seed), %d (fast), %d (hedged)', (vantages, seed, fast, hedged) => {
-    const minutes = (mode: Mode) => Math.round((worst(vantages, Math.min(2, vantages), mode) / 60) * 10) / 10
+  ])('with %i vantages is %d min (seed), %d (fast), %d (hedged)', (locations, seed, fast, hedged) => {
+    const minutes = (mode: Mode) =>
+      Math.round((worst(locations, Math.min(2, locations), mode) / 60) * 10) / 10
     expect([minutes('seed'), minutes('fast'), minutes('hedged')]).toEqual([seed, fast, hedged])
   })
 
@@ -68,19 +69,19 @@ const ownDomain = (index: number): FailureDomain => ({
   return_domain: `${index}.probe.example`,
 })
 /** A healthy vantage at its planned phase. */
-const vantageOf = (
+const locationOf = (
   timing: Timing,
   index: number,
-  changes: Partial<StandingVantage> = {},
-): StandingVantage => ({
+  changes: Partial<StandingLocation> = {},
+): StandingLocation => ({
   start_ms: phaseMs(timing.period_s, index, timing.vantages),
   domain: ownDomain(index),
   lost: false,
   verdict: 'pass',
   ...changes,
 })
-const allOf = (timing: Timing, changes: (index: number) => Partial<StandingVantage> = () => ({})) =>
-  Array.from({ length: timing.vantages }, (_, index) => vantageOf(timing, index, changes(index)))
+const allOf = (timing: Timing, changes: (index: number) => Partial<StandingLocation> = () => ({})) =>
+  Array.from({ length: timing.vantages }, (_, index) => locationOf(timing, index, changes(index)))
 
 describe('the detection bound while some vantages are away', () => {
   const three = (mode: Mode): Timing => ({ ...sampleTimes, vantages: 3, quorum: 2, mode })
@@ -131,7 +132,7 @@ describe('the detection bound while some vantages are away', () => {
       for (const mode of modes)
         for (const quorum of [2, 3]) {
           const timing = { ...sampleTimes, vantages: 8, quorum, mode }
-          const now = boundS(timing, watchersNow(subset.map((index) => vantageOf(timing, index))))
+          const now = boundS(timing, watchersNow(subset.map((index) => locationOf(timing, index))))
           if (now !== null) expect(now).toBeGreaterThanOrEqual(detectionBoundS(timing))
         }
   })

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import {
   type Backing,
   canProveItself,
-  type PromisedVantage,
+  type PromisedLocation,
   promise,
   type Reach,
 } from '../../../coordinator/core/promise/promise.ts'
@@ -19,7 +19,7 @@ const trip = (reference: string, returned = true) => ({
   returned,
 })
 const reference = 'scout@reference.example'
-const vantage = (region: string, changes: Partial<PromisedVantage> = {}): PromisedVantage => ({
+const location = (region: string, changes: Partial<PromisedLocation> = {}): PromisedLocation => ({
   start_ms: region === 'eu' ? 0 : 600_000,
   domain: { region, asn: null, return_domain: `${region}.probe.example` },
   lost: false,
@@ -29,7 +29,7 @@ const vantage = (region: string, changes: Partial<PromisedVantage> = {}): Promis
   monitors_held: 1,
   ...changes,
 })
-const both = [vantage('eu'), vantage('us')]
+const both = [location('eu'), location('us')]
 const atOnce: Reach = [{ after_s: 0, has_phone: true }]
 const backing: Backing = {
   sms: 'gateway',
@@ -80,25 +80,25 @@ describe('the promise of a monitor', () => {
     ['no mail has come back', [{ ...monitor, pending: true }, both, atOnce, backing], null, ['return']],
     [
       'one of two is lost',
-      [monitor, [vantage('eu'), vantage('us', { lost: true })], atOnce, backing],
+      [monitor, [location('eu'), location('us', { lost: true })], atOnce, backing],
       null,
       ['vantages'],
     ],
     [
       'both are in one region',
-      [monitor, [vantage('eu'), vantage('eu')], atOnce, backing],
+      [monitor, [location('eu'), location('eu')], atOnce, backing],
       null,
       ['vantages'],
     ],
     [
       'the reference was never asked',
-      [monitor, [vantage('eu'), vantage('us', { trips: [] })], atOnce, backing],
+      [monitor, [location('eu'), location('us', { trips: [] })], atOnce, backing],
       null,
       ['proof'],
     ],
     [
       'a probe fails for everybody',
-      [monitor, [vantage('eu'), vantage('us', { contradicted: 5, monitors_held: 10 })], atOnce, backing],
+      [monitor, [location('eu'), location('us', { contradicted: 5, monitors_held: 10 })], atOnce, backing],
       null,
       ['proof'],
     ],
