@@ -36,7 +36,7 @@ export const examineDisk = (dataDir: string): Promise<Finding> =>
     return words
   })
 
-export function judgeClock(behindMs: number, by: string): Finding {
+export function evaluateClock(behindMs: number, by: string): Finding {
   if (Math.abs(behindMs) <= clockErrorMsMax) return passed(`clock: agrees with ${by}`)
   return fault(
     `clock: ${Math.round(Math.abs(behindMs) / 1000)} s ${behindMs > 0 ? 'behind' : 'ahead of'} ${by}`,

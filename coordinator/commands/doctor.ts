@@ -5,9 +5,9 @@ import { isIPv6 } from 'node:net'
 import { join } from 'node:path'
 import {
   answerMsMax,
+  evaluateClock,
   examine,
   examineDisk,
-  judgeClock,
   reachCoordinator,
 } from '../../common/doctor/examine.ts'
 import { type Finding, remark } from '../../common/doctor/finding.ts'
@@ -59,7 +59,7 @@ async function databaseAndClock({ databaseUrl, dataDir }: CoordinatorConfig, run
     const facts = await asAdministrator({ address, logger, runtime, waitMs: 0 }, (pool) =>
       pool.begin(examineDatabase),
     )
-    if (databaseUrl !== null) clock.push(judgeClock(facts.now_ms - runtime.wallMs(), 'the database'))
+    if (databaseUrl !== null) clock.push(evaluateClock(facts.now_ms - runtime.wallMs(), 'the database'))
     const due = facts.migrationsDue === 0 ? '' : '; the next start migrates it'
     return `PostgreSQL ${facts.version}, ${facts.size}${due}`
   })

@@ -16,7 +16,7 @@ import { reviewFleet } from '../flow/fleet/fleet.ts'
 import { alertOfRejectedProbes } from '../flow/fleet/rejected-probes.ts'
 import type { HeavyWork } from '../flow/heavy-work.ts'
 import { rollUpNext, turnWeeks } from '../flow/history/history.ts'
-import { judgeNext } from '../flow/incidents/judge.ts'
+import { evaluateNext } from '../flow/incidents/evaluate.ts'
 import { resumeNext } from '../flow/monitors/pause.ts'
 import { surveyNext } from '../flow/monitors/surveys.ts'
 import { startWorker, type Worker } from '../flow/worker.ts'
@@ -28,7 +28,7 @@ import { shares, Turns } from '../store/db/turns.ts'
 import { hastenChecksForIncidents } from '../store/domains/schedule.ts'
 import { nextAssignmentDue } from '../store/fleet/assignments.ts'
 import { beat, signOff } from '../store/fleet/probe-link.ts'
-import { nextJudgementDue } from '../store/incidents/judging.ts'
+import { nextEvaluationDue } from '../store/incidents/evaluation.ts'
 import { repeat, type Stop } from './background.ts'
 
 /**
@@ -93,7 +93,7 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
   }
   const workers = {
     assign: start('assign', 1, () => assignNext(context, turns.assign), nextAssignmentDue),
-    judge: start('judge', 2, () => judgeNext(context, turns.judge), nextJudgementDue),
+    judge: start('judge', 2, () => evaluateNext(context, turns.judge), nextEvaluationDue),
     alerts: startEngine(context),
     pages: startDispatcher(context),
     // These can wait for the next poll, and then share a transaction.

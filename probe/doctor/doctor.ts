@@ -2,9 +2,9 @@
 
 import {
   answerMsMax,
+  evaluateClock,
   examine,
   examineDisk,
-  judgeClock,
   reachCoordinator,
 } from '../../common/doctor/examine.ts'
 import { type Finding, remark } from '../../common/doctor/finding.ts'
@@ -57,7 +57,7 @@ async function examineLinkAndClock(config: ProbeConfig, runtime: Runtime): Promi
   const clock = createClock({ runtime, logger, servers: config.ntpServers ?? machineTimeServers(logger) })
   await clock.check()
   const reading = clock.reading()
-  if (reading !== null) return [...links, judgeClock(reading.offsetMs, 'the time servers')]
+  if (reading !== null) return [...links, evaluateClock(reading.offsetMs, 'the time servers')]
   if (Number.isNaN(behindMs)) return [...links, remark('clock: no time source replied', 'Set MAILSCOUT_NTP.')]
-  return [...links, judgeClock(behindMs, 'the coordinator')]
+  return [...links, evaluateClock(behindMs, 'the coordinator')]
 }

@@ -12,7 +12,7 @@ import type { Failure } from './round-trip-state.ts'
 export function failureOf(error: unknown): Failure {
   if (!(error instanceof DialogueFailure)) return failureBeforeDialogue(error)
   return {
-    ...judgementOf(error),
+    ...evaluationOf(error),
     ...(error.category === 'deadline' ? { cutOff: true } : {}),
     stages: [...error.stages],
     detail: detailOf(error),
@@ -31,7 +31,7 @@ export function reachOf({
 /** Elsewhere it speaks of our address, but every answer to a login has one (RFC 4954 §6). */
 const securityCode = /\b[45]\.7\.\d{1,3}\b/g
 
-function judgementOf(error: DialogueFailure): Pick<Failure, 'outcome' | 'permanent'> {
+function evaluationOf(error: DialogueFailure): Pick<Failure, 'outcome' | 'permanent'> {
   const { category, stage, reply } = error
   const aboutUs =
     reply !== undefined &&

@@ -1,7 +1,7 @@
 /**
  * Whether a refusal is about us: about the probe's address, domain or behaviour, or about the form of its
  * mail. This is a guess from the wording, so it never decides alone: a rejection that no other location
- * contradicts is an outage (coordinator/core/judgement/counting.ts). What no rule knows is taken for the
+ * contradicts is an outage (coordinator/core/evaluation/counting.ts). What no rule knows is taken for the
  * customer's fault, because "554 5.7.1 Relay access denied" is one, and has the code of many a block list.
  *
  * The rules run from the plainest words to the vaguest; the first that knows the reply decides. To teach

@@ -12,7 +12,7 @@ import { readProbeFrame, wireVersion, writeFrame } from '../../common/wire/frame
 import { createKeyPair, type KeyPair } from '../../common/wire/keys.ts'
 import type { TestResult } from '../../common/wire/results.ts'
 import { open, seal } from '../../common/wire/seal.ts'
-import { initialMonitorState } from '../../coordinator/core/judgement/judgement.ts'
+import { initialMonitorState } from '../../coordinator/core/evaluation/evaluate.ts'
 import type { DatabaseContext } from '../../coordinator/flow/context.ts'
 import { ingestBatch } from '../../coordinator/flow/fleet/ingest.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'

@@ -4,7 +4,7 @@
  */
 import { mkdirSync } from 'node:fs'
 import { parseArgs } from 'node:util'
-import { judge } from '../kills/checks.ts'
+import { evaluate } from '../kills/checks.ts'
 import { commonOptions, positive, report, say, seedOf } from '../kills/command.ts'
 import { figuresOf } from '../kills/figures.ts'
 import { run } from '../kills/run.ts'
@@ -38,7 +38,7 @@ const ran = await run({
   signal: new AbortController().signal,
   strike: (world) => failures.strike(world),
 })
-const faults = [...judge(ran.history), ...lateRecoveries(failures.recoveries)]
+const faults = [...evaluate(ran.history), ...lateRecoveries(failures.recoveries)]
 const figures = {
   seed: String(seed),
   failures: recoveryFigures(failures.recoveries),

@@ -55,7 +55,7 @@ export const checks: Readonly<Record<string, Check>> = {
   'a process ended by itself': ({ unexpectedEnds }) => [...unexpectedEnds],
 }
 
-export const judge = (history: History): Fault[] =>
+export const evaluate = (history: History): Fault[] =>
   Object.entries(checks).flatMap(([check, find]) => find(history).map((what) => ({ check, what })))
 
 const iso = (ms: number): string => new Date(ms).toISOString().slice(11, 23)

@@ -13,7 +13,7 @@ import { parseArgs } from 'node:util'
 import { createLogger } from '../../common/log.ts'
 import { Random } from '../sim/random.ts'
 import { freePort } from '../support/free-port.ts'
-import { judge } from './checks.ts'
+import { evaluate } from './checks.ts'
 import { commonOptions, positive, report, say, seedOf } from './command.ts'
 import { Database } from './database.ts'
 import { figuresOf } from './figures.ts'
@@ -63,7 +63,7 @@ try {
     hasLongOutage: kills >= 500,
     strike: ({ installation }) => blows.strike(installation),
   })
-  const faults = judge(ran.history)
+  const faults = evaluate(ran.history)
   const figures = { seed: String(seed), kills: blows.killed, ...figuresOf(ran, faults) }
   report({ directory, history: ran.history, faults, figures, isCompact: values.json })
   end(faults.length > 0)

@@ -5,15 +5,15 @@
 import type { Mutant } from './mutant.ts'
 
 const flapping = 'test/scenarios/flapping.test.ts'
-const transcripts = 'test/scenarios/judgement-transcripts.test.ts'
+const transcripts = 'test/scenarios/evaluation-transcripts.test.ts'
 const guard = 'test/unit/fleet/core-fleet-guard.test.ts'
 const verdict = 'test/unit/incidents/core-verdict.test.ts'
-const fleet = 'test/flow/fleet/judge-fleet.test.ts'
+const fleet = 'test/flow/fleet/evaluate-fleet.test.ts'
 
 export const noticeMutants: Mutant[] = [
   {
     name: 'flapping-never-noticed',
-    file: 'coordinator/core/judgement/flapping.ts',
+    file: 'coordinator/core/evaluation/flapping.ts',
     find: '.length >= noticesOfSeries',
     replace: '.length > 1000',
     why: 'Mail that comes and goes is one unstable incident, not a storm of notices.',
@@ -21,7 +21,7 @@ export const noticeMutants: Mutant[] = [
   },
   {
     name: 'unstable-ends-at-first-return',
-    file: 'coordinator/core/judgement/flapping.ts',
+    file: 'coordinator/core/evaluation/flapping.ts',
     find: 'wellSinceMs + (incident.flapping ? steadyMs : 0)',
     replace: 'wellSinceMs',
     why: 'The incident of an unstable monitor ends when mail has returned steadily.',
@@ -48,35 +48,35 @@ export const noticeMutants: Mutant[] = [
     replace: "if (told_ms.length >= 0) return 'due'",
     why: 'Past outages wake nobody more often than the hour allows.',
     caughtBy: {
-      file: 'test/flow/incidents/judge-past.test.ts',
+      file: 'test/flow/incidents/evaluate-past.test.ts',
       test: 'what was over before we heard of it, told a result at a time beside a region that was there > and was many outages wakes nobody more than twice an hour; the log has the others',
     },
   },
   {
     name: 'past-outage-told-in-pieces',
-    file: 'coordinator/core/judgement/past-outage.ts',
+    file: 'coordinator/core/evaluation/past-outage.ts',
     find: 'nowMs >= givenUpMs || !isBeingTold(past, moment)',
     replace: 'true',
     why: 'An outage that is reported in several batches is one outage.',
     caughtBy: {
-      file: 'test/flow/incidents/judge-past.test.ts',
+      file: 'test/flow/incidents/evaluate-past.test.ts',
       test: 'what was over before we heard of it, told a result at a time beside a region that was there > is two outages where mail returned once in between',
     },
   },
   {
     name: 'past-outage-ends-at-any-pass',
-    file: 'coordinator/core/judgement/past-outage.ts',
+    file: 'coordinator/core/evaluation/past-outage.ts',
     find: '.failing >= rules.quorum) wellSinceMs = null',
     replace: '.failing >= 1000) wellSinceMs = null',
     why: 'One region that gets through does not end the outage of a quorum.',
     caughtBy: {
-      file: 'test/flow/incidents/judge-past.test.ts',
+      file: 'test/flow/incidents/evaluate-past.test.ts',
       test: 'what was over before we heard of it, told a result at a time beside a region that was there > is one outage with one notice: in mode seed',
     },
   },
   {
     name: 'past-outage-not-told',
-    file: 'coordinator/core/judgement/past-outage.ts',
+    file: 'coordinator/core/evaluation/past-outage.ts',
     find: 'finishedMs < nowMs - lateNewsMs',
     replace: 'finishedMs < nowMs - 1000 * 24 * 3600 * lateNewsMs',
     why: 'An outage that was over before we heard of it is reported.',
@@ -84,7 +84,7 @@ export const noticeMutants: Mutant[] = [
   },
   {
     name: 'past-outage-told-twice',
-    file: 'coordinator/core/judgement/past-outage.ts',
+    file: 'coordinator/core/evaluation/past-outage.ts',
     find: 'told.state = withTold(told.state, span)',
     replace: 'return told',
     why: 'Failures that are heard of later belong to the past outage that was already reported.',
@@ -95,7 +95,7 @@ export const noticeMutants: Mutant[] = [
   },
   {
     name: 'past-outage-first-alone',
-    file: 'coordinator/core/judgement/past-outage.ts',
+    file: 'coordinator/core/evaluation/past-outage.ts',
     find: 'if (!isMore && !isToTell(past, effect.ended_ms)) return told',
     replace: 'if (told.effects.length > 0 || (!isMore && !isToTell(past, effect.ended_ms))) return told',
     why: 'Each of several outages in one absence is reported.',
@@ -103,7 +103,7 @@ export const noticeMutants: Mutant[] = [
   },
   {
     name: 'past-outage-settles-all-until-now',
-    file: 'coordinator/core/judgement/past-outage.ts',
+    file: 'coordinator/core/evaluation/past-outage.ts',
     find: 'ended_ms: Math.max(effect.ended_ms, past.decided_ms) }',
     replace: 'ended_ms: moment.nowMs }',
     why: 'A failure after the end of a past outage belongs to another one.',
@@ -114,7 +114,7 @@ export const noticeMutants: Mutant[] = [
   },
   {
     name: 'past-outage-settles-earlier-ones',
-    file: 'coordinator/core/judgement/past-outage.ts',
+    file: 'coordinator/core/evaluation/past-outage.ts',
     find: 'state.late?.settled_all_ms ?? state.settled_all_ms',
     replace: 'state.settled_all_ms',
     why: 'A reported past outage settles its own failures, but not earlier ones that are heard of later.',
@@ -125,7 +125,7 @@ export const noticeMutants: Mutant[] = [
   },
   {
     name: 'past-outage-settled-by-an-answer',
-    file: 'coordinator/core/judgement/past-outage.ts',
+    file: 'coordinator/core/evaluation/past-outage.ts',
     find: 'state.late?.settled ?? state.settled',
     replace: 'state.settled',
     why: 'A question about the present does not settle a past outage of which more may be reported.',
@@ -136,7 +136,7 @@ export const noticeMutants: Mutant[] = [
   },
   {
     name: 'past-outage-begins-before-what-passed',
-    file: 'coordinator/core/judgement/past-outage.ts',
+    file: 'coordinator/core/evaluation/past-outage.ts',
     find: 'if (isSettled(result)) asked = settleUpTo(lastPass(votes), asked, moment.evidence)',
     replace: '',
     why: 'A failure that the others answered with passes does not begin a later outage.',
@@ -144,7 +144,7 @@ export const noticeMutants: Mutant[] = [
   },
   {
     name: 'past-outage-ends-in-the-next',
-    file: 'coordinator/core/judgement/past-outage.ts',
+    file: 'coordinator/core/evaluation/past-outage.ts',
     find: 'firstPassMs(decided_ms, { ...moment, evidence: sentBefore })',
     replace: 'firstPassMs(decided_ms, moment)',
     why: 'An outage that goes on does not hide the one before it.',
@@ -155,9 +155,9 @@ export const noticeMutants: Mutant[] = [
   },
   {
     name: 'past-outage-swallowed',
-    file: 'coordinator/core/judgement/judgement.ts',
-    find: 'judgeLateNews({ ...before, incident }, moment)',
-    replace: 'judgeLateNews({ ...before, incident, late: null }, moment)',
+    file: 'coordinator/core/evaluation/evaluate.ts',
+    find: 'evaluateLateNews({ ...before, incident }, moment)',
+    replace: 'evaluateLateNews({ ...before, incident, late: null }, moment)',
     why: 'An outage that was over before the present one is reported before it.',
     caughtBy: { file: transcripts, test: 'past-outage > that was followed by another, which goes on' },
   },
@@ -219,8 +219,8 @@ export const fleetMutants: Mutant[] = [
   {
     name: 'blindness-told-monitor-by-monitor',
     file: 'coordinator/core/fleet/blind-spell.ts',
-    find: 'if (unjudged <= fewMax) return',
-    replace: 'if (unjudged <= fewMax * 1000) return',
+    find: 'if (unevaluated <= fewMax) return',
+    replace: 'if (unevaluated <= fewMax * 1000) return',
     why: 'One fault of ours is one page to the operator, not one a monitor.',
     caughtBy: {
       file: 'test/unit/fleet/core-blind-spell.test.ts',
@@ -251,7 +251,7 @@ export const fleetMutants: Mutant[] = [
   },
   {
     name: 'earlier-return-contradicts',
-    file: 'coordinator/core/judgement/contradiction.ts',
+    file: 'coordinator/core/evaluation/contradiction.ts',
     find: ' && other.started_ms >= started_ms',
     replace: '',
     why: 'Mail that came back elsewhere before an outage began speaks against no probe that sees it first.',
@@ -262,7 +262,7 @@ export const fleetMutants: Mutant[] = [
   },
   {
     name: 'wide-failure-votes',
-    file: 'coordinator/core/judgement/verdict.ts',
+    file: 'coordinator/core/evaluation/verdict.ts',
     find: 'return contradicted >= Math.max(contradictedMin, tooMany)',
     replace: 'return contradicted > contradictedMax + Math.max(contradictedMin, tooMany)',
     why: 'A probe that fails for many monitors that are well elsewhere abstains.',

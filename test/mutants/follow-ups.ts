@@ -23,7 +23,7 @@ export const followUpMutants: Mutant[] = [
   },
   {
     name: 'follow-up-confirms-nothing',
-    file: 'coordinator/core/judgement/votes.ts',
+    file: 'coordinator/core/evaluation/votes.ts',
     find: '(one.followed_up || !needsRetest(one)',
     replace: '(!needsRetest(one)',
     why: 'An unanswered follow-up takes the place of the re-test.',
@@ -31,7 +31,7 @@ export const followUpMutants: Mutant[] = [
   },
   {
     name: 'newest-test-erases-failure',
-    file: 'coordinator/core/judgement/votes.ts',
+    file: 'coordinator/core/evaluation/votes.ts',
     find: 'const decisive = tests.find(',
     replace: 'const decisive = tests.slice(0, 1).find(',
     why: 'A proven failure stands until a pass or its age ends it.',
@@ -39,7 +39,7 @@ export const followUpMutants: Mutant[] = [
   },
   {
     name: 'one-location-vouches-for-its-port',
-    file: 'coordinator/core/judgement/counting.ts',
+    file: 'coordinator/core/evaluation/counting.ts',
     find: 'filter(hasProvenOutage)) >= 2',
     replace: 'filter(hasProvenOutage)) >= 0',
     why: "A port that fails everywhere may be the probe's own firewall.",

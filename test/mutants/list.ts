@@ -3,10 +3,10 @@
  */
 
 import { alertingMutants } from './alerting.ts'
+import { boundMutants, incidentMutants, suspicionMutants } from './evaluation.ts'
 import { fleetMutants, noticeMutants } from './fleet.ts'
 import { flowMutants } from './flows.ts'
 import { followUpMutants } from './follow-ups.ts'
-import { boundMutants, incidentMutants, suspicionMutants } from './judgement.ts'
 import { legsMutants } from './legs.ts'
 import type { Mutant } from './mutant.ts'
 import { newLocationMutants } from './new-locations.ts'

@@ -1,9 +1,9 @@
 /** Mutations of the rule for locations that a responder may not answer. */
 import type { Mutant } from './mutant.ts'
 
-const file = 'coordinator/core/judgement/counting.ts'
+const file = 'coordinator/core/evaluation/counting.ts'
 const story = (name: string) => ({
-  file: 'test/scenarios/judgement-transcripts.test.ts',
+  file: 'test/scenarios/evaluation-transcripts.test.ts',
   test: `new-locations > ${name}`,
 })
 const goesDown = story(
@@ -37,7 +37,7 @@ export const newLocationMutants: Mutant[] = [
   },
   {
     name: 'recovery-waits-for-new-locations',
-    file: 'coordinator/core/judgement/incident.ts',
+    file: 'coordinator/core/evaluation/incident.ts',
     find: 'if (vote.vantage.unanswered) return true',
     replace: '',
     why: 'They would keep the incident open for ever.',

@@ -1,15 +1,15 @@
 /** Mutations of the flows: what is committed when, who is told, once, and what stops it. */
 import type { Mutant } from './mutant.ts'
 
-const pages = 'test/flow/alerts/judge-pages.test.ts'
-const votes = 'test/flow/incidents/judge-votes.test.ts'
+const pages = 'test/flow/alerts/evaluate-notifications.test.ts'
+const votes = 'test/flow/incidents/evaluate-votes.test.ts'
 
 export const commitMutants: Mutant[] = [
   {
     name: 'page-before-commit',
-    file: 'coordinator/flow/incidents/judge.ts',
-    find: 'await carryOut(tx, monitor, judgement)',
-    replace: 'await inTransaction(tx as never, (own) => carryOut(own, monitor, judgement))',
+    file: 'coordinator/flow/incidents/evaluate.ts',
+    find: 'await carryOut(tx, monitor, evaluation)',
+    replace: 'await inTransaction(tx as never, (own) => carryOut(own, monitor, evaluation))',
     why: 'Incident, pages and the new state commit in one transaction.',
     caughtBy: {
       file: votes,
@@ -26,7 +26,7 @@ export const commitMutants: Mutant[] = [
   },
   {
     name: 'judged-twice-at-once',
-    file: 'coordinator/store/incidents/judging.ts',
+    file: 'coordinator/store/incidents/evaluation.ts',
     find: 'order by judge_at limit 1 for update skip locked',
     replace: 'order by judge_at limit 1',
     why: 'Whoever judges a monitor holds it.',
@@ -75,7 +75,7 @@ export const notificationMutants: Mutant[] = [
     replace: '(inDoubt',
     why: 'What tells of an open incident is tried until somebody acknowledges.',
     caughtBy: {
-      file: 'test/flow/alerts/judge-pages.test.ts',
+      file: 'test/flow/alerts/evaluate-notifications.test.ts',
       test: 'sending > a gateway that never answers is asked further and further apart, and once an hour for as long as nobody acknowledges',
     },
   },
@@ -97,7 +97,7 @@ export const notificationMutants: Mutant[] = [
     replace: 'attempts >= doubtsMax : attempts',
     why: 'Attempts in which no gateway was there do not count as doubts.',
     caughtBy: {
-      file: 'test/flow/alerts/judge-pages.test.ts',
+      file: 'test/flow/alerts/evaluate-notifications.test.ts',
       test: 'sending > an all-clear that found no gateway for long is not given up at the first doubt',
     },
   },
@@ -131,7 +131,7 @@ const told = (story: string) => ({ file: silence, test: `unconfirmed > ${story}`
 export const unconfirmedMutants: Mutant[] = [
   {
     name: 'customer-waits-for-a-deaf-operator',
-    file: 'coordinator/core/judgement/unconfirmed.ts',
+    file: 'coordinator/core/evaluation/unconfirmed.ts',
     find: 'if (!operator_hears)',
     replace: 'if (operator_hears === null)',
     why: 'Where no gateway takes the page to the operator, the customer is told at once.',
@@ -139,7 +139,7 @@ export const unconfirmedMutants: Mutant[] = [
   },
   {
     name: 'operator-spares-the-customer',
-    file: 'coordinator/core/judgement/unconfirmed.ts',
+    file: 'coordinator/core/evaluation/unconfirmed.ts',
     find: 'put_off_ms + patienceMs',
     replace: 'put_off_ms + 24 * patienceMs',
     why: 'The word of the operator delays that of the customer by an hour at most.',
@@ -147,7 +147,7 @@ export const unconfirmedMutants: Mutant[] = [
   },
   {
     name: 'everybody-woken-for-our-fault',
-    file: 'coordinator/core/judgement/unconfirmed.ts',
+    file: 'coordinator/core/evaluation/unconfirmed.ts',
     find: '|| unjudged_systems >= systemsMin',
     replace: '',
     why: 'Five mail systems that cannot be judged at once are our trouble, and wake no customer.',

@@ -1,7 +1,7 @@
 /** Mutations of what keeps tests of routes from voting, and of when they are made and told of. */
 import type { Mutant } from './mutant.ts'
 
-const flow = 'test/flow/monitors/judge-routes.test.ts'
+const flow = 'test/flow/monitors/evaluate-routes.test.ts'
 
 export const routeMutants: Mutant[] = [
   {

@@ -4,14 +4,14 @@ import type { Mutant } from './mutant.ts'
 const quorum = 'test/unit/incidents/core-quorum.test.ts'
 const verdict = 'test/unit/incidents/core-verdict.test.ts'
 const health = 'test/unit/fleet/core-probe-health.test.ts'
-const evidence = 'test/scenarios/judgement-evidence.test.ts'
+const evidence = 'test/scenarios/evaluation-evidence.test.ts'
 const votes = 'test/unit/incidents/core-unconfirmed.test.ts'
-const transcripts = 'test/scenarios/judgement-transcripts.test.ts'
+const transcripts = 'test/scenarios/evaluation-transcripts.test.ts'
 
 export const quorumMutants: Mutant[] = [
   {
     name: 'quorum-one-less',
-    file: 'coordinator/core/judgement/quorum.ts',
+    file: 'coordinator/core/evaluation/quorum.ts',
     find: 'failing >= quorum && failing > passing',
     replace: 'failing >= quorum - 1 && failing > passing',
     why: 'Nobody is woken on the word of fewer witnesses than the quorum.',
@@ -22,7 +22,7 @@ export const quorumMutants: Mutant[] = [
   },
   {
     name: 'majority-ignored',
-    file: 'coordinator/core/judgement/quorum.ts',
+    file: 'coordinator/core/evaluation/quorum.ts',
     find: ' => failing >= quorum && failing > passing',
     replace: ' => failing >= quorum && passing >= 0',
     why: 'Down needs more failing than passing witnesses.',
@@ -33,7 +33,7 @@ export const quorumMutants: Mutant[] = [
   },
   {
     name: 'missing-vote-fails',
-    file: 'coordinator/core/judgement/quorum.ts',
+    file: 'coordinator/core/evaluation/quorum.ts',
     find: "failing: groupsWith('fail').difference(passing).size",
     replace: "failing: groupsWith('fail').union(groupsWith('missing')).difference(passing).size",
     why: 'A missing vote is never a failing vote.',
@@ -44,7 +44,7 @@ export const quorumMutants: Mutant[] = [
   },
   {
     name: 'missing-vote-not-waited-for',
-    file: 'coordinator/core/judgement/quorum.ts',
+    file: 'coordinator/core/evaluation/quorum.ts',
     find: "if (missing > 0 || passing === 0) return 'open'",
     replace: "if (passing === 0) return 'open'",
     why: 'Partial and up are decided with all votes in.',
@@ -52,7 +52,7 @@ export const quorumMutants: Mutant[] = [
   },
   {
     name: 'abstention-fails',
-    file: 'coordinator/core/judgement/quorum.ts',
+    file: 'coordinator/core/evaluation/quorum.ts',
     find: "failing: groupsWith('fail').difference(passing).size",
     replace: "failing: groupsWith('fail').union(groupsWith('abstain')).difference(passing).size",
     why: 'A vantage that abstains says nothing about the mail of the customer.',
@@ -63,7 +63,7 @@ export const quorumMutants: Mutant[] = [
   },
   {
     name: 'failure-domains-ignored',
-    file: 'coordinator/core/judgement/failure-domain.ts',
+    file: 'coordinator/core/evaluation/failure-domain.ts',
     find: 'if (shareFate(a, b)) group',
     replace: 'if (a === b) group',
     why: 'Two vantages that share a region, a network or a return domain are one witness.',
@@ -101,13 +101,13 @@ export const verdictMutants: Mutant[] = [
     replace: 'r.started_at >= ',
     why: 'Where a clock was ahead and has been set right, the tests since are read.',
     caughtBy: {
-      file: 'test/flow/incidents/judge-clocks.test.ts',
+      file: 'test/flow/incidents/evaluate-clocks.test.ts',
       test: 'where a clock was ahead and has been set right, the newest tests are seen among the old ones',
     },
   },
   {
     name: 'proof-of-health-not-required',
-    file: 'coordinator/core/judgement/verdict.ts',
+    file: 'coordinator/core/evaluation/verdict.ts',
     find: '!doubted && (proved || proved_since)',
     replace: '!doubted',
     why: 'A failure counts only from a probe that has proved its own health.',
@@ -214,7 +214,7 @@ export const verdictMutants: Mutant[] = [
   },
   {
     name: 'pass-overlooked-by-witnesses',
-    file: 'coordinator/core/judgement/witnessed.ts',
+    file: 'coordinator/core/evaluation/witnessed.ts',
     find: 'return failing >= quorum && passing === 0',
     replace: 'return failing >= quorum',
     why: 'If a vantage sees mail pass, nobody is told that it may be down.',
@@ -222,7 +222,7 @@ export const verdictMutants: Mutant[] = [
   },
   {
     name: 'doubts-ignored',
-    file: 'coordinator/core/judgement/verdict.ts',
+    file: 'coordinator/core/evaluation/verdict.ts',
     find: 'if (!isDoubted && (isProven(test) || proof_waived))',
     replace: 'if (test.proved || test.proved_since || (!isDoubted && proof_waived))',
     why: 'A probe that lost its control trip during the test was ill itself, even if it is well again.',
@@ -233,7 +233,7 @@ export const verdictMutants: Mutant[] = [
   },
   {
     name: 'proof-waited-for-without-end',
-    file: 'coordinator/core/judgement/verdict.ts',
+    file: 'coordinator/core/evaluation/verdict.ts',
     find: 'if (nowMs < test.finished_ms + proofWaitMs)',
     replace: 'if (nowMs < Number.POSITIVE_INFINITY)',
     why: 'A probe that cannot prove itself within a minute abstains, so that the others can decide.',
@@ -241,7 +241,7 @@ export const verdictMutants: Mutant[] = [
   },
   {
     name: 'greylisting-fails',
-    file: 'coordinator/core/judgement/verdict.ts',
+    file: 'coordinator/core/evaluation/verdict.ts',
     find: '!isKnownThere(test.started_ms, context)',
     replace: 'context.contradicted < 0',
     why: 'A deferral of a sender that has never passed is a first greylisting.',
@@ -252,7 +252,7 @@ export const verdictMutants: Mutant[] = [
   },
   {
     name: 'greylisting-of-a-new-sender-fails',
-    file: 'coordinator/core/judgement/verdict.ts',
+    file: 'coordinator/core/evaluation/verdict.ts',
     find: 'passed_ms >= (address_since_ms ?? 0)',
     replace: 'passed_ms >= Math.min(0, address_since_ms ?? 0)',
     why: 'A probe with another return address is another sender, which a server that greylists does not know.',
@@ -263,7 +263,7 @@ export const verdictMutants: Mutant[] = [
   },
   {
     name: 'one-refusal-speaks-for-all',
-    file: 'coordinator/core/judgement/votes.ts',
+    file: 'coordinator/core/evaluation/votes.ts',
     find: 'votes.filter(sawFailure).length < 2',
     replace: 'votes.filter(sawFailure).length < 1',
     why: 'A single probe that is rejected cannot tell that the server rejects everybody.',
@@ -271,7 +271,7 @@ export const verdictMutants: Mutant[] = [
   },
   {
     name: 'rejections-do-not-wait',
-    file: 'coordinator/core/judgement/votes.ts',
+    file: 'coordinator/core/evaluation/votes.ts',
     find: "vote === 'missing' && !vantage.lost",
     replace: "vote === 'missing' && vantage.lost",
     why: 'Rejections are an outage only when every location has answered, and none has passed.',
@@ -279,7 +279,7 @@ export const verdictMutants: Mutant[] = [
   },
   {
     name: 'early-test-is-the-retest',
-    file: 'coordinator/core/judgement/votes.ts',
+    file: 'coordinator/core/evaluation/votes.ts',
     find: 'Math.max(0, rules.retest_wait_s * 1000 - roundingMs)',
     replace: '0',
     why: 'Nothing shortens the wait before a re-test.',
@@ -287,7 +287,7 @@ export const verdictMutants: Mutant[] = [
   },
   {
     name: 'quick-failure-not-held',
-    file: 'coordinator/core/judgement/votes.ts',
+    file: 'coordinator/core/evaluation/votes.ts',
     find: "=== 'seed' ? rules.retest_wait_s : 0",
     replace: "=== 'seed' ? 0 : 0",
     why: 'Confirmations from the first seconds of a failure do not outvote a re-test that passes.',
@@ -295,7 +295,7 @@ export const verdictMutants: Mutant[] = [
   },
   {
     name: 'skipped-login-ages-the-vote',
-    file: 'coordinator/core/judgement/verdict.ts',
+    file: 'coordinator/core/evaluation/verdict.ts',
     find: 'test.skipped_until_ms ?? test.finished_ms',
     replace: 'test.finished_ms',
     why: 'A skipped login does not age the failure before it.',
@@ -303,7 +303,7 @@ export const verdictMutants: Mutant[] = [
   },
   {
     name: 'greylisting-memory-endless',
-    file: 'coordinator/core/judgement/verdict.ts',
+    file: 'coordinator/core/evaluation/verdict.ts',
     find: 'passed_ms !== null && passed_ms >= atMs - passMemoryMs',
     replace: 'passed_ms !== null && passed_ms >= atMs - Number.POSITIVE_INFINITY',
     why: 'A sender that has not passed for 30 days may be greylisted again.',
@@ -314,7 +314,7 @@ export const verdictMutants: Mutant[] = [
   },
   {
     name: 'blocked-address-fails',
-    file: 'coordinator/core/judgement/verdict.ts',
+    file: 'coordinator/core/evaluation/verdict.ts',
     find: "return { verdict: 'abstain', reason: 'sender_blocked' }",
     replace: "return { verdict: 'fail', reason: 'failed' }",
     why: 'A server that refuses our address by policy may still take the mail of others.',
@@ -325,7 +325,7 @@ export const verdictMutants: Mutant[] = [
   },
   {
     name: 'standing-verdict-never-stale',
-    file: 'coordinator/core/judgement/verdict.ts',
+    file: 'coordinator/core/evaluation/verdict.ts',
     find: 'if (nowMs > currentUntilMs(test) + staleAfterMs(monitor))',
     replace: 'if (nowMs > test.finished_ms + Number.POSITIVE_INFINITY)',
     why: 'A standing verdict becomes no_data after period, timeout and a minute.',
@@ -336,7 +336,7 @@ export const verdictMutants: Mutant[] = [
   },
   {
     name: 'stale-votes-counted',
-    file: 'coordinator/core/judgement/votes.ts',
+    file: 'coordinator/core/evaluation/votes.ts',
     find: "if (isStale(test, rules, nowMs)) return { ...seen, vote: 'missing', reason: 'stale' }",
     replace: '',
     why: 'A vote is about the present: an old one counts as missing.',

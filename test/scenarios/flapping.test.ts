@@ -5,7 +5,7 @@
  */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { Story } from '../support/judgement-story.ts'
+import { Story } from '../support/evaluation-story.ts'
 
 const min = 60
 const rules = {

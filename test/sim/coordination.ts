@@ -1,7 +1,7 @@
 /** What the simulated world gives its coordinator. */
 import type { TestPlan } from '../../common/wire/assignment.ts'
+import type { Effect, MonitorRules, VoteView } from '../../coordinator/core/evaluation/evidence.ts'
 import type { GivenJob } from '../../coordinator/core/fleet/admission.ts'
-import type { Effect, MonitorRules, VoteView } from '../../coordinator/core/judgement/evidence.ts'
 import type { Events } from './events.ts'
 import type { SpoolRecord } from './journal.ts'
 import type { SimProbe } from './probe.ts'
@@ -29,7 +29,7 @@ export type Surroundings = {
   connectedMs: (probeId: string) => number
   /** Whether the probe's own side worked at that moment. */
   sideWorks: (probeId: string, atMs: number) => boolean
-  judgingMs: () => number
+  evaluationMs: () => number
   onEffect: (effect: Exclude<Effect, { kind: 'ask' }>, votes: VoteView[]) => void
   onJob: (job: SimJob) => void
   onAssignments: (probe: SimProbe) => void

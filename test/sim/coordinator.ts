@@ -2,9 +2,10 @@
  * One coordinator over the product's judgement. What its store would hold is held here and
  * survives its crashes. A judgement is one transaction.
  */
-import type { MonitorState } from '../../coordinator/core/judgement/evidence.ts'
-import { withNotices } from '../../coordinator/core/judgement/flapping.ts'
-import { initialMonitorState, isQuiet, judge } from '../../coordinator/core/judgement/judgement.ts'
+
+import { evaluate, initialMonitorState, isQuiet } from '../../coordinator/core/evaluation/evaluate.ts'
+import type { MonitorState } from '../../coordinator/core/evaluation/evidence.ts'
+import { withNotices } from '../../coordinator/core/evaluation/flapping.ts'
 import type { SimBatch, SimJob, Surroundings } from './coordination.ts'
 import { Jobs } from './jobs.ts'
 import type { SimProbe } from './probe.ts'
@@ -32,8 +33,8 @@ export class SimCoordinator {
   /** When the customer was told, newest first. */
   #toldMs: number[] = []
   #startedMs: number
-  #judgeAtMs: number | null = null
-  #judgeEvent = 0
+  #evaluateAtMs: number | null = null
+  #evaluateEvent = 0
   #awaitingProof = new Set<string>()
 
   constructor(around: Surroundings, holders: readonly SimProbe[]) {
@@ -65,9 +66,9 @@ export class SimCoordinator {
   start(): void {
     this.isUp = true
     this.#startedMs = this.#around.events.nowMs
-    const dueMs = this.#judgeAtMs
-    this.#judgeAtMs = null
-    if (dueMs !== null) this.#planJudgement(Math.max(dueMs, this.#startedMs))
+    const dueMs = this.#evaluateAtMs
+    this.#evaluateAtMs = null
+    if (dueMs !== null) this.#planEvaluation(Math.max(dueMs, this.#startedMs))
     this.reviewSoon()
   }
 
@@ -78,13 +79,13 @@ export class SimCoordinator {
     this.#jobs.clear()
     this.#results.fold(this.seats)
     this.#startedMs = Math.min(this.#startedMs, this.#around.events.nowMs - alwaysMs)
-    this.#judge()
+    this.#evaluate()
   }
 
   ingest(probe: SimProbe, batch: SimBatch): void {
     const { told, troubled, proved } = this.#results.ingest(probe, batch, this.seats, this.#jobs.given)
     if (troubled || (told && !this.isQuiet) || (proved && this.#awaitingProof.has(probe.id)))
-      this.#planJudgement(this.#around.events.nowMs)
+      this.#planEvaluation(this.#around.events.nowMs)
   }
 
   hasPassed = (probeId: string, sinceMs: number): boolean => this.#results.hasPassed(probeId, sinceMs)
@@ -97,7 +98,7 @@ export class SimCoordinator {
     this.#around.events.after(reviewMs, () => this.isUp && this.seats.review())
   }
 
-  #judge(): void {
+  #evaluate(): void {
     if (!this.isUp) return
     const { events, rules, onEffect, note } = this.#around
     const before = this.#state
@@ -106,7 +107,7 @@ export class SimCoordinator {
       told_ms: this.#toldMs,
       incident_told: true,
     }
-    const { state, effects, wake_ms, votes, awaiting_proof } = judge(before, rules, evidence, events.nowMs)
+    const { state, effects, wake_ms, votes, awaiting_proof } = evaluate(before, rules, evidence, events.nowMs)
     this.#state = state
     this.#toldMs = withNotices(evidence, effects, events.nowMs).told_ms
     this.#results.judged(state)
@@ -117,17 +118,17 @@ export class SimCoordinator {
         this.#jobs.give(`job-${this.#jobs.count + 1}-${events.nowMs}`, effect.probe_id, effect.cause)
       else onEffect(effect, votes)
     }
-    this.#judgeAtMs = null
-    if (wake_ms !== null) this.#planJudgement(wake_ms)
+    this.#evaluateAtMs = null
+    if (wake_ms !== null) this.#planEvaluation(wake_ms)
   }
 
-  #planJudgement(atMs: number): void {
-    const { events, judgingMs } = this.#around
-    if (this.#judgeAtMs !== null && this.#judgeAtMs <= atMs) return
-    this.#judgeAtMs = atMs
-    const event = ++this.#judgeEvent
-    events.at(atMs + judgingMs(), () => {
-      if (event === this.#judgeEvent) this.#judge()
+  #planEvaluation(atMs: number): void {
+    const { events, evaluationMs } = this.#around
+    if (this.#evaluateAtMs !== null && this.#evaluateAtMs <= atMs) return
+    this.#evaluateAtMs = atMs
+    const event = ++this.#evaluateEvent
+    events.at(atMs + evaluationMs(), () => {
+      if (event === this.#evaluateEvent) this.#evaluate()
     })
   }
 }

@@ -1,7 +1,7 @@
 /** Worlds and troubles drawn from a seed. */
 
 import { dayMs, hourMs, minuteMs, secondMs } from '../../common/durations.ts'
-import type { MonitorRules } from '../../coordinator/core/judgement/evidence.ts'
+import type { MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
 import { overdueSOf, repliesRead } from '../../coordinator/core/monitors/reply-history.ts'
 import type { ClockSetting } from './machine-clock.ts'
 import { usualWaitMs } from './mail.ts'

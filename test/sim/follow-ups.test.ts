@@ -1,7 +1,7 @@
 /** Follow-up tests, with one trouble at a time in a world where nothing else happens. */
 import { describe, expect, test } from 'vitest'
 import { hourMs, minuteMs } from '../../common/durations.ts'
-import type { MonitorRules } from '../../coordinator/core/judgement/evidence.ts'
+import type { MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
 import { detectionBoundS } from '../../coordinator/core/promise/detection-bound.ts'
 import { sampleTimes } from '../support/sample-settings.ts'
 import { Random } from './random.ts'

@@ -1,7 +1,7 @@
 /** The signed one-off orders that coordinators have given, as their store holds them. */
 
 import { jobStartMsMax } from '../../common/limits.ts'
-import { domainOfTarget } from '../../coordinator/core/judgement/contradiction.ts'
+import { domainOfTarget } from '../../coordinator/core/evaluation/contradiction.ts'
 import type { SimJob, Surroundings } from './coordination.ts'
 
 export class Jobs {

@@ -5,8 +5,8 @@
  */
 import { describe, expect, test } from 'vitest'
 import { boundS, detectionBoundS, detectionBudgetS } from '../../coordinator/core/promise/detection-bound.ts'
-import { defaultRules as rules } from '../support/judgement-setting.ts'
-import { judgeHistory } from './oracle.ts'
+import { defaultRules as rules } from '../support/evaluation-setting.ts'
+import { evaluateHistory } from './oracle.ts'
 import { Random } from './random.ts'
 import type { Trouble } from './setting.ts'
 import { promptWorld } from './sweep.ts'
@@ -32,7 +32,7 @@ function story(mode: 'seed' | 'fast' | 'hedged', lateS: number) {
   ]
   world.fold(fromMs - 1000)
   world.play(troubles, toMs)
-  const account = judgeHistory({
+  const account = evaluateHistory({
     setting,
     troubles,
     pages: world.pages,

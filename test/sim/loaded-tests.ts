@@ -2,8 +2,9 @@
  * The tests of one vantage, and which of them a judgement reads: an in-memory version of the query in
  * coordinator/store/incidents/evidence.ts.
  */
+
+import type { TestFact } from '../../coordinator/core/evaluation/verdict.ts'
 import { needsProof, type OwnTest } from '../../coordinator/core/fleet/probe-health.ts'
-import type { TestFact } from '../../coordinator/core/judgement/verdict.ts'
 
 /**
  * `toldMs`: when it started, by the probe's own clock. `own`: the same test by what its probe alone knows.

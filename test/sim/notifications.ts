@@ -1,5 +1,5 @@
 /** What people were told, in the form that the oracle reads. */
-import type { Effect, VoteView } from '../../coordinator/core/judgement/evidence.ts'
+import type { Effect, VoteView } from '../../coordinator/core/evaluation/evidence.ts'
 import type { Span } from './oracle.ts'
 
 export type Notification = {
@@ -17,9 +17,9 @@ export type Notification = {
 }
 
 /** What a judgement causes besides tests. */
-export type JudgedEffect = Exclude<Effect, { kind: 'ask' }>
+export type EvaluatedEffect = Exclude<Effect, { kind: 'ask' }>
 /** A block is shown as a notice, and nobody is told. */
-type AlertingEffect = Exclude<JudgedEffect, { kind: 'sender_blocked' | 'block_ended' }>
+type AlertingEffect = Exclude<EvaluatedEffect, { kind: 'sender_blocked' | 'block_ended' }>
 
 /**
  * What people were told, and the past outages that are only in the log because the hour had had its notices.
@@ -27,7 +27,7 @@ type AlertingEffect = Exclude<JudgedEffect, { kind: 'sender_blocked' | 'block_en
 export type Told = { pages: Notification[]; withheld: Span[] }
 
 /** Adds it to the pages, or ends them. Returns the line for the log. */
-export function carryOut(told: Told, effect: JudgedEffect, votes: VoteView[], atMs: number): string {
+export function carryOut(told: Told, effect: EvaluatedEffect, votes: VoteView[], atMs: number): string {
   if (effect.kind === 'sender_blocked' || effect.kind === 'block_ended')
     return `notice ${effect.kind} ${effect.probe_id}`
   return tell(told, effect, votes, atMs)

@@ -1,9 +1,9 @@
 /** The oracle of the core can fail: histories written by hand, each with what it must say of them. */
 import { describe, expect, test } from 'vitest'
 import { hourMs, minuteMs } from '../../common/durations.ts'
-import type { VoteView } from '../../coordinator/core/judgement/evidence.ts'
+import type { VoteView } from '../../coordinator/core/evaluation/evidence.ts'
 import type { Notification } from './notifications.ts'
-import { judgeHistory } from './oracle.ts'
+import { evaluateHistory } from './oracle.ts'
 import type { Trouble } from './setting.ts'
 import { promptWorld } from './sweep.ts'
 
@@ -179,7 +179,7 @@ const rows: Row[] = [
 describe('the oracle', () => {
   test.each(rows)('$what', ({ troubles, pages, lost = [], says }) => {
     const watches = [{ fromMs: startMs, coordinating: true, healthy }]
-    const { violations } = judgeHistory({ setting, troubles, pages, watches, failedMails: new Set(lost) })
+    const { violations } = evaluateHistory({ setting, troubles, pages, watches, failedMails: new Set(lost) })
     expect(violations.map(({ kind }) => kind)).toEqual(says)
   })
 })

@@ -2,7 +2,7 @@
  * What should have happened, by what was true in the world: whether an outage had to be reported and by when,
  * and whether a page had a cause. The oracle knows the promised bound, and none of the product's code.
  */
-import type { FailureDomain } from '../../coordinator/core/judgement/failure-domain.ts'
+import type { FailureDomain } from '../../coordinator/core/evaluation/failure-domain.ts'
 import type { Notification } from './notifications.ts'
 import type { Trouble, WorldSetting } from './setting.ts'
 import { addWatch, seeingOf, type Watch } from './watch.ts'
@@ -57,7 +57,7 @@ export type History = {
   failedMails: ReadonlySet<string>
 }
 
-export function judgeHistory(history: History): Account {
+export function evaluateHistory(history: History): Account {
   const { setting, troubles, pages, watches } = history
   const total = totalOutages(troubles)
   // Greylisting is waited out first, so the short timeout is not promised then.

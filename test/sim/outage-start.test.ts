@@ -8,7 +8,7 @@ import type { Outcome } from '../../common/wire/results.ts'
 import type { KnownTest } from './known-tests.ts'
 import type { Loss } from './mail.ts'
 import { carryOut, type Notification, type Told } from './notifications.ts'
-import { emptyStartCounts, judgeStarts, type StartCounts, type StartHistory } from './outage-start.ts'
+import { emptyStartCounts, evaluateStarts, type StartCounts, type StartHistory } from './outage-start.ts'
 import { Random } from './random.ts'
 import { restMs } from './run.ts'
 import type { MailFault, Trouble } from './setting.ts'
@@ -34,7 +34,7 @@ describe('an outage that is played', () => {
     world.fold(fromMs - minuteMs)
     expect(world.play(troubles, fromMs + 3 * hourMs + restMs(setting))).toBe(true)
     const { pages, tests, mail } = world
-    return { pages, ...judgeStarts({ setting, troubles, pages, tests: tests.all, losses: mail.losses }) }
+    return { pages, ...evaluateStarts({ setting, troubles, pages, tests: tests.all, losses: mail.losses }) }
   }
 
   test.each<MailFault>(['swallowed', 'refused', 'deferred', 'dropped', 'bounced', 'return_lost', 'held'])(
@@ -270,9 +270,9 @@ describe('the oracle of the start', () => {
       counts: { wider: { good: 1, failing: 1 } },
     },
   ])('$what', ({ history, counts = {}, wrong }) => {
-    const judged = judgeStarts({ ...truth, ...history })
-    expect(judged.counts).toEqual({ ...emptyStartCounts(), checked: 1, ...counts })
-    expect(judged.violations.map(({ what }) => what)).toEqual(
+    const evaluated = evaluateStarts({ ...truth, ...history })
+    expect(evaluated.counts).toEqual({ ...emptyStartCounts(), checked: 1, ...counts })
+    expect(evaluated.violations.map(({ what }) => what)).toEqual(
       wrong === undefined ? [] : [expect.stringContaining(wrong)],
     )
   })

@@ -66,7 +66,7 @@ export function addStartCounts(into: StartCounts, counts: StartCounts): void {
   into.wider.failing += counts.wider.failing
 }
 
-export function judgeStarts(history: StartHistory): { counts: StartCounts; violations: StartViolation[] } {
+export function evaluateStarts(history: StartHistory): { counts: StartCounts; violations: StartViolation[] } {
   const counts = emptyStartCounts()
   const outages = totalOutages(history.troubles)
   const violations = history.pages

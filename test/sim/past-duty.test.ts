@@ -8,10 +8,10 @@ import type { Outcome } from '../../common/wire/results.ts'
 import type { KnownTest } from './known-tests.ts'
 import type { Loss } from './mail.ts'
 import type { Notification } from './notifications.ts'
-import { judgeHistory } from './oracle.ts'
+import { evaluateHistory } from './oracle.ts'
 import {
   emptyPastCounts,
-  judgePastOutages,
+  evaluatePastOutages,
   type PastCounts,
   type PastHistory,
   type Unasked,
@@ -58,7 +58,7 @@ describe('an outage that is played', () => {
     world.fold(startMs - minuteMs)
     expect(world.play(troubles, startMs + 8 * hourMs + restMs(setting))).toBe(true)
     const { pages, withheld, watches, failedMails, tests, mail, coordinator, events } = world
-    const { outages, violations } = judgeHistory({
+    const { outages, violations } = evaluateHistory({
       setting: world.setting,
       troubles,
       pages,
@@ -71,7 +71,7 @@ describe('an outage that is played', () => {
       holders: coordinator.seats.all,
       endMs: events.nowMs,
     }
-    const past = judgePastOutages({ setting: world.setting, troubles, outages, pages, withheld, ...known })
+    const past = evaluatePastOutages({ setting: world.setting, troubles, outages, pages, withheld, ...known })
     return { told: pages.map(({ kind }) => kind).filter((kind) => kind !== 'unconfirmed'), past, violations }
   }
 
@@ -320,7 +320,7 @@ describe('the oracle of outages that were over', () => {
       says: notAsked('cut_short'),
     },
   ])('$what', ({ history, says }) => {
-    const { counts, violations } = judgePastOutages({ ...truth, ...history })
+    const { counts, violations } = evaluatePastOutages({ ...truth, ...history })
     expect(counts).toEqual(says)
     expect(violations.map(({ kind }) => kind)).toEqual(says.missed > 0 ? ['past_missed'] : [])
   })

@@ -70,7 +70,10 @@ export function addPastCounts(into: PastCounts, counts: PastCounts): void {
   for (const why of unasked) into.unasked[why] += counts.unasked[why]
 }
 
-export function judgePastOutages(history: PastHistory): { counts: PastCounts; violations: PastViolation[] } {
+export function evaluatePastOutages(history: PastHistory): {
+  counts: PastCounts
+  violations: PastViolation[]
+} {
   const counts = emptyPastCounts()
   const violations: PastViolation[] = []
   for (const outage of history.outages) {
@@ -114,7 +117,7 @@ function covers(notification: Notification, outage: Span, { byMs }: Due): boolea
 /** Fewer than a judgement reads of a vantage, by what it is asked for meanwhile. */
 const testsMax = 58
 /** Whatever has arrived is judged by then. */
-const judgedMs = 10 * secondMs
+const evaluatedMs = 10 * secondMs
 /** What is told so long after its end is news of the past. */
 const lateMs = 70 * secondMs
 
@@ -146,7 +149,7 @@ function dueOf(history: PastHistory, outage: OutageAccount): Due | Unasked {
   if ([...counted.values()].some(({ length }) => length > testsMax)) return 'too_many_tests'
   if (troubles.some((trouble) => disturbs(trouble, heardMs))) return 'disturbed'
   const restMs = Math.max(arrivedMs, ...troubles.filter(isCut).map(({ toMs }) => toMs))
-  if (endMs < restMs + judgedMs) return 'cut_short'
+  if (endMs < restMs + evaluatedMs) return 'cut_short'
   return { decidedMs, arrivedMs, byMs: restMs + 30 * minuteMs + 2 * setting.rules.period_s * 1000 }
 }
 

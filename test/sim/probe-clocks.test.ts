@@ -3,7 +3,7 @@
  * same where it knows.
  */
 import { describe, expect, test } from 'vitest'
-import type { MonitorRules } from '../../coordinator/core/judgement/evidence.ts'
+import type { MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
 import { Random } from './random.ts'
 import type { MailFault, ProbeSetting, WorldSetting } from './setting.ts'
 import { World } from './world.ts'

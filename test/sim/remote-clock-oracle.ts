@@ -35,7 +35,7 @@ const roundingMs = 4
 const toleranceMs = 0.01
 
 /** `witnesses`: every mail in the window whose probe knows its own clock. */
-export function judgeClock(
+export function evaluateClock(
   remote: RemoteTruth,
   witnesses: readonly Witness[],
   clock: RemoteClock,
@@ -156,7 +156,7 @@ function isExcused(
   const late = overtaken(remote, witnesses)
   const rest = witnesses.filter((witness) => !late.includes(witness))
   const clock = reread(rest)
-  return clock !== null && judgeClock(remote, rest, clock, reread).kind !== 'wrong'
+  return clock !== null && evaluateClock(remote, rest, clock, reread).kind !== 'wrong'
 }
 
 /**

@@ -11,7 +11,7 @@ import {
 } from '../../coordinator/core/history/legs.ts'
 import { Random } from './random.ts'
 import { type ClockCounts, type ClockOptions, simulateRemoteClock } from './remote-clock.ts'
-import { judgeClock, type Reread, type Witness } from './remote-clock-oracle.ts'
+import { evaluateClock, type Reread, type Witness } from './remote-clock-oracle.ts'
 import { RemoteTruth } from './remote-clock-world.ts'
 
 const startMs = Date.UTC(2026, 0, 1)
@@ -94,10 +94,14 @@ describe('an estimator that is broken is caught', () => {
 describe('what the oracle excuses', () => {
   const reread: Reread = (witnesses) => estimateRemoteClock(witnesses.map(({ run }) => run))
   /** Judges what is told once these are back, and what is told otherwise. */
-  const judge = (remote: RemoteTruth, witnesses: readonly Witness[], change: Partial<RemoteClock> = {}) => {
+  const evaluate = (
+    remote: RemoteTruth,
+    witnesses: readonly Witness[],
+    change: Partial<RemoteClock> = {},
+  ) => {
     const clock = reread(witnesses)
     if (clock === null) throw new Error('nothing is told')
-    return judgeClock(remote, witnesses, { ...clock, ...change }, reread).kind
+    return evaluateClock(remote, witnesses, { ...clock, ...change }, reread).kind
   }
   const still = new RemoteTruth(0, [], [])
   const setAtMin = (...steps: [min: number, byMs: number][]) =>
@@ -135,24 +139,24 @@ describe('what the oracle excuses', () => {
       mail(still, 'held', 0, 100, 20 * minuteMs),
       mail(still, 'b', 10, 100, 100),
     ]
-    expect(judge(still, mails)).toBe('held')
-    expect(judge(still, mails, { offset_ms: 200 })).toBe('wrong')
-    expect(judge(still, mails, { step_ms: 5 })).toBe('wrong')
+    expect(evaluate(still, mails)).toBe('held')
+    expect(evaluate(still, mails, { offset_ms: 200 })).toBe('wrong')
+    expect(evaluate(still, mails, { step_ms: 5 })).toBe('wrong')
   })
 
   it('a step for which the ways leave room, by its size and no more', () => {
     const remote = setAtMin([5, 5000])
     const mails = [mail(remote, 'a', 0, 3000, 3000), mail(remote, 'b', 10, 3000, 3000)]
-    expect(judge(remote, mails)).toBe('unnoticed_step')
-    expect(judge(remote, mails, { offset_ms: -3000 })).toBe('wrong')
+    expect(evaluate(remote, mails)).toBe('unnoticed_step')
+    expect(evaluate(remote, mails, { offset_ms: -3000 })).toBe('wrong')
   })
 
   it('no step for which they leave none', () => {
     const remote = setAtMin([5, 6500])
     const mails = [mail(remote, 'a', 0, 3000, 3000), mail(remote, 'b', 10, 3000, 3000)]
-    expect(judge(remote, mails)).toBe('held')
-    expect(judge(remote, mails, { run_ids: new Set(['a', 'b']), step_ms: null })).toBe('wrong')
-    expect(judge(remote, mails, { run_ids: new Set(['a']), offset_ms: 0 })).toBe('wrong')
+    expect(evaluate(remote, mails)).toBe('held')
+    expect(evaluate(remote, mails, { run_ids: new Set(['a', 'b']), step_ms: null })).toBe('wrong')
+    expect(evaluate(remote, mails, { run_ids: new Set(['a']), offset_ms: 0 })).toBe('wrong')
   })
 
   // Set back, the dialogue seems shorter and the way longer than they were; the error told is larger by as
@@ -176,22 +180,22 @@ describe('what the oracle excuses', () => {
       setDuringDialogue(mail(remote, 'b', 5.1, 10, backMs), probeSetMs),
     ]
     const room = stepMs === 600
-    expect(judge(remote, mails)).toBe(room ? 'unnoticed_step' : 'held')
-    const told = judge(remote, mails, { run_ids: new Set(['a', 'b']), step_ms: null })
+    expect(evaluate(remote, mails)).toBe(room ? 'unnoticed_step' : 'held')
+    const told = evaluate(remote, mails, { run_ids: new Set(['a', 'b']), step_ms: null })
     expect(told).toBe(room ? 'unnoticed_step' : 'wrong')
   })
 
   it('a mail that was under way over the step and is back later than one that was stamped after it', () => {
     const remote = setAtMin([5, 60_000])
     const mails = [mail(remote, 'held', 0, 100, 10 * minuteMs), mail(remote, 'quick', 6, 10, 10)]
-    expect(judge(remote, mails)).toBe('under_way')
+    expect(evaluate(remote, mails)).toBe('under_way')
     // It hides that step, which says nothing of an estimate that is wrong by more, nor of what is told
     // without it.
-    expect(judge(remote, mails, { offset_ms: -10 * minuteMs })).toBe('wrong')
+    expect(evaluate(remote, mails, { offset_ms: -10 * minuteMs })).toBe('wrong')
     const clock = reread(mails)
-    expect(clock && judgeClock(remote, mails, clock, () => clock).kind).toBe('wrong')
+    expect(clock && evaluateClock(remote, mails, clock, () => clock).kind).toBe('wrong')
     const later = [...mails, mail(remote, 'next', 20, 10, 10)]
-    expect(judge(remote, later)).toBe('held')
+    expect(evaluate(remote, later)).toBe('held')
   })
 
   it('no mail that was under way over a step, where it was back before those that show another', () => {
@@ -202,9 +206,9 @@ describe('what the oracle excuses', () => {
       mail(remote, 'before', 50, 100, 100),
       mail(remote, 'after', 70, 100, 100),
     ]
-    expect(judge(remote, mails)).toBe('held')
+    expect(evaluate(remote, mails)).toBe('held')
     expect(
-      judge(remote, mails, {
+      evaluate(remote, mails, {
         run_ids: new Set(['before']),
         at_ms: startMs + 70 * minuteMs,
         offset_ms: 120_000,

@@ -5,7 +5,7 @@
 import { isoTime } from '../../common/durations.ts'
 import { legRunOf, readLegs, windowMs } from '../../coordinator/core/history/legs.ts'
 import type { Random } from './random.ts'
-import { type ClockVerdict, judgeClock, type Witness } from './remote-clock-oracle.ts'
+import { type ClockVerdict, evaluateClock, type Witness } from './remote-clock-oracle.ts'
 import { drawStretch } from './remote-clock-world.ts'
 
 export type ClockCounts = {
@@ -73,7 +73,7 @@ function playStretch(
     const verdict: ClockVerdict =
       clock === null || assumed
         ? { kind: 'wrong', what: `nothing is told, though ${heard.length} runs bound the clock` }
-        : judgeClock(remote, heard, clock, (rest) => readAll(rest).clock)
+        : evaluateClock(remote, heard, clock, (rest) => readAll(rest).clock)
     log?.(`${isoTime(nowMs)} remote clock ${clock?.offset_ms} ± ${clock?.error_ms} ms: ${verdict.kind}`)
     report.checked += 1
     if (verdict.kind === 'wrong')

@@ -6,6 +6,10 @@
 import { domainOf } from '../../common/mail/headers.ts'
 import type { Outcome, TestResult } from '../../common/wire/results.ts'
 import type { TestEvidence } from '../../coordinator/core/alerts/diagnosis.ts'
+import { domainOfTarget } from '../../coordinator/core/evaluation/contradiction.ts'
+import type { Evidence, LocationEvidence, MonitorState } from '../../coordinator/core/evaluation/evidence.ts'
+import { isLateNews } from '../../coordinator/core/evaluation/past-outage.ts'
+import { isPass, mayFail, type TestFact } from '../../coordinator/core/evaluation/verdict.ts'
 import { admit } from '../../coordinator/core/fleet/admission.ts'
 import { estimateLackMs } from '../../coordinator/core/fleet/probe-clock.ts'
 import {
@@ -17,10 +21,6 @@ import {
   referenceAnswers,
   sameMomentMs,
 } from '../../coordinator/core/fleet/probe-health.ts'
-import { domainOfTarget } from '../../coordinator/core/judgement/contradiction.ts'
-import type { Evidence, LocationEvidence, MonitorState } from '../../coordinator/core/judgement/evidence.ts'
-import { isLateNews } from '../../coordinator/core/judgement/past-outage.ts'
-import { isPass, mayFail, type TestFact } from '../../coordinator/core/judgement/verdict.ts'
 import type { LateReturnRow } from '../../coordinator/store/incidents/late-returns.ts'
 import type { SimBatch, SimJob, Surroundings } from './coordination.ts'
 import type { SpoolRecord } from './journal.ts'

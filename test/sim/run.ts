@@ -5,18 +5,18 @@
 import { dayMs, hourMs } from '../../common/durations.ts'
 import { drawSetting, drawTroubles, type Weather } from './draw.ts'
 import type { Notification } from './notifications.ts'
-import { type Account, judgeHistory, type OutageAccount } from './oracle.ts'
+import { type Account, evaluateHistory, type OutageAccount } from './oracle.ts'
 import {
   addStartCounts,
   emptyStartCounts,
-  judgeStarts,
+  evaluateStarts,
   type StartCounts,
   type StartViolation,
 } from './outage-start.ts'
 import {
   addPastCounts,
   emptyPastCounts,
-  judgePastOutages,
+  evaluatePastOutages,
   type PastCounts,
   type PastViolation,
 } from './past-duty.ts'
@@ -118,7 +118,7 @@ function accountForStarts(
   pages: readonly Notification[],
 ): void {
   const { setting, tests, mail } = world
-  const { counts, violations } = judgeStarts({
+  const { counts, violations } = evaluateStarts({
     setting,
     troubles,
     pages,
@@ -139,7 +139,7 @@ function accountForPast(
   const { setting, pages, withheld, tests, mail, coordinator, events } = world
   const told = { pages, withheld, tests: tests.all, losses: mail.losses }
   const known = { holders: coordinator.seats.all, endMs: events.nowMs }
-  const { counts, violations } = judgePastOutages({ setting, troubles, outages, ...told, ...known })
+  const { counts, violations } = evaluatePastOutages({ setting, troubles, outages, ...told, ...known })
   addPastCounts(report.past, counts)
   report.violations.push(...violations)
 }
@@ -166,7 +166,7 @@ export function simulate({ seed, years, weather, log }: RunOptions): RunReport {
     const troubles = drawTroubles(random.stream(`stretch ${report.stretches}`), setting, atMs, weather)
     const lastMs = Math.max(...troubles.map((trouble) => trouble.toMs))
     const rested = world.play(troubles, lastMs + restMs(setting))
-    const account = judgeHistory({
+    const account = evaluateHistory({
       setting,
       troubles,
       pages: world.pages,

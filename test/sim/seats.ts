@@ -5,9 +5,9 @@
 
 import { firstSlotFrom, slotStartMs } from '../../common/timetable.ts'
 import type { Assignment } from '../../common/wire/assignment.ts'
+import { domainOfTarget } from '../../coordinator/core/evaluation/contradiction.ts'
 import type { Holding } from '../../coordinator/core/fleet/admission.ts'
 import { fillPositions, phaseMs } from '../../coordinator/core/fleet/placement.ts'
-import { domainOfTarget } from '../../coordinator/core/judgement/contradiction.ts'
 import type { Surroundings } from './coordination.ts'
 import type { SimProbe } from './probe.ts'
 

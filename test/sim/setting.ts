@@ -3,8 +3,8 @@
  * hand. Times are true, in ms.
  */
 import type { TestPlan } from '../../common/wire/assignment.ts'
-import type { MonitorRules } from '../../coordinator/core/judgement/evidence.ts'
-import type { FailureDomain } from '../../coordinator/core/judgement/failure-domain.ts'
+import type { MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
+import type { FailureDomain } from '../../coordinator/core/evaluation/failure-domain.ts'
 import type { CrashPoint } from './life.ts'
 import type { ClockSetting } from './machine-clock.ts'
 

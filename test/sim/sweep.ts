@@ -7,7 +7,7 @@
  */
 
 import { parseArgs } from 'node:util'
-import type { Mode, MonitorRules } from '../../coordinator/core/judgement/evidence.ts'
+import type { Mode, MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
 import { detectionBoundS, detectionBudgetS } from '../../coordinator/core/promise/detection-bound.ts'
 import { sampleTimes } from '../support/sample-settings.ts'
 import { Random } from './random.ts'

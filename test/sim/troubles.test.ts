@@ -8,7 +8,7 @@ import type { Outcome } from '../../common/wire/results.ts'
 import { drawSetting, drawTroubles } from './draw.ts'
 import type { KnownTest } from './known-tests.ts'
 import { MailWorld } from './mail.ts'
-import { judgeHistory, type Span } from './oracle.ts'
+import { evaluateHistory, type Span } from './oracle.ts'
 import { Random } from './random.ts'
 import { restMs } from './run.ts'
 import type { MailFault, Trouble } from './setting.ts'
@@ -53,7 +53,7 @@ function play(...what: Spanless<Trouble>[]): Told {
   world.fold(fromMs - 60_000)
   expect(world.play(troubles, toMs + restMs(setting))).toBe(true)
   const { pages, watches, failedMails } = world
-  const { violations } = judgeHistory({ setting, troubles, pages, watches, failedMails })
+  const { violations } = evaluateHistory({ setting, troubles, pages, watches, failedMails })
   return {
     pages: pages.map(({ kind }) => kind),
     witnessed: pages.some(({ witnessedMs = null }) => witnessedMs !== null),

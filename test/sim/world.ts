@@ -5,7 +5,7 @@
  */
 import { controlTurnMs } from '../../common/limits.ts'
 import { slotStartMs } from '../../common/timetable.ts'
-import type { VoteView } from '../../coordinator/core/judgement/evidence.ts'
+import type { VoteView } from '../../coordinator/core/evaluation/evidence.ts'
 import type { SimBatch, SimJob } from './coordination.ts'
 import { SimCoordinator } from './coordinator.ts'
 import { Events } from './events.ts'
@@ -13,7 +13,7 @@ import { KnownTests } from './known-tests.ts'
 import type { CrashPoint } from './life.ts'
 import { Links } from './links.ts'
 import { MailWorld } from './mail.ts'
-import { carryOut, type JudgedEffect, type Notification } from './notifications.ts'
+import { carryOut, type EvaluatedEffect, type Notification } from './notifications.ts'
 import type { Span } from './oracle.ts'
 import { SimProbe } from './probe.ts'
 import { ProbeCrashes } from './probe-crashes.ts'
@@ -115,7 +115,7 @@ export class World {
         lastSeenMs: (id) => this.#links.lastSeenMs(id),
         connectedMs: this.#links.connectedMs,
         sideWorks: (id, atMs) => !this.#has('uplink', id, { atMs }) && !this.#has('inbox', id, { atMs }),
-        judgingMs: () => this.#lasting(setting.pace.judging),
+        evaluationMs: () => this.#lasting(setting.pace.judging),
         onEffect: (effect, votes) => this.#carryOut(effect, votes),
         onJob: (job) => this.#links.send(job.probeId, () => this.#startJob(job)),
         onAssignments: (probe) =>
@@ -274,7 +274,7 @@ export class World {
       probe.startJob({ id: job.id, cause: job.cause, plan: planOf(this.setting) }, fate === 'too_late')
   }
 
-  #carryOut(effect: JudgedEffect, votes: VoteView[]): void {
+  #carryOut(effect: EvaluatedEffect, votes: VoteView[]): void {
     const said = carryOut(this, effect, votes, this.events.nowMs)
     this.#note(() => said)
   }

@@ -10,7 +10,7 @@ import { changeMonitor, createMonitor } from '../../coordinator/manage/monitors/
 import { keepTeam } from '../../coordinator/store/access/team.ts'
 import { insertMailSystem } from '../../coordinator/store/monitors/mail-systems.ts'
 import { insertMaintenanceWindow } from '../../coordinator/store/monitors/maintenance.ts'
-import { startMs } from './judgement-words.ts'
+import { startMs } from './evaluation-words.ts'
 import { newId } from './watched-monitor.ts'
 
 /** In seconds since the start. */

@@ -17,8 +17,8 @@ import type {
   MonitorState,
   OpenIncident,
   VoteView,
-} from '../../coordinator/core/judgement/evidence.ts'
-import { isSeries } from '../../coordinator/core/judgement/flapping.ts'
+} from '../../coordinator/core/evaluation/evidence.ts'
+import { isSeries } from '../../coordinator/core/evaluation/flapping.ts'
 import { acknowledge } from '../../coordinator/flow/alerts/acknowledge.ts'
 import { reportUnreached } from '../../coordinator/flow/alerts/unreached.ts'
 import { inTransaction, type Transaction } from '../../coordinator/flow/context.ts'
@@ -33,11 +33,15 @@ import {
 import { findAlertedByCode } from '../../coordinator/store/alerts/phone-links.ts'
 import { openEscalations } from '../../coordinator/store/alerts/reviews.ts'
 import { readTold } from '../../coordinator/store/incidents/customer-told.ts'
+import {
+  type ClaimedMonitor,
+  lockMonitor,
+  saveEvaluation,
+} from '../../coordinator/store/incidents/evaluation.ts'
 import { readIncident } from '../../coordinator/store/incidents/incident-log.ts'
-import { type ClaimedMonitor, lockMonitor, saveJudgement } from '../../coordinator/store/incidents/judging.ts'
 import { AlertScene, operatorPhone, type Span } from './alert-scene.ts'
 import type { ClockedDatabase } from './database-clock.ts'
-import { clock, startMs } from './judgement-words.ts'
+import { clock, startMs } from './evaluation-words.ts'
 import { reviewAlerts, type SendContext, sendNextNotification } from './sending.ts'
 import { testKeys, testSettings } from './settings.ts'
 import { newId } from './watched-monitor.ts'
@@ -157,12 +161,12 @@ export class AlertStory {
         incident: incidentId === null ? null : this.#incidentOf(what, monitor.state),
       }
       await noteReturn(tx, monitor, incidentId, state)
-      await saveJudgement(tx.sql, monitor, {
+      await saveEvaluation(tx.sql, monitor, {
         state,
         incidentId,
         quiet: false,
         awaitingProof: [],
-        judgeAtMs: null,
+        evaluateAtMs: null,
       })
     })
     await reviewAlerts(this.#context)

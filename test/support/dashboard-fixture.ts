@@ -9,7 +9,7 @@ import type { AddressInfo } from 'node:net'
 import { extname, join, normalize } from 'node:path'
 import { securityHeaders } from '../../coordinator/api/security-headers.ts'
 import { figuresOf } from '../../coordinator/core/history/percentiles.ts'
-import { judgeReadiness } from '../../coordinator/core/readiness/readiness.ts'
+import { evaluateReadiness } from '../../coordinator/core/readiness/readiness.ts'
 import type { Incident, Monitor } from '../../coordinator/web/api/resources.ts'
 import { type MonitorQuery, searchMonitors } from '../../coordinator/web/state/select.ts'
 import { countsOf } from './dashboard-counts.ts'
@@ -151,7 +151,7 @@ type Emit = (kind: string, resource: object) => void
 
 function answer(data: DashboardData, method: string, url: URL, emit: Emit): Answer {
   const [collection = '', id, under] = url.pathname.slice('/v1/'.length).split('/')
-  if (collection === 'readiness') return ok(judgeReadiness(data.readiness))
+  if (collection === 'readiness') return ok(evaluateReadiness(data.readiness))
   if (method === 'POST') return act(data, `${collection}/${under ?? ''}`, id ?? '', emit)
   const wanted = (name: string) => url.searchParams.get(name)
   if (url.pathname === '/v1/monitors/counts') return ok(countsOf(data.monitors, data.incidents, sceneStartMs))

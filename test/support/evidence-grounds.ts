@@ -4,10 +4,10 @@
  * began.
  */
 import type { ControlTrip, Outcome, Overdue, TestResult } from '../../common/wire/results.ts'
-import type { Evidence, MonitorState } from '../../coordinator/core/judgement/evidence.ts'
-import { initialMonitorState } from '../../coordinator/core/judgement/judgement.ts'
+import { initialMonitorState } from '../../coordinator/core/evaluation/evaluate.ts'
+import type { Evidence, MonitorState } from '../../coordinator/core/evaluation/evidence.ts'
+import { insertJob, lockMonitor } from '../../coordinator/store/incidents/evaluation.ts'
 import { loadEvidence } from '../../coordinator/store/incidents/evidence.ts'
-import { insertJob, lockMonitor } from '../../coordinator/store/incidents/judging.ts'
 import type { SimJob, Surroundings } from '../sim/coordination.ts'
 import { MachineClock } from '../sim/machine-clock.ts'
 import type { SimProbe } from '../sim/probe.ts'

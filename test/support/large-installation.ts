@@ -4,9 +4,9 @@
  */
 import { dayMs, hourMs, minuteMs } from '../../common/durations.ts'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
-import type { VoteView } from '../../coordinator/core/judgement/evidence.ts'
-import { initialMonitorState } from '../../coordinator/core/judgement/judgement.ts'
-import { newIncident } from '../../coordinator/core/judgement/suspicion.ts'
+import { initialMonitorState } from '../../coordinator/core/evaluation/evaluate.ts'
+import type { VoteView } from '../../coordinator/core/evaluation/evidence.ts'
+import { newIncident } from '../../coordinator/core/evaluation/suspicion.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'
 import { recordProofs } from '../../coordinator/store/fleet/ingest.ts'
 import { insertResults } from '../../coordinator/store/history/insert-results.ts'

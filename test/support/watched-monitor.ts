@@ -10,14 +10,14 @@ import type { ResultBatch } from '../../common/wire/documents.ts'
 import type { Outcome, TestResult } from '../../common/wire/results.ts'
 import type { MonitorSettings } from '../../coordinator/contract/monitors/monitor-settings.ts'
 import type { Progress } from '../../coordinator/core/alerting/inputs.ts'
+import { initialMonitorState } from '../../coordinator/core/evaluation/evaluate.ts'
+import type { MonitorState } from '../../coordinator/core/evaluation/evidence.ts'
 import type { Refusal } from '../../coordinator/core/fleet/admission.ts'
-import type { MonitorState } from '../../coordinator/core/judgement/evidence.ts'
-import { initialMonitorState } from '../../coordinator/core/judgement/judgement.ts'
 import { acknowledge } from '../../coordinator/flow/alerts/acknowledge.ts'
 import { type DatabaseContext, inTransaction } from '../../coordinator/flow/context.ts'
 import { reviewFindingsNext } from '../../coordinator/flow/findings/review.ts'
 import { ingestBatch, withClockKnown } from '../../coordinator/flow/fleet/ingest.ts'
-import { judgeNext } from '../../coordinator/flow/incidents/judge.ts'
+import { evaluateNext } from '../../coordinator/flow/incidents/evaluate.ts'
 import type { SqlPool } from '../../coordinator/store/db/connection.ts'
 import { requestReview } from '../../coordinator/store/findings/reviews.ts'
 import { insertAssignments } from '../../coordinator/store/fleet/assignments.ts'
@@ -249,7 +249,7 @@ export class WatchedMonitor {
    */
   async judge(): Promise<number> {
     let count = 0
-    while (count < 50 && (await judgeNext(this.context))) count += 1
+    while (count < 50 && (await evaluateNext(this.context))) count += 1
     await reviewAlerts(this.context)
     return count
   }

@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, test } from 'vitest'
-import { judge } from '../kills/checks.ts'
+import { evaluate } from '../kills/checks.ts'
 import type { History, Hook, IncidentEvent, SeenIncident, SeenNotification, Sms } from '../kills/history.ts'
 import { drawBlows } from '../kills/plan.ts'
 import { Random } from '../sim/random.ts'
@@ -120,7 +120,7 @@ const well: History = {
 }
 
 const spoiled = (changes: Partial<History>): string[] => [
-  ...new Set(judge({ ...well, ...changes }).map(({ check }) => check)),
+  ...new Set(evaluate({ ...well, ...changes }).map(({ check }) => check)),
 ]
 const withIncident = (changes: Partial<SeenIncident>) => ({
   incidents: [{ ...incident, ...changes }],
@@ -128,7 +128,7 @@ const withIncident = (changes: Partial<SeenIncident>) => ({
 })
 
 test('a history in which all is well has no fault', () => {
-  expect(judge(well)).toEqual([])
+  expect(evaluate(well)).toEqual([])
 })
 
 describe('results', () => {

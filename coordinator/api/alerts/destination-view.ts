@@ -3,7 +3,7 @@ import type { Static } from 'typebox'
 import type { Outlets } from '../../channels/channel.ts'
 import { callFault, numberOf } from '../../channels/voice/account.ts'
 import type { ShownDestination } from '../../contract/alerts/destinations.ts'
-import { judgePhone } from '../../core/sms/phone-numbers.ts'
+import { evaluatePhone } from '../../core/sms/phone-numbers.ts'
 import type { ContactMethod } from '../../store/alerts/contacts.ts'
 
 export function showDestination(
@@ -23,7 +23,7 @@ export function showDestination(
 }
 
 function noticeOf({ kind, address }: ContactMethod, { smtp, voice }: Outlets): string | null {
-  if (kind === 'sms') return judgePhone(address).why
+  if (kind === 'sms') return evaluatePhone(address).why
   if (kind === 'email' && smtp === null) return 'gets nothing until the operator has set up an SMTP account'
   if (kind !== 'voice') return null
   return voice === null

@@ -3,9 +3,9 @@
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import type { Incident } from '../../contract/incidents/incidents.ts'
+import { everyTestFailed } from '../../core/evaluation/every-test-failed.ts'
+import type { VoteView } from '../../core/evaluation/evidence.ts'
 import { outageBounds } from '../../core/history/availability.ts'
-import { everyTestFailed } from '../../core/judgement/every-test-failed.ts'
-import type { VoteView } from '../../core/judgement/evidence.ts'
 import type { ReadIncident } from '../../store/incidents/incidents.ts'
 import { isoOrNull } from '../views.ts'
 

@@ -5,9 +5,9 @@ import { isoTime } from '../../../common/durations.ts'
 import { sendsMail } from '../../../common/monitor-types/kinds.ts'
 import { isRelayable } from '../../../common/wire/abilities.ts'
 import type { Monitor, Verdict } from '../../contract/monitors/monitors.ts'
+import { domainOfTarget } from '../../core/evaluation/contradiction.ts'
+import { standingVerdict, verdictOf } from '../../core/evaluation/verdict.ts'
 import { isMailArriving } from '../../core/findings/kind.ts'
-import { domainOfTarget } from '../../core/judgement/contradiction.ts'
-import { standingVerdict, verdictOf } from '../../core/judgement/verdict.ts'
 import { allowsLegacyTls, legacyTlsWarning, quotaWarnings } from '../../core/monitors/setting-warnings.ts'
 import { type Backing, isProofWaived, type PromisedLocation, promise } from '../../core/promise/promise.ts'
 import { mailboxExcess, mailboxUseOf } from '../../core/quotas/monitor-quota.ts'
@@ -94,7 +94,7 @@ export function showMonitor(
   }
 }
 
-type JudgedLocation = StandingTest & ReturnType<typeof standingVerdict>
+type EvaluatedLocation = StandingTest & ReturnType<typeof standingVerdict>
 
 function showVerdict({
   test,
@@ -104,7 +104,7 @@ function showVerdict({
   rtt_ms,
   verdict,
   reason,
-}: JudgedLocation): Static<typeof Verdict> {
+}: EvaluatedLocation): Static<typeof Verdict> {
   return {
     probe_id,
     probe_name,
@@ -126,7 +126,7 @@ function promisedLocation({
   verdict,
   reason,
   ...location
-}: JudgedLocation): PromisedLocation {
+}: EvaluatedLocation): PromisedLocation {
   const start_ms = phase_ms + Math.round((clock_offset_ms ?? 0) / 1000) * 1000
   return { ...location, start_ms, verdict: reason === 'awaiting_proof' ? 'abstain' : verdict }
 }

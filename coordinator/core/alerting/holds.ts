@@ -1,8 +1,8 @@
 /** What keeps a subject from alerting for now, and from when on it may. */
 import { dayMs, isoTime } from '../../../common/durations.ts'
-import { roomForNoticeMs } from '../judgement/flapping.ts'
-import { type CustomerWord, customerWord } from '../judgement/unconfirmed.ts'
-import { sawFailure } from '../judgement/votes.ts'
+import { roomForNoticeMs } from '../evaluation/flapping.ts'
+import { type CustomerWord, customerWord } from '../evaluation/unconfirmed.ts'
+import { sawFailure } from '../evaluation/votes.ts'
 import { lastEnded, type MaintenanceWindow, maintenanceAt } from '../monitors/maintenance.ts'
 import type { IncidentSubject, Look, Subject } from './inputs.ts'
 import type { Outcome } from './outcome.ts'

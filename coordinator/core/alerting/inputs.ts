@@ -2,7 +2,7 @@
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { Ending, NotificationKind, WarningAlert } from '../alerts/alert.ts'
 import type { ChannelKind } from '../alerts/channels.ts'
-import type { VoteView } from '../judgement/evidence.ts'
+import type { VoteView } from '../evaluation/evidence.ts'
 import type { Maintenance, MaintenanceWindow } from '../monitors/maintenance.ts'
 import type { OnCallSchedule } from '../on-call/shifts.ts'
 import type { EscalationPolicy, StepCursor, TakenStep } from './escalation.ts'

@@ -1,5 +1,5 @@
 /** An outage that was over before anybody could be alerted is reported once, to the first step. */
-import { isSeries } from '../judgement/flapping.ts'
+import { isSeries } from '../evaluation/flapping.ts'
 import { maintenanceOver } from '../monitors/maintenance.ts'
 import { isInMaintenance, isInMassOutage } from './holds.ts'
 import type { IncidentSubject, Subject } from './inputs.ts'

@@ -1,6 +1,6 @@
 /** Takes the steps of one subject that are due, and finds everybody who should know of it by now. */
 import { hourMs } from '../../../common/durations.ts'
-import { patienceMs } from '../judgement/unconfirmed.ts'
+import { patienceMs } from '../evaluation/unconfirmed.ts'
 import { firstStep, passedSteps, type StepCursor, stepAfter } from './escalation.ts'
 import { isInMaintenance, isInMassOutage, startMs } from './holds.ts'
 import type { Contact, Look, Method, Policy, Subject } from './inputs.ts'

@@ -3,7 +3,7 @@
 import { formatDuration } from '../../../common/durations.ts'
 import { relayCapOf } from '../../../common/wire/relay-cap.ts'
 import type { Outcome } from '../../../common/wire/results.ts'
-import type { VoteView } from '../judgement/evidence.ts'
+import type { VoteView } from '../evaluation/evidence.ts'
 import { type Diagnosis, diagnose, type Place, type TestEvidence } from './diagnosis.ts'
 
 /** `place`: null if no probe has a result that shows it. */

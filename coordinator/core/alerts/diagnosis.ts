@@ -7,8 +7,8 @@
  *                                             └► mailbox (lost) ─► responder ─► return leg ─► probe
  */
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
+import { isPass } from '../evaluation/verdict.ts'
 import type { Legs } from '../history/legs.ts'
-import { isPass } from '../judgement/verdict.ts'
 
 export const places = [
   'name_resolution',

@@ -1,7 +1,7 @@
 /** What a kind of finding provides, and the evidence that it works on. */
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { Location, Tally } from '../domains/tally.ts'
-import type { SeenBlock } from '../judgement/blocked.ts'
+import type { SeenBlock } from '../evaluation/blocked.ts'
 import type { SeenCertificate, Urgency } from '../monitors/certificates.ts'
 import type { CheckedRoute } from '../monitors/mail-routes.ts'
 

@@ -28,16 +28,16 @@ const fewMax = 4
 const tellAgainMs = 60 * 60_000
 
 /**
- * Called when the page of an unconfirmed incident is due. `unjudged`: how many such incidents are open, this
- * one included, without those held by maintenance.
+ * Called when the page of an unconfirmed incident is due. `unevaluated`: how many such incidents are open,
+ * this one included, without those held by maintenance.
  */
-export function tellUnjudged(
+export function tellUnevaluated(
   spell: BlindSpell | null,
-  unjudged: number,
+  unevaluated: number,
   incident: { customer_id: string; id: string; code: string },
   nowMs: number,
 ): { spell: BlindSpell | null; telling: Telling } {
-  if (unjudged <= fewMax) return { spell, telling: 'alone' }
+  if (unevaluated <= fewMax) return { spell, telling: 'alone' }
   if (spell === null) {
     const { customer_id, id: incident_id, code } = incident
     return {
@@ -53,4 +53,4 @@ export function tellUnjudged(
  * Called when a monitor can be judged again, or is no longer watched. The all-clear names the few that are
  * left.
  */
-export const isSpellOver = (unjudged: number): boolean => unjudged <= fewMax
+export const isSpellOver = (unevaluated: number): boolean => unevaluated <= fewMax

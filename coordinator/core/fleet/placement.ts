@@ -3,7 +3,7 @@
  * rendezvous hashing (Thaler and Ravishankar 1998) keeps the choice stable; the phases are spread evenly.
  */
 import { createHash } from 'node:crypto'
-import { type FailureDomain, shareFate } from '../judgement/failure-domain.ts'
+import { type FailureDomain, shareFate } from '../evaluation/failure-domain.ts'
 
 export type Candidate = { probe_id: string; domain: FailureDomain }
 

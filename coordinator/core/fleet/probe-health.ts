@@ -5,7 +5,7 @@
  */
 import { controlTurnMs } from '../../../common/limits.ts'
 import type { Outcome, Reach } from '../../../common/wire/results.ts'
-import { isPass, proofWaitMs } from '../judgement/verdict.ts'
+import { isPass, proofWaitMs } from '../evaluation/verdict.ts'
 import type { Span } from '../time/spans.ts'
 
 /**

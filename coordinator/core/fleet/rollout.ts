@@ -2,7 +2,7 @@
 import { canRun, type Skills } from '../../../common/wire/abilities.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import { knowsPlan } from '../../../common/wire/knows.ts'
-import { type FailureDomain, witnesses } from '../judgement/failure-domain.ts'
+import { type FailureDomain, witnesses } from '../evaluation/failure-domain.ts'
 
 /** A connected probe, and what it has to do with one monitor. */
 export type RolloutLocation = FailureDomain & {
@@ -12,7 +12,7 @@ export type RolloutLocation = FailureDomain & {
   abilities: Skills | null
   /** A test of the monitor has passed from there. */
   passed: boolean
-  /** The responder is not known to answer it (core/judgement/counting.ts). */
+  /** The responder is not known to answer it (core/evaluation/counting.ts). */
   unanswered: boolean
   /** Of its newest test of the monitor. */
   last_outcome: string | null

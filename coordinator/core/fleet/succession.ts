@@ -7,7 +7,7 @@ import { firstSlotFrom } from '../../../common/timetable.ts'
 import { ableToRun, type Skills } from '../../../common/wire/abilities.ts'
 import type { Assignment, TestPlan } from '../../../common/wire/assignment.ts'
 import { knowsPlan } from '../../../common/wire/knows.ts'
-import type { FailureDomain } from '../judgement/failure-domain.ts'
+import type { FailureDomain } from '../evaluation/failure-domain.ts'
 import { fillPositions, type Holder, phaseMs } from './placement.ts'
 
 export type ProbeCandidate = {

@@ -18,7 +18,7 @@ export type Incident = {
   last_fail_ms: number | null
   first_pass_ms: number | null
   resolved_ms: number | null
-  /** Of an unconfirmed incident (core/judgement/every-test-failed.ts). */
+  /** Of an unconfirmed incident (core/evaluation/every-test-failed.ts). */
   every_test_failed: boolean
 }
 

@@ -1,6 +1,6 @@
 /** Mail that comes back, but is filed as junk: a pass, and a notice. */
 import type { TestResult } from '../../../common/wire/results.ts'
-import { isPass } from '../judgement/verdict.ts'
+import { isPass } from '../evaluation/verdict.ts'
 
 export type Filing = 'junk' | 'in_place'
 

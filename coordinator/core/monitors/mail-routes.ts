@@ -7,8 +7,8 @@ import { dayMs, hourMs } from '../../../common/durations.ts'
 import type { MailRoute, Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import { isFailure } from '../../../common/wire/results.ts'
 import { shortTime } from '../alerts/short-time.ts'
-import { serverSaid } from '../judgement/blocked.ts'
-import { isPass, passMemoryMs } from '../judgement/verdict.ts'
+import { serverSaid } from '../evaluation/blocked.ts'
+import { isPass, passMemoryMs } from '../evaluation/verdict.ts'
 
 export type RouteFact = {
   id: string

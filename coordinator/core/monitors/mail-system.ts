@@ -1,6 +1,6 @@
 /** How the other monitors of a mail system stand, for an alert about one of them. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
-import type { Decision } from '../judgement/evidence.ts'
+import type { Decision } from '../evaluation/evidence.ts'
 
 export type Member = {
   monitor_id: string

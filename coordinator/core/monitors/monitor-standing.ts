@@ -1,5 +1,5 @@
 /** How a monitor is shown to people, which is not always what was decided about it. */
-import type { Decision } from '../judgement/evidence.ts'
+import type { Decision } from '../evaluation/evidence.ts'
 
 /**
  * `maintenance`: announced, whatever the decision. `recovering`: mail is back, and only the all-clear is

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto'
 import { hourMs, minuteMs } from '../../../common/durations.ts'
-import type { Decision } from '../judgement/evidence.ts'
+import type { Decision } from '../evaluation/evidence.ts'
 
 export type SurveyCase = {
   due_ms: number

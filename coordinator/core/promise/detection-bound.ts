@@ -12,11 +12,11 @@
  */
 
 import { followUpTimes } from '../../../common/follow-up.ts'
+import type { Mode } from '../evaluation/evidence.ts'
+import { type FailureDomain, witnesses } from '../evaluation/failure-domain.ts'
+import type { Verdict } from '../evaluation/verdict.ts'
+import { effectiveMode } from '../evaluation/votes.ts'
 import { phaseMs } from '../fleet/placement.ts'
-import type { Mode } from '../judgement/evidence.ts'
-import { type FailureDomain, witnesses } from '../judgement/failure-domain.ts'
-import type { Verdict } from '../judgement/verdict.ts'
-import { effectiveMode } from '../judgement/votes.ts'
 
 export type Timing = {
   period_s: number

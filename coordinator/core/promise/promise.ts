@@ -4,7 +4,7 @@
  */
 
 import type { ChannelKind } from '../alerts/channels.ts'
-import { failsWidely } from '../judgement/verdict.ts'
+import { failsWidely } from '../evaluation/verdict.ts'
 import type { SmsWay } from '../sms/way.ts'
 import {
   boundS,
@@ -70,7 +70,7 @@ export function promise(
     ? locations.map((location) => ({ ...location, verdict: 'pass' as const }))
     : locations
   const watching = boundS(monitor, watchersNow(seats))
-  // Without a proof, it takes two failed tests (core/judgement/counting.ts).
+  // Without a proof, it takes two failed tests (core/evaluation/counting.ts).
   const isWaived = isProofWaived(monitor, backing) && !canProveItself([], null, backing)
   const proving = boundS(
     isWaived ? { ...monitor, mode: 'seed' } : monitor,

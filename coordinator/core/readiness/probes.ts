@@ -1,6 +1,6 @@
 /** Probes and references: whether an outage is seen, and believed. */
 import { formatDuration, minuteMs, secondMs } from '../../../common/durations.ts'
-import { type FailureDomain, shareFate, witnesses } from '../judgement/failure-domain.ts'
+import { type FailureDomain, shareFate, witnesses } from '../evaluation/failure-domain.ts'
 import { builtInProbeId } from '../operations/built-in.ts'
 import { canProveItself, provingDomainsMin } from '../promise/promise.ts'
 import { call, ownInbox, probeCommand, probeRecords, setting, withKey } from './commands.ts'
@@ -155,7 +155,7 @@ export function references(facts: ReadinessFacts): ReadinessItem {
   const effect = 'Probes cannot run a self-check after a failed test, so outages stay unconfirmed.'
   if (facts.references.length === 0) {
     const many = facts.watched_domains >= provingDomainsMin
-    // With a quorum of one, two failed tests count without a proof (core/judgement/counting.ts).
+    // With a quorum of one, two failed tests count without a proof (core/evaluation/counting.ts).
     if (facts.monitors.quorum_max === 1 ? !many : facts.monitors.count === 0 && facts.built_in !== null)
       return suggestion('references', title, 'None is configured. With one location it is optional.', {
         consequence: "A fault in a probe's own network may be reported as an outage.",

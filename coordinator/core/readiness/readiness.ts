@@ -56,10 +56,10 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   diskSpace,
 ]
 
-export function judgeReadiness(facts: ReadinessFacts): Readiness {
-  const judged = items.flatMap((judge) => judge(facts) ?? [])
+export function evaluateReadiness(facts: ReadinessFacts): Readiness {
+  const evaluated = items.flatMap((evaluate) => evaluate(facts) ?? [])
   const worst = (['failing', 'warning'] as const).find((status) =>
-    judged.some((item) => item.status === status),
+    evaluated.some((item) => item.status === status),
   )
-  return { status: worst ?? 'ok', items: judged }
+  return { status: worst ?? 'ok', items: evaluated }
 }

@@ -1,5 +1,5 @@
 /** Probes that many unrelated mail systems reject as a sender. */
-import { isRejectedWidely } from '../judgement/verdict.ts'
+import { isRejectedWidely } from '../evaluation/verdict.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { item, type ReadinessItem, some, step } from './item.ts'
 

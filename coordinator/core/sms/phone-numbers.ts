@@ -41,22 +41,22 @@ export function readPhone(typed: string, country: Country | null = null): string
 }
 
 /** To judge a number takes up to a millisecond, and a list shows hundreds. */
-const judged = new Map<string, PhoneStanding>()
-const judgedMax = 100_000
+const evaluated = new Map<string, PhoneStanding>()
+const evaluatedMax = 100_000
 
 /** Judges a stored number, in whatever form it was once accepted. */
-export function judgePhone(stored: string): PhoneStanding {
-  const known = judged.get(stored)
+export function evaluatePhone(stored: string): PhoneStanding {
+  const known = evaluated.get(stored)
   if (known !== undefined) return known
   const standing = standingOf(stored)
-  if (judged.size >= judgedMax) judged.clear()
-  judged.set(stored, standing)
+  if (evaluated.size >= evaluatedMax) evaluated.clear()
+  evaluated.set(stored, standing)
   return standing
 }
 
 /** Why no phone can have a stored number; null: a phone may have it. */
 export function phoneFault(stored: string): string | null {
-  const { standing, why } = judgePhone(stored)
+  const { standing, why } = evaluatePhone(stored)
   return standing === 'impossible' ? why : null
 }
 

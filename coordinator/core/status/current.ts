@@ -1,7 +1,7 @@
 /** The status that the public sees now. Whatever is not known to be recent is `unknown`. */
-import type { Decision } from '../judgement/evidence.ts'
-import { lateNewsMs } from '../judgement/past-outage.ts'
-import { staleAfterMs } from '../judgement/verdict.ts'
+import type { Decision } from '../evaluation/evidence.ts'
+import { lateNewsMs } from '../evaluation/past-outage.ts'
+import { staleAfterMs } from '../evaluation/verdict.ts'
 
 /** Worst first. */
 export const statuses = ['outage', 'degraded', 'unknown', 'maintenance', 'operational'] as const

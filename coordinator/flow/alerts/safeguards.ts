@@ -7,10 +7,10 @@ import type { IncidentSubject, Look, Subject } from '../../core/alerting/inputs.
 import { isPast, wasInMaintenance } from '../../core/alerting/past.ts'
 import { isRelayCap } from '../../core/alerts/cause.ts'
 import { saveHeld } from '../../store/alerts/escalations.ts'
-import { countUnjudgedSystems, readOperatorNotification } from '../../store/incidents/unconfirmed.ts'
+import { countUnevaluatedSystems, readOperatorNotification } from '../../store/incidents/unconfirmed.ts'
 import type { Transaction } from '../context.ts'
 import { massOutageHold } from '../fleet/fleet.ts'
-import { notifyUnjudged } from '../incidents/blind-spell.ts'
+import { notifyUnevaluated } from '../incidents/blind-spell.ts'
 
 /** By then all gateways in a row have answered, or timed out. */
 const sendingMsMax = 45_000
@@ -48,7 +48,7 @@ export async function screen(
   const isCustomers = ownerId !== teamId
   // At a relay's cap a monitor comes and goes. The operator has had one alert about the cap itself.
   const unknown = (fresh.get('unconfirmed') ?? []).filter(({ incident }) => !isRelayCap(incident.cause))
-  await notifyUnjudged(tx, isCustomers ? unknown : [], nowMs)
+  await notifyUnevaluated(tx, isCustomers ? unknown : [], nowMs)
   const waiting = free.filter(({ progress }) => progress.last === undefined)
   const mass_outage =
     waiting.length === 0 && !fresh.has('down')
@@ -62,6 +62,6 @@ export async function screen(
   if (settings.operator.length > 0)
     operator.hears_until_ms = isOut ? notification.created_ms + sendingMsMax : Number.POSITIVE_INFINITY
   // If the trouble is ours, customers are spared the alert, but our own team is not.
-  if (isCustomers) operator.unjudged_systems = await countUnjudgedSystems(sql, ownerId)
+  if (isCustomers) operator.unjudged_systems = await countUnevaluatedSystems(sql, ownerId)
   return { mass_outage, operator }
 }

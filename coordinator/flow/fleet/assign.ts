@@ -17,7 +17,7 @@ import {
   setAssigned,
   withdrawEnded,
 } from '../../store/fleet/assignments.ts'
-import { insertJobs } from '../../store/incidents/judging.ts'
+import { insertJobs } from '../../store/incidents/evaluation.ts'
 import type { DatabaseContext } from '../context.ts'
 
 /** Enough to share a commit, and few enough that nobody waits long for their locks. */

@@ -5,10 +5,10 @@
 
 import { isoTime } from '../../../common/durations.ts'
 import type { IncidentSubject, Look } from '../../core/alerting/inputs.ts'
+import { contradictionWindowMs, isContradicted } from '../../core/evaluation/contradiction.ts'
+import { failsWidely, isRejectedWidely } from '../../core/evaluation/verdict.ts'
 import { fleetWindowMs, guardFleet, holdMs } from '../../core/fleet/fleet-guard.ts'
 import { countByProbe, total } from '../../core/fleet/system-counts.ts'
-import { contradictionWindowMs, isContradicted } from '../../core/judgement/contradiction.ts'
-import { failsWidely, isRejectedWidely } from '../../core/judgement/verdict.ts'
 import {
   countWatchedDomains,
   loadFailures,

@@ -7,12 +7,12 @@
 import { domainOf } from '../../../common/mail/headers.ts'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
 import type { ControlTrip, TestResult } from '../../../common/wire/results.ts'
+import { mailSystemOf } from '../../core/evaluation/contradiction.ts'
+import { isLateNews } from '../../core/evaluation/past-outage.ts'
+import { isPass, mayFail } from '../../core/evaluation/verdict.ts'
 import { suggestsFinding } from '../../core/findings/kinds.ts'
 import { admit, type Refusal, type ReportingProbe, type ServicePort } from '../../core/fleet/admission.ts'
 import { estimateLackMs } from '../../core/fleet/probe-clock.ts'
-import { mailSystemOf } from '../../core/judgement/contradiction.ts'
-import { isLateNews } from '../../core/judgement/past-outage.ts'
-import { isPass, mayFail } from '../../core/judgement/verdict.ts'
 import { announce, announceResults } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -26,7 +26,7 @@ import {
   insertControlTrips,
   insertLateReturns,
   insertOverdues,
-  markForJudging,
+  markForEvaluation,
   type Proof,
   recordGreetings,
   recordProofs,
@@ -38,7 +38,7 @@ import { noteJunkReturns } from '../monitors/junk-returns.ts'
 import { ingestRouteTests } from '../monitors/route-tests.ts'
 import { noteRelayCaps } from './relay-caps.ts'
 
-/** `isLateNews`: a failure that was reported late (core/judgement/past-outage.ts). */
+/** `isLateNews`: a failure that was reported late (core/evaluation/past-outage.ts). */
 type Admitted = AdmittedResult & {
   target_domain: string | null
   port: ServicePort
@@ -104,7 +104,7 @@ export async function ingestBatch(
         started_at: started_at + (clock_offset_ms ?? 0),
       }))
     const troubled = [...admitted.filter((result) => result.outcome !== 'ok'), ...notes.overdues]
-    const marked = await markForJudging(sql, {
+    const marked = await markForEvaluation(sql, {
       probeId: probe.id,
       told,
       troubled,

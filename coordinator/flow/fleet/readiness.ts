@@ -9,7 +9,7 @@ import { channelsWithoutAccount, type LiveSettings, operatorPhoneOf } from '../.
 import { reviewMethods } from '../../core/readiness/destinations.ts'
 import type { ReadinessFacts } from '../../core/readiness/facts.ts'
 import { findGaps } from '../../core/readiness/on-call.ts'
-import { judgeReadiness, type Readiness } from '../../core/readiness/readiness.ts'
+import { evaluateReadiness, type Readiness } from '../../core/readiness/readiness.ts'
 import { probesOutside } from '../../core/readiness/return-domains.ts'
 import { reviewPhones } from '../../core/readiness/rung-phones.ts'
 import { phoneFault } from '../../core/sms/phone-numbers.ts'
@@ -53,7 +53,7 @@ export type ReadinessContext = {
 }
 
 export async function readReadiness(context: ReadinessContext): Promise<Readiness> {
-  return judgeReadiness(await readFacts(context))
+  return evaluateReadiness(await readFacts(context))
 }
 
 export const readOwnReadiness = (context: TaskContext): Promise<Readiness> =>

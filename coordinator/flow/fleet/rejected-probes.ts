@@ -1,6 +1,6 @@
 /** Tells the operator, once a day, of a probe that many mail systems reject. */
 import { dayMs } from '../../../common/durations.ts'
-import { isRejectedWidely } from '../../core/judgement/verdict.ts'
+import { isRejectedWidely } from '../../core/evaluation/verdict.ts'
 import { claimRejectionAlert, listRejectedProbes } from '../../store/fleet/rejected-probes.ts'
 import { writeNotices } from '../alerts/write-notifications.ts'
 import type { DatabaseContext } from '../context.ts'

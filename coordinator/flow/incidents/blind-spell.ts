@@ -1,21 +1,25 @@
 /** Pages to the operator about monitors that cannot be judged: one page each, or one for many at once. */
 import type { IncidentSubject } from '../../core/alerting/inputs.ts'
 import { factsOf } from '../../core/alerting/wording.ts'
-import { isSpellOver, tellUnjudged } from '../../core/fleet/blind-spell.ts'
+import { isSpellOver, tellUnevaluated } from '../../core/fleet/blind-spell.ts'
 import { withdrawBlind } from '../../store/alerts/outbox.ts'
 import { lockBlindSpell, saveBlindSpell } from '../../store/fleet/fleet.ts'
 import { logIncidentEvent, notifyOperator, writeNotifications } from '../alerts/write-notifications.ts'
 import type { Transaction } from '../context.ts'
 
 /** For unconfirmed incidents that nothing holds, oldest first. The count includes all of them already. */
-export async function notifyUnjudged(tx: Transaction, subjects: readonly IncidentSubject[], nowMs: number) {
+export async function notifyUnevaluated(
+  tx: Transaction,
+  subjects: readonly IncidentSubject[],
+  nowMs: number,
+) {
   if (subjects.length === 0) return
   const locked = await lockBlindSpell(tx.sql, subjects.length)
   let { spell } = locked
   for (const [index, subject] of subjects.entries()) {
     const incident = { customer_id: subject.customer.id, id: subject.id, code: subject.incident.code }
     const unjudged = locked.unjudged - (subjects.length - 1 - index)
-    const { spell: next, telling } = tellUnjudged(spell, unjudged, incident, nowMs)
+    const { spell: next, telling } = tellUnevaluated(spell, unjudged, incident, nowMs)
     if (next !== spell) await saveBlindSpell(tx.sql, next)
     spell = next
     if (telling === 'alone' || next === null) {

@@ -2,11 +2,11 @@
 
 import { type Cause, describeCause, leadingFailures } from '../../core/alerts/cause.ts'
 import type { TestEvidence } from '../../core/alerts/diagnosis.ts'
+import type { VoteView } from '../../core/evaluation/evidence.ts'
 import { legRunOf, readLegs, windowMs } from '../../core/history/legs.ts'
-import type { VoteView } from '../../core/judgement/evidence.ts'
 import { listStampedTests } from '../../store/history/legs.ts'
 import { readTestEvidence } from '../../store/history/results.ts'
-import type { ClaimedMonitor } from '../../store/incidents/judging.ts'
+import type { ClaimedMonitor } from '../../store/incidents/evaluation.ts'
 import type { Transaction } from '../context.ts'
 
 /** The failure that most vantages report, in words, with what the mail server answered one of them. */

@@ -7,12 +7,14 @@ import { isoTime } from '../../../common/durations.ts'
 import { jobStartMsMax } from '../../../common/limits.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import type { Ending } from '../../core/alerts/alert.ts'
-import type { Effect, MonitorState, VoteView } from '../../core/judgement/evidence.ts'
-import { resolveByHand } from '../../core/judgement/judgement.ts'
+import { resolveByHand } from '../../core/evaluation/evaluate.ts'
+import type { Effect, MonitorState, VoteView } from '../../core/evaluation/evidence.ts'
 import { countQueued } from '../../store/alerts/outbox.ts'
 import { openEscalations, reviewSubjects } from '../../store/alerts/reviews.ts'
 import { announce } from '../../store/db/announce.ts'
 import { recordOutageEnd } from '../../store/history/outages.ts'
+import type { ClaimedMonitor } from '../../store/incidents/evaluation.ts'
+import { insertJob, lockMonitor, saveEvaluation } from '../../store/incidents/evaluation.ts'
 import {
   closeIncident,
   codeIsFree,
@@ -21,8 +23,6 @@ import {
   insertIncident,
   readIncident,
 } from '../../store/incidents/incident-log.ts'
-import type { ClaimedMonitor } from '../../store/incidents/judging.ts'
-import { insertJob, lockMonitor, saveJudgement } from '../../store/incidents/judging.ts'
 import { joinedMonitors } from '../../store/incidents/mail-systems.ts'
 import { witnessIncident } from '../../store/incidents/unconfirmed.ts'
 import { assignedProbes } from '../../store/monitors/monitors.ts'
@@ -134,7 +134,7 @@ export async function endSeries(tx: Transaction, { customer_id }: ClaimedMonitor
 }
 
 /**
- * Logs that mail is back while the all-clear waits (core/judgement/flapping.ts), or that it fails again. In
+ * Logs that mail is back while the all-clear waits (core/evaluation/flapping.ts), or that it fails again. In
  * between no step of the escalation is taken.
  */
 export async function noteReturn(
@@ -240,10 +240,10 @@ export async function endIncidentByHand(
 
 /** Replaces the state of the monitor by one without an incident, and has it judged at once. */
 export const startAfresh = (tx: Transaction, monitor: ClaimedMonitor, state: MonitorState): Promise<void> =>
-  saveJudgement(tx.sql, monitor, {
+  saveEvaluation(tx.sql, monitor, {
     state,
     incidentId: null,
     quiet: false,
     awaitingProof: [],
-    judgeAtMs: monitor.now_ms,
+    evaluateAtMs: monitor.now_ms,
   })

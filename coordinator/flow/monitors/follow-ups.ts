@@ -5,7 +5,7 @@ import { type Runtime, uuidv7 } from '../../../common/runtime.ts'
 import { overdueSOf } from '../../core/monitors/reply-history.ts'
 import { announce, announceAll } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import { type ClaimedMonitor, insertJobs } from '../../store/incidents/judging.ts'
+import { type ClaimedMonitor, insertJobs } from '../../store/incidents/evaluation.ts'
 import {
   listRestedLocations,
   type Related,

@@ -1,11 +1,11 @@
 /** Pausing a monitor and letting it run again. The caller holds the lock of its row. */
 
-import { paused, resumed } from '../../core/judgement/judgement.ts'
+import { paused, resumed } from '../../core/evaluation/evaluate.ts'
 import { announce } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Turns } from '../../store/db/turns.ts'
-import { lockMonitor } from '../../store/incidents/judging.ts'
+import { lockMonitor } from '../../store/incidents/evaluation.ts'
 import {
   beginPause,
   claimDuePause,

@@ -5,7 +5,7 @@ import { jobStartMsMax } from '../../../common/limits.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { nextSurveyMs, planSurvey } from '../../core/monitors/surveys.ts'
 import { announceAll } from '../../store/db/announce.ts'
-import { insertJobs } from '../../store/incidents/judging.ts'
+import { insertJobs } from '../../store/incidents/evaluation.ts'
 import { claimDueSurveys, setNextSurveys, surveysAtOnce } from '../../store/monitors/surveys.ts'
 import type { DatabaseContext } from '../context.ts'
 

@@ -4,8 +4,8 @@
  * new one.
  */
 
-import { initialMonitorState, isPaused, paused } from '../../core/judgement/judgement.ts'
-import { lockMonitor } from '../../store/incidents/judging.ts'
+import { initialMonitorState, isPaused, paused } from '../../core/evaluation/evaluate.ts'
+import { lockMonitor } from '../../store/incidents/evaluation.ts'
 import type { Transaction } from '../context.ts'
 import { resolveOpenIncident, startAfresh } from '../incidents/incident.ts'
 

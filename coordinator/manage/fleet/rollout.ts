@@ -4,7 +4,7 @@ import { uuidv7 } from '../../../common/runtime.ts'
 import { nextStep, rolloutQuorum } from '../../core/fleet/rollout.ts'
 import { announceAll } from '../../store/db/announce.ts'
 import type { RolloutRow } from '../../store/fleet/rollout.ts'
-import { insertJobs } from '../../store/incidents/judging.ts'
+import { insertJobs } from '../../store/incidents/evaluation.ts'
 import { type Actor, audit, type Tx } from '../actor.ts'
 import { changeMonitor } from '../monitors/monitors.ts'
 

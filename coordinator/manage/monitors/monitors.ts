@@ -15,7 +15,7 @@ import { reviewAfterEdit } from '../../store/alerts/reviews.ts'
 import { announce } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
-import { insertJob } from '../../store/incidents/judging.ts'
+import { insertJob } from '../../store/incidents/evaluation.ts'
 import { keepMailSystem } from '../../store/monitors/mail-systems.ts'
 import {
   assignedProbes,

@@ -1,6 +1,6 @@
 /** Service levels: what contracts grant. */
 import { oneLine } from '../../../common/typed.ts'
-import type { Mode } from '../../core/judgement/judgement.ts'
+import type { Mode } from '../../core/evaluation/evaluate.ts'
 import type { Sql } from '../db/connection.ts'
 import { olderThan, only, type Paging } from '../db/listing.ts'
 

@@ -19,7 +19,7 @@ const leftovers = (sql: Sql): Record<string, Part> => ({
   jobs: sql`probe_id = any(array(select id from probes)) and expires_at < now() - interval '8 days'`,
   // A probe that is cut off follows its old orders for three days more.
   assignments: sql`withdrawn_at < now() - interval '11 days'`,
-  // A pass over a route is remembered for 30 days (core/judgement/verdict.ts).
+  // A pass over a route is remembered for 30 days (core/evaluation/verdict.ts).
   route_tests: sql`started_at < now() - interval '31 days'`,
   routes: sql`tested_at < now() - interval '2 days'`,
   // The page behind the link goes on saying how the incident ended.

@@ -1,9 +1,9 @@
 /** Loads what a review needs, for many monitors in a fixed number of statements. */
 
 import type { EscalationPolicy } from '../../core/alerting/escalation.ts'
+import type { MonitorState } from '../../core/evaluation/evidence.ts'
 import { type FindingEvidence, isMailArriving } from '../../core/findings/kind.ts'
 import type { WarningChannels } from '../../core/findings/notify.ts'
-import type { MonitorState } from '../../core/judgement/evidence.ts'
 import { certificatesSeen } from '../../core/monitors/certificates.ts'
 import type { Maintenance } from '../../core/monitors/maintenance.ts'
 import { teamPolicyOf } from '../access/team.ts'

@@ -1,17 +1,17 @@
 /** The fleet as a whole: probes that fail where others pass, and how many mail systems fail at once. */
 
 import type { Outcome } from '../../../common/wire/results.ts'
+import type { ProbeFailure } from '../../core/evaluation/contradiction.ts'
 import type { BlindSpell } from '../../core/fleet/blind-spell.ts'
 import { type Fleet, type FleetGuard, fleetOf } from '../../core/fleet/fleet-guard.ts'
 import type { CountsByCustomer } from '../../core/fleet/system-counts.ts'
-import type { ProbeFailure } from '../../core/judgement/contradiction.ts'
 import { clockLacks } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import { newestResults } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
 import { isIgnoredNewcomer } from '../incidents/unanswered.ts'
-import { unjudgedIncidents } from '../incidents/unconfirmed.ts'
+import { unevaluatedIncidents } from '../incidents/unconfirmed.ts'
 import { ofTarget, targetDomain } from '../monitors/monitors.ts'
 
 /**
@@ -52,7 +52,7 @@ export async function saveFleetGuard(
 }
 
 /** Counting stops here: more monitors without a judgement make no difference. */
-const unjudgedMax = 1000
+const unevaluatedMax = 1000
 
 /**
  * Locks the spell until the transaction ends, and counts the open unconfirmed incidents outside
@@ -65,7 +65,7 @@ export async function lockBlindSpell(
   const [row] = await sql<{ blind_spell: BlindSpell | null }[]>`select blind_spell from fleet for update`
   const [count] = await sql<{ unjudged: number }[]>`
     select count(*)::int as unjudged
-    from (select from ${unjudgedIncidents(sql)} limit ${unjudgedMax + added}) i`
+    from (select from ${unevaluatedIncidents(sql)} limit ${unevaluatedMax + added}) i`
   return { spell: row?.blind_spell ?? null, unjudged: count?.unjudged ?? 0 }
 }
 
@@ -85,7 +85,7 @@ export async function countWatchedDomains(sql: Sql): Promise<void> {
     where counted_at is null or counted_at < now() - greatest(600, watched / 20) * interval '1 second'`
 }
 
-/** How many of a probe's newest failures are read: enough for `failsWidely` in core/judgement/verdict.ts. */
+/** How many of a probe's newest failures are read: enough for `failsWidely` in core/evaluation/verdict.ts. */
 const failuresMax = 100
 
 type FailureOfCustomer = ProbeFailure & { customer_id: string }

@@ -1,8 +1,8 @@
 /** Writing what probes report, each record once, and marking the monitors that must be judged. */
 import type { ControlTrip, LateReturn, Overdue, Reach } from '../../../common/wire/results.ts'
+import { isPass } from '../../core/evaluation/verdict.ts'
 import type { GivenJob, Holding } from '../../core/fleet/admission.ts'
 import { referenceAnswers, sameMomentMs } from '../../core/fleet/probe-health.ts'
-import { isPass } from '../../core/judgement/verdict.ts'
 import { arrayOf } from '../db/arrays.ts'
 import type { Sql } from '../db/connection.ts'
 import { domainOf, ofTarget, servicePort, targetDomain } from '../monitors/monitors.ts'
@@ -186,7 +186,7 @@ export type News = {
   troubled: readonly { customer_id: string; monitor_id: string }[]
   /** Monitors whose mail came back late. */
   returned: readonly { customer_id: string; monitor_id: string }[]
-  /** Failures that were reported late (core/judgement/past-outage.ts), with their starts put right. */
+  /** Failures that were reported late (core/evaluation/past-outage.ts), with their starts put right. */
   late: readonly { monitor_id: string; started_at: number }[]
   /** The probe has proved its health: monitors that waited for that can be judged. */
   proved: boolean
@@ -199,7 +199,7 @@ export type News = {
  * Monitors that are due already are written as well. That locks them, so their judgement waits for what is
  * about to be committed. All batches lock in the same order, so that they cannot deadlock.
  */
-export async function markForJudging(
+export async function markForEvaluation(
   sql: Sql,
   { probeId, told, troubled, returned, late, proved }: News,
 ): Promise<number> {

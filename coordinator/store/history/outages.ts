@@ -1,9 +1,9 @@
 /** When outages began and ended, as far as tests can tell. */
 import { dayMs } from '../../../common/durations.ts'
 import { resultAgeMsMax } from '../../../common/limits.ts'
+import { everyTestFailed } from '../../core/evaluation/every-test-failed.ts'
+import type { VoteView } from '../../core/evaluation/evidence.ts'
 import type { PastIncident } from '../../core/history/gaps.ts'
-import { everyTestFailed } from '../../core/judgement/every-test-failed.ts'
-import type { VoteView } from '../../core/judgement/evidence.ts'
 import type { Span } from '../../core/time/spans.ts'
 import { clockLacks } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'

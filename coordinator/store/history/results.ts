@@ -33,10 +33,12 @@ const columns = (sql: Sql) => sql`
   r.sent_at, r.returned_at, r.outcome, r.rtt_ms, r.stages, r.stamp_at, r.clock_offset_ms,
   late.returned_at as late_returned_at, late.rtt_ms as late_rtt_ms, r.detail`
 
-/** `isPass` of core/judgement/verdict.ts for a row of `results` or `route_tests`. */
+/** `isPass` of core/evaluation/verdict.ts for a row of `results` or `route_tests`. */
 export const isPassed = (sql: Sql, row: string): Part => sql`${sql(row)}.outcome in ('ok', 'slow')`
 
-/** The row of `results` is of a test that skipped its login after a failed one (core/judgement/logins.ts). */
+/**
+ * The row of `results` is of a test that skipped its login after a failed one (core/evaluation/logins.ts).
+ */
 export const isBackedOff = (sql: Sql, row: string): Part =>
   sql`(${sql(row)}.outcome = 'not_run' and ${sql(row)}.detail @> '{"login_skipped": "backoff"}')`
 

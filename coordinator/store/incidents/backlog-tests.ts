@@ -1,8 +1,8 @@
 /** Which tests of a backlog an evaluation reads: results that probes reported long after they ran. */
 import { dayMs } from '../../../common/durations.ts'
 import { resultAgeMsMax } from '../../../common/limits.ts'
-import type { MonitorRules } from '../../core/judgement/evidence.ts'
-import { decisionWindowMs } from '../../core/judgement/replay.ts'
+import type { MonitorRules } from '../../core/evaluation/evidence.ts'
+import { decisionWindowMs } from '../../core/evaluation/replay.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { resultsOfMonitor } from '../history/result-rows.ts'
 

@@ -1,7 +1,7 @@
 /** What the customer or the team was told about a monitor, and when its all-clear may follow. */
 
-import type { OpenIncident } from '../../core/judgement/evidence.ts'
-import { allClearMs, noticeWindowMs } from '../../core/judgement/flapping.ts'
+import type { OpenIncident } from '../../core/evaluation/evidence.ts'
+import { allClearMs, noticeWindowMs } from '../../core/evaluation/flapping.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 

@@ -2,7 +2,7 @@
 
 import { teamId } from '../../core/access/team.ts'
 import type { Cause } from '../../core/alerts/cause.ts'
-import type { VoteView } from '../../core/judgement/evidence.ts'
+import type { VoteView } from '../../core/evaluation/evidence.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'

@@ -1,5 +1,5 @@
 /** The server that the failed tests of an incident spoke to. */
-import type { VoteView } from '../../core/judgement/evidence.ts'
+import type { VoteView } from '../../core/evaluation/evidence.ts'
 import { type Contacted, serverOf } from '../../core/monitors/servers.ts'
 import type { Sql } from '../db/connection.ts'
 import { resultById } from '../history/result-rows.ts'

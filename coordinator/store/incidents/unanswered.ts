@@ -1,4 +1,4 @@
-/** Whether the responder of a round trip is known to answer a probe (core/judgement/counting.ts). */
+/** Whether the responder of a round trip is known to answer a probe (core/evaluation/counting.ts). */
 import type { Part, Sql } from '../db/connection.ts'
 import { locationOf, newestResults, resultsOf } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'

@@ -3,12 +3,12 @@
  */
 
 import type { Cause } from '../../core/alerts/cause.ts'
-import type { VoteView } from '../../core/judgement/evidence.ts'
+import type { VoteView } from '../../core/evaluation/evidence.ts'
 import type { Sql } from '../db/connection.ts'
 import { targetDomain } from '../monitors/monitors.ts'
 
 /** The open ones that maintenance does not hold, as `i`. */
-export const unjudgedIncidents = (sql: Sql) => sql`
+export const unevaluatedIncidents = (sql: Sql) => sql`
   incidents i where kind = 'unconfirmed' and resolved_at is null and exists (
     select from escalations e where e.subject_id = i.id and e.owner_id = i.customer_id and not e.held)`
 
@@ -36,13 +36,13 @@ const incidentsMax = 200
  * How many mail domains cannot be judged right now, as this customer is to see it. Those of each other
  * customer count as one, so that no customer's own trouble passes for ours.
  */
-export async function countUnjudgedSystems(sql: Sql, customerId: string): Promise<number> {
+export async function countUnevaluatedSystems(sql: Sql, customerId: string): Promise<number> {
   const [count] = await sql<{ systems: number }[]>`
     select least(count(distinct ${targetDomain(sql)}), count(distinct case
       when m.customer_id = ${customerId} then ${targetDomain(sql)} else m.customer_id::text end))::int
       as systems
     from (
-      select customer_id, monitor_id from ${unjudgedIncidents(sql)} limit ${incidentsMax}) i
+      select customer_id, monitor_id from ${unevaluatedIncidents(sql)} limit ${incidentsMax}) i
     join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id`
   return count?.systems ?? 0
 }
@@ -76,8 +76,8 @@ export async function putOffIncident(sql: Sql, { id }: { id: string }, by: strin
 }
 
 /** Those that nobody looks after. */
-export const listUnjudged = (sql: Sql) =>
+export const listUnevaluated = (sql: Sql) =>
   sql<{ customer_id: string; id: string; monitor_id: string }[]>`
-    select customer_id, id, monitor_id from ${unjudgedIncidents(sql)} and put_off_at is null
+    select customer_id, id, monitor_id from ${unevaluatedIncidents(sql)} and put_off_at is null
       and acknowledged_at is null
     order by customer_id, id limit 10000`

@@ -1,6 +1,6 @@
 /** Tests of routes, and how each route stands. No judgement reads them. */
 import type { MailRoute, Outcome, ResultDetail } from '../../../common/wire/results.ts'
-import { passMemoryMs } from '../../core/judgement/verdict.ts'
+import { passMemoryMs } from '../../core/evaluation/verdict.ts'
 import {
   type CheckedRoute,
   type RouteFact,

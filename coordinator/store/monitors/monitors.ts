@@ -1,16 +1,16 @@
-/** Monitors: what is watched and, for those who look, how it stands. Judging them is in judging.ts. */
+/** Monitors: what is watched and, for those who look, how it stands. Judging them is in evaluation.ts. */
 
 import type { ResultDetail } from '../../../common/wire/results.ts'
 import { type MonitorSettings, planSettings, settingNames } from '../../contract/monitors/monitor-settings.ts'
+import { domainOfTarget, mailSystemOf } from '../../core/evaluation/contradiction.ts'
+import { initialMonitorState, type Mode } from '../../core/evaluation/evaluate.ts'
+import type { OpenIncident } from '../../core/evaluation/evidence.ts'
+import type { FailureDomain } from '../../core/evaluation/failure-domain.ts'
+import type { TestFact } from '../../core/evaluation/verdict.ts'
 import type { Finding } from '../../core/findings/finding.ts'
 import type { OwnTest } from '../../core/fleet/probe-health.ts'
 import { healthOf } from '../../core/fleet/service-health.ts'
 import { type CountsByCustomer, countFor } from '../../core/fleet/system-counts.ts'
-import { domainOfTarget, mailSystemOf } from '../../core/judgement/contradiction.ts'
-import type { OpenIncident } from '../../core/judgement/evidence.ts'
-import type { FailureDomain } from '../../core/judgement/failure-domain.ts'
-import { initialMonitorState, type Mode } from '../../core/judgement/judgement.ts'
-import type { TestFact } from '../../core/judgement/verdict.ts'
 import type { CheckedRoute } from '../../core/monitors/mail-routes.ts'
 import type { Maintenance } from '../../core/monitors/maintenance.ts'
 import type { TripToReference } from '../../core/promise/promise.ts'
@@ -161,7 +161,7 @@ export const planColumns = (sql: Sql) =>
   sql`${sql(planSettings.map((name) => `m.${name}`))}, ${overdueColumn(sql)}`
 
 /**
- * The mail domain of a target: `domainOfTarget` of core/judgement/contradiction.ts in SQL. A host keeps its
+ * The mail domain of a target: `domainOfTarget` of core/evaluation/contradiction.ts in SQL. A host keeps its
  * first label where it has no more than two, or is an address.
  */
 export const domainOf = (sql: Sql, target: Part): Part => sql`lower(coalesce(

@@ -1,5 +1,5 @@
 /** Which surveys of routes are due. */
-import type { Decision } from '../../core/judgement/evidence.ts'
+import type { Decision } from '../../core/evaluation/evidence.ts'
 import { nextSurveyMs, type SurveyCase } from '../../core/monitors/surveys.ts'
 import type { Sql } from '../db/connection.ts'
 import { isLost, relayOf } from '../fleet/probes.ts'

@@ -160,9 +160,9 @@ function applyResult(state: State, result: Result): State {
 }
 
 /**
- * A returned mail settles the verdict of its vantage (core/judgement/verdict.ts). It is updated here, because
- * the coordinator announces a monitor only when its decision changes. What a failure counts for, only the
- * coordinator can say.
+ * A returned mail settles the verdict of its vantage (core/evaluation/verdict.ts). It is updated here,
+ * because the coordinator announces a monitor only when its decision changes. What a failure counts for, only
+ * the coordinator can say.
  */
 function withReturn(monitors: State['monitors'], result: Result): State['monitors'] {
   const monitor = monitors.get(result.monitor_id)

@@ -31,9 +31,9 @@ export function availabilityWords(found: Availability): AvailabilityWords {
   const days = Math.round((timeOf(found.to) - timeOf(found.from)) / (24 * hourMs))
   const asked = days === 1 ? 'in the last day' : `in the last ${days} days`
   const observed = `in the ${formatDuration(observed_s * 1000)}`
-  const unjudgedS = found.unconfirmed_s + found.unobserved_s
-  const judged = unjudgedS * 1000 > hourMs ? `${observed} that could be evaluated` : asked
-  const period = pending_s * 1000 > hourMs ? `${observed} observed so far` : judged
+  const unevaluatedS = found.unconfirmed_s + found.unobserved_s
+  const evaluated = unevaluatedS * 1000 > hourMs ? `${observed} that could be evaluated` : asked
+  const period = pending_s * 1000 > hourMs ? `${observed} observed so far` : evaluated
   const counted = outages === 0 ? 'no outages' : outages === 1 ? '1 outage' : `${outages} outages`
   const text = `${percent(availability_min, availability_max)} uptime ${period}, ${counted}`
   if (!isFailure) return { doubt, text, leftOut: leftOutWords(found) }

@@ -1,11 +1,11 @@
 /** The reasons for decisions and verdicts, for people. A code that is not in the tables is shown as words. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
-import type { JudgementReason } from '../../core/judgement/evidence.ts'
-import type { VerdictReason } from '../../core/judgement/verdict.ts'
+import type { EvaluationReason } from '../../core/evaluation/evidence.ts'
+import type { VerdictReason } from '../../core/evaluation/verdict.ts'
 import { type Said, say } from './kinds.ts'
 import { humanise } from './verdicts.ts'
 
-const decisionReasons: Record<JudgementReason, Said> = {
+const decisionReasons: Record<EvaluationReason, Said> = {
   no_return_yet: { mail: 'No reply received yet', service: 'No test has passed yet' },
   first_return: { mail: 'First reply received', service: 'First test passed' },
   all_well: { mail: 'Replies arrive on time', service: 'The service responds on time' },

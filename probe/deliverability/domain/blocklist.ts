@@ -63,13 +63,13 @@ async function testList(
   if (known !== undefined && !fresh) return known.problem
   const points = testPoints[family]
   const answers = await Promise.all([ask(points.listed, list, dns), ask(points.unlisted, list, dns)])
-  const problem = judgeTestPoints(list.name, family, ...answers)
+  const problem = evaluateTestPoints(list.name, family, ...answers)
   if (answers.every(({ kind }) => kind !== 'failed'))
     tested.set(key, { untilMs: nowMs + testedForMs, problem })
   return problem
 }
 
-function judgeTestPoints(name: string, family: Family, listed: ListAnswer, unlisted: ListAnswer) {
+function evaluateTestPoints(name: string, family: Family, listed: ListAnswer, unlisted: ListAnswer) {
   const points = testPoints[family]
   if ('reason' in listed) return unusable(listed.reason)
   if ('reason' in unlisted) return unusable(unlisted.reason)

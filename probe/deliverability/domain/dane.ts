@@ -45,7 +45,7 @@ async function checkHost(host: Host, context: Context): Promise<Outcome> {
     return outcome(absent('dane_missing', `There is no signed TLSA record at ${name}.`), record)
   if (records.length > recordsMax)
     return outcome(unknown(`${name} has more than ${recordsMax} TLSA records, and was not checked.`), record)
-  return outcome(judge(host, name, records, await context.network.visit(host), context), record)
+  return outcome(evaluate(host, name, records, await context.network.visit(host), context), record)
 }
 
 /** §2.2.3: for an alias, the name that it leads to comes first. */
@@ -59,7 +59,13 @@ async function findTlsa({ name, canonicalName }: Host, dns: DnsClient) {
   return answer.status === 'failed' || (answer.status === 'found' && answer.secure) ? first : await ask(name)
 }
 
-function judge(host: Host, name: string, records: readonly Tlsa[], visit: Visit, context: Context): Verdict {
+function evaluate(
+  host: Host,
+  name: string,
+  records: readonly Tlsa[],
+  visit: Visit,
+  context: Context,
+): Verdict {
   if (visit.kind !== 'tls')
     return visit.kind === 'plain' ? bad('dane_no_tls', visit.detail) : unknown(visit.detail)
   const usable = records.filter(isUsable)

@@ -22,10 +22,10 @@ export async function checkDkimKey(name: string, dns: DnsClient): Promise<Outcom
   const answer = await dns.ask(name, 'TXT')
   if (answer.status === 'failed') return outcome(lookupFailed('TXT', name, answer))
   const values = answer.records.map((text) => normalTags(text))
-  return outcome(await judge(name, answer.records), recordOf('dkim', name, values))
+  return outcome(await evaluate(name, answer.records), recordOf('dkim', name, values))
 }
 
-async function judge(name: string, texts: readonly string[]): Promise<Verdict> {
+async function evaluate(name: string, texts: readonly string[]): Promise<Verdict> {
   const [text] = texts
   const unusable = (detail: string) => bad('dkim_key_unusable', detail)
   if (text === undefined) return absent('dkim_key_unusable', `No key is published at ${name}.`)

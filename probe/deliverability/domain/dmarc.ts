@@ -44,7 +44,7 @@ export async function checkDmarc(domain: string, dns: DnsClient): Promise<Outcom
   // A broken record of the domain's own is a mistake even where a parent's record takes its place.
   const problem = readings.get(domain)?.problem
   if (problem !== undefined) return outcome(problem, ...records)
-  if (found?.record) return outcome(judgePolicy(domain, owner, found.record), ...records)
+  if (found?.record) return outcome(evaluatePolicy(domain, owner, found.record), ...records)
   const above = [...readings.values()].flatMap((reading) => reading.problem ?? [])
   const missing = absent(
     'dmarc_missing',
@@ -67,7 +67,7 @@ function read(name: string, all: readonly string[]): Reading {
   return tags === null ? invalid(`The record at ${name} has the same tag twice.`) : { texts, tags }
 }
 
-function judgePolicy(domain: string, owner: string, tags: DmarcTags): Verdict {
+function evaluatePolicy(domain: string, owner: string, tags: DmarcTags): Verdict {
   const invalid = (problem: string) => bad('dmarc_invalid', `The record at _dmarc.${owner} ${problem}.`)
   const wrong = (['p', 'sp', 'np'] as const).find((tag) => !policies.includes(tags[tag] ?? 'none'))
   if (wrong !== undefined)

@@ -17,7 +17,7 @@ export async function checkDnssec(domain: string, context: Context): Promise<Dns
   const validator = root.status !== 'failed' && root.secure ? root.server : undefined
   const { mx, isBroken } =
     validator === undefined ? { mx: first, isBroken: false } : await confirmBroken(domain, first, context)
-  return { mx, verdict: judge(domain, mx, isBroken, validator) }
+  return { mx, verdict: evaluate(domain, mx, isBroken, validator) }
 }
 
 /** Broken signatures give SERVFAIL, but an answer with CD. So does a name server that has just come back. */
@@ -32,7 +32,12 @@ async function confirmBroken(domain: string, first: DnsAnswer<Mx>, { dns, runtim
   return { mx, isBroken: await failsValidation(mx) }
 }
 
-function judge(domain: string, mx: DnsAnswer<Mx>, isBroken: boolean, validator: string | undefined): Verdict {
+function evaluate(
+  domain: string,
+  mx: DnsAnswer<Mx>,
+  isBroken: boolean,
+  validator: string | undefined,
+): Verdict {
   if (isBroken) {
     const seen = `A validating resolver answers SERVFAIL for ${domain}, unless validation is switched off.`
     return bad('dnssec_broken', `${seen} The signatures have expired, or do not match the DS record.`)

@@ -96,12 +96,12 @@ async function checkHosts(policy: Policy, hosts: readonly Host[], network: Domai
 
 async function checkCertificates(hosts: readonly Host[], network: DomainNetwork): Promise<Verdict> {
   const verdicts = await Promise.all(
-    hosts.map(async (host) => judgeVisit(host.name, await network.visit(host))),
+    hosts.map(async (host) => evaluateVisit(host.name, await network.visit(host))),
   )
   return gravest(verdicts) ?? unknown('There is no MX host to compare with the policy.')
 }
 
-function judgeVisit(host: string, visit: Visit): Verdict {
+function evaluateVisit(host: string, visit: Visit): Verdict {
   if (visit.kind !== 'tls')
     return visit.kind === 'plain' ? bad('mta_sts_tls', visit.detail) : unknown(visit.detail)
   if (visit.problem !== undefined) return bad('mta_sts_tls', `The certificate of ${host} ${visit.problem}.`)

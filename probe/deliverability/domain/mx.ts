@@ -6,10 +6,10 @@ import { absent, bad, good, listed, lookupFailed, type Outcome, outcome, type Ve
 
 export function checkMx(domain: string, records: readonly Mx[], hosts: readonly Host[]): Outcome {
   const values = records.map(({ priority, exchange }) => `${priority} ${exchange || '.'}`)
-  return outcome(judge(domain, records, hosts), recordOf('mx', domain, values))
+  return outcome(evaluate(domain, records, hosts), recordOf('mx', domain, values))
 }
 
-function judge(domain: string, records: readonly Mx[], hosts: readonly Host[]): Verdict {
+function evaluate(domain: string, records: readonly Mx[], hosts: readonly Host[]): Verdict {
   if (records.length === 0) return absent('mx_missing', `${domain} has no MX record.`)
   if (hosts.length === 0)
     return bad('mx_null', `${domain} has a null MX record, which says that it accepts no mail.`)

@@ -56,10 +56,13 @@ async function lint(domain: string, records: readonly string[], dns: DnsClient):
   const error = syntaxError(record)
   if (error !== undefined) return bad('spf_invalid', `The SPF record of ${domain} ${error}.`)
   const tally: Tally = { lookups: 0, voids: [], hasMacros: false }
-  return judge(tally, await walkRecord(record, { dns, tally, path: [domain] }))
+  return evaluate(tally, await walkRecord(record, { dns, tally, path: [domain] }))
 }
 
-function judge({ lookups, voids, hasMacros, broken, unread }: Tally, openTerm: string | undefined): Verdict {
+function evaluate(
+  { lookups, voids, hasMacros, broken, unread }: Tally,
+  openTerm: string | undefined,
+): Verdict {
   if (broken !== undefined) return broken
   if (lookups > lookupsMax) {
     const count = lookups > countedMax ? `more than ${countedMax}` : `${unread ? 'at least ' : ''}${lookups}`

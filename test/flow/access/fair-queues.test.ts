@@ -6,7 +6,7 @@ import { takeNotifications } from '../../../coordinator/flow/alerts/dispatcher.t
 import { reviewAlertsNext } from '../../../coordinator/flow/alerts/engine.ts'
 import { sendNotification } from '../../../coordinator/flow/alerts/send.ts'
 import { assignNext } from '../../../coordinator/flow/fleet/assign.ts'
-import { judgeNext } from '../../../coordinator/flow/incidents/judge.ts'
+import { evaluateNext } from '../../../coordinator/flow/incidents/evaluate.ts'
 import { resumeNext } from '../../../coordinator/flow/monitors/pause.ts'
 import { startWorkers } from '../../../coordinator/process/workers.ts'
 import { saveCustomerAction } from '../../../coordinator/store/access/customer-actions.ts'
@@ -88,7 +88,7 @@ test('evaluations', async () => {
   await copyMonitor(own.admin, large.id, 120)
   await own.admin`update monitor_states set judge_at = ${dueAt()} where ${ofBoth()}`
   const turns = new Turns(shares.judgements, systemRuntime)
-  const step = () => judgeNext(context, turns)
+  const step = () => evaluateNext(context, turns)
   expect(await stepsUntilServed(step, "monitor_states where judge_at < now() - interval '30 seconds'")).toBe(
     51,
   )

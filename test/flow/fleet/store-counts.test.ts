@@ -67,16 +67,16 @@ test('counts an outage that was over before we heard of it', async () => {
 })
 
 test('counts what cannot be judged, unless maintenance holds it, it is over or it is judged', async () => {
-  const unjudged = async () => (await lockBlindSpell(stage.sql)).unjudged
-  const before = await unjudged()
+  const unevaluated = async () => (await lockBlindSpell(stage.sql)).unjudged
+  const before = await unevaluated()
   const id = await open('unconfirmed')
-  expect(await unjudged()).toBe(before + 1)
+  expect(await unevaluated()).toBe(before + 1)
   await saveHeld(stage.sql, customerId(), [{ id, held: true }])
-  expect(await unjudged()).toBe(before)
+  expect(await unevaluated()).toBe(before)
   await saveHeld(stage.sql, customerId(), [{ id, held: false }])
-  expect(await unjudged()).toBe(before + 1)
+  expect(await unevaluated()).toBe(before + 1)
   await close(id)
-  expect(await unjudged()).toBe(before)
+  expect(await unevaluated()).toBe(before)
   const confirmed = {
     customer_id: customerId(),
     id: await open('unconfirmed'),
@@ -87,7 +87,7 @@ test('counts what cannot be judged, unless maintenance holds it, it is over or i
     vantages: [],
   }
   await confirmIncident(stage.sql, confirmed)
-  expect(await unjudged()).toBe(before)
+  expect(await unevaluated()).toBe(before)
 })
 
 test('has one blind spell, which one transaction after the other sees', async () => {

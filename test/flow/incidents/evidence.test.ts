@@ -7,7 +7,7 @@ import type {
   LocationEvidence,
   MonitorState,
   Suspicion,
-} from '../../../coordinator/core/judgement/evidence.ts'
+} from '../../../coordinator/core/evaluation/evidence.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import {
   type EvidenceGround,

@@ -2,14 +2,14 @@
 
 import { expect, test } from 'vitest'
 import { beat } from '../../../coordinator/store/fleet/probe-link.ts'
-import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
 import {
   claimDueMonitor,
   lockMonitor,
-  nextJudgementDue,
-  postponeJudgement,
-  saveJudgement,
-} from '../../../coordinator/store/incidents/judging.ts'
+  nextEvaluationDue,
+  postponeEvaluation,
+  saveEvaluation,
+} from '../../../coordinator/store/incidents/evaluation.ts'
+import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
 import { alive, other, storedMonitor } from '../../support/stored-monitor.ts'
 import { newId } from '../../support/watched-monitor.ts'
 
@@ -36,14 +36,14 @@ test('a marked monitor is claimed once: who comes meanwhile finds nothing due', 
 
 test('a mark that comes while it is judged is not lost: it is judged again', async () => {
   await mark()
-  const judging = await holding(async (sql) => {
+  const evaluating = await holding(async (sql) => {
     const monitor = await claimDueMonitor(sql)
     if (monitor === null) throw new Error('not due')
-    const saved = { incidentId: null, quiet: true, awaitingProof: [], judgeAtMs: null }
-    await saveJudgement(sql, monitor, { state: monitor.state, ...saved })
+    const saved = { incidentId: null, quiet: true, awaitingProof: [], evaluateAtMs: null }
+    await saveEvaluation(sql, monitor, { state: monitor.state, ...saved })
   })
   const marking = mark()
-  await judging.end()
+  await evaluating.end()
   await marking
   expect(await claimDueMonitor(stage.sql)).not.toBeNull()
 })
@@ -57,12 +57,12 @@ test('what is saved is what is read, and when it is due', async () => {
     const monitor = await claimDueMonitor(sql)
     if (monitor === null) throw new Error('not due')
     const state = { ...monitor.state, decision: 'down' as const, reason: 'quorum_fails' as const }
-    await saveJudgement(sql, monitor, {
+    await saveEvaluation(sql, monitor, {
       state,
       incidentId,
       quiet: false,
       awaitingProof: [probeId],
-      judgeAtMs: dueMs,
+      evaluateAtMs: dueMs,
     })
   })
   expect(await stage.monitor.state()).toMatchObject({
@@ -70,7 +70,7 @@ test('what is saved is what is read, and when it is due', async () => {
     awaiting_proof: [probeId],
     judge_at: dueMs,
   })
-  expect((await nextJudgementDue(stage.sql))?.due_ms).toBe(dueMs)
+  expect((await nextEvaluationDue(stage.sql))?.due_ms).toBe(dueMs)
   expect(await claimDueMonitor(stage.sql)).toBeNull()
   await stage.passTime(90)
   expect(await claimDueMonitor(stage.sql)).toMatchObject({
@@ -83,7 +83,7 @@ test('one that fails is put off', async () => {
   await mark()
   await stage.sql.begin(async (sql) => {
     const monitor = await claimDueMonitor(sql)
-    if (monitor !== null) await postponeJudgement(sql, monitor, 60_000)
+    if (monitor !== null) await postponeEvaluation(sql, monitor, 60_000)
   })
   await stage.passTime(59)
   expect(await claimDueMonitor(stage.sql)).toBeNull()

@@ -14,8 +14,8 @@ import {
 } from '../../../coordinator/store/incidents/incident-log.ts'
 import { listUnloggedReturns } from '../../../coordinator/store/incidents/late-returns.ts'
 import {
-  countUnjudgedSystems,
-  listUnjudged,
+  countUnevaluatedSystems,
+  listUnevaluated,
   putOffIncident,
   readOperatorNotification,
   witnessIncident,
@@ -145,11 +145,11 @@ describe('an unconfirmed incident', () => {
 
   test('counts as one mail system until it is over', async () => {
     const id = await open('unconfirmed')
-    expect(await countUnjudgedSystems(stage.sql, customerId())).toBe(1)
-    expect(await listUnjudged(stage.sql)).toEqual([{ ...stage.key, id }])
+    expect(await countUnevaluatedSystems(stage.sql, customerId())).toBe(1)
+    expect(await listUnevaluated(stage.sql)).toEqual([{ ...stage.key, id }])
     await close(id)
-    expect(await countUnjudgedSystems(stage.sql, customerId())).toBe(0)
-    expect(await listUnjudged(stage.sql)).toEqual([])
+    expect(await countUnevaluatedSystems(stage.sql, customerId())).toBe(0)
+    expect(await listUnevaluated(stage.sql)).toEqual([])
   })
 
   test.each([
@@ -165,7 +165,7 @@ describe('an unconfirmed incident', () => {
     const putOff = () => putOffIncident(stage.sql, { id }, 'the operator')
     expect([await putOff(), await putOff()]).toEqual([true, false])
     expect(await read(id)).toMatchObject({ acknowledged_by, put_off_at: expect.any(Number) })
-    expect(await listUnjudged(stage.sql)).toEqual([])
+    expect(await listUnevaluated(stage.sql)).toEqual([])
   })
 
   test("learns from the operator's newest notification whether those arrive", async () => {

@@ -7,8 +7,8 @@ import { reviewAlertsNext } from '../../../coordinator/flow/alerts/engine.ts'
 import { inTransaction } from '../../../coordinator/flow/context.ts'
 import { endIncidentByHand } from '../../../coordinator/flow/incidents/incident.ts'
 import { reviewAfterEdit } from '../../../coordinator/store/alerts/reviews.ts'
+import { lockMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
 import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
-import { lockMonitor } from '../../../coordinator/store/incidents/judging.ts'
 import {
   endMaintenanceWindow,
   insertMaintenanceWindow,

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest'
 import {
   type Country,
   countries,
-  judgePhone,
+  evaluatePhone,
   readPhone,
 } from '../../../coordinator/core/sms/phone-numbers.ts'
 
@@ -138,7 +138,10 @@ describe('a stored number is judged as it is', () => {
     ['+610412345678', 'impossible', 'did you mean +61412345678?'],
     ['+6141234567', 'impossible', 'has too few digits'],
   ])('%s is %s', (stored, standing, why) => {
-    expect(judgePhone(stored)).toEqual({ standing, why: why === null ? null : expect.stringContaining(why) })
+    expect(evaluatePhone(stored)).toEqual({
+      standing,
+      why: why === null ? null : expect.stringContaining(why),
+    })
   })
 
   test('what may work is taken all the same', () => {

@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { shareFate } from '../../../coordinator/core/evaluation/failure-domain.ts'
 import {
   type Candidate,
   chooseLocations,
@@ -7,7 +8,6 @@ import {
   type Holder,
   phaseMs,
 } from '../../../coordinator/core/fleet/placement.ts'
-import { shareFate } from '../../../coordinator/core/judgement/failure-domain.ts'
 
 const candidate = (id: string, region: string, healthy = true) => ({
   probe_id: id,

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import type { ReadinessFacts } from '../../../coordinator/core/readiness/facts.ts'
 import type { ReadinessItem } from '../../../coordinator/core/readiness/item.ts'
-import { judgeReadiness } from '../../../coordinator/core/readiness/readiness.ts'
+import { evaluateReadiness } from '../../../coordinator/core/readiness/readiness.ts'
 import {
   bareFacts,
   kannelTest,
@@ -13,19 +13,19 @@ import {
 } from '../../support/readiness-samples.ts'
 
 const itemOf = (facts: ReadinessFacts, id: string): ReadinessItem => {
-  const item = judgeReadiness(facts).items.find((one) => one.id === id)
+  const item = evaluateReadiness(facts).items.find((one) => one.id === id)
   if (item === undefined) throw new Error(`there is no item ${id}`)
   return item
 }
 const statuses = (facts: ReadinessFacts) =>
   Object.fromEntries(
-    judgeReadiness(facts).items.flatMap(({ id, status }) => (status === 'ok' ? [] : [[id, status]])),
+    evaluateReadiness(facts).items.flatMap(({ id, status }) => (status === 'ok' ? [] : [[id, status]])),
   )
 
 describe('the readiness list', () => {
   it('is green where all is there', () => {
     expect(statuses(readyFacts)).toEqual({})
-    expect(judgeReadiness(readyFacts).status).toBe('ok')
+    expect(evaluateReadiness(readyFacts).status).toBe('ok')
   })
 
   it('names everything that an empty installation lacks, each with its consequence and what to do', () => {
@@ -37,7 +37,7 @@ describe('the readiness list', () => {
       operator_phone: 'failing',
       monitors: 'warning',
     })
-    const { status, items } = judgeReadiness(bareFacts)
+    const { status, items } = evaluateReadiness(bareFacts)
     expect(status).toBe('failing')
     for (const { status, consequence, steps } of items.filter((item) => item.status !== 'ok'))
       expect([status, consequence, steps.length]).not.toEqual([status, null, 0])
@@ -278,12 +278,12 @@ it('the examples of gateways are settings that the coordinator takes', async () 
 
 it('says when the reference servers cannot prove that DNS or TLS works', () => {
   const probes = [probeFact('eu', { trips: [{ ...tripTo('ok'), reached: ['ehlo', 'verified_tls'] }] })]
-  expect(judgeReadiness({ ...readyFacts, probes }).items.find(({ id }) => id === 'references')).toMatchObject(
-    {
-      status: 'ok',
-      suggestion: true,
-      finding: expect.stringContaining("Self-checks cannot show that a probe's DNS works."),
-      steps: [{ text: 'Give a reference server by its name, not by an IP address.' }],
-    },
-  )
+  expect(
+    evaluateReadiness({ ...readyFacts, probes }).items.find(({ id }) => id === 'references'),
+  ).toMatchObject({
+    status: 'ok',
+    suggestion: true,
+    finding: expect.stringContaining("Self-checks cannot show that a probe's DNS works."),
+    steps: [{ text: 'Give a reference server by its name, not by an IP address.' }],
+  })
 })

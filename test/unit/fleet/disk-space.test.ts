@@ -8,7 +8,7 @@ const gb = 1e9
 const mondayMs = Date.UTC(2026, 10, 23)
 
 /** Results have taken 1 GB a day for `ageDays`, and this week is `weekMs` old. */
-function judge(freeGb: number, ageDays: number, changes: Partial<DiskUse> = {}, weekMs = 2 * dayMs) {
+function evaluate(freeGb: number, ageDays: number, changes: Partial<DiskUse> = {}, weekMs = 2 * dayMs) {
   const now_ms = mondayMs + weekMs
   const began_ms = now_ms - ageDays * dayMs
   const { retention_days = 90 } = changes
@@ -24,26 +24,26 @@ function judge(freeGb: number, ageDays: number, changes: Partial<DiskUse> = {}, 
 const forever = { retention_days: Number.POSITIVE_INFINITY }
 
 test.each([
-  ['room for 15 days', judge(15, 30), null],
-  ['room for 13 days', judge(13.5, 30), 'in about 13 days'],
-  ['room for hours', judge(0.5, 30), 'within a day'],
-  ['an installation that began this week', judge(10.5, 1), 'in about 10 days'],
-  ['the first hour of a week', judge(10.5, 30, {}, hourMs), 'in about 10 days'],
-  ['the first hour of an installation', judge(1, 1 / 24), null],
-  ['no probe yet', judge(1, 30, { began_ms: null }), null],
-  ['no room and no growth', judge(0, 30, { began_ms: null }), 'within a day'],
-  ['old weeks are dropped as fast as new ones grow', judge(8, 200), null],
-  ['the same, but results are kept forever', judge(8.5, 200, forever), 'in about 8 days'],
-  ['the disk is full before the next week is dropped', judge(3.5, 200), 'in about 3 days'],
-  ['roll-ups that still grow', judge(21, 30, { rollup_bytes: 30 * gb }), 'in about 10 days'],
-  ['roll-ups that have stopped growing', judge(8, 200, { rollup_bytes: 300 * gb }), null],
+  ['room for 15 days', evaluate(15, 30), null],
+  ['room for 13 days', evaluate(13.5, 30), 'in about 13 days'],
+  ['room for hours', evaluate(0.5, 30), 'within a day'],
+  ['an installation that began this week', evaluate(10.5, 1), 'in about 10 days'],
+  ['the first hour of a week', evaluate(10.5, 30, {}, hourMs), 'in about 10 days'],
+  ['the first hour of an installation', evaluate(1, 1 / 24), null],
+  ['no probe yet', evaluate(1, 30, { began_ms: null }), null],
+  ['no room and no growth', evaluate(0, 30, { began_ms: null }), 'within a day'],
+  ['old weeks are dropped as fast as new ones grow', evaluate(8, 200), null],
+  ['the same, but results are kept forever', evaluate(8.5, 200, forever), 'in about 8 days'],
+  ['the disk is full before the next week is dropped', evaluate(3.5, 200), 'in about 3 days'],
+  ['roll-ups that still grow', evaluate(21, 30, { rollup_bytes: 30 * gb }), 'in about 10 days'],
+  ['roll-ups that have stopped growing', evaluate(8, 200, { rollup_bytes: 300 * gb }), null],
 ])('%s', (_, item, when) => {
   expect(item?.status).toBe(when === null ? 'ok' : 'warning')
   expect(/will be full (.*)\./.exec(item?.finding ?? '')?.[1] ?? null).toBe(when)
 })
 
 test('the warning says what to do', () => {
-  const steps = judge(3, 200, forever)?.steps.map(({ text }) => text)
+  const steps = evaluate(3, 200, forever)?.steps.map(({ text }) => text)
   expect(steps).toEqual([
     expect.stringContaining('/data'),
     expect.stringMatching(/kept forever. Set MAILSCOUT_RETENTION_DAYS/),

@@ -4,7 +4,7 @@ import { probeEnvironment } from '../../../bin/serve/probe-environment.ts'
 import { plainLine } from '../../../bin/serve/terminal-log.ts'
 import { builtInProbeId } from '../../../coordinator/core/operations/built-in.ts'
 import type { ProbeFact, ReadinessFacts } from '../../../coordinator/core/readiness/facts.ts'
-import { judgeReadiness } from '../../../coordinator/core/readiness/readiness.ts'
+import { evaluateReadiness } from '../../../coordinator/core/readiness/readiness.ts'
 import { readMailAccount } from '../../../coordinator/manage/fleet/mail-account.ts'
 import { readPublicUrl } from '../../../coordinator/settings/public-url.ts'
 import { readProbeConfig } from '../../../probe/config.ts'
@@ -62,8 +62,8 @@ describe('the mail account', () => {
 
 describe('readiness with one probe', () => {
   const able = { relay: null, relay_problem: null, port_25: 'unknown' }
-  const judged = (probe: Partial<ProbeFact>, sending: number, more: Partial<ReadinessFacts> = {}) =>
-    judgeReadiness({
+  const evaluated = (probe: Partial<ProbeFact>, sending: number, more: Partial<ReadinessFacts> = {}) =>
+    evaluateReadiness({
       ...readyFacts,
       built_in: { state: 'running', problem: null },
       references: [],
@@ -82,13 +82,13 @@ describe('readiness with one probe', () => {
     ['a relay', { abilities: relayed }, 1, 'ok', 'can send test messages'],
     ['a failing relay', { abilities: { ...relayed, relay_problem: '535 no' } }, 1, 'failing', '535 no'],
   ])('%s, %#', (_, probe, sending, status, finding) => {
-    const readiness = judged(probe, sending)
+    const readiness = evaluated(probe, sending)
     expect(readiness.status).toBe(status)
     expect(readiness.items.find(({ id }) => id === 'outgoing_mail')?.finding).toContain(finding)
   })
 
   test('one probe is too few for a quorum of two', () => {
-    const { items } = judged({}, 1, { monitors: readyFacts.monitors })
+    const { items } = evaluated({}, 1, { monitors: readyFacts.monitors })
     expect(items.find(({ id }) => id === 'independent_probes')?.status).toBe('failing')
   })
 })

@@ -1,8 +1,8 @@
 /** Which notices stand after tests that were refused by policy. */
 import { describe, expect, test } from 'vitest'
 import type { Outcome } from '../../../common/wire/results.ts'
-import { blockedNotice, findBlocked } from '../../../coordinator/core/judgement/blocked.ts'
-import type { Evidence, LocationEvidence } from '../../../coordinator/core/judgement/evidence.ts'
+import { blockedNotice, findBlocked } from '../../../coordinator/core/evaluation/blocked.ts'
+import type { Evidence, LocationEvidence } from '../../../coordinator/core/evaluation/evidence.ts'
 
 /** Newest first; each was sent at the second of its place, counted from the oldest. */
 const locationOf = (outcomes: Outcome[], planned = true): Evidence =>

@@ -1,11 +1,11 @@
 /** What speaks against a probe: mail that fails for it alone. */
 import { describe, expect, test } from 'vitest'
-import { countByProbe } from '../../../coordinator/core/fleet/system-counts.ts'
 import {
   isContradicted,
   mailSystemOf,
   type ProbeFailure,
-} from '../../../coordinator/core/judgement/contradiction.ts'
+} from '../../../coordinator/core/evaluation/contradiction.ts'
+import { countByProbe } from '../../../coordinator/core/fleet/system-counts.ts'
 
 const failure = (known: Partial<ProbeFailure> = {}): ProbeFailure => ({
   ...{ probe_id: 'eu-1', region: 'eu', domain: 'a.example', started_ms: 1000, returned_since: false },

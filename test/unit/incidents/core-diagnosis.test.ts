@@ -13,7 +13,7 @@ import {
   rules,
   type TestEvidence,
 } from '../../../coordinator/core/alerts/diagnosis.ts'
-import type { VoteView } from '../../../coordinator/core/judgement/evidence.ts'
+import type { VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
 import { septets } from '../../../coordinator/core/sms/gsm7.ts'
 import { downText, pastText, unconfirmedText } from '../../../coordinator/core/sms/text.ts'
 

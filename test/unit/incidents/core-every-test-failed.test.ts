@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { everyTestFailed } from '../../../coordinator/core/judgement/every-test-failed.ts'
-import type { VoteView } from '../../../coordinator/core/judgement/evidence.ts'
+import { everyTestFailed } from '../../../coordinator/core/evaluation/every-test-failed.ts'
+import type { VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
 
 type Told = [outcome: VoteView['outcome'], reason: VoteView['reason']]
 const unproven: Told = ['timeout', 'probe_unproven']

@@ -1,13 +1,13 @@
 /** Votes and witnesses. Each row says why. */
 import { describe, expect, test } from 'vitest'
-import { type FailureDomain, witnesses } from '../../../coordinator/core/judgement/failure-domain.ts'
+import { type FailureDomain, witnesses } from '../../../coordinator/core/evaluation/failure-domain.ts'
 import {
   type Ballot,
   decide,
   type Quorum,
   tally,
   type Vote,
-} from '../../../coordinator/core/judgement/quorum.ts'
+} from '../../../coordinator/core/evaluation/quorum.ts'
 
 const place = (
   region: string,

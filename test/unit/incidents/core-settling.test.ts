@@ -3,16 +3,16 @@
  */
 import { describe, expect, test } from 'vitest'
 import type { Outcome } from '../../../common/wire/results.ts'
+import { evaluate, initialMonitorState } from '../../../coordinator/core/evaluation/evaluate.ts'
 import type {
   Evidence,
   LocationEvidence,
   MonitorState,
-} from '../../../coordinator/core/judgement/evidence.ts'
-import { initialMonitorState, judge } from '../../../coordinator/core/judgement/judgement.ts'
-import { findPastOutage } from '../../../coordinator/core/judgement/past-outage.ts'
-import { newIncident } from '../../../coordinator/core/judgement/suspicion.ts'
-import type { TestFact } from '../../../coordinator/core/judgement/verdict.ts'
-import { defaultRules } from '../../support/judgement-setting.ts'
+} from '../../../coordinator/core/evaluation/evidence.ts'
+import { findPastOutage } from '../../../coordinator/core/evaluation/past-outage.ts'
+import { newIncident } from '../../../coordinator/core/evaluation/suspicion.ts'
+import type { TestFact } from '../../../coordinator/core/evaluation/verdict.ts'
+import { defaultRules } from '../../support/evaluation-setting.ts'
 
 const at = (seconds: number) => Date.UTC(2026, 10, 23) + seconds * 1000
 const fastRules = { ...defaultRules, mode: 'fast' as const }
@@ -74,14 +74,14 @@ test('the all-clear settles no failure that was sent after the passes', () => {
     location('us', [sent(100, 104, 'ok')]),
     location('ap', [sent(195, 205, 'ok')]),
   ]
-  const { state, effects } = judge(down, fastRules, evidence(told), at(205))
+  const { state, effects } = evaluate(down, fastRules, evidence(told), at(205))
   expect(effects.map(({ kind }) => kind)).toEqual(['resolve_incident', 'ask', 'ask'])
   expect(state.suspicion?.since_ms).toBe(at(200))
 })
 
 test('the first return settles no failure that was sent after it', () => {
   const told = [location('eu', [sent(200, 201, 'refused')]), location('us', [sent(100, 230, 'slow')])]
-  const { state } = judge(
+  const { state } = evaluate(
     initialMonitorState(at(-9999)),
     { ...fastRules, vantages: 2 },
     evidence(told),
@@ -92,13 +92,13 @@ test('the first return settles no failure that was sent after it', () => {
 
 test('the first return settles the failures before it, also of a vantage that is heard later', () => {
   const passes = location('us', [sent(100, 104, 'ok')])
-  const { state } = judge(
+  const { state } = evaluate(
     initialMonitorState(at(-9999)),
     fastRules,
     evidence([location('eu', []), passes]),
     at(104),
   )
-  const { state: later } = judge(
+  const { state: later } = evaluate(
     state,
     fastRules,
     evidence([location('eu', [sent(90, 120, 'refused')]), passes]),
@@ -122,9 +122,9 @@ describe('a test that was asked for', () => {
     let state: MonitorState = { ...up, settled: { eu: at(-300), ap: at(-280) } }
     for (let second = 1; second <= seconds; second += 2) {
       const told = Object.entries(tests).map(([region, facts]) => location(region, facts))
-      const judgement = judge(state, { ...fastRules, quorum: 3 }, evidence(told), at(second))
-      state = judgement.state
-      for (const effect of judgement.effects) {
+      const evaluation = evaluate(state, { ...fastRules, quorum: 3 }, evidence(told), at(second))
+      state = evaluation.state
+      for (const effect of evaluation.effects) {
         if (effect.kind !== 'ask') continue
         asked[effect.probe_id] = (asked[effect.probe_id] ?? 0) + 1
         // The clock of the one that passes is a little behind, so its mail seems older than the others'
@@ -151,7 +151,7 @@ describe('a test that was asked for', () => {
 
   test('is news where a person has ended what was known', () => {
     const failing = [sent(0, 1, 'refused', { cause: 'job' }), sent(-300, -299, 'refused')]
-    const { state } = judge(
+    const { state } = evaluate(
       { ...up, settled_all_ms: at(-10) },
       fastRules,
       evidence([location('eu', failing), location('us', [])]),

@@ -1,9 +1,9 @@
 /** When the customer hears of an outage that nobody can confirm, and how. */
 import { describe, expect, test } from 'vitest'
-import type { Location, VoteView } from '../../../coordinator/core/judgement/evidence.ts'
-import { customerWord, type Unconfirmed } from '../../../coordinator/core/judgement/unconfirmed.ts'
-import type { CastVote } from '../../../coordinator/core/judgement/votes.ts'
-import { isWitnessedByQuorum } from '../../../coordinator/core/judgement/witnessed.ts'
+import type { Location, VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
+import { customerWord, type Unconfirmed } from '../../../coordinator/core/evaluation/unconfirmed.ts'
+import type { CastVote } from '../../../coordinator/core/evaluation/votes.ts'
+import { isWitnessedByQuorum } from '../../../coordinator/core/evaluation/witnessed.ts'
 
 const minuteMs = 60_000
 const seen: Unconfirmed = {

@@ -7,7 +7,7 @@ import {
   standingVerdict,
   type TestFact,
   verdictOf,
-} from '../../../coordinator/core/judgement/verdict.ts'
+} from '../../../coordinator/core/evaluation/verdict.ts'
 
 const startedMs = Date.UTC(2026, 10, 23, 12)
 const ended = (outcome: Outcome): TestFact => ({

@@ -1,9 +1,9 @@
 /** The bound in minutes, without the budget of 30 s, and what remains of it while some vantages are away. */
 
 import { describe, expect, test } from 'vitest'
+import type { Mode } from '../../../coordinator/core/evaluation/evidence.ts'
+import type { FailureDomain } from '../../../coordinator/core/evaluation/failure-domain.ts'
 import { phaseMs } from '../../../coordinator/core/fleet/placement.ts'
-import type { Mode } from '../../../coordinator/core/judgement/evidence.ts'
-import type { FailureDomain } from '../../../coordinator/core/judgement/failure-domain.ts'
 import {
   boundS,
   detectionBoundS,

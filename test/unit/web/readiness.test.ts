@@ -1,6 +1,6 @@
 /** The words around the readiness list and the test SMS. */
 import { expect, it } from 'vitest'
-import { judgeReadiness } from '../../../coordinator/core/readiness/readiness.ts'
+import { evaluateReadiness } from '../../../coordinator/core/readiness/readiness.ts'
 import type { SmsTest } from '../../../coordinator/web/api/resources.ts'
 import {
   awaitsAnswer,
@@ -24,7 +24,7 @@ const sms = (changes: Partial<SmsTest> = {}): SmsTest => ({
 })
 
 it('the headline says at once whether an outage reaches a phone', () => {
-  const headline = (facts: typeof readyFacts) => readinessHeadline(judgeReadiness(facts))
+  const headline = (facts: typeof readyFacts) => readinessHeadline(evaluateReadiness(facts))
   expect(headline(readyFacts)).toBe('Ready to send alerts')
   expect(headline({ ...readyFacts, public_url: 'http://localhost:8080' })).toBe('Ready, with 1 warning')
   expect(headline({ ...readyFacts, probes: [probeFact('eu')] })).toBe(

@@ -1,6 +1,6 @@
 /** A mailbox has reached a `warn` threshold. */
 import type { Finding as Reading } from '../../../../common/wire/results.ts'
-import { isPass } from '../../judgement/verdict.ts'
+import { isPass } from '../../evaluation/verdict.ts'
 import { limitNotice } from '../../monitors/mailbox-limits.ts'
 import type { FindingEvidence, Kind, Location } from '../kind.ts'
 

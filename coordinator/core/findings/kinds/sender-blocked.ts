@@ -1,5 +1,5 @@
 /** The mail server rejects the address of one or more probes by policy. */
-import { blockedNotice } from '../../judgement/blocked.ts'
+import { blockedNotice } from '../../evaluation/blocked.ts'
 import { acrossLocations, type BlockedLocation, type Kind, withOthers } from '../kind.ts'
 
 export const senderBlocked: Kind<{ locations: BlockedLocation[] }> = {

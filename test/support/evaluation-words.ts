@@ -1,5 +1,5 @@
 /** How a story of the judgement writes times and votes. */
-import type { VoteView } from '../../coordinator/core/judgement/evidence.ts'
+import type { VoteView } from '../../coordinator/core/evaluation/evidence.ts'
 
 export const startMs = Date.UTC(2026, 10, 23, 0, 0, 0)
 

@@ -5,10 +5,10 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import type { LocationEvidence, VoteView } from '../../coordinator/core/judgement/evidence.ts'
-import { type Circumstances, type TestFact, verdictOf } from '../../coordinator/core/judgement/verdict.ts'
-import { castVote } from '../../coordinator/core/judgement/votes.ts'
-import { defaultRules } from '../support/judgement-setting.ts'
+import type { LocationEvidence, VoteView } from '../../coordinator/core/evaluation/evidence.ts'
+import { type Circumstances, type TestFact, verdictOf } from '../../coordinator/core/evaluation/verdict.ts'
+import { castVote } from '../../coordinator/core/evaluation/votes.ts'
+import { defaultRules } from '../support/evaluation-setting.ts'
 
 const nowMs = Date.UTC(2026, 10, 23, 12)
 const ago = (seconds: number): number => nowMs - seconds * 1000

@@ -6,21 +6,21 @@
 
 import { jobStartMsMax } from '../../../common/limits.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
-import type { Effect, Judgement, VoteView } from '../../core/judgement/evidence.ts'
-import { isQuiet, judge } from '../../core/judgement/judgement.ts'
-import { isPass } from '../../core/judgement/verdict.ts'
+import { evaluate, isQuiet } from '../../core/evaluation/evaluate.ts'
+import type { Effect, Evaluation, VoteView } from '../../core/evaluation/evidence.ts'
+import { isPass } from '../../core/evaluation/verdict.ts'
 import { announce } from '../../store/db/announce.ts'
 import { isConnectionFault, isLostRace } from '../../store/db/faults.ts'
 import type { Turns } from '../../store/db/turns.ts'
 import { readTestEvidence } from '../../store/history/results.ts'
-import { loadEvidence } from '../../store/incidents/evidence.ts'
-import type { ClaimedMonitor } from '../../store/incidents/judging.ts'
+import type { ClaimedMonitor } from '../../store/incidents/evaluation.ts'
 import {
   claimDueMonitor,
   insertJob,
-  postponeJudgement,
-  saveJudgement,
-} from '../../store/incidents/judging.ts'
+  postponeEvaluation,
+  saveEvaluation,
+} from '../../store/incidents/evaluation.ts'
+import { loadEvidence } from '../../store/incidents/evidence.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
 import { learnOverdue, testEarly } from '../monitors/follow-ups.ts'
 import {
@@ -38,13 +38,13 @@ import { noteLateReturns } from './late-returns.ts'
 const pauseAfterFaultMs = 60_000
 
 /** Judges the monitor that has been due longest; false if none is due. */
-export async function judgeNext(context: DatabaseContext, turns?: Turns): Promise<boolean> {
+export async function evaluateNext(context: DatabaseContext, turns?: Turns): Promise<boolean> {
   let claimed: ClaimedMonitor | null = null
   try {
     return await inTransaction(context, async (tx) => {
       claimed = await claimDueMonitor(tx.sql, turns)
       if (claimed === null) return false
-      await judgeMonitor(tx, claimed)
+      await evaluateMonitor(tx, claimed)
       return true
     })
   } catch (error) {
@@ -52,41 +52,41 @@ export async function judgeNext(context: DatabaseContext, turns?: Turns): Promis
     // If the database went away or another transaction was faster, the monitor is fine and stays due.
     const itsOwn = !isConnectionFault(error) && !isLostRace(error)
     if (monitor !== null && itsOwn)
-      await inTransaction(context, (tx) => postponeJudgement(tx.sql, monitor, pauseAfterFaultMs))
+      await inTransaction(context, (tx) => postponeEvaluation(tx.sql, monitor, pauseAfterFaultMs))
     throw error
   }
 }
 
-export async function judgeMonitor(tx: Transaction, monitor: ClaimedMonitor): Promise<Judgement> {
+export async function evaluateMonitor(tx: Transaction, monitor: ClaimedMonitor): Promise<Evaluation> {
   const evidence = await loadEvidence(tx.sql, monitor, {
     withoutReferences: tx.settings.references.length === 0,
     returnDomains: tx.returnDomains ?? [],
   })
-  const judgement = judge(monitor.state, monitor.rules, evidence, monitor.now_ms)
-  const incidentId = await carryOut(tx, monitor, judgement)
-  await noteReturn(tx, monitor, incidentId, judgement.state)
+  const evaluation = evaluate(monitor.state, monitor.rules, evidence, monitor.now_ms)
+  const incidentId = await carryOut(tx, monitor, evaluation)
+  await noteReturn(tx, monitor, incidentId, evaluation.state)
   if (monitor.returned_late && incidentId !== null) await noteLateReturns(tx, monitor, incidentId)
-  await saveJudgement(tx.sql, monitor, {
-    state: judgement.state,
+  await saveEvaluation(tx.sql, monitor, {
+    state: evaluation.state,
     incidentId,
-    quiet: isQuiet(judgement.state),
-    awaitingProof: judgement.awaiting_proof,
-    judgeAtMs: judgement.wake_ms,
+    quiet: isQuiet(evaluation.state),
+    awaitingProof: evaluation.awaiting_proof,
+    evaluateAtMs: evaluation.wake_ms,
   })
   const hasPassed = evidence.vantages.some(({ tests: [test] }) => test !== undefined && isPass(test.outcome))
-  if (monitor.rules.overdue_s && hasPassed && judgement.state.suspicion === null)
+  if (monitor.rules.overdue_s && hasPassed && evaluation.state.suspicion === null)
     await learnOverdue(tx.sql, monitor)
   const { customer_id, mail_system_id } = monitor
-  if (mail_system_id !== null && serviceBeginsToFail(monitor, judgement))
+  if (mail_system_id !== null && serviceBeginsToFail(monitor, evaluation))
     await testEarly(tx, { customer_id, mail_system_id })
-  if (judgement.state.decision !== monitor.state.decision) {
+  if (evaluation.state.decision !== monitor.state.decision) {
     tx.logger.info(
       {
         monitor: monitor.monitor_id,
         from: monitor.state.decision,
-        to: judgement.state.decision,
-        reason: judgement.state.reason,
-        votes: decidingVotes(judgement),
+        to: evaluation.state.decision,
+        reason: evaluation.state.reason,
+        votes: decidingVotes(evaluation),
       },
       'decision',
     )
@@ -96,20 +96,20 @@ export async function judgeMonitor(tx: Transaction, monitor: ClaimedMonitor): Pr
       id: monitor.monitor_id,
     })
   }
-  return judgement
+  return evaluation
 }
 
 /** A failure that may be the probe's own does not count, or one broken probe would have all mail tested. */
-const serviceBeginsToFail = ({ port, state }: ClaimedMonitor, judgement: Judgement): boolean =>
+const serviceBeginsToFail = ({ port, state }: ClaimedMonitor, evaluation: Evaluation): boolean =>
   port !== null &&
   ['up', 'slow', 'suspected'].includes(state.decision) &&
-  decidingVotes(judgement).some(({ reason }) => reason === 'failed' || reason === 'retest_awaited')
+  decidingVotes(evaluation).some(({ reason }) => reason === 'failed' || reason === 'retest_awaited')
 
 /**
  * The votes that opened or ended an incident. After that `votes` may be empty, as they belong to the next
  * question.
  */
-const decidingVotes = ({ effects, votes }: Judgement): VoteView[] =>
+const decidingVotes = ({ effects, votes }: Evaluation): VoteView[] =>
   effects.flatMap((effect) => ('votes' in effect && effect.votes.length > 0 ? [effect.votes] : [])).at(-1) ??
   votes
 
@@ -117,10 +117,10 @@ const decidingVotes = ({ effects, votes }: Judgement): VoteView[] =>
 async function carryOut(
   tx: Transaction,
   monitor: ClaimedMonitor,
-  judgement: Judgement,
+  evaluation: Evaluation,
 ): Promise<string | null> {
   let incidentId = monitor.incident_id
-  for (const effect of judgement.effects) {
+  for (const effect of evaluation.effects) {
     switch (effect.kind) {
       case 'ask': {
         const id = uuidv7(tx.runtime)

@@ -3,8 +3,8 @@
  * (probe/schedule/retest.ts).
  */
 import { afterFailedLogin, type LoginBackoff } from '../../common/login-backoff.ts'
-import type { LocationEvidence, MonitorRules } from '../../coordinator/core/judgement/evidence.ts'
-import type { TestFact } from '../../coordinator/core/judgement/verdict.ts'
+import type { LocationEvidence, MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
+import type { TestFact } from '../../coordinator/core/evaluation/verdict.ts'
 
 export type Probe = {
   region: string

@@ -4,7 +4,7 @@
  */
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { judgeNext } from '../../../coordinator/flow/incidents/judge.ts'
+import { evaluateNext } from '../../../coordinator/flow/incidents/evaluate.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import { sessionsWaitingForLocks } from '../../support/locks.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
@@ -33,12 +33,12 @@ test('a judgement that the database interrupts is made again as soon as it is ba
   // The lock stops the evaluation while it reads its evidence.
   await own.admin.begin(async (sql) => {
     await sql`lock table overdues`
-    const interrupted = expect(judgeNext(context)).rejects.toThrow()
+    const interrupted = expect(evaluateNext(context)).rejects.toThrow()
     await expect.poll(() => sessionsWaitingForLocks(own.admin)).toBeGreaterThan(0)
     await cutConnections()
     await interrupted
   })
-  expect(await judgeNext(context)).toBe(true)
+  expect(await evaluateNext(context)).toBe(true)
   expect((await monitor.state()).decision).toBe('suspected')
 })
 
@@ -46,9 +46,9 @@ test('a judgement that fails by itself is left alone for a while, so that the ot
   const monitor = await suspected()
   const { context } = monitor
   await own.admin`alter table overdues rename to missing`
-  await expect(judgeNext(context)).rejects.toThrow('overdues')
+  await expect(evaluateNext(context)).rejects.toThrow('overdues')
   await own.admin`alter table missing rename to overdues`
-  expect(await judgeNext(context)).toBe(false)
+  expect(await evaluateNext(context)).toBe(false)
   await monitor.passTime(60)
-  expect(await judgeNext(context)).toBe(true)
+  expect(await evaluateNext(context)).toBe(true)
 })

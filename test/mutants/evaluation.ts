@@ -5,15 +5,15 @@
 import type { Mutant } from './mutant.ts'
 
 const bound = 'test/unit/monitors/core-detection-bound.test.ts'
-const transcripts = 'test/scenarios/judgement-transcripts.test.ts'
-const evidence = 'test/scenarios/judgement-evidence.test.ts'
+const transcripts = 'test/scenarios/evaluation-transcripts.test.ts'
+const evidence = 'test/scenarios/evaluation-evidence.test.ts'
 const aheadUnknown =
   'a probe whose clock is ahead by seconds that nobody knows of: its slot seems to begin after the test'
 
 export const suspicionMutants: Mutant[] = [
   {
     name: 'outage-begins-with-its-first-failing-test',
-    file: 'coordinator/core/judgement/incident-opening.ts',
+    file: 'coordinator/core/evaluation/incident-opening.ts',
     find: 'last_good_ms: lastGoodMs(evidence, since_ms)',
     replace: 'last_good_ms: since_ms',
     why: 'An outage began at some time after the last good test was sent.',
@@ -24,7 +24,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'good-test-of-after-the-first-failing-one',
-    file: 'coordinator/core/judgement/incident-opening.ts',
+    file: 'coordinator/core/evaluation/incident-opening.ts',
     find: 'isPass(test.outcome) && test.started_ms < beforeMs',
     replace: 'isPass(test.outcome) && test.started_ms < beforeMs * 2',
     why: 'A good test that was sent after the first failing one says nothing about the beginning.',
@@ -35,7 +35,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'slot-of-the-away-waited-for',
-    file: 'coordinator/core/judgement/asking.ts',
+    file: 'coordinator/core/evaluation/asking.ts',
     find: 'location.connected_ms > startedMs',
     replace: 'location.connected_ms < 0',
     why: 'A probe that was away when its slot was due may have missed it.',
@@ -43,7 +43,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'forgotten-question-waited-for',
-    file: 'coordinator/core/judgement/asking.ts',
+    file: 'coordinator/core/evaluation/asking.ts',
     find: '(isOut && mayBeForgotten(',
     replace: '(!isOut && mayBeForgotten(',
     why: 'A probe that was restarted after it was asked may have forgotten the job.',
@@ -54,7 +54,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'overdue-answer-asked-for-at-each-return',
-    file: 'coordinator/core/judgement/asking.ts',
+    file: 'coordinator/core/evaluation/asking.ts',
     find: 'return !location.overdue.some(',
     replace: 'return askedMs > 0 || !location.overdue.some(',
     why: 'A link that comes and goes causes no flood of questions: an overdue test is still under way.',
@@ -65,7 +65,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'answered-slot-of-a-clock-ahead-waited-for',
-    file: 'coordinator/core/judgement/asking.ts',
+    file: 'coordinator/core/evaluation/asking.ts',
     find: 'test.started_ms >= startedMs - unnoticedMs',
     replace: 'test.started_ms >= startedMs',
     why: 'If a clock is ahead, its slot seems to begin after the test that has answered.',
@@ -73,7 +73,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'late-slot-mail-of-a-clock-ahead-starts-nobody',
-    file: 'coordinator/core/judgement/hedge.ts',
+    file: 'coordinator/core/evaluation/hedge.ts',
     find: 'const earlyMs = Math.min(unnoticedMs, periodMs / 4)',
     replace: 'const earlyMs = Math.min(unnoticedMs, 0)',
     why: 'A clock that is ahead sends the mail of a slot before the slot is due by ours.',
@@ -81,7 +81,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'hold-by-the-first-question-only',
-    file: 'coordinator/core/judgement/suspicion.ts',
+    file: 'coordinator/core/evaluation/suspicion.ts',
     find: '[first, ...others].flatMap(holdEndsOf(rules))',
     replace: '[first].flatMap(holdEndsOf(rules))',
     why: 'A failure that began earlier but was reported later has lasted its three minutes sooner.',
@@ -92,7 +92,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'future-asked-about-again-and-again',
-    file: 'coordinator/core/judgement/hedge.ts',
+    file: 'coordinator/core/evaluation/hedge.ts',
     find: 'started_ms <= nowMs && nowMs < started_ms',
     replace: 'nowMs < started_ms',
     why: 'A clock that was set does not flood the customer with mail.',
@@ -103,7 +103,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'hedge-only-while-nothing-is-suspected',
-    file: 'coordinator/core/judgement/suspicion.ts',
+    file: 'coordinator/core/evaluation/suspicion.ts',
     find: 'hedge(asking.suspicion.asked, moment)',
     replace: "hedge(asking.suspicion.asked, { ...moment, rules: { ...rules, mode: 'fast' } })",
     why: 'A slow slot starts the others even while an older trouble is under discussion: the bound relies on it.',
@@ -114,7 +114,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'not-run-asked-again-and-again',
-    file: 'coordinator/core/judgement/asking.ts',
+    file: 'coordinator/core/evaluation/asking.ts',
     find: 'test.finished_ms + lookAgainMs : askedMs + answerMs(rules)',
     replace: 'test.finished_ms + lookAgainMs : askedMs + lookAgainMs',
     why: 'A vantage that was asked gets time to answer before it is asked again.',
@@ -125,7 +125,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'not-run-taken-for-an-answer',
-    file: 'coordinator/core/judgement/hedge.ts',
+    file: 'coordinator/core/evaluation/hedge.ts',
     find: "outcome !== 'not_run'",
     replace: "outcome !== 'blocked'",
     why: 'A test that was not run answers nothing.',
@@ -136,7 +136,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'earlier-test-votes',
-    file: 'coordinator/core/judgement/votes.ts',
+    file: 'coordinator/core/evaluation/votes.ts',
     find: 'location.tests.filter((test) => test.started_ms >= sinceMs)',
     replace: 'location.tests.filter((test) => test.finished_ms >= sinceMs)',
     why: 'Only tests sent since the first failing test of the suspicion vote.',
@@ -144,7 +144,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'first-vote-stands',
-    file: 'coordinator/core/judgement/votes.ts',
+    file: 'coordinator/core/evaluation/votes.ts',
     find: 'const tests = testsSince(vantage, sinceMs)',
     replace: 'const tests = testsSince(vantage, sinceMs).slice(-1)',
     why: 'The latest test of a vantage votes.',
@@ -152,7 +152,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'running-slot-not-waited-for',
-    file: 'coordinator/core/judgement/asking.ts',
+    file: 'coordinator/core/evaluation/asking.ts',
     find: 'return nowMs < answersMs ? answersMs : null',
     replace: 'return null',
     why: 'A slot that is already running answers the question.',
@@ -163,7 +163,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'lost-vantage-asked',
-    file: 'coordinator/core/judgement/asking.ts',
+    file: 'coordinator/core/evaluation/asking.ts',
     find: 'if (vantage.lost) return neverMs',
     replace: '',
     why: 'A vantage that is not there is not asked.',
@@ -174,7 +174,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'retest-skipped',
-    file: 'coordinator/core/judgement/votes.ts',
+    file: 'coordinator/core/evaluation/votes.ts',
     find: "const isFirst = effectiveMode(rules) === 'seed'",
     replace: 'const isFirst = rules.vantages === 0',
     why: 'In mode seed the suspecting vantage fails only after its re-test.',
@@ -182,7 +182,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'who-tests-itself-is-asked-beside',
-    file: 'coordinator/core/judgement/votes.ts',
+    file: 'coordinator/core/evaluation/votes.ts',
     find: "failures.some(({ cause }) => cause === 'slot' || cause === 'retest')",
     replace: "failures[0]?.cause === 'slot' || failures[0]?.cause === 'retest'",
     why: 'A vantage that was asked once goes on testing by itself, and need not be asked each time.',
@@ -193,7 +193,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'retest-awaited-that-nobody-makes',
-    file: 'coordinator/core/judgement/votes.ts',
+    file: 'coordinator/core/evaluation/votes.ts',
     find: '(passBefore === null || isExtra(passBefore))',
     replace: 'true',
     why: 'Nobody repeats the last tests of the faster rhythm, and the operator would be woken for a re-test that never comes.',
@@ -204,7 +204,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'retest-not-waited-for',
-    file: 'coordinator/core/judgement/suspicion.ts',
+    file: 'coordinator/core/evaluation/suspicion.ts',
     find: 'const retestOut = nowMs < deadlineMs && isRetestAwaited(votes, question)',
     replace: 'const retestOut = nowMs < question.since_ms && isRetestAwaited(votes, question)',
     why: 'A quorum of the others does not stand in for the re-test of the suspecting vantage.',
@@ -212,7 +212,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'one-vantage-not-tested-twice',
-    file: 'coordinator/core/judgement/votes.ts',
+    file: 'coordinator/core/evaluation/votes.ts',
     find: "rules.vantages === 1 ? 'seed' : rules.mode",
     replace: 'rules.mode',
     why: 'One vantage is always judged by its double test, whatever its mode.',
@@ -223,7 +223,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'hard-failure-not-held',
-    file: 'coordinator/core/judgement/suspicion.ts',
+    file: 'coordinator/core/evaluation/suspicion.ts',
     find: "const held = (result === 'down' || allFail) &&",
     replace: 'const held = allFail &&',
     why: 'A refusal that lasts less than three minutes wakes nobody.',
@@ -231,7 +231,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'deadline-never-reached',
-    file: 'coordinator/core/judgement/suspicion.ts',
+    file: 'coordinator/core/evaluation/suspicion.ts',
     find: 'const unconfirmed = (nowMs >= deadlineMs || isFinal) &&',
     replace: 'const unconfirmed = isFinal &&',
     why: 'A suspicion whose votes stay out is given up at its deadline, and the operator paged.',
@@ -242,7 +242,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'substitute-never-seated',
-    file: 'coordinator/core/judgement/substitutes.ts',
+    file: 'coordinator/core/evaluation/substitutes.ts',
     find: 'if (probe === undefined) return',
     replace: 'if (probe === undefined || place !== spare) return',
     why: 'A lost vantage whose vote is out is replaced from the pool at once.',
@@ -253,7 +253,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'answers-ask-in-turn',
-    file: 'coordinator/core/judgement/question.ts',
+    file: 'coordinator/core/evaluation/question.ts',
     find: '(!isExtra(test) && ',
     replace: '(',
     why: 'Vantages that fail do not ask each other, and the customer, again and again.',
@@ -264,7 +264,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'faster-rhythm-asks-everybody',
-    file: 'coordinator/core/judgement/question.ts',
+    file: 'coordinator/core/evaluation/question.ts',
     find: " && test.cause !== 'open')",
     replace: ')',
     why: 'Where one region fails for hours the others test in their own rhythm.',
@@ -275,7 +275,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'second-word-of-the-faster-rhythm-not-waited-for',
-    file: 'coordinator/core/judgement/question.ts',
+    file: 'coordinator/core/evaluation/question.ts',
     find: 'const rhythmMs = failedBefore ?',
     replace: 'const rhythmMs = !failedBefore ?',
     why: 'The operator is not paged for a vantage whose next test is not due yet.',
@@ -286,7 +286,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'silence-told-of-again-at-once',
-    file: 'coordinator/core/judgement/standing.ts',
+    file: 'coordinator/core/evaluation/steady-state.ts',
     find: 'Math.max(evidence.observing_since_ms, state.settled_all_ms)',
     replace: 'evidence.observing_since_ms',
     why: 'A person who ends the incident of a silence is not paged for it again at once.',
@@ -294,7 +294,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'past-failures-that-were-asked-for-do-not-count',
-    file: 'coordinator/core/judgement/question.ts',
+    file: 'coordinator/core/evaluation/question.ts',
     find: 'suspicionBy((failures) => failures, state',
     replace: 'suspicionBy(newsOf, state',
     why: 'Nobody can be asked in the past, so every lost mail counts, even of a test that was asked for.',
@@ -305,7 +305,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'partial-settles-what-came-after',
-    file: 'coordinator/core/judgement/suspicion.ts',
+    file: 'coordinator/core/evaluation/suspicion.ts',
     find: 'settleUpTo(lastPass(votes), state, evidence)',
     replace: 'settleUpTo(lastPass(votes) + nowMs, state, evidence)',
     why: 'A pass speaks against no failure that was sent after it.',
@@ -316,7 +316,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'known-failure-opens-anew',
-    file: 'coordinator/core/judgement/question.ts',
+    file: 'coordinator/core/evaluation/question.ts',
     find: 'failures.findLast(({ started_ms }) => started_ms > settledMs(state, vantage))',
     replace: 'failures.at(-1)',
     why: 'What was known when an incident was ended by hand opens no new one.',
@@ -324,7 +324,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'silence-not-told',
-    file: 'coordinator/core/judgement/standing.ts',
+    file: 'coordinator/core/evaluation/steady-state.ts',
     find: "[...asking, { kind: 'open_incident', incident_kind: 'unconfirmed', ...known }]",
     replace: 'asking',
     why: 'The operator is told when nobody has anything to say.',
@@ -335,7 +335,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'silence-since-it-was-noticed',
-    file: 'coordinator/core/judgement/standing.ts',
+    file: 'coordinator/core/evaluation/steady-state.ts',
     find: 'Math.min(heard[rules.quorum - 1] ?? nowMs, nowMs)',
     replace: 'nowMs',
     why: 'A silence began with the last result, not when it was noticed.',
@@ -346,7 +346,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'deadline-in-an-empty-room',
-    file: 'coordinator/core/judgement/suspicion.ts',
+    file: 'coordinator/core/evaluation/suspicion.ts',
     find: 'evidence.observing_since_ms + answerMs(rules)',
     replace: '0 * evidence.observing_since_ms * answerMs(rules)',
     why: 'After a break of the coordinator the time to answer starts anew.',
@@ -357,7 +357,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'passes-not-asked-again',
-    file: 'coordinator/core/judgement/asking.ts',
+    file: 'coordinator/core/evaluation/asking.ts',
     find: "if (vote === 'pass') return passAgainMs(cast, askedMs, round)",
     replace: "if (vote === 'pass') return neverMs",
     why: 'A vantage that passed is asked again when another begins to fail.',
@@ -368,18 +368,18 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'one-question-only',
-    file: 'coordinator/core/judgement/suspicion.ts',
+    file: 'coordinator/core/evaluation/suspicion.ts',
     find: 'const down = [first, ...others].find(({ isDown }) => isDown)',
     replace: 'const down = [first].find(({ isDown }) => isDown)',
     why: 'Passes from before a new outage do not speak against it while an older question is open.',
     caughtBy: {
-      file: 'test/scenarios/judgement-bound.test.ts',
+      file: 'test/scenarios/evaluation-bound.test.ts',
       test: 'an outage that begins while one vantage fails alone > is found within the bound in mode fast',
     },
   },
   {
     name: 'lost-vantage-waited-for',
-    file: 'coordinator/core/judgement/suspicion.ts',
+    file: 'coordinator/core/evaluation/suspicion.ts',
     find: "inTime === 'open' && nowMs >= deadlineMs ? decideWithoutAbsent",
     replace: "inTime === 'open' && nowMs < 0 ? decideWithoutAbsent",
     why: 'At the deadline, a quorum that passes does not need the lost vantages.',
@@ -387,7 +387,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'old-news-suspects',
-    file: 'coordinator/core/judgement/question.ts',
+    file: 'coordinator/core/evaluation/question.ts',
     find: 'if (newest === undefined || isStale(newest, rules, nowMs)) return []',
     replace: 'if (newest === undefined) return []',
     why: 'A failure of hours ago opens no suspicion.',
@@ -395,12 +395,12 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'pending-monitor-judged',
-    file: 'coordinator/core/judgement/judgement.ts',
-    find: 'if (!state.watched) return judgePending(state, moment)',
+    file: 'coordinator/core/evaluation/evaluate.ts',
+    find: 'if (!state.watched) return evaluatePending(state, moment)',
     replace: '',
     why: 'A monitor that has never returned pages nobody.',
     caughtBy: {
-      file: 'test/scenarios/judgement-properties.test.ts',
+      file: 'test/scenarios/evaluation-properties.test.ts',
       test: 'whatever the evidence > a monitor that has never returned pages nobody',
     },
   },
@@ -409,7 +409,7 @@ export const suspicionMutants: Mutant[] = [
 export const incidentMutants: Mutant[] = [
   {
     name: 'all-clear-settles-all',
-    file: 'coordinator/core/judgement/incident.ts',
+    file: 'coordinator/core/evaluation/incident.ts',
     find: 'settleUpTo(lastPass(votes), state, evidence)',
     replace: 'settleUpTo(Math.max(nowMs, lastPass(votes)), state, evidence)',
     why: 'The all-clear settles no failure that was sent after the passes on which it rests.',
@@ -420,7 +420,7 @@ export const incidentMutants: Mutant[] = [
   },
   {
     name: 'first-return-settles-all',
-    file: 'coordinator/core/judgement/judgement.ts',
+    file: 'coordinator/core/evaluation/evaluate.ts',
     find: 'Math.min(tests[0]?.started_ms ?? passMs, passMs)',
     replace: 'tests[0]?.started_ms ?? passMs',
     why: 'The first return settles no failure that was sent after it.',
@@ -431,7 +431,7 @@ export const incidentMutants: Mutant[] = [
   },
   {
     name: 'recovery-with-one-witness',
-    file: 'coordinator/core/judgement/incident.ts',
+    file: 'coordinator/core/evaluation/incident.ts',
     find: 'if (witnessCount(votes) > 1) return passing >= 2',
     replace: 'if (witnessCount(votes) > 1) return passing >= 1',
     why: 'Where there are several witnesses, an incident ends when two of them pass.',
@@ -442,7 +442,7 @@ export const incidentMutants: Mutant[] = [
   },
   {
     name: 'recovery-by-an-earlier-test',
-    file: 'coordinator/core/judgement/incident.ts',
+    file: 'coordinator/core/evaluation/incident.ts',
     find: 'votesSince(incident.opened_ms, moment)',
     replace: 'votesSince(incident.since_ms, moment)',
     why: 'Only tests sent after the incident opened can end it.',
@@ -453,7 +453,7 @@ export const incidentMutants: Mutant[] = [
   },
   {
     name: 'one-pass-of-one-vantage-ends',
-    file: 'coordinator/core/judgement/incident.ts',
+    file: 'coordinator/core/evaluation/incident.ts',
     find: "return vote === 'pass' && previous !== undefined && isPass(previous.outcome)",
     replace: "return vote === 'pass' && previous !== null",
     why: 'One vantage needs two passes in a row.',

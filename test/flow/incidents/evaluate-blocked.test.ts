@@ -44,7 +44,7 @@ describe('vantages that say nothing', () => {
       where monitor_id = ${monitor.id}`
     for (const region of ['eu', 'us', 'ap']) await monitor.report(region, [other('ok', agoS)])
   }
-  const judged = async (): Promise<string> => {
+  const evaluated = async (): Promise<string> => {
     await api.admin`update monitor_states set judge_at = now() where monitor_id = ${monitor.id}`
     await monitor.judge()
     return `${(await monitor.state()).decision}, ${(await monitor.pages()).length} pages`
@@ -52,7 +52,7 @@ describe('vantages that say nothing', () => {
   test('are silent when no mail has passed for two periods, the timeout and a minute, and not before', async () => {
     await passed(7700)
     for (const region of ['eu', 'us']) await monitor.report(region, [other('not_run', 10)])
-    expect(await judged()).toBe('up, 0 pages')
+    expect(await evaluated()).toBe('up, 0 pages')
   })
 
   test('are silent then: the operator is told why, and the customer nothing', async () => {
@@ -60,7 +60,7 @@ describe('vantages that say nothing', () => {
     // One location still passes, so the rejections are about the addresses of the others.
     for (const region of ['eu', 'us']) await monitor.report(region, [blocked(7900), blocked(10)])
     await monitor.report('ap', [other('ok', 100)])
-    expect(await judged()).toBe('unconfirmed, 1 pages')
+    expect(await evaluated()).toBe('unconfirmed, 1 pages')
     const [notification] = await monitor.pages()
     expect(notification).toMatchObject({ recipient: 'operator', kind: 'unconfirmed' })
     expect(notification?.text).toMatch(/our probe is blocked: 554 5\.7\.1 Client host .* blocked using zen/)
@@ -71,7 +71,7 @@ describe('vantages that say nothing', () => {
     await api.admin`
       update assignments set withdrawn_at = now()
       where monitor_id = ${monitor.id} and probe_id <> ${monitor.probe('eu').id}`
-    expect(await judged()).toBe('unconfirmed, 1 pages')
+    expect(await evaluated()).toBe('unconfirmed, 1 pages')
     expect((await monitor.pages())[0]?.text).toMatch(
       /too few healthy probes: only eu reporting, too few for a quorum: add a location/,
     )
@@ -81,9 +81,9 @@ describe('vantages that say nothing', () => {
     await passed(1500)
     await api.admin`update monitors set period_s = 300, timeout_s = 60, generation = generation + 1
       where id = ${monitor.id}`
-    expect(await judged()).toBe('up, 0 pages')
+    expect(await evaluated()).toBe('up, 0 pages')
     await api.admin`update assignments set generation = generation + 1 where monitor_id = ${monitor.id}`
-    expect(await judged()).toBe('unconfirmed, 1 pages')
+    expect(await evaluated()).toBe('unconfirmed, 1 pages')
   })
 })
 

@@ -9,35 +9,35 @@
  *   40:31 PAGE customer, since 20:00: eu fail, us fail, ap fail
  */
 
-import { weigh } from '../../coordinator/core/judgement/counting.ts'
+import { weigh } from '../../coordinator/core/evaluation/counting.ts'
+import {
+  evaluate,
+  evaluateInTurns,
+  initialMonitorState,
+  isQuiet,
+  resolveByHand,
+} from '../../coordinator/core/evaluation/evaluate.ts'
 import type {
   Decision,
   Effect,
+  EvaluationReason,
   Evidence,
-  JudgementReason,
   MonitorRules,
   MonitorState,
   VoteView,
-} from '../../coordinator/core/judgement/evidence.ts'
-import {
-  initialMonitorState,
-  isQuiet,
-  judge,
-  judgeInTurns,
-  resolveByHand,
-} from '../../coordinator/core/judgement/judgement.ts'
-import { isLateNews } from '../../coordinator/core/judgement/past-outage.ts'
-import { mayFail, type TestFact } from '../../coordinator/core/judgement/verdict.ts'
-import { type Ended, evidenceOf, goOn, makeProbe, noteLogin, type Probe } from './judgement-probe.ts'
-import { defaultRules, type Fate, fateMs, lateMs, outcomeOf, type Setting } from './judgement-setting.ts'
-import { ballots, clock, startMs } from './judgement-words.ts'
+} from '../../coordinator/core/evaluation/evidence.ts'
+import { isLateNews } from '../../coordinator/core/evaluation/past-outage.ts'
+import { mayFail, type TestFact } from '../../coordinator/core/evaluation/verdict.ts'
+import { type Ended, evidenceOf, goOn, makeProbe, noteLogin, type Probe } from './evaluation-probe.ts'
+import { defaultRules, type Fate, fateMs, lateMs, outcomeOf, type Setting } from './evaluation-setting.ts'
+import { ballots, clock, startMs } from './evaluation-words.ts'
 
 const heartbeatMs = 5000
 
 type Opening = Extract<Effect, { kind: 'open_incident' | 'confirm_incident' }>
 
 /** A change of the decision, or of the reason for it. */
-export type Change = { from: Decision; to: Decision; reason: JudgementReason }
+export type Change = { from: Decision; to: Decision; reason: EvaluationReason }
 
 export class Story {
   readonly lines: string[] = []
@@ -158,18 +158,18 @@ export class Story {
     if (!this.#coordinating(this.#nowMs)) return
     const before = this.state
     const evidence = this.evidence()
-    const judgement = judge(before, this.rules, evidence, this.#nowMs)
-    this.state = judgement.state
+    const evaluation = evaluate(before, this.rules, evidence, this.#nowMs)
+    this.state = evaluation.state
     if (this.state.late === null) this.#lateSinceMs = null
-    this.#wakeMs = judgement.wake_ms
+    this.#wakeMs = evaluation.wake_ms
     this.#noteChange(before, () =>
-      judgeInTurns(before, weigh({ ...before, blocked: {} }, this.rules, evidence, this.#nowMs)).map(
+      evaluateInTurns(before, weigh({ ...before, blocked: {} }, this.rules, evidence, this.#nowMs)).map(
         ({ state }) => state,
       ),
     )
-    const asked = judgement.effects.flatMap((effect) => (effect.kind === 'ask' ? [effect.probe_id] : []))
+    const asked = evaluation.effects.flatMap((effect) => (effect.kind === 'ask' ? [effect.probe_id] : []))
     if (asked.length > 0) this.#tell(`ask ${asked.join(', ')}`)
-    for (const effect of judgement.effects) this.#perform(effect)
+    for (const effect of evaluation.effects) this.#perform(effect)
   }
 
   second = (): number => (this.#nowMs - startMs) / 1000

@@ -3,17 +3,25 @@
  * anything. Silence about the customer's mail is not good news.
  */
 import { batchAgeMsMax, clockToleranceMs } from '../../../common/limits.ts'
-import type { Effect, Evidence, Judgement, Location, Moment, MonitorRules, MonitorState } from './evidence.ts'
+import type {
+  Effect,
+  Evaluation,
+  Evidence,
+  Location,
+  Moment,
+  MonitorRules,
+  MonitorState,
+} from './evidence.ts'
 import { witnesses } from './failure-domain.ts'
 import { hedge } from './hedge.ts'
 import { lastGoodMs, withWitnesses } from './incident-opening.ts'
-import { judgeLateNews } from './past-outage.ts'
+import { evaluateLateNews } from './past-outage.ts'
 import { newIncident, turn } from './suspicion.ts'
 import { currentUntilMs, staleAfterMs, standingVerdict, type Verdict } from './verdict.ts'
 import { castVote, plannedOf, viewOf } from './votes.ts'
 import { isWitnessedByQuorum } from './witnessed.ts'
 
-export function judgeStanding(state: MonitorState, moment: Moment): Judgement {
+export function evaluateSteadyState(state: MonitorState, moment: Moment): Evaluation {
   const { rules, evidence, nowMs } = moment
   const hedging = hedge(state.hedge?.asked ?? {}, moment)
   const next = { ...state, hedge: hedging.wake_ms === null ? null : { asked: hedging.asked } }
@@ -23,13 +31,13 @@ export function judgeStanding(state: MonitorState, moment: Moment): Judgement {
     state.incident === null ? Math.max(evidence.observing_since_ms, state.settled_all_ms) : null
   const standing = standingWitnesses(graceFromMs, moment)
   const staleMs = quorumIsFreshUntil(standing, rules, evidence, graceFromMs)
-  if (nowMs > staleMs) return judgeSilence(next, standing.length, hedging.effects, moment)
+  if (nowMs > staleMs) return evaluateSilence(next, standing.length, hedging.effects, moment)
 
-  const news = judgeLateNews(next, moment)
+  const news = evaluateLateNews(next, moment)
   // The reason says why the decision was taken, and stands for as long as the decision does.
   const reasonOf = (decision: MonitorState['decision'], reason: MonitorState['reason']) =>
     news.effects.length > 0 ? 'over_before_heard' : decision === state.decision ? state.reason : reason
-  const decided = (decision: MonitorState['decision'], reason: MonitorState['reason']): Judgement => ({
+  const decided = (decision: MonitorState['decision'], reason: MonitorState['reason']): Evaluation => ({
     state: turn({ ...news.state, incident: null }, decision, reasonOf(decision, reason), nowMs),
     effects: [
       ...hedging.effects,
@@ -115,12 +123,12 @@ const toldMs = (location: Location): number | null =>
 const saysNothing = ({ tests }: Location): boolean => tests[0]?.verdict === 'abstain'
 
 /** Too few vantages have anything to say. That silence is for the operator to look into. */
-function judgeSilence(
+function evaluateSilence(
   state: MonitorState,
   witnessCount: number,
   asking: Effect[],
   { rules, evidence, nowMs }: Moment,
-): Judgement {
+): Evaluation {
   const planned = plannedOf(evidence)
   const tooFew = witnessCount < rules.quorum
   // Tests that abstain tell the operator why. Where there are too few witnesses, all that are left are shown.

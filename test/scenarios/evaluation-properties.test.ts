@@ -2,17 +2,17 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { isFailure, type Outcome, outcomes } from '../../common/wire/results.ts'
+import { evaluate, initialMonitorState } from '../../coordinator/core/evaluation/evaluate.ts'
 import type {
   Evidence,
   LocationEvidence,
   MonitorRules,
   MonitorState,
-} from '../../coordinator/core/judgement/evidence.ts'
-import { witnesses } from '../../coordinator/core/judgement/failure-domain.ts'
-import { withNotices } from '../../coordinator/core/judgement/flapping.ts'
-import { initialMonitorState, judge } from '../../coordinator/core/judgement/judgement.ts'
-import type { TestFact } from '../../coordinator/core/judgement/verdict.ts'
-import { defaultRules } from '../support/judgement-setting.ts'
+} from '../../coordinator/core/evaluation/evidence.ts'
+import { witnesses } from '../../coordinator/core/evaluation/failure-domain.ts'
+import { withNotices } from '../../coordinator/core/evaluation/flapping.ts'
+import type { TestFact } from '../../coordinator/core/evaluation/verdict.ts'
+import { defaultRules } from '../support/evaluation-setting.ts'
 
 const nowMs = Date.UTC(2026, 10, 23, 12)
 const s = 1000
@@ -123,7 +123,7 @@ const history = fc.record({
   laterS: fc.integer({ min: 0, max: 900 }),
 })
 const stateAfter = (rules: MonitorRules, before: Evidence, watched: boolean, atMs: number): MonitorState =>
-  judge(
+  evaluate(
     { ...initialMonitorState(atMs - s), watched, decision: watched ? 'up' : 'pending' },
     rules,
     before,
@@ -135,8 +135,8 @@ describe('whatever the evidence', () => {
     fc.assert(
       fc.property(history, ({ rules, before, evidence, watched, laterS }) => {
         const state = stateAfter(rules, before, watched, nowMs - laterS * s)
-        const first = judge(state, rules, evidence, nowMs)
-        const second = judge(first.state, rules, withNotices(evidence, first.effects, nowMs), nowMs)
+        const first = evaluate(state, rules, evidence, nowMs)
+        const second = evaluate(first.state, rules, withNotices(evidence, first.effects, nowMs), nowMs)
         expect(second.effects).toEqual([])
         expect(second.state).toEqual(first.state)
       }),
@@ -148,7 +148,7 @@ describe('whatever the evidence', () => {
     fc.assert(
       fc.property(history, ({ rules, before, evidence, watched, laterS }) => {
         const state = stateAfter(rules, before, watched, nowMs - laterS * s)
-        const { state: after, wake_ms } = judge(state, rules, evidence, nowMs)
+        const { state: after, wake_ms } = evaluate(state, rules, evidence, nowMs)
         if (wake_ms !== null) {
           expect(wake_ms).toBeGreaterThan(nowMs)
           expect(wake_ms).toBeLessThan(nowMs + 86_400 * s)
@@ -163,7 +163,7 @@ describe('whatever the evidence', () => {
     fc.assert(
       fc.property(history, ({ rules, before, evidence, watched, laterS }) => {
         const state = stateAfter(rules, before, watched, nowMs - laterS * s)
-        const { effects } = judge(state, rules, evidence, nowMs)
+        const { effects } = evaluate(state, rules, evidence, nowMs)
         for (const effect of effects) {
           if (
             effect.kind !== 'confirm_incident' &&
@@ -203,7 +203,7 @@ describe('whatever the evidence', () => {
             tests: location.tests.filter(({ outcome }) => outcome !== 'ok' && outcome !== 'slow'),
           })),
         }
-        const { effects, state } = judge(initialMonitorState(nowMs), rules, silent, nowMs)
+        const { effects, state } = evaluate(initialMonitorState(nowMs), rules, silent, nowMs)
         expect(state.decision).toBe('pending')
         // A notice that a server refuses the probe is useful from the first test on.
         expect(effects.filter(({ kind }) => kind !== 'sender_blocked')).toEqual([])
@@ -218,11 +218,11 @@ describe('whatever the evidence', () => {
         let state = stateAfter(rules, before, true, nowMs - laterS * s)
         let atMs = nowMs
         for (let wakes = 0; wakes < 300; wakes++) {
-          const judgement = judge(state, rules, evidence, atMs)
-          state = judgement.state
+          const evaluation = evaluate(state, rules, evidence, atMs)
+          state = evaluation.state
           if (state.suspicion === null || state.incident !== null) return
-          if (judgement.wake_ms === null) break
-          atMs = judgement.wake_ms
+          if (evaluation.wake_ms === null) break
+          atMs = evaluation.wake_ms
         }
         expect.fail(`still ${state.decision} (${state.reason}) after ${(atMs - nowMs) / s} s`)
       }),

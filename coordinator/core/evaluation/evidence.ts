@@ -101,7 +101,7 @@ export type OpenIncident = {
 
 export type MonitorState = {
   decision: Decision
-  reason: JudgementReason
+  reason: EvaluationReason
   decision_since_ms: number
   /** A verified return has been seen, so we may send mail there and page somebody. */
   watched: boolean
@@ -136,7 +136,7 @@ export type LateNews = {
   told: { since_ms: number; ended_ms: number }[]
 }
 
-export type JudgementReason =
+export type EvaluationReason =
   | 'no_return_yet'
   | 'first_return'
   | 'all_well'
@@ -227,7 +227,7 @@ export type Effect =
   | { kind: 'sender_blocked'; probe_id: string; test_id: string }
   | { kind: 'block_ended'; probe_id: string }
 
-export type Judgement = {
+export type Evaluation = {
   state: MonitorState
   effects: Effect[]
   /** When to judge again if nothing happens first; null: not at all. */

@@ -3,16 +3,16 @@
  */
 import { describe, expect, test } from 'vitest'
 import type { Outcome } from '../../common/wire/results.ts'
+import { evaluate, initialMonitorState } from '../../coordinator/core/evaluation/evaluate.ts'
 import type {
   Evidence,
   LocationEvidence,
   MonitorState,
   OpenIncident,
-} from '../../coordinator/core/judgement/evidence.ts'
-import { initialMonitorState, judge } from '../../coordinator/core/judgement/judgement.ts'
-import { newIncident } from '../../coordinator/core/judgement/suspicion.ts'
-import type { TestFact } from '../../coordinator/core/judgement/verdict.ts'
-import { defaultRules } from '../support/judgement-setting.ts'
+} from '../../coordinator/core/evaluation/evidence.ts'
+import { newIncident } from '../../coordinator/core/evaluation/suspicion.ts'
+import type { TestFact } from '../../coordinator/core/evaluation/verdict.ts'
+import { defaultRules } from '../support/evaluation-setting.ts'
 
 const nowMs = Date.UTC(2026, 10, 23, 12)
 const ago = (seconds: number) => nowMs - seconds * 1000
@@ -78,7 +78,7 @@ const down = (incident: Partial<OpenIncident> = {}): MonitorState => ({
   incident: { ...newIncident('down', ago(7200), ago(6000)), asked_ms: ago(10), ...incident },
 })
 const effects = (state: MonitorState, of: Evidence, rules = defaultRules) =>
-  judge(state, rules, of, nowMs).effects.map((effect) =>
+  evaluate(state, rules, of, nowMs).effects.map((effect) =>
     effect.kind === 'ask' ? `ask ${effect.probe_id}` : effect.kind,
   )
 
@@ -104,19 +104,19 @@ describe('a suspicion', () => {
       'ask us',
     ])
     expect(
-      judge(since, defaultRules, evidence([location('eu', lostTwice), location('us', [old])]), nowMs).state
+      evaluate(since, defaultRules, evidence([location('eu', lostTwice), location('us', [old])]), nowMs).state
         .decision,
     ).toBe('unconfirmed')
     const oldPass = location('us', [ended('ok', 4000, 3990, 'job')])
     expect(
-      judge(since, defaultRules, evidence([location('eu', lostTwice), oldPass]), nowMs).votes,
+      evaluate(since, defaultRules, evidence([location('eu', lostTwice), oldPass]), nowMs).votes,
     ).toContainEqual(expect.objectContaining({ probe_id: 'us', vote: 'missing', reason: 'stale' }))
   })
 
   test('is not settled in the turn that seats a substitute: its vote is missing', () => {
     const passing = location('us', [ended('ok', 100, 96)])
     const lost = location('ap', [], { lost: true })
-    const { state } = judge(
+    const { state } = evaluate(
       up,
       defaultRules,
       evidence([location('eu', lostTwice), passing, lost], { pool }),
@@ -129,20 +129,20 @@ describe('a suspicion', () => {
     const well = (region: string) => location(region, [ended('ok', 9, 5)])
     const old = evidence([location('eu', [ended('timeout', 5000, 4400)]), well('us'), well('ap')])
     expect(effects(up, old)).toEqual([])
-    expect(judge(up, defaultRules, old, nowMs).state).toMatchObject({ decision: 'up', suspicion: null })
+    expect(evaluate(up, defaultRules, old, nowMs).state).toMatchObject({ decision: 'up', suspicion: null })
   })
 })
 
 describe('a test that was not run', () => {
   const failing = location('eu', lostTwice)
-  const suspected = judge(
+  const suspected = evaluate(
     up,
     defaultRules,
     evidence([failing, location('us', []), location('ap', [])]),
     nowMs,
   ).state
   const asksUs = (test: TestFact, afterS: number) =>
-    judge(
+    evaluate(
       suspected,
       defaultRules,
       evidence([failing, location('us', [test]), location('ap', [])]),
@@ -159,9 +159,9 @@ describe('a test that was not run', () => {
     const asked: number[] = []
     let state = suspected
     for (let afterS = 6; afterS <= 600; afterS += 1) {
-      const judgement = judge(state, defaultRules, news, nowMs + afterS * 1000)
-      state = judgement.state
-      if (judgement.effects.some((effect) => effect.kind === 'ask' && effect.probe_id === 'us'))
+      const evaluation = evaluate(state, defaultRules, news, nowMs + afterS * 1000)
+      state = evaluation.state
+      if (evaluation.effects.some((effect) => effect.kind === 'ask' && effect.probe_id === 'us'))
         asked.push(afterS)
     }
     expect(asked).toEqual([35])
@@ -185,14 +185,14 @@ describe('a test that was not run', () => {
 
 describe('a probe that has connected anew since it was asked', () => {
   const failing = location('eu', lostTwice)
-  const suspected = judge(
+  const suspected = evaluate(
     up,
     defaultRules,
     evidence([failing, location('us', []), location('ap', [])]),
     nowMs,
   ).state
   const asksUs = (afterS: number, changes: Partial<LocationEvidence>) =>
-    judge(
+    evaluate(
       suspected,
       defaultRules,
       evidence([failing, location('us', [], changes), location('ap', [])]),
@@ -235,9 +235,9 @@ describe('a mail that is told of as overdue while an older failure is under disc
         ended('ok', 300, 295),
         ...(asked === 0 ? [] : [ended('ok', 4 - seconds, 0 - seconds, 'job')]),
       ])
-      const judged = judge(state, hedged, evidence([eu, slow, us]), nowMs + seconds * 1000)
-      state = judged.state
-      asked += judged.effects.filter((effect) => effect.kind === 'ask' && effect.probe_id === 'us').length
+      const evaluated = evaluate(state, hedged, evidence([eu, slow, us]), nowMs + seconds * 1000)
+      state = evaluated.state
+      asked += evaluated.effects.filter((effect) => effect.kind === 'ask' && effect.probe_id === 'us').length
     }
     expect(asked).toBe(times)
   })
@@ -287,7 +287,7 @@ test('failed logins that take minutes to end do not multiply the retries', () =>
   const asked = { ...up, login_retries: { eu: { test_id: 'earlier', asked_ms: ago(200) } } }
   const retriesAfter = (failed: TestFact) => {
     const locations = [location('eu', [failed]), location('us', [ended('ok', 20, 19)])]
-    const { state } = judge(asked, defaultRules, evidence(locations), nowMs)
+    const { state } = evaluate(asked, defaultRules, evidence(locations), nowMs)
     return state.login_retries?.eu?.asked_ms === nowMs
   }
   expect(retriesAfter(ended('auth', 300, 10))).toBe(false)

@@ -220,7 +220,7 @@ function lastFailMs(sinceMs: number, endedMs: number, { vantages }: Moment['evid
  * failures are kept until the outage they tell of is over and no more can come: every vantage is there, and
  * has had the time to answer.
  */
-export function judgeLateNews(
+export function evaluateLateNews(
   state: MonitorState,
   moment: Moment,
 ): { state: MonitorState; effects: Effect[]; wake_ms: number | null } {

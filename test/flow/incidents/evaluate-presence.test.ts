@@ -1,8 +1,8 @@
 /** Presence: since when a coordinator can receive results, and when a probe was last heard. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { beat, touchSessions } from '../../../coordinator/store/fleet/probe-link.ts'
+import { claimDueMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
 import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
-import { claimDueMonitor } from '../../../coordinator/store/incidents/judging.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
 

@@ -1,16 +1,16 @@
 /** What a story of the judgement may set: the rules, what happens to mail, and who is there. */
 
 import type { Outcome } from '../../common/wire/results.ts'
-import type { MonitorRules } from '../../coordinator/core/judgement/evidence.ts'
-import type { FailureDomain } from '../../coordinator/core/judgement/failure-domain.ts'
+import type { MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
+import type { FailureDomain } from '../../coordinator/core/evaluation/failure-domain.ts'
 import { sampleRules } from './sample-settings.ts'
 
 export const defaultRules: MonitorRules = sampleRules
 
 /**
  * How one test ends, and how long that takes in seconds. `lost`: the probe waits until the timeout. `late`:
- * the mail comes back after it. `nameless`: DNS does not answer. `busy`: a service defers at once. `auth`: the
- * login fails.
+ * the mail comes back after it. `nameless`: DNS does not answer. `busy`: a service defers at once. `auth`:
+ * the login fails.
  */
 export type Fate =
   | 'ok'

@@ -2,10 +2,10 @@
  * What the lines of a transcript of the judgement do: they set the scene of a story, let time pass, and tell
  * what happened meanwhile.
  */
-import type { MonitorRules } from '../../coordinator/core/judgement/evidence.ts'
-import type { FailureDomain } from '../../coordinator/core/judgement/failure-domain.ts'
-import { type Fate, outcomeOf, type Setting } from './judgement-setting.ts'
-import { type Change, Story } from './judgement-story.ts'
+import type { MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
+import type { FailureDomain } from '../../coordinator/core/evaluation/failure-domain.ts'
+import { type Fate, outcomeOf, type Setting } from './evaluation-setting.ts'
+import { type Change, Story } from './evaluation-story.ts'
 import { asTold, check, type Line, oneOf, type Step, secondsOf, type Transcript } from './transcript.ts'
 
 /** Something that holds in these regions for a while, once or again and again. */

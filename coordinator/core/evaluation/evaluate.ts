@@ -10,8 +10,8 @@
 import { findBlocked } from './blocked.ts'
 import { weigh } from './counting.ts'
 import type {
+  Evaluation,
   Evidence,
-  Judgement,
   Moment,
   MonitorRules,
   MonitorState,
@@ -19,21 +19,21 @@ import type {
   Suspicion,
 } from './evidence.ts'
 import { afterNotices } from './flapping.ts'
-import { judgeIncident } from './incident.ts'
+import { evaluateIncident } from './incident.ts'
 import { withLoginRetries, withoutSkippedLogins } from './logins.ts'
 import {
-  judgeLateNews,
+  evaluateLateNews,
   moreMayBeTold,
   type PastOutage,
   tellPastOutages,
   withLateNews,
 } from './past-outage.ts'
 import { openSuspicion } from './question.ts'
-import { judgeStanding } from './standing.ts'
-import { judgeSuspicion, turn } from './suspicion.ts'
+import { evaluateSteadyState } from './steady-state.ts'
+import { evaluateSuspicion, turn } from './suspicion.ts'
 import { isPass } from './verdict.ts'
 
-export type { Decision, Effect, Evidence, Judgement, Mode, MonitorRules, MonitorState } from './evidence.ts'
+export type { Decision, Effect, Evaluation, Evidence, Mode, MonitorRules, MonitorState } from './evidence.ts'
 
 export const initialMonitorState = (nowMs: number): MonitorState => ({
   decision: 'pending',
@@ -62,18 +62,18 @@ export const isQuiet = ({ decision, suspicion, incident, hedge, late, blocked }:
 const turnsMax = 5
 
 /** Judges until nothing more changes at this moment. The effects of all turns are in order. */
-export function judge(
+export function evaluate(
   state: MonitorState,
   rules: MonitorRules,
   evidence: Evidence,
   nowMs: number,
-): Judgement & { awaiting_proof: string[] } {
+): Evaluation & { awaiting_proof: string[] } {
   if (isPaused(state)) return { state, effects: [], wake_ms: null, votes: [], awaiting_proof: [] }
   const real = withoutSkippedLogins(rules, evidence)
   const { blocked, effects } = findBlocked(state.blocked, real)
   const moment = weigh({ ...state, blocked }, rules, real, nowMs)
-  const [first, ...others] = judgeInTurns(state, moment)
-  const judgement = others.reduce(
+  const [first, ...others] = evaluateInTurns(state, moment)
+  const evaluation = others.reduce(
     (before, next) => ({
       ...next,
       effects: [...before.effects, ...next.effects],
@@ -82,9 +82,9 @@ export function judge(
     first,
   )
   const all = {
-    ...judgement,
-    state: { ...judgement.state, blocked },
-    effects: [...judgement.effects, ...effects],
+    ...evaluation,
+    state: { ...evaluation.state, blocked },
+    effects: [...evaluation.effects, ...effects],
   }
   const awaiting_proof = moment.evidence.vantages.flatMap(({ probe_id, tests }) =>
     tests.some(({ verdict }) => verdict === 'waiting') ? probe_id : [],
@@ -93,68 +93,68 @@ export function judge(
 }
 
 /** Each turn judges the state that the one before it left. */
-export function judgeInTurns(state: MonitorState, first: Moment): [Judgement, ...Judgement[]] {
+export function evaluateInTurns(state: MonitorState, first: Moment): [Evaluation, ...Evaluation[]] {
   let moment = first
-  const turns: [Judgement, ...Judgement[]] = [judgeOnce(state, moment)]
+  const turns: [Evaluation, ...Evaluation[]] = [evaluateOnce(state, moment)]
   for (
     let last = turns[0];
     last.wake_ms !== null && last.wake_ms <= first.nowMs && turns.length < turnsMax;
   ) {
     moment = afterNotices(moment, last.effects)
-    last = judgeOnce(last.state, moment)
+    last = evaluateOnce(last.state, moment)
     turns.push(last)
   }
   return turns
 }
 
-function judgeOnce(state: MonitorState, moment: Moment): Judgement {
-  if (!state.watched) return judgePending(state, moment)
+function evaluateOnce(state: MonitorState, moment: Moment): Evaluation {
+  if (!state.watched) return evaluatePending(state, moment)
   const aware = withLateNews(state, moment)
-  if (aware.incident?.kind === 'down') return judgeLasting(aware, aware.incident, moment)
+  if (aware.incident?.kind === 'down') return evaluateLasting(aware, aware.incident, moment)
   const suspicion = state.suspicion ?? openSuspicion(state, moment)
-  if (suspicion === null) return judgeStanding(aware, moment)
-  const judgement = judgeSuspicion(aware, suspicion, moment)
-  const { incident } = judgement.state
-  if (incident?.kind === 'down') return declared(judgement, incident, aware, suspicion, moment)
-  const isSettled = judgement.state.suspicion === null && incident === null
-  return isSettled ? withPastOutages(judgement, aware, moment) : judgement
+  if (suspicion === null) return evaluateSteadyState(aware, moment)
+  const evaluation = evaluateSuspicion(aware, suspicion, moment)
+  const { incident } = evaluation.state
+  if (incident?.kind === 'down') return declared(evaluation, incident, aware, suspicion, moment)
+  const isSettled = evaluation.state.suspicion === null && incident === null
+  return isSettled ? withPastOutages(evaluation, aware, moment) : evaluation
 }
 
 /** Mail returns. Late news may still show that there was an outage before. */
 function withPastOutages(
-  judgement: Judgement,
+  evaluation: Evaluation,
   before: MonitorState,
   moment: Moment,
   isToTell = (_: PastOutage, _endedMs: number): boolean => true,
-): Judgement {
-  const told = tellPastOutages(before, afterNotices(moment, judgement.effects), isToTell)
-  const settled_all_ms = Math.max(judgement.state.settled_all_ms, told.state.settled_all_ms)
+): Evaluation {
+  const told = tellPastOutages(before, afterNotices(moment, evaluation.effects), isToTell)
+  const settled_all_ms = Math.max(evaluation.state.settled_all_ms, told.state.settled_all_ms)
   const endsIncident = before.incident?.kind === 'down'
   // A vantage that is away may report more later. After an incident that is not waited for.
   const late = !endsIncident && moreMayBeTold(told.state, moment) ? told.state.late : null
-  const reason = told.effects.length > 0 && !endsIncident ? 'over_before_heard' : judgement.state.reason
+  const reason = told.effects.length > 0 && !endsIncident ? 'over_before_heard' : evaluation.state.reason
   return {
-    ...judgement,
-    state: { ...judgement.state, settled_all_ms, reason, late },
-    effects: [...judgement.effects, ...told.effects],
+    ...evaluation,
+    state: { ...evaluation.state, settled_all_ms, reason, late },
+    effects: [...evaluation.effects, ...told.effects],
   }
 }
 
 /** Mail is down. Outages that were over before this one are reported first, so that they count as notices. */
 function declared(
-  judgement: Judgement,
+  evaluation: Evaluation,
   incident: OpenIncident,
   before: MonitorState,
   suspicion: Suspicion,
   moment: Moment,
-): Judgement {
-  const earlier = judgeLateNews({ ...before, incident }, moment)
+): Evaluation {
+  const earlier = evaluateLateNews({ ...before, incident }, moment)
   const { settled, settled_all_ms, late } = earlier.state
   const asked = { ...before, settled, settled_all_ms }
   const next =
     earlier.effects.length === 0
-      ? judgement
-      : judgeSuspicion(asked, suspicion, afterNotices(moment, earlier.effects))
+      ? evaluation
+      : evaluateSuspicion(asked, suspicion, afterNotices(moment, earlier.effects))
   return {
     ...next,
     state: { ...next.state, settled, settled_all_ms, late },
@@ -163,15 +163,15 @@ function declared(
 }
 
 /** An incident is open. Outages from before it may still be reported, until it ends. */
-function judgeLasting(state: MonitorState, incident: OpenIncident, moment: Moment): Judgement {
-  const earlier = judgeLateNews(state, moment)
+function evaluateLasting(state: MonitorState, incident: OpenIncident, moment: Moment): Evaluation {
+  const earlier = evaluateLateNews(state, moment)
   const known = afterNotices(moment, earlier.effects)
-  const judgement = judgeIncident(earlier.state, incident, known)
+  const evaluation = evaluateIncident(earlier.state, incident, known)
   const isBefore = (_: PastOutage, endedMs: number) => endedMs < incident.since_ms
   const last =
-    judgement.state.incident === null
-      ? withPastOutages(judgement, earlier.state, known, isBefore)
-      : { ...judgement, wake_ms: earliest(judgement.wake_ms, earlier.wake_ms) }
+    evaluation.state.incident === null
+      ? withPastOutages(evaluation, earlier.state, known, isBefore)
+      : { ...evaluation, wake_ms: earliest(evaluation.wake_ms, earlier.wake_ms) }
   return { ...last, effects: [...earlier.effects, ...last.effects] }
 }
 
@@ -204,7 +204,7 @@ export const resumed = (state: MonitorState, nowMs: number): MonitorState => ({
 })
 
 /** Nobody is paged before the first verified return, which also proves that we may send mail there. */
-function judgePending(state: MonitorState, { evidence, nowMs }: Moment): Judgement {
+function evaluatePending(state: MonitorState, { evidence, nowMs }: Moment): Evaluation {
   const passes = evidence.vantages.flatMap(({ tests }) => tests.filter(({ outcome }) => isPass(outcome)))
   if (passes.length === 0) return { state, effects: [], wake_ms: null, votes: [] }
   const passMs = Math.max(...passes.map(({ started_ms }) => started_ms))

@@ -2,7 +2,7 @@
 import { answerMs, askMissing } from './asking.ts'
 import type {
   Effect,
-  Judgement,
+  Evaluation,
   Moment,
   MonitorRules,
   MonitorState,
@@ -30,7 +30,7 @@ import {
 } from './votes.ts'
 import { isBeyondConfirmation, isWitnessedByQuorum } from './witnessed.ts'
 
-export function judgeSuspicion(state: MonitorState, suspicion: Suspicion, moment: Moment): Judgement {
+export function evaluateSuspicion(state: MonitorState, suspicion: Suspicion, moment: Moment): Evaluation {
   const { rules, evidence, nowMs } = moment
   const staffing = seatSubstitutes(suspicion, moment)
   const answer = (question: Suspicion) => answerOf(question, staffing.moment)
@@ -42,7 +42,7 @@ export function judgeSuspicion(state: MonitorState, suspicion: Suspicion, moment
     const open = others.findLast(({ result }) => !isSettled(result))
     if (open === undefined) return settle(state, first.votes, first.result, moment)
     // The first question is answered. The next one is about what has begun to fail since.
-    const next = judgeSuspicion(state, open.question, moment)
+    const next = evaluateSuspicion(state, open.question, moment)
     return { ...next, effects: [...staffing.effects, ...next.effects] }
   }
   const { question, deadlineMs, held } = first
@@ -140,7 +140,7 @@ function declareDown(
   state: MonitorState,
   { question, votes }: Answer,
   { evidence, nowMs }: Moment,
-): Judgement {
+): Evaluation {
   const flapping = isSeries(evidence, nowMs)
   const effect: Effect =
     state.incident === null
@@ -162,7 +162,7 @@ function settle(
   votes: CastVote[],
   result: 'up' | 'partial',
   { evidence, nowMs }: Moment,
-): Judgement {
+): Evaluation {
   const reason = result === 'up' ? 'nothing_fails' : 'some_vantages_pass'
   const effects: Effect[] =
     state.incident === null

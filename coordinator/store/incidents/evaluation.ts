@@ -2,8 +2,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { JobCause } from '../../../common/wire/assignment.ts'
 import { type MonitorSettings, settingsOf } from '../../contract/monitors/monitor-settings.ts'
-import type { MonitorRules, MonitorState } from '../../core/judgement/evidence.ts'
-import { lateNewsMs } from '../../core/judgement/past-outage.ts'
+import type { MonitorRules, MonitorState } from '../../core/evaluation/evidence.ts'
+import { lateNewsMs } from '../../core/evaluation/past-outage.ts'
 import { type Due, earliestDue } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
@@ -75,7 +75,7 @@ async function readMonitor(sql: Sql, customerId: string, monitorId: string): Pro
 }
 
 /** Saves the state for the next judgement, and the columns that others query. */
-export async function saveJudgement(
+export async function saveEvaluation(
   sql: Sql,
   monitor: ClaimedMonitor,
   saved: {
@@ -83,14 +83,14 @@ export async function saveJudgement(
     incidentId: string | null
     quiet: boolean
     awaitingProof: string[]
-    judgeAtMs: number | null
+    evaluateAtMs: number | null
   },
 ): Promise<void> {
   await sql`
     update monitor_states set state = ${sql.json(saved.state)}, decision = ${saved.state.decision},
       decision_reason = ${saved.state.reason}, decision_since = ${saved.state.decision_since_ms},
       incident_id = ${saved.incidentId}, quiet = ${saved.quiet},
-      awaiting_proof = ${saved.awaitingProof}::uuid[], judge_at = ${saved.judgeAtMs}, judged_at = now(),
+      awaiting_proof = ${saved.awaitingProof}::uuid[], judge_at = ${saved.evaluateAtMs}, judged_at = now(),
       blocked = ${Object.keys(saved.state.blocked)}::uuid[], returned_late = false,
       late_since = ${saved.state.late === null ? null : monitor.late_since_ms},
       watched_since = coalesce(watched_since, case when ${saved.state.watched}::boolean then now() end)
@@ -101,13 +101,13 @@ export async function saveJudgement(
 }
 
 /** A judgement that keeps failing must not hold up the others: this monitor is due again after `delayMs`. */
-export async function postponeJudgement(sql: Sql, monitor: ClaimedMonitor, delayMs: number): Promise<void> {
+export async function postponeEvaluation(sql: Sql, monitor: ClaimedMonitor, delayMs: number): Promise<void> {
   await sql`
     update monitor_states set judge_at = now() + ${delayMs} * interval '1 millisecond'
     where customer_id = ${monitor.customer_id} and monitor_id = ${monitor.monitor_id}`
 }
 
-export const nextJudgementDue = (sql: Sql): Promise<Due | null> =>
+export const nextEvaluationDue = (sql: Sql): Promise<Due | null> =>
   earliestDue(sql, sql`judge_at`, sql`monitor_states where judge_at is not null`)
 
 type NewJob = { id: string; customer_id: string; monitor_id: string; probe_id: string; retry_login?: boolean }

@@ -4,8 +4,8 @@
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { recordProofs } from '../../../coordinator/store/fleet/ingest.ts'
+import { lockMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
 import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
-import { lockMonitor } from '../../../coordinator/store/incidents/judging.ts'
 import { findMonitors } from '../../../coordinator/store/monitors/monitors.ts'
 import { type ControlTripCase, controlTripCases } from '../../support/control-trip-cases.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'

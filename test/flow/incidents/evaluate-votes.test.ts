@@ -1,8 +1,8 @@
 /** From the batch of a probe to the incident and its pages, on a real database. */
 import { pino } from 'pino'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { judgeNext } from '../../../coordinator/flow/incidents/judge.ts'
-import { markForJudging } from '../../../coordinator/store/fleet/ingest.ts'
+import { evaluateNext } from '../../../coordinator/flow/incidents/evaluate.ts'
+import { markForEvaluation } from '../../../coordinator/store/fleet/ingest.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import { newId, WatchedMonitor } from '../../support/watched-monitor.ts'
 
@@ -101,13 +101,13 @@ describe('from results to an incident', () => {
     const monitor = await WatchedMonitor.create(own)
     await monitor.report('eu', [lostAtSlot])
     const other = { ...monitor.context, coordinatorId: newId() }
-    const judged = await Promise.all([
-      judgeNext(monitor.context),
-      judgeNext(other),
-      judgeNext(monitor.context),
-      judgeNext(other),
+    const evaluated = await Promise.all([
+      evaluateNext(monitor.context),
+      evaluateNext(other),
+      evaluateNext(monitor.context),
+      evaluateNext(other),
     ])
-    expect(judged.filter(Boolean)).toHaveLength(1)
+    expect(evaluated.filter(Boolean)).toHaveLength(1)
     expect(await monitor.askedRegions()).toEqual(['ap', 'us'])
   })
 
@@ -118,7 +118,7 @@ describe('from results to an incident', () => {
       set state = '{"watched": true, "settled": null}', judge_at = now() - interval '1 hour'
       where monitor_id = ${poisoned.id}`
     await monitor.report('eu', [lostAtSlot])
-    await expect(judgeNext(monitor.context)).rejects.toThrow()
+    await expect(evaluateNext(monitor.context)).rejects.toThrow()
     await monitor.judge()
     expect((await monitor.state()).decision).toBe('suspected')
     expect((await poisoned.state()).judge_at).toBeGreaterThan(Date.now() + 30_000)
@@ -154,7 +154,7 @@ describe('marks', () => {
     await monitor.report('eu', [lostAtSlot])
     const told = [{ customer_id: monitor.customerId, monitor_id: monitor.id }]
     await own.database.system.begin(async (sql) => {
-      await markForJudging(sql, {
+      await markForEvaluation(sql, {
         probeId: monitor.probe('us').id,
         told,
         troubled: told,
@@ -162,9 +162,9 @@ describe('marks', () => {
         late: [],
         proved: false,
       })
-      expect(await judgeNext(monitor.context)).toBe(false)
+      expect(await evaluateNext(monitor.context)).toBe(false)
     })
-    expect(await judgeNext(monitor.context)).toBe(true)
+    expect(await evaluateNext(monitor.context)).toBe(true)
   })
 
   test('proof of health releases the votes that waited for it', async () => {

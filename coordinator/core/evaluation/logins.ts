@@ -8,7 +8,7 @@
  */
 import { isFailure } from '../../../common/wire/results.ts'
 import { unnoticedMs } from '../fleet/probe-clock.ts'
-import type { Effect, Evidence, Judgement, LoginRetry, MonitorRules } from './evidence.ts'
+import type { Effect, Evaluation, Evidence, LoginRetry, MonitorRules } from './evidence.ts'
 import { isPass, staleAfterMs, type TestFact } from './verdict.ts'
 
 /** For a server that does not say how long its delay is; the example of RFC 2449 §6.5. */
@@ -26,7 +26,7 @@ export function withoutSkippedLogins(rules: MonitorRules, evidence: Evidence): E
     const isSlotOver = hasSkipped && (location.tests[0]?.finished_ms ?? 0) >= (location.slot_started_ms ?? 0)
     return {
       ...location,
-      tests: withoutBackoff(location.tests).map((test) => withDelayJudged(test, loggedInMs, rules)),
+      tests: withoutBackoff(location.tests).map((test) => withDelayEvaluated(test, loggedInMs, rules)),
       slot_started_ms: isSlotOver ? null : location.slot_started_ms,
     }
   })
@@ -39,7 +39,7 @@ function withoutBackoff(all: readonly TestFact[]): TestFact[] {
   return [newest === all[0] ? newest : { ...newest, skipped_until_ms: all[0].finished_ms }, ...older]
 }
 
-function withDelayJudged(test: TestFact, loggedInMs: number, rules: MonitorRules): TestFact {
+function withDelayEvaluated(test: TestFact, loggedInMs: number, rules: MonitorRules): TestFact {
   const delayEndsMs = loggedInMs + (test.login_delay_s ?? loginDelaySDefault) * 1000
   if (test.login_skipped === 'delay')
     return { ...test, outcome: test.started_ms <= delayEndsMs + staleAfterMs(rules) ? 'ok' : 'deferred' }
@@ -52,8 +52,8 @@ function withDelayJudged(test: TestFact, loggedInMs: number, rules: MonitorRules
  * Lets the locations whose last login failed try again where that is of use: at once when another location
  * has logged in since, and when a confirmation is asked of them before an incident is open.
  */
-export function withLoginRetries(judgement: Judgement, { vantages }: Evidence, nowMs: number): Judgement {
-  const { login_retries: before = {}, ...state } = judgement.state
+export function withLoginRetries(evaluation: Evaluation, { vantages }: Evidence, nowMs: number): Evaluation {
+  const { login_retries: before = {}, ...state } = evaluation.state
   const failed = vantages.flatMap(({ probe_id, planned, lost, tests: [test] }) =>
     planned && test?.outcome === 'auth' ? [{ probe_id, lost, test }] : [],
   )
@@ -62,11 +62,11 @@ export function withLoginRetries(judgement: Judgement, { vantages }: Evidence, n
   const cleared = failed.filter(({ lost, test }) => !lost && loggedInSince(test))
   const due = cleared.filter(({ probe_id, test }) => isAfterRetry(test, before[probe_id]))
   const isAsked = (probeId: string) =>
-    judgement.effects.some((effect) => effect.kind === 'ask' && effect.probe_id === probeId)
+    evaluation.effects.some((effect) => effect.kind === 'ask' && effect.probe_id === probeId)
   const asks = due.flatMap(({ probe_id }): Effect[] =>
     isAsked(probe_id) ? [] : [{ kind: 'ask', probe_id, cause: 'open' }],
   )
-  const effects = [...judgement.effects, ...asks].map((effect): Effect => {
+  const effects = [...evaluation.effects, ...asks].map((effect): Effect => {
     if (effect.kind !== 'ask') return effect
     const mayRetry = effect.cause === 'confirm' && state.incident === null ? failed : cleared
     return mayRetry.some(({ probe_id }) => probe_id === effect.probe_id)
@@ -80,7 +80,7 @@ export function withLoginRetries(judgement: Judgement, { vantages }: Evidence, n
     return retry === undefined ? [] : [[location.probe_id, retry] as const]
   })
   const login_retries = Object.fromEntries(retries)
-  return { ...judgement, effects, state: retries.length === 0 ? state : { ...state, login_retries } }
+  return { ...evaluation, effects, state: retries.length === 0 ? state : { ...state, login_retries } }
 }
 
 /** Tests that were already running when the last retry was requested must not cause one more each. */

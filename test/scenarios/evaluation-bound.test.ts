@@ -3,10 +3,10 @@
  * formula is right to the second.
  */
 import { describe, expect, test } from 'vitest'
-import type { Mode, MonitorRules } from '../../coordinator/core/judgement/evidence.ts'
+import type { Mode, MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
 import { detectionBoundS, detectionBudgetS } from '../../coordinator/core/promise/detection-bound.ts'
-import { defaultRules, type Setting } from '../support/judgement-setting.ts'
-import { Story } from '../support/judgement-story.ts'
+import { defaultRules, type Setting } from '../support/evaluation-setting.ts'
+import { Story } from '../support/evaluation-story.ts'
 
 const modes: Mode[] = ['seed', 'fast', 'hedged']
 const courses = [1, 2, 3, 4, 8].flatMap((vantages) =>

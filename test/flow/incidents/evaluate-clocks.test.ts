@@ -1,9 +1,9 @@
 /** Probes with wrong clocks: what is known of the error, and how the times of tests are corrected. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import type { TestFact } from '../../../coordinator/core/judgement/verdict.ts'
+import type { TestFact } from '../../../coordinator/core/evaluation/verdict.ts'
 import { listStampedTests } from '../../../coordinator/store/history/legs.ts'
+import { lockMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
 import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
-import { lockMonitor } from '../../../coordinator/store/incidents/judging.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
 

@@ -1,5 +1,5 @@
 /** An open incident: who is tested out of turn, and when it is over. */
-import type { Effect, Judgement, Moment, MonitorRules, MonitorState, OpenIncident } from './evidence.ts'
+import type { Effect, Evaluation, Moment, MonitorRules, MonitorState, OpenIncident } from './evidence.ts'
 import { independentCount } from './failure-domain.ts'
 import { allClearMs, isSeriesOver } from './flapping.ts'
 import { lastPass, settleUpTo } from './settled.ts'
@@ -10,7 +10,7 @@ import { type CastVote, isAbsent, tallyVotes, testsItself, testsSince, viewOf, v
 /** After the first sign of recovery the others are asked at once, but not more often than this. */
 const recoveryAskMs = 10_000
 
-export function judgeIncident(state: MonitorState, incident: OpenIncident, moment: Moment): Judgement {
+export function evaluateIncident(state: MonitorState, incident: OpenIncident, moment: Moment): Evaluation {
   const { rules, evidence, nowMs } = moment
   const votes = votesSince(incident.opened_ms, moment)
   const views = votes.map(viewOf)

@@ -3,10 +3,10 @@
  * probes are cut off, dead or ill; coordinators are away; people end incidents. They are not realistic, but
  * search for whatever can happen.
  */
-import type { Mode } from '../../coordinator/core/judgement/evidence.ts'
+import type { Mode } from '../../coordinator/core/evaluation/evidence.ts'
 import { Random } from '../sim/random.ts'
-import { defaultRules, type Fate, type Setting } from './judgement-setting.ts'
-import { Story } from './judgement-story.ts'
+import { defaultRules, type Fate, type Setting } from './evaluation-setting.ts'
+import { Story } from './evaluation-story.ts'
 
 type Stretch = { from: number; to: number; regions: string[] }
 export type DrawnHistory = {
