@@ -28,10 +28,10 @@ const turns = [...notification.matchAll(/^\| ([`\w, ]+) \| ([\w, ]+) \| `(\w+)` 
   ([, to = '', from = '', reason = '']) =>
     words(to).flatMap((one) => words(from).map((other) => `${other} → ${one}: ${reason}`)),
 )
-const standing = [...notification.matchAll(/^\| ((?:`\w+`(?:, )?)+) \| `(\w+)` \| .+ \|$/gm)].flatMap(
+const status = [...notification.matchAll(/^\| ((?:`\w+`(?:, )?)+) \| `(\w+)` \| .+ \|$/gm)].flatMap(
   ([, to = '', reason = '']) => words(to).map((one) => `${one} stands: ${reason}`),
 )
-const listed = [...turns, ...standing]
+const listed = [...turns, ...status]
 
 function shown(): Set<string> {
   const transcripts = globSync(join(import.meta.dirname, 'testdata/*.txt')).flatMap((path) =>
@@ -48,7 +48,7 @@ describe('the tables of decisions', () => {
 
   test('are found, and say everything once', () => {
     expect(turns.length).toBeGreaterThan(40)
-    expect(standing.length).toBeGreaterThan(8)
+    expect(status.length).toBeGreaterThan(8)
     expect(listed).toEqual([...new Set(listed)])
   })
 

@@ -200,7 +200,7 @@ function answer(data: DashboardData, method: string, url: URL, emit: Emit): Answ
 function findMonitors(
   { monitors, incidents }: DashboardData,
   search: string | null,
-  standing: string | null,
+  status: string | null,
 ): Monitor[] {
   const known = {
     monitors: new Map(monitors.map((one) => [one.id, one])),
@@ -208,7 +208,7 @@ function findMonitors(
   }
   return searchMonitors(
     known,
-    { search: search ?? '', standing: standing as MonitorQuery['standing'] },
+    { search: search ?? '', standing: status as MonitorQuery['standing'] },
     sceneStartMs,
   )
 }

@@ -18,12 +18,12 @@ import {
   resolveByHand,
 } from '../../coordinator/core/evaluation/evaluate.ts'
 import type {
-  Decision,
   Effect,
   EvaluationReason,
   Evidence,
   MonitorRules,
   MonitorState,
+  MonitorStatus,
   VoteView,
 } from '../../coordinator/core/evaluation/evidence.ts'
 import { isLateNews } from '../../coordinator/core/evaluation/past-outage.ts'
@@ -37,7 +37,7 @@ const heartbeatMs = 5000
 type Opening = Extract<Effect, { kind: 'open_incident' | 'confirm_incident' }>
 
 /** A change of the decision, or of the reason for it. */
-export type Change = { from: Decision; to: Decision; reason: EvaluationReason }
+export type Change = { from: MonitorStatus; to: MonitorStatus; reason: EvaluationReason }
 
 export class Story {
   readonly lines: string[] = []

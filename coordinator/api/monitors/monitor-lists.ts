@@ -4,7 +4,7 @@ import { domainToASCII } from 'node:url'
 import { type Static, Type } from 'typebox'
 import { Counts, type Decision, decisions, Monitor } from '../../contract/monitors/monitors.ts'
 import { field, listOf, OwnedListQuery, OwnerFilter, oneOf, query } from '../../contract/schemas.ts'
-import { standings } from '../../core/monitors/monitor-standing.ts'
+import { statuses } from '../../core/monitors/display-status.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
 import { countMonitors, type MonitorCount } from '../../store/monitors/monitor-counts.ts'
 import type { MonitorFilter } from '../../store/monitors/monitor-search.ts'
@@ -38,7 +38,7 @@ const MonitorsQuery = query({
     }),
   ),
   decision: Type.Optional(anyOf(decisions, 'Filter by evaluated status')),
-  standing: Type.Optional(anyOf(standings, 'Filter by displayed status')),
+  standing: Type.Optional(anyOf(statuses, 'Filter by displayed status')),
   order: Type.Optional(
     field(
       oneOf('newest', 'worst_first'),
@@ -131,7 +131,7 @@ function showCounts(counts: readonly MonitorCount[]): Static<typeof Counts> {
   return {
     monitors: sum(counts),
     decisions: Object.fromEntries(decided) as Record<Decision, number>,
-    standings: standings.flatMap((standing) => {
+    standings: statuses.flatMap((standing) => {
       const alike = counts.filter((count) => count.standing === standing)
       const shown = {
         standing,

@@ -6,7 +6,7 @@ import { sendsMail } from '../../../common/monitor-types/kinds.ts'
 import { isRelayable } from '../../../common/wire/abilities.ts'
 import type { Monitor, Verdict } from '../../contract/monitors/monitors.ts'
 import { domainOfTarget } from '../../core/evaluation/contradiction.ts'
-import { standingVerdict, verdictOf } from '../../core/evaluation/verdict.ts'
+import { latestVerdict, verdictOf } from '../../core/evaluation/verdict.ts'
 import { isMailArriving } from '../../core/findings/kind.ts'
 import { allowsLegacyTls, legacyTlsWarning, quotaWarnings } from '../../core/monitors/setting-warnings.ts'
 import { type Backing, isProofWaived, type PromisedLocation, promise } from '../../core/promise/promise.ts'
@@ -14,7 +14,7 @@ import { mailboxExcess, mailboxUseOf } from '../../core/quotas/monitor-quota.ts'
 import { relayExcess } from '../../core/quotas/relay-cap.ts'
 import { volumeOf } from '../../core/quotas/volume.ts'
 import { showTarget } from '../../manage/monitors/login.ts'
-import type { MonitorRow, StandingTest } from '../../store/monitors/monitors.ts'
+import type { LatestTest, MonitorRow } from '../../store/monitors/monitors.ts'
 import { showNotices } from '../findings/finding-view.ts'
 import { isoOrNull } from '../views.ts'
 import { showCertificates } from './monitor-certificates.ts'
@@ -43,7 +43,7 @@ export function showMonitor(
   const known = { proof_waived: isProofWaived(row, backing), port_confirmed: decision === 'down' }
   const locations = standing.map(({ test, ...location }) => {
     const weighed = test && { ...test, ...verdictOf(test, location, now_ms, { ...known, ...test }) }
-    return { ...location, test, ...standingVerdict(weighed, row, now_ms) }
+    return { ...location, test, ...latestVerdict(weighed, row, now_ms) }
   })
   // Before the first return nobody is paged.
   const watched = {
@@ -94,7 +94,7 @@ export function showMonitor(
   }
 }
 
-type EvaluatedLocation = StandingTest & ReturnType<typeof standingVerdict>
+type EvaluatedLocation = LatestTest & ReturnType<typeof latestVerdict>
 
 function showVerdict({
   test,

@@ -1,5 +1,5 @@
 import { type Static, Type } from 'typebox'
-import { standings } from '../../core/monitors/monitor-standing.ts'
+import { statuses } from '../../core/monitors/display-status.ts'
 import { type Lack, lacks } from '../../core/promise/lacks.ts'
 import {
   at,
@@ -212,8 +212,8 @@ const decisionCounts = Object.fromEntries(
   ]),
 ) as Record<Decision, typeof Count>
 
-const StandingCount = Type.Object({
-  standing: field(oneOf(...standings), 'The displayed status', 'down'),
+const StatusCount = Type.Object({
+  standing: field(oneOf(...statuses), 'The displayed status', 'down'),
   monitors: field(Int, 'The number of monitors with this status', 1),
   since: field(
     Type.Union([Time, Type.Null()]),
@@ -226,7 +226,7 @@ const StandingCount = Type.Object({
 export const Counts = Type.Object({
   monitors: field(Int, 'The total number of monitors', 42),
   decisions: Type.Object(decisionCounts, { description: 'The number of monitors per `decision`' }),
-  standings: Type.Array(StandingCount, {
+  standings: Type.Array(StatusCount, {
     description:
       'The number of monitors per displayed status, worst first. This is their `decision`, except for ' +
       '`paused` and `maintenance` (which override it) and `recovering` (tests pass again, but the ' +

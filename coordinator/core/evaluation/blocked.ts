@@ -41,9 +41,9 @@ function blockOf(
     ({ outcome }) => outcome === 'blocked',
   )
   const [newest] = refusals
-  const standing = (before?.since_ms ?? 0) > (tests[passed]?.started_ms ?? 0) ? before : undefined
-  if (newest === undefined) return standing
-  return { since_ms: refusals.at(-1)?.started_ms ?? newest.started_ms, ...standing, test_id: newest.id }
+  const status = (before?.since_ms ?? 0) > (tests[passed]?.started_ms ?? 0) ? before : undefined
+  if (newest === undefined) return status
+  return { since_ms: refusals.at(-1)?.started_ms ?? newest.started_ms, ...status, test_id: newest.id }
 }
 
 /** The start of the first passed test of any location since then; null: there is none. */

@@ -33,7 +33,15 @@ import { evaluateSteadyState } from './steady-state.ts'
 import { evaluateSuspicion, turn } from './suspicion.ts'
 import { isPass } from './verdict.ts'
 
-export type { Decision, Effect, Evaluation, Evidence, Mode, MonitorRules, MonitorState } from './evidence.ts'
+export type {
+  Effect,
+  Evaluation,
+  Evidence,
+  Mode,
+  MonitorRules,
+  MonitorState,
+  MonitorStatus,
+} from './evidence.ts'
 
 export const initialMonitorState = (nowMs: number): MonitorState => ({
   decision: 'pending',

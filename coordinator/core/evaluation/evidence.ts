@@ -5,7 +5,7 @@ import type { Vote } from './quorum.ts'
 import type { TestFact, VerdictReason, WeighedTest } from './verdict.ts'
 
 export type Mode = 'seed' | 'fast' | 'hedged'
-export type Decision = 'pending' | 'up' | 'slow' | 'suspected' | 'partial' | 'down' | 'unconfirmed'
+export type MonitorStatus = 'pending' | 'up' | 'slow' | 'suspected' | 'partial' | 'down' | 'unconfirmed'
 
 /** The monitor's settings, as far as they matter here. */
 export type MonitorRules = {
@@ -100,7 +100,7 @@ export type OpenIncident = {
 }
 
 export type MonitorState = {
-  decision: Decision
+  decision: MonitorStatus
   reason: EvaluationReason
   decision_since_ms: number
   /** A verified return has been seen, so we may send mail there and page somebody. */

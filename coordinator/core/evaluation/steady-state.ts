@@ -17,7 +17,7 @@ import { hedge } from './hedge.ts'
 import { lastGoodMs, withWitnesses } from './incident-opening.ts'
 import { evaluateLateNews } from './past-outage.ts'
 import { newIncident, turn } from './suspicion.ts'
-import { currentUntilMs, staleAfterMs, standingVerdict, type Verdict } from './verdict.ts'
+import { currentUntilMs, latestVerdict, staleAfterMs, type Verdict } from './verdict.ts'
 import { castVote, plannedOf, viewOf } from './votes.ts'
 import { isWitnessedByQuorum } from './witnessed.ts'
 
@@ -29,9 +29,9 @@ export function evaluateSteadyState(state: MonitorState, moment: Moment): Evalua
   // the incident of a silence. Silence that has been reported ends only when there are results again.
   const graceFromMs =
     state.incident === null ? Math.max(evidence.observing_since_ms, state.settled_all_ms) : null
-  const standing = standingWitnesses(graceFromMs, moment)
-  const staleMs = quorumIsFreshUntil(standing, rules, evidence, graceFromMs)
-  if (nowMs > staleMs) return evaluateSilence(next, standing.length, hedging.effects, moment)
+  const status = currentWitnesses(graceFromMs, moment)
+  const staleMs = quorumIsFreshUntil(status, rules, evidence, graceFromMs)
+  if (nowMs > staleMs) return evaluateSilence(next, status.length, hedging.effects, moment)
 
   const news = evaluateLateNews(next, moment)
   // The reason says why the decision was taken, and stands for as long as the decision does.
@@ -50,7 +50,7 @@ export function evaluateSteadyState(state: MonitorState, moment: Moment): Evalua
     votes: [],
   })
   const count = (...verdicts: Verdict[]) =>
-    standing.filter((witness) => verdicts.some((verdict) => witness.verdicts.has(verdict))).length
+    status.filter((witness) => verdicts.some((verdict) => witness.verdicts.has(verdict))).length
   // After an incident was ended by hand all may still fail: the next failing test says more.
   if (count('fail') > 0 && count('pass', 'slow') > 0) return decided('partial', 'some_vantages_pass')
   if (count('slow') >= rules.quorum) return decided('slow', 'mail_is_slow')
@@ -65,15 +65,15 @@ type Witness = { verdicts: Set<Verdict>; freshUntilMs: number }
  * after the last assignment. The quorum itself is never lowered.
  */
 function quorumIsFreshUntil(
-  standing: readonly Witness[],
+  status: readonly Witness[],
   rules: MonitorRules,
   evidence: Evidence,
   graceFromMs: number | null,
 ): number {
   const assigned = plannedOf(evidence).map(({ assigned_ms }) => assigned_ms)
   const filledUntilMs = graceFromMs === null ? 0 : Math.max(graceFromMs, ...assigned) + staleAfterMs(rules)
-  const vacant = Array.from({ length: Math.max(0, rules.quorum - standing.length) }, () => filledUntilMs)
-  const untilMs = [...standing.map(({ freshUntilMs }) => freshUntilMs), ...vacant].toSorted((a, b) => b - a)
+  const vacant = Array.from({ length: Math.max(0, rules.quorum - status.length) }, () => filledUntilMs)
+  const untilMs = [...status.map(({ freshUntilMs }) => freshUntilMs), ...vacant].toSorted((a, b) => b - a)
   return untilMs[rules.quorum - 1] ?? filledUntilMs
 }
 
@@ -83,14 +83,14 @@ function byWitness(planned: readonly Location[]): Location[][] {
 }
 
 /** The planned vantages by witness: their latest verdicts, and until when one of these is fresh. */
-function standingWitnesses(graceFromMs: number | null, { rules, evidence, nowMs }: Moment): Witness[] {
+function currentWitnesses(graceFromMs: number | null, { rules, evidence, nowMs }: Moment): Witness[] {
   const heardMs = (location: Location): number => {
     const spokeMs = lastWordMs(location, rules)
     return graceFromMs === null ? spokeMs : Math.max(spokeMs, startsByMs(location, evidence), graceFromMs)
   }
   return byWitness(plannedOf(evidence)).map((locations) => ({
     verdicts: new Set(
-      locations.map((location) => standingVerdict(location.tests[0] ?? null, rules, nowMs).verdict),
+      locations.map((location) => latestVerdict(location.tests[0] ?? null, rules, nowMs).verdict),
     ),
     freshUntilMs: Math.max(...locations.map(heardMs)) + staleAfterMs(rules),
   }))

@@ -167,7 +167,7 @@ export const staleAfterMs = (monitor: { period_s: number; timeout_s: number }): 
   (monitor.period_s + monitor.timeout_s + 60) * 1000
 
 /** The verdict shown for a vantage: its newest test, unless that is too old. */
-export function standingVerdict(
+export function latestVerdict(
   test: WeighedTest | null,
   monitor: { period_s: number; timeout_s: number },
   nowMs: number,

@@ -50,11 +50,11 @@ export type Succession = {
 
 export function succession(
   monitor: MonitorToAssign,
-  standing: readonly CurrentAssignment[],
+  status: readonly CurrentAssignment[],
   probes: readonly ProbeCandidate[],
 ): Succession {
   const { generation, epoch_ms, vantages, idle, plan, now_ms } = monitor
-  const wanted = (idle ? [] : chooseHolders(monitor, standing, probes)).map(({ probe_id, position }) => ({
+  const wanted = (idle ? [] : chooseHolders(monitor, status, probes)).map(({ probe_id, position }) => ({
     probe_id,
     phase_ms: phaseMs(plan.period_s, position, vantages),
   }))
@@ -72,7 +72,7 @@ export function succession(
   const healthy = wanted.filter((place) => probes.some((p) => p.probe_id === place.probe_id && p.healthy))
   return {
     given: wanted
-      .filter((place) => !standing.some((held) => holds(held, place)))
+      .filter((place) => !status.some((held) => holds(held, place)))
       .map((place) => ({
         ...place,
         generation,
@@ -81,24 +81,24 @@ export function succession(
         last_slot: null,
         plan,
       })),
-    ended: standing
+    ended: status
       .filter((held) => !wanted.some((place) => holds(held, place)))
       .map((held) => ({ id: held.id, probe_id: held.probe_id, last_slot: lastSlot(held) })),
-    testsAtOnce: standing.every(isOfOldTarget),
+    testsAtOnce: status.every(isOfOldTarget),
     isShort: !idle && healthy.length < vantages,
   }
 }
 
 function chooseHolders(
   { plan, vantages }: MonitorToAssign,
-  standing: readonly CurrentAssignment[],
+  status: readonly CurrentAssignment[],
   probes: readonly ProbeCandidate[],
 ): Holder[] {
   const knowing = probes.filter(({ version }) => knowsPlan(version, plan))
   const candidates = ableToRun(knowing, plan).map(
     ({ probe_id, healthy, version: _, abilities: __, ...domain }) => ({ probe_id, healthy, domain }),
   )
-  const holders = standing.map(({ probe_id, phase_ms, period_s }) => ({
+  const holders = status.map(({ probe_id, phase_ms, period_s }) => ({
     probe_id,
     position: Math.round((phase_ms * vantages) / (period_s * 1000)),
   }))

@@ -42,7 +42,7 @@ export type CheckedRoute = MailRoute &
     detail: ResultDetail | null
   }
 
-export type RouteStanding = 'ok' | 'failing' | 'unknown'
+export type RouteStatus = 'ok' | 'failing' | 'unknown'
 
 /** One survey is a single moment: a mail server that is being restarted has not failed. */
 const surveysToFail = 2
@@ -96,10 +96,10 @@ function saysSomething(
   )
 }
 
-export function standingOf(
+export function statusOf(
   { spoke_ms, passed_ms, failing_since_ms }: Omit<RouteRecord, 'tested_ms' | 'test_id'>,
   nowMs: number,
-): RouteStanding {
+): RouteStatus {
   if (spoke_ms === null || nowMs - spoke_ms > routeStaleMs) return 'unknown'
   if (failing_since_ms !== null) return 'failing'
   // A single failure does not outweigh an earlier pass.

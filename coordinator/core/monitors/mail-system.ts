@@ -1,12 +1,12 @@
 /** How the other monitors of a mail system stand, for an alert about one of them. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
-import type { Decision } from '../evaluation/evidence.ts'
+import type { MonitorStatus } from '../evaluation/evidence.ts'
 
 export type Member = {
   monitor_id: string
   name: string
   kind: Kind
-  decision: Decision
+  decision: MonitorStatus
   /** When its newest test that passed began; null: none did in the last two days. */
   passed_ms: number | null
   /** Its open incident. */
@@ -55,22 +55,22 @@ export function systemFacts(
       ? kindName(part.kind)
       : nameWithin(name, part.name)
   const outages = members.flatMap(({ incident }) => (incident?.kind === 'down' ? [incident] : []))
-  const standing = (wanted: Standing) =>
-    others.filter((member) => standingOf(member, outages) === wanted).map(partOf)
+  const status = (wanted: Status) =>
+    others.filter((member) => statusOf(member, outages) === wanted).map(partOf)
   return {
     name,
     part: partOf(own),
-    others: { down: standing('down'), unclear: standing('unclear'), well: standing('well') },
+    others: { down: status('down'), unclear: status('unclear'), well: status('well') },
   }
 }
 
 const kindNames: Partial<Record<string, string>> = { roundtrip: 'round trip', mailbox: 'mailbox' }
 export const kindName = (kind: string): string => kindNames[kind] ?? kind.toUpperCase()
 
-type Standing = keyof SystemFacts['others']
+type Status = keyof SystemFacts['others']
 
 /** Null: it has never been well, so nothing can be said of it. */
-function standingOf(member: Member, outages: readonly Outage[]): Standing | null {
+function statusOf(member: Member, outages: readonly Outage[]): Status | null {
   const { decision, incident } = member
   if (incident?.kind === 'down') return incident.returns ? 'unclear' : 'down'
   if (decision === 'pending') return null

@@ -4,11 +4,11 @@
  */
 import { createHash } from 'node:crypto'
 import { hourMs, minuteMs } from '../../../common/durations.ts'
-import type { Decision } from '../evaluation/evidence.ts'
+import type { MonitorStatus } from '../evaluation/evidence.ts'
 
 export type SurveyCase = {
   due_ms: number
-  decision: Decision
+  decision: MonitorStatus
   /** A suspicion is open, whatever the decision still says. */
   suspected: boolean
   has_incident: boolean
@@ -28,7 +28,7 @@ const periodMs = hourMs
  * due at once.
  */
 const lateMsMax = 10 * minuteMs
-const settled: readonly Decision[] = ['up', 'slow', 'partial']
+const settled: readonly MonitorStatus[] = ['up', 'slow', 'partial']
 
 /** Whose turn it is: the one after the last, so that with several vantages none says the same thing twice. */
 export function planSurvey(monitor: SurveyCase, nowMs: number): SurveyPlan {

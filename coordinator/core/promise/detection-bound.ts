@@ -47,7 +47,7 @@ export type Watcher = { start_ms: number; witness: number }
  * A vantage at present. `start_ms`: when in the period its slots start, by the true time as far as that is
  * known.
  */
-export type StandingLocation = { start_ms: number; domain: FailureDomain; lost: boolean; verdict: Verdict }
+export type CurrentLocation = { start_ms: number; domain: FailureDomain; lost: boolean; verdict: Verdict }
 
 /** The contract's bound in seconds, with all planned vantages well. */
 export function detectionBoundS(timing: Timing): number {
@@ -68,9 +68,9 @@ export function boundS(timing: Timing, watchers: readonly Watcher[]): number | n
 }
 
 /** The vantages that could report an outage now: connected, with a latest verdict that counts. */
-export function watchersNow(standing: readonly StandingLocation[]): Watcher[] {
-  const groups = witnesses(standing.map(({ domain }) => domain))
-  return standing.flatMap(({ start_ms, lost, verdict }, index) =>
+export function watchersNow(status: readonly CurrentLocation[]): Watcher[] {
+  const groups = witnesses(status.map(({ domain }) => domain))
+  return status.flatMap(({ start_ms, lost, verdict }, index) =>
     lost || verdict === 'abstain' || verdict === 'no_data'
       ? []
       : [{ start_ms, witness: groups[index] ?? index }],

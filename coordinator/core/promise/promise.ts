@@ -6,13 +6,7 @@
 import type { ChannelKind } from '../alerts/channels.ts'
 import { failsWidely } from '../evaluation/verdict.ts'
 import type { SmsWay } from '../sms/way.ts'
-import {
-  boundS,
-  detectionBoundS,
-  type StandingLocation,
-  type Timing,
-  watchersNow,
-} from './detection-bound.ts'
+import { boundS, type CurrentLocation, detectionBoundS, type Timing, watchersNow } from './detection-bound.ts'
 import { type Lack, lacks } from './lacks.ts'
 
 /** What is the same for all monitors. */
@@ -31,7 +25,7 @@ export type Backing = {
 /** A control trip that has ended. */
 export type TripToReference = { reference: string; domain: string; returned: boolean }
 
-export type PromisedLocation = StandingLocation & {
+export type PromisedLocation = CurrentLocation & {
   /** Newest first. */
   trips: readonly TripToReference[]
   contradicted: number

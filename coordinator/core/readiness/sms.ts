@@ -1,6 +1,6 @@
 /** The way to a phone: gateways, the operator's phone, the phones of customers. */
 import { formatDuration } from '../../../common/durations.ts'
-import { type GatewayName, gatewayStanding, isConsole, smsWay } from '../sms/way.ts'
+import { type GatewayName, gatewayStatus, isConsole, smsWay } from '../sms/way.ts'
 import { call, setting, withKey } from './commands.ts'
 import type { ReadinessFacts, UntestedPhone } from './facts.ts'
 import {
@@ -68,7 +68,7 @@ function wordsOf(
   { operator_tests, now_ms }: ReadinessFacts,
   { name }: GatewayName,
 ): { well: boolean; words: string } {
-  const state = gatewayStanding(name, operator_tests)
+  const state = gatewayStatus(name, operator_tests)
   const when = 'at_ms' in state ? ago(state.at_ms, now_ms) : ''
   switch (state.standing) {
     case 'untested':
@@ -88,7 +88,7 @@ function gatewaySteps({ public_url, gateways, operator_phone, operator_tests }: 
   if (operator_phone === null)
     return [step("Set the operator's phone number (see below). Gateway tests are sent to it.")]
   const real = gateways.filter((gateway) => !isConsole(gateway)).map(({ name }) => name)
-  const refusing = real.filter((name) => gatewayStanding(name, operator_tests).standing === 'refusing')
+  const refusing = real.filter((name) => gatewayStatus(name, operator_tests).standing === 'refusing')
   const mend =
     `Check the gateway's error, and correct the settings of ${listed(refusing)} under Settings. If ` +
     'they are in MAILSCOUT_SMS_GATEWAYS, correct them there and restart the coordinator.'

@@ -21,7 +21,7 @@ export const countries: readonly Country[] = getCountries()
 /**
  * `impossible`: no phone has it. `doubtful`: an SMS may get through. `why` completes the sentence "NUMBER …".
  */
-export type PhoneStanding =
+export type PhoneStatus =
   | { standing: 'good'; why: null }
   | { standing: 'doubtful' | 'impossible'; why: string }
 
@@ -41,17 +41,17 @@ export function readPhone(typed: string, country: Country | null = null): string
 }
 
 /** To judge a number takes up to a millisecond, and a list shows hundreds. */
-const evaluated = new Map<string, PhoneStanding>()
+const evaluated = new Map<string, PhoneStatus>()
 const evaluatedMax = 100_000
 
 /** Judges a stored number, in whatever form it was once accepted. */
-export function evaluatePhone(stored: string): PhoneStanding {
+export function evaluatePhone(stored: string): PhoneStatus {
   const known = evaluated.get(stored)
   if (known !== undefined) return known
-  const standing = standingOf(stored)
+  const status = statusOf(stored)
   if (evaluated.size >= evaluatedMax) evaluated.clear()
-  evaluated.set(stored, standing)
-  return standing
+  evaluated.set(stored, status)
+  return status
 }
 
 /** Why no phone can have a stored number; null: a phone may have it. */
@@ -60,7 +60,7 @@ export function phoneFault(stored: string): string | null {
   return standing === 'impossible' ? why : null
 }
 
-function standingOf(stored: string): PhoneStanding {
+function statusOf(stored: string): PhoneStatus {
   try {
     const number = parse(readPhone(stored), null)
     const unfit = unfitKinds[number?.getType() ?? '']

@@ -10,13 +10,13 @@ export type TestOfWay = {
 /** Pages that no gateway has taken for minutes; null: there are none. */
 export type StuckNotifications = { count: number; since_ms: number; error: string }
 
-export type GatewayStanding =
+export type GatewayStatus =
   | { standing: 'untested' }
   | { standing: 'proven' | 'unanswered' | 'lost'; at_ms: number }
   | { standing: 'refusing'; at_ms: number; said: string }
 
 /** Judged by the newest test in which that gateway had a part. */
-export function gatewayStanding(name: string, tests: readonly TestOfWay[]): GatewayStanding {
+export function gatewayStatus(name: string, tests: readonly TestOfWay[]): GatewayStatus {
   for (const { created_ms: at_ms, attempts, arrived } of tests) {
     const attempt = attempts.find(({ gateway }) => gateway === name)
     if (attempt === undefined) continue
@@ -42,7 +42,6 @@ export function smsWay(
 ): SmsWay {
   const real = gateways.filter((gateway) => !isConsole(gateway))
   if (real.length === 0) return trial ? 'terminal' : 'console'
-  const fails = ({ name }: GatewayName) =>
-    ['refusing', 'lost'].includes(gatewayStanding(name, tests).standing)
+  const fails = ({ name }: GatewayName) => ['refusing', 'lost'].includes(gatewayStatus(name, tests).standing)
   return stuck !== null || real.every(fails) ? 'failing' : 'gateway'
 }

@@ -1,5 +1,5 @@
 /** The status that the public sees now. Whatever is not known to be recent is `unknown`. */
-import type { Decision } from '../evaluation/evidence.ts'
+import type { MonitorStatus } from '../evaluation/evidence.ts'
 import { lateNewsMs } from '../evaluation/past-outage.ts'
 import { staleAfterMs } from '../evaluation/verdict.ts'
 
@@ -8,7 +8,7 @@ export const statuses = ['outage', 'degraded', 'unknown', 'maintenance', 'operat
 export type Status = (typeof statuses)[number]
 
 export type Evaluated = {
-  decision: Decision
+  decision: MonitorStatus
   /** It works again, and its incident is about to close. */
   recovering: boolean
   paused: boolean
@@ -20,7 +20,7 @@ export type Evaluated = {
   tested_ms: number | null
 }
 
-const byDecision: Record<Decision, Status> = {
+const byDecision: Record<MonitorStatus, Status> = {
   up: 'operational',
   slow: 'degraded',
   partial: 'degraded',

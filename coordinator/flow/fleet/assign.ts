@@ -11,7 +11,7 @@ import {
   endAssignments,
   insertAssignments,
   readCandidates,
-  readStanding,
+  readStatus,
   reassignLost,
   reassignShort,
   setAssigned,
@@ -34,7 +34,7 @@ export async function assignNext(
     const monitors = await claimMonitorsToAssign(sql, monitorsAtOnce, turns)
     if (monitors.length === 0) return false
     const { probes, mark } = await readCandidates(sql)
-    const standing = await readStanding(sql, monitors)
+    const status = await readStatus(sql, monitors)
     const planned = monitors.map((monitor) => {
       const { customer_id, generation, plan } = monitor
       const { monitor_id } = plan
@@ -42,7 +42,7 @@ export async function assignNext(
         customer_id,
         monitor_id,
         generation,
-        ...succession(monitor, standing.get(monitor_id) ?? [], probes),
+        ...succession(monitor, status.get(monitor_id) ?? [], probes),
       }
     })
     const given = planned.flatMap(({ customer_id, given }) =>

@@ -11,7 +11,7 @@ import type { RouteTest } from '../../../common/wire/results.ts'
 import { suggestsFinding } from '../../core/findings/kinds.ts'
 import type { Refusal, ReportingProbe } from '../../core/fleet/admission.ts'
 import { admitRouteTest } from '../../core/fleet/admission.ts'
-import { type RouteFact, type RouteStanding, recordOf, standingOf } from '../../core/monitors/mail-routes.ts'
+import { type RouteFact, type RouteStatus, recordOf, statusOf } from '../../core/monitors/mail-routes.ts'
 import { announce } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -28,7 +28,7 @@ import {
   saveRoute,
 } from '../../store/monitors/mail-routes.ts'
 
-type Change = { test: RouteTestRow; before: RouteStanding; after: RouteStanding }
+type Change = { test: RouteTestRow; before: RouteStatus; after: RouteStatus }
 
 /** Commits the tests, and returns those that were refused. */
 export async function ingestRouteTests(
@@ -112,15 +112,15 @@ async function review(sql: Sql, test: RouteTestRow): Promise<Change> {
   const nowMs = await databaseNowMs(sql)
   const before = await readRoute(sql, test)
   const [newest, ...older] = await readRouteFacts(sql, test)
-  const standing = { test, before: before === null ? 'unknown' : standingOf(before, nowMs) } as const
+  const status = { test, before: before === null ? 'unknown' : statusOf(before, nowMs) } as const
   // The test is older than what is still remembered.
-  if (newest === undefined) return { ...standing, after: standing.before }
+  if (newest === undefined) return { ...status, after: status.before }
   const facts: [RouteFact, ...RouteFact[]] = [newest, ...older]
   const deferred = facts.some(({ outcome }) => outcome === 'deferred')
   const passes = deferred ? await readRoutePasses(sql, test) : new Map<string, number>()
   const record = recordOf(facts, (probeId) => passes.get(probeId) ?? null)
   await saveRoute(sql, test, record)
-  return { ...standing, after: standingOf(record, nowMs) }
+  return { ...status, after: statusOf(record, nowMs) }
 }
 
 function tellChange(logger: Logger, { test, before, after }: Change): void {

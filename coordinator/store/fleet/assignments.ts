@@ -60,7 +60,7 @@ export const readCandidates = async (sql: Sql) =>
   )
 
 /** By monitor. */
-export async function readStanding(
+export async function readStatus(
   sql: Sql,
   monitors: readonly MonitorToAssign[],
 ): Promise<Map<string, CurrentAssignment[]>> {
@@ -141,16 +141,16 @@ export async function reassignLost(sql: Sql): Promise<number> {
       and offered_to is distinct from mark`
   let marked = 0
   for (const { id, mark } of lost) {
-    const standing = sql`assignments a where a.last_slot is null and a.withdrawn_at is null`
+    const status = sql`assignments a where a.last_slot is null and a.withdrawn_at is null`
     const { count } = await sql`
       update monitors set assign_at = now()
       where id = any(array(
         select m.id from monitors m
-        where (m.customer_id, m.id) in (select customer_id, monitor_id from ${standing}
+        where (m.customer_id, m.id) in (select customer_id, monitor_id from ${status}
           and a.probe_id = ${id})
           and m.deleted_at is null and m.assign_at is null and m.short_among is null
           and not array(${there}) <@ array(
-            select a.probe_id from ${standing} and a.customer_id = m.customer_id and a.monitor_id = m.id)
+            select a.probe_id from ${status} and a.customer_id = m.customer_id and a.monitor_id = m.id)
         limit ${reviewedMax}))`
     marked += count
     // Not at once: a monitor may have been given to it in its last second, and not be committed yet.

@@ -1,15 +1,15 @@
 /**
  * How many monitors stand how. The dashboard shows this for all monitors, whichever of them it has loaded.
  */
-import type { Standing } from '../../core/monitors/monitor-standing.ts'
+import type { DisplayStatus } from '../../core/monitors/display-status.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, only, type Whose } from '../db/listing.ts'
 import { readMaintained } from './maintenance.ts'
-import { asDecided, isMaintained, isNotUp, standingOf } from './monitor-search.ts'
+import { asDecided, isMaintained, isNotUp, statusOf } from './monitor-search.ts'
 
 export type MonitorCount = {
   decision: string
-  standing: Standing
+  standing: DisplayStatus
   monitors: number
   /** Since when the first of them has stood like this; null for those that are up. */
   since_ms: number | null
@@ -28,7 +28,7 @@ export async function countMonitors(sql: Sql, whose: Whose): Promise<MonitorCoun
   const { all, all_maintained, others } = only(
     await sql<{ all: number; all_maintained: number; others: MonitorCount[] }[]>`
       with other as (
-        select s.decision, ${standingOf(sql, asDecided(sql), maintained)} as standing,
+        select s.decision, ${statusOf(sql, asDecided(sql), maintained)} as standing,
           coalesce(i.flapping, false) as flapping,
           coalesce((m.pause->>'since_ms')::float8, (s.state #>> '{incident,well_since_ms}')::float8,
             extract(epoch from coalesce(i.since_at, s.decision_since)) * 1000) as since_ms
@@ -48,7 +48,7 @@ export async function countMonitors(sql: Sql, whose: Whose): Promise<MonitorCoun
   )
   const sum = (counts: readonly MonitorCount[]) => counts.reduce((total, { monitors }) => total + monitors, 0)
   const upMaintained = all_maintained - sum(others.filter(({ standing }) => standing === 'maintenance'))
-  const up = (standing: Standing, monitors: number) => ({
+  const up = (standing: DisplayStatus, monitors: number) => ({
     decision: 'up',
     standing,
     monitors,

@@ -1,5 +1,5 @@
 /** Filtering monitors by search words, decision and standing, and listing them with the worst first. */
-import { standings } from '../../core/monitors/monitor-standing.ts'
+import { statuses } from '../../core/monitors/display-status.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
 import { type Maintained, readMaintained } from './maintenance.ts'
@@ -18,13 +18,17 @@ export type MonitorFilter = {
  * Conditions on `monitors m`, and on `monitor_states s` if that is joined. Nearly all monitors are up, and
  * for those the join is not needed.
  */
-type Stands = { decision: Part; recovering: Part; paused: Part }
-export const asDecided = (sql: Sql): Stands => ({
+type StatusColumns = { decision: Part; recovering: Part; paused: Part }
+export const asDecided = (sql: Sql): StatusColumns => ({
   decision: sql`s.decision`,
   paused: sql`s.decision_reason = 'paused'`,
   recovering: sql`s.decision = 'down' and s.state #>> '{incident,well_since_ms}' is not null`,
 })
-const up = (sql: Sql): Stands => ({ decision: sql`'up'::text`, recovering: sql`false`, paused: sql`false` })
+const up = (sql: Sql): StatusColumns => ({
+  decision: sql`'up'::text`,
+  recovering: sql`false`,
+  paused: sql`false`,
+})
 
 /** As the index `monitor_states_not_up` has it. */
 export const isNotUp = (sql: Sql): Part => sql`(s.decision <> 'up' or ${asDecided(sql).paused})`
@@ -32,10 +36,10 @@ export const isNotUp = (sql: Sql): Part => sql`(s.decision <> 'up' or ${asDecide
 export const isMaintained = (sql: Sql, { customer_ids, monitor_ids }: Maintained): Part =>
   sql`(m.customer_id = any(${customer_ids}::uuid[]) or m.id = any(${monitor_ids}::uuid[]))`
 
-/** One of the words in core/monitors/monitor-standing.ts. */
-export const standingOf = (
+/** One of the words in core/monitors/display-status.ts. */
+export const statusOf = (
   sql: Sql,
-  { decision, recovering, paused }: Stands,
+  { decision, recovering, paused }: StatusColumns,
   maintained: Maintained,
 ): Part => sql`
   case when ${paused} then 'paused'
@@ -55,7 +59,7 @@ export function matches(
     ...(decisions === undefined ? [] : [sql`${stands.decision} = any(${[...decisions]}::text[])`]),
     ...(wanted === undefined
       ? []
-      : [sql`${standingOf(sql, stands, maintained)} = any(${[...wanted]}::text[])`]),
+      : [sql`${statusOf(sql, stands, maintained)} = any(${[...wanted]}::text[])`]),
   ].reduce((all, one) => sql`${all} and ${one}`, sql`true`)
 }
 
@@ -63,7 +67,7 @@ export function matches(
  * The word is part of the monitor's name or target, or of its customer's name, or it is an incident's code
  * or the decision.
  */
-function has(sql: Sql, { text, ascii }: SearchWord, { decision }: Stands): Part {
+function has(sql: Sql, { text, ascii }: SearchWord, { decision }: StatusColumns): Part {
   const inAscii = ascii === text ? sql`` : sql`or strpos(m.search_text, ${ascii}) > 0`
   const isDecision = decisions.includes(text) ? sql`or ${decision} = ${text}` : sql``
   return sql`(
@@ -74,13 +78,13 @@ function has(sql: Sql, { text, ascii }: SearchWord, { decision }: Stands): Part 
 }
 
 /** For any other word the decision is not read, which is faster. */
-const decisions: readonly string[] = standings
+const decisions: readonly string[] = statuses
 
 /** Where a page of the list with the worst first ended. */
 export type WorstPlace = { place: number; id: string }
 
 /** Counted from 1, like arrays in PostgreSQL. Monitors that are up are listed here even in maintenance. */
-const placeOfUp = standings.indexOf('up') + 1
+const placeOfUp = statuses.indexOf('up') + 1
 
 /**
  * Up to one more than `limit`: first those that are not up, worst first, then the others, customer by
@@ -99,7 +103,7 @@ export async function findWorstFirst(
     ...(await namesOf(sql, whose, after?.id)),
   }
   const present = sql`${ofCustomer(sql, whose, 'm.customer_id')} and m.deleted_at is null`
-  const place = sql`array_position(${[...standings]}::text[], ${standingOf(sql, asDecided(sql), maintained)})`
+  const place = sql`array_position(${[...statuses]}::text[], ${statusOf(sql, asDecided(sql), maintained)})`
   const troubled =
     from.place >= placeOfUp
       ? []

@@ -37,7 +37,7 @@ import { deleteSurvey, insertSurveys } from './surveys.ts'
 import { leaveTarget } from './targets.ts'
 
 /** One vantage's newest test, with what its verdict depends on. */
-export type StandingTest = {
+export type LatestTest = {
   probe_id: string
   probe_name: string
   region: string
@@ -80,7 +80,7 @@ export type MonitorRow = MonitorSettings & {
   pause: Pause | null
   resume_at: number | null
   recovery: Recovery | null
-  standing: StandingTest[]
+  standing: LatestTest[]
   /** Its customer's, at each probe that has a relay. */
   relay_loads: RelayLoad[]
   /** The open ones that the latest tests show. */
@@ -94,7 +94,7 @@ export type MonitorRow = MonitorSettings & {
 }
 
 type ToldTest = Omit<TestFact, 'doubted' | 'proved' | 'proved_since'> & OwnTest & { port: number | null }
-type StandingColumns = Omit<StandingTest, 'test' | 'domain' | 'trips'> &
+type LatestTestColumns = Omit<LatestTest, 'test' | 'domain' | 'trips'> &
   FailureDomain & {
     monitor_id: string
     counts_by_customer: CountsByCustomer
@@ -111,7 +111,7 @@ export async function listMonitors(
 ): Promise<MonitorRow[]> {
   const maintained =
     filter.standings === undefined ? { customer_ids: [], monitor_ids: [] } : await readMaintained(sql, whose)
-  return withStanding(
+  return withLatestTests(
     sql,
     await sql<BareMonitor[]>`
       ${bareMonitors(sql)} where ${ofCustomer(sql, whose, 'm.customer_id')}
@@ -142,7 +142,7 @@ export async function findMonitors(sql: Sql, whose: Whose, ids: string[]): Promi
     ${bareMonitors(sql)} where m.id = any(${ids}::uuid[]) and ${ofCustomer(sql, whose, 'm.customer_id')}
       and deleted_at is null`
   const places = new Map(ids.map((id, place) => [id, place]))
-  return withStanding(
+  return withLatestTests(
     sql,
     rows.toSorted((a, b) => (places.get(a.id) ?? 0) - (places.get(b.id) ?? 0)),
   )
@@ -209,11 +209,11 @@ export async function findBareMonitor(sql: Sql, whose: Whose, id: string): Promi
 }
 
 /** The newest test of every vantage comes by one index look-up each, however many results there are. */
-async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise<MonitorRow[]> {
+async function withLatestTests(sql: Sql, monitors: readonly BareMonitor[]): Promise<MonitorRow[]> {
   if (monitors.length === 0) return []
   const current = ofTarget(sql, sql`r`, sql`m.target_generation`)
   const newest = (where: Part) => newestResults(sql, locationOf(sql, 'm', 'p'), 1, where)
-  const rows = await sql<StandingColumns[]>`
+  const rows = await sql<LatestTestColumns[]>`
     select a.monitor_id, a.probe_id, a.phase_ms, p.name as probe_name, p.region, p.asn,
       ${relayOf(sql)} as relay, coalesce('follow_ups' = any(p.capabilities), false) as follows_up,
       split_part(p.return_address, '@', 2) as return_domain, p.retired_at is not null
@@ -271,18 +271,18 @@ async function withStanding(sql: Sql, monitors: readonly BareMonitor[]): Promise
       teamSteps.get(monitor.effective_team_policy_id ?? '') ??
       null,
     standing: (byMonitor.get(monitor.id) ?? []).map((row) => ({
-      ...standingOf(row, monitor, recordOf, ignored.has(row)),
+      ...latestTestOf(row, monitor, recordOf, ignored.has(row)),
       trips: trips.get(row.probe_id) ?? [],
     })),
   }))
 }
 
-function standingOf(
-  row: StandingColumns,
+function latestTestOf(
+  row: LatestTestColumns,
   { target, customer_id }: Pick<BareMonitor, 'target' | 'customer_id'>,
   recordOf: (probeId: string) => HealthRecord,
   maybe_ignored: boolean,
-): Omit<StandingTest, 'trips'> {
+): Omit<LatestTest, 'trips'> {
   const {
     monitor_id: _,
     probe_id,
@@ -319,8 +319,8 @@ function standingOf(
     lost,
     follows_up,
   }
-  const standing = { ...location, rtt_ms, detail, passed_ms, address_since_ms, contradicted, monitors_held }
-  if (!isTold(told)) return { ...standing, test: null }
+  const status = { ...location, rtt_ms, detail, passed_ms, address_since_ms, contradicted, monitors_held }
+  if (!isTold(told)) return { ...status, test: null }
   const { boot_id: __, started_uptime_ms: ___, finished_uptime_ms: ____, ...shown } = told
   const { mx, port, ...test } = shown
   const domain = domainOfTarget(target)
@@ -330,7 +330,7 @@ function standingOf(
     login_skipped: detail?.login_skipped ?? null,
     ...(skipped_until_ms ? { skipped_until_ms } : {}),
   }
-  return { ...standing, test: { ...test, ...health, ...login, maybe_ignored } }
+  return { ...status, test: { ...test, ...health, ...login, maybe_ignored } }
 }
 
 /** Adds the monitors with their states, and marks them to be assigned. */

@@ -1,5 +1,5 @@
 /** Which surveys of routes are due. */
-import type { Decision } from '../../core/evaluation/evidence.ts'
+import type { MonitorStatus } from '../../core/evaluation/evidence.ts'
 import { nextSurveyMs, type SurveyCase } from '../../core/monitors/surveys.ts'
 import type { Sql } from '../db/connection.ts'
 import { isLost, relayOf } from '../fleet/probes.ts'
@@ -15,7 +15,7 @@ export const surveysAtOnce = 500
 export async function claimDueSurveys(sql: Sql): Promise<DueSurvey[]> {
   type Row = Omit<DueSurvey, 'vantages'> & {
     vantages: { probe_id: string; lost: boolean }[] | null
-    decision: Decision
+    decision: MonitorStatus
   }
   const rows = await sql<Row[]>`
     with due as (

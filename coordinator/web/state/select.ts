@@ -1,12 +1,12 @@
 /** What views select from the state, and in which order. Pure. */
-import { standings } from '../../core/monitors/monitor-standing.ts'
+import { statuses } from '../../core/monitors/display-status.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
 import type { Counts, Incident, Me, Monitor, Notification, Probe } from '../api/resources.ts'
 import { inMaintenance } from '../words/maintenance.ts'
-import { standingOf } from '../words/verdicts.ts'
+import { statusOf } from '../words/verdicts.ts'
 import type { State, StreamEvent } from './state.ts'
 
-/** Which monitors a person wants to see; `standing` null: any. */
+/** Which monitors a person wants to see; `status` null: any. */
 export type MonitorQuery = {
   search: string
   standing: Counts['standings'][number]['standing'] | null
@@ -16,17 +16,17 @@ export type MonitorQuery = {
 export const isAsked = ({ search, standing, customer }: MonitorQuery): boolean =>
   search.trim() !== '' || standing !== null || customer !== undefined
 
-export const isUp = (monitor: Monitor): boolean => standingOf(monitor) === 'up'
+export const isUp = (monitor: Monitor): boolean => statusOf(monitor) === 'up'
 
-const countedStanding = (monitor: Monitor, nowMs: number) =>
-  !monitor.pause && inMaintenance(monitor, nowMs) ? 'maintenance' : standingOf(monitor)
+const countedStatus = (monitor: Monitor, nowMs: number) =>
+  !monitor.pause && inMaintenance(monitor, nowMs) ? 'maintenance' : statusOf(monitor)
 
 /** In the coordinator's order: monitors that are up come last, even in maintenance. */
 function severity(monitor: Monitor): number {
-  const standing =
-    !isUp(monitor) && !monitor.pause && monitor.maintenance !== null ? 'maintenance' : standingOf(monitor)
-  const place = standings.indexOf(standing)
-  return place < 0 ? standings.length : place
+  const status =
+    !isUp(monitor) && !monitor.pause && monitor.maintenance !== null ? 'maintenance' : statusOf(monitor)
+  const place = statuses.indexOf(status)
+  return place < 0 ? statuses.length : place
 }
 
 export function monitorsInOrder(monitors: Iterable<Monitor>): Monitor[] {
@@ -84,7 +84,7 @@ const calm: readonly string[] = ['maintenance', 'pending', 'paused', 'up']
 
 /** Whether somebody should look at it. */
 export const isTroubled = (monitor: Monitor, nowMs: number): boolean =>
-  !calm.includes(countedStanding(monitor, nowMs))
+  !calm.includes(countedStatus(monitor, nowMs))
 
 /** How many monitors somebody should look at. */
 export const troubledCount = ({ standings: counted }: Counts): number =>
@@ -99,10 +99,10 @@ export function isOutdated({ counts, monitors, listed }: State, nowMs: number): 
   const troubled = [...monitors.values()].filter((monitor) => isTroubled(monitor, nowMs))
   if (listed.next !== null && troubledCount(counts) > troubled.length)
     return troubled.length < troubledShownMax
-  return standings.some((standing) => {
-    const counted = counts.standings.find((count) => count.standing === standing)?.monitors ?? 0
-    const known = troubled.filter((monitor) => countedStanding(monitor, nowMs) === standing).length
-    return !calm.includes(standing) && counted !== known
+  return statuses.some((status) => {
+    const counted = counts.standings.find((count) => count.standing === status)?.monitors ?? 0
+    const known = troubled.filter((monitor) => countedStatus(monitor, nowMs) === status).length
+    return !calm.includes(status) && counted !== known
   })
 }
 
@@ -113,8 +113,7 @@ export function changesCounts({ monitors }: State, { kind, resource }: StreamEve
   const known = monitors.get(resource.id)
   if (known === undefined) return !isUp(resource)
   return (
-    standingOf(known) !== standingOf(resource) ||
-    (known.maintenance === null) !== (resource.maintenance === null)
+    statusOf(known) !== statusOf(resource) || (known.maintenance === null) !== (resource.maintenance === null)
   )
 }
 
@@ -125,8 +124,8 @@ export const troubledShownMax = 200
 export function openIncidents({ incidents, monitors }: State, nowMs: number): Incident[] {
   const place = ({ monitor_id }: Incident): number => {
     const monitor = monitors.get(monitor_id)
-    const standing = monitor === undefined ? null : countedStanding(monitor, nowMs)
-    return standing === 'maintenance' ? 2 : standing === 'recovering' ? 1 : 0
+    const status = monitor === undefined ? null : countedStatus(monitor, nowMs)
+    return status === 'maintenance' ? 2 : status === 'recovering' ? 1 : 0
   }
   return [...incidents.values()]
     .filter((incident) => incident.resolved_at === null)
@@ -181,7 +180,7 @@ export function searchMonitors(
     const { id, name, target, customer_name, decision } = monitor
     const exact = [decision, ...(codes.get(id) ?? []).map(({ code }) => code.toLowerCase())]
     const text = [id, name, target.address ?? '', target.host ?? '', customer_name].join('\n').toLowerCase()
-    const isWanted = standing === null || countedStanding(monitor, nowMs) === standing
+    const isWanted = standing === null || countedStatus(monitor, nowMs) === standing
     return (
       isWanted &&
       (customer ?? monitor.customer_id) === monitor.customer_id &&

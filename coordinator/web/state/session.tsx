@@ -2,14 +2,14 @@
 
 import { createContext } from 'preact'
 import { useContext, useEffect, useMemo, useReducer, useRef, useState } from 'preact/hooks'
-import { standings } from '../../core/monitors/monitor-standing.ts'
+import { statuses } from '../../core/monitors/display-status.ts'
 import { type Api, type ApiOptions, createApi } from '../api/client.ts'
 import { calmly, lastWins, runLive } from '../api/live.ts'
 import { errorSentence } from '../api/problem.ts'
 import type { Counts, Entrance, Incident, Me, Monitor, Notification, Probe } from '../api/resources.ts'
 import { browser } from '../browser.ts'
 import type { Zone } from '../words/time.ts'
-import { standingOf } from '../words/verdicts.ts'
+import { statusOf } from '../words/verdicts.ts'
 import { reduce } from './reduce.ts'
 import { type Routing, useRouting } from './route.ts'
 import { changesCounts, isOutdated, type MonitorQuery, troubledCount, troubledShownMax } from './select.ts'
@@ -127,7 +127,7 @@ export function useLiveSession(opening: Opening): Session {
   }, [api])
   useRecount(state, anew.current.count)
   const { search = '', standing, customer } = routing.route.params
-  const query = { search, customer, standing: standings.find((one) => one === standing) ?? null }
+  const query = { search, customer, standing: statuses.find((one) => one === standing) ?? null }
   return {
     ...opening,
     ...routing,
@@ -145,7 +145,7 @@ export function useLiveSession(opening: Opening): Session {
  * A view may learn of a change before its event, which then brings nothing new. A load has its own counts.
  */
 function useRecount({ monitors, loads }: State, recount: () => void): void {
-  const notUp = [...monitors.values()].map(standingOf).filter((standing) => standing !== 'up')
+  const notUp = [...monitors.values()].map(statusOf).filter((status) => status !== 'up')
   const counted = useRef(-1)
   useEffect(() => {
     if (counted.current === loads) recount()

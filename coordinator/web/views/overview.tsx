@@ -11,7 +11,7 @@ import { notificationsInOrder, openIncidents, showsCustomers } from '../state/se
 import { useSession } from '../state/session.tsx'
 import { freshnessSentence, probeSentence, statusSentence, whyUnconfirmed } from '../words/headline.ts'
 import { inMaintenance } from '../words/maintenance.ts'
-import { standingMark } from '../words/verdicts.ts'
+import { statusMark } from '../words/verdicts.ts'
 import { IncidentCard } from './incidents/incident-card.tsx'
 import { IncidentGroup } from './incidents/incident-group.tsx'
 import { IncidentRow } from './incidents/incident-row.tsx'
@@ -134,7 +134,7 @@ function Status() {
   const text = lastKnown ? `Last known status: ${sentence.text}` : sentence.text
   return (
     <section class={`status tone-${lastKnown ? 'idle' : sentence.tone}`} aria-label="Status">
-      <StateShape shape={sentence.standing === null ? 'ring' : standingMark(sentence.standing).shape} />
+      <StateShape shape={sentence.standing === null ? 'ring' : statusMark(sentence.standing).shape} />
       <div>
         <h1>{text}</h1>
         <p class="status-facts">

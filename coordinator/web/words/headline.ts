@@ -4,14 +4,14 @@ import { amount, several } from '../../core/text/numbers.ts'
 import type { Counts, Incident, Monitor, Probe } from '../api/resources.ts'
 import { untilWords } from './maintenance.ts'
 import { ago, howLong, moment, timeOf } from './time.ts'
-import { type Standing, standingMark, type Tone } from './verdicts.ts'
+import { type DisplayStatus, statusMark, type Tone } from './verdicts.ts'
 
-export type StatusSentence = { tone: Tone; standing: Standing | null; text: string; rest: string | null }
+export type StatusSentence = { tone: Tone; standing: DisplayStatus | null; text: string; rest: string | null }
 
 type Only = Pick<Monitor, 'name' | 'maintenance'>
 type Count = Counts['standings'][number]
 /** Maintenance is announced, so whatever happens in it alarms nobody. */
-type Alarming = Count & { standing: Standing }
+type Alarming = Count & { standing: DisplayStatus }
 const isAlarming = (count: Count): count is Alarming => count.standing !== 'maintenance'
 
 /**
@@ -29,7 +29,7 @@ export function statusSentence({ monitors, standings }: Counts, nowMs: number, o
   const verb = affected === 1 && since !== '' ? 'has been' : be(affected)
   const text = `${counted(affected, monitors, only)} ${verb} ${state}${since}`
   return {
-    tone: standingMark(standing).tone,
+    tone: statusMark(standing).tone,
     standing,
     text,
     rest: restSentence(standings.filter((count) => count !== worst)),
@@ -50,7 +50,7 @@ function counted(count: number, total: number, only: Only | undefined): string {
 }
 
 const be = (count: number): string => (count === 1 ? 'is' : 'are')
-const states: Record<Standing, string> = {
+const states: Record<DisplayStatus, string> = {
   up: 'up',
   paused: 'paused',
   slow: 'slow',
@@ -94,7 +94,7 @@ const inOrder = (counts: readonly Count[]): Count[] => [
 ]
 
 const word = (count: Count): string =>
-  isAlarming(count) ? standingMark(count.standing).word.toLowerCase() : 'in maintenance'
+  isAlarming(count) ? statusMark(count.standing).word.toLowerCase() : 'in maintenance'
 
 /** The line on the probes below the headline; null where this key may not see them. */
 export function probeSentence(probes: readonly Probe[] | null): { tone: Tone; text: string } | null {

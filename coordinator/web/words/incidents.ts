@@ -4,12 +4,12 @@ import { asSentence } from '../api/problem.ts'
 import type { Incident, Monitor } from '../api/resources.ts'
 import { say } from './kinds.ts'
 import { howLong, moment, timeOf } from './time.ts'
-import { decisionMark } from './verdicts.ts'
+import { evaluatedStatusMark } from './verdicts.ts'
 
 /** `Down since 03:12 UTC (14 min)` or, once it is over, `Down from 03:12 UTC to 03:40 UTC (28 min)`. */
 export function incidentSpan(incident: Incident, nowMs: number): string {
   const sinceMs = timeOf(incident.since_at)
-  const kind = incident.flapping ? 'Flapping' : decisionMark(incident.kind).word
+  const kind = incident.flapping ? 'Flapping' : evaluatedStatusMark(incident.kind).word
   if (incident.resolved_at === null)
     return `${kind} since ${moment(sinceMs, nowMs)} (${howLong(nowMs - sinceMs)})`
   // It may have ended long before we heard that it had.
@@ -59,7 +59,7 @@ export function incidentNews(before: Incident | undefined, after: Incident): str
   const name = incidentName(after)
   if (before === undefined) {
     return after.resolved_at === null
-      ? [asSentence(`${name}: ${after.cause?.text ?? decisionMark(after.kind).meaning}`)]
+      ? [asSentence(`${name}: ${after.cause?.text ?? evaluatedStatusMark(after.kind).meaning}`)]
       : []
   }
   const news: string[] = []

@@ -25,7 +25,7 @@ const marks: Record<MonitorRoute['standing'], Mark> = {
   },
 }
 
-export const routeMark = (standing: MonitorRoute['standing']): Mark => marks[standing] ?? marks.unknown
+export const routeMark = (status: MonitorRoute['standing']): Mark => marks[status] ?? marks.unknown
 
 export const routeName = ({ mx, family }: Pick<MonitorRoute, 'mx' | 'family'>): string =>
   `${mx} over ${family === 'ipv6' ? 'IPv6' : 'IPv4'}`

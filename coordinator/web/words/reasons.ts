@@ -44,7 +44,7 @@ const verdictReasons: Record<VerdictReason | 'retest_awaited', Said> = {
   retest_awaited: 'waiting for the re-test',
 }
 
-export const decisionReason = (code: string, kind: Kind = 'roundtrip'): string =>
+export const statusReason = (code: string, kind: Kind = 'roundtrip'): string =>
   lookup(decisionReasons, code, kind)
 export const verdictReason = (code: string, kind: Kind = 'roundtrip'): string =>
   lookup(verdictReasons, code, kind)

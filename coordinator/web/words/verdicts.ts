@@ -65,13 +65,13 @@ const decisions: Record<Decision, MarkByKind> = {
 }
 
 /** How a monitor is shown: once mail is back it is `recovering`, though its decision is still `down`. */
-export type Standing = Decision | 'recovering' | 'paused'
+export type DisplayStatus = Decision | 'recovering' | 'paused'
 
-export const standingOf = ({
+export const statusOf = ({
   decision,
   recovery,
   pause,
-}: Pick<Monitor, 'decision' | 'recovery' | 'pause'>): Standing =>
+}: Pick<Monitor, 'decision' | 'recovery' | 'pause'>): DisplayStatus =>
   pause ? 'paused' : recovery === null ? decision : 'recovering'
 
 const paused = mark('idle', 'pause', 'Paused', 'No tests run and no alerts are sent.')
@@ -198,14 +198,14 @@ const probeStates: Record<Probe['state'], Mark> = {
 }
 
 /** Without a kind, for what is the same of all: tone, shape, and the words of states. */
-export const decisionMark = (decision: Decision, kind: Kind = 'roundtrip'): Mark =>
+export const evaluatedStatusMark = (decision: Decision, kind: Kind = 'roundtrip'): Mark =>
   markOf(decisions[decision] ?? unknownMark(decision), kind)
-export const standingMark = (standing: Standing, kind: Kind = 'roundtrip'): Mark =>
-  standing === 'paused'
+export const statusMark = (status: DisplayStatus, kind: Kind = 'roundtrip'): Mark =>
+  status === 'paused'
     ? paused
-    : standing === 'recovering'
+    : status === 'recovering'
       ? markOf(recovering, kind)
-      : decisionMark(standing, kind)
+      : evaluatedStatusMark(status, kind)
 export const verdictMark = (verdict: VerdictWord, kind: Kind = 'roundtrip'): Mark =>
   markOf(verdicts[verdict] ?? unknownMark(verdict), kind)
 export const outcomeMark = (outcome: Outcome, kind: Kind = 'roundtrip'): Mark =>

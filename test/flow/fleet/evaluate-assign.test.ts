@@ -43,7 +43,7 @@ const held = async (): Promise<Held[]> => [
     from assignments a join probes p on p.id = a.probe_id where monitor_id = ${monitor.id}
     order by phase_ms, a.id`),
 ]
-const standing = async () => (await held()).filter((assignment) => assignment.last_slot === null)
+const status = async () => (await held()).filter((assignment) => assignment.last_slot === null)
 
 async function assign(context = monitor.context): Promise<number> {
   await reviewAssignments(context)
@@ -70,7 +70,7 @@ describe('a new monitor', () => {
   test('is given to probes in distinct regions, evenly spread, each of which tests at once', async () => {
     await unassigned(['eu', 'us', 'ap'], 3)
     await assign()
-    const assignments = await standing()
+    const assignments = await status()
     expect(assignments.map(({ phase_ms }) => phase_ms)).toEqual([0, 1_200_000, 2_400_000])
     expect(new Set(assignments.map(({ region }) => region)).size).toBe(3)
     expect(await monitor.askedRegions()).toHaveLength(3)
@@ -80,11 +80,11 @@ describe('a new monitor', () => {
   test('whose places cannot all be filled is filled by a probe that comes later, and is not looked at again and again until then', async () => {
     await unassigned(['eu', 'us'], 3)
     await assign()
-    expect(await standing()).toHaveLength(2)
+    expect(await status()).toHaveLength(2)
     expect(await assign()).toBe(0)
     await monitor.addProbe('ap')
     expect(await assign()).toBe(1)
-    expect((await standing()).map(({ phase_ms }) => phase_ms)).toEqual([0, 1_200_000, 2_400_000])
+    expect((await status()).map(({ phase_ms }) => phase_ms)).toEqual([0, 1_200_000, 2_400_000])
     expect(await held()).toHaveLength(3)
   })
 })
@@ -95,7 +95,7 @@ describe('a mailbox at an IP address', () => {
     await own.admin`update monitors set target = '{"address": "scout@[192.0.2.1]"}' where id = ${monitor.id}`
     await own.admin`update probes set version = '0.1.0' where id = ${monitor.probe('eu').id}`
     await assign()
-    expect((await standing()).map(({ region }) => region).sort()).toEqual(['ap', 'us'])
+    expect((await status()).map(({ region }) => region).sort()).toEqual(['ap', 'us'])
   })
 })
 
@@ -110,7 +110,7 @@ test.each([
   await own.admin`update probes set version = '0.3.0', health = '{"abilities": {"return_mail": true}}'
     where id = ${monitor.probe('us').id}`
   await assign()
-  expect((await standing()).map(({ region }) => region)).toEqual(['us'])
+  expect((await status()).map(({ region }) => region)).toEqual(['us'])
 })
 
 describe('what a probe can do', () => {
@@ -122,7 +122,7 @@ describe('what a probe can do', () => {
     })
   const regions = async () => {
     await assign()
-    return (await standing()).map(({ region }) => region).sort()
+    return (await status()).map(({ region }) => region).sort()
   }
   beforeEach(async () => {
     await unassigned(['eu', 'us', 'ap'], 3)
@@ -156,7 +156,7 @@ describe('a lost probe', () => {
   test('is replaced after 60 s, the others stay as they are, and it ends only after its successor has begun', async () => {
     await unassigned(['eu', 'us'], 2)
     await assign()
-    const before = await standing()
+    const before = await status()
     await monitor.addProbe('ap')
     await silentFor('us', 50)
     expect(await assign()).toBe(0)
@@ -185,7 +185,7 @@ describe('a lost probe', () => {
     await assign()
     await silentFor('us', 3600)
     expect(await assign()).toBe(0)
-    expect(await standing()).toHaveLength(2)
+    expect(await status()).toHaveLength(2)
   })
 })
 
@@ -245,7 +245,7 @@ describe('a changed monitor', () => {
     await assign()
     await deleteMonitor(monitor.sql, monitor.customerId, monitor.id)
     await assign()
-    expect(await standing()).toEqual([])
+    expect(await status()).toEqual([])
     const nowMs = Date.now()
     for (const ended of await held())
       expect(slotStartMs(ended, ended.last_slot ?? 0)).toBeLessThanOrEqual(nowMs)

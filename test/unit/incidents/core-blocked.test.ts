@@ -22,7 +22,7 @@ const locationOf = (outcomes: Outcome[], planned = true): Evidence =>
     ],
   }) as unknown as Evidence
 
-const standing = { eu: { since_ms: 7, test_id: 'older' } }
+const status = { eu: { since_ms: 7, test_id: 'older' } }
 
 describe('a vantage', () => {
   test.each<[string, Record<string, { since_ms: number; test_id: string }>, Evidence, object, string[]]>([
@@ -35,13 +35,13 @@ describe('a vantage', () => {
     ],
     [
       'that is refused again stays so since the first',
-      standing,
+      status,
       locationOf(['blocked']),
       { eu: { since_ms: 7, test_id: 'test-1' } },
       [],
     ],
-    ['that fails otherwise stays blocked', standing, locationOf(['timeout', 'not_run']), standing, []],
-    ['that has no test yet stays blocked', standing, locationOf([]), standing, []],
+    ['that fails otherwise stays blocked', status, locationOf(['timeout', 'not_run']), status, []],
+    ['that has no test yet stays blocked', status, locationOf([]), status, []],
     [
       'that was refused before a failure is blocked',
       {},
@@ -49,15 +49,15 @@ describe('a vantage', () => {
       { eu: { since_ms: 1000, test_id: 'test-1' } },
       ['sender_blocked'],
     ],
-    ['whose mail passes is not', standing, locationOf(['ok', 'blocked']), {}, ['block_ended']],
+    ['whose mail passes is not', status, locationOf(['ok', 'blocked']), {}, ['block_ended']],
     [
       'whose mail passes slowly is not',
-      standing,
+      status,
       locationOf(['timeout', 'slow', 'blocked']),
       {},
       ['block_ended'],
     ],
-    ['that tests no longer is not', standing, locationOf(['blocked'], false), {}, ['block_ended']],
+    ['that tests no longer is not', status, locationOf(['blocked'], false), {}, ['block_ended']],
     ['that only stands in is not told of', {}, locationOf(['blocked'], false), {}, []],
   ])('%s', (_, before, evidence, blocked, effects) => {
     const found = findBlocked(before, evidence)

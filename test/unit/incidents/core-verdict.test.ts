@@ -4,7 +4,7 @@ import { dayMs } from '../../../common/durations.ts'
 import { type Outcome, outcomes } from '../../../common/wire/results.ts'
 import {
   type LocationContext,
-  standingVerdict,
+  latestVerdict,
   type TestFact,
   verdictOf,
 } from '../../../coordinator/core/evaluation/verdict.ts'
@@ -141,21 +141,21 @@ describe('a standing verdict', () => {
   const staleMs = startedMs + 600_000 + (1200 + 600 + 60) * 1000
 
   test('is no_data before the first test', () => {
-    expect(standingVerdict(null, monitor, soon)).toEqual({
+    expect(latestVerdict(null, monitor, soon)).toEqual({
       verdict: 'no_data',
       reason: 'no_test_yet',
     })
   })
   test('becomes no_data after period, timeout and a minute', () => {
-    expect(standingVerdict(weighed(ended('ok')), monitor, staleMs).verdict).toBe('pass')
-    expect(standingVerdict(weighed(ended('ok')), monitor, staleMs + 1)).toEqual({
+    expect(latestVerdict(weighed(ended('ok')), monitor, staleMs).verdict).toBe('pass')
+    expect(latestVerdict(weighed(ended('ok')), monitor, staleMs + 1)).toEqual({
       verdict: 'no_data',
       reason: 'stale',
     })
   })
   test('shows a failure that waits for its proof as one', () => {
-    expect(
-      standingVerdict(weighed({ ...ended('timeout'), proved_since: false }), monitor, soon).verdict,
-    ).toBe('fail')
+    expect(latestVerdict(weighed({ ...ended('timeout'), proved_since: false }), monitor, soon).verdict).toBe(
+      'fail',
+    )
   })
 })

@@ -6,9 +6,9 @@ import type { FailureDomain } from '../../../coordinator/core/evaluation/failure
 import { phaseMs } from '../../../coordinator/core/fleet/placement.ts'
 import {
   boundS,
+  type CurrentLocation,
   detectionBoundS,
   detectionBudgetS,
-  type StandingLocation,
   type Timing,
   watchersNow,
 } from '../../../coordinator/core/promise/detection-bound.ts'
@@ -72,15 +72,15 @@ const ownDomain = (index: number): FailureDomain => ({
 const locationOf = (
   timing: Timing,
   index: number,
-  changes: Partial<StandingLocation> = {},
-): StandingLocation => ({
+  changes: Partial<CurrentLocation> = {},
+): CurrentLocation => ({
   start_ms: phaseMs(timing.period_s, index, timing.vantages),
   domain: ownDomain(index),
   lost: false,
   verdict: 'pass',
   ...changes,
 })
-const allOf = (timing: Timing, changes: (index: number) => Partial<StandingLocation> = () => ({})) =>
+const allOf = (timing: Timing, changes: (index: number) => Partial<CurrentLocation> = () => ({})) =>
   Array.from({ length: timing.vantages }, (_, index) => locationOf(timing, index, changes(index)))
 
 describe('the detection bound while some vantages are away', () => {
@@ -92,23 +92,23 @@ describe('the detection bound while some vantages are away', () => {
     ['hedged', 1150, 1550],
   ] as const)('one of three is lost, %s: %i s become %i s', (mode, contract, now) => {
     const timing = three(mode)
-    const standing = allOf(timing, (index) => ({ lost: index === 1 }))
+    const status = allOf(timing, (index) => ({ lost: index === 1 }))
     expect(detectionBoundS(timing)).toBe(contract)
     expect(boundS(timing, watchersNow(allOf(timing)))).toBe(contract)
-    expect(boundS(timing, watchersNow(standing))).toBe(now)
+    expect(boundS(timing, watchersNow(status))).toBe(now)
   })
 
   test.each(['abstain', 'no_data'] as const)(
     'a vantage whose last word is %s is as good as lost',
     (verdict) => {
-      const standing = allOf(three('seed'), (index) => (index === 2 ? { verdict } : {}))
-      expect(boundS(three('seed'), watchersNow(standing))).toBe(2060)
+      const status = allOf(three('seed'), (index) => (index === 2 ? { verdict } : {}))
+      expect(boundS(three('seed'), watchersNow(status))).toBe(2060)
     },
   )
 
   test.each(['slow', 'fail'] as const)('a vantage whose last word is %s watches', (verdict) => {
-    const standing = allOf(three('seed'), (index) => (index === 2 ? { verdict } : {}))
-    expect(boundS(three('seed'), watchersNow(standing))).toBe(1660)
+    const status = allOf(three('seed'), (index) => (index === 2 ? { verdict } : {}))
+    expect(boundS(three('seed'), watchersNow(status))).toBe(1660)
   })
 
   test('there is none while those that watch are too few, or share their fate', () => {
@@ -123,8 +123,8 @@ describe('the detection bound while some vantages are away', () => {
   })
 
   test('a probe whose clock is behind starts late, and leaves a gap as much larger', () => {
-    const standing = allOf(three('seed'), (index) => (index === 1 ? { start_ms: 460_000 } : {}))
-    expect(boundS(three('seed'), watchersNow(standing))).toBe(1720)
+    const status = allOf(three('seed'), (index) => (index === 1 ? { start_ms: 460_000 } : {}))
+    expect(boundS(three('seed'), watchersNow(status))).toBe(1720)
   })
 
   test('it is never shorter than the contract says', () => {
@@ -172,14 +172,14 @@ describe('the oracle of the simulator, which knows none of this, allows as much'
       const subsets = subsetsOf(8, 4)
       expect(subsets).toHaveLength(162)
       for (const subset of subsets) {
-        const standing = allOf(rules, (index) => ({ domain: domainOf(index), lost: !subset.includes(index) }))
+        const status = allOf(rules, (index) => ({ domain: domainOf(index), lost: !subset.includes(index) }))
         const healthy = subset.map((index) => ({
           probeId: `probe-${index}`,
           startsMs: (index * rules.period_s * 1000) / 8,
         }))
         const allowed =
           witnessCount(subset.map(domainOf)) < quorum ? null : boundMs({ ...setting, probes }, healthy) / 1000
-        expect(boundS(rules, watchersNow(standing)), `vantages ${subset}`).toBe(allowed)
+        expect(boundS(rules, watchersNow(status)), `vantages ${subset}`).toBe(allowed)
       }
     },
   )

@@ -8,7 +8,7 @@ import {
   promise,
   type Reach,
 } from '../../../coordinator/core/promise/promise.ts'
-import { gatewayStanding, smsWay, type TestOfWay } from '../../../coordinator/core/sms/way.ts'
+import { gatewayStatus, smsWay, type TestOfWay } from '../../../coordinator/core/sms/way.ts'
 import { sampleRules } from '../../support/sample-settings.ts'
 
 const timing = { ...sampleRules, vantages: 2 }
@@ -180,11 +180,11 @@ describe('the way of an SMS', () => {
 
   it('is known of each gateway by the newest test in which it had a say', () => {
     const tests = [tested('accepted', true, 'b'), tested('unavailable')]
-    expect(gatewayStanding('b', tests)).toEqual({ standing: 'proven', at_ms: 1 })
-    expect(gatewayStanding('kannel', tests)).toMatchObject({
+    expect(gatewayStatus('b', tests)).toEqual({ standing: 'proven', at_ms: 1 })
+    expect(gatewayStatus('kannel', tests)).toMatchObject({
       standing: 'refusing',
       said: 'kannel said unavailable',
     })
-    expect(gatewayStanding('c', tests)).toEqual({ standing: 'untested' })
+    expect(gatewayStatus('c', tests)).toEqual({ standing: 'untested' })
   })
 })

@@ -6,7 +6,7 @@ import {
   type RouteFact,
   recordOf,
   routeNotice,
-  standingOf,
+  statusOf,
 } from '../../../coordinator/core/monitors/mail-routes.ts'
 
 const nowMs = Date.UTC(2026, 10, 24, 12, 3)
@@ -50,33 +50,33 @@ describe('a route', () => {
       'unknown',
       null,
     ],
-  ])('%s', (_, outcomes, standing, hoursAgo) => {
+  ])('%s', (_, outcomes, status, hoursAgo) => {
     const record = recordOf(factsOf(outcomes), never)
-    expect(standingOf(record, nowMs)).toBe(standing)
+    expect(statusOf(record, nowMs)).toBe(status)
     expect(record.failing_since_ms).toBe(hoursAgo === null ? null : nowMs - hoursAgo * hourMs)
     expect(record.tested_ms).toBe(nowMs)
   })
 
   test('that defers whom it has taken within 30 days fails', () => {
     const passed = (agoMs: number) => () => nowMs - agoMs
-    expect(standingOf(recordOf(factsOf(['deferred', 'deferred']), passed(29 * dayMs)), nowMs)).toBe('failing')
-    expect(standingOf(recordOf(factsOf(['deferred', 'deferred']), passed(31 * dayMs)), nowMs)).toBe('unknown')
+    expect(statusOf(recordOf(factsOf(['deferred', 'deferred']), passed(29 * dayMs)), nowMs)).toBe('failing')
+    expect(statusOf(recordOf(factsOf(['deferred', 'deferred']), passed(31 * dayMs)), nowMs)).toBe('unknown')
     // A greylisting of one probe is no failure, whatever the other has seen.
     const onlyEu = (probe: string) => (probe === 'eu' ? nowMs - dayMs : null)
-    expect(standingOf(recordOf(factsOf(['deferred', 'deferred']), onlyEu), nowMs)).toBe('unknown')
+    expect(statusOf(recordOf(factsOf(['deferred', 'deferred']), onlyEu), nowMs)).toBe('unknown')
   })
 
   test('does not fail twice by one survey', () => {
     const [first, ...rest] = factsOf(['refused', 'refused'])
     const record = recordOf([first, ...rest.map((fact) => ({ ...fact, job_id: first.job_id }))], never)
-    expect(standingOf(record, nowMs)).toBe('unknown')
+    expect(statusOf(record, nowMs)).toBe('unknown')
   })
 
   test.each<[agoMs: number, standing: string]>([
     [6 * hourMs, 'failing'],
     [6 * hourMs + minuteMs, 'unknown'],
-  ])('is unknown once nothing has been heard of it for six hours: %i ms', (agoMs, standing) => {
-    expect(standingOf(recordOf(factsOf(['refused', 'refused'], agoMs), never), nowMs)).toBe(standing)
+  ])('is unknown once nothing has been heard of it for six hours: %i ms', (agoMs, status) => {
+    expect(statusOf(recordOf(factsOf(['refused', 'refused'], agoMs), never), nowMs)).toBe(status)
   })
 })
 

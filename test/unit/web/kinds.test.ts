@@ -7,8 +7,8 @@ import { recoverySentence, resolvesItself } from '../../../coordinator/web/words
 import { targetName } from '../../../coordinator/web/words/kinds.ts'
 import { placeMeaning, stations } from '../../../coordinator/web/words/places.ts'
 import { boundSentence } from '../../../coordinator/web/words/promise.ts'
-import { decisionReason, verdictReason } from '../../../coordinator/web/words/reasons.ts'
-import { outcomeMark, standingMark, verdictMark } from '../../../coordinator/web/words/verdicts.ts'
+import { statusReason, verdictReason } from '../../../coordinator/web/words/reasons.ts'
+import { outcomeMark, statusMark, verdictMark } from '../../../coordinator/web/words/verdicts.ts'
 import { at, nightMs, sampleIncident, sampleMonitor } from '../../support/web-samples.ts'
 
 const decisions = ['up', 'slow', 'suspected', 'partial', 'down', 'unconfirmed', 'pending'] as const
@@ -31,12 +31,12 @@ describe.each(['smtp', 'imap', 'pop3'] as const)('of %s', (kind) => {
   test('nothing is said that is true of a mail only', () => {
     const recovery = { since: at(300), closes_at: at(-1500) }
     const said = [
-      ...[...decisions, 'recovering' as const].map((standing) => standingMark(standing, kind)),
+      ...[...decisions, 'recovering' as const].map((status) => statusMark(status, kind)),
       ...verdicts.map((verdict) => verdictMark(verdict, kind)),
       ...outcomes.map((outcome) => outcomeMark(outcome, kind)),
     ].flatMap(({ word, meaning }) => [word, meaning])
     const others = [
-      ...reasons.map((reason) => decisionReason(reason, kind)),
+      ...reasons.map((reason) => statusReason(reason, kind)),
       ...['returned', 'returned_slow', 'failed'].map((reason) => verdictReason(reason, kind)),
       ...(['connection', 'tls', 'refused', 'deferred'] as const).map((place) => placeMeaning(place, kind)),
       ...['opened', 'witnessed', 'passes_again', 'all_clear_waits', 'fails_again', 'resolved'].map(
@@ -54,8 +54,8 @@ describe.each(['smtp', 'imap', 'pop3'] as const)('of %s', (kind) => {
 })
 
 it('says the same things of mails as of mails', () => {
-  expect(standingMark('up', 'roundtrip').meaning).toBe('Replies arrive on time.')
-  expect(decisionReason('recovered', 'roundtrip')).toBe('Mail is working again')
+  expect(statusMark('up', 'roundtrip').meaning).toBe('Replies arrive on time.')
+  expect(statusReason('recovered', 'roundtrip')).toBe('Mail is working again')
 })
 
 it('ends the way to a service at its server', () => {

@@ -22,11 +22,11 @@ import { routeMark, routeName, routeNote } from '../../../coordinator/web/words/
 import { plainFacts } from '../../../coordinator/web/words/plain-facts.ts'
 import { clockWords, healthWords } from '../../../coordinator/web/words/probe-health.ts'
 import { boundSentence, noAlertsMark } from '../../../coordinator/web/words/promise.ts'
-import { decisionReason } from '../../../coordinator/web/words/reasons.ts'
+import { statusReason } from '../../../coordinator/web/words/reasons.ts'
 import { explanation } from '../../../coordinator/web/words/results.ts'
 import { ago, clockOffset, howLong, measuredShort, moment } from '../../../coordinator/web/words/time.ts'
 import {
-  decisionMark,
+  evaluatedStatusMark,
   humanise,
   notificationWord,
   outcomeMark,
@@ -290,10 +290,10 @@ describe('pages', () => {
 
 describe('words that a newer coordinator brings', () => {
   it('are shown as they are', () => {
-    expect(decisionMark('asleep' as Decision).word).toBe('Asleep')
+    expect(evaluatedStatusMark('asleep' as Decision).word).toBe('Asleep')
     expect(verdictMark('half_pass' as never).word).toBe('Half pass')
     expect(outcomeMark('greylisted' as never).shape).toBe('question')
-    expect(decisionReason('moon_phase')).toBe('Moon phase')
+    expect(statusReason('moon_phase')).toBe('Moon phase')
     expect(humanise('A sentence already.')).toBe('A sentence already.')
   })
 })

@@ -1,12 +1,12 @@
 /** One MX host or address family fails its per-MX check. */
-import { routeNotice, routeStaleMs, type SeenRoute, standingOf } from '../../monitors/mail-routes.ts'
+import { routeNotice, routeStaleMs, type SeenRoute, statusOf } from '../../monitors/mail-routes.ts'
 import type { Kind } from '../kind.ts'
 
 export const routeFailing: Kind<SeenRoute & { probe_id: string }> = {
   observe: ({ routes, now_ms }) =>
     routes.flatMap((route) => {
       const { mx, family, failing_since_ms: since_ms, probe_id, region, outcome, words } = route
-      if (standingOf(route, now_ms) !== 'failing' || since_ms === null) return []
+      if (statusOf(route, now_ms) !== 'failing' || since_ms === null) return []
       if (probe_id === null || region === null || outcome === null) return []
       const facts = { mx, family, since_ms, probe_id, region, outcome, words }
       return [{ key: `${mx} ${family}`, urgency: 'normal', since_ms, facts }]
@@ -15,7 +15,7 @@ export const routeFailing: Kind<SeenRoute & { probe_id: string }> = {
   isOver({ mx, family }, { routes, now_ms, mail_arrives }) {
     const route = routes.find((each) => each.mx === mx && each.family === family)
     // A route that is no longer listed has left the DNS, unless an outage has suspended the checks.
-    return route === undefined ? mail_arrives : standingOf(route, now_ms) === 'ok'
+    return route === undefined ? mail_arrives : statusOf(route, now_ms) === 'ok'
   },
 
   describe: (route, { mail_arrives }) => routeNotice(route, mail_arrives),

@@ -5,7 +5,7 @@ import { Panel } from '../../parts/panel.tsx'
 import { useMonitor } from '../../state/monitors.ts'
 import { useSession } from '../../state/session.tsx'
 import { Guide } from '../../views/monitors/responder-guide.tsx'
-import { decisionMark } from '../../words/verdicts.ts'
+import { evaluatedStatusMark } from '../../words/verdicts.ts'
 import { Reasons, Remedies } from '../monitors/first-mail.tsx'
 import { Progress, Step } from '../steps.tsx'
 
@@ -54,7 +54,7 @@ function Row({ id }: { id: string }) {
   return (
     <li>
       <a href={monitorHref(id)}>{monitor.name}</a>
-      <Mark mark={decisionMark(monitor.decision, monitor.kind)} />
+      <Mark mark={evaluatedStatusMark(monitor.decision, monitor.kind)} />
       {monitor.decision === 'pending' && (
         <div class="stack row-detail">
           <Reasons monitor={monitor} />

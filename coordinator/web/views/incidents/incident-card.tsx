@@ -14,7 +14,7 @@ import { recoveryOf, showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
 import { failingSentence, incidentSpan, recoverySentence } from '../../words/incidents.ts'
 import { maintenanceMark } from '../../words/maintenance.ts'
-import { type Mark, standingMark } from '../../words/verdicts.ts'
+import { type Mark, statusMark } from '../../words/verdicts.ts'
 
 /** The current state of an incident, by its monitor. `maintenance` is set only while the incident is open. */
 export function useIncidentMarks(incident: Incident): {
@@ -30,7 +30,7 @@ export function useIncidentMarks(incident: Incident): {
   const maintenance =
     monitor === undefined || incident.resolved_at !== null ? null : maintenanceMark(monitor, now)
   const kind = incident.monitor_kind
-  const mark = standingMark(recovery === null ? incident.kind : 'recovering', kind)
+  const mark = statusMark(recovery === null ? incident.kind : 'recovering', kind)
   return { mark, maintenance, recovery, kind }
 }
 

@@ -18,7 +18,7 @@ import { outageWords } from '../../words/availability.ts'
 import { eventWords } from '../../words/events.ts'
 import { failingSentence, incidentSpan, recoverySentence } from '../../words/incidents.ts'
 import { clockTime, dayOf, timeOf } from '../../words/time.ts'
-import { decisionMark } from '../../words/verdicts.ts'
+import { evaluatedStatusMark } from '../../words/verdicts.ts'
 import { IncidentChanges } from '../domains/changes.tsx'
 import { Acknowledgement, useIncidentMarks } from './incident-card.tsx'
 
@@ -71,7 +71,7 @@ function LoadedIncident({ incident }: { incident: Incident }) {
               {maintenance !== null && <Badge mark={maintenance} />} <Badge mark={mark} />
             </>
           ) : (
-            <Badge mark={{ ...decisionMark('up', kind), word: 'Resolved' }} />
+            <Badge mark={{ ...evaluatedStatusMark('up', kind), word: 'Resolved' }} />
           )}
           <p class="quiet num">{incidentSpan(incident, now)}</p>
           {failing !== null && <p>{failing}</p>}

@@ -10,7 +10,7 @@ import { useAction, useNow } from '../../state/hooks.ts'
 import { acknowledgementFor } from '../../state/incident-groups.ts'
 import { useSession } from '../../state/session.tsx'
 import { incidentSpan } from '../../words/incidents.ts'
-import { standingMark } from '../../words/verdicts.ts'
+import { statusMark } from '../../words/verdicts.ts'
 
 export function IncidentGroup({ incidents }: { incidents: readonly Incident[] }) {
   const { api, dispatch, mayAct, me } = useSession()
@@ -28,7 +28,7 @@ export function IncidentGroup({ incidents }: { incidents: readonly Incident[] })
   return (
     <article class="incident tone-bad">
       <header class="incident-head">
-        <Badge mark={standingMark('down')} />
+        <Badge mark={statusMark('down')} />
         <h3>
           {several(incidents.length, 'monitor')}
           {customers > 1 && ` of ${amount(customers)} customers`} at {first.server_name ?? first.server}

@@ -6,7 +6,7 @@ import { StateShape } from '../../parts/mark.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { monitorsOfSystem } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
-import { standingMark, standingOf } from '../../words/verdicts.ts'
+import { statusMark, statusOf } from '../../words/verdicts.ts'
 
 export function MailSystem({ of }: { of: Monitor }) {
   const { api, state, dispatch } = useSession()
@@ -35,7 +35,7 @@ export function MailSystem({ of }: { of: Monitor }) {
 type SystemLinkProps = { monitor: Monitor; system: string; isHere: boolean }
 
 function SystemLink({ monitor, system, isHere }: SystemLinkProps) {
-  const { tone, shape, word } = standingMark(standingOf(monitor), monitor.kind)
+  const { tone, shape, word } = statusMark(statusOf(monitor), monitor.kind)
   return (
     <a class={`tone-${tone}`} href={monitorHref(monitor.id)} aria-current={isHere ? 'page' : undefined}>
       <StateShape shape={shape} />

@@ -14,9 +14,9 @@ import { useSession } from '../../state/session.tsx'
 import { monitorFacts } from '../../words/configuration.ts'
 import { targetName } from '../../words/kinds.ts'
 import { boundExceptions, boundSentence, noAlertsMark } from '../../words/promise.ts'
-import { decisionReason } from '../../words/reasons.ts'
+import { statusReason } from '../../words/reasons.ts'
 import { howLong, moment, timeOf } from '../../words/time.ts'
-import { standingMark, standingOf } from '../../words/verdicts.ts'
+import { statusMark, statusOf } from '../../words/verdicts.ts'
 import { AvailabilityLine } from '../availability-line.tsx'
 import { DeliverabilityPanel } from '../domains/domain-list.tsx'
 import { EscalationPanel } from '../incidents/escalation.tsx'
@@ -100,7 +100,7 @@ function NoAlertsNotice({ monitor }: { monitor: Monitor }) {
 function MonitorHead({ monitor }: { monitor: Monitor }) {
   const session = useSession()
   const now = useNow()
-  const mark = standingMark(standingOf(monitor), monitor.kind)
+  const mark = statusMark(statusOf(monitor), monitor.kind)
   return (
     <header class="head">
       <div class="head-name">
@@ -117,7 +117,7 @@ function MonitorHead({ monitor }: { monitor: Monitor }) {
         <p class="quiet num">
           {monitor.decision_reason === null
             ? mark.meaning
-            : decisionReason(monitor.decision_reason, monitor.kind)}
+            : statusReason(monitor.decision_reason, monitor.kind)}
           {monitor.decision_since !== null &&
             monitor.incident_id === null &&
             !monitor.pause &&

@@ -23,8 +23,8 @@ import {
 import { useSession } from '../../state/session.tsx'
 import { targetName } from '../../words/kinds.ts'
 import { noAlertsMark } from '../../words/promise.ts'
-import { decisionReason } from '../../words/reasons.ts'
-import { standingMark, standingOf } from '../../words/verdicts.ts'
+import { statusReason } from '../../words/reasons.ts'
+import { statusMark, statusOf } from '../../words/verdicts.ts'
 import { DayBars } from '../day-bars.tsx'
 import { FirstMonitor } from './first-monitor.tsx'
 import { MaintenanceBadge } from './maintenance.tsx'
@@ -171,7 +171,7 @@ function MonitorRow({ monitor }: { monitor: Monitor }) {
   const row = useRef<HTMLLIElement>(null)
   const seen = useSeen(row)
   const results = useRecentResults(monitor.id, seen)
-  const mark = standingMark(standingOf(monitor), monitor.kind)
+  const mark = statusMark(statusOf(monitor), monitor.kind)
   const unpaged = noAlertsMark(monitor)
   return (
     <li class="monitor" ref={row}>
@@ -191,7 +191,7 @@ function MonitorRow({ monitor }: { monitor: Monitor }) {
         <p class="quiet small">
           {monitor.decision_reason === null
             ? mark.meaning
-            : decisionReason(monitor.decision_reason, monitor.kind)}
+            : statusReason(monitor.decision_reason, monitor.kind)}
         </p>
       </div>
       <div class="monitor-spark">

@@ -15,7 +15,7 @@ import { useUptimes } from '../../state/uptimes.ts'
 import { targetName } from '../../words/kinds.ts'
 import { maintenanceMark } from '../../words/maintenance.ts'
 import { noAlertsMark } from '../../words/promise.ts'
-import { standingMark, standingOf } from '../../words/verdicts.ts'
+import { statusMark, statusOf } from '../../words/verdicts.ts'
 
 /** The coordinator orders by status only, so any other order needs the whole list. */
 const sortedMax = 500
@@ -120,7 +120,7 @@ function Cells({ monitor, uptime, withCustomer }: CellProps) {
         </td>
       )}
       <td class="of-status">
-        <Mark mark={standingMark(standingOf(monitor), monitor.kind)} />
+        <Mark mark={statusMark(statusOf(monitor), monitor.kind)} />
         {monitor.maintenance !== null && <InMaintenance monitor={monitor} />}
         {unpaged !== null && <Mark mark={{ ...unpaged, word: 'No alerts', meaning: unpaged.word }} />}
       </td>

@@ -1,14 +1,14 @@
 /** How a monitor is shown to people, which is not always what was decided about it. */
-import type { Decision } from '../evaluation/evidence.ts'
+import type { MonitorStatus } from '../evaluation/evidence.ts'
 
 /**
  * `maintenance`: announced, whatever the decision. `recovering`: mail is back, and only the all-clear is
  * still to come.
  */
-export type Standing = Decision | 'recovering' | 'maintenance' | 'paused'
+export type DisplayStatus = MonitorStatus | 'recovering' | 'maintenance' | 'paused'
 
 /** Worst first: what needs a person's attention is on top. */
-export const standings = [
+export const statuses = [
   'down',
   'unconfirmed',
   'suspected',
@@ -19,4 +19,4 @@ export const standings = [
   'pending',
   'paused',
   'up',
-] as const satisfies readonly Standing[]
+] as const satisfies readonly DisplayStatus[]
