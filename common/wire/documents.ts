@@ -8,7 +8,7 @@ import { TokenAnswer, TokenRequest } from './access-token.ts'
 import { Assignment, Job, Reference } from './assignment.ts'
 import { DomainCheckReport, DomainCheckRequest, MessageSample } from './deliverability.ts'
 import { DiscoveryReport, DiscoveryRequest } from './discovery.ts'
-import { BootId, ControlTrip, Health, LateReturn, Overdue, RouteTest, TestResult } from './results.ts'
+import { BootId, Health, LateReturn, Overdue, RouteTest, SelfCheck, TestResult } from './results.ts'
 import { Base64Url, MailAddress, Nonce, PublicKeyX, strict, Thumbprint, TimeMs, Uuid } from './schema.ts'
 
 /** One page of a probe's assignments. The same content gives the same bytes, so its hash is its name. */
@@ -47,7 +47,7 @@ export const ResultBatch = strict({
   results: Type.Array(TestResult, { maxItems: resultsPerBatchMax }),
   overdues: Type.Array(Overdue, { maxItems: resultsPerBatchMax }),
   lates: Type.Array(LateReturn, { maxItems: resultsPerBatchMax }),
-  controls: Type.Array(ControlTrip, { maxItems: resultsPerBatchMax }),
+  controls: Type.Array(SelfCheck, { maxItems: resultsPerBatchMax }),
   /** Left out if there are none: a coordinator that orders no surveys does not know this member. */
   routes: Type.Optional(Type.Array(RouteTest, { maxItems: resultsPerBatchMax })),
 })

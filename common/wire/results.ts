@@ -219,7 +219,7 @@ export const LateReturn = strict({
 export type LateReturn = Static<typeof LateReturn>
 
 /** A round trip to a reference mail system: the probe's proof of its own health. */
-export const ControlTrip = strict({
+export const SelfCheck = strict({
   id: Uuid,
   reference: MailAddress,
   started_at: TimeMs,
@@ -231,7 +231,7 @@ export const ControlTrip = strict({
   started_uptime_ms: UptimeMs,
   reached,
 })
-export type ControlTrip = Static<typeof ControlTrip>
+export type SelfCheck = Static<typeof SelfCheck>
 
 /** What a probe can do. abilities.ts says which tests follow from it. */
 export const Abilities = strict({

@@ -4,12 +4,12 @@ import { type Capabilities, type Capability, capabilities } from '../../common/w
 import type { ResultBatch } from '../../common/wire/documents.ts'
 import { knowsMembersOf02 } from '../../common/wire/knows.ts'
 import {
-  ControlTrip,
   type Health,
   LateReturn,
   Overdue,
   type ResultDetail,
   RouteTest,
+  SelfCheck,
   TestResult,
 } from '../../common/wire/results.ts'
 import { checker } from '../../common/wire/schema.ts'
@@ -25,7 +25,7 @@ export type SortedRecords = {
 const checkResult = checker(TestResult, 'RESULT_MALFORMED')
 const checkOverdue = checker(Overdue, 'RESULT_MALFORMED')
 const checkLate = checker(LateReturn, 'RESULT_MALFORMED')
-const checkControl = checker(ControlTrip, 'RESULT_MALFORMED')
+const checkControl = checker(SelfCheck, 'RESULT_MALFORMED')
 const checkRoute = checker(RouteTest, 'RESULT_MALFORMED')
 
 /** Checks every record, because a single malformed one would cost its whole batch. */

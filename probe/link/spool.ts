@@ -3,7 +3,7 @@
  * it. Bounded, so that a long silence of the coordinator cannot fill the disk.
  */
 import type { Logger } from '../../common/log.ts'
-import type { ControlTrip, LateReturn, Overdue, RouteTest, TestResult } from '../../common/wire/results.ts'
+import type { LateReturn, Overdue, RouteTest, SelfCheck, TestResult } from '../../common/wire/results.ts'
 import type { Store } from '../store.ts'
 
 /** A probe of 1,000 tests an hour fills this in three weeks. Results older than a week are refused anyhow. */
@@ -20,7 +20,7 @@ export type SpoolRecord =
   | { kind: 'result'; id: string; body: TestResult; customerId?: string | undefined }
   | { kind: 'overdue'; id: string; body: Overdue }
   | { kind: 'late'; id: string; body: LateReturn }
-  | { kind: 'control'; id: string; body: ControlTrip }
+  | { kind: 'control'; id: string; body: SelfCheck }
   | { kind: 'route'; id: string; body: RouteTest }
 export type RecordKind = SpoolRecord['kind']
 

@@ -14,9 +14,9 @@ import type { Instant } from '../trips/round-trip-state.ts'
 import type { Routing } from '../trips/routing.ts'
 import { sequenceOrder, slotOrder, type TestOrder } from '../trips/trip-order.ts'
 import type { Trips } from '../trips/trips.ts'
-import type { ControlTurns } from './control-trips.ts'
 import { isStale } from './retest.ts'
 import type { Sequences } from './retest-sequences.ts'
+import type { ControlTurns } from './self-checks.ts'
 import { Timetable } from './timetable.ts'
 
 export type SchedulerOptions = {
@@ -135,7 +135,7 @@ export class Scheduler {
     this.#startSlots({ wallMs, monotonicMs })
     this.#startRetests()
     this.#options.trips.wake(monotonicMs)
-    this.#startControlTrips()
+    this.#startSelfChecks()
     this.#prune()
     this.sleep()
   }
@@ -177,7 +177,7 @@ export class Scheduler {
     }
   }
 
-  #startControlTrips(): void {
+  #startSelfChecks(): void {
     const { controls, trips, routing } = this.#options
     const { monotonicMs } = this.#now()
     for (let turn = controls.next(monotonicMs); turn !== undefined; turn = controls.next(monotonicMs)) {

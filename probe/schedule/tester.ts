@@ -27,10 +27,10 @@ import { createRouting } from '../trips/routing.ts'
 import type { Survey } from '../trips/survey.ts'
 import { followUpOrder, isRelayed, jobOrder, type Trip } from '../trips/trip-order.ts'
 import { Trips } from '../trips/trips.ts'
-import { ControlTurns } from './control-trips.ts'
 import { Sequences } from './retest-sequences.ts'
 import { testRoutes } from './route-tests.ts'
 import { Scheduler, type SchedulerCounts } from './scheduler.ts'
+import { ControlTurns } from './self-checks.ts'
 
 export type TesterOptions = MailAccessOptions & {
   config: Pick<ProbeConfig, 'ntpServers'>

@@ -5,7 +5,7 @@
 import { controlTurnMs } from '../../common/limits.ts'
 import { isFailure } from '../../common/wire/results.ts'
 import { isQuotaBounce } from '../relay/quota-bounces.ts'
-import { controlMsMax } from '../schedule/control-trips.ts'
+import { controlMsMax } from '../schedule/self-checks.ts'
 import { controlMarkOf } from './round-trip-marks.ts'
 import type { Ending, RoundTrip, TripEvent } from './round-trip-state.ts'
 

@@ -180,7 +180,7 @@ function answered(state: RoundTrip, sent: Sent, now: Instant): Step {
   return endReturned({ ...state, sent, back }, back, now)
 }
 
-const asksForProof = ({ kind }: Course): boolean => kind === 'test' || kind === 'check'
+const asksForSelfCheck = ({ kind }: Course): boolean => kind === 'test' || kind === 'check'
 
 function returned(state: RoundTrip, back: Back, now: Instant): Step {
   const next: RoundTrip = { ...state, back: state.back ?? back }
@@ -328,7 +328,7 @@ function whileHeld(before: RoundTrip, held: Ending, event: TripEvent, now: Insta
 
 function report(state: RoundTrip, ending: Ending): Step {
   const effects: TripEffect[] = [{ kind: 'report_result', ending }]
-  if (asksForProof(state.course) && isFailure(ending.outcome)) {
+  if (asksForSelfCheck(state.course) && isFailure(ending.outcome)) {
     effects.push({ kind: 'control_trip', sinceMs: state.startedAt.monotonicMs })
   }
   return { state: { ...state, phase: 'over', retryAtMs: null, ending }, effects, reason: 'ended' }

@@ -5,12 +5,12 @@ import type { Reference } from '../../common/wire/assignment.ts'
 import { relayCapReason } from '../../common/wire/relay-cap.ts'
 import { Allowance } from '../relay/allowance.ts'
 import type { RelayConfig } from '../relay/setting.ts'
-import { type ControlOrder, holderOf, isMailOrder, type TestOrder, type Trip } from './trip-order.ts'
+import { holderOf, isMailOrder, type SelfCheckOrder, type TestOrder, type Trip } from './trip-order.ts'
 
 export type Routing = {
   /** The order as it is to be run, and why it cannot be, if so. */
   test(order: TestOrder, nowMs: number): { order: TestOrder; refusal?: string }
-  control(order: ControlOrder): ControlOrder
+  control(order: SelfCheckOrder): SelfCheckOrder
   /** Where control messages go, given the coordinator's reference servers. */
   references(given: readonly Reference[]): readonly Reference[]
   /** Whether control messages are also sent while there is nothing to test. */

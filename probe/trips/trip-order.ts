@@ -39,7 +39,7 @@ export type TestOrder = {
   relay?: string
 }
 
-export type ControlOrder = {
+export type SelfCheckOrder = {
   kind: 'control'
   id: string
   reference: Reference
@@ -57,7 +57,7 @@ export type RouteOrder = {
   route: MailRoute
 }
 
-export type TripOrder = TestOrder | ControlOrder | RouteOrder
+export type TripOrder = TestOrder | SelfCheckOrder | RouteOrder
 
 /** A test whose mail must arrive in its mailbox, where we look for it. */
 export type MailboxOrder = TestOrder & { plan: PlanOf<'mailbox'> }
@@ -65,7 +65,11 @@ export const isMailboxOrder = (order: TripOrder): order is MailboxOrder =>
   order.kind === 'test' && isOfKind(order.plan, 'mailbox')
 
 /** What is tested by a mail. Everything else asks a service. */
-export type MailOrder = ControlOrder | RouteOrder | MailboxOrder | (TestOrder & { plan: PlanOf<'roundtrip'> })
+export type MailOrder =
+  | SelfCheckOrder
+  | RouteOrder
+  | MailboxOrder
+  | (TestOrder & { plan: PlanOf<'roundtrip'> })
 export const isMailOrder = (order: TripOrder): order is MailOrder =>
   order.kind !== 'test' || isOfKind(order.plan, 'roundtrip') || isMailboxOrder(order)
 

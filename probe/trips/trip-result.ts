@@ -1,11 +1,11 @@
 /** What the coordinator is told of a trip: its result, and what becomes known before or after it. */
 import { durationMsMax } from '../../common/limits.ts'
-import type { ControlTrip, LateReturn, Overdue, RouteTest, TestResult } from '../../common/wire/results.ts'
+import type { LateReturn, Overdue, RouteTest, SelfCheck, TestResult } from '../../common/wire/results.ts'
 import type { ClockReading } from '../clock.ts'
 import type { SpoolRecord } from '../link/spool.ts'
 import { rttMs } from './round-trip.ts'
 import type { Back, Instant, RoundTrip } from './round-trip-state.ts'
-import type { ControlOrder, RouteOrder, TestOrder, Trip } from './trip-order.ts'
+import type { RouteOrder, SelfCheckOrder, TestOrder, Trip } from './trip-order.ts'
 
 /** The record of a trip that is over. */
 export function recordOf({ order, state }: Trip, clock: ClockReading | null, bootId: string): SpoolRecord {
@@ -16,7 +16,7 @@ export function recordOf({ order, state }: Trip, clock: ClockReading | null, boo
     case 'route':
       return { kind: 'route', id, body: routeTestOf(order, state, clock) }
     case 'control':
-      return { kind: 'control', id, body: controlTripOf(order, state, bootId) }
+      return { kind: 'control', id, body: selfCheckOf(order, state, bootId) }
   }
 }
 
@@ -73,7 +73,7 @@ export function routeTestOf(order: RouteOrder, state: RoundTrip, clock: ClockRea
   }
 }
 
-export function controlTripOf(order: ControlOrder, state: RoundTrip, bootId: string): ControlTrip {
+export function selfCheckOf(order: SelfCheckOrder, state: RoundTrip, bootId: string): SelfCheck {
   const { ending, finishedAtMs, uptime } = timesOf(state)
   const back = backOf(state)
   return {

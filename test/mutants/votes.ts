@@ -160,8 +160,8 @@ export const verdictMutants: Mutant[] = [
   {
     name: 'partner-clears-the-probe',
     file: 'coordinator/core/fleet/probe-health.ts',
-    find: 'next.started_uptime_ms > trip.started_uptime_ms',
-    replace: 'next.started_uptime_ms < trip.started_uptime_ms',
+    find: 'next.started_uptime_ms > selfCheck.started_uptime_ms',
+    replace: 'next.started_uptime_ms < selfCheck.started_uptime_ms',
     why: 'A reference that answers the next trip was not out of order: the probe lost the mail.',
     caughtBy: {
       file: health,
@@ -171,8 +171,8 @@ export const verdictMutants: Mutant[] = [
   {
     name: 'reference-out-of-order-blamed-on-probe',
     file: 'coordinator/core/fleet/probe-health.ts',
-    find: '!(partnerReturned(trip, answered) || trip.beside',
-    replace: '!(trip.beside',
+    find: '!(partnerReturned(selfCheck, answered) || selfCheck.beside',
+    replace: '!(selfCheck.beside',
     why: 'If mail to the other reference came back, this reference is out of order and not the probe.',
     caughtBy: {
       file: health,
@@ -193,8 +193,8 @@ export const verdictMutants: Mutant[] = [
   {
     name: 'dead-reference-doubts',
     file: 'coordinator/core/fleet/probe-health.ts',
-    find: '!trip.dead && !shows(trip)',
-    replace: '!shows(trip)',
+    find: '!selfCheck.dead && !shows(selfCheck)',
+    replace: '!shows(selfCheck)',
     why: 'A reference that answered nobody before says nothing about the probe that meets it.',
     caughtBy: {
       file: health,
@@ -234,7 +234,7 @@ export const verdictMutants: Mutant[] = [
   {
     name: 'proof-waited-for-without-end',
     file: 'coordinator/core/evaluation/verdict.ts',
-    find: 'if (nowMs < test.finished_ms + proofWaitMs)',
+    find: 'if (nowMs < test.finished_ms + selfCheckWaitMs)',
     replace: 'if (nowMs < Number.POSITIVE_INFINITY)',
     why: 'A probe that cannot prove itself within a minute abstains, so that the others can decide.',
     caughtBy: { file: verdict, test: 'a verdict > after a minute without proof the word does not count' },

@@ -35,7 +35,7 @@ export class SimCoordinator {
   #startedMs: number
   #evaluateAtMs: number | null = null
   #evaluateEvent = 0
-  #awaitingProof = new Set<string>()
+  #awaitingSelfCheck = new Set<string>()
 
   constructor(around: Surroundings, holders: readonly SimProbe[]) {
     this.#around = around
@@ -84,7 +84,7 @@ export class SimCoordinator {
 
   ingest(probe: SimProbe, batch: SimBatch): void {
     const { told, troubled, proved } = this.#results.ingest(probe, batch, this.seats, this.#jobs.given)
-    if (troubled || (told && !this.isQuiet) || (proved && this.#awaitingProof.has(probe.id)))
+    if (troubled || (told && !this.isQuiet) || (proved && this.#awaitingSelfCheck.has(probe.id)))
       this.#planEvaluation(this.#around.events.nowMs)
   }
 
@@ -111,7 +111,7 @@ export class SimCoordinator {
     this.#state = state
     this.#toldMs = withNotices(evidence, effects, events.nowMs).told_ms
     this.#results.judged(state)
-    this.#awaitingProof = new Set(awaiting_proof)
+    this.#awaitingSelfCheck = new Set(awaiting_proof)
     if (state.decision !== before.decision) note(() => `decision ${state.decision} ${state.reason}`)
     for (const effect of effects) {
       if (effect.kind === 'ask')

@@ -4,16 +4,16 @@
  */
 
 import type { TestFact } from '../../coordinator/core/evaluation/verdict.ts'
-import { needsProof, type OwnTest } from '../../coordinator/core/fleet/probe-health.ts'
+import { needsSelfCheck, type OwnTest } from '../../coordinator/core/fleet/probe-health.ts'
 
 /**
  * `toldMs`: when it started, by the probe's own clock. `own`: the same test by what its probe alone knows.
  */
 export type ToldTest = { fact: TestFact; toldMs: number; own: OwnTest }
 
-export type ProofOfHealth = Pick<TestFact, 'doubted' | 'proved' | 'proved_since'>
+export type HealthEvidence = Pick<TestFact, 'doubted' | 'proved' | 'proved_since'>
 
-export const unproved: ProofOfHealth = { doubted: false, proved: false, proved_since: false }
+export const unproved: HealthEvidence = { doubted: false, proved: false, proved_since: false }
 
 const clockMarginMs = 10_000
 const testsKept = 120
@@ -33,7 +33,7 @@ export class ToldTests {
     const older = this.#newestFirst.findIndex(({ toldMs }) => toldMs < test.toldMs)
     this.#newestFirst.splice(older < 0 ? this.#newestFirst.length : older, 0, test)
     this.#inOrder.push(test)
-    if (needsProof(test.own)) this.#unproved.push(test)
+    if (needsSelfCheck(test.own)) this.#unproved.push(test)
     const dropped = this.#inOrder.length > testsKept ? this.#inOrder.shift() : undefined
     if (dropped === undefined) return
     this.#newestFirst.splice(this.#newestFirst.lastIndexOf(dropped), 1)
@@ -41,7 +41,7 @@ export class ToldTests {
   }
 
   /** More is known of the probe's health, and so of what it says about tests that did not come back. */
-  prove(healthBeside: (test: OwnTest) => ProofOfHealth): void {
+  prove(healthBeside: (test: OwnTest) => HealthEvidence): void {
     for (const test of this.#unproved) test.fact = { ...test.fact, ...healthBeside(test.own) }
   }
 

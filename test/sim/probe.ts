@@ -7,9 +7,9 @@
 import { followUpTimes } from '../../common/follow-up.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Assignment, Job, Reference } from '../../common/wire/assignment.ts'
-import { ControlTurns } from '../../probe/schedule/control-trips.ts'
 import { isStale } from '../../probe/schedule/retest.ts'
 import { Sequences } from '../../probe/schedule/retest-sequences.ts'
+import { ControlTurns } from '../../probe/schedule/self-checks.ts'
 import { Timetable } from '../../probe/schedule/timetable.ts'
 import type { AfterCommit } from '../../probe/store.ts'
 import type { Instant, SendingOutcome } from '../../probe/trips/round-trip-state.ts'
@@ -218,7 +218,7 @@ export class SimProbe {
       }
       this.#startRetests(process)
       process.trips.wake(monotonicMs)
-      this.#startControlTrips(process)
+      this.#startSelfChecks(process)
       this.#sleep()
     })
   }
@@ -237,7 +237,7 @@ export class SimProbe {
     }
   }
 
-  #startControlTrips(process: Process): void {
+  #startSelfChecks(process: Process): void {
     const { controls } = process
     const { monotonicMs } = this.#now()
     for (let turn = controls.next(monotonicMs); turn !== undefined; turn = controls.next(monotonicMs)) {

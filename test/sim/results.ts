@@ -13,12 +13,12 @@ import { isPass, mayFail, type TestFact } from '../../coordinator/core/evaluatio
 import { admit } from '../../coordinator/core/fleet/admission.ts'
 import { estimateLackMs } from '../../coordinator/core/fleet/probe-clock.ts'
 import {
-  type ControlTrip,
   healthBeside,
   type NewestReturn,
-  needsProof,
+  needsSelfCheck,
   type OtherFailure,
   referenceAnswers,
+  type SelfCheck,
   sameMomentMs,
 } from '../../coordinator/core/fleet/probe-health.ts'
 import type { LateReturnRow } from '../../coordinator/store/incidents/late-returns.ts'
@@ -38,7 +38,7 @@ type Known = {
   healthChanged: boolean
   ids: Set<string>
   overdue: { test_id: string; started_at: number; at: number; ingestedMs: number }[]
-  trips: (ControlTrip & { id: string })[]
+  trips: (SelfCheck & { id: string })[]
   /** Mail to other monitors, which are not simulated. One comes back wherever a control trip can. */
   returns: NewestReturn[]
   /** Failures of other monitors, which are not simulated. */
@@ -301,7 +301,7 @@ export class Results {
       ...(result.detail.short_timeout_s && { followed_up: true as const }),
     }
     known.tests.add({ fact, toldMs: result.started_at, own })
-    known.healthChanged ||= needsProof(own)
+    known.healthChanged ||= needsSelfCheck(own)
     if (mayFail(outcome) && isLateNews(finished_ms, this.#around.events.nowMs))
       this.#lateSinceMs = Math.min(this.#lateSinceMs ?? Number.POSITIVE_INFINITY, started_ms)
     news.told = true

@@ -165,7 +165,7 @@ export class AlertStory {
         state,
         incidentId,
         quiet: false,
-        awaitingProof: [],
+        awaitingSelfCheck: [],
         evaluateAtMs: null,
       })
     })

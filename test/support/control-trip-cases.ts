@@ -4,7 +4,7 @@ import type { Outcome } from '../../common/wire/results.ts'
  * What control trips say of a failing test that ran from 0 s to 600 s: held by the rule, and by what the
  * store loads for it.
  */
-export type ControlTripCase = {
+export type SelfCheckCase = {
   what: string
   /** `timeout` unless it says otherwise. */
   outcome?: Outcome
@@ -24,7 +24,7 @@ const longOutage = Array.from({ length: 400 }, (_, index) => ({
   lost: true as const,
 }))
 
-export const controlTripCases: ControlTripCase[] = [
+export const selfCheckCases: SelfCheckCase[] = [
   { what: 'none is known', trips: [], doubted: false, proved: false },
   { what: 'one returned', trips: [{ to: 'a', atS: 120 }], doubted: false, proved: true },
   {

@@ -3,7 +3,7 @@
  * both, three probes hold one monitor and a fourth stands by. The times of a story are minutes before it
  * began.
  */
-import type { ControlTrip, Outcome, Overdue, TestResult } from '../../common/wire/results.ts'
+import type { Outcome, Overdue, SelfCheck, TestResult } from '../../common/wire/results.ts'
 import { initialMonitorState } from '../../coordinator/core/evaluation/evaluate.ts'
 import type { Evidence, MonitorState } from '../../coordinator/core/evaluation/evidence.ts'
 import { insertJob, lockMonitor } from '../../coordinator/store/incidents/evaluation.ts'
@@ -32,8 +32,12 @@ export type ToldTest = {
   jobId?: string
   offsetMin?: number
 }
-export type ToldTrip = { agoMin: number; outcome: Outcome; reference?: string }
-export type Told = { tests?: ToldTest[]; overdues?: { agoMin: number; atMin: number }[]; trips?: ToldTrip[] }
+export type ToldSelfCheck = { agoMin: number; outcome: Outcome; reference?: string }
+export type Told = {
+  tests?: ToldTest[]
+  overdues?: { agoMin: number; atMin: number }[]
+  trips?: ToldSelfCheck[]
+}
 
 export type EvidenceGround = {
   startMs: number
@@ -95,7 +99,7 @@ function recordsOf(monitorId: string, startMs: number, { tests = [], overdues = 
       ...{ started_at: startMs - agoMin * minuteMs, at: startMs - atMin * minuteMs },
     }),
   )
-  const controls = trips.map(({ agoMin, outcome, reference = 'echo@reference.example' }): ControlTrip => {
+  const controls = trips.map(({ agoMin, outcome, reference = 'echo@reference.example' }): SelfCheck => {
     const started_at = startMs - agoMin * minuteMs
     const { boot_id, started_uptime_ms } = uptimeOf(started_at, started_at)
     const times = { started_at, finished_at: started_at, returned_at: outcome === 'ok' ? started_at : null }

@@ -8,7 +8,7 @@ import { initialMonitorState } from '../../coordinator/core/evaluation/evaluate.
 import type { VoteView } from '../../coordinator/core/evaluation/evidence.ts'
 import { newIncident } from '../../coordinator/core/evaluation/suspicion.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'
-import { recordProofs } from '../../coordinator/store/fleet/ingest.ts'
+import { recordHealthEvidence } from '../../coordinator/store/fleet/ingest.ts'
 import { insertResults } from '../../coordinator/store/history/insert-results.ts'
 import { insertIncident } from '../../coordinator/store/incidents/incident-log.ts'
 import { insertMaintenanceWindow } from '../../coordinator/store/monitors/maintenance.ts'
@@ -104,7 +104,7 @@ async function addResults(
       reached: null,
       ...startUptimeOf(nowMs),
     }
-    await recordProofs(sql, id, [{ domain: 'reference.example', ...proof }])
+    await recordHealthEvidence(sql, id, [{ domain: 'reference.example', ...proof }])
   }
   // They stand for results that arrived on time.
   await sql`delete from stale_rollups`

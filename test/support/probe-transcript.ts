@@ -3,8 +3,9 @@
  * pure rules alone: attempts, marks, control trips by turns to two references, the re-test and the faster
  * rhythm.
  */
-import { ControlTurns } from '../../probe/schedule/control-trips.ts'
+
 import { afterBegin, afterTest, type Sequence } from '../../probe/schedule/retest.ts'
+import { ControlTurns } from '../../probe/schedule/self-checks.ts'
 import { begin, nextWakeAt, step as tripStep } from '../../probe/trips/round-trip.ts'
 import type { Instant, RoundTrip, Step as TripStep } from '../../probe/trips/round-trip-state.ts'
 import { testPlan } from './plans.ts'

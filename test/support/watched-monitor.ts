@@ -223,14 +223,14 @@ export class WatchedMonitor {
       results,
       overdues: [],
       lates: [],
-      controls: [this.controlTrip(0)],
+      controls: [this.selfCheck(0)],
       ...changes,
     }
     const timely = sealedAtMs === undefined ? batch : await withClockKnown(this.sql, batch, sealedAtMs)
     return await ingestBatch(this.context, this.probe(region), timely)
   }
 
-  controlTrip(agoS: number): ResultBatch['controls'][number] {
+  selfCheck(agoS: number): ResultBatch['controls'][number] {
     const started_at = this.startMs - agoS * 1000
     return {
       id: newId(),
@@ -303,7 +303,7 @@ export class WatchedMonitor {
    */
   async goDownAgain(): Promise<void> {
     const lost = { outcome: 'timeout', agoS: -200, tookS: 0 } as const
-    const proved = { controls: [this.controlTrip(-300)] }
+    const proved = { controls: [this.selfCheck(-300)] }
     await this.report('eu', [{ ...lost, cause: 'open' }], proved)
     await this.judge()
     await this.report('eu', [{ ...lost, agoS: -201, cause: 'retest', attempt: 2 }], proved)

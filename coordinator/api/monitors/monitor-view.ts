@@ -9,7 +9,12 @@ import { domainOfTarget } from '../../core/evaluation/contradiction.ts'
 import { latestVerdict, verdictOf } from '../../core/evaluation/verdict.ts'
 import { isMailArriving } from '../../core/findings/kind.ts'
 import { allowsLegacyTls, legacyTlsWarning, quotaWarnings } from '../../core/monitors/setting-warnings.ts'
-import { type Backing, isProofWaived, type PromisedLocation, promise } from '../../core/promise/promise.ts'
+import {
+  type Backing,
+  isSelfCheckWaived,
+  type PromisedLocation,
+  promise,
+} from '../../core/promise/promise.ts'
 import { mailboxExcess, mailboxUseOf } from '../../core/quotas/monitor-quota.ts'
 import { relayExcess } from '../../core/quotas/relay-cap.ts'
 import { volumeOf } from '../../core/quotas/volume.ts'
@@ -40,7 +45,7 @@ export function showMonitor(
   }: MonitorRow,
   backing: Backing,
 ): Monitor {
-  const known = { proof_waived: isProofWaived(row, backing), port_confirmed: decision === 'down' }
+  const known = { proof_waived: isSelfCheckWaived(row, backing), port_confirmed: decision === 'down' }
   const locations = standing.map(({ test, ...location }) => {
     const weighed = test && { ...test, ...verdictOf(test, location, now_ms, { ...known, ...test }) }
     return { ...location, test, ...latestVerdict(weighed, row, now_ms) }

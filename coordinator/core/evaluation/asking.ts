@@ -2,7 +2,7 @@
 
 import { unnoticedMs } from '../fleet/probe-clock.ts'
 import type { Effect, Location, MonitorRules, Suspicion } from './evidence.ts'
-import { proofWaitMs } from './verdict.ts'
+import { selfCheckWaitMs } from './verdict.ts'
 import { beganToFail, type CastVote, testsItself, testsSince } from './votes.ts'
 
 /** A test is given this long after its timeout to be reported. */
@@ -156,7 +156,7 @@ function notRunAgainMs(cast: CastVote, askedMs: number | undefined, { rules, hol
 
 /** When to look at a vote again although nobody is asked: its probe may be lost, or its proof too late. */
 function voteMayChangeMs({ vote, reason, test }: CastVote, { incidentOpen, nowMs }: Round): number {
-  const proofMs = reason === 'awaiting_proof' && test !== null ? test.finished_ms + proofWaitMs : neverMs
+  const proofMs = reason === 'awaiting_proof' && test !== null ? test.finished_ms + selfCheckWaitMs : neverMs
   const lostMs = vote === 'missing' && !incidentOpen ? nowMs + lookAgainMs : neverMs
   return Math.min(proofMs, lostMs)
 }

@@ -34,7 +34,7 @@ export type TestFact = {
    * was not healthy.
    */
   doubted: boolean
-  /** A control trip that was sent while the test ran, or within `proofWaitMs` after it, has returned. */
+  /** A control trip that was sent while the test ran, or within `selfCheckWaitMs` after it, has returned. */
   proved: boolean
   /** Mail to another mail system that was sent since then has come back. */
   proved_since: boolean
@@ -76,7 +76,7 @@ export type LocationContext = {
 /**
  * How long after a failing test the probe may prove its own health. Without proof its failure does not count.
  */
-export const proofWaitMs = 60_000
+export const selfCheckWaitMs = 60_000
 
 const hardFailures: ReadonlySet<Outcome> = new Set(['bounced', 'refused', 'blocked', 'dns', 'tls', 'auth'])
 
@@ -109,7 +109,7 @@ export function verdictOf(
   if (failsWidely(context)) return { verdict: 'abstain', reason: 'fails_widely' }
   const isDoubted = test.doubted || unsupported || (test.port_suspect && !port_confirmed)
   if (!isDoubted && (isProven(test) || proof_waived)) return { verdict: 'fail', reason: 'failed' }
-  if (nowMs < test.finished_ms + proofWaitMs) return { verdict: 'waiting', reason: 'awaiting_proof' }
+  if (nowMs < test.finished_ms + selfCheckWaitMs) return { verdict: 'waiting', reason: 'awaiting_proof' }
   return { verdict: 'abstain', reason: 'probe_unproven' }
 }
 

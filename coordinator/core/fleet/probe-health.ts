@@ -5,7 +5,7 @@
  */
 import { controlTurnMs } from '../../../common/limits.ts'
 import type { Outcome, Reach } from '../../../common/wire/results.ts'
-import { isPass, proofWaitMs } from '../evaluation/verdict.ts'
+import { isPass, selfCheckWaitMs } from '../evaluation/verdict.ts'
 import type { Span } from '../time/spans.ts'
 
 /**
@@ -27,7 +27,7 @@ export type OwnTest = {
  * A control trip that has ended. `domain`: the mail domain of the reference. `beside`: if the trip was lost,
  * the mail domains from which mail sent at the same moment has come back.
  */
-export type ControlTrip = {
+export type SelfCheck = {
   reference: string
   domain: string
   boot_id: string | null
@@ -61,7 +61,7 @@ export type OtherFailure = {
 }
 /** What is known of a probe around its failing tests. */
 export type ProbeRecord = {
-  trips: readonly ControlTrip[]
+  trips: readonly SelfCheck[]
   returns: readonly NewestReturn[]
   failures: readonly OtherFailure[]
 }
@@ -79,25 +79,25 @@ export type HealthBeside = { doubted: boolean; proved: boolean; proved_since: bo
 export const sameMomentMs = 1000
 
 /** A test that came back needs no proof. */
-export const needsProof = ({ outcome }: Pick<OwnTest, 'outcome'>): boolean => !isPass(outcome)
+export const needsSelfCheck = ({ outcome }: Pick<OwnTest, 'outcome'>): boolean => !isPass(outcome)
 
 /** Only control trips that started within this span, both ends included, say anything about the test. */
-export const spanOfTrips = ({ started_uptime_ms, finished_uptime_ms }: OwnTest): Span => ({
+export const spanOfSelfChecks = ({ started_uptime_ms, finished_uptime_ms }: OwnTest): Span => ({
   start_ms: started_uptime_ms - controlTurnMs - sameMomentMs,
-  end_ms: finished_uptime_ms + proofWaitMs,
+  end_ms: finished_uptime_ms + selfCheckWaitMs,
 })
 
 /** In the place of a stage: the server showed a certificate whose time was over. */
 export const expiredCertificate = 'expired_certificate'
 
 /** What the probe must have shown elsewhere before its failure counts. */
-type Proof = 'none' | 'dialogue' | 'verified_tls' | 'return'
+type EvidenceLevel = 'none' | 'dialogue' | 'verified_tls' | 'return'
 
 /**
  * A test that got an answer from the customer's mail server, or got mail back, needs no further proof. If
  * nobody answered, the way there may be broken on our side; if the mail was taken and is gone, the way back.
  */
-function proofFor({ outcome, stage }: Pick<OwnTest, 'outcome' | 'stage'>): Proof {
+function proofFor({ outcome, stage }: Pick<OwnTest, 'outcome' | 'stage'>): EvidenceLevel {
   switch (outcome) {
     case 'timeout':
       return 'return'
@@ -113,7 +113,7 @@ function proofFor({ outcome, stage }: Pick<OwnTest, 'outcome' | 'stage'>): Proof
 }
 
 /** Whether the probe must have reached somebody else before its failure counts. */
-export const needsWitness = (test: OwnTest): boolean => needsProof(test) && proofFor(test) !== 'none'
+export const needsWitness = (test: OwnTest): boolean => needsSelfCheck(test) && proofFor(test) !== 'none'
 
 /**
  * Stages of the dialogue (common/smtp/client.ts). Until EHLO is answered, nobody knows that a mail server is
@@ -127,11 +127,11 @@ const beforeDialogue: ReadonlySet<string> = new Set(['connect', 'banner', 'ehlo'
  * mail to another mail system.
  */
 export function healthBeside(test: OwnTest, record: ProbeRecord, target: TestedSystem): HealthBeside {
-  if (!needsProof(test) || test.boot_id === null)
+  if (!needsSelfCheck(test) || test.boot_id === null)
     return { doubted: false, proved: false, proved_since: false }
   const proof = proofFor(test)
   if (proof === 'none') return { doubted: failsAlike(test, record, target), proved: true, proved_since: true }
-  return healthByProof(test, proof, record, target)
+  return healthByEvidence(test, proof, record, target)
 }
 
 /**
@@ -146,7 +146,7 @@ function failsAlike(
     other.boot_id === test.boot_id && other.started_uptime_ms >= test.started_uptime_ms
   if (returns.some((back) => isSince(back) && back.domain !== domain)) return false
   const others = [
-    ...trips.filter((trip) => !trip.dead && trip.domain !== domain),
+    ...trips.filter((selfCheck) => !selfCheck.dead && selfCheck.domain !== domain),
     ...failures.filter((failure) => failure.domain !== system && failure.domain !== domain),
   ].filter(isSince)
   return others.length > 0 && others.every(({ outcome }) => isAlike(outcome, test.outcome))
@@ -186,20 +186,20 @@ const isAlike = (other: Outcome | null, outcome: Outcome): boolean =>
  * and the probe is to blame. The reference is to blame instead if mail sent elsewhere at the same moment has
  * come back, if it does not answer the next trips either, or if it had answered nobody before.
  */
-function healthByProof(
+function healthByEvidence(
   test: OwnTest,
-  proof: Proof,
+  proof: EvidenceLevel,
   record: ProbeRecord,
   { domain: targetDomain }: TestedSystem,
 ): HealthBeside {
-  const span = spanOfTrips(test)
+  const span = spanOfSelfChecks(test)
   const near = record.trips.filter(
     ({ boot_id, started_uptime_ms: atMs }) =>
       boot_id === test.boot_id && atMs >= span.start_ms && atMs <= span.end_ms,
   )
   // A test that names a server has resolved that name itself.
   const needsLookup = test.mx === null || test.outcome === 'dns'
-  const shows = ({ outcome, reached }: Pick<ControlTrip, 'outcome' | 'reached'>): boolean =>
+  const shows = ({ outcome, reached }: Pick<SelfCheck, 'outcome' | 'reached'>): boolean =>
     showsProof(proof, needsLookup, outcome, reached)
   const answered = near.filter(shows)
   const isSince = ({
@@ -208,11 +208,15 @@ function healthByProof(
     started_uptime_ms,
   }: Pick<NewestReturn, 'domain' | 'boot_id' | 'started_uptime_ms'>) =>
     domain !== targetDomain && boot_id === test.boot_id && started_uptime_ms >= test.started_uptime_ms
-  const isOnProbe = (trip: ControlTrip): boolean =>
-    answered.some((next) => answersAfter(next, trip) && next.started_uptime_ms >= test.started_uptime_ms) ||
-    !(partnerReturned(trip, answered) || trip.beside.some((domain) => domain !== targetDomain))
+  const isOnProbe = (selfCheck: SelfCheck): boolean =>
+    answered.some(
+      (next) => answersAfter(next, selfCheck) && next.started_uptime_ms >= test.started_uptime_ms,
+    ) || !(partnerReturned(selfCheck, answered) || selfCheck.beside.some((domain) => domain !== targetDomain))
   return {
-    doubted: near.some((trip) => !trip.dead && !shows(trip) && speaksAgainst(trip, test) && isOnProbe(trip)),
+    doubted: near.some(
+      (selfCheck) =>
+        !selfCheck.dead && !shows(selfCheck) && speaksAgainst(selfCheck, test) && isOnProbe(selfCheck),
+    ),
     proved: answered.some(isSince),
     proved_since: record.returns.some(
       (back) => isSince(back) && shows({ outcome: 'ok', reached: back.reached }),
@@ -222,7 +226,7 @@ function healthByProof(
 
 /** An older probe reports only the outcome. Mail that got out has met a mail server. */
 function showsProof(
-  proof: Proof,
+  proof: EvidenceLevel,
   needsLookup: boolean,
   outcome: Outcome,
   reached: readonly Reach[] | null,
@@ -240,7 +244,7 @@ function showsProof(
  * with it. A trip that was cut short by a restart of the probe does not: a test whose mail was out by then is
  * `not_run` itself. For a test whose mail never got out, only trips that did not get out either count.
  */
-function speaksAgainst({ outcome, started_uptime_ms }: ControlTrip, test: OwnTest): boolean {
+function speaksAgainst({ outcome, started_uptime_ms }: SelfCheck, test: OwnTest): boolean {
   if (outcome === 'not_run' || (gotOut(outcome) && !gotOut(test.outcome))) return false
   return (
     started_uptime_ms >= test.started_uptime_ms - controlTurnMs &&
@@ -254,10 +258,10 @@ export const cameBack = (outcome: Outcome): boolean => isPass(outcome) || outcom
 const gotOut = (outcome: Outcome): boolean =>
   cameBack(outcome) || outcome === 'timeout' || outcome === 'bounced'
 
-const answersAfter = (next: ControlTrip, trip: ControlTrip): boolean =>
-  next.reference === trip.reference && next.started_uptime_ms > trip.started_uptime_ms
+const answersAfter = (next: SelfCheck, selfCheck: SelfCheck): boolean =>
+  next.reference === selfCheck.reference && next.started_uptime_ms > selfCheck.started_uptime_ms
 
-const partnerReturned = (lost: ControlTrip, answered: readonly ControlTrip[]): boolean =>
+const partnerReturned = (lost: SelfCheck, answered: readonly SelfCheck[]): boolean =>
   answered.some(
     ({ reference, started_uptime_ms }) =>
       reference !== lost.reference && Math.abs(started_uptime_ms - lost.started_uptime_ms) <= sameMomentMs,
@@ -268,10 +272,7 @@ const partnerReturned = (lost: ControlTrip, answered: readonly ControlTrip[]): b
  * answered nobody yet, or was silent while other mail came back, is dead: its silence says nothing about the
  * next probe that meets it.
  */
-export function referenceAnswers({
-  outcome,
-  beside,
-}: Pick<ControlTrip, 'outcome' | 'beside'>): boolean | null {
+export function referenceAnswers({ outcome, beside }: Pick<SelfCheck, 'outcome' | 'beside'>): boolean | null {
   if (cameBack(outcome)) return true
   return beside.length > 0 ? false : null
 }

@@ -23,11 +23,11 @@ export type Backing = {
 }
 
 /** A control trip that has ended. */
-export type TripToReference = { reference: string; domain: string; returned: boolean }
+export type ReferenceSelfCheck = { reference: string; domain: string; returned: boolean }
 
 export type PromisedLocation = CurrentLocation & {
   /** Newest first. */
-  trips: readonly TripToReference[]
+  trips: readonly ReferenceSelfCheck[]
   contradicted: number
   monitors_held: number
 }
@@ -65,7 +65,7 @@ export function promise(
     : locations
   const watching = boundS(monitor, watchersNow(seats))
   // Without a proof, it takes two failed tests (core/evaluation/counting.ts).
-  const isWaived = isProofWaived(monitor, backing) && !canProveItself([], null, backing)
+  const isWaived = isSelfCheckWaived(monitor, backing) && !canSelfCheck([], null, backing)
   const proving = boundS(
     isWaived ? { ...monitor, mode: 'seed' } : monitor,
     watchersNow(seats.map((location) => unlessProven(location, monitor.domain, backing, isWaived))),
@@ -101,7 +101,7 @@ function firstAlertS(reach: Reach): number | null {
   return null
 }
 
-export const isProofWaived = ({ quorum }: Pick<Timing, 'quorum'>, { references }: Backing): boolean =>
+export const isSelfCheckWaived = ({ quorum }: Pick<Timing, 'quorum'>, { references }: Backing): boolean =>
   quorum === 1 && references.length === 0
 
 /** A vantage whose failing tests would not count does not watch. */
@@ -112,7 +112,7 @@ const unlessProven = (
   isWaived: boolean,
 ): PromisedLocation =>
   // A probe with a relay brings its own proof: a control message to itself.
-  (isWaived || location.domain.relay != null || canProveItself(location.trips, domain, backing)) &&
+  (isWaived || location.domain.relay != null || canSelfCheck(location.trips, domain, backing)) &&
   !failsWidely(location)
     ? location
     : { ...location, lost: true }
@@ -127,20 +127,24 @@ export const provingDomainsMin = 10
  * Whether a failing test from there could be told from a fault of the probe, because a reference on another
  * mail system answers.
  */
-export function canProveItself(
-  trips: readonly TripToReference[],
+export function canSelfCheck(
+  selfChecks: readonly ReferenceSelfCheck[],
   targetDomain: string | null,
   backing: Pick<Backing, 'references' | 'watched_domains'>,
 ): boolean {
   if (backing.references.length === 0) return backing.watched_domains >= provingDomainsMin
-  return backing.references.some((reference) => answers(trips, reference, targetDomain))
+  return backing.references.some((reference) => answers(selfChecks, reference, targetDomain))
 }
 
 /** A single mail may get lost. */
 const newestLooked = 2
 
-const answers = (trips: readonly TripToReference[], address: string, targetDomain: string | null): boolean =>
-  trips
+const answers = (
+  selfChecks: readonly ReferenceSelfCheck[],
+  address: string,
+  targetDomain: string | null,
+): boolean =>
+  selfChecks
     .filter(({ reference, domain }) => reference === address && domain !== targetDomain)
     .slice(0, newestLooked)
     .some(({ returned }) => returned)

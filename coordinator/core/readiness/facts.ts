@@ -5,7 +5,7 @@ import type { UnreachedIncident } from '../alerting/unreached.ts'
 import type { ChannelKind } from '../alerts/channels.ts'
 import type { BuiltInStatus } from '../operations/built-in.ts'
 import type { DailyBackups } from '../operations/daily-backups.ts'
-import type { TripToReference } from '../promise/promise.ts'
+import type { ReferenceSelfCheck } from '../promise/promise.ts'
 import type { MailboxUse } from '../quotas/monitor-quota.ts'
 import type { LoadedProbe } from '../quotas/probe-quota.ts'
 import type { RelayLoad } from '../quotas/relay-cap.ts'
@@ -29,7 +29,7 @@ export type ProbeFact = Named & {
   monitors_held: number
   clock_offset_ms: number | null
   /** The newest control trips, newest first, with their outcomes. */
-  trips: readonly (TripToReference & { outcome: string; reached?: readonly Reach[] | null })[]
+  trips: readonly (ReferenceSelfCheck & { outcome: string; reached?: readonly Reach[] | null })[]
   /** When mail of each domain last came back. */
   returned_ms: Readonly<Record<string, number>>
 }

@@ -2,7 +2,7 @@
 import { formatDuration, minuteMs, secondMs } from '../../../common/durations.ts'
 import { type FailureDomain, shareFate, witnesses } from '../evaluation/failure-domain.ts'
 import { builtInProbeId } from '../operations/built-in.ts'
-import { canProveItself, provingDomainsMin } from '../promise/promise.ts'
+import { canSelfCheck, provingDomainsMin } from '../promise/promise.ts'
 import { call, ownInbox, probeCommand, probeRecords, setting, withKey } from './commands.ts'
 import type { ProbeFact, ReadinessFacts } from './facts.ts'
 import {
@@ -185,7 +185,7 @@ export function references(facts: ReadinessFacts): ReadinessItem {
       consequence: effect,
       steps: [again],
     })
-  const unproven = there.filter(({ trips }) => !canProveItself(trips, null, backingOf(facts)))
+  const unproven = there.filter(({ trips }) => !canSelfCheck(trips, null, backingOf(facts)))
   const status: Status = unproven.some(({ trips }) => trips.length > 0) ? 'failing' : 'warning'
   return item('references', title, status, `${silent.slice(0, shown).join('. ')}.`, {
     consequence:
@@ -249,7 +249,7 @@ function silenceOf(
   { address, domain }: ReadinessFacts['references'][number],
 ): string | null {
   const own = { ...backingOf(facts), references: [address] }
-  const unheard = there.filter(({ trips }) => !canProveItself(trips, null, own))
+  const unheard = there.filter(({ trips }) => !canSelfCheck(trips, null, own))
   if (unheard.length === 0) return null
   const newest = unheard.flatMap(({ trips }) => trips.find(({ reference }) => reference === address) ?? [])
   if (newest.length === 0) return `${address} has not replied to ${names(unheard)} yet`

@@ -6,7 +6,7 @@
 
 import { domainOf } from '../../../common/mail/headers.ts'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
-import type { ControlTrip, TestResult } from '../../../common/wire/results.ts'
+import type { SelfCheck, TestResult } from '../../../common/wire/results.ts'
 import { mailSystemOf } from '../../core/evaluation/contradiction.ts'
 import { isLateNews } from '../../core/evaluation/past-outage.ts'
 import { isPass, mayFail } from '../../core/evaluation/verdict.ts'
@@ -23,13 +23,13 @@ import {
   findGivenJobs,
   findHoldings,
   findMonitorOwners,
-  insertControlTrips,
+  type HealthEvidence,
   insertLateReturns,
   insertOverdues,
+  insertSelfChecks,
   markForEvaluation,
-  type Proof,
   recordGreetings,
-  recordProofs,
+  recordHealthEvidence,
 } from '../../store/fleet/ingest.ts'
 import type { AdmittedResult } from '../../store/history/compact-form.ts'
 import { insertResults } from '../../store/history/insert-results.ts'
@@ -193,7 +193,7 @@ async function prove(
     ...admitted
       .filter(({ port }) => port === null)
       .flatMap((result) => proofOf(result, result.target_domain, false)),
-    ...batch.controls.flatMap((trip) => proofOf(trip, domainOf(trip.reference), true)),
+    ...batch.controls.flatMap((selfCheck) => proofOf(selfCheck, domainOf(selfCheck.reference), true)),
   ]
   // A return from before a reboot cannot vouch for tests after it.
   const ofThisBoot = proofs.filter(({ boot_id }) => boot_id === batch.boot_id)
@@ -201,11 +201,11 @@ async function prove(
   const telling = [newest, newest.filter(({ reached }) => reached?.includes('verified_tls'))].flatMap(
     ofTwoDomains,
   )
-  await recordProofs(sql, probe.id, [...new Set(telling)])
+  await recordHealthEvidence(sql, probe.id, [...new Set(telling)])
   const greetings = greetingsIn(admitted, batch.boot_id)
   await recordGreetings(sql, probe.id, greetings)
   // After the proofs, because a lost trip is stored with what came back at that time.
-  await insertControlTrips(sql, probe.id, batch.controls)
+  await insertSelfChecks(sql, probe.id, batch.controls)
   return (
     newest.length > 0 ||
     greetings.length > 0 ||
@@ -231,7 +231,7 @@ function greetingsIn(admitted: Admitted[], bootId: string): Answered[] {
 /**
  * What a mail that came back from this domain proves; nothing if it did not, or if the domain is not known.
  */
-function proofOf(test: Admitted | ControlTrip, domain: string | null, control: boolean): Proof[] {
+function proofOf(test: Admitted | SelfCheck, domain: string | null, control: boolean): HealthEvidence[] {
   const { outcome, started_at, returned_at, boot_id, started_uptime_ms, reached = null } = test
   if (!isPass(outcome) || returned_at === null || domain === null) return []
   return [{ domain, started_at, returned_at, control, boot_id, started_uptime_ms, reached }]

@@ -70,7 +70,7 @@ export async function evaluateMonitor(tx: Transaction, monitor: ClaimedMonitor):
     state: evaluation.state,
     incidentId,
     quiet: isQuiet(evaluation.state),
-    awaitingProof: evaluation.awaiting_proof,
+    awaitingSelfCheck: evaluation.awaiting_proof,
     evaluateAtMs: evaluation.wake_ms,
   })
   const hasPassed = evidence.vantages.some(({ tests: [test] }) => test !== undefined && isPass(test.outcome))

@@ -244,6 +244,6 @@ export const startAfresh = (tx: Transaction, monitor: ClaimedMonitor, state: Mon
     state,
     incidentId: null,
     quiet: false,
-    awaitingProof: [],
+    awaitingSelfCheck: [],
     evaluateAtMs: monitor.now_ms,
   })

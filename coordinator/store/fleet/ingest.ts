@@ -1,5 +1,5 @@
 /** Writing what probes report, each record once, and marking the monitors that must be judged. */
-import type { ControlTrip, LateReturn, Overdue, Reach } from '../../../common/wire/results.ts'
+import type { LateReturn, Overdue, Reach, SelfCheck } from '../../../common/wire/results.ts'
 import { isPass } from '../../core/evaluation/verdict.ts'
 import type { GivenJob, Holding } from '../../core/fleet/admission.ts'
 import { referenceAnswers, sameMomentMs } from '../../core/fleet/probe-health.ts'
@@ -89,8 +89,8 @@ export async function insertOverdues(
  * A lost trip is stored with the domains whose mail, sent at the same moment, came back, and with whether its
  * reference has ever answered anybody.
  */
-export async function insertControlTrips(sql: Sql, probeId: string, trips: ControlTrip[]): Promise<void> {
-  for (const trip of trips) {
+export async function insertSelfChecks(sql: Sql, probeId: string, selfChecks: SelfCheck[]): Promise<void> {
+  for (const selfCheck of selfChecks) {
     const {
       id,
       reference,
@@ -101,7 +101,7 @@ export async function insertControlTrips(sql: Sql, probeId: string, trips: Contr
       boot_id,
       started_uptime_ms,
       reached = null,
-    } = trip
+    } = selfCheck
     const beside = isPass(outcome)
       ? sql`'{}'`
       : sql`array(
@@ -134,7 +134,7 @@ async function noteReference(sql: Sql, reference: string, answers: boolean): Pro
     on conflict (reference) do update set answers = excluded.answers`
 }
 
-export type Proof = {
+export type HealthEvidence = {
   domain: string
   started_at: number
   returned_at: number
@@ -145,7 +145,11 @@ export type Proof = {
 }
 
 /** Keeps the newest verified return per mail domain. A probe reports its boots in order. */
-export async function recordProofs(sql: Sql, probeId: string, proofs: Proof[]): Promise<void> {
+export async function recordHealthEvidence(
+  sql: Sql,
+  probeId: string,
+  proofs: HealthEvidence[],
+): Promise<void> {
   for (const { domain, started_at, returned_at, control, boot_id, started_uptime_ms, reached } of proofs) {
     await sql`
       insert into probe_proofs (probe_id, domain, started_at, returned_at, control, boot_id,
@@ -160,7 +164,10 @@ export async function recordProofs(sql: Sql, probeId: string, proofs: Proof[]): 
   }
 }
 
-export type Answered = Pick<Proof, 'domain' | 'started_at' | 'boot_id' | 'started_uptime_ms' | 'reached'> & {
+export type Answered = Pick<
+  HealthEvidence,
+  'domain' | 'started_at' | 'boot_id' | 'started_uptime_ms' | 'reached'
+> & {
   port: number
 }
 

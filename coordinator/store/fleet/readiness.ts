@@ -62,10 +62,10 @@ export async function readProbeFacts(sql: Sql): Promise<ProbeFact[]> {
     abilities: health?.abilities ?? null,
     inbox_ok: health?.inbox_ok ?? true,
     inbox_detail: health?.inbox_detail ?? '',
-    trips: trips.map((trip) => ({
-      ...trip,
-      domain: domainOf(trip.reference),
-      returned: cameBack(trip.outcome),
+    trips: trips.map((selfCheck) => ({
+      ...selfCheck,
+      domain: domainOf(selfCheck.reference),
+      returned: cameBack(selfCheck.outcome),
     })),
   }))
 }

@@ -82,7 +82,7 @@ export async function saveEvaluation(
     state: MonitorState
     incidentId: string | null
     quiet: boolean
-    awaitingProof: string[]
+    awaitingSelfCheck: string[]
     evaluateAtMs: number | null
   },
 ): Promise<void> {
@@ -90,7 +90,8 @@ export async function saveEvaluation(
     update monitor_states set state = ${sql.json(saved.state)}, decision = ${saved.state.decision},
       decision_reason = ${saved.state.reason}, decision_since = ${saved.state.decision_since_ms},
       incident_id = ${saved.incidentId}, quiet = ${saved.quiet},
-      awaiting_proof = ${saved.awaitingProof}::uuid[], judge_at = ${saved.evaluateAtMs}, judged_at = now(),
+      awaiting_proof = ${saved.awaitingSelfCheck}::uuid[], judge_at = ${saved.evaluateAtMs},
+        judged_at = now(),
       blocked = ${Object.keys(saved.state.blocked)}::uuid[], returned_late = false,
       late_since = ${saved.state.late === null ? null : monitor.late_since_ms},
       watched_since = coalesce(watched_since, case when ${saved.state.watched}::boolean then now() end)

@@ -13,7 +13,7 @@ import { healthOf } from '../../core/fleet/service-health.ts'
 import { type CountsByCustomer, countFor } from '../../core/fleet/system-counts.ts'
 import type { CheckedRoute } from '../../core/monitors/mail-routes.ts'
 import type { Maintenance } from '../../core/monitors/maintenance.ts'
-import type { TripToReference } from '../../core/promise/promise.ts'
+import type { ReferenceSelfCheck } from '../../core/promise/promise.ts'
 import type { RelayLoad } from '../../core/quotas/relay-cap.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import { databaseNowMs } from '../db/clock.ts'
@@ -21,8 +21,8 @@ import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import { linkDomains, unlinkDomain } from '../domains/links.ts'
 import { closeFindings, observedFindings } from '../findings/findings.ts'
+import { type HealthRecord, readProbeRecords } from '../fleet/health-evidence.ts'
 import { isLost, relayOf } from '../fleet/probes.ts'
-import { type HealthRecord, readProbeRecords } from '../fleet/proofs.ts'
 import { listRelayLoads } from '../fleet/relay-caps.ts'
 import { locationOf, newestResults } from '../history/result-rows.ts'
 import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
@@ -32,7 +32,7 @@ import { routesOfMonitors } from './mail-routes.ts'
 import { readMaintained, readMaintenanceOf } from './maintenance.ts'
 import { findWorstFirst, type MonitorFilter, matches, type WorstPlace } from './monitor-search.ts'
 import { endPause, type MonitorKey, type Pause } from './pauses.ts'
-import { newestTrips, type StoredStep, stepsOfPolicies, stepsOfTeam } from './promises.ts'
+import { newestSelfChecks, type StoredStep, stepsOfPolicies, stepsOfTeam } from './promises.ts'
 import { deleteSurvey, insertSurveys } from './surveys.ts'
 import { leaveTarget } from './targets.ts'
 
@@ -57,7 +57,7 @@ export type LatestTest = {
   address_since_ms: number | null
   contradicted: number
   monitors_held: number
-  trips: TripToReference[]
+  trips: ReferenceSelfCheck[]
 }
 
 export type MonitorRow = MonitorSettings & {
@@ -249,7 +249,7 @@ async function withLatestTests(sql: Sql, monitors: readonly BareMonitor[]): Prom
   const routes = await routesOfMonitors(sql, monitors)
   const steps = await stepsOfPolicies(sql, monitors)
   const teamSteps = await stepsOfTeam(sql, monitors)
-  const trips = await newestTrips(
+  const selfChecks = await newestSelfChecks(
     sql,
     rows.map(({ probe_id }) => probe_id),
   )
@@ -272,7 +272,7 @@ async function withLatestTests(sql: Sql, monitors: readonly BareMonitor[]): Prom
       null,
     standing: (byMonitor.get(monitor.id) ?? []).map((row) => ({
       ...latestTestOf(row, monitor, recordOf, ignored.has(row)),
-      trips: trips.get(row.probe_id) ?? [],
+      trips: selfChecks.get(row.probe_id) ?? [],
     })),
   }))
 }

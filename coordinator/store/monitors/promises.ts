@@ -10,7 +10,7 @@ import { teamId } from '../../core/access/team.ts'
 import { targetIdsOf } from '../../core/alerting/escalation.ts'
 import type { ChannelKind } from '../../core/alerts/channels.ts'
 import { cameBack } from '../../core/fleet/probe-health.ts'
-import type { TripToReference } from '../../core/promise/promise.ts'
+import type { ReferenceSelfCheck } from '../../core/promise/promise.ts'
 import { phoneFault } from '../../core/sms/phone-numbers.ts'
 import { asTeam } from '../access/team.ts'
 import { disabledReason } from '../alerts/destinations.ts'
@@ -88,13 +88,13 @@ export async function stepsOfTeam(
 }
 
 /** Two trips to each of a few references show which of them answer. */
-const tripsRead = 8
+const selfChecksRead = 8
 
 /** The newest control trips of each probe, newest first. */
-export async function newestTrips(
+export async function newestSelfChecks(
   sql: Sql,
   probeIds: readonly string[],
-): Promise<Map<string, TripToReference[]>> {
+): Promise<Map<string, ReferenceSelfCheck[]>> {
   const ids = [...new Set(probeIds)]
   if (ids.length === 0) return new Map()
   const rows = await sql<{ probe_id: string; reference: string; outcome: Outcome }[]>`
@@ -103,13 +103,13 @@ export async function newestTrips(
     cross join lateral (
       select id, reference, outcome from control_trips
       where probe_id = p.id and outcome <> 'not_run'
-      order by id desc limit ${tripsRead}) t
+      order by id desc limit ${selfChecksRead}) t
     order by t.id desc`
-  const trips = Map.groupBy(rows, ({ probe_id }) => probe_id)
+  const selfChecks = Map.groupBy(rows, ({ probe_id }) => probe_id)
   return new Map(
     ids.map((id) => [
       id,
-      (trips.get(id) ?? []).map(({ reference, outcome }) => ({
+      (selfChecks.get(id) ?? []).map(({ reference, outcome }) => ({
         reference,
         domain: domainOf(reference),
         returned: cameBack(outcome),

@@ -520,7 +520,7 @@ describe('the end of an incident', () => {
     await monitor.judge()
     expect((await monitor.state()).state.suspicion).toBeNull()
     await monitor.report('us', [{ outcome: 'timeout', agoS: -60, tookS: 0, cause: 'open' }], {
-      controls: [monitor.controlTrip(-61)],
+      controls: [monitor.selfCheck(-61)],
     })
     await monitor.judge()
     expect((await monitor.state()).state.suspicion).not.toBeNull()

@@ -273,7 +273,7 @@ describe('an outage that was over before we heard of it', () => {
   const tellOfThePast = async (monitor: WatchedMonitor): Promise<void> => {
     const lost = { outcome: 'timeout', agoS: 7000, cause: 'open' } as const
     for (const region of ['eu', 'us', 'ap']) {
-      const controls = [6900, 6200].map((agoS) => monitor.controlTrip(agoS))
+      const controls = [6900, 6200].map((agoS) => monitor.selfCheck(agoS))
       await monitor.report(
         region,
         [lost, { ...lost, agoS: 6300 }, { outcome: 'ok', agoS: 60, cause: 'open' }],

@@ -3,11 +3,11 @@
  * (test/unit/fleet/core-probe-health.test.ts).
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { recordProofs } from '../../../coordinator/store/fleet/ingest.ts'
+import { recordHealthEvidence } from '../../../coordinator/store/fleet/ingest.ts'
 import { lockMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
 import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
 import { findMonitors } from '../../../coordinator/store/monitors/monitors.ts'
-import { type ControlTripCase, controlTripCases } from '../../support/control-trip-cases.ts'
+import { type SelfCheckCase, selfCheckCases } from '../../support/control-trip-cases.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import { startUptimeOf } from '../../support/uptime.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
@@ -26,7 +26,7 @@ describe('the control trips beside a test', () => {
    * `setS`: how far the wall clock was set back during the test, which shifts the reported start of control
    * trips.
    */
-  const expectIn = async (known: ControlTripCase, setS = 0) => {
+  const expectIn = async (known: SelfCheckCase, setS = 0) => {
     const { trips, elsewhereAtS, toCustomerAtS, outcome = 'timeout', doubted, proved } = known
     const monitor = await WatchedMonitor.create(own, { regions: ['eu'] })
     // The other regions had answered before.
@@ -35,7 +35,7 @@ describe('the control trips beside a test', () => {
         insert into reference_answers (reference, answers) values (${reference}, true)
         on conflict (reference) do update set answers = true`
     const controls = trips.map(({ to, atS, lost }) => {
-      const sent = monitor.controlTrip(testAgoS - atS)
+      const sent = monitor.selfCheck(testAgoS - atS)
       const trip = { ...sent, reference: `echo@${to}.example`, started_at: sent.started_at - setS * 1000 }
       if (lost === undefined) return trip
       return {
@@ -51,7 +51,7 @@ describe('the control trips beside a test', () => {
       const times = { started_at, returned_at: started_at + 1000, ...startUptimeOf(started_at) }
       return [{ domain, ...times, control: false, reached: null }]
     }
-    await recordProofs(monitor.sql, monitor.probe('eu').id, [
+    await recordHealthEvidence(monitor.sql, monitor.probe('eu').id, [
       ...returned('other.example', elsewhereAtS),
       ...returned('customer.example', toCustomerAtS),
     ])
@@ -65,13 +65,12 @@ describe('the control trips beside a test', () => {
     expect(shown?.standing[0]?.test).toMatchObject({ doubted, proved })
   }
 
-  test.each(controlTripCases)('$what', (known) => expectIn(known))
+  test.each(selfCheckCases)('$what', (known) => expectIn(known))
 
   test.each([-3600, 584])(
     'of a clock that was set by %i s meanwhile are beside it all the same',
     async (setS) => {
-      for (const known of controlTripCases.filter(({ trips }) => trips.length < 5))
-        await expectIn(known, setS)
+      for (const known of selfCheckCases.filter(({ trips }) => trips.length < 5)) await expectIn(known, setS)
     },
   )
 })

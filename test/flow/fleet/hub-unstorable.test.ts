@@ -137,7 +137,7 @@ test('a probe sends no such text, so an older coordinator can store its reports'
 test('a record that the database rejects is set aside and counted, and the others are stored', async () => {
   await own.admin`alter table full_results add constraint no_poison check (detail->>'reason' <> 'poison')`
   const results = ['a', 'poison', 'b', 'c', 'poison'].map((reason) => failure({ reason }))
-  const trip = monitor.controlTrip(0)
+  const trip = monitor.selfCheck(0)
   expect(await report({ results, controls: [trip] })).toMatchObject([
     { id: results[1]?.id, code: 'RESULT_MALFORMED' },
     { id: results[4]?.id, code: 'RESULT_MALFORMED' },
@@ -160,7 +160,7 @@ test('a record that the database rejects is set aside and counted, and the other
 test('a fault of the database itself sets nothing aside: the batch is not acknowledged', async () => {
   const before = context.counts.setAside
   await own.admin`alter table control_trips rename to hidden_trips`
-  await expect(report({ controls: [monitor.controlTrip(0)] })).rejects.toThrow('control_trips')
+  await expect(report({ controls: [monitor.selfCheck(0)] })).rejects.toThrow('control_trips')
   await own.admin`alter table hidden_trips rename to control_trips`
   expect(context.counts.setAside).toBe(before)
 })

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
 import { readReadiness } from '../../../coordinator/flow/fleet/readiness.ts'
 import { createMetrics } from '../../../coordinator/process/metrics.ts'
-import { insertControlTrips } from '../../../coordinator/store/fleet/ingest.ts'
+import { insertSelfChecks } from '../../../coordinator/store/fleet/ingest.ts'
 import { type Json, secretKeysOf, startTestApi, type TestApi, testSetup } from '../../support/api.ts'
 import { addAssignment, addProbe } from '../../support/records.ts'
 import { testSettings } from '../../support/settings.ts'
@@ -30,7 +30,7 @@ async function answeredBy(probeId: string): Promise<void> {
   const nowMs = systemRuntime.wallMs()
   const times = { started_at: nowMs, returned_at: nowMs, finished_at: nowMs, rtt_ms: 5 }
   const trip = { id: uuidv7(systemRuntime), reference: 'scout@reference.example', outcome: 'ok' as const }
-  await insertControlTrips(api.admin, probeId, [{ ...trip, ...times, ...startUptimeOf(nowMs) }])
+  await insertSelfChecks(api.admin, probeId, [{ ...trip, ...times, ...startUptimeOf(nowMs) }])
 }
 
 const testSms = async (body: object) => {

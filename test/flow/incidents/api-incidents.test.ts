@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { hourMs, isoTime } from '../../../common/durations.ts'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
-import { insertControlTrips, recordProofs } from '../../../coordinator/store/fleet/ingest.ts'
+import { insertSelfChecks, recordHealthEvidence } from '../../../coordinator/store/fleet/ingest.ts'
 import { type Ask, startTestApi, type TestApi } from '../../support/api.ts'
 import { sessionsWaitingForLocks } from '../../support/locks.ts'
 import {
@@ -43,7 +43,7 @@ async function newMonitor(assigned: { id: string }[] = probes): Promise<Recorded
 }
 
 const prove = (probeId: string, domain: string, startedMs: number) =>
-  recordProofs(api.admin, probeId, [
+  recordHealthEvidence(api.admin, probeId, [
     {
       domain,
       started_at: startedMs,
@@ -124,7 +124,7 @@ const tripTo = (probeId: string, reference: string, outcome: 'ok' | 'timeout') =
     finished_at: now,
     rtt_ms: null,
   }
-  return insertControlTrips(api.admin, probeId, [
+  return insertSelfChecks(api.admin, probeId, [
     { id: uuidv7(systemRuntime), reference, outcome, ...times, ...startUptimeOf(now) },
   ])
 }
@@ -356,7 +356,7 @@ test('a monitor says since when mail is back whose all-clear waits, and when the
   expect(await recovery()).toBeNull()
   // The third notice within the hour: it stays open until mail has stayed, and until there is room for a
   // fourth.
-  const proved = { controls: [monitor.controlTrip(-300)] }
+  const proved = { controls: [monitor.selfCheck(-300)] }
   await monitor.report('eu', [{ outcome: 'timeout', agoS: -200, ...told }], proved)
   await monitor.judge()
   await monitor.report(

@@ -33,7 +33,7 @@ const outage = (how: Tested): Told[] =>
   }))
 
 const selfCheck = (monitor: WatchedMonitor, agoS: number, reached: Reach[]): Partial<ResultBatch> => ({
-  controls: [{ ...monitor.controlTrip(agoS), reached }],
+  controls: [{ ...monitor.selfCheck(agoS), reached }],
 })
 
 async function statusOf(monitor: WatchedMonitor): Promise<string> {

@@ -59,7 +59,7 @@ test('a mailbox that cannot be reached is judged by its port, and the way to it 
   expect(await healthIn(monitor)).toMatchObject({ doubted: true })
 
   await monitor.report('eu', [failed(500, { mx: 'mx.customer.example' })], {
-    controls: [monitor.controlTrip(498)],
+    controls: [monitor.selfCheck(498)],
   })
   expect(await healthIn(monitor)).toEqual({ doubted: false, proved: true })
 
@@ -85,7 +85,7 @@ test.each([
   }
   const detail = { port: 993, mx: 'imap.customer.example', stage: 'tls', certificate }
   await monitor.report('eu', [{ outcome: 'tls', agoS, tookS: 1, cause: 'retest', attempt: 2, detail }], {
-    controls: [{ ...monitor.controlTrip(agoS - 2), reached: ['lookup', 'ehlo'] }],
+    controls: [{ ...monitor.selfCheck(agoS - 2), reached: ['lookup', 'ehlo'] }],
   })
   expect(await healthIn(monitor)).toMatchObject({ proved })
 })

@@ -45,7 +45,7 @@ async function tellByTurns(
       if (result === undefined) continue
       const agoS = (monitor.startMs - result.started_at) / 1000
       await monitor.report(region, [result], {
-        controls: [agoS - 110, agoS - 560].map((ago) => monitor.controlTrip(ago)),
+        controls: [agoS - 110, agoS - 560].map((ago) => monitor.selfCheck(ago)),
       })
       await monitor.judge()
     }
@@ -54,7 +54,7 @@ async function tellByTurns(
 
 /** One before each test of the absence has ended. */
 const controlsOf = (monitor: WatchedMonitor) =>
-  Array.from({ length: 60 }, (_, nth) => monitor.controlTrip(7 * 3600 - nth * 420))
+  Array.from({ length: 60 }, (_, nth) => monitor.selfCheck(7 * 3600 - nth * 420))
 
 /** No more results for as long as an answer may take. */
 async function waitForNoMore(monitor: WatchedMonitor): Promise<void> {

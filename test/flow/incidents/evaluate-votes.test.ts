@@ -173,10 +173,10 @@ describe('marks', () => {
     await monitor.report('eu', [{ outcome: 'timeout', ...now }], { controls: [] })
     await monitor.judge()
     expect((await monitor.state()).awaiting_proof).toEqual([monitor.probe('eu').id])
-    await monitor.report('eu', [], { controls: [monitor.controlTrip(700)] })
+    await monitor.report('eu', [], { controls: [monitor.selfCheck(700)] })
     await monitor.judge()
     expect((await monitor.state()).awaiting_proof).toEqual([monitor.probe('eu').id])
-    await monitor.report('eu', [], { controls: [monitor.controlTrip(60)] })
+    await monitor.report('eu', [], { controls: [monitor.selfCheck(60)] })
     await monitor.judge()
     expect((await monitor.state()).awaiting_proof).toEqual([])
   })
@@ -285,7 +285,7 @@ describe('times of several machines', () => {
     // By its own clock, an hour behind, it tested long before the suspicion.
     const behind = { clock_offset_ms: 3_600_000, outcome: 'timeout', agoS: 600 + 3600 } as const
     await monitor.report('us', [{ ...behind, ...(await monitor.job('us')) }], {
-      controls: [monitor.controlTrip(0)],
+      controls: [monitor.selfCheck(0)],
     })
     await monitor.report('eu', [lostRetest])
     await monitor.judge()

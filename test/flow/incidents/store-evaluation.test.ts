@@ -39,7 +39,7 @@ test('a mark that comes while it is judged is not lost: it is judged again', asy
   const evaluating = await holding(async (sql) => {
     const monitor = await claimDueMonitor(sql)
     if (monitor === null) throw new Error('not due')
-    const saved = { incidentId: null, quiet: true, awaitingProof: [], evaluateAtMs: null }
+    const saved = { incidentId: null, quiet: true, awaitingSelfCheck: [], evaluateAtMs: null }
     await saveEvaluation(sql, monitor, { state: monitor.state, ...saved })
   })
   const marking = mark()
@@ -61,7 +61,7 @@ test('what is saved is what is read, and when it is due', async () => {
       state,
       incidentId,
       quiet: false,
-      awaitingProof: [probeId],
+      awaitingSelfCheck: [probeId],
       evaluateAtMs: dueMs,
     })
   })

@@ -337,7 +337,7 @@ describe('an outage that is heard of when it is over', () => {
       cause: 'open' as const,
     })
     const back = (agoMin: number) => ({ outcome: 'ok' as const, agoS: agoMin * 60, cause: 'open' as const })
-    const controls = Array.from({ length: 80 }, (_, nth) => monitor.controlTrip(nth * 300))
+    const controls = Array.from({ length: 80 }, (_, nth) => monitor.selfCheck(nth * 300))
     for (const region of ['eu', 'us']) {
       const outages = untilMin.flatMap((end) => [
         ...[end + 40, end + 25, end + 12].map(lost),

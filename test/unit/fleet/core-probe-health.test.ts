@@ -1,17 +1,17 @@
 import { describe, expect, test } from 'vitest'
 import type { Outcome } from '../../../common/wire/results.ts'
 import {
-  type ControlTrip,
   healthBeside,
   type NewestReturn,
   type OtherFailure,
   type OwnTest,
   referenceAnswers,
+  type SelfCheck,
 } from '../../../coordinator/core/fleet/probe-health.ts'
-import { type ControlTripCase, controlTripCases } from '../../support/control-trip-cases.ts'
+import { type SelfCheckCase, selfCheckCases } from '../../support/control-trip-cases.ts'
 
 /** Mutants refer to these tests by their whole names. */
-const named = controlTripCases.map((known): [string, ControlTripCase] => [known.what, known])
+const named = selfCheckCases.map((known): [string, SelfCheckCase] => [known.what, known])
 const upMs = 7_000_000
 const own = (outcome: OwnTest['outcome'], seconds: number): OwnTest => ({
   ...{ outcome, stage: null, mx: 'mx.customer.example', boot_id: 'boot' },
@@ -21,7 +21,7 @@ const tripsOf = ({
   trips,
   elsewhereAtS,
   toCustomerAtS,
-}: Pick<ControlTripCase, 'trips' | 'elsewhereAtS' | 'toCustomerAtS'>) => {
+}: Pick<SelfCheckCase, 'trips' | 'elsewhereAtS' | 'toCustomerAtS'>) => {
   const besideOf = (atS: number): string[] => {
     const isThen = (otherAtS: number | undefined) => otherAtS !== undefined && Math.abs(otherAtS - atS) <= 1
     return [
@@ -30,7 +30,7 @@ const tripsOf = ({
     ]
   }
   return trips.map(
-    ({ to, atS, lost }): ControlTrip => ({
+    ({ to, atS, lost }): SelfCheck => ({
       ...{
         reference: `echo@${to}.example`,
         domain: `${to}.example`,
@@ -122,7 +122,7 @@ describe('mail that has come back since', () => {
 })
 
 describe('how much it takes to believe a failing test depends on what it saw', () => {
-  const trip = (outcome: Outcome, changes: Partial<ControlTrip> = {}): ControlTrip => ({
+  const trip = (outcome: Outcome, changes: Partial<SelfCheck> = {}): SelfCheck => ({
     ...{ reference: 'echo@a.example', domain: 'a.example', boot_id: 'boot', started_uptime_ms: upMs + 1000 },
     ...{ outcome, beside: [], reached: null, dead: false, ...changes },
   })
@@ -131,7 +131,7 @@ describe('how much it takes to believe a failing test depends on what it saw', (
   })
   const isBelieved = (
     ran: OwnTest,
-    trips: ControlTrip[],
+    trips: SelfCheck[],
     failures: OtherFailure[] = [],
     system = customer.system,
   ) => {
@@ -162,7 +162,7 @@ describe('how much it takes to believe a failing test depends on what it saw', (
     expect(isBelieved(own('dns', 60), [byAddress])).toBe(false)
   })
 
-  test.each<[string, ControlTrip[], OtherFailure[], boolean]>([
+  test.each<[string, SelfCheck[], OtherFailure[], boolean]>([
     ['the only other mail system said no as well', [trip('refused')], [], false],
     ['one put us off and one refused', [trip('deferred'), trip('refused')], [], false],
     ['another monitor met a refusal too', [], [failure('refused')], false],
@@ -179,7 +179,7 @@ describe('how much it takes to believe a failing test depends on what it saw', (
     ).toBe(true)
   })
 
-  test.each<[string, OwnTest, ControlTrip['reached'], boolean]>([
+  test.each<[string, OwnTest, SelfCheck['reached'], boolean]>([
     ['no connection', own('unreachable', 600), ['lookup', 'ehlo'], true],
     ['no greeting', at('banner'), ['lookup', 'ehlo'], true],
     ['no mail server in DNS', { ...own('dns', 600), mx: null }, ['lookup', 'ehlo'], true],

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest'
 import {
   type Backing,
-  canProveItself,
+  canSelfCheck,
   type PromisedLocation,
   promise,
   type Reach,
@@ -145,7 +145,7 @@ describe('a probe can prove its health', () => {
     ],
     ['not by that of a few', [], { ...backing, references: [], watched_domains: 9 }, false],
   ])('%s', (_what, trips, behind, can) => {
-    expect(canProveItself(trips, 'customer.example', behind)).toBe(can)
+    expect(canSelfCheck(trips, 'customer.example', behind)).toBe(can)
   })
 })
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { ControlTurns } from '../../../probe/schedule/control-trips.ts'
+import { ControlTurns } from '../../../probe/schedule/self-checks.ts'
 
 const a = { address: 'rt@a.example' }
 const b = { address: 'rt@b.example' }

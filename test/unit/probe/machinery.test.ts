@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { silentLogger } from '../../../common/log.ts'
 import type { Assignment, Reference } from '../../../common/wire/assignment.ts'
-import { ControlTrip, LateReturn, Overdue, RouteTest, TestResult } from '../../../common/wire/results.ts'
+import { LateReturn, Overdue, RouteTest, SelfCheck, TestResult } from '../../../common/wire/results.ts'
 import { checker } from '../../../common/wire/schema.ts'
 import type { CurrentAssignments } from '../../../probe/link/assignments.ts'
 import { createSpool } from '../../../probe/link/spool.ts'
@@ -22,7 +22,7 @@ const checks = {
   result: checker(TestResult, 'RESULT_MALFORMED'),
   overdue: checker(Overdue, 'RESULT_MALFORMED'),
   late: checker(LateReturn, 'RESULT_MALFORMED'),
-  control: checker(ControlTrip, 'RESULT_MALFORMED'),
+  control: checker(SelfCheck, 'RESULT_MALFORMED'),
   route: checker(RouteTest, 'RESULT_MALFORMED'),
 }
 

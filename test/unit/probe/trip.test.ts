@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { begin, step } from '../../../probe/trips/round-trip.ts'
 import type { Course, Instant, RoundTrip } from '../../../probe/trips/round-trip-state.ts'
 import type { TestOrder } from '../../../probe/trips/trip-order.ts'
-import { controlTripOf, resultOf } from '../../../probe/trips/trip-result.ts'
+import { resultOf, selfCheckOf } from '../../../probe/trips/trip-result.ts'
 import { testPlan, uuidOf } from '../../support/plans.ts'
 
 const course: Course = { timeoutMs: 600_000, slowMs: 120_000, acceptEcho: false, kind: 'test' }
@@ -76,7 +76,7 @@ describe('where the wall clock is set while a test runs', () => {
       reference: { address: 'echo@reference.example' },
       timeoutMs: 60_000,
     } as const
-    expect(controlTripOf(control, state, 'boot')).toMatchObject({
+    expect(selfCheckOf(control, state, 'boot')).toMatchObject({
       ...{
         started_at: startMs,
         returned_at: startMs + 4000,

@@ -1,13 +1,13 @@
 /** What speaks for and against a probe's own health. core/fleet/probe-health.ts decides by it. */
 import { domainOf } from '../../../common/mail/headers.ts'
 import {
-  type ControlTrip,
   type NewestReturn,
-  needsProof,
+  needsSelfCheck,
   type OtherFailure,
   type OwnTest,
   type ProbeRecord,
-  spanOfTrips,
+  type SelfCheck,
+  spanOfSelfChecks,
 } from '../../core/fleet/probe-health.ts'
 import type { Greeting } from '../../core/fleet/service-health.ts'
 import { merged } from '../../core/time/spans.ts'
@@ -24,18 +24,18 @@ export async function readProbeRecords(
   sql: Sql,
   tests: readonly ReportedTest[],
 ): Promise<(probeId: string) => HealthRecord> {
-  const boots = bootsOf(tests.filter(needsProof))
+  const boots = bootsOf(tests.filter(needsSelfCheck))
   if (boots.length === 0) return () => ({ trips: [], returns: [], failures: [], greetings: [] })
-  const [trips, returns, failures, greetings] = await Promise.all([
-    readTrips(sql, boots),
+  const [selfChecks, returns, failures, greetings] = await Promise.all([
+    readSelfChecks(sql, boots),
     readReturns(sql, boots),
     readFailures(sql, boots),
     readGreetings(sql, boots),
   ])
-  const [tripsOf, returnsOf, failuresOf] = [byProbe(trips), byProbe(returns), byProbe(failures)]
+  const [selfChecksOf, returnsOf, failuresOf] = [byProbe(selfChecks), byProbe(returns), byProbe(failures)]
   const greetingsOf = byProbe(greetings)
   return (probeId) => ({
-    trips: tripsOf.get(probeId) ?? [],
+    trips: selfChecksOf.get(probeId) ?? [],
     returns: returnsOf.get(probeId) ?? [],
     failures: failuresOf.get(probeId) ?? [],
     greetings: greetingsOf.get(probeId) ?? [],
@@ -53,17 +53,17 @@ function bootsOf(tests: readonly ReportedTest[]): Boot[] {
   )
 }
 
-type TripRow = ControlTrip & { probe_id: string }
+type SelfCheckRow = SelfCheck & { probe_id: string }
 
 /**
  * In a long outage the spans of most tests overlap. They are merged, so that no part of the index is read
  * twice.
  */
-async function readTrips(sql: Sql, boots: readonly Boot[]): Promise<TripRow[]> {
+async function readSelfChecks(sql: Sql, boots: readonly Boot[]): Promise<SelfCheckRow[]> {
   const spans = boots.flatMap(({ probe_id, boot_id, tests }) =>
-    merged(tests.map(spanOfTrips)).map((span) => ({ probe_id, boot_id, ...span })),
+    merged(tests.map(spanOfSelfChecks)).map((span) => ({ probe_id, boot_id, ...span })),
   )
-  const rows = await sql<Omit<TripRow, 'domain'>[]>`
+  const rows = await sql<Omit<SelfCheckRow, 'domain'>[]>`
     select s.probe_id, s.boot_id, c.*
     from unnest(${spans.map(({ probe_id }) => probe_id)}::uuid[],
       ${spans.map(({ boot_id }) => boot_id)}::text[], ${spans.map(({ start_ms }) => start_ms)}::float8[],
