@@ -13,7 +13,7 @@ import {
 import type { ServiceKind } from '../../common/monitor-types/kinds.ts'
 import type { TargetOf } from '../../common/wire/assignment.ts'
 import type { Outcome, ResultDetail } from '../../common/wire/results.ts'
-import { bounded, failureOf, serverAt } from '../trips/failed-attempt.ts'
+import { bounded, failureOf, serverAt } from '../runner/failed-attempt.ts'
 import type { Checked, CheckOptions } from './check.ts'
 import type { Measures } from './findings.ts'
 import { runCheck } from './kinds.ts'

@@ -18,7 +18,7 @@ import type {
   MessageSample,
 } from '../../common/wire/deliverability.ts'
 import type { ReturnedMail } from '../inbox/inbox.ts'
-import type { TestOrder } from '../trips/trip-order.ts'
+import type { MonitorOrder } from '../runner/test-order.ts'
 import { FairQueue } from './fair-queue.ts'
 import { readProviderHeaders } from './provider-headers.ts'
 import { Sampling } from './sampling.ts'
@@ -72,7 +72,7 @@ export class Deliverability {
   }
 
   /** For a message that the customer's server wrote, once its test has recorded it. Never throws. */
-  noteReply(order: TestOrder, mail: ReturnedMail): void {
+  noteReply(order: MonitorOrder, mail: ReturnedMail): void {
     this.#sample(order, mail).catch((error: unknown) =>
       this.#options.logger.error({ err: error, test: order.id }, 'a reply was not authenticated'),
     )
@@ -86,7 +86,7 @@ export class Deliverability {
     this.#thread.stop()
   }
 
-  async #sample({ id, plan, customerId }: TestOrder, mail: ReturnedMail): Promise<void> {
+  async #sample({ id, plan, customerId }: MonitorOrder, mail: ReturnedMail): Promise<void> {
     const { runtime, takesSamples, tellSample } = this.#options
     const domain = 'address' in plan.target ? domainOf(plan.target.address) : undefined
     if (customerId === undefined || !isDomain(domain) || !takesSamples()) return

@@ -1,6 +1,6 @@
 /** What a discovery found, as the coordinator is told. Pure. */
 import { type DiscoveredService, type DiscoveryReport, discoveredMax } from '../../common/wire/discovery.ts'
-import { bounded } from '../trips/failed-attempt.ts'
+import { bounded } from '../runner/failed-attempt.ts'
 import type { Discovery } from './discover.ts'
 import type { Proposal } from './proposals.ts'
 

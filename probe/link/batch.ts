@@ -92,7 +92,7 @@ export const healthFor = (
 const asOf01 = ({ results, controls, routes, ...body }: SortedRecords['body']): SortedRecords['body'] => ({
   ...body,
   results: results.map(({ reached: _, ...result }) => withKnownDetail(result)),
-  controls: controls.map(({ reached: _, ...trip }) => trip),
+  controls: controls.map(({ reached: _, ...test }) => test),
   ...(routes === undefined ? {} : { routes: routes.map(withKnownDetail) }),
 })
 

@@ -2,7 +2,7 @@
 
 import { minuteMs } from '../../common/durations.ts'
 import { instantNow, type Runtime } from '../../common/runtime.ts'
-import type { Failure, SendingOutcome } from '../trips/round-trip-state.ts'
+import type { Failure, SendingOutcome } from '../runner/round-trip-state.ts'
 import type { ReadCredentials } from './credentials.ts'
 import type { RelayAccount } from './setting.ts'
 import { type RelayMessage, type Submission, submitToRelay } from './submit.ts'

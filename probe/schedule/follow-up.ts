@@ -3,7 +3,7 @@
  * one ends at the short timeout, and needs no re-test. In every other case the first has its full timeout.
  */
 import type { FollowUpTimes } from '../../common/follow-up.ts'
-import type { Failure, RoundTrip } from '../trips/round-trip-state.ts'
+import type { Failure, RoundTrip } from '../runner/round-trip-state.ts'
 
 /** RFC 3463: the server's own storage, configuration or network. postscreen uses 4.3.2 to greylist. */
 const serverFault = /^452\b|\b4\.(3\.[015]|4\.\d|2\.2)\b/

@@ -1,8 +1,8 @@
 /** The pending re-tests of all monitors, kept and timed. What follows a test is decided in `retest.ts`. */
 import type { TestPlan } from '../../common/wire/assignment.ts'
+import type { Journal } from '../runner/journal.ts'
+import type { Instant } from '../runner/round-trip-state.ts'
 import type { AfterCommit } from '../store.ts'
-import type { Journal } from '../trips/journal.ts'
-import type { Instant } from '../trips/round-trip-state.ts'
 import { Heap } from './heap.ts'
 import { afterBegin, afterTest, type EndedTest, resumed, type Sequence } from './retest.ts'
 

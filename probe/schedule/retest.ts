@@ -5,7 +5,7 @@
 import type { TestPlan } from '../../common/wire/assignment.ts'
 import type { TestCause } from '../../common/wire/results.ts'
 import { isFailure } from '../../common/wire/results.ts'
-import type { Ending, Instant } from '../trips/round-trip-state.ts'
+import type { Ending, Instant } from '../runner/round-trip-state.ts'
 
 export type Sequence = {
   monitorId: string

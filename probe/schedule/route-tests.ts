@@ -5,13 +5,13 @@
 import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import { isOfKind, type Job } from '../../common/wire/assignment.ts'
-import type { Survey } from '../trips/survey.ts'
-import { routeOrder } from '../trips/trip-order.ts'
-import type { Trips } from '../trips/trips.ts'
+import type { RunningTests } from '../runner/running-tests.ts'
+import type { Survey } from '../runner/survey.ts'
+import { routeOrder } from '../runner/test-order.ts'
 
 export type RouteTestsOptions = {
   survey: Survey
-  trips: Pick<Trips, 'begin' | 'makeRoom'>
+  trips: Pick<RunningTests, 'begin' | 'makeRoom'>
   newId: () => string
   isRunning: () => boolean
   /** The most that may be under way at once. Any beyond that are reported as not run. */

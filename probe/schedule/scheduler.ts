@@ -8,12 +8,12 @@ import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import { instantNow, type Runtime, uuidv7 } from '../../common/runtime.ts'
 import type { AssignmentSet } from '../link/assignments.ts'
+import type { Journal } from '../runner/journal.ts'
+import type { Instant } from '../runner/round-trip-state.ts'
+import type { Routing } from '../runner/routing.ts'
+import type { RunningTests } from '../runner/running-tests.ts'
+import { type MonitorOrder, sequenceOrder, slotOrder } from '../runner/test-order.ts'
 import { type AfterCommit, storeRetryMs } from '../store.ts'
-import type { Journal } from '../trips/journal.ts'
-import type { Instant } from '../trips/round-trip-state.ts'
-import type { Routing } from '../trips/routing.ts'
-import { sequenceOrder, slotOrder, type TestOrder } from '../trips/trip-order.ts'
-import type { Trips } from '../trips/trips.ts'
 import { isStale } from './retest.ts'
 import type { Sequences } from './retest-sequences.ts'
 import type { ControlTurns } from './self-checks.ts'
@@ -23,7 +23,7 @@ export type SchedulerOptions = {
   runtime: Runtime
   orders: AssignmentSet
   journal: Pick<Journal, 'prune'>
-  trips: Trips
+  trips: RunningTests
   sequences: Sequences
   controls: ControlTurns
   routing: Routing
@@ -92,7 +92,7 @@ export class Scheduler {
    * Begins a test, or reports it as not run for the reason in `refusal`. A test that cannot be written down
    * is not run at all: by the time the disk is repaired its slot has passed.
    */
-  begin(order: TestOrder, refusal?: string): void {
+  begin(order: MonitorOrder, refusal?: string): void {
     try {
       this.#begin(order, { refusal })
     } catch (error) {
@@ -198,7 +198,7 @@ export class Scheduler {
 
   /** Throws what the store throws. */
   #begin(
-    given: TestOrder,
+    given: MonitorOrder,
     options: { refusal?: string | undefined; alongside?: (afterCommit: AfterCommit) => void },
   ): void {
     if (!this.#running) return
@@ -213,7 +213,7 @@ export class Scheduler {
   }
 
   /** Why there is no place for this test; undefined if there is one. */
-  #findPlace(order: TestOrder): string | undefined {
+  #findPlace(order: MonitorOrder): string | undefined {
     const { trips, testsMax } = this.#options
     if (trips.testsOf(order.plan.monitor_id) >= testsOfMonitorMax)
       return `This probe is already running ${testsOfMonitorMax} tests of this monitor.`

@@ -17,16 +17,16 @@ import type { OnMail } from '../inbox/inbox.ts'
 import type { AssignmentSet } from '../link/assignments.ts'
 import type { Spool } from '../link/spool.ts'
 import { machineTimeServers } from '../machine-time-servers.ts'
+import { followJobs, type TellProgress } from '../runner/job-progress.ts'
+import { createJournal } from '../runner/journal.ts'
+import { type MailAccess, type MailAccessOptions, mailAccess } from '../runner/mail-access.ts'
+import { createMatcher, type MailFate, type MatcherOptions } from '../runner/match-mail.ts'
+import { createRouting } from '../runner/routing.ts'
+import type { Runner } from '../runner/runner.ts'
+import { RunningTests } from '../runner/running-tests.ts'
+import type { Survey } from '../runner/survey.ts'
+import { followUpOrder, isRelayed, jobOrder, type RunningTest } from '../runner/test-order.ts'
 import type { AfterCommit } from '../store.ts'
-import type { Courier } from '../trips/courier.ts'
-import { followJobs, type TellProgress } from '../trips/job-progress.ts'
-import { createJournal } from '../trips/journal.ts'
-import { type MailAccess, type MailAccessOptions, mailAccess } from '../trips/mail-access.ts'
-import { createMatcher, type MailFate, type MatcherOptions } from '../trips/match-mail.ts'
-import { createRouting } from '../trips/routing.ts'
-import type { Survey } from '../trips/survey.ts'
-import { followUpOrder, isRelayed, jobOrder, type Trip } from '../trips/trip-order.ts'
-import { Trips } from '../trips/trips.ts'
 import { Sequences } from './retest-sequences.ts'
 import { testRoutes } from './route-tests.ts'
 import { Scheduler, type SchedulerCounts } from './scheduler.ts'
@@ -40,7 +40,7 @@ export type TesterOptions = MailAccessOptions & {
   tellProgress?: TellProgress
   onReply?: MatcherOptions['onReply']
   /** Carries the mails; by default SMTP to the target's mail servers. */
-  courier?: Courier
+  runner?: Runner
   /** Finds the routes of a target; by default from DNS and this machine's network. */
   survey?: Survey
   /** Tests under way at once; any beyond that are reported as not run. */
@@ -62,7 +62,7 @@ export class Tester {
   readonly #sequences: Sequences
   readonly #controls = new ControlTurns()
   readonly #clock: Clock
-  readonly #trips: Trips
+  readonly #tests: RunningTests
   readonly #scheduler: Scheduler
   readonly #testRoutes: (job: Job) => void
   readonly #progress: ReturnType<typeof followJobs> | undefined
@@ -75,7 +75,7 @@ export class Tester {
     const { runtime, config, identity, store, spool, orders, logger } = options
     const { testsMax = testsMaxDefault, tellProgress: tell } = options
     this.#access = mailAccess(options)
-    const { courier, survey } = { ...this.#access, ...options }
+    const { runner, survey } = { ...this.#access, ...options }
     const routing = createRouting(identity.returnAddress, config.relay)
     const journal = createJournal({ store, bootId: runtime.bootId })
     const onRecord = (isRoutine = false) => {
@@ -85,16 +85,16 @@ export class Tester {
     this.#sequences = new Sequences(journal)
     const timeServers = config.ntpServers ?? machineTimeServers(logger)
     this.#clock = createClock({ runtime, servers: timeServers, logger })
-    this.#trips = new Trips({
+    this.#tests = new RunningTests({
       runtime,
       store,
       journal,
       spool,
-      courier,
+      runner,
       clock: () => this.#clock.reading(),
-      onEnd: (trip, afterCommit) => this.#ended(trip, afterCommit),
-      onControlWanted: (sinceMs, testTimeoutMs, trip) => {
-        if (routing.grantsControl(trip, orders.current().references, runtime.monotonicMs()))
+      onEnd: (test, afterCommit) => this.#ended(test, afterCommit),
+      onControlWanted: (sinceMs, testTimeoutMs, test) => {
+        if (routing.grantsControl(test, orders.current().references, runtime.monotonicMs()))
           this.#controls.request(sinceMs, testTimeoutMs)
       },
       followUp: (first) => {
@@ -106,7 +106,7 @@ export class Tester {
       onChange: () => this.#scheduler.sleep(),
       logger,
     })
-    const [trips, sequences, controls] = [this.#trips, this.#sequences, this.#controls]
+    const [trips, sequences, controls] = [this.#tests, this.#sequences, this.#controls]
     this.#scheduler = new Scheduler({
       runtime,
       orders,
@@ -148,7 +148,7 @@ export class Tester {
   start(): void {
     const { runtime } = this.#options
     this.#sequences.load(runtime.bootId, instantNow(runtime))
-    this.#trips.resume()
+    this.#tests.resume()
     this.#started.resolve()
     this.#scheduler.start()
     this.#clock.start()
@@ -160,7 +160,7 @@ export class Tester {
     this.#clock.stop()
     this.#progress?.stop()
     this.#access.port25.stop()
-    await this.#trips.stop(stopMsMax)
+    await this.#tests.stop(stopMsMax)
   }
 
   /** Runs a job at once. One that arrives too late is reported as not run. */
@@ -194,7 +194,7 @@ export class Tester {
     const reading = this.#clock.reading()
     const { relay } = this.#options.config
     return {
-      tests_running: this.#trips.running('test'),
+      tests_running: this.#tests.running('test'),
       clock_offset_ms: reading?.offsetMs ?? null,
       clock_error_ms: reading?.errorMs ?? null,
       ...(relay && { relay_per_hour: relay.perHour }),
@@ -219,7 +219,7 @@ export class Tester {
   }
 
   /** What follows from the end of a trip: a re-test, or another control trip. */
-  #ended({ order, state }: Trip, afterCommit: AfterCommit): void {
+  #ended({ order, state }: RunningTest, afterCommit: AfterCommit): void {
     const { ending, startedAt } = state
     if (order.kind === 'control') afterCommit(() => this.#controls.ended(order.id, state.back !== null))
     if (isRelayed(order)) afterCommit(() => this.#relayedEnded({ order, state }))
@@ -237,11 +237,11 @@ export class Tester {
     }
   }
 
-  #relayedEnded({ order, state }: Trip): void {
+  #relayedEnded({ order, state }: RunningTest): void {
     const returned = state.back !== null
     if (returned || order.kind === 'control') this.#access.relay?.noteDelivery(returned)
     if (order.kind === 'control')
-      this.#trips.tellRelayed({ kind: 'control_ended', startedMs: state.startedAt.monotonicMs, returned })
+      this.#tests.tellRelayed({ kind: 'control_ended', startedMs: state.startedAt.monotonicMs, returned })
   }
 }
 

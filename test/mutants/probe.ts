@@ -9,7 +9,7 @@ const deaths = {
 export const probeMutants: Mutant[] = [
   {
     name: 'late-mail-passes',
-    file: 'probe/trips/round-trip.ts',
+    file: 'probe/runner/round-trip.ts',
     find: 'return event.back.at.monotonicMs < deadlineOf(state)',
     replace: 'return event.back.at.monotonicMs > 0',
     why: 'A mail that returns after the deadline annotates and is no pass.',
@@ -28,7 +28,7 @@ export const probeMutants: Mutant[] = [
   },
   {
     name: 'restart-loses-the-return',
-    file: 'probe/trips/round-trip.ts',
+    file: 'probe/runner/round-trip.ts',
     find: "state.phase === 'out' && state.resumed !== undefined",
     replace: "state.phase === 'out' && state.attempts < 0",
     why: 'A mail that may have come back while the probe was started again was not lost.',
@@ -39,7 +39,7 @@ export const probeMutants: Mutant[] = [
   },
   {
     name: 'put-off-until-too-late-is-lost',
-    file: 'probe/trips/round-trip.ts',
+    file: 'probe/runner/round-trip.ts',
     find: "if (state.phase === 'out' && !wasTakenTooLate(state)) {",
     replace: "if (state.phase === 'out' && !wasTakenTooLate({ ...state, sent: null })) {",
     why: 'A mail that a server put off by policy until the end of its time, and took at last, was not lost.',
@@ -72,7 +72,7 @@ export const probeMutants: Mutant[] = [
   },
   {
     name: 'mail-before-its-slot-is-written-down',
-    file: 'probe/trips/trips.ts',
+    file: 'probe/runner/running-tests.ts',
     find: '    const began',
     replace: `    for (const { one, first } of firsts)
       this.#perform({ order: one.order, state: first.state }, first.effects.splice(0))
@@ -82,7 +82,7 @@ export const probeMutants: Mutant[] = [
   },
   {
     name: 'trip-ends-before-its-result-is-kept',
-    file: 'probe/trips/trips.ts',
+    file: 'probe/runner/running-tests.ts',
     find: `    store.transaction((afterCommit) => {
       afterCommit`,
     replace: `    if (next.state.phase === 'over') journal.end(order.id, next.state.back !== null, this.#now().wallMs)
@@ -93,7 +93,7 @@ export const probeMutants: Mutant[] = [
   },
   {
     name: 'result-kept-without-its-retest',
-    file: 'probe/trips/trips.ts',
+    file: 'probe/runner/running-tests.ts',
     find: `    store.transaction((afterCommit) => {
       afterCommit`,
     replace: `    ((work: (afterCommit: AfterCommit) => void) => work((action) => action()))((afterCommit) => {

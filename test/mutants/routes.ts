@@ -36,7 +36,7 @@ export const routeMutants: Mutant[] = [
   },
   {
     name: 'probe-tells-routes-as-results',
-    file: 'probe/trips/trip-result.ts',
+    file: 'probe/runner/test-result.ts',
     find: "      return { kind: 'route', id, body: routeTestOf(order, state, clock) }",
     replace: `      return {
         kind: 'result',
@@ -57,7 +57,7 @@ export const routeMutants: Mutant[] = [
   },
   {
     name: 'route-falls-back',
-    file: 'probe/trips/trip-order.ts',
+    file: 'probe/runner/test-order.ts',
     find: "return order.kind === 'route' ? { ...order.plan.target, host: order.route.mx } : order.plan.target",
     replace: 'return order.plan.target',
     why: 'A mail over one route goes to no other mail server.',

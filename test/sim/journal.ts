@@ -4,9 +4,9 @@
  */
 
 import type { Spool, SpoolRecord } from '../../probe/link/spool.ts'
+import type { Journal, JournalledTest, PastTest } from '../../probe/runner/journal.ts'
 import type { Sequence } from '../../probe/schedule/retest.ts'
 import type { AfterCommit, Store } from '../../probe/store.ts'
-import type { Journal, JournalledTrip, PastTrip } from '../../probe/trips/journal.ts'
 import type { CrashPoint, Life } from './life.ts'
 
 export type { SpoolRecord } from '../../probe/link/spool.ts'
@@ -18,8 +18,8 @@ export class MemoryDisk implements Journal {
   /** Of the boot that writes; the machine that starts again changes it. */
   bootId: string
   readonly spool: SpoolRecord[] = []
-  readonly #open = new Map<string, JournalledTrip>()
-  readonly #past = new Map<string, PastTrip>()
+  readonly #open = new Map<string, JournalledTest>()
+  readonly #past = new Map<string, PastTest>()
   readonly #slots = new Set<string>()
   readonly #sequences = new Map<string, { sequence: Sequence; bootId: string }>()
   #pending: (() => void)[] | null = null
@@ -54,27 +54,27 @@ export class MemoryDisk implements Journal {
     const slot = order.kind === 'test' ? order.slot : null
     const names = slot === null ? [] : [`${slot.assignmentId} ${slot.number}`, `at ${slot.atMs}`]
     if (names.some((name) => this.#slots.has(name))) return false
-    const trip = { order, state, bootId: this.bootId }
+    const test = { order, state, bootId: this.bootId }
     this.#write(() => {
       for (const name of names) this.#slots.add(name)
-      this.#open.set(order.id, trip)
+      this.#open.set(order.id, test)
     })
     return true
   }
 
-  save(id: string, state: JournalledTrip['state']): void {
+  save(id: string, state: JournalledTest['state']): void {
     this.#write(() => {
-      const trip = this.#open.get(id)
-      if (trip !== undefined) this.#open.set(id, { ...trip, state })
+      const test = this.#open.get(id)
+      if (test !== undefined) this.#open.set(id, { ...test, state })
     })
   }
 
   end(id: string, returned: boolean): void {
     this.#write(() => {
-      const trip = this.#open.get(id)
-      if (trip === undefined) return
+      const test = this.#open.get(id)
+      if (test === undefined) return
       this.#open.delete(id)
-      const { order, state, bootId } = trip
+      const { order, state, bootId } = test
       const monitorId = order.kind === 'test' ? order.plan.monitor_id : null
       this.#past.set(id, {
         id,
@@ -91,8 +91,8 @@ export class MemoryDisk implements Journal {
     })
   }
 
-  underWay = (): JournalledTrip[] => [...this.#open.values()]
-  past = (id: string): PastTrip | undefined => this.#past.get(id)
+  underWay = (): JournalledTest[] => [...this.#open.values()]
+  past = (id: string): PastTest | undefined => this.#past.get(id)
   markReturned(id: string): void {
     this.#write(() => {
       const past = this.#past.get(id)

@@ -1,6 +1,6 @@
 /** The mail world: what becomes of one attempt to send a mail, given the troubles of the moment. */
-import { stampedBack } from '../../probe/trips/match-mail.ts'
-import type { Failure, Instant, TripEvent } from '../../probe/trips/round-trip-state.ts'
+import { stampedBack } from '../../probe/runner/match-mail.ts'
+import type { Failure, Instant, TestEvent } from '../../probe/runner/round-trip-state.ts'
 import type { Stamping } from '../../responder/decide.ts'
 import type { Random } from './random.ts'
 import { SimResponder, type TestMail } from './responder.ts'
@@ -46,7 +46,7 @@ const failing = (outcome: FailureKind, permanent: boolean, server_words?: string
 
 /**
  * Nobody answered, as far as the time went: where that was short it is our own deadline that says so
- * (probe/trips/send-mail.ts).
+ * (probe/runner/send-mail.ts).
  */
 const gaveUp = (budgetMs: number): Failure => ({
   ...failing('unreachable', false),
@@ -54,7 +54,7 @@ const gaveUp = (budgetMs: number): Failure => ({
 })
 
 /** What a mail that is home tells the trip, by the rules of the probe. */
-export function arrivalOf(home: Homecoming, at: Instant): TripEvent {
+export function arrivalOf(home: Homecoming, at: Instant): TestEvent {
   const arrived = { receivedAtWallMs: at.wallMs, receivedAtMonotonicMs: at.monotonicMs, via: 'smtp' } as const
   switch (home.kind) {
     case 'returned':

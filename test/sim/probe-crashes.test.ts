@@ -3,7 +3,7 @@
  * promise; the oracle can fail.
  */
 import { describe, expect, test } from 'vitest'
-import { slotOrder, type TestOrder } from '../../probe/trips/trip-order.ts'
+import { type MonitorOrder, slotOrder } from '../../probe/runner/test-order.ts'
 import type { SpoolRecord } from './journal.ts'
 import { MemoryDisk, openDisk } from './journal.ts'
 import { type CrashPoint, crashPoints, Died, Life } from './life.ts'
@@ -37,7 +37,7 @@ const rules = {
 }
 const plan = planOf(promptWorld({ ...rules, vantages: 1, quorum: 1, mode: 'seed' }))
 const assignment = { id: 'a', generation: 1, epoch_ms: 0, phase_ms: 0, first_slot: 0, last_slot: null, plan }
-const orderOf = (id: string, slot: number): TestOrder => slotOrder(id, assignment, slot, slot * 1000)
+const orderOf = (id: string, slot: number): MonitorOrder => slotOrder(id, assignment, slot, slot * 1000)
 const resultOf = (id: string, outcome: string, cause = 'slot'): SpoolRecord =>
   ({ kind: 'result', id, body: { id, outcome, cause, finished_uptime_ms: 5000 } }) as SpoolRecord
 
@@ -70,7 +70,7 @@ describe('the word of a probe is broken', () => {
   ])('%s', (_, orders, attempts, expected) => {
     const told = kindsOf((promises) => {
       for (let n = 0; n < orders; n++) {
-        const order: TestOrder = { ...orderOf(`job-${n}`, n), cause: 'job', slot: null }
+        const order: MonitorOrder = { ...orderOf(`job-${n}`, n), cause: 'job', slot: null }
         for (let attempt = 0; attempt < attempts; attempt++) promises.mailed('eu', order)
         promises.told([resultOf(order.id, 'ok')])
       }

@@ -4,7 +4,7 @@
  * same words, and a lost one is followed by its re-test. Nor may a customer's server be flooded: no probe is
  * asked for test after test.
  */
-import type { TripOrder } from '../../probe/trips/trip-order.ts'
+import type { TestOrder } from '../../probe/runner/test-order.ts'
 import type { SpoolRecord } from './journal.ts'
 import { isLost } from './known-tests.ts'
 
@@ -31,7 +31,7 @@ export class ProbePromises {
   }
 
   /** A mail of this trip leaves the probe. */
-  mailed(probeId: string, order: TripOrder): void {
+  mailed(probeId: string, order: TestOrder): void {
     // A mail that is put off is tried again, and is one mail.
     const isNew = !this.#mailed.has(order.id)
     this.#mailed.add(order.id)

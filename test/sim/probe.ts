@@ -7,22 +7,22 @@
 import { followUpTimes } from '../../common/follow-up.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Assignment, Job, Reference } from '../../common/wire/assignment.ts'
+import type { Instant, SendingOutcome } from '../../probe/runner/round-trip-state.ts'
+import { RunningTests } from '../../probe/runner/running-tests.ts'
+import {
+  followUpOrder,
+  jobOrder,
+  type RunningTest,
+  sequenceOrder,
+  slotOrder,
+  type TestOrder,
+  tokenWindow,
+} from '../../probe/runner/test-order.ts'
 import { isStale } from '../../probe/schedule/retest.ts'
 import { Sequences } from '../../probe/schedule/retest-sequences.ts'
 import { ControlTurns } from '../../probe/schedule/self-checks.ts'
 import { Timetable } from '../../probe/schedule/timetable.ts'
 import type { AfterCommit } from '../../probe/store.ts'
-import type { Instant, SendingOutcome } from '../../probe/trips/round-trip-state.ts'
-import {
-  followUpOrder,
-  jobOrder,
-  sequenceOrder,
-  slotOrder,
-  type Trip,
-  type TripOrder,
-  tokenWindow,
-} from '../../probe/trips/trip-order.ts'
-import { Trips } from '../../probe/trips/trips.ts'
 import { atEvent, type Events } from './events.ts'
 import { MemoryDisk, openDisk, type SpoolRecord } from './journal.ts'
 import { type CrashPoint, Life } from './life.ts'
@@ -45,7 +45,7 @@ export type ProbeSurroundings = {
   selfCheckLeadMs: () => number | null
   onBegin: (id: string) => void
   /** A mail of its leaves the machine. */
-  onMail: (probeId: string, order: TripOrder) => void
+  onMail: (probeId: string, order: TestOrder) => void
   /** The mail world fails this mail. */
   onMailFault: (testId: string) => void
   /** Something new is in the spool. */
@@ -181,7 +181,7 @@ export class SimProbe {
       life.pass('recorded')
       this.#around.onRecord(this)
     }
-    const trips: Trips = new Trips({
+    const trips: RunningTests = new RunningTests({
       ...opened,
       runtime: {
         bootId: this.disk.bootId,
@@ -190,12 +190,12 @@ export class SimProbe {
         // The trips set timers only where the disk refuses to write, as it does to whoever is dead.
         setTimer: () => () => {},
       },
-      courier: {
+      runner: {
         send: (order, startedAt, { budgetMs }) => this.#send(life, order, startedAt, budgetMs),
         look: () => Promise.reject(new Error('no monitor here has a mailbox')),
       },
       clock: () => this.clock.reading(events.nowMs),
-      onEnd: (trip, afterCommit) => this.#ended({ sequences, controls }, trip, afterCommit),
+      onEnd: (test, afterCommit) => this.#ended({ sequences, controls }, test, afterCommit),
       onControlWanted: (sinceMs, timeoutMs) => controls.request(sinceMs, timeoutMs),
       followUp: (first) => {
         const id = this.#newId()
@@ -256,8 +256,8 @@ export class SimProbe {
 
   #begin(
     { trips }: Pick<Process, 'trips'>,
-    order: TripOrder,
-    options: Parameters<Trips['begin']>[1] = {},
+    order: TestOrder,
+    options: Parameters<RunningTests['begin']>[1] = {},
   ): void {
     this.#around.note(
       () => `${this.id} begins ${order.kind === 'test' ? order.cause : order.kind} ${order.id}`,
@@ -284,7 +284,7 @@ export class SimProbe {
 
   #ended(
     { sequences, controls }: Pick<Process, 'sequences' | 'controls'>,
-    { order, state }: Trip,
+    { order, state }: RunningTest,
     afterCommit: AfterCommit,
   ): void {
     const { ending, startedAt } = state
@@ -297,7 +297,7 @@ export class SimProbe {
   }
 
   /** A dialogue dies with the process that led it; the mail that it handed over goes its way. */
-  #send(life: Life, order: TripOrder, begunAt: Instant, budgetMs: number): PromiseLike<SendingOutcome> {
+  #send(life: Life, order: TestOrder, begunAt: Instant, budgetMs: number): PromiseLike<SendingOutcome> {
     const { events, mail, uplinkWorks } = this.#around
     this.#around.onMail(this.id, order)
     const reaches = uplinkWorks(this.id)
@@ -319,7 +319,7 @@ export class SimProbe {
   /**
    * Mail that cannot be delivered, or of which the probe died, waits outside and is tried again, for a day.
    */
-  #arrive(order: TripOrder, home: Homecoming): void {
+  #arrive(order: TestOrder, home: Homecoming): void {
     const { events, uplinkWorks, inboxWorks, inboxLoses } = this.#around
     if (inboxLoses(this.id)) return
     const process = this.#process
@@ -348,7 +348,7 @@ export class SimProbe {
     })
   }
 
-  #mailOf = (order: TripOrder, startedAt: Instant): CustomerMail => ({
+  #mailOf = (order: TestOrder, startedAt: Instant): CustomerMail => ({
     ...{ tid: order.id, probeId: this.id, region: this.region },
     window: tokenWindow(order, startedAt),
   })

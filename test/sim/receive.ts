@@ -1,18 +1,18 @@
 /**
- * What a simulated probe makes of a mail that comes in: probe/trips/match-mail.ts, for mail that
+ * What a simulated probe makes of a mail that comes in: probe/runner/match-mail.ts, for mail that
  * needs no proof of being genuine.
  */
 
 import type { Spool } from '../../probe/link/spool.ts'
+import type { Journal } from '../../probe/runner/journal.ts'
+import type { Instant } from '../../probe/runner/round-trip-state.ts'
+import type { RunningTests } from '../../probe/runner/running-tests.ts'
+import { lateReturnOf } from '../../probe/runner/test-result.ts'
 import type { Store } from '../../probe/store.ts'
-import type { Journal } from '../../probe/trips/journal.ts'
-import type { Instant } from '../../probe/trips/round-trip-state.ts'
-import { lateReturnOf } from '../../probe/trips/trip-result.ts'
-import type { Trips } from '../../probe/trips/trips.ts'
 import { arrivalOf, type Homecoming } from './mail.ts'
 
 export type Receiver = {
-  trips: Trips
+  trips: RunningTests
   store: Pick<Store, 'transaction'>
   journal: Journal
   spool: Pick<Spool, 'put'>

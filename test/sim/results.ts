@@ -341,11 +341,11 @@ export class Results {
   }
 
   /** True if the trip proves the probe's health. */
-  #addControl(probe: SimProbe, trip: Extract<SpoolRecord, { kind: 'control' }>['body']): boolean {
+  #addControl(probe: SimProbe, test: Extract<SpoolRecord, { kind: 'control' }>['body']): boolean {
     const known = this.#knownOf(probe.id)
-    if (known.ids.has(trip.id)) return false
-    known.ids.add(trip.id)
-    const { id, reference, outcome, boot_id, started_uptime_ms } = trip
+    if (known.ids.has(test.id)) return false
+    known.ids.add(test.id)
+    const { id, reference, outcome, boot_id, started_uptime_ms } = test
     const domain = domainOf(reference)
     const otherReturned =
       this.#around.busy &&
@@ -354,7 +354,7 @@ export class Results {
     const told = {
       outcome,
       beside: isPass(outcome) || !otherReturned ? [] : [otherCustomer],
-      reached: trip.reached ?? null,
+      reached: test.reached ?? null,
     }
     known.trips.push({
       id,

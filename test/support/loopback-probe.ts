@@ -63,7 +63,7 @@ export function loopbackProbe() {
     stop,
     /** Begins, the first time or again, on the store as it is. */
     start: async (
-      options: Pick<TesterOptions, 'config' | 'orders' | 'courier' | 'survey'> &
+      options: Pick<TesterOptions, 'config' | 'orders' | 'runner' | 'survey'> &
         Partial<Pick<TesterOptions, 'passwordOf'>>,
     ): Promise<Tester> => {
       const machinery = new Tester({

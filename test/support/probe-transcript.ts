@@ -4,10 +4,10 @@
  * rhythm.
  */
 
+import { begin, nextWakeAt, step as tripStep } from '../../probe/runner/round-trip.ts'
+import type { Instant, RoundTrip, Step as TripStep } from '../../probe/runner/round-trip-state.ts'
 import { afterBegin, afterTest, type Sequence } from '../../probe/schedule/retest.ts'
 import { ControlTurns } from '../../probe/schedule/self-checks.ts'
-import { begin, nextWakeAt, step as tripStep } from '../../probe/trips/round-trip.ts'
-import type { Instant, RoundTrip, Step as TripStep } from '../../probe/trips/round-trip-state.ts'
 import { testPlan } from './plans.ts'
 import { asTold, check, type Line, oneOf, type Step, secondsOf, type Transcript } from './transcript.ts'
 

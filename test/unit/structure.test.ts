@@ -150,7 +150,7 @@ test('the core decides without I/O: it imports itself, plain parts of common, a 
 })
 
 test('the pure parts of probe and responder import no I/O', () => {
-  const pure = ['probe/trips/round-trip.ts', 'probe/schedule/timetable.ts', 'responder/decide.ts']
+  const pure = ['probe/runner/round-trip.ts', 'probe/schedule/timetable.ts', 'responder/decide.ts']
   const io =
     /^node:(fs|net|tls|dns|child_process|http|https|dgram|sqlite)|^(ws|nodemailer|imapflow|smtp-server|pino)$/
   expect(pure.every((file) => sources.includes(file))).toBe(true)

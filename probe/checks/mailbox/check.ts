@@ -12,10 +12,10 @@ import { type Instant, instantNow } from '../../../common/runtime.ts'
 import { checkTarget } from '../../../common/smtp/address-policy.ts'
 import type { Mailbox, PlanOf, TestPlan } from '../../../common/wire/assignment.ts'
 import type { Identity } from '../../link/identity.ts'
-import { failureOf } from '../../trips/failed-attempt.ts'
-import type { Failure, SendingOutcome, TripEvent } from '../../trips/round-trip-state.ts'
-import type { Mailer } from '../../trips/send-mail.ts'
-import type { MailboxOrder } from '../../trips/trip-order.ts'
+import { failureOf } from '../../runner/failed-attempt.ts'
+import type { Failure, SendingOutcome, TestEvent } from '../../runner/round-trip-state.ts'
+import type { Mailer } from '../../runner/send-mail.ts'
+import type { MailboxOrder } from '../../runner/test-order.ts'
 import type { Contents } from '../check.ts'
 import { type Checker, type CheckerOptions, loginDelayCode, passwordMsMax, turnMsMax } from '../checker.ts'
 import { ImapReader } from './imap-reader.ts'
@@ -28,7 +28,7 @@ export type MailboxesOptions = CheckerOptions & { identity: Pick<Identity, 'root
 type Parts = MailboxesOptions & { checker: Checker; mailer: Mailer }
 type How = { budgetMs: number; signal: AbortSignal }
 
-export type LookOutcome = Extract<TripEvent, { kind: 'returned' | 'unread' }>
+export type LookOutcome = Extract<TestEvent, { kind: 'returned' | 'unread' }>
 
 /** The first pauses are short, because most mail takes seconds. Each POP3 look is a login of its own. */
 const restMsMin = 5000

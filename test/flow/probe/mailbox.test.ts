@@ -10,8 +10,8 @@ import { TestResult } from '../../../common/wire/results.ts'
 import { checker } from '../../../common/wire/schema.ts'
 import { Pop3Reader } from '../../../probe/checks/mailbox/pop3-reader.ts'
 import type { CurrentAssignments } from '../../../probe/link/assignments.ts'
-import { createCourier } from '../../../probe/trips/courier.ts'
-import { isMailboxOrder, jobOrder } from '../../../probe/trips/trip-order.ts'
+import { createRunner } from '../../../probe/runner/runner.ts'
+import { isMailboxOrder, jobOrder } from '../../../probe/runner/test-order.ts'
 import { makeCertificate } from '../../support/certificate.ts'
 import { tokenFor } from '../../support/customer-mail.ts'
 import { createDovecot, type Dovecot, hasPop3, whyNoDovecot } from '../../support/dovecot.ts'
@@ -44,7 +44,7 @@ describe('a test with a mailbox', () => {
   ) {
     const directory = temporaryDirectory()
     onTestFinished(directory.remove)
-    const courier = createCourier({
+    const runner = createRunner({
       runtime: systemRuntime,
       identity: enrolledIdentity(new Installation(), directory.path, systemRuntime.wallMs()),
       resolver: createResolver([]),
@@ -66,9 +66,9 @@ describe('a test with a mailbox', () => {
     if (!isMailboxOrder(order)) throw new Error('this is no test of a mailbox')
     const how = (budgetMs: number) => ({ budgetMs, signal: new AbortController().signal })
     return {
-      send: (budgetMs = 5000) => courier.send(order, instantNow(systemRuntime), how(budgetMs)),
+      send: (budgetMs = 5000) => runner.send(order, instantNow(systemRuntime), how(budgetMs)),
       look: (budgetMs: number) =>
-        courier.look(order, { ...how(budgetMs), startedAt: instantNow(systemRuntime) }),
+        runner.look(order, { ...how(budgetMs), startedAt: instantNow(systemRuntime) }),
     }
   }
 

@@ -7,8 +7,8 @@ import type { MailResolver } from '../../../common/smtp/mx.ts'
 import { RouteTest } from '../../../common/wire/results.ts'
 import { checker } from '../../../common/wire/schema.ts'
 import { sortRecords } from '../../../probe/link/batch.ts'
-import { createCourier } from '../../../probe/trips/courier.ts'
-import { createSurvey } from '../../../probe/trips/survey.ts'
+import { createRunner } from '../../../probe/runner/runner.ts'
+import { createSurvey } from '../../../probe/runner/survey.ts'
 import { loopbackProbe } from '../../support/loopback-probe.ts'
 import { testPlan, uuidOf } from '../../support/plans.ts'
 import { noPassword } from '../../support/probe-parts.ts'
@@ -41,7 +41,7 @@ async function world() {
       current: () => ({ assignments: [], references: [], validUntilMs: Number.MAX_SAFE_INTEGER }),
       onChange: () => () => {},
     },
-    courier: createCourier({
+    runner: createRunner({
       runtime: probe.runtime,
       identity: probe.identity,
       resolver: zone,

@@ -4,9 +4,9 @@ import { instantNow, systemRuntime } from '../../../common/runtime.ts'
 import { createAddressPolicy } from '../../../common/smtp/address-policy.ts'
 import type { MailResolver } from '../../../common/smtp/mx.ts'
 import type { TargetOf } from '../../../common/wire/assignment.ts'
+import { type AttemptOutcome, createRunner } from '../../../probe/runner/runner.ts'
+import { jobOrder } from '../../../probe/runner/test-order.ts'
 import type { Sign } from '../../../probe/sending/dkim-signer.ts'
-import { type AttemptOutcome, createCourier } from '../../../probe/trips/courier.ts'
-import { jobOrder } from '../../../probe/trips/trip-order.ts'
 import { expired } from '../../support/certificate.ts'
 import { Installation } from '../../support/installation.ts'
 import { testPlan, uuidOf } from '../../support/plans.ts'
@@ -31,7 +31,7 @@ function sender(options: Options = {}): (target: TargetOf<'roundtrip'>) => Promi
   onTestFinished(directory.remove)
   const identity = enrolledIdentity(new Installation(), directory.path, systemRuntime.wallMs())
   const policy = createAddressPolicy(options.allowed ?? ['127.0.0.0/8'])
-  const courier = createCourier({
+  const runner = createRunner({
     runtime: systemRuntime,
     identity,
     resolver: options.resolver ?? zone,
@@ -42,7 +42,7 @@ function sender(options: Options = {}): (target: TargetOf<'roundtrip'>) => Promi
   return (target) => {
     const order = jobOrder(uuidOf(3), { id: uuidOf(4), cause: 'test_now', plan: testPlan({ target }) })
     const how = { budgetMs: options.budgetMs ?? 10_000, signal: new AbortController().signal }
-    return courier.send(order, instantNow(systemRuntime), how)
+    return runner.send(order, instantNow(systemRuntime), how)
   }
 }
 

@@ -53,8 +53,8 @@ const mailboxServers = (name: 'courier' | 'cyrus', domain: Domain) =>
     },
   ])
 
-const courier = mailboxServers('courier', 'exim.test')
-const monitors = [...mailServers, ...courier, ...mailboxServers('cyrus', 'opensmtpd.test')]
+const runner = mailboxServers('courier', 'exim.test')
+const monitors = [...mailServers, ...runner, ...mailboxServers('cyrus', 'opensmtpd.test')]
 
 describe('other servers', { timeout }, () => {
   const lab = useLab()
@@ -91,17 +91,17 @@ describe('other servers', { timeout }, () => {
   })
 
   test('that cannot check passwords wake people, who hear when they can again', { timeout }, async () => {
-    await servers.courier.authdaemon.stop()
+    await servers.runner.authdaemon.stop()
     await Promise.all(
-      courier.map(async ({ name }) => {
+      runner.map(async ({ name }) => {
         const { detection_bound_s } = await monitorOf(name).monitor()
         const [alarm] = await monitorOf(name).awaitSms(1, detection_bound_s * 1000)
         assert.match(alarm?.text ?? '', /login failed: (BYE|-ERR) Temporary problem/)
       }),
     )
-    servers.courier.authdaemon.start()
+    servers.runner.authdaemon.start()
     await Promise.all(
-      courier.map(async ({ name }) => {
+      runner.map(async ({ name }) => {
         const [, allClear] = await monitorOf(name).awaitSms(2, recoveryWithinMs)
         assert.match(allClear?.text ?? '', new RegExp(`^UP ${name} `))
       }),

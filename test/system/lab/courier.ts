@@ -14,7 +14,7 @@ const listeners = [
   { port: 995, settings: 'pop3d', server: `$COURIERTLS -server -tcpd -user=courier ${pop3}` },
 ]
 
-export class Courier {
+export class Runner {
   /** Knows the passwords. */
   readonly authdaemon: Program
   readonly #site: Site

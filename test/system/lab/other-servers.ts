@@ -6,7 +6,7 @@
  */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
-import { Courier } from './courier.ts'
+import { Runner } from './courier.ts'
 import { Cyrus } from './cyrus.ts'
 import { Exim } from './exim.ts'
 import type { Lab } from './lab.ts'
@@ -35,10 +35,10 @@ export type Domain = 'exim.test' | 'opensmtpd.test'
 export const hostnameOf = (domain: Domain): string => `mail.${domain}`
 
 export class OtherServers {
-  readonly courier: Courier
+  readonly runner: Runner
 
-  private constructor(courier: Courier) {
-    this.courier = courier
+  private constructor(runner: Runner) {
+    this.runner = runner
   }
 
   static async start(lab: Lab): Promise<OtherServers> {
@@ -72,13 +72,13 @@ export class OtherServers {
     )
     const cyrus = new Cyrus(lab.programs, second)
     for (const user of users) await cyrus.setPassword(user, password)
-    const courier = new Courier(lab.programs, first)
+    const runner = new Runner(lab.programs, first)
     await Promise.all([
       new Exim(lab.programs, first).start(),
-      courier.start(),
+      runner.start(),
       cyrus.start(),
       new OpenSmtpd(lab.programs, second, Cyrus.lmtpSocket).start(),
     ])
-    return new OtherServers(courier)
+    return new OtherServers(runner)
   }
 }

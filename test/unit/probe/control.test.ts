@@ -102,14 +102,14 @@ describe('control trips', () => {
   test('in an outage that goes on and on ask one reference for less than a responder answers in an hour', () => {
     const answersPerHourMax = 600
     const control = turns(a)
-    let trips = 0
+    let tests = 0
     for (let nowMs = 0; nowMs < 3_600_000; nowMs += 500) {
       control.request(nowMs, 600_000)
       if (start(control, nowMs).length === 0) continue
-      trips += 1
+      tests += 1
       control.ended('a', true)
     }
-    expect(trips).toBeLessThan(answersPerHourMax * 0.9)
-    expect(trips).toBeGreaterThan(answersPerHourMax * 0.5)
+    expect(tests).toBeLessThan(answersPerHourMax * 0.9)
+    expect(tests).toBeGreaterThan(answersPerHourMax * 0.5)
   })
 })

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { followJobs } from '../../../probe/trips/job-progress.ts'
-import type { Failure, RoundTrip, Sent } from '../../../probe/trips/round-trip-state.ts'
+import { followJobs } from '../../../probe/runner/job-progress.ts'
+import type { Failure, RoundTrip, Sent } from '../../../probe/runner/round-trip-state.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 
 function following() {

@@ -2,17 +2,17 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { createJournal } from '../../../probe/runner/journal.ts'
+import { begin } from '../../../probe/runner/round-trip.ts'
+import { courseOf, type RunningTest, slotOrder } from '../../../probe/runner/test-order.ts'
 import type { Sequence } from '../../../probe/schedule/retest.ts'
 import { openStore } from '../../../probe/store.ts'
-import { createJournal } from '../../../probe/trips/journal.ts'
-import { begin } from '../../../probe/trips/round-trip.ts'
-import { courseOf, slotOrder, type Trip } from '../../../probe/trips/trip-order.ts'
 import { assignmentOf, uuidOf } from '../../support/plans.ts'
 
 const startedAt = { wallMs: Date.UTC(2026, 10, 23, 12), monotonicMs: 1234.5 }
 const dayMs = 86_400_000
 
-function trip(id: number, slot: number, changes: Parameters<typeof assignmentOf>[0] = {}): Trip {
+function test(id: number, slot: number, changes: Parameters<typeof assignmentOf>[0] = {}): RunningTest {
   const order = slotOrder(uuidOf(id), assignmentOf(changes), slot, slot * 1_200_000)
   return { order, state: begin(courseOf(order), startedAt).state }
 }
@@ -26,17 +26,17 @@ function journalAt(path = ':memory:', bootId = 'boot-1') {
 describe('the journal of a probe', () => {
   it('takes a slot once, also after its test has ended', () => {
     const journal = journalAt()
-    expect(journal.begin(trip(1, 7))).toBe(true)
-    expect(journal.begin(trip(2, 7))).toBe(false)
+    expect(journal.begin(test(1, 7))).toBe(true)
+    expect(journal.begin(test(2, 7))).toBe(false)
     journal.end(uuidOf(1), true, startedAt.wallMs)
-    expect(journal.begin(trip(3, 7))).toBe(false)
-    expect(journal.begin(trip(4, 8))).toBe(true)
+    expect(journal.begin(test(3, 7))).toBe(false)
+    expect(journal.begin(test(4, 8))).toBe(true)
   })
 
   it('takes one instant of a monitor once, whichever generation claims it', () => {
     const journal = journalAt()
-    expect(journal.begin(trip(1, 7))).toBe(true)
-    expect(journal.begin(trip(2, 7, { id: uuidOf(200), generation: 2 }))).toBe(false)
+    expect(journal.begin(test(1, 7))).toBe(true)
+    expect(journal.begin(test(2, 7, { id: uuidOf(200), generation: 2 }))).toBe(false)
   })
 
   it('gives back what was under way, as it was last saved, to the next process', () => {
@@ -44,9 +44,9 @@ describe('the journal of a probe', () => {
     onTestFinished(() => rmSync(directory, { recursive: true }))
     const path = join(directory, 'probe.sqlite')
     const first = journalAt(path)
-    const saved = trip(1, 1)
+    const saved = test(1, 1)
     first.begin(saved)
-    first.begin(trip(2, 2))
+    first.begin(test(2, 2))
     const state = { ...saved.state, attempts: 4 }
     first.save(uuidOf(1), state)
     first.end(uuidOf(2), false, startedAt.wallMs)
@@ -55,7 +55,7 @@ describe('the journal of a probe', () => {
 
   it('knows a past test for a day, and whether it came back', () => {
     const journal = journalAt()
-    journal.begin(trip(1, 1))
+    journal.begin(test(1, 1))
     expect(journal.past(uuidOf(1))).toBeUndefined()
     journal.end(uuidOf(1), false, startedAt.wallMs)
     expect(journal.past(uuidOf(1))).toMatchObject({ kind: 'test', returned: false, startedAt })
@@ -68,7 +68,7 @@ describe('the journal of a probe', () => {
 
   it('never forgets a test under way, however old', () => {
     const journal = journalAt()
-    journal.begin(trip(1, 1))
+    journal.begin(test(1, 1))
     journal.prune(startedAt.wallMs + 30 * dayMs)
     expect(journal.underWay()).toHaveLength(1)
   })

@@ -5,10 +5,10 @@ import { LateReturn, Overdue, RouteTest, SelfCheck, TestResult } from '../../../
 import { checker } from '../../../common/wire/schema.ts'
 import type { CurrentAssignments } from '../../../probe/link/assignments.ts'
 import { createSpool } from '../../../probe/link/spool.ts'
+import type { AttemptOutcome, Runner } from '../../../probe/runner/runner.ts'
+import type { TestOrder } from '../../../probe/runner/test-order.ts'
 import { Tester } from '../../../probe/schedule/tester.ts'
 import { openStore } from '../../../probe/store.ts'
-import type { AttemptOutcome, Courier } from '../../../probe/trips/courier.ts'
-import type { TripOrder } from '../../../probe/trips/trip-order.ts'
 import { bounceOf, inInbox, stampedAnswer, tokenFor } from '../../support/customer-mail.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 import { Installation } from '../../support/installation.ts'
@@ -62,7 +62,7 @@ function probe(assignments: Assignment[], options: { references?: Reference[]; t
   const now = () => ({ wallMs: runtime.wallMs(), monotonicMs: runtime.monotonicMs() })
   const epochMs = runtime.wallMs() + 1000
 
-  const courier: Courier = {
+  const runner: Runner = {
     look: async () => undefined,
     async send(order, _startedAt, { signal }): Promise<AttemptOutcome> {
       const fate: Fate = order.kind === 'control' ? { returnedAfterMs: 500 } : world.fate
@@ -119,13 +119,13 @@ function probe(assignments: Assignment[], options: { references?: Reference[]; t
           return () => listeners.delete(callback)
         },
       },
-      courier,
+      runner,
       onReply: ({ id }) => world.replies.push(id),
       logger: silentLogger,
       ...(options.testsMax === undefined ? {} : { testsMax: options.testsMax }),
     })
   let machinery = create()
-  const returnMail = (order: Pick<TripOrder, 'id'>) => {
+  const returnMail = (order: Pick<TestOrder, 'id'>) => {
     const answer = stampedAnswer(tokenFor(identity, order.id, runtime.wallMs()), runtime.wallMs())
     return machinery.receive(inInbox(`Received: by mx.customer.example\r\n${answer}`, now()))
   }
@@ -137,7 +137,7 @@ function probe(assignments: Assignment[], options: { references?: Reference[]; t
     returnMail,
     machinery: () => machinery,
     /** A new process on the same machine and disk. */
-    restart: async (offForMs: number, earlyReturns: Pick<TripOrder, 'id'>[] = []) => {
+    restart: async (offForMs: number, earlyReturns: Pick<TestOrder, 'id'>[] = []) => {
       const stopped = machinery.stop()
       await runtime.advanceAsync(offForMs)
       await stopped

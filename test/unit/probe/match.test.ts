@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { createKeyPair } from '../../../common/wire/keys.ts'
-import { readArrival } from '../../../probe/trips/match-mail.ts'
+import { readArrival } from '../../../probe/runner/match-mail.ts'
 import { bounceOf, inInbox, stampedAnswer, tokenFor } from '../../support/customer-mail.ts'
 import { Installation } from '../../support/installation.ts'
 import { uuidOf } from '../../support/plans.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { isAboutUs } from '../../../probe/trips/refusal.ts'
+import { isAboutUs } from '../../../probe/runner/refusal.ts'
 
 describe('a refusal', () => {
   it.each<[status: string | undefined, words: string]>([

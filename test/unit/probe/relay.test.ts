@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest'
 import { hourMs } from '../../../common/durations.ts'
 import { Allowance } from '../../../probe/relay/allowance.ts'
 import { isQuotaBounce } from '../../../probe/relay/quota-bounces.ts'
-import { begin, nextWakeAt, step } from '../../../probe/trips/round-trip.ts'
-import type { Instant, RoundTrip, TripEvent } from '../../../probe/trips/round-trip-state.ts'
+import { begin, nextWakeAt, step } from '../../../probe/runner/round-trip.ts'
+import type { Instant, RoundTrip, TestEvent } from '../../../probe/runner/round-trip-state.ts'
 
 const at = (seconds: number): Instant => ({
   wallMs: 1_795_000_000_000 + seconds * 1000,
@@ -12,7 +12,7 @@ const at = (seconds: number): Instant => ({
 const detail = { relay: 'relay.example' }
 
 /** A relayed test with its slow mark at 120 s, its last control at 540 s and its timeout at 600 s. */
-function play(...events: [seconds: number, event: TripEvent][]): RoundTrip {
+function play(...events: [seconds: number, event: TestEvent][]): RoundTrip {
   const course = {
     timeoutMs: 600_000,
     slowMs: 120_000,
@@ -20,7 +20,7 @@ function play(...events: [seconds: number, event: TripEvent][]): RoundTrip {
     kind: 'test',
     relayed: true,
   } as const
-  const sent: TripEvent = {
+  const sent: TestEvent = {
     kind: 'sent',
     attempt: 1,
     sent: { startedAt: at(0), at: at(1), stages: [], detail },
@@ -31,18 +31,18 @@ function play(...events: [seconds: number, event: TripEvent][]): RoundTrip {
   )
 }
 
-const control = (startedS: number, returned = true): TripEvent => ({
+const control = (startedS: number, returned = true): TestEvent => ({
   kind: 'control_ended',
   startedMs: startedS * 1000,
   returned,
 })
-const timer: TripEvent = { kind: 'timer' }
-const bounce = (dsn_words: string): TripEvent => ({ kind: 'bounce', blocked: false, detail: { dsn_words } })
+const timer: TestEvent = { kind: 'timer' }
+const bounce = (dsn_words: string): TestEvent => ({ kind: 'bounce', blocked: false, detail: { dsn_words } })
 const unknownUser = bounce('550 5.1.1 User unknown')
-const reply: TripEvent = { kind: 'returned', back: { at: at(601), stampAtMs: null, detail: {} } }
+const reply: TestEvent = { kind: 'returned', back: { at: at(601), stampAtMs: null, detail: {} } }
 
 describe('a relayed failure', () => {
-  test.each<[string, [number, TripEvent][], string | undefined]>([
+  test.each<[string, [number, TestEvent][], string | undefined]>([
     [
       'a timeout after a late control',
       [

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Outcome, TestCause } from '../../../common/wire/results.ts'
+import type { Instant } from '../../../probe/runner/round-trip-state.ts'
 import {
   afterBegin,
   afterTest,
@@ -8,7 +9,6 @@ import {
   resumed,
   type Sequence,
 } from '../../../probe/schedule/retest.ts'
-import type { Instant } from '../../../probe/trips/round-trip-state.ts'
 import { testPlan, uuidOf } from '../../support/plans.ts'
 
 const plan = testPlan()

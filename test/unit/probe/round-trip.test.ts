@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { timesFor } from '../../../common/follow-up.ts'
-import { retryOffsetsMs } from '../../../probe/trips/retry.ts'
-import { begin, nextWakeAt, step } from '../../../probe/trips/round-trip.ts'
+import { retryOffsetsMs } from '../../../probe/runner/retry.ts'
+import { begin, nextWakeAt, step } from '../../../probe/runner/round-trip.ts'
 import type {
   Back,
   Course,
@@ -11,8 +11,8 @@ import type {
   RoundTrip,
   Sent,
   Step,
-  TripEvent,
-} from '../../../probe/trips/round-trip-state.ts'
+  TestEvent,
+} from '../../../probe/runner/round-trip-state.ts'
 
 const course: Course = { timeoutMs: 600_000, slowMs: 120_000, acceptEcho: false, kind: 'test' }
 const wallStartMs = Date.UTC(2026, 10, 23, 12)
@@ -104,7 +104,7 @@ function said(effect: Step['effects'][number]): string {
   }
 }
 
-function eventOf(what: Moment[1], attempt: number, seconds: number): TripEvent {
+function eventOf(what: Moment[1], attempt: number, seconds: number): TestEvent {
   if (typeof what !== 'string') return { kind: 'failed', attempt, failure: what }
   switch (what) {
     case 'accepted':

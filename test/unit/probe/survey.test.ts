@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
 import type { MailResolver } from '../../../common/smtp/mx.ts'
 import type { TargetOf } from '../../../common/wire/assignment.ts'
-import { createSurvey } from '../../../probe/trips/survey.ts'
+import { createSurvey } from '../../../probe/runner/survey.ts'
 
 const fault = (code: string) => Promise.reject(Object.assign(new Error(code), { code }))
 type Zone = { mx?: [string, number][]; a?: Record<string, string[]>; aaaa?: Record<string, string[]> }

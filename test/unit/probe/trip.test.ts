@@ -1,9 +1,9 @@
 /** The times in a trip's result: setting the wall clock meanwhile does not change what came when. */
 import { describe, expect, test } from 'vitest'
-import { begin, step } from '../../../probe/trips/round-trip.ts'
-import type { Course, Instant, RoundTrip } from '../../../probe/trips/round-trip-state.ts'
-import type { TestOrder } from '../../../probe/trips/trip-order.ts'
-import { resultOf, selfCheckOf } from '../../../probe/trips/trip-result.ts'
+import { begin, step } from '../../../probe/runner/round-trip.ts'
+import type { Course, Instant, RoundTrip } from '../../../probe/runner/round-trip-state.ts'
+import type { MonitorOrder } from '../../../probe/runner/test-order.ts'
+import { resultOf, selfCheckOf } from '../../../probe/runner/test-result.ts'
 import { testPlan, uuidOf } from '../../support/plans.ts'
 
 const course: Course = { timeoutMs: 600_000, slowMs: 120_000, acceptEcho: false, kind: 'test' }
@@ -13,7 +13,7 @@ const at = (seconds: number, aheadS = 0): Instant => ({
   wallMs: startMs + (seconds + aheadS) * 1000,
   monotonicMs: 5_000_000 + seconds * 1000,
 })
-const order: TestOrder = {
+const order: MonitorOrder = {
   ...{
     kind: 'test',
     id: uuidOf(1),

@@ -3,7 +3,7 @@ import { buildTestMail } from '../../common/mail/test-mail.ts'
 import { mintToken, recipientHash, testMessageId } from '../../common/mail/token.ts'
 import type { Identity } from '../link/identity.ts'
 import type { Instant } from './round-trip-state.ts'
-import { isMailboxOrder, type MailOrder, targetOf, tokenWindow } from './trip-order.ts'
+import { isMailboxOrder, type MailOrder, targetOf, tokenWindow } from './test-order.ts'
 
 export type Sender = Pick<Identity, 'probeId' | 'keyPair' | 'returnAddress' | 'certificate'>
 

@@ -11,7 +11,7 @@ export type TellProgress = (jobId: string, progress: Progress) => void
 type Options = {
   runtime: Pick<Runtime, 'setTimer'>
   /** Undefined once the trip is over. */
-  stateOf: (tripId: string) => Pick<RoundTrip, 'sent' | 'failure' | 'echo'> | undefined
+  stateOf: (testId: string) => Pick<RoundTrip, 'sent' | 'failure' | 'echo'> | undefined
   tell: TellProgress
 }
 
@@ -26,9 +26,9 @@ export function followJobs({ runtime, stateOf, tell }: Options) {
     timers.get(jobId)?.cancel()
     timers.delete(jobId)
   }
-  const follow = (jobId: string, tripId: string, customerId = '', told = ''): void => {
+  const follow = (jobId: string, testId: string, customerId = '', told = ''): void => {
     const look = () => {
-      const state = stateOf(tripId)
+      const state = stateOf(testId)
       if (state === undefined) return leave(jobId)
       const { sent, failure, echo } = state
       const progress: Progress = {
@@ -36,7 +36,7 @@ export function followJobs({ runtime, stateOf, tell }: Options) {
         detail: (sent ?? failure)?.detail ?? {},
       }
       if (progress.so_far !== told) tell(jobId, progress)
-      follow(jobId, tripId, customerId, progress.so_far)
+      follow(jobId, testId, customerId, progress.so_far)
     }
     timers.set(jobId, { customerId, cancel: runtime.setTimer(lookMs, look) })
     if (timers.size <= followedMax) return

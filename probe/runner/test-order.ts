@@ -18,7 +18,7 @@ import type { Course, Instant, RoundTrip } from './round-trip-state.ts'
 /** A token stays good this long after the deadline, so that late mail is still recognised. */
 const tokenLateS = lateMailMsMax / 1000
 
-export type TestOrder = {
+export type MonitorOrder = {
   kind: 'test'
   id: string
   plan: TestPlan
@@ -57,11 +57,11 @@ export type RouteOrder = {
   route: MailRoute
 }
 
-export type TripOrder = TestOrder | SelfCheckOrder | RouteOrder
+export type TestOrder = MonitorOrder | SelfCheckOrder | RouteOrder
 
 /** A test whose mail must arrive in its mailbox, where we look for it. */
-export type MailboxOrder = TestOrder & { plan: PlanOf<'mailbox'> }
-export const isMailboxOrder = (order: TripOrder): order is MailboxOrder =>
+export type MailboxOrder = MonitorOrder & { plan: PlanOf<'mailbox'> }
+export const isMailboxOrder = (order: TestOrder): order is MailboxOrder =>
   order.kind === 'test' && isOfKind(order.plan, 'mailbox')
 
 /** What is tested by a mail. Everything else asks a service. */
@@ -69,17 +69,22 @@ export type MailOrder =
   | SelfCheckOrder
   | RouteOrder
   | MailboxOrder
-  | (TestOrder & { plan: PlanOf<'roundtrip'> })
-export const isMailOrder = (order: TripOrder): order is MailOrder =>
+  | (MonitorOrder & { plan: PlanOf<'roundtrip'> })
+export const isMailOrder = (order: TestOrder): order is MailOrder =>
   order.kind !== 'test' || isOfKind(order.plan, 'roundtrip') || isMailboxOrder(order)
 
 /** Whose share of the probe a test uses. Where the customer is unknown, each monitor has its own. */
-export const holderOf = ({ customerId, plan }: TestOrder | RouteOrder): string =>
+export const holderOf = ({ customerId, plan }: MonitorOrder | RouteOrder): string =>
   customerId ?? plan.monitor_id
 
-export type Trip = { order: TripOrder; state: RoundTrip }
+export type RunningTest = { order: TestOrder; state: RoundTrip }
 
-export const slotOrder = (id: string, assignment: Assignment, slot: number, slotAtMs: number): TestOrder => ({
+export const slotOrder = (
+  id: string,
+  assignment: Assignment,
+  slot: number,
+  slotAtMs: number,
+): MonitorOrder => ({
   kind: 'test',
   id,
   plan: assignment.plan,
@@ -93,7 +98,7 @@ export const slotOrder = (id: string, assignment: Assignment, slot: number, slot
 })
 
 /** The next test of a sequence, by the assignment that holds the monitor now. */
-export const sequenceOrder = (id: string, assignment: Assignment, sequence: Sequence): TestOrder => ({
+export const sequenceOrder = (id: string, assignment: Assignment, sequence: Sequence): MonitorOrder => ({
   kind: 'test',
   id,
   plan: assignment.plan,
@@ -106,7 +111,7 @@ export const sequenceOrder = (id: string, assignment: Assignment, sequence: Sequ
   slot: null,
 })
 
-export const jobOrder = (id: string, job: Job): TestOrder => ({
+export const jobOrder = (id: string, job: Job): MonitorOrder => ({
   kind: 'test',
   id,
   // During an incident a test looks for its end, and a slow reply must get its full time.
@@ -122,7 +127,7 @@ export const jobOrder = (id: string, job: Job): TestOrder => ({
   ...(job.cause === 'test_now' ? { requested: true } : {}),
 })
 
-export const followUpOrder = (id: string, first: TestOrder): TestOrder => {
+export const followUpOrder = (id: string, first: MonitorOrder): MonitorOrder => {
   const { plan, customerId, generation, jobId } = first
   return {
     kind: 'test',
@@ -156,7 +161,7 @@ export function targetOf(order: MailOrder): TargetOf<'roundtrip'> {
   return order.kind === 'route' ? { ...order.plan.target, host: order.route.mx } : order.plan.target
 }
 
-export function courseOf(order: TripOrder): Course {
+export function courseOf(order: TestOrder): Course {
   if (order.kind === 'control') {
     // Through a relay it goes to our own address, where no responder is.
     const acceptEcho = order.relay !== undefined
@@ -178,10 +183,10 @@ export function courseOf(order: TripOrder): Course {
   }
 }
 
-export const isRelayed = (order: TripOrder): boolean => order.kind !== 'route' && order.relay !== undefined
+export const isRelayed = (order: TestOrder): boolean => order.kind !== 'route' && order.relay !== undefined
 
 /** From when until when the token of a mail is valid, in seconds since 1970. */
-export function tokenWindow(order: TripOrder, startedAt: Instant): { iat: number; exp: number } {
+export function tokenWindow(order: TestOrder, startedAt: Instant): { iat: number; exp: number } {
   const iat = Math.floor(startedAt.wallMs / 1000)
   const timeoutS = order.kind === 'control' ? Math.ceil(order.timeoutMs / 1000) : order.plan.timeout_s
   return { iat, exp: iat + timeoutS + tokenLateS }

@@ -7,7 +7,7 @@ import { isFailure } from '../../common/wire/results.ts'
 import { isQuotaBounce } from '../relay/quota-bounces.ts'
 import { controlMsMax } from '../schedule/self-checks.ts'
 import { controlMarkOf } from './round-trip-marks.ts'
-import type { Ending, RoundTrip, TripEvent } from './round-trip-state.ts'
+import type { Ending, RoundTrip, TestEvent } from './round-trip-state.ts'
 
 /** By then a control message has had its turn and its timeout. */
 export const holdEndOf = (held: Ending): number =>
@@ -23,7 +23,7 @@ export function controlSinceMs(state: RoundTrip, { outcome, detail }: Ending): n
 
 export function withControl(
   state: RoundTrip,
-  { startedMs, returned }: Extract<TripEvent, { kind: 'control_ended' }>,
+  { startedMs, returned }: Extract<TestEvent, { kind: 'control_ended' }>,
 ): RoundTrip {
   if (startedMs < state.startedAt.monotonicMs) return state
   const { lost = false, newestReturnedMs = null } = state.controls ?? {}

@@ -5,18 +5,24 @@ import type { Reference } from '../../common/wire/assignment.ts'
 import { relayCapReason } from '../../common/wire/relay-cap.ts'
 import { Allowance } from '../relay/allowance.ts'
 import type { RelayConfig } from '../relay/setting.ts'
-import { holderOf, isMailOrder, type SelfCheckOrder, type TestOrder, type Trip } from './trip-order.ts'
+import {
+  holderOf,
+  isMailOrder,
+  type MonitorOrder,
+  type RunningTest,
+  type SelfCheckOrder,
+} from './test-order.ts'
 
 export type Routing = {
   /** The order as it is to be run, and why it cannot be, if so. */
-  test(order: TestOrder, nowMs: number): { order: TestOrder; refusal?: string }
+  test(order: MonitorOrder, nowMs: number): { order: MonitorOrder; refusal?: string }
   control(order: SelfCheckOrder): SelfCheckOrder
   /** Where control messages go, given the coordinator's reference servers. */
   references(given: readonly Reference[]): readonly Reference[]
   /** Whether control messages are also sent while there is nothing to test. */
   readonly controlsWhenIdle: boolean
   /** Whether a control message is sent for this trip, which has asked for one. */
-  grantsControl(trip: Trip, given: readonly Reference[], nowMs: number): boolean
+  grantsControl(test: RunningTest, given: readonly Reference[], nowMs: number): boolean
 }
 
 export const direct: Routing = {

@@ -19,7 +19,7 @@ import type { Sign } from '../sending/dkim-signer.ts'
 import { bounded, detailOf, failureOf, reachOf, serverAt } from './failed-attempt.ts'
 import type { Instant, SendingOutcome, Sent } from './round-trip-state.ts'
 import { type Sender, testMessage } from './test-message.ts'
-import { isRelayed, type MailOrder, targetOf } from './trip-order.ts'
+import { isRelayed, type MailOrder, targetOf } from './test-order.ts'
 
 export type Mailer = {
   /** Never rejects. Ends after `budgetMs`, or soon after `signal` is aborted. */

@@ -12,13 +12,13 @@ import { hopsOf } from '../deliverability/hops.ts'
 import type { OnMail, ReturnedMail } from '../inbox/inbox.ts'
 import type { Spool } from '../link/spool.ts'
 import type { Store } from '../store.ts'
-import type { Journal, PastTrip } from './journal.ts'
+import type { Journal, PastTest } from './journal.ts'
 import { isAboutUs } from './refusal.ts'
 import { rttMs } from './round-trip.ts'
-import type { Back, RoundTrip, TripEvent } from './round-trip-state.ts'
-import type { TestOrder, Trip } from './trip-order.ts'
-import { lateReturnOf } from './trip-result.ts'
-import type { Trips } from './trips.ts'
+import type { Back, RoundTrip, TestEvent } from './round-trip-state.ts'
+import type { RunningTests } from './running-tests.ts'
+import type { MonitorOrder, RunningTest } from './test-order.ts'
+import { lateReturnOf } from './test-result.ts'
 
 /** What became of a mail, for the counters. */
 export const mailFates = [
@@ -38,7 +38,7 @@ export type MailFate = (typeof mailFates)[number]
 type Arrived = Pick<ReturnedMail, 'receivedAtWallMs' | 'receivedAtMonotonicMs' | 'via' | 'filedAsJunk'>
 
 export type Arrival =
-  | { tid: string; event: TripEvent }
+  | { tid: string; event: TestEvent }
   | { tid: string | undefined; fate: 'auto_reply' | 'foreign' }
 
 /** What a mail says, and of which test. Pure. */
@@ -72,12 +72,12 @@ export type MatcherOptions = {
   store: Store
   journal: Journal
   spool: Pick<Spool, 'put'>
-  trips: Pick<Trips, 'underWay' | 'take'>
+  trips: Pick<RunningTests, 'underWay' | 'take'>
   trusted: { rootX: string; probeX: string }
   onFate: (fate: MailFate) => void
   onRecord: () => void
   /** A message that the customer's server wrote for this test has been recorded. Must not throw. */
-  onReply?: ((order: TestOrder, mail: ReturnedMail) => void) | undefined
+  onReply?: ((order: MonitorOrder, mail: ReturnedMail) => void) | undefined
   logger: Logger
 }
 
@@ -92,9 +92,9 @@ export function createMatcher(options: MatcherOptions): OnMail {
       return arrival.tid === undefined ? 'not_ours' : 'recorded'
     }
     const { tid, event } = arrival
-    const trip = trips.underWay(tid)
-    if (trip !== undefined) {
-      const { order, state } = trip
+    const test = trips.underWay(tid)
+    if (test !== undefined) {
+      const { order, state } = test
       const isReply = order.kind === 'test' && isFromCustomer(state, event)
       trips.take(tid, isReply ? withHops(event, mail, { order, state }) : event)
       onFate(event.kind as MailFate)
@@ -112,15 +112,19 @@ export function createMatcher(options: MatcherOptions): OnMail {
   }
 }
 
-type ReplyEvent = Extract<TripEvent, { back: Back }>
+type ReplyEvent = Extract<TestEvent, { back: Back }>
 
 /** The outgoing message of a mailbox test arrives as an echo. Any other echo is our message, forwarded. */
-const isFromCustomer = ({ course }: RoundTrip, event: TripEvent): event is ReplyEvent =>
+const isFromCustomer = ({ course }: RoundTrip, event: TestEvent): event is ReplyEvent =>
   event.kind === (course.bothWays ? 'echo' : 'returned')
 
 /** Only where somebody will look at them: hops would double the size of every result. */
-function withHops(event: ReplyEvent, mail: ReturnedMail, trip: Trip & { order: TestOrder }): ReplyEvent {
-  const { order, state } = trip
+function withHops(
+  event: ReplyEvent,
+  mail: ReturnedMail,
+  test: RunningTest & { order: MonitorOrder },
+): ReplyEvent {
+  const { order, state } = test
   const { back } = event
   if (!order.requested && rttMs(state, back) < state.course.slowMs) return event
   const hops = hopsOf(mail)
@@ -131,7 +135,7 @@ function withHops(event: ReplyEvent, mail: ReturnedMail, trip: Trip & { order: T
  * The first late return of a test becomes a record of its own, and the result stays. Anything else that comes
  * is a duplicate.
  */
-function noteLate(options: MatcherOptions, past: PastTrip, event: TripEvent): MailFate {
+function noteLate(options: MatcherOptions, past: PastTest, event: TestEvent): MailFate {
   const { runtime, store, journal, spool, onRecord } = options
   if (event.kind !== 'returned' || past.returned) return 'duplicate'
   const { at, stampAtMs } = event.back

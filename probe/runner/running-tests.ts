@@ -14,34 +14,34 @@ import type { Spool } from '../link/spool.ts'
 import { FollowUpAllowance } from '../schedule/follow-up.ts'
 import { Heap } from '../schedule/heap.ts'
 import { type AfterCommit, type Store, storeRetryMs } from '../store.ts'
-import type { Courier } from './courier.ts'
 import type { Journal } from './journal.ts'
 import { begin, nextWakeAt, step } from './round-trip.ts'
-import type { Instant, Step, TripEffect, TripEvent } from './round-trip-state.ts'
+import type { Instant, Step, TestEffect, TestEvent } from './round-trip-state.ts'
+import type { Runner } from './runner.ts'
 import {
   courseOf,
   holderOf,
   isMailboxOrder,
+  type MonitorOrder,
   type RouteOrder,
+  type RunningTest,
   type TestOrder,
-  type Trip,
-  type TripOrder,
-} from './trip-order.ts'
-import { overdueOf, recordOf } from './trip-result.ts'
+} from './test-order.ts'
+import { overdueOf, recordOf } from './test-result.ts'
 
-export type TripsOptions = {
+export type RunningTestsOptions = {
   runtime: Pick<Runtime, 'bootId' | 'wallMs' | 'monotonicMs' | 'setTimer'>
   store: Pick<Store, 'transaction'>
   journal: Journal
   spool: Pick<Spool, 'put'>
-  courier: Courier
+  runner: Runner
   /** The offset of the wall clock; null if it is unknown. */
   clock: () => ClockReading | null
   /** Called in the transaction that ends a trip, to write down what follows from it. */
-  onEnd: (trip: Trip, afterCommit: AfterCommit) => void
-  onControlWanted: (sinceMs: number, testTimeoutMs: number, trip: Trip) => void
+  onEnd: (test: RunningTest, afterCommit: AfterCommit) => void
+  onControlWanted: (sinceMs: number, testTimeoutMs: number, test: RunningTest) => void
   /** Begins the follow-up of this test, if it can, and returns its id. */
-  followUp: (first: TestOrder) => string
+  followUp: (first: MonitorOrder) => string
   /** Something new is in the spool. `isRoutine`: nobody is waiting for it. */
   onRecord: (isRoutine: boolean) => void
   /** `nextWakeAt` may have changed. */
@@ -50,22 +50,22 @@ export type TripsOptions = {
 }
 
 /** A trip that is to begin. `alongside` writes in the same transaction. */
-type Due = { order: TripOrder; alongside?: ((afterCommit: AfterCommit) => void) | undefined }
+type Due = { order: TestOrder; alongside?: ((afterCommit: AfterCommit) => void) | undefined }
 
 /** `isWait`: it looks for a mail, which may take minutes, and may be cut off at any time. */
 type Dialogue = { abort: AbortController; done: PromiseLike<void>; isWait: boolean }
 
 /** The timetable's own test has passed, and a second is nothing beside its period. */
-const isRoutine = ({ order, state }: Trip): boolean =>
+const isRoutine = ({ order, state }: RunningTest): boolean =>
   order.kind === 'test' &&
   order.cause === 'slot' &&
   order.plan.period_s >= 60 &&
   state.ending?.outcome === 'ok'
 
-export class Trips {
+export class RunningTests {
   readonly followUps = new FollowUpAllowance()
-  readonly #options: TripsOptions
-  readonly #trips = new Map<string, Trip>()
+  readonly #options: RunningTestsOptions
+  readonly #tests = new Map<string, RunningTest>()
   readonly #queue = new Heap<string>()
   readonly #dialogues = new Map<string, Dialogue>()
   readonly #retries = new Set<() => void>()
@@ -74,7 +74,7 @@ export class Trips {
   #stopping = false
   #stopped = false
 
-  constructor(options: TripsOptions) {
+  constructor(options: RunningTestsOptions) {
     this.#options = options
   }
 
@@ -87,7 +87,7 @@ export class Trips {
    * Whether there is a place for this order among `placesMax` of its kind. If all are taken, a test of a
    * customer that has more than its share ends as not run.
    */
-  makeRoom(order: TestOrder | RouteOrder, placesMax: number): boolean {
+  makeRoom(order: MonitorOrder | RouteOrder, placesMax: number): boolean {
     const places = this.#places[order.kind]
     if (places.size < placesMax) return true
     const displaced = places.displacedBy(holderOf(order))
@@ -100,17 +100,17 @@ export class Trips {
   /** How many tests of this monitor are under way. */
   testsOf(monitorId: string): number {
     let count = 0
-    for (const { order } of this.#trips.values())
+    for (const { order } of this.#tests.values())
       if (order.kind === 'test' && order.plan.monitor_id === monitorId) count += 1
     return count
   }
 
-  stateOf(id: string): Trip['state'] | undefined {
-    return this.#trips.get(id)?.state
+  stateOf(id: string): RunningTest['state'] | undefined {
+    return this.#tests.get(id)?.state
   }
 
-  underWay(id: string): Readonly<Trip> | undefined {
-    return this.#trips.get(id)
+  underWay(id: string): Readonly<RunningTest> | undefined {
+    return this.#tests.get(id)
   }
 
   /**
@@ -119,7 +119,7 @@ export class Trips {
    * and nothing has begun.
    */
   begin(
-    order: TripOrder,
+    order: TestOrder,
     options: { refusal?: string | undefined; alongside?: (afterCommit: AfterCommit) => void } = {},
   ): boolean {
     return this.beginAll([{ order, alongside: options.alongside }], () => options.refusal) === 1
@@ -143,8 +143,8 @@ export class Trips {
     )
     for (const { one, first } of began) {
       const refusal = refusalOf(one)
-      const trip = this.#add({ order: one.order, state: first.state })
-      if (refusal === undefined) this.#perform(trip, first.effects)
+      const test = this.#add({ order: one.order, state: first.state })
+      if (refusal === undefined) this.#perform(test, first.effects)
       else this.dispatch(one.order.id, { kind: 'refuse', reason: refusal })
     }
     onChange()
@@ -161,7 +161,7 @@ export class Trips {
   }
 
   /** Applies an event to a trip. If it cannot be written down, it is applied a second later. */
-  dispatch(id: string, event: TripEvent): void {
+  dispatch(id: string, event: TestEvent): void {
     if (this.#stopped) return
     try {
       this.take(id, event)
@@ -179,31 +179,31 @@ export class Trips {
   }
 
   /** As `dispatch`, but throws if the event cannot be written down: for callers that can report that. */
-  take(id: string, event: TripEvent): void {
+  take(id: string, event: TestEvent): void {
     if (this.#stopped) throw new MailscoutError('NOT_READY', 'The probe is stopping: try again later')
-    const trip = this.#trips.get(id)
-    if (trip === undefined) return
-    const next = step(trip.state, event, this.#now())
-    if (next.state !== trip.state) this.#write(trip, next)
-    if (next.state.phase === 'over') this.#remove(trip)
-    else this.#schedule(trip)
-    this.#perform(trip, next.effects)
+    const test = this.#tests.get(id)
+    if (test === undefined) return
+    const next = step(test.state, event, this.#now())
+    if (next.state !== test.state) this.#write(test, next)
+    if (next.state.phase === 'over') this.#remove(test)
+    else this.#schedule(test)
+    this.#perform(test, next.effects)
     if (next.effects.some(({ kind }) => kind === 'report_result' || kind === 'report_overdue'))
-      this.#options.onRecord(isRoutine(trip))
+      this.#options.onRecord(isRoutine(test))
     this.#options.onChange()
   }
 
   /** Applies an event to every relayed test. */
-  tellRelayed(event: TripEvent): void {
-    for (const { order, state } of [...this.#trips.values()])
+  tellRelayed(event: TestEvent): void {
+    for (const { order, state } of [...this.#tests.values()])
       if (state.course.relayed) this.dispatch(order.id, event)
   }
 
   /** Gives a timer event to every trip whose time has come. */
   wake(nowMs: number): void {
     for (let id = this.#queue.popDue(nowMs); id !== undefined; id = this.#queue.popDue(nowMs)) {
-      const trip = this.#trips.get(id)
-      const wakeAt = trip === undefined ? null : nextWakeAt(trip.state)
+      const test = this.#tests.get(id)
+      const wakeAt = test === undefined ? null : nextWakeAt(test.state)
       if (wakeAt !== null && wakeAt <= nowMs) this.dispatch(id, { kind: 'timer' })
     }
   }
@@ -227,14 +227,14 @@ export class Trips {
   }
 
   /** The trip itself changes only once its new state is durable. */
-  #write(trip: Trip, next: Step): void {
+  #write(test: RunningTest, next: Step): void {
     const { store, journal, spool, clock, onEnd, runtime } = this.#options
-    const { order } = trip
+    const { order } = test
     // After a power failure a trip whose mail is not back counts as not run, however far it had come.
     const through = next.state.phase === 'over' || next.state.back !== null ? 'power' : 'process'
     store.transaction((afterCommit) => {
       afterCommit(() => {
-        trip.state = next.state
+        test.state = next.state
       })
       if (order.kind === 'test' && next.effects.some(({ kind }) => kind === 'report_overdue')) {
         spool.put({ kind: 'overdue', id: order.id, body: overdueOf(order, next.state, this.#now().wallMs) })
@@ -247,24 +247,24 @@ export class Trips {
     }, through)
   }
 
-  #perform(trip: Trip, effects: readonly TripEffect[]): void {
+  #perform(test: RunningTest, effects: readonly TestEffect[]): void {
     for (const effect of effects) {
-      if (effect.kind === 'send') this.#send(trip, effect.attempt, effect.budgetMs)
-      if (effect.kind === 'look') this.#look(trip, effect.budgetMs)
-      if (effect.kind === 'follow_up') this.#followUp(trip)
+      if (effect.kind === 'send') this.#send(test, effect.attempt, effect.budgetMs)
+      if (effect.kind === 'look') this.#look(test, effect.budgetMs)
+      if (effect.kind === 'follow_up') this.#followUp(test)
       if (effect.kind === 'control_trip')
-        this.#options.onControlWanted(effect.sinceMs, trip.state.course.timeoutMs, trip)
+        this.#options.onControlWanted(effect.sinceMs, test.state.course.timeoutMs, test)
     }
   }
 
-  #followUp({ order }: Trip): void {
+  #followUp({ order }: RunningTest): void {
     if (order.kind !== 'test' || !this.followUps.take(order.plan.monitor_id)) return
-    if (!this.#trips.has(this.#options.followUp(order))) this.dispatch(order.id, { kind: 'follow_up_ended' })
+    if (!this.#tests.has(this.#options.followUp(order))) this.dispatch(order.id, { kind: 'follow_up_ended' })
   }
 
-  #send({ order, state }: Trip, attempt: number, budgetMs: number): void {
+  #send({ order, state }: RunningTest, attempt: number, budgetMs: number): void {
     const abort = new AbortController()
-    const done = this.#options.courier
+    const done = this.#options.runner
       .send(order, state.startedAt, { budgetMs, signal: abort.signal })
       .then((outcome) => {
         this.#dialogues.delete(order.id)
@@ -276,27 +276,27 @@ export class Trips {
     this.#dialogues.set(order.id, { abort, done, isWait: false })
   }
 
-  #look({ order, state }: Trip, budgetMs: number): void {
+  #look({ order, state }: RunningTest, budgetMs: number): void {
     if (!isMailboxOrder(order) || this.#stopping) return
     const abort = new AbortController()
     const how = { budgetMs, signal: abort.signal, startedAt: state.startedAt }
-    const done = this.#options.courier.look(order, how).then((outcome) => {
+    const done = this.#options.runner.look(order, how).then((outcome) => {
       this.#dialogues.delete(order.id)
       if (outcome !== undefined && !abort.signal.aborted) this.dispatch(order.id, outcome)
     })
     this.#dialogues.set(order.id, { abort, done, isWait: true })
   }
 
-  #add(trip: Trip): Trip {
-    const { order } = trip
-    this.#trips.set(order.id, trip)
+  #add(test: RunningTest): RunningTest {
+    const { order } = test
+    this.#tests.set(order.id, test)
     if (order.kind !== 'control') this.#places[order.kind].add(holderOf(order), order.id)
-    this.#schedule(trip)
-    return trip
+    this.#schedule(test)
+    return test
   }
 
-  #remove({ order, state }: Trip): void {
-    this.#trips.delete(order.id)
+  #remove({ order, state }: RunningTest): void {
+    this.#tests.delete(order.id)
     if (order.kind !== 'control') this.#places[order.kind].delete(holderOf(order), order.id)
     this.#dialogues.get(order.id)?.abort.abort()
     if (order.kind !== 'test') return
@@ -305,7 +305,7 @@ export class Trips {
   }
 
   /** An entry for an earlier wake may remain: it finds nothing to do. */
-  #schedule({ order, state }: Trip): void {
+  #schedule({ order, state }: RunningTest): void {
     const wakeAt = nextWakeAt(state)
     if (wakeAt !== null) this.#queue.push(wakeAt, order.id)
   }

@@ -6,14 +6,14 @@ import { createMailboxes, type LookOutcome, type MailboxesOptions } from '../che
 import { createOutgoing } from '../checks/mailbox/outgoing.ts'
 import type { Instant, SendingOutcome } from './round-trip-state.ts'
 import { createMailer, type MailerOptions } from './send-mail.ts'
-import { isMailboxOrder, isMailOrder, type MailboxOrder, type TripOrder } from './trip-order.ts'
+import { isMailboxOrder, isMailOrder, type MailboxOrder, type TestOrder } from './test-order.ts'
 
 export type AttemptOutcome = SendingOutcome | CheckOutcome
 
-export type Courier = {
+export type Runner = {
   /** Never rejects. Ends after `budgetMs`, or soon after `signal` is aborted. */
   send(
-    order: TripOrder,
+    order: TestOrder,
     startedAt: Instant,
     how: { budgetMs: number; signal: AbortSignal },
   ): PromiseLike<AttemptOutcome>
@@ -27,7 +27,7 @@ export type Courier = {
   ): PromiseLike<LookOutcome | undefined>
 }
 
-export function createCourier(options: MailerOptions & CheckerOptions & MailboxesOptions): Courier {
+export function createRunner(options: MailerOptions & CheckerOptions & MailboxesOptions): Runner {
   const [mailer, checker] = [createMailer(options), createChecker(options)]
   const mailboxes = createMailboxes({ ...options, mailer, checker })
   return {
@@ -44,7 +44,7 @@ export function createCourier(options: MailerOptions & CheckerOptions & Mailboxe
 const tidyMsMax = 20_000
 
 const lookAndSubmit =
-  (runtime: Runtime, look: Courier['look'], submit: ReturnType<typeof createOutgoing>): Courier['look'] =>
+  (runtime: Runtime, look: Runner['look'], submit: ReturnType<typeof createOutgoing>): Runner['look'] =>
   async (order, how) => {
     const { submission } = order.plan.target
     if (submission === undefined) return await look(order, how)

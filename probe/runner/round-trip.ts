@@ -29,9 +29,9 @@ import type {
   RoundTrip,
   Sent,
   Step,
-  TripEffect,
-  TripEvent,
-  TripReason,
+  TestEffect,
+  TestEvent,
+  TestReason,
 } from './round-trip-state.ts'
 
 /** How long a mail that is back already waits for the server's answer to the final dot, for its stages. */
@@ -59,7 +59,7 @@ export function begin(course: Course, now: Instant): Step {
   return { ...first, effects: [...effects, ...control], reason: 'begun' }
 }
 
-export function step(state: RoundTrip, event: TripEvent, now: Instant): Step {
+export function step(state: RoundTrip, event: TestEvent, now: Instant): Step {
   if (state.phase === 'over') return { state, effects: [], reason: 'nothing_to_do' }
   if (state.held !== undefined) return whileHeld(state, state.held, event, now)
   if (event.kind === 'resume') return resume(state, event.sameBoot, now)
@@ -141,7 +141,7 @@ export const rttMs = (state: RoundTrip, back: Back): number =>
  * Mail that arrived in time counts, even if this process read it a moment too late. So does a bounce, and a
  * mailbox that nobody can read: they say more than silence.
  */
-function arrivedInTime(state: RoundTrip, event: TripEvent): boolean {
+function arrivedInTime(state: RoundTrip, event: TestEvent): boolean {
   if (event.kind === 'returned' || event.kind === 'echo') return event.back.at.monotonicMs < deadlineOf(state)
   if (event.kind === 'checked') return event.sent.at.monotonicMs < deadlineOf(state)
   return event.kind === 'bounce' || (event.kind === 'unread' && !wasTakenTooLate(state))
@@ -214,13 +214,13 @@ function resume(before: RoundTrip, sameBoot: boolean, now: Instant): Step {
   return goOn(state, 'resumed', now)
 }
 
-function goOn(state: RoundTrip, reason: TripReason, now: Instant): Step {
+function goOn(state: RoundTrip, reason: TestReason, now: Instant): Step {
   const step = atMarks(state, [], now)
   return { ...step, reason: reason === 'nothing_to_do' && step.effects.length > 0 ? 'mark_passed' : reason }
 }
 
 /** Does what is due: the next attempt, the report that the mail is slow, the control trips. */
-function atMarks(state: RoundTrip, effects: TripEffect[], now: Instant): Omit<Step, 'reason'> {
+function atMarks(state: RoundTrip, effects: TestEffect[], now: Instant): Omit<Step, 'reason'> {
   if (state.back !== null) return { state, effects }
   let next = state
   const nowMs = now.monotonicMs
@@ -246,7 +246,7 @@ function atMarks(state: RoundTrip, effects: TripEffect[], now: Instant): Omit<St
 }
 
 /** Keeps what an event at the deadline still adds to the result. */
-function remembering(state: RoundTrip, event: TripEvent): RoundTrip {
+function remembering(state: RoundTrip, event: TestEvent): RoundTrip {
   if (event.kind === 'sent' && event.attempt === state.attempts)
     return { ...state, phase: 'out', sent: event.sent }
   if (event.kind === 'failed' && event.attempt === state.attempts)
@@ -312,7 +312,7 @@ function end(state: RoundTrip, how: Omit<Ending, 'finishedAt'>, now: Instant): S
   }
 }
 
-function whileHeld(before: RoundTrip, held: Ending, event: TripEvent, now: Instant): Step {
+function whileHeld(before: RoundTrip, held: Ending, event: TestEvent, now: Instant): Step {
   const ending = { ...held, finishedAt: now }
   if (event.kind === 'resume') {
     const resumed = event.sameBoot ? 'same_boot' : 'new_boot'
@@ -327,7 +327,7 @@ function whileHeld(before: RoundTrip, held: Ending, event: TripEvent, now: Insta
 }
 
 function report(state: RoundTrip, ending: Ending): Step {
-  const effects: TripEffect[] = [{ kind: 'report_result', ending }]
+  const effects: TestEffect[] = [{ kind: 'report_result', ending }]
   if (asksForSelfCheck(state.course) && isFailure(ending.outcome)) {
     effects.push({ kind: 'control_trip', sinceMs: state.startedAt.monotonicMs })
   }

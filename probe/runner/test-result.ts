@@ -5,10 +5,14 @@ import type { ClockReading } from '../clock.ts'
 import type { SpoolRecord } from '../link/spool.ts'
 import { rttMs } from './round-trip.ts'
 import type { Back, Instant, RoundTrip } from './round-trip-state.ts'
-import type { RouteOrder, SelfCheckOrder, TestOrder, Trip } from './trip-order.ts'
+import type { MonitorOrder, RouteOrder, RunningTest, SelfCheckOrder } from './test-order.ts'
 
 /** The record of a trip that is over. */
-export function recordOf({ order, state }: Trip, clock: ClockReading | null, bootId: string): SpoolRecord {
+export function recordOf(
+  { order, state }: RunningTest,
+  clock: ClockReading | null,
+  bootId: string,
+): SpoolRecord {
   const { id } = order
   switch (order.kind) {
     case 'test':
@@ -21,7 +25,7 @@ export function recordOf({ order, state }: Trip, clock: ClockReading | null, boo
 }
 
 export function resultOf(
-  order: TestOrder,
+  order: MonitorOrder,
   state: RoundTrip,
   clock: ClockReading | null,
   bootId: string,
@@ -98,7 +102,7 @@ function reachedBy({ sent, failure, ending }: RoundTrip): Pick<TestResult, 'reac
   return reached === undefined ? {} : { reached }
 }
 
-export const overdueOf = (order: TestOrder, state: RoundTrip, nowMs: number): Overdue => ({
+export const overdueOf = (order: MonitorOrder, state: RoundTrip, nowMs: number): Overdue => ({
   test_id: order.id,
   monitor_id: order.plan.monitor_id,
   started_at: state.startedAt.wallMs,

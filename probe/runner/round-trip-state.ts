@@ -86,7 +86,7 @@ export type RoundTrip = {
   readonly ending: Ending | null
 }
 
-export type TripEvent =
+export type TestEvent =
   | { kind: 'sent'; attempt: number; sent: Sent }
   | { kind: 'failed'; attempt: number; failure: Failure }
   /** The service is well: a check is over with its one dialogue. */
@@ -107,7 +107,7 @@ export type TripEvent =
   /** The trip is not run after all. Nothing has been sent. */
   | { kind: 'refuse'; reason: string }
 
-export type TripEffect =
+export type TestEffect =
   /** Make attempt number `attempt`, which must end within `budgetMs`. */
   | { kind: 'send'; attempt: number; budgetMs: number }
   /** Look for the mail in its mailbox, for `budgetMs` at most. */
@@ -118,7 +118,7 @@ export type TripEffect =
   | { kind: 'control_trip'; sinceMs: number }
   | { kind: 'report_result'; ending: Ending }
 
-export type TripReason =
+export type TestReason =
   | 'begun'
   | 'accepted'
   | 'retry_planned'
@@ -133,4 +133,4 @@ export type TripReason =
   | 'ended'
   | 'nothing_to_do'
 
-export type Step = { state: RoundTrip; effects: TripEffect[]; reason: TripReason }
+export type Step = { state: RoundTrip; effects: TestEffect[]; reason: TestReason }

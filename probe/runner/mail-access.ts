@@ -13,7 +13,7 @@ import { credentialsOf } from '../relay/credentials.ts'
 import { Relay } from '../relay/relay.ts'
 import type { Sign } from '../sending/dkim-signer.ts'
 import type { Store } from '../store.ts'
-import { type Courier, createCourier } from './courier.ts'
+import { createRunner, type Runner } from './runner.ts'
 import { createSurvey, type Survey } from './survey.ts'
 
 export type MailAccessOptions = {
@@ -25,7 +25,7 @@ export type MailAccessOptions = {
   sign?: Sign
 }
 
-export type MailAccess = { courier: Courier; survey: Survey; port25: Port25; relay: Relay | undefined }
+export type MailAccess = { runner: Runner; survey: Survey; port25: Port25; relay: Relay | undefined }
 
 export function mailAccess(options: MailAccessOptions): MailAccess {
   const { runtime, identity, config, store, passwordOf, sign } = options
@@ -50,7 +50,7 @@ export function mailAccess(options: MailAccessOptions): MailAccess {
     },
   })
   return {
-    courier: createCourier({
+    runner: createRunner({
       runtime,
       identity,
       resolver,

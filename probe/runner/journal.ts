@@ -8,13 +8,13 @@ import { lateMailMsMax } from '../../common/limits.ts'
 import type { Sequence } from '../schedule/retest.ts'
 import type { Store } from '../store.ts'
 import type { Instant, RoundTrip } from './round-trip-state.ts'
-import type { Trip } from './trip-order.ts'
+import type { RunningTest } from './test-order.ts'
 
 /** A trip that was under way when the journal was last written. */
-export type JournalledTrip = Trip & { bootId: string }
+export type JournalledTest = RunningTest & { bootId: string }
 
 /** What is still known of a trip that has ended. */
-export type PastTrip = {
+export type PastTest = {
   id: string
   kind: 'test' | 'control'
   monitorId: string | null
@@ -26,12 +26,12 @@ export type PastTrip = {
 
 export type Journal = {
   /** Writes a trip down; false where its slot has been taken already. */
-  begin(trip: Trip): boolean
+  begin(test: RunningTest): boolean
   save(id: string, state: RoundTrip): void
   /** The trip is over. Call it in the transaction that puts its result into the spool. */
   end(id: string, returned: boolean, nowMs: number): void
-  underWay(): JournalledTrip[]
-  past(id: string): PastTrip | undefined
+  underWay(): JournalledTest[]
+  past(id: string): PastTest | undefined
   markReturned(id: string): void
   sequences(): { sequence: Sequence; bootId: string }[]
   saveSequence(sequence: Sequence): void
@@ -83,7 +83,7 @@ export function createJournal(options: { store: Store; bootId: string }): Journa
     underWay: () =>
       selectOpen
         .all()
-        .map((row) => ({ ...(JSON.parse(String(row.trip)) as Trip), bootId: String(row.boot_id) })),
+        .map((row) => ({ ...(JSON.parse(String(row.trip)) as RunningTest), bootId: String(row.boot_id) })),
     past(id) {
       const row = selectPast.get(id)
       if (row === undefined) return undefined
