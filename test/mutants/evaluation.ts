@@ -10,7 +10,7 @@ const evidence = 'test/scenarios/evaluation-evidence.test.ts'
 const aheadUnknown =
   'a probe whose clock is ahead by seconds that nobody knows of: its slot seems to begin after the test'
 
-export const suspicionMutants: Mutant[] = [
+export const confirmationMutants: Mutant[] = [
   {
     name: 'outage-begins-with-its-first-failing-test',
     file: 'coordinator/core/evaluation/incident-opening.ts',
@@ -35,7 +35,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'slot-of-the-away-waited-for',
-    file: 'coordinator/core/evaluation/asking.ts',
+    file: 'coordinator/core/evaluation/confirmation-jobs.ts',
     find: 'location.connected_ms > startedMs',
     replace: 'location.connected_ms < 0',
     why: 'A probe that was away when its slot was due may have missed it.',
@@ -43,7 +43,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'forgotten-question-waited-for',
-    file: 'coordinator/core/evaluation/asking.ts',
+    file: 'coordinator/core/evaluation/confirmation-jobs.ts',
     find: '(isOut && mayBeForgotten(',
     replace: '(!isOut && mayBeForgotten(',
     why: 'A probe that was restarted after it was asked may have forgotten the job.',
@@ -54,7 +54,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'overdue-answer-asked-for-at-each-return',
-    file: 'coordinator/core/evaluation/asking.ts',
+    file: 'coordinator/core/evaluation/confirmation-jobs.ts',
     find: 'return !location.overdue.some(',
     replace: 'return askedMs > 0 || !location.overdue.some(',
     why: 'A link that comes and goes causes no flood of questions: an overdue test is still under way.',
@@ -65,7 +65,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'answered-slot-of-a-clock-ahead-waited-for',
-    file: 'coordinator/core/evaluation/asking.ts',
+    file: 'coordinator/core/evaluation/confirmation-jobs.ts',
     find: 'test.started_ms >= startedMs - unnoticedMs',
     replace: 'test.started_ms >= startedMs',
     why: 'If a clock is ahead, its slot seems to begin after the test that has answered.',
@@ -81,7 +81,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'hold-by-the-first-question-only',
-    file: 'coordinator/core/evaluation/suspicion.ts',
+    file: 'coordinator/core/evaluation/confirmation.ts',
     find: '[first, ...others].flatMap(holdEndsOf(rules))',
     replace: '[first].flatMap(holdEndsOf(rules))',
     why: 'A failure that began earlier but was reported later has lasted its three minutes sooner.',
@@ -103,7 +103,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'hedge-only-while-nothing-is-suspected',
-    file: 'coordinator/core/evaluation/suspicion.ts',
+    file: 'coordinator/core/evaluation/confirmation.ts',
     find: 'hedge(asking.suspicion.asked, moment)',
     replace: "hedge(asking.suspicion.asked, { ...moment, rules: { ...rules, mode: 'fast' } })",
     why: 'A slow slot starts the others even while an older trouble is under discussion: the bound relies on it.',
@@ -114,7 +114,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'not-run-asked-again-and-again',
-    file: 'coordinator/core/evaluation/asking.ts',
+    file: 'coordinator/core/evaluation/confirmation-jobs.ts',
     find: 'test.finished_ms + lookAgainMs : askedMs + answerMs(rules)',
     replace: 'test.finished_ms + lookAgainMs : askedMs + lookAgainMs',
     why: 'A vantage that was asked gets time to answer before it is asked again.',
@@ -152,7 +152,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'running-slot-not-waited-for',
-    file: 'coordinator/core/evaluation/asking.ts',
+    file: 'coordinator/core/evaluation/confirmation-jobs.ts',
     find: 'return nowMs < answersMs ? answersMs : null',
     replace: 'return null',
     why: 'A slot that is already running answers the question.',
@@ -163,7 +163,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'lost-vantage-asked',
-    file: 'coordinator/core/evaluation/asking.ts',
+    file: 'coordinator/core/evaluation/confirmation-jobs.ts',
     find: 'if (vantage.lost) return neverMs',
     replace: '',
     why: 'A vantage that is not there is not asked.',
@@ -204,7 +204,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'retest-not-waited-for',
-    file: 'coordinator/core/evaluation/suspicion.ts',
+    file: 'coordinator/core/evaluation/confirmation.ts',
     find: 'const retestOut = nowMs < deadlineMs && isRetestAwaited(votes, question)',
     replace: 'const retestOut = nowMs < question.since_ms && isRetestAwaited(votes, question)',
     why: 'A quorum of the others does not stand in for the re-test of the suspecting vantage.',
@@ -223,7 +223,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'hard-failure-not-held',
-    file: 'coordinator/core/evaluation/suspicion.ts',
+    file: 'coordinator/core/evaluation/confirmation.ts',
     find: "const held = (result === 'down' || allFail) &&",
     replace: 'const held = allFail &&',
     why: 'A refusal that lasts less than three minutes wakes nobody.',
@@ -231,7 +231,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'deadline-never-reached',
-    file: 'coordinator/core/evaluation/suspicion.ts',
+    file: 'coordinator/core/evaluation/confirmation.ts',
     find: 'const unconfirmed = (nowMs >= deadlineMs || isFinal) &&',
     replace: 'const unconfirmed = isFinal &&',
     why: 'A suspicion whose votes stay out is given up at its deadline, and the operator paged.',
@@ -253,7 +253,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'answers-ask-in-turn',
-    file: 'coordinator/core/evaluation/question.ts',
+    file: 'coordinator/core/evaluation/confirmation-round.ts',
     find: '(!isExtra(test) && ',
     replace: '(',
     why: 'Vantages that fail do not ask each other, and the customer, again and again.',
@@ -264,7 +264,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'faster-rhythm-asks-everybody',
-    file: 'coordinator/core/evaluation/question.ts',
+    file: 'coordinator/core/evaluation/confirmation-round.ts',
     find: " && test.cause !== 'open')",
     replace: ')',
     why: 'Where one region fails for hours the others test in their own rhythm.',
@@ -275,7 +275,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'second-word-of-the-faster-rhythm-not-waited-for',
-    file: 'coordinator/core/evaluation/question.ts',
+    file: 'coordinator/core/evaluation/confirmation-round.ts',
     find: 'const rhythmMs = failedBefore ?',
     replace: 'const rhythmMs = !failedBefore ?',
     why: 'The operator is not paged for a vantage whose next test is not due yet.',
@@ -294,9 +294,9 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'past-failures-that-were-asked-for-do-not-count',
-    file: 'coordinator/core/evaluation/question.ts',
-    find: 'suspicionBy((failures) => failures, state',
-    replace: 'suspicionBy(newsOf, state',
+    file: 'coordinator/core/evaluation/confirmation-round.ts',
+    find: 'confirmationBy((failures) => failures, state',
+    replace: 'confirmationBy(newsOf, state',
     why: 'Nobody can be asked in the past, so every lost mail counts, even of a test that was asked for.',
     caughtBy: {
       file: 'test/unit/incidents/core-settling.test.ts',
@@ -305,7 +305,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'partial-settles-what-came-after',
-    file: 'coordinator/core/evaluation/suspicion.ts',
+    file: 'coordinator/core/evaluation/confirmation.ts',
     find: 'settleUpTo(lastPass(votes), state, evidence)',
     replace: 'settleUpTo(lastPass(votes) + nowMs, state, evidence)',
     why: 'A pass speaks against no failure that was sent after it.',
@@ -316,7 +316,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'known-failure-opens-anew',
-    file: 'coordinator/core/evaluation/question.ts',
+    file: 'coordinator/core/evaluation/confirmation-round.ts',
     find: 'failures.findLast(({ started_ms }) => started_ms > settledMs(state, vantage))',
     replace: 'failures.at(-1)',
     why: 'What was known when an incident was ended by hand opens no new one.',
@@ -346,7 +346,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'deadline-in-an-empty-room',
-    file: 'coordinator/core/evaluation/suspicion.ts',
+    file: 'coordinator/core/evaluation/confirmation.ts',
     find: 'evidence.observing_since_ms + answerMs(rules)',
     replace: '0 * evidence.observing_since_ms * answerMs(rules)',
     why: 'After a break of the coordinator the time to answer starts anew.',
@@ -357,7 +357,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'passes-not-asked-again',
-    file: 'coordinator/core/evaluation/asking.ts',
+    file: 'coordinator/core/evaluation/confirmation-jobs.ts',
     find: "if (vote === 'pass') return passAgainMs(cast, askedMs, round)",
     replace: "if (vote === 'pass') return neverMs",
     why: 'A vantage that passed is asked again when another begins to fail.',
@@ -368,7 +368,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'one-question-only',
-    file: 'coordinator/core/evaluation/suspicion.ts',
+    file: 'coordinator/core/evaluation/confirmation.ts',
     find: 'const down = [first, ...others].find(({ isDown }) => isDown)',
     replace: 'const down = [first].find(({ isDown }) => isDown)',
     why: 'Passes from before a new outage do not speak against it while an older question is open.',
@@ -379,7 +379,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'lost-vantage-waited-for',
-    file: 'coordinator/core/evaluation/suspicion.ts',
+    file: 'coordinator/core/evaluation/confirmation.ts',
     find: "inTime === 'open' && nowMs >= deadlineMs ? decideWithoutAbsent",
     replace: "inTime === 'open' && nowMs < 0 ? decideWithoutAbsent",
     why: 'At the deadline, a quorum that passes does not need the lost vantages.',
@@ -387,7 +387,7 @@ export const suspicionMutants: Mutant[] = [
   },
   {
     name: 'old-news-suspects',
-    file: 'coordinator/core/evaluation/question.ts',
+    file: 'coordinator/core/evaluation/confirmation-round.ts',
     find: 'if (newest === undefined || isStale(newest, rules, nowMs)) return []',
     replace: 'if (newest === undefined) return []',
     why: 'A failure of hours ago opens no suspicion.',

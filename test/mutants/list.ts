@@ -3,7 +3,7 @@
  */
 
 import { alertingMutants } from './alerting.ts'
-import { boundMutants, incidentMutants, suspicionMutants } from './evaluation.ts'
+import { boundMutants, confirmationMutants, incidentMutants } from './evaluation.ts'
 import { fleetMutants, noticeMutants } from './fleet.ts'
 import { flowMutants } from './flows.ts'
 import { followUpMutants } from './follow-ups.ts'
@@ -19,7 +19,7 @@ import { quorumMutants, verdictMutants } from './votes.ts'
 export const mutants: Mutant[] = [
   ...quorumMutants,
   ...verdictMutants,
-  ...suspicionMutants,
+  ...confirmationMutants,
   ...incidentMutants,
   ...noticeMutants,
   ...fleetMutants,

@@ -214,7 +214,7 @@ export const verdictMutants: Mutant[] = [
   },
   {
     name: 'pass-overlooked-by-witnesses',
-    file: 'coordinator/core/evaluation/witnessed.ts',
+    file: 'coordinator/core/evaluation/corroboration.ts',
     find: 'return failing >= quorum && passing === 0',
     replace: 'return failing >= quorum',
     why: 'If a vantage sees mail pass, nobody is told that it may be down.',

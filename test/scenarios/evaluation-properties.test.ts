@@ -9,7 +9,7 @@ import type {
   MonitorRules,
   MonitorState,
 } from '../../coordinator/core/evaluation/evidence.ts'
-import { witnesses } from '../../coordinator/core/evaluation/failure-domain.ts'
+import { independentLocations } from '../../coordinator/core/evaluation/failure-domain.ts'
 import { withNotices } from '../../coordinator/core/evaluation/flapping.ts'
 import type { TestFact } from '../../coordinator/core/evaluation/verdict.ts'
 import { defaultRules } from '../support/evaluation-setting.ts'
@@ -183,9 +183,9 @@ describe('whatever the evidence', () => {
             expect(failed?.proved || failed?.proved_since).toBe(true)
             expect(failed?.started_ms).toBeGreaterThanOrEqual(effect.since_ms)
           }
-          expect(new Set(witnesses(locations.map(({ domain }) => domain))).size).toBeGreaterThanOrEqual(
-            rules.quorum,
-          )
+          expect(
+            new Set(independentLocations(locations.map(({ domain }) => domain))).size,
+          ).toBeGreaterThanOrEqual(rules.quorum)
         }
       }),
       { numRuns: 6000 },

@@ -13,7 +13,7 @@ export type Notification = {
   /** When a past outage was over. */
   endedMs?: number
   /** Of an unconfirmed incident: when a quorum of witnesses had seen mail fail; null: it has not. */
-  witnessedMs?: number | null
+  corroboratedMs?: number | null
 }
 
 /** What a judgement causes besides tests. */
@@ -65,7 +65,7 @@ function tell({ pages, withheld }: Told, effect: AlertingEffect, votes: VoteView
   if (effect.kind === 'series_over') return 'a series no longer'
   if (effect.kind === 'witness_incident') {
     const open = pages.findLast((notification) => notification.resolvedMs === null)
-    if (open !== undefined && effect.witnessed) open.witnessedMs ??= atMs
+    if (open !== undefined && effect.witnessed) open.corroboratedMs ??= atMs
     return effect.witnessed ? 'a quorum has seen it' : 'mail passes again for some'
   }
   const open = pages.findLast((notification) => notification.resolvedMs === null)
@@ -74,8 +74,16 @@ function tell({ pages, withheld }: Told, effect: AlertingEffect, votes: VoteView
   const told = effect.votes.length > 0 ? effect.votes : votes
   const keptMs = effect.kind === 'confirm_incident' ? stillGoodMs(open?.lastGoodMs, effect.since_ms) : null
   const lastGoodMs = effect.last_good_ms ?? keptMs
-  const witnessedMs = effect.kind === 'open_incident' && effect.witnessed ? atMs : null
-  pages.push({ atMs, kind, sinceMs: effect.since_ms, lastGoodMs, votes: told, resolvedMs: null, witnessedMs })
+  const corroboratedMs = effect.kind === 'open_incident' && effect.witnessed ? atMs : null
+  pages.push({
+    atMs,
+    kind,
+    sinceMs: effect.since_ms,
+    lastGoodMs,
+    votes: told,
+    resolvedMs: null,
+    corroboratedMs,
+  })
   const said = effect.votes.map(({ probe_id, vote, outcome }) => `${probe_id} ${vote} ${outcome ?? ''}`)
   return `PAGE ${kind}: ${said.join(', ')}`
 }

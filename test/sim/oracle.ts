@@ -133,7 +133,7 @@ function quorumBySlotsMs({ rules, probes }: WorldSetting, healthy: Watch['health
     const round = [...inTurn.slice(index), ...inTurn.slice(0, index)]
     const needed = round.findIndex((_, last) => {
       const seen = domainsOf(round.slice(0, last + 1).map(({ probeId }) => probeId))
-      return witnessCount(seen) >= rules.quorum
+      return independentCount(seen) >= rules.quorum
     })
     const last = round[needed]
     return last === undefined ? periodMs : (last.startsMs - first.startsMs + periodMs) % periodMs
@@ -144,7 +144,7 @@ function quorumBySlotsMs({ rules, probes }: WorldSetting, healthy: Watch['health
 /**
  * The number of witnesses among these. Vantages that share a region, a network or a return domain are one.
  */
-export function witnessCount(domains: readonly FailureDomain[]): number {
+export function independentCount(domains: readonly FailureDomain[]): number {
   const groups: FailureDomain[][] = []
   for (const domain of domains) {
     const joined = groups.filter((group) =>
@@ -199,10 +199,10 @@ function isSilent(
   const due = duty(setting, outage, seen, givenUpMs)
   if (due === null) return false
   return !notifications.some(
-    ({ kind, witnessedMs = null, resolvedMs }) =>
+    ({ kind, corroboratedMs = null, resolvedMs }) =>
       kind === 'unconfirmed' &&
-      witnessedMs !== null &&
-      witnessedMs < outage.toMs + marginMs &&
+      corroboratedMs !== null &&
+      corroboratedMs < outage.toMs + marginMs &&
       (resolvedMs ?? Number.POSITIVE_INFINITY) > outage.fromMs,
   )
 }
@@ -222,7 +222,7 @@ function duty(
     const domains = watch.healthy.flatMap(({ probeId }) =>
       setting.probes.filter(({ id }) => id === probeId).map(({ domain }) => domain),
     )
-    if (witnessCount(domains) < quorum) continue
+    if (independentCount(domains) < quorum) continue
     const bound = boundMs(setting, watch.healthy) + moreMs
     if (untilMs - fromMs < bound) continue
     const countedFrom =
@@ -270,7 +270,7 @@ function notificationFaults(
       const metDomains = setting.probes
         .filter(({ id }) => met.some(({ probe_id }) => probe_id === id))
         .map(({ domain }) => domain)
-      const metQuorum = witnessCount(metDomains) >= setting.rules.quorum
+      const metQuorum = independentCount(metDomains) >= setting.rules.quorum
       const chance = near(setting, troubles, notification).some(({ kind }) => kind === 'brownout')
         ? 'in_brownout'
         : 'coincidence'
@@ -280,7 +280,7 @@ function notificationFaults(
         what: `no outage, ${since}`,
       })
     }
-    if (witnessCount(domains) < setting.rules.quorum)
+    if (independentCount(domains) < setting.rules.quorum)
       faults.push({ kind: 'no_quorum', atMs: notification.atMs, what: `only ${failing.join(', ')} failed` })
   }
   for (const outage of total) {
@@ -373,7 +373,7 @@ function coversQuorum(
   const met = setting.probes
     .filter(({ domain }) => regions.includes(domain.region))
     .map(({ domain }) => domain)
-  return witnessCount(met) >= setting.rules.quorum
+  return independentCount(met) >= setting.rules.quorum
 }
 
 /** Spans that touch or overlap are one. */

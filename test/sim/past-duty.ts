@@ -8,7 +8,7 @@ import { minuteMs, secondMs } from '../../common/durations.ts'
 import { isLost, isReturned, type KnownTest } from './known-tests.ts'
 import type { Loss } from './mail.ts'
 import type { Notification } from './notifications.ts'
-import { type OutageAccount, type Span, witnessCount } from './oracle.ts'
+import { independentCount, type OutageAccount, type Span } from './oracle.ts'
 import type { Trouble, WorldSetting } from './setting.ts'
 
 /**
@@ -223,7 +223,7 @@ function shown(
     const domains = setting.probes
       .filter(({ id }) => failing.some(({ probeId }) => probeId === id))
       .map(({ domain }) => domain)
-    return lasted && witnessCount(domains) >= rules.quorum && (!isSeed || openers.every(isConfirmed))
+    return lasted && independentCount(domains) >= rules.quorum && (!isSeed || openers.every(isConfirmed))
   })
   return moment === undefined ? null : { first, decidedMs: moment.endedMs }
 }

@@ -56,7 +56,7 @@ function play(...what: Spanless<Trouble>[]): Told {
   const { violations } = evaluateHistory({ setting, troubles, pages, watches, failedMails })
   return {
     pages: pages.map(({ kind }) => kind),
-    witnessed: pages.some(({ witnessedMs = null }) => witnessedMs !== null),
+    witnessed: pages.some(({ corroboratedMs = null }) => corroboratedMs !== null),
     outcomes: [...outcomes].sort(),
     violations: violations.map(({ kind }) => kind),
     tests: world.tests.all,

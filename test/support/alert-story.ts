@@ -24,8 +24,8 @@ import { reportUnreached } from '../../coordinator/flow/alerts/unreached.ts'
 import { inTransaction, type Transaction } from '../../coordinator/flow/context.ts'
 import {
   confirmOpenIncident,
+  noteCorroboration,
   noteReturn,
-  noteWitnesses,
   openIncident,
   recordPastIncident,
   resolveOpenIncident,
@@ -234,7 +234,7 @@ export class AlertStory {
     if (what === 'returning' || what === 'failing') return incident_id
     if (what === 'seen' || what === 'unseen') {
       const effect = { kind: 'witness_incident', witnessed: what === 'seen', votes: failing } as const
-      await noteWitnesses(tx, monitor, incident_id, effect)
+      await noteCorroboration(tx, monitor, incident_id, effect)
       return incident_id
     }
     if (what === 'confirmed')

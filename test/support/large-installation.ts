@@ -4,9 +4,9 @@
  */
 import { dayMs, hourMs, minuteMs } from '../../common/durations.ts'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
+import { newIncident } from '../../coordinator/core/evaluation/confirmation.ts'
 import { initialMonitorState } from '../../coordinator/core/evaluation/evaluate.ts'
 import type { VoteView } from '../../coordinator/core/evaluation/evidence.ts'
-import { newIncident } from '../../coordinator/core/evaluation/suspicion.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'
 import { recordHealthEvidence } from '../../coordinator/store/fleet/ingest.ts'
 import { insertResults } from '../../coordinator/store/history/insert-results.ts'

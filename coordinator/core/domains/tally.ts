@@ -84,7 +84,8 @@ function settled(tally: Tally, observer: Observer): Tally {
   const faults = faultsOf(tally)
   const [seen] = faults
   if (problem === null) {
-    if (seen === undefined || (faults.length < 2 && !isOnlyWitness(tally, seen, observer))) return tally
+    if (seen === undefined || (faults.length < 2 && !isOnlyIndependentLocation(tally, seen, observer)))
+      return tally
     const since_ms = Math.min(...faults.map((fault) => fault.since_ms))
     return { ...tally, was_set_up: true, problem: { since_ms, seen } }
   }
@@ -94,7 +95,7 @@ function settled(tally: Tally, observer: Observer): Tally {
 }
 
 /** The location has seen it twice in a row, and no other one is able to confirm or contradict that. */
-function isOnlyWitness(
+function isOnlyIndependentLocation(
   { observations }: Tally,
   fault: Observation,
   { locations, now_ms }: Observer,

@@ -8,15 +8,17 @@
  */
 
 import { findBlocked } from './blocked.ts'
+import { evaluateConfirmation, turn } from './confirmation.ts'
+import { openConfirmation } from './confirmation-round.ts'
 import { weigh } from './counting.ts'
 import type {
+  Confirmation,
   Evaluation,
   Evidence,
   Moment,
   MonitorRules,
   MonitorState,
   OpenIncident,
-  Suspicion,
 } from './evidence.ts'
 import { afterNotices } from './flapping.ts'
 import { evaluateIncident } from './incident.ts'
@@ -28,9 +30,7 @@ import {
   tellPastOutages,
   withLateNews,
 } from './past-outage.ts'
-import { openSuspicion } from './question.ts'
 import { evaluateSteadyState } from './steady-state.ts'
-import { evaluateSuspicion, turn } from './suspicion.ts'
 import { isPass } from './verdict.ts'
 
 export type {
@@ -119,11 +119,11 @@ function evaluateOnce(state: MonitorState, moment: Moment): Evaluation {
   if (!state.watched) return evaluatePending(state, moment)
   const aware = withLateNews(state, moment)
   if (aware.incident?.kind === 'down') return evaluateLasting(aware, aware.incident, moment)
-  const suspicion = state.suspicion ?? openSuspicion(state, moment)
-  if (suspicion === null) return evaluateSteadyState(aware, moment)
-  const evaluation = evaluateSuspicion(aware, suspicion, moment)
+  const confirmation = state.suspicion ?? openConfirmation(state, moment)
+  if (confirmation === null) return evaluateSteadyState(aware, moment)
+  const evaluation = evaluateConfirmation(aware, confirmation, moment)
   const { incident } = evaluation.state
-  if (incident?.kind === 'down') return declared(evaluation, incident, aware, suspicion, moment)
+  if (incident?.kind === 'down') return declared(evaluation, incident, aware, confirmation, moment)
   const isSettled = evaluation.state.suspicion === null && incident === null
   return isSettled ? withPastOutages(evaluation, aware, moment) : evaluation
 }
@@ -153,7 +153,7 @@ function declared(
   evaluation: Evaluation,
   incident: OpenIncident,
   before: MonitorState,
-  suspicion: Suspicion,
+  confirmation: Confirmation,
   moment: Moment,
 ): Evaluation {
   const earlier = evaluateLateNews({ ...before, incident }, moment)
@@ -162,7 +162,7 @@ function declared(
   const next =
     earlier.effects.length === 0
       ? evaluation
-      : evaluateSuspicion(asked, suspicion, afterNotices(moment, earlier.effects))
+      : evaluateConfirmation(asked, confirmation, afterNotices(moment, earlier.effects))
   return {
     ...next,
     state: { ...next.state, settled, settled_all_ms, late },

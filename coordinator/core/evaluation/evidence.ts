@@ -73,7 +73,7 @@ export type Evidence<Test = TestFact> = {
 /** All that a judgement reads besides the monitor's state. Past outages are looked for at earlier moments. */
 export type Moment = { rules: MonitorRules; evidence: Evidence<WeighedTest>; nowMs: number }
 
-export type Suspicion = {
+export type Confirmation = {
   first_test_id: string
   first_probe_id: string
   /** The start of the first failing test: only tests sent since then vote. */
@@ -105,7 +105,7 @@ export type MonitorState = {
   decision_since_ms: number
   /** A verified return has been seen, so we may send mail there and page somebody. */
   watched: boolean
-  suspicion: Suspicion | null
+  suspicion: Confirmation | null
   incident: OpenIncident | null
   /** Mode `hedged`: a vantage's mail is overdue; who was asked because of it, and when. */
   hedge: { asked: Record<string, number> } | null
@@ -166,7 +166,7 @@ export type VoteView = {
   reason: VerdictReason | 'retest_awaited' | 'no_test_yet'
   outcome: Outcome | null
   test_id: string | null
-  /** A failure that counts, was seen twice, and that no further location can confirm (witnessed.ts). */
+  /** A failure that counts, was seen twice, and that no further location can confirm (corroboration.ts). */
   final?: true
 }
 

@@ -21,7 +21,7 @@ export const shareFate = (a: FailureDomain, b: FailureDomain): boolean =>
  * Groups vantages into witnesses. A vantage that shares something with one member belongs to the whole group.
  * Returns the number of its group for each vantage, in order.
  */
-export function witnesses(domains: readonly FailureDomain[]): number[] {
+export function independentLocations(domains: readonly FailureDomain[]): number[] {
   const group = domains.map((_, index) => index)
   const rootOf = (index: number): number => {
     const parent = group[index] ?? index
@@ -36,4 +36,4 @@ export function witnesses(domains: readonly FailureDomain[]): number[] {
 }
 
 export const independentCount = (locations: readonly { domain: FailureDomain }[]): number =>
-  new Set(witnesses(locations.map(({ domain }) => domain))).size
+  new Set(independentLocations(locations.map(({ domain }) => domain))).size

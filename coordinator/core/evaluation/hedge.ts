@@ -4,7 +4,7 @@
  */
 import { followUpTimes } from '../../../common/follow-up.ts'
 import { unnoticedMs } from '../fleet/probe-clock.ts'
-import { answerMs, slotAnswersMs } from './asking.ts'
+import { answerMs, slotAnswersMs } from './confirmation-jobs.ts'
 import type { Effect, Location, Moment, MonitorRules } from './evidence.ts'
 import { effectiveMode, testsSince } from './votes.ts'
 

@@ -1,5 +1,5 @@
 /** What is reported when an incident opens: the outage as it is known, and whether a quorum witnessed it. */
-import type { Effect, Evidence, OpenIncident, Suspicion } from './evidence.ts'
+import type { Confirmation, Effect, Evidence, OpenIncident } from './evidence.ts'
 import { isPass } from './verdict.ts'
 import { type CastVote, viewOf } from './votes.ts'
 
@@ -13,7 +13,7 @@ export function lastGoodMs(evidence: Evidence, beforeMs: number): number | null 
 
 export function openEffect(
   kind: OpenIncident['kind'],
-  suspicion: Suspicion,
+  confirmation: Confirmation,
   evidence: Evidence,
   votes: CastVote[],
   flapping: boolean,
@@ -22,13 +22,13 @@ export function openEffect(
   return {
     kind: 'open_incident',
     incident_kind: kind,
-    ...outageAsKnown(suspicion, evidence, votes, flapping),
+    ...outageAsKnown(confirmation, evidence, votes, flapping),
     witnessed,
   }
 }
 
 export const outageAsKnown = (
-  { since_ms }: Suspicion,
+  { since_ms }: Confirmation,
   evidence: Evidence,
   votes: CastVote[],
   flapping: boolean,
@@ -43,7 +43,7 @@ export const outageAsKnown = (
  * Keeps in the open unconfirmed incident whether it is witnessed, and reports when that changes later.
  * `since_ms`: the incident was open before the outage began, and counts from then on.
  */
-export function withWitnesses(
+export function withCorroboration(
   incident: OpenIncident | null,
   isNew: boolean,
   votes: readonly CastVote[],

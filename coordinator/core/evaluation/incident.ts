@@ -1,9 +1,10 @@
 /** An open incident: who is tested out of turn, and when it is over. */
+
+import { turn } from './confirmation.ts'
 import type { Effect, Evaluation, Moment, MonitorRules, MonitorState, OpenIncident } from './evidence.ts'
 import { independentCount } from './failure-domain.ts'
 import { allClearMs, isSeriesOver } from './flapping.ts'
 import { lastPass, settleUpTo } from './settled.ts'
-import { turn } from './suspicion.ts'
 import { isPass, staleAfterMs } from './verdict.ts'
 import { type CastVote, isAbsent, tallyVotes, testsItself, testsSince, viewOf, votesSince } from './votes.ts'
 
@@ -96,7 +97,7 @@ function newestTurnMs(votes: CastVote[], openedMs: number): number {
  */
 function ask(
   votes: CastVote[],
-  witnessCount: number,
+  independentCount: number,
   incident: OpenIncident,
   rules: MonitorRules,
   nowMs: number,
@@ -111,7 +112,7 @@ function ask(
   const asked = votes.filter((vote) => {
     if (vote.vantage.lost) return false
     if (!signOfRecovery) return vote.vote !== 'fail' || !testsItself(vote.vantage)
-    return vote.reason !== 'sender_blocked' && (vote.vote !== 'pass' || witnessCount === 1)
+    return vote.reason !== 'sender_blocked' && (vote.vote !== 'pass' || independentCount === 1)
   })
   const effects = asked.map((vote): Effect => ({ kind: 'ask', probe_id: vote.probe_id, cause: 'open' }))
   return {

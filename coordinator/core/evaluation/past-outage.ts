@@ -4,7 +4,9 @@
  * and resolved in one commit, with one notice.
  */
 
-import { answerMs, lookAgainMs } from './asking.ts'
+import { answerOf, isSettled } from './confirmation.ts'
+import { answerMs, lookAgainMs } from './confirmation-jobs.ts'
+import { pastConfirmation } from './confirmation-round.ts'
 import type {
   Effect,
   Evidence,
@@ -17,10 +19,8 @@ import type {
 import { afterNotices, isSeries } from './flapping.ts'
 import { recovered } from './incident.ts'
 import { lastGoodMs } from './incident-opening.ts'
-import { pastSuspicion } from './question.ts'
 import { memoryMs, replay } from './replay.ts'
 import { lastPass, settledMs, settleKnown, settleUpTo } from './settled.ts'
-import { answerOf, isSettled } from './suspicion.ts'
 import { isPass, mayFail, type TestFact } from './verdict.ts'
 import { type CastVote, isStale, plannedOf, tallyVotes, viewOf, votesSince } from './votes.ts'
 
@@ -110,10 +110,10 @@ export function findPastOutage(
   if (failing.length < rules.quorum) return null
   const firstMs = Math.min(...failing.map((tests) => tests.at(-1)?.started_ms ?? 0))
   for (const moment of replay(Math.max(firstMs, fromMs), rules, { ...evidence, vantages })) {
-    const suspicion = pastSuspicion(asked, moment)
-    if (suspicion === null) continue
-    const { votes, result, isDown } = answerOf(suspicion, moment)
-    if (isDown) return { since_ms: suspicion.since_ms, decided_ms: moment.nowMs, votes }
+    const confirmation = pastConfirmation(asked, moment)
+    if (confirmation === null) continue
+    const { votes, result, isDown } = answerOf(confirmation, moment)
+    if (isDown) return { since_ms: confirmation.since_ms, decided_ms: moment.nowMs, votes }
     // As it would have been settled then: failures after the pass are another question.
     if (isSettled(result)) asked = settleUpTo(lastPass(votes), asked, moment.evidence)
   }

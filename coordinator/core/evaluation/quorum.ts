@@ -1,7 +1,7 @@
 /**
  * What the votes of the vantages make of a suspicion. A missing vote is counted, and is never a failing one.
  */
-import { type FailureDomain, witnesses } from './failure-domain.ts'
+import { type FailureDomain, independentLocations } from './failure-domain.ts'
 
 export type Vote = 'fail' | 'pass' | 'abstain' | 'missing'
 export type Ballot = { domain: FailureDomain; vote: Vote }
@@ -19,7 +19,7 @@ export type Quorum = 'down' | 'partial' | 'up' | 'open'
 
 /** A witness that contradicts itself lets mail through: it passes. */
 export function tally(ballots: readonly Ballot[]): Tally {
-  const group = witnesses(ballots.map((ballot) => ballot.domain))
+  const group = independentLocations(ballots.map((ballot) => ballot.domain))
   const groupsWith = (vote: Vote) => new Set(group.filter((_, index) => ballots[index]?.vote === vote))
   const passing = groupsWith('pass')
   return {

@@ -1,14 +1,14 @@
 /** Steps through past tests, and shows at each step what an evaluation at that time would have seen. */
 
 import { findBlocked } from './blocked.ts'
+import { roundMs } from './confirmation-round.ts'
 import { weigh } from './counting.ts'
 import type { Evidence, Moment, MonitorRules, MonitorState } from './evidence.ts'
-import { questionMs } from './question.ts'
 import type { TestFact } from './verdict.ts'
 
 /** After a location's outcome has changed, what follows from that is decided within this time. */
 export const decisionWindowMs = (rules: MonitorRules): number =>
-  questionMs(rules) + (rules.hard_confirm_s + rules.open_period_s + 2 * rules.period_s) * 1000
+  roundMs(rules) + (rules.hard_confirm_s + rules.open_period_s + 2 * rules.period_s) * 1000
 
 /** Older tests are left out of a step, so that its cost does not grow with the backlog. */
 export const memoryMs = (rules: MonitorRules): number => 2 * decisionWindowMs(rules)

@@ -3,6 +3,8 @@
  * anything. Silence about the customer's mail is not good news.
  */
 import { batchAgeMsMax, clockToleranceMs } from '../../../common/limits.ts'
+import { newIncident, turn } from './confirmation.ts'
+import { isSeenByQuorum } from './corroboration.ts'
 import type {
   Effect,
   Evaluation,
@@ -12,14 +14,12 @@ import type {
   MonitorRules,
   MonitorState,
 } from './evidence.ts'
-import { witnesses } from './failure-domain.ts'
+import { independentLocations } from './failure-domain.ts'
 import { hedge } from './hedge.ts'
-import { lastGoodMs, withWitnesses } from './incident-opening.ts'
+import { lastGoodMs, withCorroboration } from './incident-opening.ts'
 import { evaluateLateNews } from './past-outage.ts'
-import { newIncident, turn } from './suspicion.ts'
 import { currentUntilMs, latestVerdict, staleAfterMs, type Verdict } from './verdict.ts'
 import { castVote, plannedOf, viewOf } from './votes.ts'
-import { isWitnessedByQuorum } from './witnessed.ts'
 
 export function evaluateSteadyState(state: MonitorState, moment: Moment): Evaluation {
   const { rules, evidence, nowMs } = moment
@@ -29,7 +29,7 @@ export function evaluateSteadyState(state: MonitorState, moment: Moment): Evalua
   // the incident of a silence. Silence that has been reported ends only when there are results again.
   const graceFromMs =
     state.incident === null ? Math.max(evidence.observing_since_ms, state.settled_all_ms) : null
-  const status = currentWitnesses(graceFromMs, moment)
+  const status = currentIndependentLocations(graceFromMs, moment)
   const staleMs = quorumIsFreshUntil(status, rules, evidence, graceFromMs)
   if (nowMs > staleMs) return evaluateSilence(next, status.length, hedging.effects, moment)
 
@@ -50,14 +50,16 @@ export function evaluateSteadyState(state: MonitorState, moment: Moment): Evalua
     votes: [],
   })
   const count = (...verdicts: Verdict[]) =>
-    status.filter((witness) => verdicts.some((verdict) => witness.verdicts.has(verdict))).length
+    status.filter((independentLocation) =>
+      verdicts.some((verdict) => independentLocation.verdicts.has(verdict)),
+    ).length
   // After an incident was ended by hand all may still fail: the next failing test says more.
   if (count('fail') > 0 && count('pass', 'slow') > 0) return decided('partial', 'some_vantages_pass')
   if (count('slow') >= rules.quorum) return decided('slow', 'mail_is_slow')
   return decided('up', 'all_well')
 }
 
-type Witness = { verdicts: Set<Verdict>; freshUntilMs: number }
+type IndependentLocation = { verdicts: Set<Verdict>; freshUntilMs: number }
 
 /**
  * Until when as many witnesses as the quorum needs have something fresh to say. Where there are fewer
@@ -65,7 +67,7 @@ type Witness = { verdicts: Set<Verdict>; freshUntilMs: number }
  * after the last assignment. The quorum itself is never lowered.
  */
 function quorumIsFreshUntil(
-  status: readonly Witness[],
+  status: readonly IndependentLocation[],
   rules: MonitorRules,
   evidence: Evidence,
   graceFromMs: number | null,
@@ -77,18 +79,21 @@ function quorumIsFreshUntil(
   return untilMs[rules.quorum - 1] ?? filledUntilMs
 }
 
-function byWitness(planned: readonly Location[]): Location[][] {
-  const group = witnesses(planned.map((location) => location.domain))
+function byIndependentLocation(planned: readonly Location[]): Location[][] {
+  const group = independentLocations(planned.map((location) => location.domain))
   return [...Map.groupBy(planned, (location) => group[planned.indexOf(location)]).values()]
 }
 
 /** The planned vantages by witness: their latest verdicts, and until when one of these is fresh. */
-function currentWitnesses(graceFromMs: number | null, { rules, evidence, nowMs }: Moment): Witness[] {
+function currentIndependentLocations(
+  graceFromMs: number | null,
+  { rules, evidence, nowMs }: Moment,
+): IndependentLocation[] {
   const heardMs = (location: Location): number => {
     const spokeMs = lastWordMs(location, rules)
     return graceFromMs === null ? spokeMs : Math.max(spokeMs, startsByMs(location, evidence), graceFromMs)
   }
-  return byWitness(plannedOf(evidence)).map((locations) => ({
+  return byIndependentLocation(plannedOf(evidence)).map((locations) => ({
     verdicts: new Set(
       locations.map((location) => latestVerdict(location.tests[0] ?? null, rules, nowMs).verdict),
     ),
@@ -125,12 +130,12 @@ const saysNothing = ({ tests }: Location): boolean => tests[0]?.verdict === 'abs
 /** Too few vantages have anything to say. That silence is for the operator to look into. */
 function evaluateSilence(
   state: MonitorState,
-  witnessCount: number,
+  independentCount: number,
   asking: Effect[],
   { rules, evidence, nowMs }: Moment,
 ): Evaluation {
   const planned = plannedOf(evidence)
-  const tooFew = witnessCount < rules.quorum
+  const tooFew = independentCount < rules.quorum
   // Tests that abstain tell the operator why. Where there are too few witnesses, all that are left are shown.
   const telling = planned.filter((location) => tooFew || saysNothing(location))
   const cast = (locations: readonly Location[]) =>
@@ -139,9 +144,9 @@ function evaluateSilence(
   const wake_ms = nowMs + rules.open_period_s * 1000
   const speechless = votes.length > 0 ? 'tests_say_nothing' : 'no_fresh_results'
   const silent = turn(state, 'unconfirmed', tooFew ? 'too_few_witnesses' : speechless, nowMs)
-  const witnessed = isWitnessedByQuorum(cast(planned), rules.quorum)
+  const witnessed = isSeenByQuorum(cast(planned), rules.quorum)
   if (state.incident !== null) {
-    const { incident, effects } = withWitnesses(state.incident, false, cast(planned), { witnessed })
+    const { incident, effects } = withCorroboration(state.incident, false, cast(planned), { witnessed })
     return { state: { ...silent, incident }, effects: [...effects, ...asking], wake_ms, votes }
   }
   // The decision before this one rested on results of its own: the silence began after it.
@@ -161,7 +166,7 @@ function evaluateSilence(
  */
 function silentSinceMs(planned: readonly Location[], rules: MonitorRules, nowMs: number): number {
   const heardMs = (location: Location): number => toldMs(location) ?? location.assigned_ms
-  const heard = byWitness(planned)
+  const heard = byIndependentLocation(planned)
     .map((locations) => Math.max(...locations.map(heardMs)))
     .toSorted((a, b) => b - a)
   return Math.min(heard[rules.quorum - 1] ?? nowMs, nowMs)

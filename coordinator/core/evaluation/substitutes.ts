@@ -2,25 +2,25 @@
  * Probes of the pool that vote on one suspicion: in place of a lost vantage whose vote is out, or as a spare
  * beside a single location that is rejected.
  */
-import type { Effect, Evidence, Location, Moment, Suspicion } from './evidence.ts'
+import type { Confirmation, Effect, Evidence, Location, Moment } from './evidence.ts'
 import { shareFate } from './failure-domain.ts'
-import { isAbsent, sawFailure, suspicionVotes } from './votes.ts'
+import { confirmationVotes, isAbsent, sawFailure } from './votes.ts'
 
 /** In `substitutes`, the place of a probe that stands in for nobody. */
 const spare = 'spare'
 
 /** Seats and asks the substitutes. Until they answer, their votes are missing. */
 export function seatSubstitutes(
-  suspicion: Suspicion,
+  confirmation: Confirmation,
   moment: Moment,
-): { suspicion: Suspicion; effects: Effect[]; moment: Moment } {
+): { suspicion: Confirmation; effects: Effect[]; moment: Moment } {
   const { evidence, nowMs } = moment
-  const substitutes = { ...suspicion.substitutes }
-  const asked = { ...suspicion.asked }
+  const substitutes = { ...confirmation.substitutes }
+  const asked = { ...confirmation.asked }
   const effects: Effect[] = []
   const seated = evidence.pool.filter(({ probe_id }) => Object.values(substitutes).includes(probe_id))
   const newcomers = seated.map((probe) => newcomer(probe, nowMs))
-  const votes = suspicionVotes(suspicion, joinedBy(newcomers, moment))
+  const votes = confirmationVotes(confirmation, joinedBy(newcomers, moment))
   const seat = (place: string, probe: Evidence['pool'][number] | undefined) => {
     if (probe === undefined) return
     substitutes[place] = probe.probe_id
@@ -39,7 +39,7 @@ export function seatSubstitutes(
   if (isAlone && present.every((vote) => vote.outcome === 'blocked' && sawFailure(vote)))
     seat(spare, independent() ?? evidence.pool[0])
   return {
-    suspicion: { ...suspicion, substitutes, asked },
+    suspicion: { ...confirmation, substitutes, asked },
     effects,
     moment: joinedBy(newcomers, moment),
   }

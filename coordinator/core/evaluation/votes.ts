@@ -4,12 +4,12 @@
  */
 import { followUpTimes } from '../../../common/follow-up.ts'
 import type {
+  Confirmation,
   Evidence,
   Location,
   LocationEvidence,
   Moment,
   MonitorRules,
-  Suspicion,
   VoteView,
 } from './evidence.ts'
 import { independentCount } from './failure-domain.ts'
@@ -97,22 +97,22 @@ export const isRetestOf = (test: TestFact, earlier: TestFact, rules: MonitorRule
  * In mode `seed` the location that failed first needs its re-test. So does any that has no proof of its
  * health, or that too few others could back.
  */
-export function suspicionVotes(suspicion: Suspicion, moment: Moment): CastVote[] {
+export function confirmationVotes(confirmation: Confirmation, moment: Moment): CastVote[] {
   const { rules, evidence } = moment
-  const substitutes = new Set(Object.values(suspicion.substitutes))
+  const substitutes = new Set(Object.values(confirmation.substitutes))
   const isAlone = hasTooFewLocations(rules, evidence)
   return evidence.vantages
     .filter((location) => location.planned || substitutes.has(location.probe_id))
     .map((location) => {
-      const isFirst = effectiveMode(rules) === 'seed' && location.probe_id === suspicion.first_probe_id
+      const isFirst = effectiveMode(rules) === 'seed' && location.probe_id === confirmation.first_probe_id
       return castVote(
         location,
-        suspicion.since_ms,
+        confirmation.since_ms,
         moment,
         (test) => isFirst || isAlone || !!test.proof_waived,
       )
     })
-    .filter((vote) => !isAbsent(vote) || suspicion.substitutes[vote.probe_id] === undefined)
+    .filter((vote) => !isAbsent(vote) || confirmation.substitutes[vote.probe_id] === undefined)
 }
 
 /** The vantages that hold an assignment of the monitor, without substitutes. */

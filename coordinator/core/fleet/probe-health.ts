@@ -113,7 +113,8 @@ function proofFor({ outcome, stage }: Pick<OwnTest, 'outcome' | 'stage'>): Evide
 }
 
 /** Whether the probe must have reached somebody else before its failure counts. */
-export const needsWitness = (test: OwnTest): boolean => needsSelfCheck(test) && proofFor(test) !== 'none'
+export const needsCorroboration = (test: OwnTest): boolean =>
+  needsSelfCheck(test) && proofFor(test) !== 'none'
 
 /**
  * Stages of the dialogue (common/smtp/client.ts). Until EHLO is answered, nobody knows that a mail server is
@@ -172,7 +173,7 @@ export function seemsOwnFault(
   target: TestedSystem,
   inboxOk: boolean,
 ): boolean {
-  if (proved || proved_since || !needsWitness(test)) return false
+  if (proved || proved_since || !needsCorroboration(test)) return false
   return (test.outcome === 'timeout' && !inboxOk) || failsAlike(test, record, target)
 }
 

@@ -2,7 +2,7 @@
 import { canRun, type Skills } from '../../../common/wire/abilities.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import { knowsPlan } from '../../../common/wire/knows.ts'
-import { type FailureDomain, witnesses } from '../evaluation/failure-domain.ts'
+import { type FailureDomain, independentLocations } from '../evaluation/failure-domain.ts'
 
 /** A connected probe, and what it has to do with one monitor. */
 export type RolloutLocation = FailureDomain & {
@@ -59,4 +59,4 @@ export function nextStep(monitor: RolloutMonitor): RolloutStep {
 }
 
 const isQuorum = (locations: readonly RolloutLocation[]): boolean =>
-  new Set(witnesses(locations)).size >= rolloutQuorum
+  new Set(independentLocations(locations)).size >= rolloutQuorum

@@ -7,7 +7,7 @@ import type { Reach } from '../../../common/wire/results.ts'
 import {
   type HealthBeside,
   healthBeside,
-  needsWitness,
+  needsCorroboration,
   type OtherFailure,
   type OwnTest,
   type ProbeRecord,
@@ -35,7 +35,7 @@ export function healthOf(
   const isSameService = (failure: OtherFailure) => port !== null && !!address && failure.address === address
   const failures = record.failures.filter((failure) => failure.port === port && !isSameService(failure))
   const general = healthBeside(test, { ...record, failures }, system)
-  if (port === null || !needsWitness(test)) return general
+  if (port === null || !needsCorroboration(test)) return general
   const isOther = (other: { domain: string; boot_id: string | null; started_uptime_ms: number }): boolean =>
     other.domain !== system.domain &&
     other.domain !== system.system &&

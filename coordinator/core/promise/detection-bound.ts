@@ -13,7 +13,7 @@
 
 import { followUpTimes } from '../../../common/follow-up.ts'
 import type { Mode } from '../evaluation/evidence.ts'
-import { type FailureDomain, witnesses } from '../evaluation/failure-domain.ts'
+import { type FailureDomain, independentLocations } from '../evaluation/failure-domain.ts'
 import type { Verdict } from '../evaluation/verdict.ts'
 import { effectiveMode } from '../evaluation/votes.ts'
 import { phaseMs } from '../fleet/placement.ts'
@@ -69,7 +69,7 @@ export function boundS(timing: Timing, watchers: readonly Watcher[]): number | n
 
 /** The vantages that could report an outage now: connected, with a latest verdict that counts. */
 export function watchersNow(status: readonly CurrentLocation[]): Watcher[] {
-  const groups = witnesses(status.map(({ domain }) => domain))
+  const groups = independentLocations(status.map(({ domain }) => domain))
   return status.flatMap(({ start_ms, lost, verdict }, index) =>
     lost || verdict === 'abstain' || verdict === 'no_data'
       ? []

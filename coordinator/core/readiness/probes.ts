@@ -1,6 +1,6 @@
 /** Probes and references: whether an outage is seen, and believed. */
 import { formatDuration, minuteMs, secondMs } from '../../../common/durations.ts'
-import { type FailureDomain, shareFate, witnesses } from '../evaluation/failure-domain.ts'
+import { type FailureDomain, independentLocations, shareFate } from '../evaluation/failure-domain.ts'
 import { builtInProbeId } from '../operations/built-in.ts'
 import { canSelfCheck, provingDomainsMin } from '../promise/promise.ts'
 import { call, ownInbox, probeCommand, probeRecords, setting, withKey } from './commands.ts'
@@ -45,7 +45,7 @@ const oneWorks = 'One location is enough, and a second makes alerts more reliabl
 
 export function independentProbes(facts: ReadinessFacts): ReadinessItem {
   const there = connected(facts)
-  const groups = new Set(witnesses(there.map(domainOf))).size
+  const groups = new Set(independentLocations(there.map(domainOf))).size
   const wanted = Math.max(2, facts.monitors.quorum_max)
   const title = 'Independent probes'
   if (groups >= wanted)

@@ -37,7 +37,7 @@ export function causeOf({ cause }: { cause: string }): Piece {
   return { text, brief: text.replace(preamble, '').replace(otherPreamble, '$1: '), keeps: [24, 36] }
 }
 /** The regions that agree. `lead`: the words before them. */
-export const witnesses = (lead: string, who: string): Piece => ({
+export const independentLocations = (lead: string, who: string): Piece => ({
   text: `${lead}${tidy(who)}`,
   brief: ` (${tidy(who)})`,
   keeps: [0, 13],

@@ -9,7 +9,7 @@
 import { formatDuration } from '../../../common/durations.ts'
 import { closings, type NotificationFacts } from '../alerts/alert.ts'
 import { shortTime } from '../alerts/short-time.ts'
-import { causeOf, codeOf, compose, fixed, nameOf, type Piece, witnesses } from './fit-text.ts'
+import { causeOf, codeOf, compose, fixed, independentLocations, nameOf, type Piece } from './fit-text.ts'
 import { alphabetFor, cutEnd } from './room.ts'
 import { isAllWell, othersNow, partOf, stillOthers, systemName } from './system-text.ts'
 
@@ -39,7 +39,7 @@ function nextWord({ flapping, up_from_ms }: NotificationFacts): Piece {
 }
 
 const agreed = ({ failing_regions, passing_regions }: NotificationFacts): Piece =>
-  witnesses(
+  independentLocations(
     '. Seen by: ',
     regions(failing_regions) + (passing_regions.length === 0 ? '' : `; ${regions(passing_regions)} ok`),
   )
@@ -47,7 +47,10 @@ const agreed = ({ failing_regions, passing_regions }: NotificationFacts): Piece 
 export function resolvedText(facts: NotificationFacts & { resolved_ms: number }): string {
   const when = ` since ${shortTime(facts.resolved_ms)}, after ${lasted(facts)}`
   const { system, passing_regions } = facts
-  const back = witnesses(facts.is_service ? '. OK from: ' : '. Mail OK from: ', regions(passing_regions))
+  const back = independentLocations(
+    facts.is_service ? '. OK from: ' : '. Mail OK from: ',
+    regions(passing_regions),
+  )
   if (!system) return compose(['UP ', nameOf(facts), when, back, codeOf(facts)])
   const name = isAllWell(system) ? systemName(system) : nameOf(facts)
   const who = passing_regions.length === 0 ? [] : [back]
@@ -56,14 +59,14 @@ export function resolvedText(facts: NotificationFacts & { resolved_ms: number })
 
 /** Somebody has acknowledged the incident, and it lasts. */
 export function stillOpenText(facts: NotificationFacts & { by: string }): string {
-  const who = witnesses('. Acknowledged by ', facts.by)
+  const who = independentLocations('. Acknowledged by ', facts.by)
   return compose(['STILL DOWN ', nameOf(facts), since(facts), ': ', causeOf(facts), who, codeOf(facts)])
 }
 
 /** Nobody was woken: the outage was over before we heard of it. */
 export function pastText(facts: NotificationFacts & { ended_ms: number }): string {
   const when = ` ${shortTime(facts.since_ms)} for ${formatDuration(facts.ended_ms - facts.since_ms)}`
-  const who = witnesses('. Seen by: ', regions(facts.failing_regions))
+  const who = independentLocations('. Seen by: ', regions(facts.failing_regions))
   return compose([
     'WAS DOWN ',
     nameOf(facts),
@@ -130,7 +133,7 @@ export function unconfirmedText(facts: NotificationFacts, linkRoom = 0): string 
 
 /** To the customer: regions saw his mail fail, but our probes have not proved their own health. */
 export function maybeDownText(facts: NotificationFacts, linkRoom = 0): string {
-  const seenBy = witnesses('. Seen by: ', regions(facts.failing_regions))
+  const seenBy = independentLocations('. Seen by: ', regions(facts.failing_regions))
   return compose(
     [
       'MAYBE DOWN ',

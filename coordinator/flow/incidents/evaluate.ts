@@ -26,8 +26,8 @@ import { learnOverdue, testEarly } from '../monitors/follow-ups.ts'
 import {
   confirmOpenIncident,
   endSeries,
+  noteCorroboration,
   noteReturn,
-  noteWitnesses,
   openIncident,
   recordPastIncident,
   resolveOpenIncident,
@@ -144,7 +144,7 @@ async function carryOut(
         if (incidentId !== null) await confirmOpenIncident(tx, monitor, incidentId, effect)
         break
       case 'witness_incident':
-        if (incidentId !== null) await noteWitnesses(tx, monitor, incidentId, effect)
+        if (incidentId !== null) await noteCorroboration(tx, monitor, incidentId, effect)
         break
       case 'series_over':
         if (incidentId !== null) await endSeries(tx, monitor, incidentId)

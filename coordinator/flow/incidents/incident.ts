@@ -24,7 +24,7 @@ import {
   readIncident,
 } from '../../store/incidents/incident-log.ts'
 import { joinedMonitors } from '../../store/incidents/mail-systems.ts'
-import { witnessIncident } from '../../store/incidents/unconfirmed.ts'
+import { corroborateIncident } from '../../store/incidents/unconfirmed.ts'
 import { assignedProbes } from '../../store/monitors/monitors.ts'
 import { logIncidentEvent } from '../alerts/write-notifications.ts'
 import type { Transaction } from '../context.ts'
@@ -111,7 +111,7 @@ async function noteChange(tx: Transaction, customer_id: string, id: string): Pro
 }
 
 /** A quorum of witnesses has begun to see mail fail, or no longer does. */
-export async function noteWitnesses(
+export async function noteCorroboration(
   tx: Transaction,
   monitor: ClaimedMonitor,
   id: string,
@@ -122,7 +122,7 @@ export async function noteWitnesses(
   const seen = witnessed
     ? { at_ms: now_ms, cause: await findCause(tx, monitor, votes), vantages: votes, ...since }
     : null
-  await witnessIncident(tx.sql, { customer_id, id }, seen)
+  await corroborateIncident(tx.sql, { customer_id, id }, seen)
   await logIncidentEvent(tx, { customer_id, id }, now_ms, witnessed ? 'witnessed' : 'passes_again', { votes })
   await noteChange(tx, customer_id, id)
 }

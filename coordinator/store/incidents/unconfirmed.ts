@@ -13,7 +13,7 @@ export const unevaluatedIncidents = (sql: Sql) => sql`
     select from escalations e where e.subject_id = i.id and e.owner_id = i.customer_id and not e.held)`
 
 /** A quorum of witnesses sees mail fail, or with null no longer does. */
-export async function witnessIncident(
+export async function corroborateIncident(
   sql: Sql,
   incident: { customer_id: string; id: string },
   seen: { at_ms: number; cause: Cause; vantages: VoteView[]; since_ms?: number } | null,

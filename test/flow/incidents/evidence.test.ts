@@ -4,9 +4,9 @@
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import type {
+  Confirmation,
   LocationEvidence,
   MonitorState,
-  Suspicion,
 } from '../../../coordinator/core/evaluation/evidence.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import {
@@ -46,7 +46,10 @@ describe.each([
     if (found === undefined) throw new Error(`${region} is no vantage`)
     return found
   }
-  const suspicion = (agoMin: number, substitutes: Suspicion['substitutes'] = {}): Partial<MonitorState> => {
+  const confirmation = (
+    agoMin: number,
+    substitutes: Confirmation['substitutes'] = {},
+  ): Partial<MonitorState> => {
     const since_ms = ground.startMs - agoMin * 60_000
     const first = { first_test_id: 'first', first_probe_id: ground.probeId('eu') }
     return { suspicion: { ...first, since_ms, deadline_ms: since_ms, asked: {}, substitutes } }
@@ -100,7 +103,7 @@ describe.each([
 
     test('that stands in for a lost one is none that is planned, and has no slots', async () => {
       const [lost, substitute] = [ground.probeId('us'), ground.probeId(standby)]
-      const seated = await location(standby, suspicion(5, { [lost]: substitute }))
+      const seated = await location(standby, confirmation(5, { [lost]: substitute }))
       expect(seated).toMatchObject({ planned: false, lost: false, slot_started_ms: null, tests: [] })
       expect(about(seated.assigned_ms)).toBeCloseTo(0, 0)
     })
@@ -111,7 +114,7 @@ describe.each([
     const pool = async (state = {}) => (await ground.evidence(state)).pool
     const domain = { region: standby, asn: null, return_domain: `${standby}.probe.example` }
     expect(await pool()).toEqual([{ probe_id: ground.probeId(standby), domain }])
-    expect(await pool(suspicion(5, { [ground.probeId('us')]: ground.probeId(standby) }))).toEqual([])
+    expect(await pool(confirmation(5, { [ground.probeId('us')]: ground.probeId(standby) }))).toEqual([])
     await ground.hear(standby, { connectedMin: 40, heardMin: 0.8 })
     expect(await pool()).toEqual([])
   })
@@ -132,17 +135,17 @@ describe.each([
 
     test('and all since the question, with a period and five minutes before it; sixty at most', async () => {
       await ground.tell('eu', { tests: many(300, 100) })
-      expect(await startsOf('eu', suspicion(230))).toEqual(
+      expect(await startsOf('eu', confirmation(230))).toEqual(
         Array.from({ length: 60 }, (_, index) => 201 + index),
       )
-      expect((await startsOf('eu', suspicion(150))).at(-1)).toBe(215)
+      expect((await startsOf('eu', confirmation(150))).at(-1)).toBe(215)
       const incident = {
         since_ms: ground.startMs - 160 * 60_000,
         kind: 'down' as const,
         opened_ms: 0,
         asked_ms: 0,
       }
-      const both = { ...suspicion(150), incident: { ...incident, flapping: false, well_since_ms: null } }
+      const both = { ...confirmation(150), incident: { ...incident, flapping: false, well_since_ms: null } }
       expect((await startsOf('eu', both)).at(-1)).toBe(225)
     })
 

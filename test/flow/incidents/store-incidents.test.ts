@@ -14,11 +14,11 @@ import {
 } from '../../../coordinator/store/incidents/incident-log.ts'
 import { listUnloggedReturns } from '../../../coordinator/store/incidents/late-returns.ts'
 import {
+  corroborateIncident,
   countUnevaluatedSystems,
   listUnevaluated,
   putOffIncident,
   readOperatorNotification,
-  witnessIncident,
 } from '../../../coordinator/store/incidents/unconfirmed.ts'
 import { cause, storedMonitor } from '../../support/stored-monitor.ts'
 import { newId } from '../../support/watched-monitor.ts'
@@ -134,12 +134,12 @@ describe('an unconfirmed incident', () => {
   test('is noted as seen by a quorum, with what it saw, and as seen no longer', async () => {
     const cause = { outcome: 'timeout', place: 'our_side', text: 'our probe unproven' } as const
     const id = await open('unconfirmed')
-    await witnessIncident(stage.sql, named(id), { at_ms: 1_800_000_000_000, cause, vantages: [] })
+    await corroborateIncident(stage.sql, named(id), { at_ms: 1_800_000_000_000, cause, vantages: [] })
     expect(await read(id)).toMatchObject({
       witnessed_at: 1_800_000_000_000,
       cause: { text: 'our probe unproven' },
     })
-    await witnessIncident(stage.sql, named(id), null)
+    await corroborateIncident(stage.sql, named(id), null)
     expect(await read(id)).toMatchObject({ witnessed_at: null, cause: { text: 'our probe unproven' } })
   })
 

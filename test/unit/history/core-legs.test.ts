@@ -35,7 +35,7 @@ type World = {
 }
 
 /** What probe and responder record of it: whole milliseconds, by clocks that are wrong. */
-function witnessed(
+function corroborated(
   world: World,
   stepAt = Number.POSITIVE_INFINITY,
   stepMs = 0,
@@ -87,7 +87,7 @@ describe('in any world whose clocks nobody sets', () => {
   it('the true offset lies within the bound, no step is seen, and every true leg lies in its interval', () => {
     fc.assert(
       fc.property(world, (given) => {
-        const { tests, aheadAt } = witnessed(given)
+        const { tests, aheadAt } = corroborated(given)
         const runs = tests.map(legRunOf)
         const { clock, legs } = readLegs(runs, lastReturnMs(runs))
         if (clock === null) return false
@@ -130,7 +130,7 @@ describe('a clock that somebody sets', () => {
     })
     fc.assert(
       fc.property(worlds, ({ before, after, step, clock: given }) => {
-        const { tests, aheadAt } = witnessed(
+        const { tests, aheadAt } = corroborated(
           { ...given, passages: [...before, ...after] },
           before.length,
           step,

@@ -1,6 +1,9 @@
 /** Votes and witnesses. Each row says why. */
 import { describe, expect, test } from 'vitest'
-import { type FailureDomain, witnesses } from '../../../coordinator/core/evaluation/failure-domain.ts'
+import {
+  type FailureDomain,
+  independentLocations,
+} from '../../../coordinator/core/evaluation/failure-domain.ts'
 import {
   type Ballot,
   decide,
@@ -38,9 +41,9 @@ describe('witnesses', () => {
     ],
     ['two pairs', [place('eu', 1), place('us', 2), place('ap', 1), place('sa', 2)], 2],
   ])('%s', (_, domains, count) => {
-    const groups = witnesses(domains)
+    const groups = independentLocations(domains)
     expect(new Set(groups).size).toBe(count)
-    const reversed = witnesses(domains.toReversed()).toReversed()
+    const reversed = independentLocations(domains.toReversed()).toReversed()
     for (const [i, a] of groups.entries()) {
       for (const [j, b] of groups.entries()) expect(reversed[i] === reversed[j]).toBe(a === b)
     }

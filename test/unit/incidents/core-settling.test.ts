@@ -3,6 +3,7 @@
  */
 import { describe, expect, test } from 'vitest'
 import type { Outcome } from '../../../common/wire/results.ts'
+import { newIncident } from '../../../coordinator/core/evaluation/confirmation.ts'
 import { evaluate, initialMonitorState } from '../../../coordinator/core/evaluation/evaluate.ts'
 import type {
   Evidence,
@@ -10,7 +11,6 @@ import type {
   MonitorState,
 } from '../../../coordinator/core/evaluation/evidence.ts'
 import { findPastOutage } from '../../../coordinator/core/evaluation/past-outage.ts'
-import { newIncident } from '../../../coordinator/core/evaluation/suspicion.ts'
 import type { TestFact } from '../../../coordinator/core/evaluation/verdict.ts'
 import { defaultRules } from '../../support/evaluation-setting.ts'
 

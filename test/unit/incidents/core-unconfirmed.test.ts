@@ -1,9 +1,9 @@
 /** When the customer hears of an outage that nobody can confirm, and how. */
 import { describe, expect, test } from 'vitest'
+import { isSeenByQuorum } from '../../../coordinator/core/evaluation/corroboration.ts'
 import type { Location, VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
 import { customerWord, type Unconfirmed } from '../../../coordinator/core/evaluation/unconfirmed.ts'
 import type { CastVote } from '../../../coordinator/core/evaluation/votes.ts'
-import { isWitnessedByQuorum } from '../../../coordinator/core/evaluation/witnessed.ts'
 
 const minuteMs = 60_000
 const seen: Unconfirmed = {
@@ -42,21 +42,19 @@ describe('what a quorum saw', () => {
   const unproven = (region: string) => cast(region, 'abstain', 'probe_unproven')
 
   test('proven or not, unless somebody saw it pass', () => {
-    expect(isWitnessedByQuorum([unproven('eu'), cast('us', 'fail', 'failed')], 2)).toBe(true)
-    expect(isWitnessedByQuorum([unproven('eu'), unproven('us'), cast('ap', 'pass', 'returned')], 2)).toBe(
-      false,
-    )
+    expect(isSeenByQuorum([unproven('eu'), cast('us', 'fail', 'failed')], 2)).toBe(true)
+    expect(isSeenByQuorum([unproven('eu'), unproven('us'), cast('ap', 'pass', 'returned')], 2)).toBe(false)
   })
 
   test.each(['sender_blocked', 'not_run', 'never_passed_greylisting', 'fails_widely'] as const)(
     'never by who abstains as %s',
     (reason) => {
-      expect(isWitnessedByQuorum([unproven('eu'), cast('us', 'abstain', reason)], 2)).toBe(false)
+      expect(isSeenByQuorum([unproven('eu'), cast('us', 'abstain', reason)], 2)).toBe(false)
     },
   )
 
   test('by witnesses, and not by two probes in one region', () => {
     const twin = { ...unproven('eu'), probe_id: 'eu-2' }
-    expect(isWitnessedByQuorum([unproven('eu'), twin], 2)).toBe(false)
+    expect(isSeenByQuorum([unproven('eu'), twin], 2)).toBe(false)
   })
 })

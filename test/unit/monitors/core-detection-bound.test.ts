@@ -12,7 +12,7 @@ import {
   type Timing,
   watchersNow,
 } from '../../../coordinator/core/promise/detection-bound.ts'
-import { boundMs, witnessCount } from '../../sim/oracle.ts'
+import { boundMs, independentCount } from '../../sim/oracle.ts'
 import { promptWorld } from '../../sim/sweep.ts'
 import { sampleTimes } from '../../support/sample-settings.ts'
 
@@ -178,7 +178,9 @@ describe('the oracle of the simulator, which knows none of this, allows as much'
           startsMs: (index * rules.period_s * 1000) / 8,
         }))
         const allowed =
-          witnessCount(subset.map(domainOf)) < quorum ? null : boundMs({ ...setting, probes }, healthy) / 1000
+          independentCount(subset.map(domainOf)) < quorum
+            ? null
+            : boundMs({ ...setting, probes }, healthy) / 1000
         expect(boundS(rules, watchersNow(status)), `vantages ${subset}`).toBe(allowed)
       }
     },

@@ -13,7 +13,7 @@ import {
 } from './votes.ts'
 
 /** As many independent locations as the quorum needs saw a failure, proven or not, and none saw a pass. */
-export function isWitnessedByQuorum(votes: readonly CastVote[], quorum: number): boolean {
+export function isSeenByQuorum(votes: readonly CastVote[], quorum: number): boolean {
   const seen = votes.map(
     (cast): Ballot => ({
       domain: cast.vantage.domain,

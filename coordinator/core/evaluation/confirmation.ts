@@ -1,48 +1,52 @@
 /** The one open question about a monitor: a failing test opens it, and the votes or its deadline end it. */
-import { answerMs, askMissing } from './asking.ts'
+import { answerMs, askMissing } from './confirmation-jobs.ts'
+import { otherRounds, roundMs } from './confirmation-round.ts'
+import { isBeyondConfirmation, isSeenByQuorum } from './corroboration.ts'
 import type {
+  Confirmation,
   Effect,
   Evaluation,
   Moment,
   MonitorRules,
   MonitorState,
   OpenIncident,
-  Suspicion,
 } from './evidence.ts'
 import { isSeries } from './flapping.ts'
 import { hedge } from './hedge.ts'
-import { openEffect, outageAsKnown, withWitnesses } from './incident-opening.ts'
-import { otherQuestions, questionMs } from './question.ts'
+import { openEffect, outageAsKnown, withCorroboration } from './incident-opening.ts'
 import { decide, type Quorum } from './quorum.ts'
 import { lastPass, settleUpTo } from './settled.ts'
 import { seatSubstitutes } from './substitutes.ts'
 import {
   type CastVote,
+  confirmationVotes,
   decideWithoutAbsent,
   decisiveVotes,
   hardFailureLasted,
   hasTooFewLocations,
   holdMs,
   rejectionsFallShort,
-  suspicionVotes,
   tallyVotes,
   viewOf,
 } from './votes.ts'
-import { isBeyondConfirmation, isWitnessedByQuorum } from './witnessed.ts'
 
-export function evaluateSuspicion(state: MonitorState, suspicion: Suspicion, moment: Moment): Evaluation {
+export function evaluateConfirmation(
+  state: MonitorState,
+  confirmation: Confirmation,
+  moment: Moment,
+): Evaluation {
   const { rules, evidence, nowMs } = moment
-  const staffing = seatSubstitutes(suspicion, moment)
-  const answer = (question: Suspicion) => answerOf(question, staffing.moment)
+  const staffing = seatSubstitutes(confirmation, moment)
+  const answer = (round: Confirmation) => answerOf(round, staffing.moment)
   const first = answer(staffing.suspicion)
-  const others = otherQuestions(state, staffing.suspicion, staffing.moment).map(answer)
+  const others = otherRounds(state, staffing.suspicion, staffing.moment).map(answer)
   const down = [first, ...others].find(({ isDown }) => isDown)
   if (down !== undefined) return declareDown(state, down, moment)
   if (isSettled(first.result)) {
     const open = others.findLast(({ result }) => !isSettled(result))
     if (open === undefined) return settle(state, first.votes, first.result, moment)
     // The first question is answered. The next one is about what has begun to fail since.
-    const next = evaluateSuspicion(state, open.question, moment)
+    const next = evaluateConfirmation(state, open.question, moment)
     return { ...next, effects: [...staffing.effects, ...next.effects] }
   }
   const { question, deadlineMs, held } = first
@@ -54,9 +58,12 @@ export function evaluateSuspicion(state: MonitorState, suspicion: Suspicion, mom
   const open = unconfirmed ? newIncident('unconfirmed', question.since_ms, nowMs) : state.incident
   // In an incident that was open already, the question still gets its time: a first failure alerts nobody.
   const isDue = nowMs >= deadlineMs || state.incident?.witnessed === true
-  const witnessed = isFinal || (isDue && isWitnessedByQuorum(votes, rules.quorum))
+  const witnessed = isFinal || (isDue && isSeenByQuorum(votes, rules.quorum))
   const since = witnessed && state.reason === 'too_few_witnesses' ? { since_ms: question.since_ms } : {}
-  const { incident, effects: witnessing } = withWitnesses(open, unconfirmed, votes, { witnessed, ...since })
+  const { incident, effects: corroborating } = withCorroboration(open, unconfirmed, votes, {
+    witnessed,
+    ...since,
+  })
   // Another question may be about failures that began earlier, and have lasted long enough sooner.
   const holdEndsMs = held ? Math.min(...[first, ...others].flatMap(holdEndsOf(rules))) : null
   const waiting = { deadlineMs, holdEndsMs, incidentOpen: incident !== null }
@@ -66,7 +73,7 @@ export function evaluateSuspicion(state: MonitorState, suspicion: Suspicion, mom
   const next = { ...state, suspicion: { ...asking.suspicion, asked: hedging.asked }, hedge: null, incident }
   return {
     state: turn(next, ...decisionSoFar(next, votes, held), nowMs),
-    effects: [...opening, ...witnessing, ...staffing.effects, ...asking.effects, ...hedging.effects],
+    effects: [...opening, ...corroborating, ...staffing.effects, ...asking.effects, ...hedging.effects],
     wake_ms: asking.wakeMs,
     votes: votes.map(viewOf),
   }
@@ -76,7 +83,7 @@ export const isSettled = (result: Quorum): result is 'up' | 'partial' =>
   result === 'up' || result === 'partial'
 
 export type Answer = {
-  question: Suspicion
+  question: Confirmation
   votes: CastVote[]
   result: Quorum
   deadlineMs: number
@@ -85,14 +92,14 @@ export type Answer = {
   isDown: boolean
 }
 
-export function answerOf(question: Suspicion, moment: Moment): Answer {
+export function answerOf(question: Confirmation, moment: Moment): Answer {
   const { rules, evidence, nowMs } = moment
-  const votes = suspicionVotes(question, moment)
+  const votes = confirmationVotes(question, moment)
   // Nobody could answer while no coordinator was there: after a break the time to answer starts anew. A
   // timeout that was raised meanwhile counts too.
   const deadlineMs = Math.max(
     question.deadline_ms,
-    question.since_ms + questionMs(rules),
+    question.since_ms + roundMs(rules),
     evidence.observing_since_ms + answerMs(rules),
   )
   const inTime = decide(tallyVotes(votes), rules.quorum)
@@ -116,10 +123,10 @@ const holdEndsOf =
     )
 
 /** Although the others agree, nobody is woken before the suspecting vantage has lost its re-test too. */
-const isRetestAwaited = (votes: CastVote[], suspicion: Suspicion): boolean =>
+const isRetestAwaited = (votes: CastVote[], confirmation: Confirmation): boolean =>
   votes.some(
     ({ probe_id, reason, vantage }) =>
-      probe_id === suspicion.first_probe_id && reason === 'retest_awaited' && !vantage.lost,
+      probe_id === confirmation.first_probe_id && reason === 'retest_awaited' && !vantage.lost,
   )
 
 /** The decision for as long as the votes make none. */

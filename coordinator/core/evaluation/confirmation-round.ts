@@ -3,19 +3,19 @@
  * and has begun to fail asks another: has mail stopped since then? Without these, passes from before a new
  * outage would speak against it for as long as an older trouble at one vantage is under discussion.
  */
-import { answerMs, reportGraceMs } from './asking.ts'
-import type { Moment, MonitorRules, MonitorState, Suspicion } from './evidence.ts'
+import { answerMs, reportGraceMs } from './confirmation-jobs.ts'
+import type { Confirmation, Moment, MonitorRules, MonitorState } from './evidence.ts'
 import { settledMs } from './settled.ts'
 import { isExtra, isHardFailure, type TestFact } from './verdict.ts'
 import { beganToFail, failingRun, isStale } from './votes.ts'
 
 /** The suspicion that the evidence opens, or null. Old news opens nothing. */
-export const openSuspicion = (state: MonitorState, moment: Moment): Suspicion | null =>
-  suspicionBy(newsOf, state, moment)
+export const openConfirmation = (state: MonitorState, moment: Moment): Confirmation | null =>
+  confirmationBy(newsOf, state, moment)
 
 /** The suspicion of a moment in the past: nobody can be asked any more, so every failure counts. */
-export const pastSuspicion = (state: MonitorState, moment: Moment): Suspicion | null =>
-  suspicionBy((failures) => failures, state, moment)
+export const pastConfirmation = (state: MonitorState, moment: Moment): Confirmation | null =>
+  confirmationBy((failures) => failures, state, moment)
 
 /**
  * The failures that may open a question, of those that a vantage's newest tests end with. It is news when a
@@ -41,7 +41,7 @@ function newsOf(
 }
 
 /** Opened by the failure that ended first, of those that count and are not settled. */
-function suspicionBy(counted: typeof newsOf, state: MonitorState, moment: Moment): Suspicion | null {
+function confirmationBy(counted: typeof newsOf, state: MonitorState, moment: Moment): Confirmation | null {
   const { rules, evidence, nowMs } = moment
   const openers = evidence.vantages.flatMap((vantage) => {
     const [newest] = vantage.tests
@@ -65,35 +65,35 @@ function suspicionBy(counted: typeof newsOf, state: MonitorState, moment: Moment
 }
 
 /** Oldest first; each keeps the requests that were made since its first failing test. */
-export function otherQuestions(
+export function otherRounds(
   state: MonitorState,
-  suspicion: Suspicion,
+  confirmation: Confirmation,
   { rules, evidence, nowMs }: Moment,
-): Suspicion[] {
-  const questions = evidence.vantages.flatMap((location): Suspicion[] => {
+): Confirmation[] {
+  const rounds = evidence.vantages.flatMap((location): Confirmation[] => {
     const test = beganToFail(location, settledMs(state, location) + 1)
-    if (test === null || test.id === suspicion.first_test_id) return []
+    if (test === null || test.id === confirmation.first_test_id) return []
     return [
       {
-        ...suspicion,
+        ...confirmation,
         first_test_id: test.id,
         first_probe_id: location.probe_id,
         since_ms: test.started_ms,
         deadline_ms: deadlineOf(test, false, rules, Math.min(nowMs, test.finished_ms)),
-        asked: askedSince(test.started_ms, suspicion.asked),
+        asked: askedSince(test.started_ms, confirmation.asked),
       },
     ]
   })
-  return questions.sort((a, b) => a.since_ms - b.since_ms)
+  return rounds.sort((a, b) => a.since_ms - b.since_ms)
 }
 
-const askedSince = (sinceMs: number, asked: Suspicion['asked']): Suspicion['asked'] =>
+const askedSince = (sinceMs: number, asked: Confirmation['asked']): Confirmation['asked'] =>
   Object.fromEntries(Object.entries(asked).filter(([, askedMs]) => askedMs >= sinceMs))
 
 /**
  * How long a question stays open after its first failing test was sent: two timeouts and the wait between.
  */
-export const questionMs = (rules: MonitorRules): number =>
+export const roundMs = (rules: MonitorRules): number =>
   (2 * rules.timeout_s + rules.retest_wait_s) * 1000 + reportGraceMs
 
 /**
@@ -104,5 +104,5 @@ export const questionMs = (rules: MonitorRules): number =>
 function deadlineOf(test: TestFact, failedBefore: boolean, rules: MonitorRules, nowMs: number): number {
   const hardMs = isHardFailure(test.outcome) ? rules.hard_confirm_s * 1000 + answerMs(rules) : 0
   const rhythmMs = failedBefore ? Math.min(rules.open_period_s, rules.period_s) * 1000 + answerMs(rules) : 0
-  return Math.max(test.started_ms + Math.max(questionMs(rules), hardMs, rhythmMs), nowMs + answerMs(rules))
+  return Math.max(test.started_ms + Math.max(roundMs(rules), hardMs, rhythmMs), nowMs + answerMs(rules))
 }

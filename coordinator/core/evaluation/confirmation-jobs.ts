@@ -1,7 +1,7 @@
 /** Which vantages are asked for a test out of turn while a suspicion is open, and when to judge again. */
 
 import { unnoticedMs } from '../fleet/probe-clock.ts'
-import type { Effect, Location, MonitorRules, Suspicion } from './evidence.ts'
+import type { Confirmation, Effect, Location, MonitorRules } from './evidence.ts'
 import { selfCheckWaitMs } from './verdict.ts'
 import { beganToFail, type CastVote, testsItself, testsSince } from './votes.ts'
 
@@ -26,7 +26,7 @@ export type Waiting = {
 }
 
 type Round = Waiting & {
-  suspicion: Suspicion
+  suspicion: Confirmation
   /** When vantages began to fail. */
   failingMs: number[]
   rules: MonitorRules
@@ -35,12 +35,12 @@ type Round = Waiting & {
 
 /** Asks every vantage whose time has come; `wakeMs` is when the next one's comes, or a vote may change. */
 export function askMissing(
-  suspicion: Suspicion,
+  suspicion: Confirmation,
   votes: readonly CastVote[],
   waiting: Waiting,
   rules: MonitorRules,
   nowMs: number,
-): { suspicion: Suspicion; effects: Effect[]; wakeMs: number } {
+): { suspicion: Confirmation; effects: Effect[]; wakeMs: number } {
   const failingMs = votes.flatMap(({ vantage }) => beganToFail(vantage, suspicion.since_ms)?.started_ms ?? [])
   const round = { ...waiting, suspicion, failingMs, rules, nowMs }
   const asked = { ...suspicion.asked }
