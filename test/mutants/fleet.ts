@@ -177,7 +177,7 @@ export const noticeMutants: Mutant[] = [
 export const fleetMutants: Mutant[] = [
   {
     name: 'guard-never-ends',
-    file: 'coordinator/core/fleet/fleet-guard.ts',
+    file: 'coordinator/core/fleet/mass-outage-hold.ts',
     find: 'holdUntilMs: nowMs < untilMs ? untilMs : null,',
     replace: 'holdUntilMs: nowMs + holdMs,',
     why: 'The fleet guard holds pages for three minutes and ends by itself.',
@@ -188,9 +188,9 @@ export const fleetMutants: Mutant[] = [
   },
   {
     name: 'guard-begins-again',
-    file: 'coordinator/core/fleet/fleet-guard.ts',
-    find: 'nowMs > guard.seen_ms + apartMs',
-    replace: 'nowMs > guard.since_ms + holdMs',
+    file: 'coordinator/core/fleet/mass-outage-hold.ts',
+    find: 'nowMs > hold.seen_ms + apartMs',
+    replace: 'nowMs > hold.since_ms + holdMs',
     why: 'A mass failure that goes on is guarded once.',
     caughtBy: {
       file: guard,
@@ -218,7 +218,7 @@ export const fleetMutants: Mutant[] = [
   },
   {
     name: 'blindness-told-monitor-by-monitor',
-    file: 'coordinator/core/fleet/blind-spell.ts',
+    file: 'coordinator/core/fleet/monitoring-outage.ts',
     find: 'if (unevaluated <= fewMax) return',
     replace: 'if (unevaluated <= fewMax * 1000) return',
     why: 'One fault of ours is one page to the operator, not one a monitor.',
@@ -229,7 +229,7 @@ export const fleetMutants: Mutant[] = [
   },
   {
     name: 'blind-spell-hides-what-joins',
-    file: 'coordinator/core/fleet/blind-spell.ts',
+    file: 'coordinator/core/fleet/monitoring-outage.ts',
     find: 'if (nowMs < spell.told_ms + tellAgainMs) return',
     replace: 'if (nowMs < spell.told_ms + 1000 * tellAgainMs) return',
     why: 'What joins a spell that lasts is told of, once an hour at most.',

@@ -8,7 +8,7 @@
  *
  * The contract's bound holds while all planned vantages are well. While some are away a larger one holds, or
  * none if the others make no quorum. A mass failure may hold the page for three minutes more
- * (fleet-guard.ts).
+ * (mass-outage-hold.ts).
  */
 
 import { followUpTimes } from '../../../common/follow-up.ts'

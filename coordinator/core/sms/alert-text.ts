@@ -7,12 +7,12 @@ import { selfAlertText, selfRecoveryText } from './self-alert-text.ts'
 import { listed, wholly } from './system-text.ts'
 import { testSmsText } from './test-sms.ts'
 import {
-  blindOverText,
-  blindText,
   closedText,
   downText,
   fleetText,
   maybeDownText,
+  monitoringOutageOverText,
+  monitoringOutageText,
   notWatchedText,
   pastText,
   resolvedText,
@@ -57,9 +57,9 @@ export function smsText(given: Alert, linkRoom = 0): string {
     case 'fleet':
       return fleetText(alert, alert.until_ms, alert.code, linkRoom)
     case 'blind':
-      return blindText(alert.unjudged, alert.code, linkRoom)
+      return monitoringOutageText(alert.unjudged, alert.code, linkRoom)
     case 'blind_over':
-      return blindOverText(alert)
+      return monitoringOutageOverText(alert)
     case 'sms_exceeded':
       return smsExceededText(alert)
     case 'warning':

@@ -95,14 +95,14 @@ export function fleetText(
 }
 
 /** To the operator: nobody can tell whether the mail of many monitors works. */
-export function blindText(unevaluated: number, code: string, linkRoom = 0): string {
+export function monitoringOutageText(unevaluated: number, code: string, linkRoom = 0): string {
   const what = `BLIND ${unevaluated} or more monitors have unknown status: too few healthy probes`
   const look = '. Check the probes and reference servers'
   return compose([fixed(`${what}${look}`, what), codeOf({ code })], linkRoom)
 }
 
 /** `unevaluated`: how many monitors still cannot be judged. */
-export function blindOverText(spell: {
+export function monitoringOutageOverText(spell: {
   code: string
   since_ms: number
   over_ms: number

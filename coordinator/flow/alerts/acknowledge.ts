@@ -5,7 +5,7 @@ import { countQueued } from '../../store/alerts/outbox.ts'
 import { lockOwner, reviewSubjects } from '../../store/alerts/reviews.ts'
 import { announce } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
-import { lockBlindSpell } from '../../store/fleet/fleet.ts'
+import { lockMonitoringOutage } from '../../store/fleet/fleet.ts'
 import { listUnevaluated, putOffIncident } from '../../store/incidents/unconfirmed.ts'
 import type { Transaction } from '../context.ts'
 import { logIncidentEvent } from './write-notifications.ts'
@@ -63,7 +63,7 @@ async function note(tx: Transaction, incident: Key, by: string | null): Promise<
  * monitoring outage counts for all its incidents.
  */
 async function putOff(tx: Transaction, incident: Key, by: string): Promise<boolean> {
-  const { spell } = await lockBlindSpell(tx.sql)
+  const { spell } = await lockMonitoringOutage(tx.sql)
   const others = spell?.incident_id === incident.id ? await listUnevaluated(tx.sql) : []
   let isNew = false
   for (const one of [incident, ...others.filter(({ id }) => id !== incident.id)]) {

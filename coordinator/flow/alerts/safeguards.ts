@@ -10,7 +10,7 @@ import { saveHeld } from '../../store/alerts/escalations.ts'
 import { countUnevaluatedSystems, readOperatorNotification } from '../../store/incidents/unconfirmed.ts'
 import type { Transaction } from '../context.ts'
 import { massOutageHold } from '../fleet/fleet.ts'
-import { notifyUnevaluated } from '../incidents/blind-spell.ts'
+import { notifyUnevaluated } from '../incidents/monitoring-outage.ts'
 
 /** By then all gateways in a row have answered, or timed out. */
 const sendingMsMax = 45_000

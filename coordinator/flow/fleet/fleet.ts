@@ -7,15 +7,15 @@ import { isoTime } from '../../../common/durations.ts'
 import type { IncidentSubject, Look } from '../../core/alerting/inputs.ts'
 import { contradictionWindowMs, isContradicted } from '../../core/evaluation/contradiction.ts'
 import { failsWidely, isRejectedWidely } from '../../core/evaluation/verdict.ts'
-import { fleetWindowMs, guardFleet, holdMs } from '../../core/fleet/fleet-guard.ts'
+import { fleetWindowMs, holdMs, reviewMassOutageHold } from '../../core/fleet/mass-outage-hold.ts'
 import { countByProbe, total } from '../../core/fleet/system-counts.ts'
 import {
   countWatchedDomains,
   loadFailures,
   loadRejections,
   lockFleet,
-  readFleetGuard,
-  saveFleetGuard,
+  readMassOutageHold,
+  saveMassOutageHold,
   saveProbeCounts,
 } from '../../store/fleet/fleet.ts'
 import { notifyOperator } from '../alerts/write-notifications.ts'
@@ -61,15 +61,15 @@ export async function massOutageHold(
   fresh: IncidentSubject | undefined,
   nowMs: number,
 ): Promise<Look['mass_outage']> {
-  const known = await readFleetGuard(tx.sql)
+  const known = await readMassOutageHold(tx.sql)
   if (fresh === undefined || nowMs < (known.seen_ms ?? 0) + recountMs) {
     const until_ms = (known.since_ms ?? 0) + holdMs
     return until_ms > nowMs ? { until_ms, ...known.fleet } : null
   }
   const { guard, fleet } = await lockFleet(tx.sql, fleetWindowMs)
-  const { guard: next, holdUntilMs: until_ms, begins } = guardFleet(guard, fleet, nowMs)
+  const { guard: next, holdUntilMs: until_ms, begins } = reviewMassOutageHold(guard, fleet, nowMs)
   if (next.since_ms !== guard.since_ms || next.seen_ms !== guard.seen_ms)
-    await saveFleetGuard(tx.sql, next, fleet)
+    await saveMassOutageHold(tx.sql, next, fleet)
   if (until_ms === null) return null
   if (begins) {
     const { code } = fresh.incident

@@ -28,8 +28,8 @@ import { corroborateIncident } from '../../store/incidents/unconfirmed.ts'
 import { assignedProbes } from '../../store/monitors/monitors.ts'
 import { logIncidentEvent } from '../alerts/write-notifications.ts'
 import type { Transaction } from '../context.ts'
-import { endBlindSpell } from './blind-spell.ts'
 import { findCause } from './cause.ts'
+import { endMonitoringOutage } from './monitoring-outage.ts'
 
 type Opening = Extract<Effect, { kind: 'open_incident' }>
 type Confirmation = Extract<Effect, { kind: 'confirm_incident' }>
@@ -102,7 +102,7 @@ export async function confirmOpenIncident(
     votes,
   })
   await noteChange(tx, customer_id, incidentId)
-  await endBlindSpell(tx, monitor.now_ms)
+  await endMonitoringOutage(tx, monitor.now_ms)
 }
 
 async function noteChange(tx: Transaction, customer_id: string, id: string): Promise<void> {
@@ -173,7 +173,7 @@ export async function resolveOpenIncident(
   })
   if (by === 'resolved') await testJoined(tx, customer_id, incidentId)
   if ((await readIncident(tx.sql, customer_id, incidentId))?.kind === 'unconfirmed')
-    await endBlindSpell(tx, now_ms)
+    await endMonitoringOutage(tx, now_ms)
   await noteChange(tx, customer_id, incidentId)
 }
 

@@ -178,14 +178,14 @@ export async function countQueued(sql: Sql, { customer_id, id }: { customer_id: 
 }
 
 /** Cancels the alerts about a monitoring outage that is over, and returns who is to hear of its end. */
-export async function withdrawBlind(sql: Sql, incidentId: string): Promise<Destination[]> {
-  const ofSpell = sql`incident_id = ${incidentId} and kind = 'blind'`
+export async function withdrawMonitoringOutage(sql: Sql, incidentId: string): Promise<Destination[]> {
+  const ofMonitoringOutage = sql`incident_id = ${incidentId} and kind = 'blind'`
   await changeNotifications(
     sql,
     sql`state = 'cancelled'`,
-    sql`${ofSpell} and state = 'pending' and ${isToPerson(sql)}`,
+    sql`${ofMonitoringOutage} and state = 'pending' and ${isToPerson(sql)}`,
   )
   return await sql<Destination[]>`
     select distinct recipient, contact_method_id, channel, address from pages
-    where ${ofSpell} and (${isHeard(sql)} or state = 'pending') order by address`
+    where ${ofMonitoringOutage} and (${isHeard(sql)} or state = 'pending') order by address`
 }

@@ -2,8 +2,8 @@
 
 import type { Outcome } from '../../../common/wire/results.ts'
 import type { ProbeFailure } from '../../core/evaluation/contradiction.ts'
-import type { BlindSpell } from '../../core/fleet/blind-spell.ts'
-import { type Fleet, type FleetGuard, fleetOf } from '../../core/fleet/fleet-guard.ts'
+import { type Fleet, fleetOf, type MassOutageHold } from '../../core/fleet/mass-outage-hold.ts'
+import type { MonitoringOutage } from '../../core/fleet/monitoring-outage.ts'
 import type { CountsByCustomer } from '../../core/fleet/system-counts.ts'
 import { clockLacks } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
@@ -19,8 +19,11 @@ import { ofTarget, targetDomain } from '../monitors/monitors.ts'
  * the other. An outage that was over before we heard of it counts too; it is resolved as it opens. One in
  * maintenance does not count: it was announced, and is no sign of trouble of our own.
  */
-export async function lockFleet(sql: Sql, windowMs: number): Promise<{ guard: FleetGuard; fleet: Fleet }> {
-  const [row] = await sql<(FleetGuard & { watched: number })[]>`
+export async function lockFleet(
+  sql: Sql,
+  windowMs: number,
+): Promise<{ guard: MassOutageHold; fleet: Fleet }> {
+  const [row] = await sql<(MassOutageHold & { watched: number })[]>`
     select since_at as since_ms, seen_at as seen_ms, watched from fleet for update`
   const [count] = await sql<{ domains: number; servers: number }[]>`
     select count(distinct ${targetDomain(sql)})::int as domains,
@@ -35,17 +38,17 @@ export async function lockFleet(sql: Sql, windowMs: number): Promise<{ guard: Fl
 }
 
 /** `fleet`: as it was last counted. */
-export const readFleetGuard = async (sql: Sql) =>
+export const readMassOutageHold = async (sql: Sql) =>
   only(
-    await sql<(FleetGuard & { fleet: Fleet })[]>`
+    await sql<(MassOutageHold & { fleet: Fleet })[]>`
       select since_at as since_ms, seen_at as seen_ms,
         coalesce(counts, '{"failing": 0, "watched": 0}') as fleet
       from fleet`,
   )
 
-export async function saveFleetGuard(
+export async function saveMassOutageHold(
   sql: Sql,
-  { since_ms, seen_ms }: FleetGuard,
+  { since_ms, seen_ms }: MassOutageHold,
   fleet: Fleet,
 ): Promise<void> {
   await sql`update fleet set since_at = ${since_ms}, seen_at = ${seen_ms}, counts = ${sql.json(fleet)}`
@@ -58,19 +61,21 @@ const unevaluatedMax = 1000
  * Locks the spell until the transaction ends, and counts the open unconfirmed incidents outside
  * maintenance. `added`: how many of them are the caller's, which do not count towards the maximum.
  */
-export async function lockBlindSpell(
+export async function lockMonitoringOutage(
   sql: Sql,
   added = 0,
-): Promise<{ spell: BlindSpell | null; unjudged: number }> {
-  const [row] = await sql<{ blind_spell: BlindSpell | null }[]>`select blind_spell from fleet for update`
+): Promise<{ spell: MonitoringOutage | null; unjudged: number }> {
+  const [row] = await sql<
+    { blind_spell: MonitoringOutage | null }[]
+  >`select blind_spell from fleet for update`
   const [count] = await sql<{ unjudged: number }[]>`
     select count(*)::int as unjudged
     from (select from ${unevaluatedIncidents(sql)} limit ${unevaluatedMax + added}) i`
   return { spell: row?.blind_spell ?? null, unjudged: count?.unjudged ?? 0 }
 }
 
-export async function saveBlindSpell(sql: Sql, spell: BlindSpell | null): Promise<void> {
-  await sql`update fleet set blind_spell = ${spell === null ? null : sql.json(spell)}`
+export async function saveMonitoringOutage(sql: Sql, outage: MonitoringOutage | null): Promise<void> {
+  await sql`update fleet set blind_spell = ${outage === null ? null : sql.json(outage)}`
 }
 
 /** Counts the watched mail domains again, every ten minutes. Very many change their share more slowly. */

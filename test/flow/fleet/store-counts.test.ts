@@ -3,10 +3,10 @@
 import { expect, test } from 'vitest'
 import { saveHeld } from '../../../coordinator/store/alerts/escalations.ts'
 import {
-  lockBlindSpell,
   lockFleet,
-  saveBlindSpell,
-  saveFleetGuard,
+  lockMonitoringOutage,
+  saveMassOutageHold,
+  saveMonitoringOutage,
 } from '../../../coordinator/store/fleet/fleet.ts'
 import { closeIncident, confirmIncident } from '../../../coordinator/store/incidents/incident-log.ts'
 import { cause, storedMonitor } from '../../support/stored-monitor.ts'
@@ -67,7 +67,7 @@ test('counts an outage that was over before we heard of it', async () => {
 })
 
 test('counts what cannot be judged, unless maintenance holds it, it is over or it is judged', async () => {
-  const unevaluated = async () => (await lockBlindSpell(stage.sql)).unjudged
+  const unevaluated = async () => (await lockMonitoringOutage(stage.sql)).unjudged
   const before = await unevaluated()
   const id = await open('unconfirmed')
   expect(await unevaluated()).toBe(before + 1)
@@ -94,24 +94,24 @@ test('has one blind spell, which one transaction after the other sees', async ()
   const times = { since_ms: 1, told_ms: 2, round: 3 }
   const spell = { customer_id: customerId(), incident_id: newId(), code: 'K7QX', ...times }
   const saving = await holding(async (sql) => {
-    await lockBlindSpell(sql)
-    await saveBlindSpell(sql, spell)
+    await lockMonitoringOutage(sql)
+    await saveMonitoringOutage(sql, spell)
   })
-  const looking = lockBlindSpell(stage.sql)
+  const looking = lockMonitoringOutage(stage.sql)
   await saving.end()
   expect((await looking).spell).toEqual(spell)
-  await saveBlindSpell(stage.sql, null)
-  expect((await lockBlindSpell(stage.sql)).spell).toBeNull()
+  await saveMonitoringOutage(stage.sql, null)
+  expect((await lockMonitoringOutage(stage.sql)).spell).toBeNull()
 })
 
 test('has one guard, which one transaction after the other sees', async () => {
   const guard = { since_ms: await stage.nowMs(), seen_ms: await stage.nowMs() }
   const saving = await holding(async (sql) => {
-    await saveFleetGuard(sql, guard, (await lockFleet(sql, windowMs)).fleet)
+    await saveMassOutageHold(sql, guard, (await lockFleet(sql, windowMs)).fleet)
   })
   const looking = look()
   await saving.end()
   expect((await looking).guard).toEqual(guard)
-  await saveFleetGuard(stage.sql, { since_ms: null, seen_ms: null }, { failing: 0, watched: 0 })
+  await saveMassOutageHold(stage.sql, { since_ms: null, seen_ms: null }, { failing: 0, watched: 0 })
   expect((await look()).guard).toEqual({ since_ms: null, seen_ms: null })
 })

@@ -5,13 +5,13 @@ import { shortTime } from '../../../coordinator/core/alerts/short-time.ts'
 import { septets, toGsm7 } from '../../../coordinator/core/sms/gsm7.ts'
 import {
   addLink,
-  blindOverText,
-  blindText,
   closedText,
   downText,
   fleetText,
   markRepeat,
   maybeDownText,
+  monitoringOutageOverText,
+  monitoringOutageText,
   notWatchedText,
   pastText,
   resolvedText,
@@ -69,15 +69,25 @@ describe('the text of a page', () => {
       'FLEET 12 of 40 mail domains failing at once. Customer alerts held until 03:12 UTC 24 Nov. Check the probes. Code K7QX',
     ],
     [
-      blindText(500, 'K7QX'),
+      monitoringOutageText(500, 'K7QX'),
       'BLIND 500 or more monitors have unknown status: too few healthy probes. Check the probes and reference servers. Code K7QX',
     ],
     [
-      blindOverText({ code: 'K7QX', since_ms: facts.since_ms, over_ms: facts.resolved_ms, unjudged: 4 }),
+      monitoringOutageOverText({
+        code: 'K7QX',
+        since_ms: facts.since_ms,
+        over_ms: facts.resolved_ms,
+        unjudged: 4,
+      }),
       'BLIND OVER at 04:02 UTC 24 Nov, after 50 min 30 s: monitoring has resumed, 4 still unknown. Code K7QX',
     ],
     [
-      blindOverText({ code: 'K7QX', since_ms: facts.since_ms, over_ms: facts.resolved_ms, unjudged: 0 }),
+      monitoringOutageOverText({
+        code: 'K7QX',
+        since_ms: facts.since_ms,
+        over_ms: facts.resolved_ms,
+        unjudged: 0,
+      }),
       'BLIND OVER at 04:02 UTC 24 Nov, after 50 min 30 s: monitoring has resumed. Code K7QX',
     ],
     [

@@ -3,11 +3,15 @@
  * at most once an hour.
  */
 import { describe, expect, test } from 'vitest'
-import { type BlindSpell, isSpellOver, tellUnevaluated } from '../../../coordinator/core/fleet/blind-spell.ts'
+import {
+  isMonitoringOutageOver,
+  type MonitoringOutage,
+  tellUnevaluated,
+} from '../../../coordinator/core/fleet/monitoring-outage.ts'
 
 const min = 60_000
 const incident = { customer_id: 'customer', id: 'fifth', code: 'K7QX' }
-const begun = (): BlindSpell => {
+const begun = (): MonitoringOutage => {
   const { spell } = tellUnevaluated(null, 5, incident, 0)
   if (spell === null) throw new Error('five are a spell')
   return spell
@@ -39,6 +43,6 @@ describe('monitors that cannot be judged', () => {
   })
 
   test('are a spell until no more than four are left', () => {
-    expect([5, 4, 0].map(isSpellOver)).toEqual([false, true, true])
+    expect([5, 4, 0].map(isMonitoringOutageOver)).toEqual([false, true, true])
   })
 })

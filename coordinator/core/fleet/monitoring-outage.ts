@@ -5,7 +5,7 @@
  */
 
 /** Its pages and its all-clear belong to the incident that began it, and show that incident's code. */
-export type BlindSpell = {
+export type MonitoringOutage = {
   customer_id: string
   incident_id: string
   code: string
@@ -32,11 +32,11 @@ const tellAgainMs = 60 * 60_000
  * this one included, without those held by maintenance.
  */
 export function tellUnevaluated(
-  spell: BlindSpell | null,
+  spell: MonitoringOutage | null,
   unevaluated: number,
   incident: { customer_id: string; id: string; code: string },
   nowMs: number,
-): { spell: BlindSpell | null; telling: Telling } {
+): { spell: MonitoringOutage | null; telling: Telling } {
   if (unevaluated <= fewMax) return { spell, telling: 'alone' }
   if (spell === null) {
     const { customer_id, id: incident_id, code } = incident
@@ -53,4 +53,4 @@ export function tellUnevaluated(
  * Called when a monitor can be judged again, or is no longer watched. The all-clear names the few that are
  * left.
  */
-export const isSpellOver = (unevaluated: number): boolean => unevaluated <= fewMax
+export const isMonitoringOutageOver = (unevaluated: number): boolean => unevaluated <= fewMax

@@ -5,7 +5,7 @@
  */
 
 /** `since_ms`: when the mass failure began; `seen_ms`: when it was last seen. Both null: there is none. */
-export type FleetGuard = { since_ms: number | null; seen_ms: number | null }
+export type MassOutageHold = { since_ms: number | null; seen_ms: number | null }
 /** `failing`: how many mail domains have an open outage that was first reported within the window. */
 export type Fleet = { failing: number; watched: number }
 
@@ -28,18 +28,18 @@ const failingShare = 0.1
  * Called when an outage opens, which `fleet` includes. `holdUntilMs`: its page waits until then. `begins`:
  * the operator must be told.
  */
-export function guardFleet(
-  guard: FleetGuard,
+export function reviewMassOutageHold(
+  hold: MassOutageHold,
   { failing, watched }: Fleet,
   nowMs: number,
-): { guard: FleetGuard; holdUntilMs: number | null; begins: boolean } {
+): { guard: MassOutageHold; holdUntilMs: number | null; begins: boolean } {
   const isMass = failing >= failingMin && failing >= watched * failingShare
-  const isOver = guard.since_ms === null || guard.seen_ms === null || nowMs > guard.seen_ms + apartMs
+  const isOver = hold.since_ms === null || hold.seen_ms === null || nowMs > hold.seen_ms + apartMs
   if (isOver && !isMass) return { guard: { since_ms: null, seen_ms: null }, holdUntilMs: null, begins: false }
-  const sinceMs = isOver ? nowMs : (guard.since_ms ?? nowMs)
+  const sinceMs = isOver ? nowMs : (hold.since_ms ?? nowMs)
   const untilMs = sinceMs + holdMs
   return {
-    guard: { since_ms: sinceMs, seen_ms: isMass ? nowMs : guard.seen_ms },
+    guard: { since_ms: sinceMs, seen_ms: isMass ? nowMs : hold.seen_ms },
     holdUntilMs: nowMs < untilMs ? untilMs : null,
     begins: isOver,
   }

@@ -1,9 +1,9 @@
 /** Pages to the operator about monitors that cannot be judged: one page each, or one for many at once. */
 import type { IncidentSubject } from '../../core/alerting/inputs.ts'
 import { factsOf } from '../../core/alerting/wording.ts'
-import { isSpellOver, tellUnevaluated } from '../../core/fleet/blind-spell.ts'
-import { withdrawBlind } from '../../store/alerts/outbox.ts'
-import { lockBlindSpell, saveBlindSpell } from '../../store/fleet/fleet.ts'
+import { isMonitoringOutageOver, tellUnevaluated } from '../../core/fleet/monitoring-outage.ts'
+import { withdrawMonitoringOutage } from '../../store/alerts/outbox.ts'
+import { lockMonitoringOutage, saveMonitoringOutage } from '../../store/fleet/fleet.ts'
 import { logIncidentEvent, notifyOperator, writeNotifications } from '../alerts/write-notifications.ts'
 import type { Transaction } from '../context.ts'
 
@@ -14,13 +14,13 @@ export async function notifyUnevaluated(
   nowMs: number,
 ) {
   if (subjects.length === 0) return
-  const locked = await lockBlindSpell(tx.sql, subjects.length)
+  const locked = await lockMonitoringOutage(tx.sql, subjects.length)
   let { spell } = locked
   for (const [index, subject] of subjects.entries()) {
     const incident = { customer_id: subject.customer.id, id: subject.id, code: subject.incident.code }
     const unjudged = locked.unjudged - (subjects.length - 1 - index)
     const { spell: next, telling } = tellUnevaluated(spell, unjudged, incident, nowMs)
-    if (next !== spell) await saveBlindSpell(tx.sql, next)
+    if (next !== spell) await saveMonitoringOutage(tx.sql, next)
     spell = next
     if (telling === 'alone' || next === null) {
       await notifyOperator(tx, incident, nowMs, {
@@ -46,10 +46,10 @@ export async function notifyUnevaluated(
  * Called after an unconfirmed incident has ended or was confirmed. If that ends the blind spell, whoever
  * was told of it is told so.
  */
-export async function endBlindSpell(tx: Transaction, nowMs: number): Promise<void> {
-  const { spell, unjudged } = await lockBlindSpell(tx.sql)
-  if (spell === null || !isSpellOver(unjudged)) return
-  await saveBlindSpell(tx.sql, null)
+export async function endMonitoringOutage(tx: Transaction, nowMs: number): Promise<void> {
+  const { spell, unjudged } = await lockMonitoringOutage(tx.sql)
+  if (spell === null || !isMonitoringOutageOver(unjudged)) return
+  await saveMonitoringOutage(tx.sql, null)
   const { customer_id, incident_id: id, code, since_ms } = spell
   tx.logger.info({ unjudged, code }, 'the monitoring outage is over')
   const alert = { type: 'blind_over', code, since_ms, over_ms: nowMs, unjudged } as const
@@ -57,6 +57,6 @@ export async function endBlindSpell(tx: Transaction, nowMs: number): Promise<voi
     tx,
     { customer_id, id },
     { kind: 'blind_resolved', alert },
-    await withdrawBlind(tx.sql, id),
+    await withdrawMonitoringOutage(tx.sql, id),
   )
 }
