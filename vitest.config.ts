@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
-import { isUnheardFault } from './coordinator/store/db/faults.ts'
+import { isUnhandledDriverError } from './coordinator/store/db/errors.ts'
 import { ciReporter } from './test/support/ci-reporter.ts'
 
 // What Node has compiled once, types stripped, is read by all workers and by the processes that tests start.
@@ -41,7 +41,7 @@ export default defineConfig({
     maxWorkers: 2,
     reporters: ['default', ciReporter],
     // A coordinator's process ignores this one too. Tests run coordinators without that process.
-    onUnhandledError: (error) => !isUnheardFault(error),
+    onUnhandledError: (error) => !isUnhandledDriverError(error),
     // Node runs the sources themselves, as in production, and faster than what vite makes of them.
     experimental: { viteModuleRunner: false, nodeLoader: false },
     projects: [

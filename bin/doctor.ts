@@ -1,6 +1,6 @@
 /** `doctor probe [ADDRESS …]` and `doctor coordinator`, with the settings of that part. Status 1: a fault. */
 import { tellFindings } from '../common/doctor/examine.ts'
-import { type Finding, fault } from '../common/doctor/finding.ts'
+import { type Finding, failed } from '../common/doctor/finding.ts'
 import { errorMessage } from '../common/errors.ts'
 import { systemRuntime } from '../common/runtime.ts'
 import { examineCoordinator } from '../coordinator/commands/doctor.ts'
@@ -13,11 +13,11 @@ async function examinePart([part, ...addresses]: string[]): Promise<Finding[]> {
   if (part === 'coordinator')
     return await examineCoordinator(readCoordinatorConfig(process.env), systemRuntime)
   return [
-    fault('no component to check was given', 'Use: doctor probe, doctor coordinator or responder doctor.'),
+    failed('no component to check was given', 'Use: doctor probe, doctor coordinator or responder doctor.'),
   ]
 }
 
 const findings = await examinePart(process.argv.slice(2)).catch((error: unknown) => [
-  fault(errorMessage(error), "Run this with the service's environment variables."),
+  failed(errorMessage(error), "Run this with the service's environment variables."),
 ])
 process.exit(tellFindings(findings, (text) => process.stdout.write(text)))

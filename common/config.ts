@@ -10,7 +10,7 @@ export type Environment = Readonly<Record<string, string | undefined>>
 
 export class SettingsReader {
   readonly #environment: Environment
-  readonly #faults: string[] = []
+  readonly #errors: string[] = []
 
   constructor(environment: Environment) {
     this.#environment = environment
@@ -63,15 +63,15 @@ export class SettingsReader {
   }
 
   fault(name: string, problem: string): void {
-    this.#faults.push(`${name} ${problem}`)
+    this.#errors.push(`${name} ${problem}`)
   }
 
   /** Throws CONFIG_INVALID with every fault found, one a line. Call it last. */
   finish(): void {
-    if (this.#faults.length > 0) {
+    if (this.#errors.length > 0) {
       throw new MailscoutError(
         'CONFIG_INVALID',
-        `The configuration has ${this.#faults.length} error(s):\n  ${this.#faults.join('\n  ')}`,
+        `The configuration has ${this.#errors.length} error(s):\n  ${this.#errors.join('\n  ')}`,
       )
     }
   }

@@ -14,12 +14,12 @@ export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
-    throw new Error(jsonFault(text) ?? 'it is too large')
+    throw new Error(jsonError(text) ?? 'it is too large')
   }
 }
 
 /** Where and why the text stops being JSON; undefined if it is JSON. It quotes no letter or digit. */
-export function jsonFault(text: string): string | undefined {
+export function jsonError(text: string): string | undefined {
   const mistake = firstMistake(text)
   return mistake && `${positionAfter(text.slice(0, mistake.at))}: ${mistake.why}`
 }

@@ -48,19 +48,19 @@ const inAscii = (domain: string): string =>
 const foreignLetter = /(?![A-Za-z])\p{L}/u
 
 /** Why this mail address cannot be used; completes the sentence "FIELD …". */
-export function mailboxFault(address: string): string {
+export function mailboxError(address: string): string {
   const example = 'like scout@acme.example'
   if (!/^[^@\s,;]+@[^@\s,;]+$/.test(address)) return `must be one mail address, ${example}`
   const [local = '', domain = ''] = address.split('@')
-  const bare = bareAddressFault(address)
+  const bare = bareAddressError(address)
   if (bare !== undefined) return bare
   const letter = foreignLetter.exec(local)?.[0]
-  if (letter === undefined) return domainFault(domain) ?? `must be an ASCII mail address, ${example}`
+  if (letter === undefined) return domainError(domain) ?? `must be an ASCII mail address, ${example}`
   return `has "${letter}" before the @, which not every mail server accepts: use an ASCII address, ${example}`
 }
 
 /** Why `scout@192.0.2.1` reaches nobody; undefined where a domain or brackets follow the @. */
-export function bareAddressFault(address: string): string | undefined {
+export function bareAddressError(address: string): string | undefined {
   const [local = '', domain = ''] = address.split('@')
   const version = isIP(domain)
   return version === 0
@@ -69,7 +69,7 @@ export function bareAddressFault(address: string): string | undefined {
 }
 
 /** What is wrong with a domain that is not in its ASCII form; undefined if it is. */
-export function domainFault(domain: string): string | undefined {
+export function domainError(domain: string): string | undefined {
   const letter = foreignLetter.exec(domain)?.[0]
   return (
     letter && `has "${letter}" in its domain: write the domain in its ASCII form, like xn--zrich-kva.example`

@@ -38,7 +38,7 @@ import { InstallationSettings } from './settings/installation-settings.ts'
 import { hasOperatorSignedIn } from './store/access/sign-in-links.ts'
 import type { DatabaseAddress } from './store/db/connection.ts'
 import { type Database, openDatabase } from './store/db/database.ts'
-import { isDatabaseAway, problemOf } from './store/db/faults.ts'
+import { isDatabaseAway, problemOf } from './store/db/errors.ts'
 import { openReplica } from './store/db/replica.ts'
 import { startEmbeddedPostgres } from './store/embedded/embedded.ts'
 import { startWorkerPools } from './worker-pool/start.ts'
@@ -140,7 +140,7 @@ type Started = RunningCoordinator & { findProblem: () => Problem | null }
 async function startWhenDatabaseWorks(
   options: CoordinatorOptions,
   settings: InstallationSettings,
-  onDatabaseFault: (error: unknown) => void,
+  onDatabaseError: (error: unknown) => void,
 ): Promise<Started> {
   const { config, runtime, logger } = options
   for (;;) {
@@ -148,7 +148,7 @@ async function startWhenDatabaseWorks(
       return await startOnce(options, settings)
     } catch (error) {
       if (config.databaseUrl === null || !isDatabaseAway(error)) throw error
-      onDatabaseFault(error)
+      onDatabaseError(error)
       logger.warn({ err: error }, 'database error during startup; trying again')
       await sleep(runtime, startPauseMs)
     }

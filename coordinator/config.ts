@@ -12,7 +12,7 @@ import { readProxies } from '../common/http/proxies.ts'
 import { isMailAddress, isPinnableDomain } from '../common/mail/headers.ts'
 import { type UnreadSetting, unreadSettings } from '../common/setting-names.ts'
 import { createAddressPolicy, parseAllowedTargets } from '../common/smtp/address-policy.ts'
-import { mailboxFault, readMailbox, readServer } from '../common/typed.ts'
+import { mailboxError, readMailbox, readServer } from '../common/typed.ts'
 import type { Reference } from '../common/wire/assignment.ts'
 import { type BackupSettings, readBackupSettings } from './backup/settings.ts'
 import type { Network } from './channels/http/network.ts'
@@ -194,7 +194,7 @@ function parseReferences(text: string): Reference[] {
     const [mailbox = '', server] = item.split('=')
     const address = readMailbox(mailbox)
     if (!isMailAddress(address))
-      throw new Error(`contains ${JSON.stringify(mailbox)}, which ${mailboxFault(address)}`)
+      throw new Error(`contains ${JSON.stringify(mailbox)}, which ${mailboxError(address)}`)
     return { address, ...(server === undefined ? {} : parseHostPort(server, 25)) }
   })
 }

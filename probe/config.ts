@@ -13,7 +13,7 @@ import { errorMessage } from '../common/errors.ts'
 import { type Proxies, proxyVariablesOf, readProxies } from '../common/http/proxies.ts'
 import { isMailAddress } from '../common/mail/headers.ts'
 import { parseAllowedTargets } from '../common/smtp/address-policy.ts'
-import { mailboxFault, readMailbox } from '../common/typed.ts'
+import { mailboxError, readMailbox } from '../common/typed.ts'
 import { readEnrolmentToken } from '../common/wire/enrolment-token.ts'
 import { relayPerHourDefault } from '../common/wire/relay-cap.ts'
 import { type InboxConfig, parseInbox } from './inbox/setting.ts'
@@ -139,11 +139,11 @@ function parseToken(text: string): string {
 function parseReturnAddress(text: string): string {
   const address = isMailAddress(text) ? text : readMailbox(text)
   if (isMailAddress(address)) return address
-  throw new Error(`is ${JSON.stringify(text)}, which ${mailboxFault(address)}`)
+  throw new Error(`is ${JSON.stringify(text)}, which ${mailboxError(address)}`)
 }
 
-function parseUrl(text: string, fault: string): URL {
-  if (!URL.canParse(text)) throw new Error(fault)
+function parseUrl(text: string, error: string): URL {
+  if (!URL.canParse(text)) throw new Error(error)
   return new URL(text)
 }
 

@@ -13,8 +13,8 @@ import { isPublicKeyX } from '../common/mail/jws.ts'
 import { unreadSettings, unreadWords } from '../common/setting-names.ts'
 import type { TlsMode } from '../common/smtp/dialogue.ts'
 import { readMailbox, readServer, unquoted } from '../common/typed.ts'
-import { envelopeSenderFault } from './envelope-sender.ts'
-import { isObject, readObject, readSettingsText, refuseFaults } from './settings-file.ts'
+import { envelopeSenderError } from './envelope-sender.ts'
+import { isObject, readObject, readSettingsText, refuseErrors } from './settings-file.ts'
 
 export type HostPort = { host: string; port: number }
 
@@ -97,18 +97,18 @@ export const loadResponderConfig = (path: string): ResponderConfig =>
 /** Throws CONFIG_INVALID with every fault found, one a line. */
 export function parseResponderConfig(text: string, path = 'responder.json'): ResponderConfig {
   const settings = readObject(text, path)
-  const faults: string[] = []
+  const errors: string[] = []
   const list = (name: string, rule: Pick<ListRule, 'isValid' | 'meaning'> & Partial<ListRule>): string[] =>
-    readList(settings[name], { name, read: unquoted, required: false, ...rule }, faults)
+    readList(settings[name], { name, read: unquoted, required: false, ...rule }, errors)
   const mailbox = (name: string, example: string): string | undefined => {
     const written = settings[name]
     const read = typeof written === 'string' ? readMailbox(written) : written
-    return optional(read, isMailAddress, `${name}: must be a mail address, like ${example}`, faults)
+    return optional(read, isMailAddress, `${name}: must be a mail address, like ${example}`, errors)
   }
 
   // If a misspelt "adresses" were ignored, the responder would answer more than it should.
   for (const name of Object.keys(settings))
-    if (!settingNames.has(name)) faults.push(`${name}: unknown setting`)
+    if (!settingNames.has(name)) errors.push(`${name}: unknown setting`)
   const config: ResponderConfig = {
     rootKeysX: list('root_keys', {
       isValid: isPublicKeyX,
@@ -128,8 +128,8 @@ export function parseResponderConfig(text: string, path = 'responder.json'): Res
     }).map(lower),
     from: mailbox('from', 'scout@acme.example'),
     envelopeFrom: mailbox('envelope_from', 'bounces@acme.example'),
-    submission: readSubmission(settings, faults),
-    stateDir: optional(settings.state_dir, isAbsolutePath, 'state_dir: must be an absolute path', faults),
+    submission: readSubmission(settings, errors),
+    stateDir: optional(settings.state_dir, isAbsolutePath, 'state_dir: must be an absolute path', errors),
     dns: list('dns', {
       isValid: isServer,
       meaning: 'IP addresses, optionally with a port (default 53), like 192.0.2.53',
@@ -137,10 +137,10 @@ export function parseResponderConfig(text: string, path = 'responder.json'): Res
   }
   // Only judged beside sound settings: a fault in "addresses" would look like one of its own.
   const { envelopeFrom } = config
-  const fault =
-    envelopeFrom === undefined || faults.length > 0 ? undefined : envelopeSenderFault(envelopeFrom, config)
-  if (fault !== undefined) faults.push(`envelope_from: ${fault}`)
-  refuseFaults(faults, path)
+  const error =
+    envelopeFrom === undefined || errors.length > 0 ? undefined : envelopeSenderError(envelopeFrom, config)
+  if (error !== undefined) errors.push(`envelope_from: ${error}`)
+  refuseErrors(errors, path)
   return config
 }
 
@@ -156,7 +156,7 @@ type ListRule = {
 function readList(
   value: unknown,
   { name, read, isValid, meaning, required }: ListRule,
-  faults: string[],
+  errors: string[],
 ): string[] {
   if (value === undefined && !required) return []
   const items = Array.isArray(value)
@@ -168,62 +168,62 @@ function readList(
     items.every(isValid) &&
     !(required && items.length === 0)
   if (fits) return items as string[]
-  faults.push(`${name}: must be a list of ${required ? '1' : '0'} to ${entriesMax} ${meaning}`)
+  errors.push(`${name}: must be a list of ${required ? '1' : '0'} to ${entriesMax} ${meaning}`)
   return []
 }
 
 function optional(
   value: unknown,
   isValid: (value: unknown) => boolean,
-  fault: string,
-  faults: string[],
+  error: string,
+  errors: string[],
 ): string | undefined {
   if (value === undefined) return undefined
   if (isValid(value)) return value as string
-  faults.push(fault)
+  errors.push(error)
   return undefined
 }
 
-function readSubmission({ submit, sendmail }: Record<string, unknown>, faults: string[]): Submission {
-  const own = optional(sendmail, isAbsolutePath, 'sendmail: must be an absolute path', faults)
-  if (submit !== undefined && sendmail !== undefined) faults.push('submit, sendmail: set only one of them')
+function readSubmission({ submit, sendmail }: Record<string, unknown>, errors: string[]): Submission {
+  const own = optional(sendmail, isAbsolutePath, 'sendmail: must be an absolute path', errors)
+  if (submit !== undefined && sendmail !== undefined) errors.push('submit, sendmail: set only one of them')
   if (submit === undefined) return { kind: 'sendmail', paths: own === undefined ? sendmailPaths : [own] }
   if (submit === 'mx') return { kind: 'mx' }
-  if (isObject(submit)) return 'routes' in submit ? readRoutes(submit, faults) : readHost(submit, faults)
-  faults.push('submit: must be "mx", {"host": …} or {"routes": …}')
+  if (isObject(submit)) return 'routes' in submit ? readRoutes(submit, errors) : readHost(submit, errors)
+  errors.push('submit: must be "mx", {"host": …} or {"routes": …}')
   return { kind: 'mx' }
 }
 
-function readHost(submit: Record<string, unknown>, faults: string[]): Submission {
+function readHost(submit: Record<string, unknown>, errors: string[]): Submission {
   const { host: written, port: writtenPort, tls = 'opportunistic', ...unknown } = submit
   const ownPort = unstringed(writtenPort, 'integer')
   const { host, port = ownPort ?? 25 } = typeof written === 'string' ? readServer(written) : { host: written }
-  for (const name of Object.keys(unknown)) faults.push(`submit.${name}: unknown setting`)
+  for (const name of Object.keys(unknown)) errors.push(`submit.${name}: unknown setting`)
   const isHost = isDomain(host) || (typeof host === 'string' && isIP(host) !== 0)
-  if (!isHost) faults.push('submit.host: must be a host name or an IP address')
+  if (!isHost) errors.push('submit.host: must be a host name or an IP address')
   if (ownPort !== undefined && ownPort !== port)
-    faults.push(`submit.host: port ${port} conflicts with submit.port`)
+    errors.push(`submit.host: port ${port} conflicts with submit.port`)
   if (!Number.isInteger(port) || Number(port) < 1 || Number(port) > 65_535)
-    faults.push('submit.port: must be from 1 to 65535')
-  if (!tlsModes.includes(tls as TlsMode)) faults.push(`submit.tls: must be one of ${tlsModes.join(', ')}`)
+    errors.push('submit.port: must be from 1 to 65535')
+  if (!tlsModes.includes(tls as TlsMode)) errors.push(`submit.tls: must be one of ${tlsModes.join(', ')}`)
   return { kind: 'host', host: String(host), port: Number(port), tls: tls as TlsMode }
 }
 
-function readRoutes(submit: Record<string, unknown>, faults: string[]): Submission {
+function readRoutes(submit: Record<string, unknown>, errors: string[]): Submission {
   const { routes, ...unknown } = submit
-  for (const name of Object.keys(unknown)) faults.push(`submit.${name}: cannot be combined with routes`)
+  for (const name of Object.keys(unknown)) errors.push(`submit.${name}: cannot be combined with routes`)
   const entries = isObject(routes) ? Object.entries(routes) : []
   if (entries.length === 0 || entries.length > entriesMax)
-    faults.push(`submit.routes: must name 1 to ${entriesMax} domains`)
+    errors.push(`submit.routes: must name 1 to ${entriesMax} domains`)
   const parsed = new Map<string, HostPort>()
   for (const [written, target] of entries) {
     const domain = readDomain(written)
     const name = JSON.stringify(written.slice(0, 255))
-    if (!isDomain(domain)) faults.push(`submit.routes: ${name} is not a domain name`)
+    if (!isDomain(domain)) errors.push(`submit.routes: ${name} is not a domain name`)
     try {
       parsed.set(domain, parseHostPort(String(target), 25))
     } catch (error) {
-      faults.push(`submit.routes: ${name} ${errorMessage(error)}`)
+      errors.push(`submit.routes: ${name} ${errorMessage(error)}`)
     }
   }
   return { kind: 'routes', routes: parsed }

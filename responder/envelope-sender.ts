@@ -9,7 +9,7 @@ import { returnDomainPinned } from '../common/mail/token.ts'
 type Settings = { addresses: readonly string[]; from: string | undefined; returnDomains: readonly string[] }
 
 /** Why this address cannot be the envelope sender, to complete "SETTING: …"; undefined if it can. */
-export function envelopeSenderFault(
+export function envelopeSenderError(
   address: string,
   { addresses, from, returnDomains }: Settings,
 ): string | undefined {

@@ -38,11 +38,11 @@ export function readObject(text: string, path: string): Record<string, unknown> 
   )
 }
 
-export function refuseFaults(faults: readonly string[], path: string): void {
-  if (faults.length > 0)
+export function refuseErrors(errors: readonly string[], path: string): void {
+  if (errors.length > 0)
     throw new MailscoutError(
       'CONFIG_INVALID',
-      `${path} has ${faults.length} error(s):\n  ${faults.join('\n  ')}`,
+      `${path} has ${errors.length} error(s):\n  ${errors.join('\n  ')}`,
     )
 }
 

@@ -9,8 +9,8 @@ import { unquoted } from '../../common/typed.ts'
 import type { Problem } from '../../coordinator/api/problem.ts'
 import type { Applied } from '../../coordinator/contract/config/config.ts'
 import { configBytesMax, configTooLarge } from '../../coordinator/core/config/limits.ts'
-import { type Environment, type LineFault, readYaml } from './read-yaml.ts'
-import { describeApplied, describeFaults, shortField } from './words.ts'
+import { type Environment, type LineError, readYaml } from './read-yaml.ts'
+import { describeApplied, describeErrors, shortField } from './words.ts'
 
 /** `text` goes to standard output if `code` is 0, and otherwise to standard error. */
 export type Outcome = { code: number; text: string }
@@ -63,7 +63,7 @@ async function applyFile(args: string[], environment: Environment): Promise<Outc
   if (path === undefined || positionals.length > 1) throw new UsageError('name one file')
   if (values['delete-customers'] && !values.prune) throw new UsageError('--delete-customers needs --prune')
   const file = readYaml(await readText(path), environment)
-  const refused = (faults: LineFault[]) => ({ code: 1, text: describeFaults(path, faults) })
+  const refused = (errors: LineError[]) => ({ code: 1, text: describeErrors(path, errors) })
   if (file.config === undefined) return refused(file.faults)
   const query = new URLSearchParams({
     // With a variable missing, the coordinator is still asked, to report the other errors too.
@@ -80,7 +80,7 @@ async function applyFile(args: string[], environment: Environment): Promise<Outc
   if (errors === undefined) throw new Error(detail)
   const others = errors
     .map(({ field, message }) => ({ line: file.lineOf(field), message: `${shortField(field)} ${message}` }))
-    .filter(({ line }) => !file.faults.some((fault) => fault.line === line))
+    .filter(({ line }) => !file.faults.some((error) => error.line === line))
   return refused([...file.faults, ...others])
 }
 

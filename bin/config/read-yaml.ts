@@ -5,13 +5,13 @@
 import { isAlias, isMap, isScalar, LineCounter, type ParsedNode, parseDocument, type YAMLMap } from 'yaml'
 import { configBytesMax } from '../../coordinator/core/config/limits.ts'
 
-export type LineFault = { line: number; message: string }
+export type LineError = { line: number; message: string }
 export type Environment = Record<string, string | undefined>
 
 export type ConfigFile = {
   /** Undefined if the file is not valid YAML. */
   config: unknown
-  faults: LineFault[]
+  faults: LineError[]
   /** Of a path like `customers.0.name`, or else of the nearest entry around it; 0 if there is none. */
   lineOf(path: string): number
 }
@@ -72,7 +72,7 @@ type Read = { value: unknown; size: number }
 
 /** The library's conversion has no lines, and limits the number of aliases instead of their size. */
 class Reader {
-  readonly faults: LineFault[] = []
+  readonly faults: LineError[] = []
   readonly #environment: Environment
   readonly #lineAt: (offset: number) => number
   readonly #anchors = new Map<string, Read>()

@@ -1,6 +1,6 @@
 /** What `mailscout apply` prints. */
 import type { Applied } from '../../coordinator/contract/config/config.ts'
-import type { LineFault } from './read-yaml.ts'
+import type { LineError } from './read-yaml.ts'
 
 const signs = { create: '+', change: '~', delete: '-' }
 
@@ -27,8 +27,8 @@ export function describeApplied({ dry_run, changes, unchanged, kept }: Applied, 
 }
 
 /** `FILE:LINE: …`, which editors and CI systems turn into links. */
-export function describeFaults(file: string, faults: readonly LineFault[]): string {
-  const lines = faults
+export function describeErrors(file: string, errors: readonly LineError[]): string {
+  const lines = errors
     .toSorted((a, b) => a.line - b.line)
     .map(({ line, message }) => `${file}${line === 0 ? '' : `:${line}`}: ${message}`)
   return [...new Set(lines), 'Nothing was changed.'].join('\n')

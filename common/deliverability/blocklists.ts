@@ -33,7 +33,7 @@ const unfit: readonly [zones: string[], reason: string][] = [
 ]
 
 /** Completes "The zone …"; undefined if it can be used. */
-export function zoneFault(zone: string): string | undefined {
+export function zoneError(zone: string): string | undefined {
   if (!/^([a-z0-9_-]{1,63}\.)+[a-z][a-z0-9-]*$/.test(zone)) return 'must be a DNS zone, like zen.spamhaus.org'
   return unfit.find(([zones]) => isUnder(zone, zones))?.[1]
 }

@@ -15,7 +15,7 @@ import { errorMessage } from '../errors.ts'
 import { printable } from '../printable.ts'
 import type { Runtime } from '../runtime.ts'
 import { reportTls, type TlsReport } from './certificate.ts'
-import { Fault } from './failure.ts'
+import { DialogueError } from './failure.ts'
 import { tlsProblem } from './tls-problem.ts'
 
 /** What a channel must know of the protocol that is spoken over it. */
@@ -52,7 +52,7 @@ export type UpgradeOptions = {
 const queuedRepliesMax = 16
 const chainLengthMax = 10
 const goodbyeMs = 1000
-const sessionEnded = new Fault('connection', 'The session has ended.')
+const sessionEnded = new DialogueError('connection', 'The session has ended.')
 /** How long a greeting that has begun is waited for in the background. */
 const lingerMs = 60_000
 
@@ -67,8 +67,8 @@ export class Channel<Reply> {
   #hasReplied = false
   #tls: TlsReport | undefined
   #socketError: Error | undefined
-  #fault: Fault | undefined
-  readonly #waiting = new Set<(fault: Fault) => void>()
+  #error: DialogueError | undefined
+  readonly #waiting = new Set<(error: DialogueError) => void>()
 
   constructor(runtime: Runtime, protocol: Protocol<Reply>) {
     this.#runtime = runtime
@@ -76,24 +76,24 @@ export class Channel<Reply> {
     this.#parser = protocol.createParser()
   }
 
-  /** Destroys the socket, and every wait fails with `fault`. Only the first call counts. */
-  end(fault: Fault): void {
-    if (this.#fault !== undefined) return
+  /** Destroys the socket, and every wait fails with `error`. Only the first call counts. */
+  end(error: DialogueError): void {
+    if (this.#error !== undefined) return
     this.#socket?.destroy()
-    this.#fail(fault)
+    this.#fail(error)
   }
 
   /**
    * As `end`, but a greeting that has begun is heard out in the background, and answered with a goodbye.
    * postscreen counts both hanging up and speaking early against a client, and lets one that waited pass.
    */
-  giveUp(fault: Fault): void {
+  giveUp(error: DialogueError): void {
     const socket = this.#socket
     if (socket === undefined || !this.isInGreeting) {
-      this.end(fault)
+      this.end(error)
       return
     }
-    this.#fail(fault)
+    this.#fail(error)
     socket.unref()
     socket.once(
       'close',
@@ -107,7 +107,7 @@ export class Channel<Reply> {
   }
 
   get isOpen(): boolean {
-    return this.#fault === undefined
+    return this.#error === undefined
   }
 
   /** The server has said anything in full. */
@@ -122,7 +122,8 @@ export class Channel<Reply> {
 
   /** Connects to an address, never to a name: after the caller's check nothing may resolve the name again. */
   async open(options: OpenOptions): Promise<void> {
-    if (isIP(options.address) === 0) throw new Fault('connection', `${options.address} is not an IP address.`)
+    if (isIP(options.address) === 0)
+      throw new DialogueError('connection', `${options.address} is not an IP address.`)
     await this.#until<void>((resolve) => {
       const { address, port, localAddress, connectMs } = options
       const socket = netConnect({
@@ -135,7 +136,7 @@ export class Channel<Reply> {
       socket.once('connect', resolve)
       return this.#runtime.setTimer(connectMs, () =>
         this.end(
-          new Fault(
+          new DialogueError(
             'connection',
             `${address} port ${port} did not answer within ${Math.round(connectMs / 1000)} s.`,
           ),
@@ -166,10 +167,10 @@ export class Channel<Reply> {
   async upgrade(options: UpgradeOptions): Promise<void> {
     // Plain text behind the answer to STARTTLS was injected, to pass for an answer under TLS (CVE-2011-0411).
     if (this.#replies.length > 0 || this.#parser.inReply) {
-      throw new Fault('protocol', 'The server or a proxy sent plain text before the TLS handshake.')
+      throw new DialogueError('protocol', 'The server or a proxy sent plain text before the TLS handshake.')
     }
     const raw = this.#socket
-    if (raw === undefined) throw new Fault('connection', 'There is no connection to start TLS on.')
+    if (raw === undefined) throw new DialogueError('connection', 'There is no connection to start TLS on.')
     for (const event of ['data', 'close', 'error']) raw.removeAllListeners(event)
     raw.on('error', () => {})
     this.#parser = this.#protocol.createParser()
@@ -199,7 +200,7 @@ export class Channel<Reply> {
     if (options.verify && !this.#tls.authorized) {
       const problem = this.#tls.certificate?.problem ?? 'cannot be read'
       // The connection stays, to say goodbye: fail2ban counts clients that hang up.
-      throw new Fault('tls', `The certificate of the server ${problem}.`)
+      throw new DialogueError('tls', `The certificate of the server ${problem}.`)
     }
     if (secure.getProtocol() === 'TLSv1.3') await this.#ticketOr(ticket, options.ticketMs)
   }
@@ -225,16 +226,16 @@ export class Channel<Reply> {
   }
 
   /** Says goodbye in the background. The socket is gone after a second, and keeps no process alive. */
-  quit(fault?: Fault): void {
+  quit(error?: DialogueError): void {
     const socket = this.#socket
-    if (socket === undefined || this.#fault !== undefined) return
-    this.#fail(fault ?? sessionEnded)
+    if (socket === undefined || this.#error !== undefined) return
+    this.#fail(error ?? sessionEnded)
     this.#sayGoodbye(socket)
   }
 
-  #fail(fault: Fault): void {
-    this.#fault = fault
-    for (const reject of this.#waiting) reject(fault)
+  #fail(error: DialogueError): void {
+    this.#error = error
+    for (const reject of this.#waiting) reject(error)
     this.#waiting.clear()
   }
 
@@ -267,19 +268,21 @@ export class Channel<Reply> {
       if (give === undefined) this.#replies.push(reply)
       else give(reply)
     }
-    if (this.#parser.fault !== undefined) this.end(new Fault('protocol', this.#parser.fault.message))
+    if (this.#parser.fault !== undefined) this.end(new DialogueError('protocol', this.#parser.fault.message))
     if (this.#replies.length > queuedRepliesMax)
-      this.end(new Fault('protocol', 'The server keeps sending unsolicited responses.'))
+      this.end(new DialogueError('protocol', 'The server keeps sending unsolicited responses.'))
   }
 
-  #closed(): Fault {
+  #closed(): DialogueError {
     const cause = this.#socketError
     if (this.#handshake !== undefined) {
       const problem = cause ? tlsProblem(cause, this.#handshake.isLegacy) : 'the server closed the connection'
-      return new Fault('tls', `TLS failed: ${problem}.`, { cause })
+      return new DialogueError('tls', `TLS failed: ${problem}.`, { cause })
     }
-    if (cause === undefined) return new Fault('connection', 'The server closed the connection.')
-    return new Fault('connection', `The connection failed: ${printable(errorMessage(cause))}.`, { cause })
+    if (cause === undefined) return new DialogueError('connection', 'The server closed the connection.')
+    return new DialogueError('connection', `The connection failed: ${printable(errorMessage(cause))}.`, {
+      cause,
+    })
   }
 
   /**
@@ -299,11 +302,11 @@ export class Channel<Reply> {
   /** A promise that fails when the channel ends. `start` may return a clean-up, which runs in either case. */
   #until<T>(start: (resolve: (value: T) => void) => (() => void) | undefined): Promise<T> {
     return new Promise<T>((resolve, reject) => {
-      if (this.#fault !== undefined) return reject(this.#fault)
+      if (this.#error !== undefined) return reject(this.#error)
       let undo: (() => void) | undefined
-      const fail = (fault: Fault) => {
+      const fail = (error: DialogueError) => {
         undo?.()
-        reject(fault)
+        reject(error)
       }
       this.#waiting.add(fail)
       undo = start((value) => {

@@ -21,7 +21,7 @@ export function redacted<W extends Words>(words: W, text: string): W {
  * not depend on what the password resembles.
  */
 export function saidIn(error: unknown): string {
-  const reply = error instanceof Fault || error instanceof DialogueFailure ? error.reply : undefined
+  const reply = error instanceof DialogueError || error instanceof DialogueFailure ? error.reply : undefined
   return reply === undefined ? '' : (originals.get(reply) ?? reply.text)
 }
 
@@ -61,7 +61,7 @@ const codes: Record<FailureCategory, ErrorCode> = {
 }
 
 /** Why a dialogue cannot go on. Whoever leads it adds the stage. */
-export class Fault extends Error {
+export class DialogueError extends Error {
   readonly category: FailureCategory
   readonly reply: Words | undefined
 
@@ -76,7 +76,11 @@ export class Fault extends Error {
  * `offered`: what the server announces about logins, in its own words. `refusal`: its answer to the last
  * method that was tried, if any was.
  */
-export function noLoginMethod(offered: readonly string[], login: Credentials, refusal?: Fault): Fault {
+export function noLoginMethod(
+  offered: readonly string[],
+  login: Credentials,
+  refusal?: DialogueError,
+): DialogueError {
   const text = redactor(login)(offered.join(' ')).slice(0, 200)
   const offers = text === '' ? 'offers no login method' : `offers only ${text}`
   const needs = login.isToken
@@ -84,7 +88,7 @@ export function noLoginMethod(offered: readonly string[], login: Credentials, re
     : `A password login needs PLAIN, LOGIN or CRAM-MD5.${/OAUTH/.test(text) ? ' Use OAuth instead.' : ''}`
   const message = `${refusal === undefined ? '' : `${refusal.message} `}The server ${offers}. ${needs}`
   const reply = refusal?.reply ?? (text === '' ? undefined : { text })
-  return new Fault('unsupported', message, reply && { reply })
+  return new DialogueError('unsupported', message, reply && { reply })
 }
 
 /** One try at one address, as a person reads it in a list of what was tried. */

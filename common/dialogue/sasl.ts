@@ -8,7 +8,7 @@ import {
   plainResponse,
   xoauth2Response,
 } from './credentials.ts'
-import { Fault } from './failure.ts'
+import { DialogueError } from './failure.ts'
 
 export type Mechanism = 'PLAIN' | 'LOGIN' | 'CRAM-MD5' | 'XOAUTH2' | 'OAUTHBEARER'
 
@@ -61,7 +61,8 @@ export class SaslExchange {
   }
 
   respond(challenge: string): string {
-    if (this.#turn >= challengesMax) throw new Fault('protocol', 'The server keeps asking for credentials.')
+    if (this.#turn >= challengesMax)
+      throw new DialogueError('protocol', 'The server keeps asking for credentials.')
     // `*` cancels the exchange.
     return this.#responses[this.#turn++]?.(challenge) ?? '*'
   }
@@ -94,8 +95,8 @@ export function cramResponse({ user, password }: Credentials, challenge: string)
   return base64(`${user} ${digest}`)
 }
 
-export const isUnsupported = (error: unknown): error is Fault =>
-  error instanceof Fault && error.category === 'unsupported'
+export const isUnsupported = (error: unknown): error is DialogueError =>
+  error instanceof DialogueError && error.category === 'unsupported'
 
 /**
  * Logs in by the first method that the server supports. Credentials that it has checked and rejected are not
@@ -104,9 +105,9 @@ export const isUnsupported = (error: unknown): error is Fault =>
 export async function logInByFirst<Method>(
   methods: readonly Method[],
   attempt: (method: Method) => Promise<unknown>,
-  none: (last: Fault | undefined) => Fault,
+  none: (last: DialogueError | undefined) => DialogueError,
 ): Promise<void> {
-  let last: Fault | undefined
+  let last: DialogueError | undefined
   for (const method of methods) {
     try {
       await attempt(method)
@@ -121,8 +122,8 @@ export async function logInByFirst<Method>(
 
 /** The same refusal, known to be about the login method. Any other error stays as it is. */
 export const asUnsupported = (error: unknown): unknown =>
-  error instanceof Fault && error.category === 'permanent' && error.reply !== undefined
-    ? new Fault('unsupported', error.message, { reply: error.reply })
+  error instanceof DialogueError && error.category === 'permanent' && error.reply !== undefined
+    ? new DialogueError('unsupported', error.message, { reply: error.reply })
     : error
 
 /** Whether the words of a refusal blame the login method, and not the credentials. */

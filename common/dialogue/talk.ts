@@ -7,7 +7,7 @@ import { errorMessage, isMailscoutError } from '../errors.ts'
 import type { Runtime } from '../runtime.ts'
 import type { TlsReport } from './certificate.ts'
 import { Channel, type Protocol } from './channel.ts'
-import { DialogueFailure, Fault, type Reached, type StageTime } from './failure.ts'
+import { DialogueError, DialogueFailure, type Reached, type StageTime } from './failure.ts'
 import { type TlsChoices, tlsContextOf } from './tls-options.ts'
 
 export type TalkOptions = TlsChoices & {
@@ -98,7 +98,7 @@ export class Talk<Reply> {
   async step<T>(deadlineMs: number, lead: () => Promise<T>): Promise<T> {
     const { runtime, signal } = this.#options
     const cancelDeadline = runtime.setTimer(deadlineMs, () => this.#timeOut(deadlineMs))
-    const aborted = () => new Fault('deadline', 'The attempt was aborted before its timeout.')
+    const aborted = () => new DialogueError('deadline', 'The attempt was aborted before its timeout.')
     const abort = () => this.channel.giveUp(aborted())
     signal?.addEventListener('abort', abort, { once: true })
     if (signal?.aborted) {
@@ -182,7 +182,7 @@ export class Talk<Reply> {
   #notReady(limitMs: number): void {
     const category = this.#stage === 'tls' ? 'tls' : 'connection'
     this.channel.giveUp(
-      new Fault(category, `The server was not ready within ${Math.round(limitMs / 1000)} s.`),
+      new DialogueError(category, `The server was not ready within ${Math.round(limitMs / 1000)} s.`),
     )
   }
 
@@ -192,12 +192,12 @@ export class Talk<Reply> {
       ? `The timeout is too short: the server began its greeting, but had not finished it after ${time}. ` +
         'Filters such as postscreen make new clients wait. Raise the timeout, or allowlist this client.'
       : `The server did not finish within ${time}.`
-    this.channel.giveUp(new Fault('deadline', message))
+    this.channel.giveUp(new DialogueError('deadline', message))
   }
 
   #failure(error: unknown): unknown {
     const details = { ...this.report, acceptedUnknown: this.acceptedUnknown, cause: error }
-    if (error instanceof Fault) {
+    if (error instanceof DialogueError) {
       const { reply, cause } = error
       return new DialogueFailure(error.category, this.#stage, error.message, { ...details, reply, cause })
     }

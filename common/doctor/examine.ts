@@ -6,7 +6,7 @@ import { causeMessage, isMailscoutError } from '../errors.ts'
 import { webSocketProxy } from '../http/connect.ts'
 import type { Proxies } from '../http/proxies.ts'
 import { sendRequest } from '../http/send.ts'
-import { type Finding, fault, findingLines, passed } from './finding.ts'
+import { type Finding, failed, findingLines, passed } from './finding.ts'
 
 export const answerMsMax = 10_000
 const freeBytesMin = 1e9
@@ -17,7 +17,7 @@ export async function examine(what: string, advice: string, look: () => Promise<
   try {
     return passed(`${what}: ${await look()}`)
   } catch (error) {
-    return fault(`${what}: ${isMailscoutError(error) ? error.message : causeMessage(error)}`, advice)
+    return failed(`${what}: ${isMailscoutError(error) ? error.message : causeMessage(error)}`, advice)
   }
 }
 
@@ -38,7 +38,7 @@ export const examineDisk = (dataDir: string): Promise<Finding> =>
 
 export function evaluateClock(behindMs: number, by: string): Finding {
   if (Math.abs(behindMs) <= clockErrorMsMax) return passed(`clock: agrees with ${by}`)
-  return fault(
+  return failed(
     `clock: ${Math.round(Math.abs(behindMs) / 1000)} s ${behindMs > 0 ? 'behind' : 'ahead of'} ${by}`,
     'Enable NTP: timedatectl set-ntp true. A probe whose clock is a minute ahead is rejected.',
   )

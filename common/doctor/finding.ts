@@ -8,7 +8,7 @@ export type Finding = {
 }
 
 export const passed = (found: string): Finding => ({ kind: 'ok', found })
-export const fault = (found: string, advice: string): Finding => ({ kind: 'fault', found, advice })
+export const failed = (found: string, advice: string): Finding => ({ kind: 'fault', found, advice })
 export const remark = (found: string, advice?: string): Finding => ({
   kind: 'note',
   found,

@@ -1,7 +1,7 @@
 /** An IMAP session from its greeting to the login, and then command by command (RFC 9051). */
 
 import { type Credentials, type Endpoint, quoted, redactor } from '../dialogue/credentials.ts'
-import { type FailureCategory, Fault, noLoginMethod, redacted, saidIn } from '../dialogue/failure.ts'
+import { DialogueError, type FailureCategory, noLoginMethod, redacted, saidIn } from '../dialogue/failure.ts'
 import { isForNow } from '../dialogue/for-now.ts'
 import {
   asUnsupported,
@@ -58,7 +58,7 @@ export class ImapSession {
     this.#greeting = await talk.during('banner', async () => {
       const { last } = await talk.channel.reply()
       const words = last.replace(/^\* /, '')
-      if (!/^\* (OK|PREAUTH)\b/i.test(last)) throw this.#fault('The server greeted with', words)
+      if (!/^\* (OK|PREAUTH)\b/i.test(last)) throw this.#error('The server greeted with', words)
       return words
     })
     talk.greeted = true
@@ -68,7 +68,7 @@ export class ImapSession {
       await talk.during('starttls', async () => {
         // Nor is there a STARTTLS after PREAUTH, with which a proxy could keep the session in plain text.
         if (!this.offers('STARTTLS') || this.#isPreauthenticated())
-          throw new Fault('tls', 'The server does not offer STARTTLS, which is required here.')
+          throw new DialogueError('tls', 'The server does not offer STARTTLS, which is required here.')
         await this.command('STARTTLS')
       })
       await talk.secure(verify)
@@ -200,17 +200,17 @@ export class ImapSession {
       if (last.startsWith('+')) channel.write(`${await goOn(last.slice(1).trim())}\r\n`)
       // A server that leaves has not refused the login.
       else if (last.startsWith('* '))
-        throw this.#fault('The server ended the session:', last.slice(2), 'temporary')
+        throw this.#error('The server ended the session:', last.slice(2), 'temporary')
       else if (last.startsWith(tag)) {
         const status = last.slice(tag.length).trimStart()
-        if (!/^OK\b/i.test(status)) throw this.#fault('The server responded', status)
+        if (!/^OK\b/i.test(status)) throw this.#error('The server responded', status)
         data.push({ text: last, literals: [] })
         this.#noteCapabilities(textIn(data, /^(?:\* |\S+ OK \[)CAPABILITY ([^\]]*)/i))
         return data
       }
       // Exchange says this without a tag, and nothing after it.
       else if (/^Server Unavailable\b/i.test(last))
-        throw this.#fault('The server responded', last, 'temporary')
+        throw this.#error('The server responded', last, 'temporary')
     }
   }
 
@@ -224,18 +224,18 @@ export class ImapSession {
     return this.#clean(text.slice(0, 2 * serverWordsMax)).slice(0, serverWordsMax)
   }
 
-  #fault(how: string, text: string, category = categoryOf(text)): Fault {
+  #error(how: string, text: string, category = categoryOf(text)): DialogueError {
     const reply = redacted({ text }, this.#words(text))
     const hint = /authenticated but not connected/i.test(text)
       ? ' Exchange accepted the login, but it has no access to this mailbox, or IMAP is turned off for it.'
       : ''
-    return new Fault(category, `${how} ${JSON.stringify(reply.text)}.${hint}`, { reply })
+    return new DialogueError(category, `${how} ${JSON.stringify(reply.text)}.${hint}`, { reply })
   }
 }
 
 /** The server has said NO or BAD to a command, and the session goes on. */
-export const isRefused = (error: unknown): error is Fault =>
-  error instanceof Fault && /^(NO|BAD)\b/i.test(saidIn(error)) && error.category === 'permanent'
+export const isRefused = (error: unknown): error is DialogueError =>
+  error instanceof DialogueError && /^(NO|BAD)\b/i.test(saidIn(error)) && error.category === 'permanent'
 
 /** Exchange announces no LOGINDISABLED and answers BAD, which is about the command, not the password. */
 function isAboutMethod(error: unknown): boolean {

@@ -1,5 +1,5 @@
 /** Hands one mail to one server address (RFC 5321), and reports each stage with its time. */
-import { Fault } from '../dialogue/failure.ts'
+import { DialogueError } from '../dialogue/failure.ts'
 import type { TalkReport } from '../dialogue/talk.ts'
 import { checkAddress, type DsnRequest, type Envelope, encodeBody } from './commands.ts'
 import { type SessionOptions, SmtpDialogue } from './dialogue.ts'
@@ -69,7 +69,7 @@ export async function sendMail(options: SendOptions): Promise<SendResult> {
     for (const to of recipients)
       await dialogue.rcptTo({ ...envelope, to }, capabilities, dsn).catch((error: unknown) => {
         rejected.push(to)
-        const isRejection = error instanceof Fault && error.reply !== undefined
+        const isRejection = error instanceof DialogueError && error.reply !== undefined
         if (!isRejection || rejected.length === recipients.length) throw error
       })
     const sent = { sentAtWallMs: 0, endOfDataMonotonicMs: 0 }

@@ -1,7 +1,13 @@
 /** The commands of an SMTP session, each waiting for the complete reply to the one before (RFC 5321). */
 
 import { type Credentials, redactor } from '../dialogue/credentials.ts'
-import { type FailureCategory, Fault, formatWords, noLoginMethod, redacted } from '../dialogue/failure.ts'
+import {
+  DialogueError,
+  type FailureCategory,
+  formatWords,
+  noLoginMethod,
+  redacted,
+} from '../dialogue/failure.ts'
 import { isForNow } from '../dialogue/for-now.ts'
 import { asUnsupported, logInByFirst, type Mechanism, mechanismsFor, SaslExchange } from '../dialogue/sasl.ts'
 import { Talk, type TalkOptions } from '../dialogue/talk.ts'
@@ -94,7 +100,7 @@ export class SmtpDialogue {
   async mailFrom(envelope: Envelope, body: Body, offered: Capabilities, dsn?: DsnRequest): Promise<void> {
     await this.talk.during('mail', async () => {
       if (needsUtf8(envelope) && !offered.smtpUtf8) {
-        throw new Fault(
+        throw new DialogueError(
           'permanent',
           'The address is not ASCII and the server does not offer SMTPUTF8 (RFC 6531).',
         )
@@ -134,7 +140,7 @@ export class SmtpDialogue {
     // one. Only a server that shuts down may speak at any time (RFC 5321 §3.8).
     const { unasked } = channel
     if (unasked !== undefined && unasked.code !== 421) {
-      throw new Fault('protocol', 'The server responded before it was asked.', {
+      throw new DialogueError('protocol', 'The server responded before it was asked.', {
         reply: this.#words(unasked),
       })
     }
@@ -152,7 +158,7 @@ export class SmtpDialogue {
     if (Math.floor(reply.code / 100) === replyClass) return reply
     const words = this.#words(reply)
     const category = this.talk.stage === 'auth' ? loginCategoryOf(serverWords(reply)) : categoryOf(words)
-    throw new Fault(category, this.#refusal(words), { reply: words })
+    throw new DialogueError(category, this.#refusal(words), { reply: words })
   }
 
   #refusal(words: ServerWords): string {
@@ -172,13 +178,13 @@ export class SmtpDialogue {
   async #startTls(offered: Capabilities): Promise<boolean> {
     const mustHave = this.#options.tls === 'required'
     if (!offered.starttls)
-      throw new Fault('tls', 'The server does not offer STARTTLS, which is required here.')
+      throw new DialogueError('tls', 'The server does not offer STARTTLS, which is required here.')
     const reply = await this.#ask('STARTTLS')
     if (Math.floor(reply.code / 100) === 2) return true
     if (reply.code === 421) this.#mustBe(2, reply)
     if (!mustHave) return false
     const words = this.#words(reply)
-    throw new Fault('tls', this.#refusal(words), { reply: words })
+    throw new DialogueError('tls', this.#refusal(words), { reply: words })
   }
 
   async #authenticate(offered: Capabilities): Promise<void> {

@@ -98,12 +98,12 @@ export async function resolveMailHosts(
   if (found.length > 0) return found
   // The failure is final only if none of the names exists: one that could not be looked up may still take the
   // mail.
-  const faults = faultsIn(answers)
+  const errors = errorsIn(answers)
   throw (
-    faults.find((fault) => isMailscoutError(fault, 'DNS_UNAVAILABLE')) ??
+    errors.find((error) => isMailscoutError(error, 'DNS_UNAVAILABLE')) ??
     new MailscoutError('MAIL_HOST_NOT_FOUND', `No mail server of ${name} has an address.`, {
       field: 'domain',
-      cause: faults[0],
+      cause: errors[0],
     })
   )
 }
@@ -123,7 +123,7 @@ export async function resolveHost(
     return { host: literal, priority: 0, addresses: ofFamily([withFamily(literal)], family, host) }
   const name = checkDomain(host)
   const asked = family === undefined ? resolver : restricted(resolver, family)
-  const found = await addressesOf(name, asked).catch((fault: unknown) => lookUp(name, asked, fault))
+  const found = await addressesOf(name, asked).catch((error: unknown) => lookUp(name, asked, error))
   return { host, priority: 0, addresses: ofFamily(found, family, name).slice(0, mailAddressesMax) }
 }
 
@@ -145,11 +145,11 @@ function ofFamily(addresses: MailAddress[], family: AddressFamily | undefined, n
  * nobody else: the system does few look-ups at once, and one customer's dead zone would hold up everybody's
  * tests.
  */
-async function lookUp(name: string, resolver: MailResolver, fault: unknown): Promise<MailAddress[]> {
-  const noDns = fault instanceof Error && codeOf(fault.cause) === 'ECONNREFUSED'
-  if (resolver.lookup === undefined || !(noDns || isMailscoutError(fault, 'MAIL_HOST_NOT_FOUND'))) throw fault
+async function lookUp(name: string, resolver: MailResolver, error: unknown): Promise<MailAddress[]> {
+  const noDns = error instanceof Error && codeOf(error.cause) === 'ECONNREFUSED'
+  if (resolver.lookup === undefined || !(noDns || isMailscoutError(error, 'MAIL_HOST_NOT_FOUND'))) throw error
   const found = await resolver.lookup(name).catch(() => [])
-  if (found.length === 0) throw fault
+  if (found.length === 0) throw error
   return found.filter((address) => isIP(address) !== 0).map(withFamily)
 }
 
@@ -183,7 +183,7 @@ export async function mailExchanges(
 ): Promise<{ exchange: string; priority: number }[]> {
   const records = await resolver.resolveMx(domain).catch((error: unknown) => {
     if (codeOf(error) === 'ENODATA') return []
-    throw dnsFault(domain, 'MX', error)
+    throw dnsError(domain, 'MX', error)
   })
   const isNull = (exchange: string) => exchange === '' || exchange === '.'
   const named = records.filter(({ exchange }) => !isNull(exchange))
@@ -223,8 +223,8 @@ async function addressesOf(host: string, resolver: MailResolver): Promise<MailAd
   // An answer for one family is worth more than a failure for the other.
   const addresses = answers.flatMap(foundIn).filter((address) => isIP(address) !== 0)
   if (addresses.length > 0) return addresses.map(withFamily)
-  const faults = faultsIn(answers).map((reason) => dnsFault(host, 'address', reason))
-  throw faults.find((fault) => fault.temporary) ?? faults[0] ?? dnsFault(host, 'address', undefined)
+  const errors = errorsIn(answers).map((reason) => dnsError(host, 'address', reason))
+  throw errors.find((error) => error.temporary) ?? errors[0] ?? dnsError(host, 'address', undefined)
 }
 
 const withFamily = (address: string): MailAddress => ({ address, family: isIP(address) === 6 ? 6 : 4 })
@@ -243,7 +243,7 @@ const codeOf = (error: unknown): unknown =>
   error instanceof Error && 'code' in error ? error.code : undefined
 
 /** Only a clear "there is none" is permanent. Anything else may have another answer in a minute. */
-function dnsFault(name: string, what: string, error: unknown): MailscoutError {
+function dnsError(name: string, what: string, error: unknown): MailscoutError {
   const code = codeOf(error)
   if (error === undefined || code === 'ENOTFOUND' || code === 'ENODATA') {
     const reason = code === 'ENOTFOUND' && what === 'MX' ? 'does not exist' : 'has no address'
@@ -261,5 +261,5 @@ function dnsFault(name: string, what: string, error: unknown): MailscoutError {
 const foundIn = <T>(answer: PromiseSettledResult<T[]> | undefined): T[] =>
   answer?.status === 'fulfilled' ? answer.value : []
 
-const faultsIn = (answers: readonly PromiseSettledResult<unknown>[]): unknown[] =>
+const errorsIn = (answers: readonly PromiseSettledResult<unknown>[]): unknown[] =>
   answers.flatMap((answer) => (answer.status === 'rejected' ? [answer.reason] : []))

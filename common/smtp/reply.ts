@@ -29,7 +29,7 @@ export class SmtpReplyParser {
   #code: number | undefined
   #lines: string[] = []
   #replyBytes = 0
-  #fault: MailscoutError | undefined
+  #error: MailscoutError | undefined
   readonly #clean: (text: string) => string
 
   /** `clean` takes what nobody may see out of the words that a fault quotes. Replies stay as they are. */
@@ -39,7 +39,7 @@ export class SmtpReplyParser {
 
   /** Set once the server has said something that is no reply; nothing is read after that. */
   get fault(): MailscoutError | undefined {
-    return this.#fault
+    return this.#error
   }
 
   /** True while a reply has begun and not ended. */
@@ -52,7 +52,7 @@ export class SmtpReplyParser {
     const replies: SmtpReply[] = []
     let rest: Buffer = this.#line.length === 0 ? Buffer.from(chunk) : Buffer.concat([this.#line, chunk])
     this.#line = Buffer.alloc(0)
-    while (this.#fault === undefined && rest.length > 0) {
+    while (this.#error === undefined && rest.length > 0) {
       const end = rest.indexOf(lineFeed)
       if ((end < 0 ? rest.length : end) > replyLineBytesMax) {
         this.#fail(`a line of more than ${replyLineBytesMax} bytes`)
@@ -96,7 +96,7 @@ export class SmtpReplyParser {
   }
 
   #fail(what: string): undefined {
-    this.#fault = new MailscoutError(
+    this.#error = new MailscoutError(
       'SMTP_PROTOCOL',
       `The server sent ${what}; it does not speak SMTP as in RFC 5321.`,
     )

@@ -2,7 +2,7 @@
 
 import { decodeJson } from '../../common/encoding.ts'
 import { errorMessage, MailscoutError } from '../../common/errors.ts'
-import { jsonFault } from '../../common/json.ts'
+import { jsonError } from '../../common/json.ts'
 import type { ApiServer } from './context.ts'
 
 export function takeJsonOnly(app: ApiServer, bodyLimit: number): void {
@@ -17,7 +17,7 @@ export function takeJsonOnly(app: ApiServer, bodyLimit: number): void {
       // Many clients announce JSON even if they send nothing.
       if (text === '') return done(null, undefined)
       return parse(request, text, (error, value) =>
-        done(error === null ? null : (syntaxFault(text) ?? error), value),
+        done(error === null ? null : (syntaxError(text) ?? error), value),
       )
     },
   )
@@ -31,9 +31,9 @@ function textOf(bytes: Buffer, contentType = ''): string | Error {
   }
 }
 
-function syntaxFault(text: string): Error | undefined {
-  const fault = jsonFault(text)
-  return fault === undefined
+function syntaxError(text: string): Error | undefined {
+  const error = jsonError(text)
+  return error === undefined
     ? undefined
-    : new MailscoutError('REQUEST_INVALID', `The body is not valid JSON: ${fault}`)
+    : new MailscoutError('REQUEST_INVALID', `The body is not valid JSON: ${error}`)
 }

@@ -6,7 +6,7 @@ import { createHash, createHmac } from 'node:crypto'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { MailscoutError } from '../../common/errors.ts'
 import type { Tx } from '../manage/actor.ts'
-import { fieldFault } from '../manage/faults.ts'
+import { fieldError } from '../manage/errors.ts'
 import { claimIdempotencyKey, type IdempotencyKey, keepAnswer } from '../store/access/idempotency.ts'
 import type { Sql } from '../store/db/connection.ts'
 import type { Whose } from '../store/db/listing.ts'
@@ -70,7 +70,7 @@ function idempotencyKeyOf(request: FastifyRequest): IdempotencyKey | undefined {
   const header = request.headers['idempotency-key']
   if (request.method !== 'POST' || header === undefined) return undefined
   if (typeof header !== 'string' || !keyPattern.test(header))
-    throw fieldFault('Idempotency-Key', 'must be 1 to 255 printable characters without spaces, like a UUID')
+    throw fieldError('Idempotency-Key', 'must be 1 to 255 printable characters without spaces, like a UUID')
   const secret = request.headers[request.identity.bySession ? 'cookie' : 'authorization']
   const body = JSON.stringify(request.body ?? {}, hidePasswords(secret ?? ''))
   // Ids in capitals are the same ids.

@@ -1,7 +1,7 @@
 /** Cursors are opaque to callers: base64url of the last row's place in the order. */
 
 import { uuidPattern } from '../contract/schemas.ts'
-import { fieldFault } from '../manage/faults.ts'
+import { fieldError } from '../manage/errors.ts'
 import type { Paging } from '../store/db/listing.ts'
 import type { ResultsBefore } from '../store/history/results.ts'
 import type { WorstPlace } from '../store/monitors/monitor-search.ts'
@@ -53,6 +53,6 @@ function decode(cursor: string, kind: string, number?: string): { place: number;
   const uuid = uuidPattern.replace(/^\^|\$$/g, '')
   const parts = new RegExp(`^${kind} ${between}(${uuid})$`).exec(Buffer.from(cursor, 'base64url').toString())
   if (parts === null)
-    throw fieldFault('cursor', 'is not from this list: send next_cursor unchanged, or leave it out')
+    throw fieldError('cursor', 'is not from this list: send next_cursor unchanged, or leave it out')
   return { place: Number(parts[1]), id: parts[2] ?? '' }
 }

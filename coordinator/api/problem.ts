@@ -3,8 +3,8 @@
 import { STATUS_CODES } from 'node:http'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { type ErrorCode, isMailscoutError, MailscoutError } from '../../common/errors.ts'
-import { type FieldFault, RequestFault } from '../manage/faults.ts'
-import { isConnectionFault } from '../store/db/faults.ts'
+import { type FieldError, RequestError } from '../manage/errors.ts'
+import { isConnectionError } from '../store/db/errors.ts'
 
 export type Problem = {
   type: string
@@ -12,7 +12,7 @@ export type Problem = {
   status: number
   code: ErrorCode
   detail: string
-  errors?: FieldFault[]
+  errors?: FieldError[]
 }
 
 /** A refusal that says when to try again. */
@@ -42,7 +42,7 @@ const statuses: Partial<Record<ErrorCode, number>> = {
   DATABASE_UNAVAILABLE: 503,
 }
 
-export function describeProblem(code: ErrorCode, detail: string, errors?: FieldFault[]): Problem {
+export function describeProblem(code: ErrorCode, detail: string, errors?: FieldError[]): Problem {
   const status = statuses[code] ?? 500
   return {
     type: `urn:mailscout:problem:${code}`,
@@ -74,14 +74,14 @@ const isBusy = (error: unknown): boolean =>
   busyStates.has(String((error as { code?: unknown } | undefined)?.code))
 
 export function problemOf(error: unknown, requestId: string): Problem {
-  if (error instanceof RequestFault) return describeProblem(error.code, error.message, error.errors)
+  if (error instanceof RequestError) return describeProblem(error.code, error.message, error.errors)
   if (isMailscoutError(error) && (statuses[error.code] ?? 500) < 500) {
     const errors = error.field === undefined ? undefined : [{ field: error.field, message: error.message }]
     return describeProblem(error.code, error.message, errors)
   }
   if (isMailscoutError(error, 'NOT_READY') || isMailscoutError(error, 'RESOURCE_LIMIT'))
     return describeProblem(error.code, error.message)
-  if (isMailscoutError(error, 'DATABASE_UNAVAILABLE') || isConnectionFault(error))
+  if (isMailscoutError(error, 'DATABASE_UNAVAILABLE') || isConnectionError(error))
     return describeProblem('DATABASE_UNAVAILABLE', 'The database is unavailable: retry in a few seconds')
   if (isBusy(error)) return describeProblem('NOT_READY', 'The database is too busy: retry in a few seconds')
   const { statusCode, message } = (error ?? {}) as { statusCode?: unknown; message?: string }

@@ -4,7 +4,7 @@
  */
 
 import { pemCharsMax } from '../contract/monitors/login.ts'
-import { type FieldFault, RequestFault } from '../manage/faults.ts'
+import { type FieldError, RequestError } from '../manage/errors.ts'
 import type { ApiServer } from './context.ts'
 
 /** The deepest valid value has 7 levels: `monitors.0.target.mailbox.auth.oauth.scope`. */
@@ -19,9 +19,9 @@ const longTexts: readonly (string | undefined)[] = ['ca', 'private_key', 'refres
 export function limitRequestSize(app: ApiServer): void {
   app.addHook('preValidation', async ({ query, body, routeOptions }) => {
     const { takesFile, fileField } = routeOptions.config
-    const fault =
-      sizeFault(query, 'query') ?? sizeFault(takesFile ? {} : withoutFile(body, fileField), 'body')
-    if (fault !== undefined) throw new RequestFault([fault])
+    const error =
+      sizeError(query, 'query') ?? sizeError(takesFile ? {} : withoutFile(body, fileField), 'body')
+    if (error !== undefined) throw new RequestError([error])
   })
 }
 
@@ -31,22 +31,22 @@ function withoutFile(body: unknown, field: string | undefined): unknown {
 }
 
 /** The first place where `whole` exceeds a limit. `name` is what a fault of the whole is called. */
-export function sizeFault(whole: unknown, name: string): FieldFault | undefined {
+export function sizeError(whole: unknown, name: string): FieldError | undefined {
   let values = 0
-  const visit = (value: unknown, path: readonly string[]): FieldFault | undefined => {
-    const fault = (message: string) => ({ field: path.join('.') || name, message })
+  const visit = (value: unknown, path: readonly string[]): FieldError | undefined => {
+    const error = (message: string) => ({ field: path.join('.') || name, message })
     if (typeof value === 'string' && longTexts.includes(path.at(-1)))
       return value.length > pemCharsMax
-        ? fault(`is too long: the limit is ${pemCharsMax} characters`)
+        ? error(`is too long: the limit is ${pemCharsMax} characters`)
         : undefined
     if (typeof value === 'string' && value.length > textLengthMax)
-      return fault(`is too long: no text in a request may have more than ${textLengthMax} characters`)
+      return error(`is too long: no text in a request may have more than ${textLengthMax} characters`)
     if (typeof value !== 'object' || value === null) return undefined
-    if (path.length >= depthMax) return fault(`is nested too deeply: a request may have ${depthMax} levels`)
+    if (path.length >= depthMax) return error(`is nested too deeply: a request may have ${depthMax} levels`)
     values += Array.isArray(value) ? value.length : Object.keys(value).length
-    if (values > valuesMax) return fault(`has too many entries: a request may have ${valuesMax} in all`)
+    if (values > valuesMax) return error(`has too many entries: a request may have ${valuesMax} in all`)
     for (const [key, member] of Object.entries(value)) {
-      if (key.length > textLengthMax) return fault('has a field whose name is too long')
+      if (key.length > textLengthMax) return error('has a field whose name is too long')
       const inside = visit(member, [...path, key])
       if (inside !== undefined) return inside
     }

@@ -9,12 +9,12 @@ import { Settings } from 'typebox/system'
 import { Value } from 'typebox/value'
 import { isStorable } from '../../common/storable.ts'
 import { missing, type Node, nodeOf, unheardOf, withoutNull, wrong } from '../contract/expectation.ts'
-import { type FieldFault, RequestFault } from '../manage/faults.ts'
+import { type FieldError, RequestError } from '../manage/errors.ts'
 import { asMeant } from './as-meant.ts'
 
 /** More than a person reads at once. */
-const faultsMax = 20
-Settings.Set({ maxErrors: faultsMax })
+const errorsMax = 20
+Settings.Set({ maxErrors: errorsMax })
 
 type SchemaError = { keyword: string; schemaPath: string; instancePath: string; params: object }
 
@@ -25,32 +25,32 @@ export const validatorCompiler: FastifySchemaCompiler<TSchema> = ({ schema, http
     const meant = asMeant(nodeOf(schema), value ?? {})
     const candidate = httpPart === 'body' ? meant : Value.Convert(schema, meant)
     if (validator.Check(candidate)) {
-      const faults = unstorableIn(candidate, [])
-      return faults.length === 0 ? { value: candidate } : { error: new RequestFault(faults) }
+      const errors = unstorableIn(candidate, [])
+      return errors.length === 0 ? { value: candidate } : { error: new RequestError(errors) }
     }
     const errors = validator.Errors(candidate) as SchemaError[]
-    return { error: new RequestFault(describeFaults(nodeOf(schema), errors, candidate)) }
+    return { error: new RequestError(describeErrors(nodeOf(schema), errors, candidate)) }
   }
 }
 
-function unstorableIn(value: unknown, path: readonly string[]): FieldFault[] {
+function unstorableIn(value: unknown, path: readonly string[]): FieldError[] {
   if (typeof value === 'string' && !isStorable(value))
     return [{ field: path.join('.'), message: 'contains a NUL or an unpaired surrogate: remove it' }]
   if (typeof value !== 'object' || value === null) return []
   return Object.entries(value).flatMap(([name, member]) => unstorableIn(member, [...path, name]))
 }
 
-function describeFaults(schema: Node, errors: SchemaError[], value: unknown): FieldFault[] {
-  const faults = new Map<string, FieldFault>()
-  for (const fault of errors.flatMap((error) => faultsOf(schema, error, value))) {
+function describeErrors(schema: Node, errors: SchemaError[], value: unknown): FieldError[] {
+  const faults = new Map<string, FieldError>()
+  for (const error of errors.flatMap((error) => errorsOf(schema, error, value))) {
     // A fault inside says more than the one that the whole matches none of its alternatives.
-    const told = [...faults.keys()].some((field) => `${field}.`.startsWith(`${fault.field}.`))
-    if (!told) faults.set(fault.field, fault)
+    const told = [...faults.keys()].some((field) => `${field}.`.startsWith(`${error.field}.`))
+    if (!told) faults.set(error.field, error)
   }
   return [...faults.values()]
 }
 
-function faultsOf(schema: Node, error: SchemaError, value: unknown): FieldFault[] {
+function errorsOf(schema: Node, error: SchemaError, value: unknown): FieldError[] {
   const path = parts(error.instancePath)
   const field = path.join('.')
   // A fault in one alternative is described as a fault of their union.

@@ -74,7 +74,7 @@ export const Name = Type.String({
   pattern: `^(?!\\s*$)[^${unfitForNames}]+$`,
   expects: 'a name of 1 to 120 characters on one line',
   examples: ['Acme'],
-  fault: nameFault,
+  fault: nameError,
 })
 export const LevelName = Type.String({
   ...Name,
@@ -100,7 +100,7 @@ export const Region = Type.String({
   read: lowerCase,
 })
 
-function nameFault(name: string): string | undefined {
+function nameError(name: string): string | undefined {
   if (name === '') return 'is blank: enter a name, like Acme'
   const unfit = new RegExp(`[${unfitForNames}]`, 'u').exec(name)?.[0].codePointAt(0)
   if (unfit === undefined) return undefined

@@ -1,10 +1,10 @@
 /** A time in a query, in milliseconds. */
-import { fieldFault } from './faults.ts'
+import { fieldError } from './errors.ts'
 
 /** The schema lets a leap second pass, which no clock here knows. Nothing was tested before 1970. */
 export function readTime(field: string, text: string): number {
   const timeMs = Date.parse(text)
   if (Number.isNaN(timeMs))
-    throw fieldFault(field, 'must be a UTC time in ISO 8601, like 2026-11-23T15:33:48.123Z')
+    throw fieldError(field, 'must be a UTC time in ISO 8601, like 2026-11-23T15:33:48.123Z')
   return Math.max(0, timeMs)
 }

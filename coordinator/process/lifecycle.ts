@@ -7,7 +7,7 @@ import { systemRuntime } from '../../common/runtime.ts'
 import { unreadWords } from '../../common/setting-names.ts'
 import type { CoordinatorOptions } from '../app.ts'
 import type { CoordinatorConfig } from '../config.ts'
-import { isUnheardFault } from '../store/db/faults.ts'
+import { isUnhandledDriverError } from '../store/db/errors.ts'
 import { reportFailure, type Stop } from './background.ts'
 
 /** Whoever waits for us to stop is given up on after this. */
@@ -61,7 +61,7 @@ export async function runProcess(
   process.on('uncaughtException', fail)
   // Nobody waits for that work, and all that is due is in the database, so alerting can go on.
   process.on('unhandledRejection', (error) => {
-    if (isUnheardFault(error)) return
+    if (isUnhandledDriverError(error)) return
     if (log === undefined || isCommand) fail(error)
     else reportFailure(log, 'unexpected error', error)
   })

@@ -3,7 +3,7 @@ import { minuteMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
 import type { LogFilter } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import { isDatabaseAway } from '../store/db/faults.ts'
+import { isDatabaseAway } from '../store/db/errors.ts'
 
 export function outageInOneLine(runtime: Pick<Runtime, 'monotonicMs'>): LogFilter {
   let toldMs = Number.NEGATIVE_INFINITY

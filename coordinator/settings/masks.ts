@@ -24,7 +24,7 @@ export const withMasks = <E extends object>(entry: E): E =>
 const hostOf = ({ kind, host, url }: Entry): string =>
   `${kind} ${host ?? (URL.canParse(String(url)) ? new URL(String(url)).origin : url)}`
 
-export type MaskFault = { field: string; message: string }
+export type MaskError = { field: string; message: string }
 
 /**
  * `typed` with the secrets of `stored` in place of their masks. A secret goes only to the host that it was
@@ -33,7 +33,7 @@ export type MaskFault = { field: string; message: string }
 export function withoutMasks<E extends object>(
   typed: E,
   stored: object | null | undefined,
-): { entry: E; fault: MaskFault | null } {
+): { entry: E; fault: MaskError | null } {
   const before = (stored ?? {}) as Entry
   const shown = withMasks(before)
   const names = Object.entries(typed).flatMap(([name, value]) =>

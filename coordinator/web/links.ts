@@ -35,7 +35,7 @@ export function keyFromHash(hash: string): string | undefined {
 export const linkFromHash = (hash: string): string | undefined => /^#link=([\w-]{1,100})/.exec(hash)?.[1]
 
 /** Why single sign-on failed, from `#sso=…`. */
-export const signInFaultFromHash = (hash: string): string | undefined => /^#sso=(\w+)/.exec(hash)?.[1]
+export const signInErrorFromHash = (hash: string): string | undefined => /^#sso=(\w+)/.exec(hash)?.[1]
 
 function decode(text: string): string {
   try {

@@ -8,7 +8,7 @@ import { createGateways } from '../channels/sms/gateways/config.ts'
 import type { TaskContext } from '../flow/heavy-work.ts'
 import { secretKeysFrom } from '../keys/secret-keys.ts'
 import { InstallationSettings } from '../settings/installation-settings.ts'
-import { isUnheardFault } from '../store/db/faults.ts'
+import { isUnhandledDriverError } from '../store/db/errors.ts'
 import { openForTasks } from '../store/db/task-database.ts'
 import type { ResultMessage, TaskMessage } from './messages.ts'
 
@@ -17,7 +17,7 @@ process.on('disconnect', () => process.exit(0))
 // Ctrl-C reaches all processes of the terminal, and the coordinator ends this one.
 process.on('SIGINT', () => {})
 process.on('unhandledRejection', (error) => {
-  if (!isUnheardFault(error)) throw error
+  if (!isUnhandledDriverError(error)) throw error
 })
 
 const log: string[] = []

@@ -1,7 +1,7 @@
 /** Reads the command line of `mailscout check`. */
 import { parseArgs } from 'node:util'
 import { isMailAddress } from '../../common/mail/headers.ts'
-import { mailboxFault, readMailbox } from '../../common/typed.ts'
+import { mailboxError, readMailbox } from '../../common/typed.ts'
 import { type DomainOptions, domainOptions, parseDomainOptions } from './domain-options.ts'
 import { passwordAdvice, UsageError } from './usage.ts'
 
@@ -50,5 +50,5 @@ function milliseconds(name: string, value: string | boolean): number {
 function sender(text: string): string {
   const address = readMailbox(text)
   if (isMailAddress(address)) return address
-  throw new UsageError(`--from ${mailboxFault(address)}.`)
+  throw new UsageError(`--from ${mailboxError(address)}.`)
 }

@@ -3,7 +3,7 @@
 import { isRecipient } from '../../common/mail/headers.ts'
 import { monitorTypes, type ServiceKind, tlsModesOf } from '../../common/monitor-types/kinds.ts'
 import type { TlsMode } from '../../common/monitor-types/monitor-type.ts'
-import { mailboxFault, readMailbox } from '../../common/typed.ts'
+import { mailboxError, readMailbox } from '../../common/typed.ts'
 import { type Limits, limitNames } from '../checks/findings.ts'
 import { UsageError } from './usage.ts'
 
@@ -65,7 +65,7 @@ function flag(name: string, value: string): boolean {
 function recipient(value: string): string {
   const address = readMailbox(value)
   if (isRecipient(address)) return address
-  throw new UsageError(`address ${mailboxFault(address)}.`)
+  throw new UsageError(`address ${mailboxError(address)}.`)
 }
 
 function folder(value: string): string {

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { decodeJwt } from 'jose'
 import { answerMsMax, examine } from '../../common/doctor/examine.ts'
-import { type Finding, fault, remark } from '../../common/doctor/finding.ts'
+import { type Finding, failed, remark } from '../../common/doctor/finding.ts'
 import type { Proxies } from '../../common/http/proxies.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { checkTarget, createAddressPolicy } from '../../common/smtp/address-policy.ts'
@@ -62,7 +62,7 @@ export async function examineMail(
   if (!seen.has('answered') && (seen.has('timed_out') || known === 'blocked'))
     findings.push(
       relay === undefined
-        ? (sendsDirectly ? fault : remark)(blocked, useRelay)
+        ? (sendsDirectly ? failed : remark)(blocked, useRelay)
         : remark(blocked, 'Round trips use the relay. Checks of port 25 need another location.'),
     )
   if (!sendsDirectly) return findings

@@ -4,7 +4,7 @@ import { isIPv6 } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { checkSenderSpf } from '../../common/deliverability/sender-spf.ts'
 import { examine } from '../../common/doctor/examine.ts'
-import { type Finding, fault, passed, remark } from '../../common/doctor/finding.ts'
+import { type Finding, failed, passed, remark } from '../../common/doctor/finding.ts'
 import { checkTarget, createAddressPolicy } from '../../common/smtp/address-policy.ts'
 
 export async function examineNames(domain: string, servers: readonly string[]): Promise<Finding[]> {
@@ -15,7 +15,7 @@ export async function examineNames(domain: string, servers: readonly string[]): 
   const named = [...new Set((await Promise.all([domain, ...exchangers].map(dns.addresses))).flat())]
   if (named.length === 0)
     return [
-      fault(
+      failed(
         `DNS: ${resolver.getServers().join(', ')} returns no mail server address for ${domain}`,
         'Add an MX and an A record. If they exist, check MAILSCOUT_DNS or /etc/resolv.conf.',
       ),
@@ -51,16 +51,16 @@ const examineReverse = (ip: string, domain: string, resolver: Resolver) =>
 async function examineSpf(ip: string, domain: string, resolver: Resolver): Promise<Finding> {
   const verdict = await checkSenderSpf(domain, ip, resolver)
   if (verdict === null)
-    return fault(
+    return failed(
       `SPF: DNS gave no answer for the record of ${domain}, or for a name in it`,
       'Check the name servers of the domain, and MAILSCOUT_DNS or /etc/resolv.conf.',
     )
   const advice = `Publish one TXT record for ${domain}, like "v=spf1 ip${isIPv6(ip) ? 6 : 4}:${ip} -all".`
   return {
     pass: passed(`SPF: ${ip} may send for ${domain}`),
-    fail: fault(`SPF: ${ip} may not send for ${domain}`, advice),
-    none: fault(`SPF: ${domain} has no record`, advice),
-    invalid: fault(`SPF: the record of ${domain} is duplicated, malformed or nested too deeply`, advice),
+    fail: failed(`SPF: ${ip} may not send for ${domain}`, advice),
+    none: failed(`SPF: ${domain} has no record`, advice),
+    invalid: failed(`SPF: the record of ${domain} is duplicated, malformed or nested too deeply`, advice),
     unknown: remark(`SPF: the record of ${domain} has terms that are not checked here`),
   }[verdict]
 }

@@ -53,8 +53,8 @@ export function clientOptions(account: ImapAccount, accessToken?: string): ImapF
 }
 
 /** From 1 s doubling up to a minute; half of it is random, so that many probes do not come back at once. */
-export function backoffMs(failures: number, fault: unknown, runtime: Pick<Runtime, 'randomBytes'>): number {
-  const wholeMs = isRefusal(fault)
+export function backoffMs(failures: number, error: unknown, runtime: Pick<Runtime, 'randomBytes'>): number {
+  const wholeMs = isRefusal(error)
     ? backoffAfterRefusalMs
     : Math.min(backoffMsMax, 1000 * 2 ** Math.min(failures - 1, 16))
   return wholeMs * (0.5 + randomFraction(runtime) / 2)

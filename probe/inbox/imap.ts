@@ -100,14 +100,14 @@ class ImapInbox implements Inbox {
     const { signal } = this.#stopping
     for (let failures = 0; !signal.aborted; ) {
       const okBefore = this.#counters.connects
-      const fault = await this.#session().catch((error: unknown) => error)
+      const error = await this.#session().catch((error: unknown) => error)
       if (signal.aborted) return
-      if (fault === 'renewed') continue
-      const detail = imapMessage(fault ?? new Error('the server closed the connection'))
+      if (error === 'renewed') continue
+      const detail = imapMessage(error ?? new Error('the server closed the connection'))
       this.#setState(false, detail)
       failures = this.#counters.connects > okBefore ? 1 : failures + 1
       if (this.#counters.connects === okBefore) this.#counters.connects_failed += 1
-      const pauseMs = backoffMs(failures, fault, runtime)
+      const pauseMs = backoffMs(failures, error, runtime)
       logger.warn(
         { host, error: detail, pause_ms: Math.round(pauseMs) },
         'return mailbox offline; trying again',

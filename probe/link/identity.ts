@@ -124,15 +124,15 @@ function certifiedClaims(
   keyPair: KeyPair,
 ): CertificateClaims {
   const claims = verifyCertificate(certificate, [enrolled.rootX])
-  const faults = [
+  const errors = [
     claims.x === keyPair.x ? undefined : 'a key other than keys/probe.pem',
     claims.sub === enrolled.probeId ? undefined : `another probe, ${claims.sub}`,
     claims.ret === enrolled.returnAddress ? undefined : `another return address, ${claims.ret}`,
-  ].filter((fault) => fault !== undefined)
-  if (faults.length > 0)
+  ].filter((error) => error !== undefined)
+  if (errors.length > 0)
     throw new MailscoutError(
       'CERTIFICATE_INVALID',
-      `The probe certificate is for ${faults.join(' and for ')}`,
+      `The probe certificate is for ${errors.join(' and for ')}`,
     )
   return claims
 }

@@ -6,12 +6,12 @@ import type { FollowUpTimes } from '../../common/follow-up.ts'
 import type { Failure, RoundTrip } from '../runner/round-trip-state.ts'
 
 /** RFC 3463: the server's own storage, configuration or network. postscreen uses 4.3.2 to greylist. */
-const serverFault = /^452\b|\b4\.(3\.[015]|4\.\d|2\.2)\b/
+const serverError = /^452\b|\b4\.(3\.[015]|4\.\d|2\.2)\b/
 
 /** Greylisting has no code of its own, so any temporary rejection may be that unless it says otherwise. */
 function mayBeGreylisting({ outcome, detail: { server_words = '' } }: Failure): boolean {
   if (outcome !== 'deferred') return outcome === 'blocked'
-  return !serverFault.test(server_words) || /gr[ae]y.?list/i.test(server_words)
+  return !serverError.test(server_words) || /gr[ae]y.?list/i.test(server_words)
 }
 
 /** A time of the follow-up on the monotonic clock. After greylisting they count from the acceptance. */

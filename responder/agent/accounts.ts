@@ -10,8 +10,8 @@ import { isDomain, isMailAddress } from '../../common/mail/headers.ts'
 import type { OAuthClient } from '../../common/oauth.ts'
 import { google, microsoft, oauthPreset } from '../../common/oauth-presets.ts'
 import { readCertificates } from '../../common/pem.ts'
-import { mailboxFault, readMailbox, readServer } from '../../common/typed.ts'
-import { readObject, readSettingsText, refuseFaults } from '../settings-file.ts'
+import { mailboxError, readMailbox, readServer } from '../../common/typed.ts'
+import { readObject, readSettingsText, refuseErrors } from '../settings-file.ts'
 import { Fields } from './fields.ts'
 
 const tlsModes = ['implicit', 'starttls', 'none'] as const
@@ -51,21 +51,21 @@ export function loadAccounts(path: string): Account[] {
 }
 
 export function readAccounts(settings: Record<string, unknown>, path = 'agent.json'): Account[] {
-  const faults: string[] = []
-  const file = new Fields(settings, '', faults).only('mailboxes')
+  const errors: string[] = []
+  const file = new Fields(settings, '', errors).only('mailboxes')
   const entries: unknown[] = Array.isArray(settings.mailboxes) ? settings.mailboxes : []
   if (entries.length === 0 || entries.length > mailboxesMax)
     file.fault('mailboxes', `must be a list of 1 to ${mailboxesMax} mailboxes`)
-  const accounts = entries.map((entry, at) => readAccount(new Fields(entry, `mailboxes[${at}].`, faults)))
-  if (faults.length === 0 && new Set(accounts.map(({ address }) => address)).size < accounts.length)
+  const accounts = entries.map((entry, at) => readAccount(new Fields(entry, `mailboxes[${at}].`, errors)))
+  if (errors.length === 0 && new Set(accounts.map(({ address }) => address)).size < accounts.length)
     file.fault('mailboxes', 'lists an address twice, which would cause duplicate replies')
-  refuseFaults(faults, path)
+  refuseErrors(errors, path)
   return accounts
 }
 
 function readAccount(fields: Fields): Account {
   const address = readMailbox(fields.text('address')).toLowerCase()
-  if (address !== '' && !isMailAddress(address)) fields.fault('address', mailboxFault(address))
+  if (address !== '' && !isMailAddress(address)) fields.fault('address', mailboxError(address))
   const user = fields.has('user') ? fields.word('user') : address
   const common = { address, user, pollMs: fields.number('poll_s', pollSDefault, pollSMax) * secondMs }
   if (fields.has('graph')) {

@@ -28,21 +28,21 @@ export async function runAgents({ file, once }: Options, surroundings: Surroundi
   )
   const service = openService(surroundings)
   setMaxListeners(accounts.length, service.stopping)
-  const faults: string[] = []
+  const errors: string[] = []
   await Promise.all(
     accounts.map(async (account) => {
       const { agent, mailbox, journal } = agentOf(account, service)
       try {
         if (!once) await agent.run(account.pollMs, service.stopping)
         else if ((await agent.look()) === 0) journal({ msg: 'the mailbox can be read' })
-        else faults.push(`${account.address}: a message could not be processed; see the lines above`)
+        else errors.push(`${account.address}: a message could not be processed; see the lines above`)
       } catch (error) {
-        faults.push(`${account.address}: ${errorMessage(error)}`)
+        errors.push(`${account.address}: ${errorMessage(error)}`)
       }
       mailbox.close()
     }),
   )
-  if (faults.length > 0) throw new Error(faults.join('\n'))
+  if (errors.length > 0) throw new Error(errors.join('\n'))
 }
 
 export function agentOf(account: Account, { parts, stateDir }: Omit<Service, 'stopping'>) {

@@ -5,15 +5,15 @@ import { isObject } from '../settings-file.ts'
 export class Fields {
   readonly #members: Record<string, unknown>
   readonly #path: string
-  readonly #faults: string[]
+  readonly #errors: string[]
 
   /** `path`: what stands before the name of each member in a fault, like `mailboxes[0].` */
-  constructor(value: unknown, path: string, faults: string[]) {
+  constructor(value: unknown, path: string, errors: string[]) {
     this.#members = isObject(value) ? value : {}
     this.#path = path
     // What is missing in something that is no object needs no word of its own.
-    this.#faults = isObject(value) ? faults : []
-    if (!isObject(value)) faults.push(`${path.slice(0, -1)}: must be an object, {…}`)
+    this.#errors = isObject(value) ? errors : []
+    if (!isObject(value)) errors.push(`${path.slice(0, -1)}: must be an object, {…}`)
   }
 
   only(...names: string[]): this {
@@ -27,7 +27,7 @@ export class Fields {
   }
 
   object(name: string): Fields {
-    return new Fields(this.#members[name], `${this.#path}${name}.`, this.#faults)
+    return new Fields(this.#members[name], `${this.#path}${name}.`, this.#errors)
   }
 
   /** Empty after a fault. */
@@ -57,16 +57,16 @@ export class Fields {
   }
 
   /** What `read` makes of the member; undefined where it throws. */
-  made<T>(name: string, fault: string, read: (text: string) => T): T | undefined {
+  made<T>(name: string, error: string, read: (text: string) => T): T | undefined {
     try {
       return read(String(this.#members[name]))
     } catch {
-      this.fault(name, fault)
+      this.fault(name, error)
       return undefined
     }
   }
 
   fault(name: string, words: string): void {
-    this.#faults.push(`${this.#path}${name}: ${words}`)
+    this.#errors.push(`${this.#path}${name}: ${words}`)
   }
 }

@@ -4,7 +4,7 @@
  */
 
 import type { Credentials } from '../../common/dialogue/credentials.ts'
-import { DialogueFailure, Fault } from '../../common/dialogue/failure.ts'
+import { DialogueError, DialogueFailure } from '../../common/dialogue/failure.ts'
 import { minuteMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { openNamed } from '../../common/imap/open-folder.ts'
@@ -117,7 +117,7 @@ export class ImapMailbox implements Mailbox {
 
   async #inSession<T>(work: (session: ImapSession) => Promise<T>): Promise<T> {
     const session = this.#session
-    if (session === undefined) throw new Fault('connection', 'The mailbox is closed.')
+    if (session === undefined) throw new DialogueError('connection', 'The mailbox is closed.')
     return await session.talk.within(requestMsMax, () => work(session))
   }
 
@@ -140,7 +140,7 @@ export class ImapMailbox implements Mailbox {
         return session
       } catch (error) {
         talk.channel.quit()
-        if (talk.stage === 'auth' && error instanceof Fault) throw this.#loginFault(imap, error)
+        if (talk.stage === 'auth' && error instanceof DialogueError) throw this.#loginError(imap, error)
         fault = error
       }
     }
@@ -161,7 +161,7 @@ export class ImapMailbox implements Mailbox {
       deadlineMs,
       runtime: this.#runtime,
     }).catch((error: unknown) => {
-      throw error instanceof DialogueFailure && error.stage === 'auth' ? this.#loginFault(smtp, error) : error
+      throw error instanceof DialogueFailure && error.stage === 'auth' ? this.#loginError(smtp, error) : error
     })
     this.#backoffs.delete(smtp)
   }
@@ -172,7 +172,7 @@ export class ImapMailbox implements Mailbox {
     return { user, password: (await this.#secret.current()).text, isToken: true }
   }
 
-  #loginFault(server: Server, { category, message }: Fault | DialogueFailure): Error {
+  #loginError(server: Server, { category, message }: DialogueError | DialogueFailure): Error {
     const words = `${this.#account.user} cannot log in at ${server.host} port ${server.port}. ${message}`
     if (typeof this.#secret !== 'string') this.#secret.forget()
     if (typeof this.#secret !== 'string' || category !== 'permanent') return new Error(words)
@@ -186,6 +186,6 @@ export class ImapMailbox implements Mailbox {
 
 /** A folder that we may not open must not keep the inbox from being answered. */
 function unlessRefused(error: unknown): [] {
-  if (error instanceof Fault && error.category === 'permanent') return []
+  if (error instanceof DialogueError && error.category === 'permanent') return []
   throw error
 }

@@ -3,7 +3,7 @@
  * responder looks at itself.
  */
 
-import { type Finding, fault, passed, remark } from '../../common/doctor/finding.ts'
+import { type Finding, failed, passed, remark } from '../../common/doctor/finding.ts'
 import { plainText } from '../../common/mail/headers.ts'
 import {
   findMailServer,
@@ -36,7 +36,7 @@ export function examine({ files, uid, runAs }: DoctorParts, named?: Pipe): Secti
   const host: Section = { title: 'This host', findings: [serverFinding(server), ...seLinux(files)] }
   if (pipes.length === 0)
     host.findings.push(
-      fault(
+      failed(
         'No readable .forward, alias or transport pipes mail to the responder.',
         'Install it as shown on the dashboard. If your mail server runs it another way, specify the ' +
           'user: mailscout-responder doctor USER. In sink mode no pipe is needed.',
@@ -47,13 +47,13 @@ export function examine({ files, uid, runAs }: DoctorParts, named?: Pipe): Secti
 
 function serverFinding(server: MailServer | undefined): Finding {
   if (server === undefined)
-    return fault(
+    return failed(
       'No mail server was found (Postfix, Exim, OpenSMTPD, Sendmail).',
       'Run this on the mail host.',
     )
   return server.running
     ? passed(`The mail server is ${server.name}.`)
-    : fault(`${server.name} is installed, but is not running.`, 'Start it and check its log.')
+    : failed(`${server.name} is installed, but is not running.`, 'Start it and check its log.')
 }
 
 /** A command that we run is in another domain than one that the mail server runs. */
@@ -79,7 +79,7 @@ function examinePipe(pipe: Pipe, server: MailServer | undefined, parts: DoctorPa
   section.findings.push(...ruleFindings(pipe, user, server, parts.files))
   if (user.uid === 0) {
     const advice = 'Deliver the test address to a dedicated user.'
-    section.findings.push(fault('This would run as root, which mail servers refuse.', advice))
+    section.findings.push(failed('This would run as root, which mail servers refuse.', advice))
     return section
   }
   if (parts.uid !== 0 && parts.uid !== user.uid) {
@@ -116,15 +116,15 @@ function ruleFindings(
   if (stat !== undefined && file.startsWith(`${user.home}/`)) {
     if ((stat.mode & 0o022) !== 0)
       findings.push(
-        fault(`${file} is writable by other users, so mail servers ignore it.`, `chmod 644 ${file}`),
+        failed(`${file} is writable by other users, so mail servers ignore it.`, `chmod 644 ${file}`),
       )
     if (stat.uid !== user.uid && stat.uid !== 0)
-      findings.push(fault(`${file} is not owned by ${user.name}.`, `chown ${user.name} ${file}`))
+      findings.push(failed(`${file} is not owned by ${user.name}.`, `chown ${user.name} ${file}`))
   }
   findings.push(...statusFindings(file, command, files))
   if (server?.name === 'Exim' && command.includes('||') && !/^\S*sh\s+-c\s/.test(command))
     findings.push(
-      fault(
+      failed(
         'Exim does not use a shell, so it passes "||" to the responder and every message is deferred.',
         `Write in ${file}: "|/bin/sh -c '${command}'"`,
       ),
@@ -133,7 +133,7 @@ function ruleFindings(
     const shells = files.read('/etc/shells') ?? ''
     if (!shells.split('\n').some((line) => line === user.shell || line === '/SENDMAIL/ANY/SHELL/'))
       findings.push(
-        fault(
+        failed(
           `Sendmail does not run pipes for ${user.name}: the shell ${user.shell} is not in /etc/shells.`,
           `chsh -s /bin/sh ${user.name}`,
         ),
@@ -150,7 +150,7 @@ function statusFindings(file: string, command: string, files: HostFiles): Findin
     return recipe === null || /w/i.test(recipe[1] ?? '')
       ? []
       : [
-          fault(
+          failed(
             "procmail ignores the responder's exit status, so messages that should be retried are lost.",
             'Write ":0 w".',
           ),
@@ -177,7 +177,7 @@ function smrshOf(
   const findings =
     files.stat(link) === undefined
       ? [
-          fault(
+          failed(
             `Sendmail runs only programs in ${folder}, and the responder is not there.`,
             `ln -s /usr/local/bin/mailscout-responder ${link}`,
           ),
@@ -189,11 +189,11 @@ function smrshOf(
 function notStarted({ status, stdout, stderr }: Ended, { file }: Pipe, user: User, path: string): Finding {
   const words = plainText(`${stderr} ${stdout}`, 300) || `status ${status}, no output`
   if (/returns genuine Mailscout test mails/.test(words))
-    return fault('The installed program is older than this one.', 'Replace it with the new version.')
+    return failed('The installed program is older than this one.', 'Replace it with the new version.')
   const found = `The responder does not start as ${user.name} with the PATH ${path}: ${words}`
   if (/\bnode\b.*(not found|no such file)/i.test(words))
-    return fault(found, `In ${file}, put the full path of Node before the path of the responder.`)
+    return failed(found, `In ${file}, put the full path of Node before the path of the responder.`)
   if (/permission denied|EACCES/i.test(words))
-    return fault(found, `Give ${user.name} read and execute access to the program, Node and their paths.`)
-  return fault(found, `Run the command in ${file} manually as ${user.name}.`)
+    return failed(found, `Give ${user.name} read and execute access to the program, Node and their paths.`)
+  return failed(found, `Run the command in ${file} manually as ${user.name}.`)
 }

@@ -1,6 +1,6 @@
 /** What `explain` does with a mail: configuration → memory, only read → explain → words. It sends nothing. */
 import { existsSync } from 'node:fs'
-import { fault, findingLines } from '../../common/doctor/finding.ts'
+import { failed, findingLines } from '../../common/doctor/finding.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { uuidv7 } from '../../common/runtime.ts'
 import { readResponderConfig } from '../config.ts'
@@ -35,6 +35,6 @@ export async function runExplain(
     return { words: `${findings.map(findingLines).join('')}${verdict}\n`, status: 0 }
   } catch (error) {
     const advice = "Fix this first: until then every test message stays in your mail server's queue."
-    return { words: findingLines(fault(errorMessage(error), advice)), status: 75 }
+    return { words: findingLines(failed(errorMessage(error), advice)), status: 75 }
   }
 }

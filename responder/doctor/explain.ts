@@ -1,6 +1,6 @@
 /** The decision about a mail in words for its administrator: every check in its order, and what to do. */
 
-import { type Finding, fault, passed, remark } from '../../common/doctor/finding.ts'
+import { type Finding, failed, passed, remark } from '../../common/doctor/finding.ts'
 import { plainText } from '../../common/mail/headers.ts'
 import {
   answersPerHourMax,
@@ -61,12 +61,12 @@ function refused(decision: Refusal, step: DecisionStep | undefined, { config }: 
     case 'own_answer':
       return ownAnswer(step)
     case 'null_sender':
-      return fault(
+      return failed(
         'It comes from the null sender <>, like a bounce.',
         'Test messages have a sender. If this is one, look for a forward, gateway or filter that removed it.',
       )
     case 'too_many_hops':
-      return fault(
+      return failed(
         `It has passed through ${step?.check === 'loop' ? step.hops : 'too many'} servers: a mail loop.`,
         'Look for repeated servers in its "Received" headers, and remove the forward between them.',
       )
@@ -75,13 +75,13 @@ function refused(decision: Refusal, step: DecisionStep | undefined, { config }: 
     case 'other_recipient':
       return otherRecipient(step?.check === 'recipient' ? step.named : [], config.addresses.length > 0)
     case 'return_domain_not_pinned':
-      return fault(
+      return failed(
         `The reply would go to ${step?.check === 'return_domain' ? step.returnAddress : 'an address'}, ` +
           `which is not in "return_domains" (${config.returnDomains.join(', ')}).`,
         'Compare "return_domains" in responder.json with the dashboard. Add only what is shown there.',
       )
     default:
-      return fault(...plainRefusals[decision.reason])
+      return failed(...plainRefusals[decision.reason])
   }
 }
 
@@ -119,11 +119,11 @@ const plainRefusals: Record<PlainReason, readonly [string, string]> = {
 
 function ownAnswer(step: DecisionStep | undefined): Finding {
   if (step?.check === 'envelope_sender')
-    return fault(
+    return failed(
       `It comes from ${step.own}, the envelope sender of replies, which never sends tests.`,
       'Find out why its mail reaches the test address, and remove that forward.',
     )
-  return fault(
+  return failed(
     'It is itself a reply from a responder.',
     'If replies arrive at the test address, look for a forward or a wrong route that sends them there.',
   )
@@ -132,14 +132,14 @@ function ownAnswer(step: DecisionStep | undefined): Finding {
 function notGenuine(code: string | undefined): Finding {
   switch (code) {
     case 'ISSUER_UNKNOWN':
-      return fault(
+      return failed(
         'Its token is signed with a key that is not trusted here.',
         'Compare "root_keys" in responder.json with the dashboard. If they match, the message is forged.',
       )
     case 'VERSION_UNSUPPORTED':
-      return fault('Its token uses a newer format.', 'Update the responder.')
+      return failed('Its token uses a newer format.', 'Update the responder.')
     default:
-      return fault(
+      return failed(
         `Its token is damaged or forged (${code}).`,
         'If it is a test message, look for a filter that rewrites mail in transit.',
       )
@@ -152,11 +152,11 @@ function otherRecipient(named: readonly string[], configured: boolean): Finding 
   const more = named.length > namedMax ? ` and ${named.length - namedMax} more` : ''
   const list = named.length === 0 ? 'none' : `${named.slice(0, namedMax).join(', ')}${more}`
   return configured
-    ? fault(
+    ? failed(
         `It was sent to an address that is not in "addresses" (${list}).`,
         'If the monitor tests another address of yours, add that to "addresses" in responder.json.',
       )
-    : fault(
+    : failed(
         `Neither the envelope nor the headers show which address it was sent to (found: ${list}).`,
         'Set "addresses" in responder.json to the test address that the dashboard shows.',
       )

@@ -1,6 +1,6 @@
 /** Greets the servers by which answers leave, as an answer would, and hands no mail over. */
 import { DialogueFailure, formatWords } from '../../common/dialogue/failure.ts'
-import { type Finding, fault, passed, remark } from '../../common/doctor/finding.ts'
+import { type Finding, failed, passed, remark } from '../../common/doctor/finding.ts'
 import { errorMessage, isMailscoutError } from '../../common/errors.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { encodeBody } from '../../common/smtp/commands.ts'
@@ -30,7 +30,7 @@ export async function reachSubmission(config: Config, runtime: Runtime): Promise
   const path = findSendmail(submission.paths)
   if (path !== undefined) return [passed(`Replies are sent through ${path}.`)]
   return [
-    fault(
+    failed(
       `Replies cannot be sent: this user cannot run a program at ${submission.paths.join(' or ')}.`,
       'Set "sendmail" in responder.json to its path, or "submit" to a server.',
     ),
@@ -88,7 +88,7 @@ async function greet(
         `DNS has no record of ${name}. This may be harmless, as return addresses can be in its subdomains.`,
       )
     const found = `Replies cannot be sent through ${name}: ${errorMessage(error)}`
-    return fault(found, adviceFor(error, envelopeFrom, submission.kind))
+    return failed(found, adviceFor(error, envelopeFrom, submission.kind))
   }
 }
 

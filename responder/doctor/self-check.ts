@@ -6,7 +6,7 @@ import { accessSync, constants, existsSync, readFileSync, rmSync, writeFileSync 
 import { userInfo } from 'node:os'
 import { dirname, join } from 'node:path'
 import type { Environment } from '../../common/config.ts'
-import { type Finding, fault, passed, remark } from '../../common/doctor/finding.ts'
+import { type Finding, failed, passed, remark } from '../../common/doctor/finding.ts'
 import { errorMessage } from '../../common/errors.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { type ResponderConfig, readResponderConfig, responderConfigPath } from '../config.ts'
@@ -23,7 +23,7 @@ export async function selfCheck(environment: Environment, runtime: Runtime): Pro
   try {
     config = readResponderConfig(environment)
   } catch (error) {
-    return [node, fault(errorMessage(error), configAdvice(errorMessage(error), path))]
+    return [node, failed(errorMessage(error), configAdvice(errorMessage(error), path))]
   }
   const addresses = config.addresses.join(', ') || 'any address that the message was signed for'
   return [
@@ -38,7 +38,7 @@ function nodeFinding(version: string, { PATH = 'not set' }: Environment): Findin
   const found = `Node ${version} runs it (${process.execPath}) as ${userName()}; PATH is ${PATH}.`
   return Number.parseInt(version, 10) >= nodeMajorMin
     ? passed(found)
-    : fault(found, `Install Node ${nodeMajorMin} or later.`)
+    : failed(found, `Install Node ${nodeMajorMin} or later.`)
 }
 
 function userName(): string {
@@ -58,22 +58,22 @@ function configAdvice(message: string, path: string): string {
 
 /** `directories` in the order in which the responder tries them. */
 export function stateFindings(directories: readonly string[]): Finding[] {
-  const faults = directories.map(stateFault)
-  const used = directories[faults.indexOf(undefined)]
+  const errors = directories.map(stateError)
+  const used = directories[errors.indexOf(undefined)]
   const [first] = directories
   if (used !== undefined && used === first) return [passed(`State is stored in ${used}.`), ...lastMail(used)]
   const advice = `Create the directory: install -d -m 700 -o ${userName()} ${first}`
   if (used !== undefined)
     return [
-      remark(`State is stored in ${used}, because ${first} cannot be used: ${faults[0]}`, advice),
+      remark(`State is stored in ${used}, because ${first} cannot be used: ${errors[0]}`, advice),
       ...lastMail(used),
     ]
-  const reasons = directories.map((directory, index) => `${directory}: ${faults[index]}`).join('; ')
-  return [fault(`State cannot be stored, so duplicates get new timestamps (${reasons}).`, advice)]
+  const reasons = directories.map((directory, index) => `${directory}: ${errors[index]}`).join('; ')
+  return [failed(`State cannot be stored, so duplicates get new timestamps (${reasons}).`, advice)]
 }
 
 /** Why nothing can be kept there; undefined if it can. */
-function stateFault(directory: string): string | undefined {
+function stateError(directory: string): string | undefined {
   try {
     if (existsSync(directory)) {
       // Only writing shows a full disk.

@@ -3,7 +3,7 @@
  * nobody and its sender is that of answers, so no responder answers it and nobody gets a bounce.
  */
 
-import { type Finding, fault, passed, remark } from '../../common/doctor/finding.ts'
+import { type Finding, failed, passed, remark } from '../../common/doctor/finding.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { domainOf } from '../../common/mail/headers.ts'
 import { buildTestMail } from '../../common/mail/test-mail.ts'
@@ -30,7 +30,7 @@ export async function makeTrip(parts: TripParts): Promise<Finding> {
   const { config, journals, submit, runtime, waitMsMax = 30_000 } = parts
   const [to] = config.addresses
   if (to === undefined)
-    return fault('There is no test address to send to.', 'Set "addresses" in responder.json.')
+    return failed('There is no test address to send to.', 'Set "addresses" in responder.json.')
   if (config.submission.kind === 'routes')
     return remark(
       'Replies are sent through "routes", which only lead to the probes, so this test cannot be run.',
@@ -40,7 +40,7 @@ export async function makeTrip(parts: TripParts): Promise<Finding> {
   try {
     await submit({ mail: trialMail(to, parts), from: config.envelopeFrom ?? '', to }, submitMsMax)
   } catch (error) {
-    return fault(
+    return failed(
       `A message to ${to} could not be sent: ${errorMessage(error)}`,
       'Replies are sent the same way, so they will fail until this is fixed.',
     )
@@ -59,7 +59,7 @@ export async function makeTrip(parts: TripParts): Promise<Finding> {
         `A message to ${to} was sent the same way as replies and reached the responder ${seconds} s later.`,
       )
     if (tookMs >= waitMsMax)
-      return fault(
+      return failed(
         `A message to ${to} was sent the same way as replies and did not reach this responder within ` +
           `${seconds} s.`,
         "Look for it in the queue (mailq) and in your mail server's log. Only root can see it arrive.",

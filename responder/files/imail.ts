@@ -7,7 +7,7 @@ import { errorMessage, MailscoutError } from '../../common/errors.ts'
 import { isMailAddress } from '../../common/mail/headers.ts'
 import { readMailbox, unquoted } from '../../common/typed.ts'
 import { overSmtp, type ResponderConfig, type Submission } from '../config.ts'
-import { envelopeSenderFault } from '../envelope-sender.ts'
+import { envelopeSenderError } from '../envelope-sender.ts'
 
 export type ImailWords = { file: string; server: string | undefined; from: string | undefined }
 
@@ -35,10 +35,10 @@ export function configFor(
   const submission = server === undefined ? overSmtp(config.submission) : serverNamed(server)
   if (from === undefined) return { config: { ...config, submission } }
   const address = readMailbox(from)
-  const fault = isMailAddress(address) ? envelopeSenderFault(address, config) : 'must be a mail address'
-  return fault === undefined
+  const error = isMailAddress(address) ? envelopeSenderError(address, config) : 'must be a mail address'
+  return error === undefined
     ? { config: { ...config, submission, envelopeFrom: address } }
-    : { config: { ...config, submission }, remark: `${from} is not used as the envelope sender: it ${fault}` }
+    : { config: { ...config, submission }, remark: `${from} is not used as the envelope sender: it ${error}` }
 }
 
 function serverNamed(server: string): Submission {

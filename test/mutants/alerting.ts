@@ -60,8 +60,8 @@ export const alertingMutants: Mutant[] = [
     [
       'failed-contact-unreported',
       'alerting/unreached',
-      'faults.includes(null) ? []',
-      'faults.length > 0 ? []',
+      'errors.includes(null) ? []',
+      'errors.length > 0 ? []',
       'The operator hears of a contact who cannot be reached.',
     ],
     [

@@ -40,7 +40,7 @@ process.exit(caught === chosen.length ? 0 : 1)
 async function work(): Promise<void> {
   for (let mutant = queue.shift(); mutant !== undefined; mutant = queue.shift()) {
     const startedMs = performance.now()
-    const fault = await faultOf(mutant)
+    const fault = await errorOf(mutant)
     const seconds = ((performance.now() - startedMs) / 1000).toFixed(1).padStart(5)
     const { file, test } = mutant.caughtBy
     console.log(
@@ -52,7 +52,7 @@ async function work(): Promise<void> {
 }
 
 /** Why the mutant does not count as caught, or null. */
-async function faultOf(mutant: Mutant): Promise<string | null> {
+async function errorOf(mutant: Mutant): Promise<string | null> {
   const { caughtBy } = mutant
   const before = sound.get(keyOf(caughtBy))
   if (before?.kind !== 'passed') return `without the mutation the test has not passed: ${tell(before)}`

@@ -9,7 +9,7 @@ import { randomBytes } from 'node:crypto'
 import { parseArgs } from 'node:util'
 import { seedAt } from './random.ts'
 import { simulate } from './run.ts'
-import { addRun, emptyTotals, isFault } from './totals.ts'
+import { addRun, emptyTotals, isError } from './totals.ts'
 
 const { values } = parseArgs({
   options: {
@@ -42,7 +42,7 @@ for (let index = 0; index < seeds; index++) {
   const options = { seed, years, weather, ...(values.log ? { log: say } : {}) }
   const report = simulate(options)
   addRun(totals, report)
-  for (const { kind, atMs, what } of report.violations.filter(isFault)) {
+  for (const { kind, atMs, what } of report.violations.filter(isError)) {
     say(`seed ${seed}, commit ${commit}: ${kind} at ${new Date(atMs).toISOString()}: ${what}`)
     const flags = `${weather.outages ? '' : ' --no-outages'}${weather.away ? ' --away' : ''}${weather.quick ? ' --quick' : ''}`
     say(`  replay: npm run sim -- --seed ${seed} --seeds 1 --years ${years}${flags} --log`)

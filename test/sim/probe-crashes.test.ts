@@ -11,7 +11,7 @@ import { ProbePromises } from './probe-promises.ts'
 import { simulate } from './run.ts'
 import { planOf } from './setting.ts'
 import { promptWorld } from './sweep.ts'
-import { addRun, emptyTotals, isFault } from './totals.ts'
+import { addRun, emptyTotals, isError } from './totals.ts'
 
 test('over some seeds a probe dies at every point, and none breaks its word', { timeout: 120_000 }, () => {
   const totals = emptyTotals(91_000_000n, 'test')
@@ -20,7 +20,7 @@ test('over some seeds a probe dies at every point, and none breaks its word', { 
     const report = simulate({ seed, years: 1 / 4, weather: { outages: true } })
     addRun(totals, report)
     faults.push(
-      ...report.violations.filter(isFault).map(({ kind, what }) => `seed ${seed}: ${kind}: ${what}`),
+      ...report.violations.filter(isError).map(({ kind, what }) => `seed ${seed}: ${kind}: ${what}`),
     )
   }
   expect(faults).toEqual([])

@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest'
 import { Random } from './random.ts'
 import { simulate } from './run.ts'
-import { addRun, emptyTotals, isFault, type Totals } from './totals.ts'
+import { addRun, emptyTotals, isError, type Totals } from './totals.ts'
 
 const years = 1 / 6
 const batches = [1, 2, 3, 4, 5, 6, 7, 8]
@@ -20,7 +20,7 @@ function play(batch: number, outages: boolean): { totals: Totals; faults: string
     const quick = index % 3 === 0
     const report = simulate({ seed, years, weather: { outages, away: outages, quick } })
     addRun(totals, report)
-    for (const { kind, what } of report.violations.filter(isFault)) {
+    for (const { kind, what } of report.violations.filter(isError)) {
       faults.push(
         `${kind}: ${what}; npm run sim -- --seed ${seed} --seeds 1 --years ${years}${outages ? ' --away' : ' --no-outages'}${quick ? ' --quick' : ''} --log`,
       )

@@ -126,7 +126,7 @@ export function addRun(totals: Totals, report: RunReport): void {
 }
 
 /** Chance is counted, and no fault: mail of a whole quorum was lost. */
-export const isFault = ({ kind }: Violation): boolean => kind !== 'coincidence' && kind !== 'in_brownout'
+export const isError = ({ kind }: Violation): boolean => kind !== 'coincidence' && kind !== 'in_brownout'
 
 function addOutage(totals: Totals, { must, detectionMs }: OutageAccount): void {
   totals.outages[must?.countedFrom ?? 'optional'] += 1

@@ -372,6 +372,6 @@ test.each<[string, Hook[], boolean]>([
   ['a repeat with another id', [hook('opened', 'a'), hook('opened', 'c'), hook('resolved', 'b')], true],
   ['an event that was never taken', [hook('opened', 'a'), hook('resolved', 'b', false)], true],
   ['events in the wrong order', [hook('resolved', 'b'), hook('opened', 'a')], true],
-])('webhooks: %s', (_, hooks, isFault) => {
-  expect(spoiled({ hooks })).toEqual(isFault ? ['a webhook event was lost, doubled or out of order'] : [])
+])('webhooks: %s', (_, hooks, isError) => {
+  expect(spoiled({ hooks })).toEqual(isError ? ['a webhook event was lost, doubled or out of order'] : [])
 })

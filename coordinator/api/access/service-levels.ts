@@ -12,7 +12,7 @@ import {
   createServiceLevel,
   removeServiceLevel,
 } from '../../manage/access/service-levels.ts'
-import { found } from '../../manage/faults.ts'
+import { found } from '../../manage/errors.ts'
 import { presetFigures } from '../../manage/monitors/presets.ts'
 import {
   findLevelOfCustomer,

@@ -1,7 +1,7 @@
 /** A contact method or a destination of the operator, as the API shows it. */
 import type { Static } from 'typebox'
 import type { Outlets } from '../../channels/channel.ts'
-import { callFault, numberOf } from '../../channels/voice/account.ts'
+import { callError, numberOf } from '../../channels/voice/account.ts'
 import type { ShownDestination } from '../../contract/alerts/destinations.ts'
 import { evaluatePhone } from '../../core/sms/phone-numbers.ts'
 import type { ContactMethod } from '../../store/alerts/contacts.ts'
@@ -28,5 +28,5 @@ function noticeOf({ kind, address }: ContactMethod, { smtp, voice }: Outlets): s
   if (kind !== 'voice') return null
   return voice === null
     ? 'is not called until the operator has set up phone calls'
-    : callFault(voice, numberOf(address))
+    : callError(voice, numberOf(address))
 }

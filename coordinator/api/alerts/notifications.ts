@@ -1,7 +1,7 @@
 import { Type } from 'typebox'
 import { Notification } from '../../contract/alerts/notifications.ts'
 import { ById, field, Id, IncidentId, listOf, OwnedListQuery, query } from '../../contract/schemas.ts'
-import { found } from '../../manage/faults.ts'
+import { found } from '../../manage/errors.ts'
 import { findNotifications, listNotifications } from '../../store/alerts/notifications.ts'
 import { rightsOf } from '../access/auth.ts'
 import { type ApiContext, type ApiServer, read, showList } from '../context.ts'

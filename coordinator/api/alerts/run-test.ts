@@ -4,7 +4,7 @@ import { isoTime } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import { sleep, uuidv7 } from '../../../common/runtime.ts'
 import type { Gateway } from '../../channels/sms/gateways/gateway.ts'
-import { testLimitFault } from '../../core/alerts/test-limits.ts'
+import { testLimitError } from '../../core/alerts/test-limits.ts'
 import { sendTest, type Tested } from '../../flow/alerts/test-message.ts'
 import { audit, type Tx } from '../../manage/actor.ts'
 import { smsLeftForTests } from '../../store/alerts/sms-allowance.ts'
@@ -45,12 +45,12 @@ async function writeTest(
   const { sql, runtime } = tx
   const { kind: channel } = destination
   const test = { id: uuidv7(runtime), customer_id: customer?.id ?? null, channel, address }
-  const fault = testLimitFault(channel, await lockEarlierTests(sql, test))
-  if (fault !== null) {
-    const again = isoTime(fault.again_ms).slice(0, 16).replace('T', ' ')
+  const error = testLimitError(channel, await lockEarlierTests(sql, test))
+  if (error !== null) {
+    const again = isoTime(error.again_ms).slice(0, 16).replace('T', ' ')
     throw new RateLimited(
-      `There were ${fault.what} within 24 hours: try again at ${again} UTC`,
-      Math.ceil((fault.again_ms - runtime.wallMs()) / 1000),
+      `There were ${error.what} within 24 hours: try again at ${again} UTC`,
+      Math.ceil((error.again_ms - runtime.wallMs()) / 1000),
     )
   }
   if (

@@ -19,7 +19,7 @@ import {
   removeSchedule,
   renewFeed,
 } from '../../manage/alerts/schedules.ts'
-import { fieldFault, found } from '../../manage/faults.ts'
+import { fieldError, found } from '../../manage/errors.ts'
 import { readTime } from '../../manage/read-time.ts'
 import { findSchedule, listSchedules, type ScheduleRow } from '../../store/alerts/schedules.ts'
 import { change } from '../change.ts'
@@ -86,7 +86,7 @@ export function registerSchedules(app: ApiServer, context: RouteContext): void {
     const start_ms = from === undefined ? row.now_ms : readTime('from', from)
     const end_ms = to === undefined ? start_ms + 35 * dayMs : readTime('to', to)
     if (end_ms <= start_ms || end_ms - start_ms > daysMax * dayMs)
-      throw fieldFault('to', `must be after from, by at most ${daysMax} days`)
+      throw fieldError('to', `must be after from, by at most ${daysMax} days`)
     return { data: shiftsIn(row, { start_ms, end_ms }).map((shift) => showShift(row, shift)) }
   })
 

@@ -11,7 +11,7 @@ import { ById, listOf, OwnedListQuery } from '../../contract/schemas.ts'
 import { testsPerAddressMax } from '../../core/alerts/test-limits.ts'
 import type { Tested } from '../../flow/alerts/test-message.ts'
 import { audit, type Tx } from '../../manage/actor.ts'
-import { fieldFault, found } from '../../manage/faults.ts'
+import { fieldError, found } from '../../manage/errors.ts'
 import { findContact } from '../../store/alerts/contacts.ts'
 import { answerSmsTest, findTest, listSmsTests, type TestRow } from '../../store/alerts/tests.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -124,10 +124,10 @@ type Asked = FastifyRequest<{ Body: Static<typeof NewTest> }>
 function gatewaysFor({ settings: { gateways } }: ApiContext, { identity, body }: Asked): readonly Gateway[] {
   if (body.gateway === undefined) return gateways
   if (identity.scope !== 'operator')
-    throw fieldFault('gateway', 'can only be chosen by an operator: leave it out', 'FORBIDDEN')
+    throw fieldError('gateway', 'can only be chosen by an operator: leave it out', 'FORBIDDEN')
   const named = gateways.filter(({ name }) => name === body.gateway)
   if (named.length === 0)
-    throw fieldFault(
+    throw fieldError(
       'gateway',
       `is not one of the SMS gateways: ${gateways.map(({ name }) => name).join(', ')}`,
     )
@@ -141,7 +141,7 @@ async function recipientOf(
 ): Promise<{ customer_id: Whose; address: string }> {
   if (body.contact_id === undefined) {
     if (identity.scope !== 'operator')
-      throw fieldFault('contact_id', 'is required: name the contact whose phone to test')
+      throw fieldError('contact_id', 'is required: name the contact whose phone to test')
     const operatorPhone = operatorPhoneOf(settings)
     if (operatorPhone === null)
       throw new MailscoutError(
@@ -165,6 +165,6 @@ async function recipientOf(
 function phoneAmong(phones: readonly string[], typed: string | undefined, whose: string): string {
   const address = phones.find((phone) => phone === typed?.replaceAll(/[^\d+]/g, ''))
   if (address === undefined)
-    throw fieldFault('address', `must be one of ${whose} phones: ${phones.join(', ')}`)
+    throw fieldError('address', `must be one of ${whose} phones: ${phones.join(', ')}`)
   return address
 }

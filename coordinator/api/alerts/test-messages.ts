@@ -11,7 +11,7 @@ import { readStored } from '../../manage/access/settings.ts'
 import type { Tx } from '../../manage/actor.ts'
 import { openMethods } from '../../manage/alerts/contacts.ts'
 import type { KnownDestination } from '../../manage/alerts/destinations.ts'
-import { fieldFault, found } from '../../manage/faults.ts'
+import { fieldError, found } from '../../manage/errors.ts'
 import { findCustomer } from '../../store/access/customers.ts'
 import { findContact } from '../../store/alerts/contacts.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
@@ -46,7 +46,7 @@ export function registerTestMessages(app: ApiServer, context: ApiContext): void 
 async function findTested(tx: Tx, { identity, body }: Asked): Promise<Tested> {
   const { contact_id, method_id } = body
   if (contact_id === undefined) {
-    if (identity.scope !== 'operator') throw fieldFault('contact_id', 'is required: name the contact to test')
+    if (identity.scope !== 'operator') throw fieldError('contact_id', 'is required: name the contact to test')
     return { customer: null, ...methodAmong((await readStored(tx)).operator_destinations, method_id) }
   }
   const contact = found(await findContact(tx.sql, identity.customer_id, contact_id), 'contact')

@@ -5,7 +5,7 @@ import { configBytesMax, configTooLarge } from '../../core/config/limits.ts'
 import type { Tx } from '../../manage/actor.ts'
 import { applyConfig, loadSnapshot } from '../../manage/config/apply.ts'
 import { exportConfig } from '../../manage/config/export.ts'
-import { fieldFault } from '../../manage/faults.ts'
+import { fieldError } from '../../manage/errors.ts'
 import { tryLockConfig } from '../../store/config/snapshot.ts'
 import { dryRun } from '../../store/db/dry-run.ts'
 import { change } from '../change.ts'
@@ -50,7 +50,7 @@ export function registerConfig(app: ApiServer, context: RouteContext): void {
     (request, reply) => {
       const { identity: actor, query } = request
       const { dry_run = false, ...pruning } = query
-      if (pruning.delete_customers && !pruning.prune) throw fieldFault('delete_customers', 'needs prune')
+      if (pruning.delete_customers && !pruning.prune) throw fieldError('delete_customers', 'needs prune')
       if (pruning.delete_customers && actor.scope !== 'operator')
         throw new MailscoutError('FORBIDDEN', "Only an operator may delete customers: use an operator's key")
       const { desired, faults } = readConfig(request.body, actor.customer_id === null)

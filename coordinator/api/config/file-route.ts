@@ -2,10 +2,10 @@
 import type { FastifyError, FastifyReply, FastifyRequest } from 'fastify'
 import type { TSchema } from 'typebox'
 import { MailscoutError } from '../../../common/errors.ts'
-import type { FieldFault, RequestFault } from '../../manage/faults.ts'
+import type { FieldError, RequestError } from '../../manage/errors.ts'
 import type { Needs } from '../access/auth.ts'
 import { handleError } from '../problem.ts'
-import { sizeFault } from '../request-size.ts'
+import { sizeError } from '../request-size.ts'
 import { validatorCompiler } from '../validation.ts'
 
 /** A body that announces more than `bodyLimit` is refused with `tooLarge` before it is read. */
@@ -18,16 +18,16 @@ export const fileRoute = (needs: Needs, bodyLimit: number, tooLarge: string) => 
   },
 })
 
-export type Checked<T> = { value: T; faults?: undefined } | { value?: undefined; faults: FieldFault[] }
+export type Checked<T> = { value: T; faults?: undefined } | { value?: undefined; faults: FieldError[] }
 
 /** Reads and checks one part of a file exactly as if it were the body of a request. */
 export function partChecker<T>(schema: TSchema): (part: unknown) => Checked<T> {
   let validate: ReturnType<typeof validatorCompiler> | undefined
   return (part) => {
-    const tooLarge = sizeFault(part, 'body')
+    const tooLarge = sizeError(part, 'body')
     if (tooLarge !== undefined) return { faults: [tooLarge] }
     validate ??= validatorCompiler({ schema, httpPart: 'body', method: 'POST', url: '' })
-    const { value, error } = validate(part) as { value: T; error?: RequestFault }
+    const { value, error } = validate(part) as { value: T; error?: RequestError }
     return error === undefined ? { value } : { faults: error.errors }
   }
 }

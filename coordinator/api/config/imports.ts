@@ -4,7 +4,7 @@ import { MailscoutError } from '../../../common/errors.ts'
 import { Import, ImportQuery, NewImport } from '../../contract/config/imports.ts'
 import { query } from '../../contract/schemas.ts'
 import { importBytesMax, importState } from '../../core/imports/rows.ts'
-import { fieldFault } from '../../manage/faults.ts'
+import { fieldError } from '../../manage/errors.ts'
 import { createImport, readImport, removeImport, startImport } from '../../manage/imports/imports.ts'
 import { change } from '../change.ts'
 import type { ApiServer, RouteContext } from '../context.ts'
@@ -70,7 +70,7 @@ function registerUpload(app: ApiServer, context: RouteContext): void {
 
 function textOf({ csv, csv_base64 }: Static<typeof NewImport>): string {
   if ((csv === undefined) === (csv_base64 === undefined))
-    throw fieldFault('csv', 'or csv_base64 is required, and only one of them')
+    throw fieldError('csv', 'or csv_base64 is required, and only one of them')
   const bytes = csv === undefined ? Buffer.from(csv_base64 ?? '', 'base64') : Buffer.from(csv)
   if (bytes.length > importBytesMax) throw new MailscoutError('BODY_TOO_LARGE', tooLarge)
   return csv ?? decodeTable(bytes)

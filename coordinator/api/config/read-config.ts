@@ -6,7 +6,7 @@ import { unheardOf } from '../../contract/expectation.ts'
 import {
   type Desired,
   type Entry,
-  type Fault,
+  type FieldError,
   type Fields,
   type List,
   type Lists,
@@ -16,8 +16,8 @@ import {
 } from '../../core/config/entries.ts'
 import { configEntriesMax } from '../../core/config/limits.ts'
 import { withApiNames } from '../../core/config/references.ts'
-import { refuseIfMany } from '../../manage/config/many-faults.ts'
-import { fieldFault } from '../../manage/faults.ts'
+import { refuseIfMany } from '../../manage/config/many-errors.ts'
+import { fieldError } from '../../manage/errors.ts'
 import { partChecker } from './file-route.ts'
 
 const checkers = Object.fromEntries(
@@ -32,15 +32,15 @@ const unknownMax = 20
 const isMap = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
-export function readConfig(body: unknown, isOperator: boolean): { desired: Desired; faults: Fault[] } {
+export function readConfig(body: unknown, isOperator: boolean): { desired: Desired; faults: FieldError[] } {
   if (!isMap(body) || !sections.some((name) => name in body))
-    throw fieldFault('config', `must have at least one of ${sections.join(', ')}`)
+    throw fieldError('config', `must have at least one of ${sections.join(', ')}`)
   if (countEntries(body) > configEntriesMax)
     throw new MailscoutError(
       'BODY_TOO_LARGE',
       `A configuration must have at most ${configEntriesMax} entries: split it by customer`,
     )
-  const faults: Fault[] = []
+  const faults: FieldError[] = []
   refuseUnknown(body, '', sections, faults)
   const desired: Desired = {}
   for (const field of ['service_levels', 'team'].filter((name) => !isOperator && name in body))
@@ -72,46 +72,46 @@ function countEntries(body: Fields): number {
   )
 }
 
-function refuseUnknown(map: Fields, prefix: string, known: readonly string[], faults: Fault[]): void {
+function refuseUnknown(map: Fields, prefix: string, known: readonly string[], errors: FieldError[]): void {
   const unknown = Object.keys(map).filter((name) => !known.includes(name))
   for (const name of unknown.slice(0, unknownMax).map((whole) => whole.slice(0, 100)))
-    faults.push({ field: prefix + name, message: unheardOf(name, known) })
+    errors.push({ field: prefix + name, message: unheardOf(name, known) })
 }
 
-const readLists = (owner: Fields, path: string, lists: readonly OwnedList[], faults: Fault[]): Lists =>
+const readLists = (owner: Fields, path: string, lists: readonly OwnedList[], errors: FieldError[]): Lists =>
   Object.fromEntries(
     lists
       .filter((list) => list in owner)
-      .map((list) => [list, readList(list, owner[list], `${path}.${list}`, faults)]),
+      .map((list) => [list, readList(list, owner[list], `${path}.${list}`, errors)]),
   )
 
-const readList = (list: List, value: unknown, path: string, faults: Fault[]): Entry[] =>
-  itemsOf(value, path, faults).flatMap(([item, itemPath]) => readEntry(list, item, itemPath, faults))
+const readList = (list: List, value: unknown, path: string, errors: FieldError[]): Entry[] =>
+  itemsOf(value, path, errors).flatMap(([item, itemPath]) => readEntry(list, item, itemPath, errors))
 
 /** A heading with nothing below it is not an empty list: the file may be cut off, and would prune it all. */
-function itemsOf(value: unknown, path: string, faults: Fault[]): [Fields, string][] {
+function itemsOf(value: unknown, path: string, errors: FieldError[]): [Fields, string][] {
   if (!Array.isArray(value)) {
-    faults.push({ field: path, message: 'must be a list whose entries begin with "- ", or [] for none' })
+    errors.push({ field: path, message: 'must be a list whose entries begin with "- ", or [] for none' })
     return []
   }
   return value.flatMap((item, index): [Fields, string][] => {
-    refuseIfMany(faults)
+    refuseIfMany(errors)
     if (isMap(item)) return [[item, `${path}.${index}`]]
-    faults.push({ field: `${path}.${index}`, message: 'must be an entry with fields, like "name: Acme"' })
+    errors.push({ field: `${path}.${index}`, message: 'must be an entry with fields, like "name: Acme"' })
     return []
   })
 }
 
 /** Nothing if it does not even have a name. */
-function readEntry(list: List, item: Fields, path: string, faults: Fault[]): Entry[] {
-  refuseIfMany(faults)
+function readEntry(list: List, item: Fields, path: string, errors: FieldError[]): Entry[] {
+  refuseIfMany(errors)
   const checked = checkers[list](item)
   if (checked.faults === undefined) {
     const { id, ...fields } = withApiNames(checked.value)
     return [{ path, name: String(fields.name), fields, ...(typeof id === 'string' && { id }) }]
   }
   for (const { field, message } of checked.faults)
-    faults.push({ field: field === 'body' ? path : `${path}.${field}`, message })
+    errors.push({ field: field === 'body' ? path : `${path}.${field}`, message })
   const { name, id } = item
   return typeof name === 'string' ? [{ path, name, fields: null, ...(typeof id === 'string' && { id }) }] : []
 }

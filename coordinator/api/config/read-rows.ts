@@ -17,7 +17,7 @@ import type { ImportRow } from '../../store/config/imports.ts'
 import { type Checked, partChecker } from './file-route.ts'
 import type { TableRow } from './read-table.ts'
 
-class RowFault extends Error {}
+class RowError extends Error {}
 
 const { service_level, ...ofCustomer } = NewCustomer.properties
 const checkCustomer = partChecker<RowRequest['customer']>(
@@ -35,7 +35,7 @@ function valid<T>({ value, faults }: Checked<T>, columns: Record<string, string>
     const name = field.split('.').at(-1) ?? ''
     return `The ${columns[name] ?? name.replace('_', ' ')} ${message}.`
   })
-  throw new RowFault(sentences.join(' '))
+  throw new RowError(sentences.join(' '))
 }
 
 export function readRows(table: readonly TableRow[]): ImportRow[] {
@@ -49,7 +49,7 @@ export function readRows(table: readonly TableRow[]): ImportRow[] {
     }
     try {
       if (surplus)
-        throw new RowFault('The row has more cells than the header: put quotes around such a cell.')
+        throw new RowError('The row has more cells than the header: put quotes around such a cell.')
       const request = {
         ...readMonitors(cells),
         ...readContact(cells),
@@ -57,7 +57,7 @@ export function readRows(table: readonly TableRow[]): ImportRow[] {
       }
       return { ...row, state: request.discover ? 'queued' : 'checking', request, outcome: noOutcome }
     } catch (error) {
-      if (!(error instanceof RowFault)) throw error
+      if (!(error instanceof RowError)) throw error
       return { ...row, state: 'failed', request: null, outcome: { ...noOutcome, error: error.message } }
     }
   })
@@ -83,7 +83,7 @@ function readCustomer(cells: Cells, earlier: Map<string, RowRequest['customer']>
   const shared = earlier.get(nameKey(name)) ?? customer
   for (const setting of customerSettings)
     if (shared[setting] && customer[setting] && nameKey(shared[setting]) !== nameKey(customer[setting]))
-      throw new RowFault(
+      throw new RowError(
         `The ${setting.replace('_', ' ')} differs from ${shared[setting]} in the customer's earlier row.`,
       )
   earlier.set(nameKey(name), Object.assign(shared, { ...customer, ...shared }))
@@ -100,7 +100,7 @@ function readContact({ contact, contact_email, contact_phone }: Cells): Pick<Row
     ...(phone ? [{ kind: 'sms', address: phone }] : []),
   ]
   if (isAlone && methods.length === 0)
-    throw new RowFault('The contact cannot be alerted: fill in Contact email or Contact phone.')
+    throw new RowError('The contact cannot be alerted: fill in Contact email or Contact phone.')
   if (methods.length === 0) return {}
   const columns = { name: 'contact', address: 'contact address' }
   return { contact: valid(checkContact({ name: contact ?? email ?? phone, methods }), columns) }
@@ -113,11 +113,11 @@ function readTypes(cell = ''): string[] {
     .replace(/\bpop\b/g, 'pop3')
   const types = [...new Set(words.split(/[\s,;/+&|]+/).filter((word) => word !== '' && word !== 'and'))]
   if (types.includes('mailbox'))
-    throw new RowFault('A mailbox check needs a password, which an import does not take: add it afterwards.')
+    throw new RowError('A mailbox check needs a password, which an import does not take: add it afterwards.')
   const unknown = types.find((type) => type !== 'roundtrip' && !serviceKinds.some((one) => one === type))
   if (unknown === undefined) return types
   const shown = unknown.slice(0, 40).toWellFormed()
-  throw new RowFault(`"${shown}" is not a monitor type: use ${serviceKinds.join(', ')} or roundtrip.`)
+  throw new RowError(`"${shown}" is not a monitor type: use ${serviceKinds.join(', ')} or roundtrip.`)
 }
 
 function readMonitors(cells: Cells): Pick<RowRequest, 'monitors' | 'discover'> {
@@ -130,12 +130,12 @@ function readMonitors(cells: Cells): Pick<RowRequest, 'monitors' | 'discover'> {
   const subject = subjectIn('domain') ?? address
   const monitors = types.includes('roundtrip') ? [roundTrip(address ?? subject)] : []
   if (types.length > 0 && services.length === 0) {
-    if (cells.host ?? cells.port) throw new RowFault('A round trip is sent to the MX: remove host and port.')
+    if (cells.host ?? cells.port) throw new RowError('A round trip is sent to the MX: remove host and port.')
     return { monitors }
   }
   if (cells.host !== undefined) return { monitors: [...monitors, ...serviceChecks(cells, services)] }
-  if (cells.port !== undefined) throw new RowFault('The port needs a host.')
-  if (subject === undefined) throw new RowFault('The row has no domain, address or host.')
+  if (cells.port !== undefined) throw new RowError('The port needs a host.')
+  if (subject === undefined) throw new RowError('The row has no domain, address or host.')
   return { monitors, discover: { domain: subject.slice(subject.lastIndexOf('@') + 1), types: services } }
 }
 
@@ -144,7 +144,7 @@ const monitor = (name: string, kind: string, target: object): RowMonitor =>
 
 function roundTrip(address: string | undefined): RowMonitor {
   if (!address?.includes('@'))
-    throw new RowFault('A round trip needs the address that its responder answers, like scout@acme.example.')
+    throw new RowError('A round trip needs the address that its responder answers, like scout@acme.example.')
   return monitor(`Round trip ${inUnicode(address.split('@')[1] ?? '')}`, 'roundtrip', { address })
 }
 
@@ -154,7 +154,7 @@ function serviceChecks(cells: Cells, asked: readonly string[]): RowMonitor[] {
   const server = valid(checkServer({ host: cells.host, ...(typedPort && { port: typedPort }) }))
   const { host, port } = server
   if (port !== undefined && asked.length > 1)
-    throw new RowFault('A port fits only one monitor type: use one row for each type.')
+    throw new RowError('A port fits only one monitor type: use one row for each type.')
   const kinds = asked.length > 0 ? asked : [(port && serviceOnPort(port)) || 'smtp']
   const place = `${inUnicode(host)}${port === undefined ? '' : `:${port}`}`
   return kinds.map((kind) => monitor(`${kind.toUpperCase()} ${place}`, kind, server))

@@ -4,7 +4,7 @@ import { Type } from 'typebox'
 import { MailscoutError } from '../../../common/errors.ts'
 import type { ProbeHost, AccountTest as Tested } from '../../built-in/host.ts'
 import { AccountTest, MailAccount, Provider, ProviderQuery } from '../../contract/fleet/mail-account.ts'
-import { RequestFault } from '../../manage/faults.ts'
+import { RequestError } from '../../manage/errors.ts'
 import { readMailAccount, saveMailAccount } from '../../manage/fleet/mail-account.ts'
 import type { MailAccount as Account } from '../../settings/mail-account.ts'
 import { change } from '../change.ts'
@@ -105,7 +105,7 @@ export function registerMailAccount(app: ApiServer, context: ApiContext): void {
       const result = recentPass(account) ?? (await test(account))
       const failed = result.steps.filter(({ ok }) => !ok)
       if (!result.ok)
-        throw new RequestFault(
+        throw new RequestError(
           failed.map(({ name, detail }) => ({
             field: fieldOfStep[name],
             message: `failed the test: ${detail}`,

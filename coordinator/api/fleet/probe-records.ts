@@ -4,7 +4,7 @@ import { ProbeRecords, RecordsQuery } from '../../contract/fleet/probe-records.t
 import { ById } from '../../contract/schemas.ts'
 import { checkRecords, showDkimRecord } from '../../core/fleet/probe-records.ts'
 import { lookUpRecords } from '../../flow/fleet/probe-records.ts'
-import { fieldFault, found } from '../../manage/faults.ts'
+import { fieldError, found } from '../../manage/errors.ts'
 import { findProbe } from '../../store/fleet/probes.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { showProbe } from '../views.ts'
@@ -27,7 +27,7 @@ export function registerProbeRecords(app: ApiServer, context: ApiContext): void 
       const row = found(await findProbe(context.database.system, params.id), 'probe')
       const probe = showProbe(row)
       if (query.domain === undefined && probe.state === 'pending')
-        throw fieldFault('domain', 'is required until the probe has enrolled')
+        throw fieldError('domain', 'is required until the probe has enrolled')
       const own =
         probe.return_address === null || probe.abilities?.relay ? null : domainOf(probe.return_address)
       const domain = query.domain ?? own?.toLowerCase() ?? null
@@ -44,6 +44,6 @@ export function registerProbeRecords(app: ApiServer, context: ApiContext): void 
 }
 
 function asDnsWritesIt(address: string): string {
-  if (isIP(address) === 0) throw fieldFault('address', 'must be an IP address, like 192.0.2.21')
+  if (isIP(address) === 0) throw fieldError('address', 'must be an IP address, like 192.0.2.21')
   return new SocketAddress({ address, family: isIP(address) === 6 ? 'ipv6' : 'ipv4' }).address
 }

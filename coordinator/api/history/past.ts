@@ -4,7 +4,7 @@ import { dayMs } from '../../../common/durations.ts'
 import { field, query, Time } from '../../contract/schemas.ts'
 import type { Past } from '../../core/history/gaps.ts'
 import type { Span } from '../../core/time/spans.ts'
-import { fieldFault, found } from '../../manage/faults.ts'
+import { fieldError, found } from '../../manage/errors.ts'
 import { readTime } from '../../manage/read-time.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { incidentsMax } from '../../store/history/outages.ts'
@@ -23,16 +23,16 @@ const daysMax = 366
 export function periodOf({ from, to }: { from?: string; to?: string }, nowMs: number): Span {
   const end_ms = Math.min(to === undefined ? nowMs : readTime('to', to), nowMs)
   const start_ms = from === undefined ? end_ms - daysDefault * dayMs : readTime('from', from)
-  if (start_ms >= end_ms) throw fieldFault('from', 'must be before to, and in the past')
+  if (start_ms >= end_ms) throw fieldError('from', 'must be before to, and in the past')
   if (end_ms - start_ms > daysMax * dayMs)
-    throw fieldFault('from', `must be at most ${daysMax} days before to`)
+    throw fieldError('from', `must be at most ${daysMax} days before to`)
   return { start_ms, end_ms }
 }
 
 export async function readPast(sql: Sql, monitor: MonitorKey, period: Span): Promise<Past> {
   const past = found((await readPasts(sql, [monitor], period)).get(monitor.id), 'monitor')
   if (isCutOff(past))
-    throw fieldFault(
+    throw fieldError(
       'from',
       `is too early: the period has more than ${incidentsMax} incidents, so choose a shorter one`,
     )

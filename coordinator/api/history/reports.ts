@@ -13,7 +13,7 @@ import { reportLimits } from '../../core/reports/limits.ts'
 import { addMonths, countDays, type Days, dateAt, daysOfMonth, monthAt } from '../../core/reports/period.ts'
 import { periodName } from '../../core/reports/words.ts'
 import type { TaskContext } from '../../flow/heavy-work.ts'
-import { fieldFault, found } from '../../manage/faults.ts'
+import { fieldError, found } from '../../manage/errors.ts'
 import { buildReport } from '../../reports/build.ts'
 import { csvType, reportCsv, usageCsv } from '../../reports/csv.ts'
 import { pageHeaders, renderReport } from '../../reports/page.ts'
@@ -93,19 +93,19 @@ const sendCsv = (reply: FastifyReply, name: string, body: string | Readable): ne
 
 function daysOf({ month, first_day, last_day }: AskedDays, timeZone: string, nowMs: number): Days {
   if (month !== undefined && (first_day ?? last_day) !== undefined)
-    throw fieldFault('month', 'cannot be combined with first_day or last_day')
+    throw fieldError('month', 'cannot be combined with first_day or last_day')
   if (first_day === undefined && last_day !== undefined)
-    throw fieldFault('first_day', 'is required with last_day')
+    throw fieldError('first_day', 'is required with last_day')
   const days =
     first_day === undefined
       ? daysOfMonth(month ?? addMonths(monthAt(timeZone, nowMs), -1))
       : { first_day, last_day: last_day ?? dateAt(timeZone, nowMs) }
   const asked = month === undefined ? 'first_day' : 'month'
-  if (days.first_day > dateAt('UTC', nowMs + aheadMsMax)) throw fieldFault(asked, 'must not be in the future')
-  if (days.first_day < '2000') throw fieldFault(asked, 'must not be before the year 2000')
-  if (days.first_day > days.last_day) throw fieldFault('first_day', 'must not be after last_day')
+  if (days.first_day > dateAt('UTC', nowMs + aheadMsMax)) throw fieldError(asked, 'must not be in the future')
+  if (days.first_day < '2000') throw fieldError(asked, 'must not be before the year 2000')
+  if (days.first_day > days.last_day) throw fieldError('first_day', 'must not be after last_day')
   if (countDays(days) > reportLimits.days)
-    throw fieldFault('first_day', `is too early: a report covers at most ${reportLimits.days} days`)
+    throw fieldError('first_day', `is too early: a report covers at most ${reportLimits.days} days`)
   return days
 }
 

@@ -18,7 +18,7 @@ import {
 import { acknowledge } from '../../flow/alerts/acknowledge.ts'
 import { endIncidentByHand } from '../../flow/incidents/incident.ts'
 import { audit } from '../../manage/actor.ts'
-import { found } from '../../manage/faults.ts'
+import { found } from '../../manage/errors.ts'
 import { readTime } from '../../manage/read-time.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'

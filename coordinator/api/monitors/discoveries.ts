@@ -8,7 +8,7 @@ import { admitDiscovery } from '../../core/discovery/admission.ts'
 import { type FleetProbe, propose } from '../../core/discovery/propose.ts'
 import { requireCustomer } from '../../manage/access/known-customer.ts'
 import { type Actor, audit, customerOf, type Tx } from '../../manage/actor.ts'
-import { fieldFault, found } from '../../manage/faults.ts'
+import { fieldError, found } from '../../manage/errors.ts'
 import { announce } from '../../store/db/announce.ts'
 import {
   type DiscoveryRow,
@@ -83,7 +83,7 @@ async function startDiscovery(tx: Tx, actor: Actor, input: Static<typeof NewDisc
   const { load, probes } = await lockDiscoveryLoad(tx.sql, customer_id)
   const able = probes.filter(({ id }) => id === (wanted ?? id))
   if (able.length === 0 && wanted !== undefined)
-    throw fieldFault('probe_id', 'is not a connected probe that can run discoveries', 'CONFLICT')
+    throw fieldError('probe_id', 'is not a connected probe that can run discoveries', 'CONFLICT')
   if (able.length === 0)
     throw new MailscoutError(
       'CONFLICT',

@@ -1,7 +1,7 @@
 import { Type } from 'typebox'
 import { TestUnderWay } from '../../contract/history/results.ts'
 import { ById } from '../../contract/schemas.ts'
-import { found } from '../../manage/faults.ts'
+import { found } from '../../manage/errors.ts'
 import { readJobProgress } from '../../store/monitors/job-progress.ts'
 import { findBareMonitor } from '../../store/monitors/monitors.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'

@@ -13,7 +13,7 @@ import { contractS } from '../../core/promise/promise.ts'
 import { previewWarnings } from '../../flow/monitors/preview-warnings.ts'
 import { levelOf } from '../../manage/access/known-customer.ts'
 import { customerOf } from '../../manage/actor.ts'
-import { beyondLevel, modesGranted, timingFaults } from '../../manage/monitors/monitor-rules.ts'
+import { beyondLevel, modesGranted, timingErrors } from '../../manage/monitors/monitor-rules.ts'
 import { presetSettings } from '../../manage/monitors/presets.ts'
 import { canFollowUp, readReplyHistory } from '../../store/monitors/follow-ups.ts'
 import { findBareMonitor } from '../../store/monitors/monitors.ts'
@@ -87,7 +87,7 @@ export function registerMonitorPreview(app: ApiServer, context: ApiContext): voi
       const history = stored ? await readReplyHistory(sql, stored) : { scheduled: [], newest: [] }
       return { level, monitor, steps, overdue_s: overdueSOf(history) }
     })
-    const errors = [...timingFaults(monitor), ...beyondLevel(monitor, level)]
+    const errors = [...timingErrors(monitor), ...beyondLevel(monitor, level)]
     const { messages_per_day, warnings } = await previewWarnings(
       context,
       { ...monitor, customer_id, id: query.monitor_id ?? null, target },

@@ -7,7 +7,7 @@ import { errorMessage } from '../../../common/errors.ts'
 import { isMailAddress } from '../../../common/mail/headers.ts'
 import type { Runtime } from '../../../common/runtime.ts'
 import { machineName, submitMail } from '../../../common/smtp/submit.ts'
-import { mailboxFault, readMailbox } from '../../../common/typed.ts'
+import { mailboxError, readMailbox } from '../../../common/typed.ts'
 import type { Channel, Sent } from '../channel.ts'
 import type { SmtpAccount } from './account.ts'
 import { mailOf } from './render.ts'
@@ -20,7 +20,7 @@ const tlsModes = { implicit: 'implicit', starttls: 'required', none: 'never' } a
 
 export function readAddress(typed: string): string {
   const address = readMailbox(typed)
-  if (!isMailAddress(address)) throw new Error(mailboxFault(address))
+  if (!isMailAddress(address)) throw new Error(mailboxError(address))
   // A customer must not make the operator's mail server connect to an IP address of their choice.
   if (address.endsWith(']')) throw new Error('must have a domain after the @')
   return address

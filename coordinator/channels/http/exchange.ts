@@ -8,7 +8,7 @@ import { hostOf, portOf } from '../../../common/http/proxies.ts'
 import { isLocalhost, resolveHost } from '../../../common/http/resolve.ts'
 import { sendRequest } from '../../../common/http/send.ts'
 import type { Runtime } from '../../../common/runtime.ts'
-import { addressFault, type Network } from './network.ts'
+import { addressError, type Network } from './network.ts'
 import type { HttpRequest } from './request.ts'
 import { retryAfterMs } from './retry-after.ts'
 
@@ -29,7 +29,7 @@ export type ExchangeOptions = {
   runtime: Runtime
   network: Network
   signal?: AbortSignal | undefined
-  /** A customer chose the URL, so it may lead only to addresses that `addressFault` accepts. */
+  /** A customer chose the URL, so it may lead only to addresses that `addressError` accepts. */
   isCustomers?: boolean | undefined
 }
 
@@ -75,10 +75,10 @@ function codeOf(error: unknown, isSent: boolean) {
 async function permittedAddresses(url: URL, network: Network, signal: AbortSignal): Promise<string[]> {
   const host = hostOf(url)
   const addresses = await resolveHost(host, { signal, nameServers: network.nameServers })
-  const faults = addresses.map((address) => addressFault(address, portOf(url), network))
-  const permitted = addresses.filter((_, index) => faults[index] === null)
-  const fault = faults.find((one) => one !== null)
+  const errors = addresses.map((address) => addressError(address, portOf(url), network))
+  const permitted = addresses.filter((_, index) => errors[index] === null)
+  const error = errors.find((one) => one !== null)
   // `localhost` has an address in each family, and whoever allows one of them means the name to work.
-  if (fault === undefined || (isLocalhost(host) && permitted.length > 0)) return permitted
-  throw new MailscoutError('GATEWAY_REFUSED', fault)
+  if (error === undefined || (isLocalhost(host) && permitted.length > 0)) return permitted
+  throw new MailscoutError('GATEWAY_REFUSED', error)
 }

@@ -20,7 +20,7 @@ export type Network = {
 export const directNetwork: Network = { proxies: noProxies, targets: createAddressPolicy() }
 
 /** Why a customer's URL may not lead to this address, or null if it may. */
-export function addressFault(address: string, port: number, { targets }: Network): string | null {
+export function addressError(address: string, port: number, { targets }: Network): string | null {
   const found = classifyAddress(address, targets)
   if (found.kind === 'allowed') return null
   if (found.kind === 'forbidden')
@@ -33,10 +33,10 @@ export function addressFault(address: string, port: number, { targets }: Network
 }
 
 /** The fault that shows without DNS, for the moment when a URL is saved. Sending checks again. */
-export function literalHostFault(url: URL | string, network: Network): string | null {
+export function literalHostError(url: URL | string, network: Network): string | null {
   const parsed = new URL(url)
   const host = hostOf(parsed)
-  const faultOf = (address: string) => addressFault(address, portOf(parsed), network)
-  if (isLocalhost(host)) return faultOf('::1') && faultOf('127.0.0.1')
-  return isIP(host) === 0 ? null : faultOf(host)
+  const errorOf = (address: string) => addressError(address, portOf(parsed), network)
+  if (isLocalhost(host)) return errorOf('::1') && errorOf('127.0.0.1')
+  return isIP(host) === 0 ? null : errorOf(host)
 }

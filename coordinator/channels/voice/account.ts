@@ -13,7 +13,7 @@ export type VoiceAccount = {
 }
 
 /** Why this number may not be called; null if it may. Toll fraud lives on expensive numbers. */
-export function callFault({ countries }: Pick<VoiceAccount, 'countries'>, number: string): string | null {
+export function callError({ countries }: Pick<VoiceAccount, 'countries'>, number: string): string | null {
   const phone = parsePhoneNumberFromString(number)
   if (phone?.country === undefined || !countries.includes(phone.country))
     return `is in a country that the operator does not allow for calls (allowed: ${countries.join(', ')})`

@@ -5,7 +5,7 @@ import { canCallBack } from '../http/reach.ts'
 import { Created, Refusal, twilioRequest, urlDefault } from '../http/twilio-api.ts'
 import { parsed, unreadable } from '../http/verdict.ts'
 import { phoneNumber } from '../sms/channel.ts'
-import { callFault, numberOf, type VoiceAccount } from './account.ts'
+import { callError, numberOf, type VoiceAccount } from './account.ts'
 import { keyPath } from './callbacks.ts'
 import { twimlOf } from './render.ts'
 
@@ -24,8 +24,8 @@ export const voice: Channel = {
     const twilio = way.outlets.voice
     if (twilio === null) return { outcome: 'unavailable', said: 'the operator has not set up phone calls' }
     const to = numberOf(address)
-    const fault = callFault(twilio, to)
-    if (fault !== null) return { outcome: 'refused', said: `the number ${fault}` }
+    const error = callError(twilio, to)
+    if (error !== null) return { outcome: 'refused', said: `the number ${error}` }
     const { receiptUrl } = parcel
     if (receiptUrl !== undefined && canCallBack(twilio.url ?? urlDefault, receiptUrl)) {
       const sent = await call(twilio, to, parcel, receiptUrl, way)

@@ -90,4 +90,4 @@ export const Session = Type.Object({
 })
 
 /** Why single sign-on sent a browser back to `#sso=…`. */
-export type SignInFault = 'unreachable' | 'expired' | 'failed' | 'no_role' | 'no_customer'
+export type SignInError = 'unreachable' | 'expired' | 'failed' | 'no_role' | 'no_customer'

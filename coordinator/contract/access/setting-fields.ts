@@ -1,7 +1,7 @@
 /** The fields that the schemas of the operator's settings share. */
 import { Type } from 'typebox'
 import { isMailAddress } from '../../../common/mail/headers.ts'
-import { mailboxFault, readMailbox } from '../../../common/typed.ts'
+import { mailboxError, readMailbox } from '../../../common/typed.ts'
 import { HostName } from '../../../common/wire/schema.ts'
 import { readPastedHost } from '../monitors/pasted-host.ts'
 
@@ -30,7 +30,7 @@ export const mailbox = (description: string, example: string) =>
       maxLength: 320,
       expects: 'a mail address',
       read: readMailbox,
-      fault: mailboxFault,
+      fault: mailboxError,
       description,
       examples: [example],
     }),

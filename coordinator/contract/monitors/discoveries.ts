@@ -1,6 +1,6 @@
 /** Discoveries: from a domain or a mail address to proposed monitors. */
 import { type Static, Type } from 'typebox'
-import { mailboxFault, readMailbox } from '../../../common/typed.ts'
+import { mailboxError, readMailbox } from '../../../common/typed.ts'
 import { discoverySources } from '../../../common/wire/discovery.ts'
 import { adviceCodes, proposalRoles, proposalStatuses } from '../../core/discovery/proposal.ts'
 import { CustomerId, field, Id, Int, oneOf, orNull, ProbeId, query, Text, Time, Truth } from '../schemas.ts'
@@ -18,7 +18,7 @@ const Subject = Type.String({
   description: 'A domain, or a mail address to also get a mailbox check and the user name for logins',
   examples: ['anna@acme.example'],
   read: readSubject,
-  fault: (subject: string) => (/^[^@]*\P{ASCII}[^@]*@/u.test(subject) ? mailboxFault(subject) : undefined),
+  fault: (subject: string) => (/^[^@]*\P{ASCII}[^@]*@/u.test(subject) ? mailboxError(subject) : undefined),
 })
 
 /** Also takes `@acme.example` and the URL of the domain's web site. */

@@ -1,7 +1,7 @@
 /** Where a monitor's test mail goes: the target of the wire, in every form in which people write it. */
 
 import { type Static, Type } from 'typebox'
-import { domainFault, mailboxFault, readMailbox } from '../../../common/typed.ts'
+import { domainError, mailboxError, readMailbox } from '../../../common/typed.ts'
 import type { MonitorTarget, TargetOf } from '../../../common/wire/assignment.ts'
 import { HostName, Port, Recipient } from '../../../common/wire/schema.ts'
 import { field, oneOf, Seconds } from '../schemas.ts'
@@ -42,7 +42,7 @@ const host = (description: string, example: string) =>
     expects: 'the name or IP address of a mail server',
     description,
     examples: [example],
-    fault: hostFault,
+    fault: hostError,
   })
 const port = (example: number) =>
   Type.Integer({ ...Port, description: 'Default: set by protocol and TLS mode', examples: [example] })
@@ -123,7 +123,7 @@ export const Target = Type.Unsafe<ApiTarget>({
             'accept',
           examples: ['scout@acme.example'],
           read: readMailbox,
-          fault: mailboxFault,
+          fault: mailboxError,
         }),
       ),
       host: Type.Optional(
@@ -190,10 +190,10 @@ function readTarget(target: TargetRequest): TargetRequest {
   return target.port === undefined || target.port === port ? { ...target, host, port } : target
 }
 
-function hostFault(host: string): string | undefined {
+function hostError(host: string): string | undefined {
   if (includesLogin(host)) return 'includes a login: enter the user and password in their own fields'
   const { port } = readPastedHost(host)
   return port === undefined
-    ? domainFault(host)
+    ? domainError(host)
     : `includes port ${port}, which differs from the port field: remove one of them`
 }

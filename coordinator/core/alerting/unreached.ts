@@ -20,7 +20,7 @@ export function unreachedOf(
   if (!isAlerting || subject.incident === null) return undefined
   const alerts = subject.log.filter(({ kind }) => kind === 'down')
   const sentTo = new Set(alerts.flatMap(({ state, address }) => (state === 'sent' ? [address] : [])))
-  const faultOf = ({ address, channel, is_disabled }: Method): string | null => {
+  const errorOf = ({ address, channel, is_disabled }: Method): string | null => {
     if (sentTo.has(address)) return null
     if (is_disabled) return `${channelNames[channel]} is disabled`
     const tried = alerts.filter((entry) => entry.address === address)
@@ -32,8 +32,8 @@ export function unreachedOf(
     return isLate ? `${channelNames[channel]}: ${error ?? 'not sent yet'}` : null
   }
   const reasonOf = ({ name, methods }: Contact): string[] => {
-    const faults = methods.map(faultOf)
-    return faults.includes(null) ? [] : [`${name}: ${faults.join('; ') || 'no destination'}`]
+    const errors = methods.map(errorOf)
+    return errors.includes(null) ? [] : [`${name}: ${errors.join('; ') || 'no destination'}`]
   }
   const is_nobody = sentTo.size === 0
   const reasons = contacts.length === 0 && is_nobody ? ['nobody is on call'] : contacts.flatMap(reasonOf)

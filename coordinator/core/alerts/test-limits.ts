@@ -21,7 +21,7 @@ export type EarlierTest = {
 }
 
 /** Why no further test may be sent, and until when; null if one may. `earlier`: newest first. */
-export function testLimitFault(channel: ChannelKind, earlier: readonly EarlierTest[]) {
+export function testLimitError(channel: ChannelKind, earlier: readonly EarlierTest[]) {
   const limits: [max: number | undefined | false, what: string, counts: (test: EarlierTest) => boolean][] = [
     [
       testsPerAddressMax[channel],

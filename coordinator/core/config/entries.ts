@@ -43,7 +43,7 @@ export type Desired = { service_levels?: Entry[]; team?: Lists; customers?: (Ent
 /** `owner`: a customer or the team; null for service levels and customers. References are ids. */
 export type Stored = { list: List; owner: string | null; id: string; name: string; fields: Fields }
 
-export type Fault = { field: string; message: string }
+export type FieldError = { field: string; message: string }
 
 /** Names that differ only in case, spacing or the width of letters are the same name. */
 export const nameKey = (name: string): string =>

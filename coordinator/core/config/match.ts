@@ -6,7 +6,7 @@ import { teamId } from '../access/team.ts'
 import {
   type Desired,
   type Entry,
-  type Fault,
+  type FieldError,
   type List,
   type Lists,
   nameKey,
@@ -23,7 +23,7 @@ export type Matching = {
   matches: Match[]
   /** What is stored in a list that the file has, and is not in it. */
   unlisted: Stored[]
-  faults: Fault[]
+  faults: FieldError[]
 }
 
 export const isPlaceholder = (id: string): boolean => id.startsWith('new ')
@@ -66,18 +66,18 @@ function matchList(
     ({ name }) => nameKey(name),
   )
   const [seen, meant] = [new Set<string>(), new Set<string>()]
-  const [matches, faults]: [Match[], Fault[]] = [[], []]
+  const [matches, faults]: [Match[], FieldError[]] = [[], []]
   for (const entry of entries) {
     const { id, name, path } = entry
-    const fault = (message: string) => faults.push({ field: `${path}.${id ? 'id' : 'name'}`, message })
+    const error = (message: string) => faults.push({ field: `${path}.${id ? 'id' : 'name'}`, message })
     const found = id === undefined ? (byName.get(nameKey(name)) ?? []) : [byId.get(id) ?? []].flat()
     const [before] = found
     const key = id === undefined ? `name ${nameKey(name)}` : `id ${id}`
-    if (seen.has(key)) fault(`is the same as that of an earlier ${noun}: each needs its own`)
+    if (seen.has(key)) error(`is the same as that of an earlier ${noun}: each needs its own`)
     else if (id !== undefined && before === undefined)
-      fault(`is not the id of a stored ${noun} here: remove it, and use a name that no other ${noun} has`)
+      error(`is not the id of a stored ${noun} here: remove it, and use a name that no other ${noun} has`)
     else if (found.length > 1)
-      fault(
+      error(
         `is ambiguous: more than one stored ${noun} is named "${name}". Rename one, or give the id ` +
           `(${found
             .map((one) => one.id)

@@ -1,6 +1,6 @@
 /** The status of a check as users see it, taken over all locations. */
 import type { CheckName } from '../../../common/deliverability/checks.ts'
-import { faultsOf, type Observation, type Tally } from './tally.ts'
+import { errorsOf, type Observation, type Tally } from './tally.ts'
 
 /** Worst first. `unknown` comes before `good`, so that a list that cannot be asked is not hidden. */
 export const statuses = ['bad', 'suspected', 'advice', 'unknown', 'good'] as const
@@ -10,8 +10,8 @@ export type Summary = Partial<Record<CheckName, Status>>
 /** With the observation that explains it. */
 export function statusOf(tally: Tally): { status: Status; seen: Observation | undefined } {
   if (tally.problem !== null) return { status: 'bad', seen: tally.problem.seen }
-  const [fault] = faultsOf(tally)
-  if (fault !== undefined) return { status: 'suspected', seen: fault }
+  const [error] = errorsOf(tally)
+  if (error !== undefined) return { status: 'suspected', seen: error }
   const seen = tally.observations.find(({ status }) => status !== 'unknown')
   if (seen === undefined) return { status: 'unknown', seen: tally.observations[0] }
   return { status: seen.status === 'good' ? 'good' : 'advice', seen }

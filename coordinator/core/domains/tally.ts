@@ -32,18 +32,18 @@ const unobservedMsMax = 8 * dayMs
 /** Switching one of these off makes nobody reject mail. */
 const optional: readonly CheckName[] = ['dnssec', 'mta_sts', 'dane']
 
-export function isFault({ check, was_set_up }: Tally, { status, code }: Observation): boolean {
+export function isError({ check, was_set_up }: Tally, { status, code }: Observation): boolean {
   const severity = problemOf(code)?.severity ?? 'warning'
   if (severity === 'advice') return false
   if (status === 'absent') return was_set_up && !optional.includes(check)
   return status === 'bad' && (was_set_up || severity === 'severe')
 }
 
-export const faultsOf = (tally: Tally): Observation[] =>
-  tally.observations.filter((observation) => isFault(tally, observation))
+export const errorsOf = (tally: Tally): Observation[] =>
+  tally.observations.filter((observation) => isError(tally, observation))
 
 const allClearsOf = (tally: Tally): Observation[] =>
-  tally.observations.filter((one) => one.status !== 'unknown' && !isFault(tally, one))
+  tally.observations.filter((one) => one.status !== 'unknown' && !isError(tally, one))
 
 /** A report is complete: what it leaves out, such as an address that is no longer used, is forgotten. */
 export function withResults(before: readonly Tally[], results: readonly CheckResult[], observer: Observer) {
@@ -81,15 +81,15 @@ function withObservation(
 
 function settled(tally: Tally, observer: Observer): Tally {
   const { problem } = tally
-  const faults = faultsOf(tally)
-  const [seen] = faults
+  const errors = errorsOf(tally)
+  const [seen] = errors
   if (problem === null) {
-    if (seen === undefined || (faults.length < 2 && !isOnlyIndependentLocation(tally, seen, observer)))
+    if (seen === undefined || (errors.length < 2 && !isOnlyIndependentLocation(tally, seen, observer)))
       return tally
-    const since_ms = Math.min(...faults.map((fault) => fault.since_ms))
+    const since_ms = Math.min(...errors.map((error) => error.since_ms))
     return { ...tally, was_set_up: true, problem: { since_ms, seen } }
   }
-  const isRepaired = faults.length < 2 && allClearsOf(tally).length > 0
+  const isRepaired = errors.length < 2 && allClearsOf(tally).length > 0
   const isForgotten = seen === undefined && observer.now_ms - problem.seen.at_ms > unobservedMsMax
   return { ...tally, problem: isRepaired || isForgotten ? null : { ...problem, seen: seen ?? problem.seen } }
 }
@@ -97,20 +97,20 @@ function settled(tally: Tally, observer: Observer): Tally {
 /** The location has seen it twice in a row, and no other one is able to confirm or contradict that. */
 function isOnlyIndependentLocation(
   { observations }: Tally,
-  fault: Observation,
+  error: Observation,
   { locations, now_ms }: Observer,
 ): boolean {
   const cannotTell = ({ region }: Location): boolean => {
     const latest = observations.find((one) => one.region === region)
     if (latest?.status === 'unknown' && latest.count >= 2) return true
-    return now_ms - Math.max(fault.since_ms, latest?.at_ms ?? 0) >= silenceMsMax
+    return now_ms - Math.max(error.since_ms, latest?.at_ms ?? 0) >= silenceMsMax
   }
-  return fault.count >= 2 && locations.filter(({ region }) => region !== fault.region).every(cannotTell)
+  return error.count >= 2 && locations.filter(({ region }) => region !== error.region).every(cannotTell)
 }
 
 /** A problem may be about to open or to clear, so the other locations should be asked. */
 export const isUnsettled = (tally: Tally): boolean =>
-  (tally.problem === null ? faultsOf(tally) : allClearsOf(tally)).length > 0
+  (tally.problem === null ? errorsOf(tally) : allClearsOf(tally)).length > 0
 
 export const hasProblem = (tallies: readonly Tally[]): boolean =>
   tallies.some(({ problem }) => problem !== null)

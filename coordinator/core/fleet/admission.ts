@@ -56,8 +56,8 @@ export function admit(
   jobs: ReadonlyMap<string, GivenJob>,
   nowMs: number,
 ): Admission {
-  const fault = faultOfTimes(result, nowMs)
-  if (fault !== null) return fault
+  const error = errorOfTimes(result, nowMs)
+  if (error !== null) return error
   if (result.cause === 'job' || (result.cause === 'follow_up' && result.job_id !== null))
     return admitJob(result, jobs)
   const holding = holdings.find(
@@ -76,14 +76,14 @@ export function admitRouteTest(
   jobs: ReadonlyMap<string, GivenJob>,
   nowMs: number,
 ): Admission {
-  const fault = faultOfTimes(test, nowMs)
-  if (fault !== null) return fault
+  const error = errorOfTimes(test, nowMs)
+  if (error !== null) return error
   const job = jobs.get(test.job_id)
   if (job?.monitor_id === test.monitor_id && job.cause === 'routes') return admitted(job)
   return { code: 'RESULT_FOREIGN', detail: 'This per-MX check of the monitor was not assigned to this probe' }
 }
 
-function faultOfTimes(
+function errorOfTimes(
   { started_at, finished_at }: Pick<TestResult, 'started_at' | 'finished_at'>,
   nowMs: number,
 ) {

@@ -79,10 +79,10 @@ export function monitors(facts: ReadinessFacts): ReadinessItem {
   })
 }
 
-export function passwords({ password_fault: fault }: ReadinessFacts): ReadinessItem {
+export function passwords({ password_fault: error }: ReadinessFacts): ReadinessItem {
   const title = 'Monitor passwords'
-  if (fault === null) return item('passwords', title, 'ok', 'All stored passwords can be decrypted.')
-  return item('passwords', title, 'failing', `${fault}.`, {
+  if (error === null) return item('passwords', title, 'ok', 'All stored passwords can be decrypted.')
+  return item('passwords', title, 'failing', `${error}.`, {
     consequence: 'Monitors that log in with them are not tested.',
     steps: [
       step(

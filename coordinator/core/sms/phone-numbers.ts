@@ -55,7 +55,7 @@ export function evaluatePhone(stored: string): PhoneStatus {
 }
 
 /** Why no phone can have a stored number; null: a phone may have it. */
-export function phoneFault(stored: string): string | null {
+export function phoneError(stored: string): string | null {
   const { standing, why } = evaluatePhone(stored)
   return standing === 'impossible' ? why : null
 }

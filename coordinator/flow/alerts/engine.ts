@@ -14,7 +14,7 @@ import { cancelNotifications, insertNotifications } from '../../store/alerts/out
 import { claimDueOwner, lockOwner, postponeReviews } from '../../store/alerts/reviews.ts'
 import { announceAll } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
-import { isConnectionFault, isLostRace } from '../../store/db/faults.ts'
+import { isConnectionError, isLostRace } from '../../store/db/errors.ts'
 import type { Turns } from '../../store/db/turns.ts'
 import { insertIncidentEvents } from '../../store/incidents/incident-log.ts'
 import { readMembers } from '../../store/incidents/mail-systems.ts'
@@ -22,7 +22,7 @@ import { type DatabaseContext, inTransaction, type Transaction } from '../contex
 import { type LoadedLook, LookTooLarge, readLook, subjectsIn } from './read-look.ts'
 import { pageOf } from './write-notifications.ts'
 
-const pauseAfterFaultMsMax = 30_000
+const pauseAfterErrorMsMax = 30_000
 
 /** A look of this size takes some tens of milliseconds. */
 const sizeMax = 2000
@@ -78,8 +78,8 @@ export async function postponeAfter(
   { database }: DatabaseContext,
   ownerId: string,
 ): Promise<never> {
-  if (!isConnectionFault(error) && !isLostRace(error))
-    await postponeReviews(database.system, ownerId, pauseAfterFaultMsMax)
+  if (!isConnectionError(error) && !isLostRace(error))
+    await postponeReviews(database.system, ownerId, pauseAfterErrorMsMax)
   throw error
 }
 

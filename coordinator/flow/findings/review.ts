@@ -9,7 +9,7 @@ import { uuidv7 } from '../../../common/runtime.ts'
 import type { Finding } from '../../core/findings/finding.ts'
 import { reconcile, reviewTimes } from '../../core/findings/reconcile.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import { isConnectionFault, isLostRace } from '../../store/db/faults.ts'
+import { isConnectionError, isLostRace } from '../../store/db/errors.ts'
 import type { Turns } from '../../store/db/turns.ts'
 import { loadReviewedMonitors, type ReviewedMonitor } from '../../store/findings/evidence.ts'
 import { announceFindings, findingsToReview, saveFinding } from '../../store/findings/findings.ts'
@@ -24,7 +24,7 @@ import { notifyOf } from './notify.ts'
 
 /** Enough to share a commit, and few enough that a change to one of the monitors does not wait long. */
 const reviewsAtOnce = 100
-const pauseAfterFaultMsMax = 60_000
+const pauseAfterErrorMsMax = 60_000
 
 /** Reviews the next due monitors; true if more may be waiting. */
 export async function reviewFindingsNext(context: DatabaseContext, turns?: Turns): Promise<boolean> {
@@ -36,8 +36,8 @@ export async function reviewFindingsNext(context: DatabaseContext, turns?: Turns
       if (claimed.length > 0) await reviewAll(context, sql, claimed)
     })
   } catch (error) {
-    if (claimed.length > 0 && !isConnectionFault(error) && !isLostRace(error))
-      await postponeReviews(system, claimed, pauseAfterFaultMsMax)
+    if (claimed.length > 0 && !isConnectionError(error) && !isLostRace(error))
+      await postponeReviews(system, claimed, pauseAfterErrorMsMax)
     throw error
   }
   // Otherwise the next requests gather until the next poll, and share a transaction.

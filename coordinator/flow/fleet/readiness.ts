@@ -12,7 +12,7 @@ import { findGaps } from '../../core/readiness/on-call.ts'
 import { evaluateReadiness, type Readiness } from '../../core/readiness/readiness.ts'
 import { probesOutside } from '../../core/readiness/return-domains.ts'
 import { reviewPhones } from '../../core/readiness/rung-phones.ts'
-import { phoneFault } from '../../core/sms/phone-numbers.ts'
+import { phoneError } from '../../core/sms/phone-numbers.ts'
 import type { ReadSecretKeys } from '../../keys/secret-keys.ts'
 import { disabledOfOperator } from '../../store/alerts/destinations.ts'
 import { listUnreached } from '../../store/alerts/escalations.ts'
@@ -42,7 +42,7 @@ import { listCapped, listRelayLoads } from '../../store/fleet/relay-caps.ts'
 import { listBusyMailboxes } from '../../store/monitors/volumes.ts'
 import type { HeavyWork, TaskContext } from '../heavy-work.ts'
 import type { SetupFacts } from '../monitors/backing.ts'
-import { faultOfSecrets } from '../monitors/secrets.ts'
+import { errorOfSecrets } from '../monitors/secrets.ts'
 
 export type ReadinessContext = {
   database: Database
@@ -114,7 +114,7 @@ async function readFacts({
 }: ReadinessContext): Promise<ReadinessFacts> {
   const { system: sql } = database
   const operatorPhone = operatorPhoneOf(settings)
-  const passwordFault = await faultOfSecrets(database, secretKeys)
+  const passwordError = await errorOfSecrets(database, secretKeys)
   const [now_ms, probes, monitors, newest, phones, overdrafts, operator_tests, stuck, watched_domains] =
     await Promise.all([
       database.nowMs(),
@@ -133,7 +133,7 @@ async function readFacts({
     ...{ now_ms, probes, monitors, newest, overdrafts, operator_tests, stuck, watched_domains, ...phones },
     ...(await readOperatorFacts(sql, settings)),
     unreached: await listUnreached(sql),
-    password_fault: passwordFault?.message ?? null,
+    password_fault: passwordError?.message ?? null,
     public_url: setup.publicUrl,
     trial: setup.trial,
     built_in: setup.builtIn?.status ?? null,
@@ -153,7 +153,7 @@ async function readFacts({
     long_pending: await nameLongPending(sql),
     unanswered: await nameMonitorsOf(sql, outside),
     operator_phone:
-      operatorPhone === null ? null : { address: operatorPhone, fault: phoneFault(operatorPhone) },
+      operatorPhone === null ? null : { address: operatorPhone, fault: phoneError(operatorPhone) },
   }
 }
 
@@ -189,14 +189,14 @@ async function readPhoneFacts(sql: Sql, settings: LiveSettings): Promise<Pick<Re
     policies,
     phones,
     reached,
-    (address) => phoneFault(address) === null,
+    (address) => phoneError(address) === null,
     methods.reachable,
     schedules,
   )
   const { count, first } = await nameUntestedPhones(sql, untested)
   return {
     silent_steps: await nameSilentSteps(sql, silent),
-    untested: { count, first: first.map((phone) => ({ ...phone, fault: phoneFault(phone.address) })) },
+    untested: { count, first: first.map((phone) => ({ ...phone, fault: phoneError(phone.address) })) },
     on_call_gaps: schedules.size === 0 ? [] : findGaps(policies, schedules, await databaseNowMs(sql)),
     in_use: methods.in_use,
     broken_methods: methods.broken,

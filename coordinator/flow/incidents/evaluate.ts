@@ -10,7 +10,7 @@ import { evaluate, isQuiet } from '../../core/evaluation/evaluate.ts'
 import type { Effect, Evaluation, VoteView } from '../../core/evaluation/evidence.ts'
 import { isPass } from '../../core/evaluation/verdict.ts'
 import { announce } from '../../store/db/announce.ts'
-import { isConnectionFault, isLostRace } from '../../store/db/faults.ts'
+import { isConnectionError, isLostRace } from '../../store/db/errors.ts'
 import type { Turns } from '../../store/db/turns.ts'
 import { readTestEvidence } from '../../store/history/results.ts'
 import type { ClaimedMonitor } from '../../store/incidents/evaluation.ts'
@@ -35,7 +35,7 @@ import {
 import { noteLateReturns } from './late-returns.ts'
 
 /** After a judgement has failed, so that the monitor does not hold up the others. */
-const pauseAfterFaultMs = 60_000
+const pauseAfterErrorMs = 60_000
 
 /** Judges the monitor that has been due longest; false if none is due. */
 export async function evaluateNext(context: DatabaseContext, turns?: Turns): Promise<boolean> {
@@ -50,9 +50,9 @@ export async function evaluateNext(context: DatabaseContext, turns?: Turns): Pro
   } catch (error) {
     const monitor: ClaimedMonitor | null = claimed
     // If the database went away or another transaction was faster, the monitor is fine and stays due.
-    const itsOwn = !isConnectionFault(error) && !isLostRace(error)
+    const itsOwn = !isConnectionError(error) && !isLostRace(error)
     if (monitor !== null && itsOwn)
-      await inTransaction(context, (tx) => postponeEvaluation(tx.sql, monitor, pauseAfterFaultMs))
+      await inTransaction(context, (tx) => postponeEvaluation(tx.sql, monitor, pauseAfterErrorMs))
     throw error
   }
 }

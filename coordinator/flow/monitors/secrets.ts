@@ -19,12 +19,12 @@ export async function tellUnreadableSecrets(
   { database, logger }: { database: Database; logger: Logger },
   secretKeys: ReadSecretKeys,
 ): Promise<void> {
-  const fault = await faultOfSecrets(database, secretKeys)
-  if (fault !== null) logger.error({ code: fault.code }, `monitors cannot log in: ${fault.message}`)
+  const error = await errorOfSecrets(database, secretKeys)
+  if (error !== null) logger.error({ code: error.code }, `monitors cannot log in: ${error.message}`)
 }
 
 /** Why stored passwords cannot be read; null: all can. */
-export async function faultOfSecrets(
+export async function errorOfSecrets(
   database: Database,
   secretKeys: ReadSecretKeys,
 ): Promise<MailscoutError | null> {

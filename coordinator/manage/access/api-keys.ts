@@ -12,7 +12,7 @@ import {
 } from '../../store/access/api-keys.ts'
 import { deleteSessionsOfKey } from '../../store/access/sessions.ts'
 import { type Actor, audit, type ById, customerOf, type Tx } from '../actor.ts'
-import { fieldFault, found } from '../faults.ts'
+import { fieldError, found } from '../errors.ts'
 import { requireCustomer } from './known-customer.ts'
 import { withinLimits } from './limits.ts'
 
@@ -34,7 +34,7 @@ export function ownerOfNewKey(
   if (actor.scope !== 'operator')
     throw new MailscoutError('FORBIDDEN', "Only an operator may create an operator's key", { field: 'scope' })
   if (named)
-    throw fieldFault(
+    throw fieldError(
       'customer_id',
       "cannot be given with scope operator: an operator's key belongs to no customer",
     )

@@ -2,11 +2,11 @@ import { readLogo } from '../../core/access/logo.ts'
 import { type Branding, readBranding, saveBranding } from '../../store/access/branding.ts'
 import { announce } from '../../store/db/announce.ts'
 import { type Actor, audit, type Tx } from '../actor.ts'
-import { fieldFault } from '../faults.ts'
+import { fieldError } from '../errors.ts'
 
 export async function changeBranding(tx: Tx, actor: Actor, change: Partial<Branding>): Promise<Branding> {
   const read = typeof change.logo === 'string' ? readLogo(change.logo) : {}
-  if ('fault' in read) throw fieldFault('logo', String(read.fault))
+  if ('fault' in read) throw fieldError('logo', String(read.fault))
   await saveBranding(tx.sql, { ...change, ...read })
   await announce(tx.sql, 'status_page', { id: null })
   const detail = { ...change, ...('logo' in read && { logo: 'replaced' }) }

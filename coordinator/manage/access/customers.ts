@@ -13,7 +13,7 @@ import { findServiceLevelByName, type ServiceLevelRow } from '../../store/access
 import type { Sql } from '../../store/db/connection.ts'
 import { monitorsBeyond } from '../../store/monitors/monitors.ts'
 import { type Actor, audit, type ById, type Tx } from '../actor.ts'
-import { fieldFault, found } from '../faults.ts'
+import { fieldError, found } from '../errors.ts'
 import { adjustMonitors } from '../monitors/adjust-monitors.ts'
 import { modesGranted, openPeriodMinS } from '../monitors/monitor-rules.ts'
 import { levelOf, lockKnownCustomer } from './known-customer.ts'
@@ -70,7 +70,7 @@ export async function removeCustomer(tx: Tx, actor: Actor, { id }: ById): Promis
 async function levelNamed(sql: Sql, name: string): Promise<ServiceLevelRow> {
   const level = await findServiceLevelByName(sql, name)
   if (level === undefined)
-    throw fieldFault('service_level', 'is not the name of a service level: GET /v1/service-levels lists them')
+    throw fieldError('service_level', 'is not the name of a service level: GET /v1/service-levels lists them')
   return level
 }
 

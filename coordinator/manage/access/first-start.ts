@@ -9,7 +9,7 @@ import {
 } from '../../store/access/service-levels.ts'
 import { insertBuiltInProbe } from '../../store/fleet/built-in-probe.ts'
 import { audit, systemActor, type Tx } from '../actor.ts'
-import { found } from '../faults.ts'
+import { found } from '../errors.ts'
 
 /** Monitors start with one location, and nothing that the operator may want later is out of bounds. */
 const ownLevel: ServiceLevel = {

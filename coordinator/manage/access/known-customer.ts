@@ -9,9 +9,9 @@ import {
 } from '../../store/access/customers.ts'
 import { findLevelOfCustomer, type ServiceLevelRow } from '../../store/access/service-levels.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import { fieldFault, found } from '../faults.ts'
+import { fieldError, found } from '../errors.ts'
 
-const noCustomer = () => fieldFault('customer_id', 'is not the id of a customer')
+const noCustomer = () => fieldError('customer_id', 'is not the id of a customer')
 
 export async function requireCustomer(sql: Sql, customerId: string): Promise<void> {
   if (!(await keepCustomer(sql, customerId))) throw noCustomer()

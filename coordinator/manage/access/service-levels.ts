@@ -12,7 +12,7 @@ import {
   type ServiceLevelRow,
 } from '../../store/access/service-levels.ts'
 import { type Actor, audit, type ById, type Tx } from '../actor.ts'
-import { fieldFault, found, withFreeName } from '../faults.ts'
+import { fieldError, found, withFreeName } from '../errors.ts'
 import { requireTeamPolicy } from './team.ts'
 
 export async function createServiceLevel(
@@ -51,5 +51,5 @@ export async function removeServiceLevel(tx: Tx, actor: Actor, { id }: ById): Pr
 
 function checkLevel(level: ServiceLevel): void {
   if (level.quorum > level.vantages)
-    throw fieldFault('quorum', `must be at most vantages (${level.vantages})`)
+    throw fieldError('quorum', `must be at most vantages (${level.vantages})`)
 }

@@ -1,7 +1,7 @@
 /** Changing what the operator sets up in the dashboard: gateways, accounts, references, own destinations. */
 import { isDeepStrictEqual } from 'node:util'
 import type { Static } from 'typebox'
-import { type BlocklistSetting, withKeyApart, zoneFault } from '../../../common/deliverability/blocklists.ts'
+import { type BlocklistSetting, withKeyApart, zoneError } from '../../../common/deliverability/blocklists.ts'
 import { errorMessage } from '../../../common/errors.ts'
 import { parseNetwork } from '../../../common/smtp/address-policy.ts'
 import type { SmtpAccount } from '../../channels/email/account.ts'
@@ -18,7 +18,7 @@ import { lockSettings, readSettingRows, saveSetting } from '../../store/access/s
 import { announce } from '../../store/db/announce.ts'
 import { type Actor, audit, type Tx } from '../actor.ts'
 import { enableChanged, type ReadDestination, readDestinations } from '../alerts/destinations.ts'
-import { fieldFault, RequestFault } from '../faults.ts'
+import { fieldError, RequestError } from '../errors.ts'
 
 type Change = Static<typeof SettingsChange>
 /** With the signing secrets that were generated just now. */
@@ -48,7 +48,7 @@ export async function changeSettings(
   const before = await readStored(tx)
   const shown = before.mail_account && withMasks(before.mail_account)
   if (change.mail_account !== undefined && !isDeepStrictEqual(change.mail_account, shown))
-    throw fieldFault('mail_account', 'must be tested first: use PUT or DELETE /v1/settings/mail-account')
+    throw fieldError('mail_account', 'must be tested first: use PUT or DELETE /v1/settings/mail-account')
   const changed = readChange(tx, withoutLocked(change, environment), before)
   for (const [name, value] of Object.entries(changed)) {
     const stored =
@@ -74,7 +74,7 @@ function withoutLocked(change: Change, environment: FromEnvironment): Change {
     if (locked === null || change[name] === undefined) continue
     const shown = name === 'sms_gateways' ? environment.sms_gateways?.map(withMasks) : locked
     if (!isDeepStrictEqual(change[name], shown))
-      throw fieldFault(
+      throw fieldError(
         name,
         `is set by ${variables[name]}: change it there, or remove that variable`,
         'CONFLICT',
@@ -110,14 +110,14 @@ function readField(field: string, reader: () => string): string {
   try {
     return reader()
   } catch (error) {
-    throw fieldFault(field, errorMessage(error))
+    throw fieldError(field, errorMessage(error))
   }
 }
 
 function readNetworks(field: string, typed: readonly string[]): string[] {
   const wrong = typed.find((text) => parseNetwork(text) === undefined || text.includes('%'))
   if (wrong === undefined) return [...new Set(typed.map((text) => text.toLowerCase()))]
-  throw fieldFault(
+  throw fieldError(
     field,
     `must be IP addresses or networks like 192.168.1.0/24, not ${JSON.stringify(wrong)}`,
   )
@@ -125,7 +125,7 @@ function readNetworks(field: string, typed: readonly string[]): string[] {
 
 function unmasked<E extends object>(path: string, typed: E, stored: object | null | undefined): E {
   const { entry, fault } = withoutMasks(typed, stored)
-  if (fault !== null) throw fieldFault(`${path}.${fault.field}`, fault.message)
+  if (fault !== null) throw fieldError(`${path}.${fault.field}`, fault.message)
   return entry
 }
 
@@ -142,9 +142,9 @@ function readSmsGateways(
   )
   const { settings, faults } = readGateways(whole)
   if (faults.length === 0) return settings
-  throw new RequestFault(
-    faults.map((fault) => {
-      const [, index, path, message = ''] = /^\[(\d+)\](\S*) (.*)$/s.exec(fault) ?? []
+  throw new RequestError(
+    faults.map((error) => {
+      const [, index, path, message = ''] = /^\[(\d+)\](\S*) (.*)$/s.exec(error) ?? []
       return { field: `sms_gateways.${index}${path}`, message }
     }),
   )
@@ -154,11 +154,11 @@ function readBlocklists(typed: readonly BlocklistSetting[], before: readonly Blo
   return typed.map(withKeyApart).map((list, index, all) => {
     const path = `blocklists.${index}`
     const isSame = ({ zone }: BlocklistSetting) => zone === list.zone
-    const fault = all.findIndex(isSame) < index ? 'is in the list twice' : zoneFault(list.zone)
-    if (fault !== undefined) throw fieldFault(`${path}.zone`, fault)
+    const error = all.findIndex(isSame) < index ? 'is in the list twice' : zoneError(list.zone)
+    if (error !== undefined) throw fieldError(`${path}.zone`, error)
     const whole = unmasked(path, list, before.find(isSame))
     if (whole.secret === undefined || /^[\w-]{1,63}$/.test(whole.secret)) return whole
-    throw fieldFault(`${path}.secret`, 'must be at most 63 letters, digits or hyphens')
+    throw fieldError(`${path}.secret`, 'must be at most 63 letters, digits or hyphens')
   })
 }
 
@@ -167,7 +167,7 @@ const ports = { starttls: 587, implicit: 465, none: 25 }
 function readSmtp(typed: Static<typeof Smtp>): SmtpAccount {
   const { tls = typed.port === 465 ? 'implicit' : 'starttls', port = ports[tls], user, password } = typed
   if ((user === undefined) !== (password === undefined))
-    throw fieldFault(`smtp.${user === undefined ? 'user' : 'password'}`, 'is required for a login')
+    throw fieldError(`smtp.${user === undefined ? 'user' : 'password'}`, 'is required for a login')
   return { ...typed, tls, port }
 }
 

@@ -5,7 +5,7 @@ import { asTeam, keepTeam, setTeamPolicy } from '../../store/access/team.ts'
 import { lockEscalationPolicy } from '../../store/alerts/escalation-policies.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Actor } from '../actor.ts'
-import { fieldFault } from '../faults.ts'
+import { fieldError } from '../errors.ts'
 import { requireCustomer } from './known-customer.ts'
 
 /** For what both a customer and the team can have. `customerOf` keeps customers from naming the team. */
@@ -14,7 +14,7 @@ export const requireOwner = (sql: Sql, ownerId: string): Promise<void> =>
 
 export async function requireTeamPolicy(sql: Sql, id: string | null | undefined): Promise<void> {
   if (id != null && !(await asTeam(sql, () => lockEscalationPolicy(sql, teamId, id))))
-    throw fieldFault('team_policy_id', "is not an escalation policy of the operator's team")
+    throw fieldError('team_policy_id', "is not an escalation policy of the operator's team")
 }
 
 /** A customer may send back the value that it read. */

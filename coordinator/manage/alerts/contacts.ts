@@ -26,7 +26,7 @@ import { levelOf } from '../access/known-customer.ts'
 import { withinLimits } from '../access/limits.ts'
 import { requireOwner } from '../access/team.ts'
 import { type Actor, audit, type ById, customerOf, readLocked, type Tx } from '../actor.ts'
-import { fieldFault, found } from '../faults.ts'
+import { fieldError, found } from '../errors.ts'
 import {
   enableChanged,
   type KnownDestination,
@@ -132,7 +132,7 @@ async function readMethods(
   const level = await levelOf(tx.sql, customerId)
   const beyond = methods.findIndex(({ kind }) => isPaid(kind) && !(level.channels as string[]).includes(kind))
   if (beyond >= 0)
-    throw fieldFault(
+    throw fieldError(
       `methods.${beyond}.kind`,
       `is not included in the service level ${level.name}`,
       'SERVICE_LEVEL_EXCEEDED',

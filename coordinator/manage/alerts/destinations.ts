@@ -4,17 +4,17 @@ import type { Static } from 'typebox'
 import { errorMessage } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import type { Destination, FieldName } from '../../channels/channel.ts'
-import { literalHostFault } from '../../channels/http/network.ts'
+import { literalHostError } from '../../channels/http/network.ts'
 import { channels } from '../../channels/kinds.ts'
 import { isMasked, type ShownDestination, shownOf, urlOf } from '../../channels/stored-destination.ts'
-import { callFault, numberOf } from '../../channels/voice/account.ts'
+import { callError, numberOf } from '../../channels/voice/account.ts'
 import { newSigningSecret } from '../../channels/webhook/channel.ts'
 import type { NewDestination } from '../../contract/alerts/destinations.ts'
 import type { Country } from '../../core/sms/phone-numbers.ts'
 import { enableDestination } from '../../store/alerts/destinations.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { ManageContext } from '../actor.ts'
-import { type FieldFault, fieldFault, RequestFault } from '../faults.ts'
+import { type FieldError, fieldError, RequestError } from '../errors.ts'
 
 export type TypedDestination = Static<typeof NewDestination>
 /** `destination` null: its secrets cannot be decrypted. */
@@ -32,7 +32,7 @@ type Reading = {
 
 const fieldNames: readonly FieldName[] = ['address', 'token', 'url', 'secret']
 
-class Fault extends Error {
+class DestinationError extends Error {
   readonly field: FieldName
   constructor(field: FieldName, message: string) {
     super(message)
@@ -40,26 +40,26 @@ class Fault extends Error {
   }
 }
 
-/** @throws RequestFault with the faults of all of them. */
+/** @throws RequestError with the faults of all of them. */
 export function readDestinations(
   context: ManageContext,
   typed: readonly TypedDestination[],
   reading: Reading,
 ): ReadDestination[] {
-  const faults: FieldFault[] = []
+  const errors: FieldError[] = []
   const all = typed.flatMap((one, index) => {
     try {
       return [readOne(context, one, reading)]
     } catch (error) {
-      if (!(error instanceof Fault)) throw error
-      faults.push({ field: `${reading.list}.${index}.${error.field}`, message: error.message })
+      if (!(error instanceof DestinationError)) throw error
+      errors.push({ field: `${reading.list}.${index}.${error.field}`, message: error.message })
       return []
     }
   })
-  if (faults.length > 0) throw new RequestFault(faults)
+  if (errors.length > 0) throw new RequestError(errors)
   const twice = all.findIndex((one, index) => all.findIndex(({ address }) => address === one.address) < index)
   if (twice >= 0)
-    throw fieldFault(`${reading.list}.${twice}.address`, 'is listed twice: every alert would be sent twice')
+    throw fieldError(`${reading.list}.${twice}.address`, 'is listed twice: every alert would be sent twice')
   return all
 }
 
@@ -105,10 +105,11 @@ function readAddress(
   country: Country | null,
 ): string {
   if (echoed?.destination) return echoed.destination.address
-  if (echoed !== undefined) throw new Fault('address', 'cannot be decrypted any more: enter it again')
+  if (echoed !== undefined)
+    throw new DestinationError('address', 'cannot be decrypted any more: enter it again')
   const field = channels[kind].fields.address
   if (field.secret && isMasked(address))
-    throw new Fault('address', 'is a mask that matches no stored address: enter the whole address')
+    throw new DestinationError('address', 'is a mask that matches no stored address: enter the whole address')
   return readField('address', () => field.read(address, country))
 }
 
@@ -125,18 +126,18 @@ function withExtras(
   for (const name of fieldNames.slice(1)) {
     const [field, text] = [fields[name], typed[name] ?? '']
     if (field === undefined) {
-      if (text !== '') throw new Fault(name, `is not a field of ${base.kind}: leave it out`)
+      if (text !== '') throw new DestinationError(name, `is not a field of ${base.kind}: leave it out`)
     } else if (field.secret && isMasked(text)) {
       const stored = before?.[name]
-      if (stored === undefined) throw new Fault(name, 'is a mask, but none is stored: enter it')
+      if (stored === undefined) throw new DestinationError(name, 'is a mask, but none is stored: enter it')
       destination[name] = stored
       kept.push(name)
     } else if (text !== '') destination[name] = readField(name, () => field.read(text, null))
-    else if (!field.optional) throw new Fault(name, `is required for ${base.kind}`)
+    else if (!field.optional) throw new DestinationError(name, `is required for ${base.kind}`)
   }
   const isSameHost = before !== null && urlOf(before)?.origin === urlOf(destination)?.origin
   if (kept[0] !== undefined && !isSameHost)
-    throw new Fault(kept[0], 'must be entered again, because the host has changed')
+    throw new DestinationError(kept[0], 'must be entered again, because the host has changed')
   // Responses show it as null, so null keeps it.
   const isWrittenBack = same !== undefined || typed.id !== undefined || typed.secret === null
   if (isSameHost && isWrittenBack && before.secret !== undefined) destination.secret ??= before.secret
@@ -147,17 +148,20 @@ function readField(name: FieldName, read: () => string): string {
   try {
     return read()
   } catch (error) {
-    throw new Fault(name, errorMessage(error))
+    throw new DestinationError(name, errorMessage(error))
   }
 }
 
 /** Says now what would otherwise show only in an outage. Sending checks again. */
 function checkReach({ settings }: ManageContext, destination: Destination, { isCustomers }: Reading): void {
   const url = urlOf(destination)
-  const hostFault = isCustomers && url !== null ? literalHostFault(url, settings.network) : null
-  if (hostFault !== null)
-    throw new Fault(destination.url === undefined ? 'address' : 'url', `cannot be used: ${hostFault}`)
+  const hostError = isCustomers && url !== null ? literalHostError(url, settings.network) : null
+  if (hostError !== null)
+    throw new DestinationError(
+      destination.url === undefined ? 'address' : 'url',
+      `cannot be used: ${hostError}`,
+    )
   if (destination.kind !== 'voice' || settings.voice === null) return
-  const fault = callFault(settings.voice, numberOf(destination.address))
-  if (fault !== null) throw new Fault('address', fault)
+  const error = callError(settings.voice, numberOf(destination.address))
+  if (error !== null) throw new DestinationError('address', error)
 }

@@ -23,7 +23,7 @@ import { requestReviews } from '../../store/findings/reviews.ts'
 import { withinLimits } from '../access/limits.ts'
 import { requireOwner } from '../access/team.ts'
 import { type Actor, audit, type ById, customerOf, readLocked, type Tx } from '../actor.ts'
-import { fieldFault, found } from '../faults.ts'
+import { fieldError, found } from '../errors.ts'
 
 export async function createPolicy(
   tx: Tx,
@@ -120,13 +120,13 @@ async function checkSteps(sql: Sql, customerId: string, steps: PolicyStep[]): Pr
   )
   for (const [s, step] of steps.entries()) {
     if (step.contact_ids.length === 0 && step.schedule_ids === undefined)
-      throw fieldFault(`steps.${s}.contact_ids`, 'must not be empty')
+      throw fieldError(`steps.${s}.contact_ids`, 'must not be empty')
     const unknown = (step.schedule_ids ?? []).findIndex((id) => !schedules.has(id))
     if (unknown >= 0)
-      throw fieldFault(`steps.${s}.schedule_ids.${unknown}`, 'is not a schedule of this customer')
+      throw fieldError(`steps.${s}.schedule_ids.${unknown}`, 'is not a schedule of this customer')
     for (const [c, contactId] of step.contact_ids.entries()) {
       if (!reachable.has(contactId))
-        throw fieldFault(`steps.${s}.contact_ids.${c}`, 'is not a contact of this customer, or has no phone')
+        throw fieldError(`steps.${s}.contact_ids.${c}`, 'is not a contact of this customer, or has no phone')
     }
   }
 }

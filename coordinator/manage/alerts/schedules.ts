@@ -26,7 +26,7 @@ import { databaseNowMs } from '../../store/db/clock.ts'
 import { withinLimits } from '../access/limits.ts'
 import { requireOwner } from '../access/team.ts'
 import { type Actor, audit, type ById, customerOf, readLocked, type Tx } from '../actor.ts'
-import { type FieldFault, fieldFault, found, RequestFault } from '../faults.ts'
+import { type FieldError, fieldError, found, RequestError } from '../errors.ts'
 import { readTime } from '../read-time.ts'
 
 /** How long an override that has ended stays, so that the calendar shows the last weeks as they were. */
@@ -65,8 +65,8 @@ export async function addOverride(
   if (kept.length >= overridesMax)
     throw new MailscoutError('CONFLICT', `A schedule can have ${overridesMax} overrides: remove one first`)
   const usable = await lockContacts(tx.sql, before.customer_id, [override.contact_id])
-  const faults = faultsOfOverride(override, usable, Number.NEGATIVE_INFINITY)
-  if (faults.length > 0) throw new RequestFault(faults)
+  const errors = errorsOfOverride(override, usable, Number.NEGATIVE_INFINITY)
+  if (errors.length > 0) throw new RequestError(errors)
   const row = await replace(tx, { ...before, overrides: [...kept, override] })
   await audit(tx, actor, 'schedule.change', row, { name: row.name, override })
   return row
@@ -108,27 +108,27 @@ async function replace(tx: Tx, schedule: StoredSchedule): Promise<ScheduleRow> {
 
 async function save({ sql }: Tx, schedule: StoredSchedule): Promise<ScheduleRow> {
   const { customer_id, id, time_zone, start_date, contact_ids, overrides } = schedule
-  if (!isTimeZone(time_zone)) throw fieldFault('time_zone', 'must be an IANA time zone like Europe/Berlin')
+  if (!isTimeZone(time_zone)) throw fieldError('time_zone', 'must be an IANA time zone like Europe/Berlin')
   const startMs = Date.parse(start_date)
   if (Number.isNaN(startMs) || !isoTime(startMs).startsWith(start_date))
-    throw fieldFault('start_date', 'is not a day of the calendar')
+    throw fieldError('start_date', 'is not a day of the calendar')
   const usable = await lockContacts(sql, customer_id, [
     ...contact_ids,
     ...overrides.map((one) => one.contact_id),
   ])
   const nowMs = await databaseNowMs(sql)
-  const faults = [
+  const errors = [
     ...contact_ids.flatMap((one, index) =>
       usable.has(one) ? [] : { field: `contact_ids.${index}`, message: noContact },
     ),
     ...overrides.flatMap((override, index) =>
-      faultsOfOverride(override, usable, nowMs).map((fault) => ({
-        ...fault,
-        field: `overrides.${index}.${fault.field}`,
+      errorsOfOverride(override, usable, nowMs).map((error) => ({
+        ...error,
+        field: `overrides.${index}.${error.field}`,
       })),
     ),
   ]
-  if (faults.length > 0) throw new RequestFault(faults)
+  if (errors.length > 0) throw new RequestError(errors)
   const inUtc = overrides.map(({ contact_id, starts_at, ends_at }) => ({
     contact_id,
     starts_at: isoTime(Date.parse(starts_at)),
@@ -141,11 +141,11 @@ async function save({ sql }: Tx, schedule: StoredSchedule): Promise<ScheduleRow>
 const noContact = 'is not a contact of the same customer or team'
 
 /** The contact of one that ended before `sinceMs` may have been deleted. */
-function faultsOfOverride(
+function errorsOfOverride(
   override: Static<typeof Override>,
   usable: Set<string>,
   sinceMs: number,
-): FieldFault[] {
+): FieldError[] {
   const endMs = readTime('ends_at', override.ends_at)
   if (endMs <= readTime('starts_at', override.starts_at))
     return [{ field: 'ends_at', message: 'must be after starts_at' }]

@@ -1,13 +1,13 @@
 /** Makes the stored configuration match a desired one. Both `mailscout apply` and imports end here. */
 
 import { teamId } from '../../core/access/team.ts'
-import type { Desired, Fault, Stored } from '../../core/config/entries.ts'
+import type { Desired, FieldError, Stored } from '../../core/config/entries.ts'
 import { isPlaceholder, matchEntries } from '../../core/config/match.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Actor, Tx } from '../actor.ts'
-import { RequestFault } from '../faults.ts'
+import { RequestError } from '../errors.ts'
 import { execute } from './execute.ts'
-import { refuseIfMany } from './many-faults.ts'
+import { refuseIfMany } from './many-errors.ts'
 import { type Plan, type Pruning, planSteps } from './plan.ts'
 import { loadOwned, loadSecrets, loadUnowned } from './stored.ts'
 
@@ -27,23 +27,23 @@ export async function loadSnapshot({ sql }: Tx, actor: Actor, desired: Desired):
 }
 
 /**
- * The caller holds `tryLockConfig`, and rolls back for a dry run. `faults`: those found while reading.
- * @throws RequestFault with all faults; the caller must then roll back.
+ * The caller holds `tryLockConfig`, and rolls back for a dry run. `errors`: those found while reading.
+ * @throws RequestError with all faults; the caller must then roll back.
  */
 export async function applyConfig(
   tx: Tx,
   actor: Actor,
   desired: Desired,
   { stored, owners, nowMs }: Snapshot,
-  { faults: known = [], ...pruning }: Pruning & { faults?: Fault[] } = {},
+  { faults: known = [], ...pruning }: Pruning & { faults?: FieldError[] } = {},
 ): Promise<Plan> {
   const planning = { ...pruning, context: tx, actor, nowMs, openSecret: await loadSecrets(tx, owners) }
   const plan = planSteps(matchEntries(desired, stored), stored, planning)
   // An entry with a fault may be unrecognized, and what it meant would be reported as being in use.
   const isSound = known.length + plan.faults.length === 0
   const steps = plan.steps.filter(({ action }) => isSound || action !== 'delete')
-  const faults = await execute(tx, actor, { ...plan, steps }, [...known, ...plan.faults])
-  refuseIfMany(faults)
-  if (faults.length > 0) throw new RequestFault(faults)
+  const errors = await execute(tx, actor, { ...plan, steps }, [...known, ...plan.faults])
+  refuseIfMany(errors)
+  if (errors.length > 0) throw new RequestError(errors)
   return plan
 }

@@ -14,7 +14,7 @@ import type { Country } from '../../core/sms/phone-numbers.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
 import type { ManageContext } from '../actor.ts'
 import { type KnownDestination, readDestinations, type TypedDestination } from '../alerts/destinations.ts'
-import { fieldFault, RequestFault } from '../faults.ts'
+import { fieldError, RequestError } from '../errors.ts'
 import { showTarget, takeTarget } from '../monitors/login.ts'
 import { beyondLevel, completeMonitor, contradictions } from '../monitors/monitor-rules.ts'
 import type { NewMonitorRequest } from '../monitors/monitors.ts'
@@ -44,7 +44,7 @@ export const defaults: Partial<Record<List, Fields>> = {
   maintenance_windows: { monitor_ids: null },
 }
 
-/** @throws RequestFault */
+/** @throws RequestError */
 export function compare(
   list: List,
   given: Fields,
@@ -104,7 +104,7 @@ function compareContact(fields: Fields, before: Fields | undefined, around: Surr
   // The API would generate one and show it once, which here would put it into the log of a CI job.
   const unsigned = methods.findIndex(({ new_secret }) => new_secret !== undefined)
   if (unsigned >= 0)
-    throw fieldFault(`methods.${unsigned}.secret`, 'is required for a new webhook: give its signing secret')
+    throw fieldError(`methods.${unsigned}.secret`, 'is required for a new webhook: give its signing secret')
   if (before === undefined) return { fields, differences: [] }
   const shown = differences(
     { name: before.name, methods: shownMethods(known) },
@@ -123,7 +123,7 @@ function compareMonitor(
 ): Comparison {
   if (customer === null) throw new Error('only customers have monitors')
   if (before !== undefined && before.kind !== given.kind)
-    throw fieldFault('kind', `cannot be changed from ${before.kind}: give the new monitor another name`)
+    throw fieldError('kind', `cannot be changed from ${before.kind}: give the new monitor another name`)
   const taken = takeTarget(given.kind, given.target, () => 'new', before?.target)
   const after = completeMonitor({ ...given, target: taken.target }, customer.level)
   const found: Difference[] = []
@@ -145,6 +145,6 @@ function compareMonitor(
   }
   const isUnchanged = before !== undefined && found.length === 0
   const broken = isUnchanged ? [] : [...contradictions(after), ...beyondLevel(after, customer.level)]
-  if (broken.length + taken.faults.length > 0) throw new RequestFault([...broken, ...taken.faults])
+  if (broken.length + taken.faults.length > 0) throw new RequestError([...broken, ...taken.faults])
   return { fields: { ...after, target: written }, differences: found }
 }

@@ -5,7 +5,7 @@
 import { isMailscoutError } from '../../../common/errors.ts'
 import { customerLimits, excessWords, grownExcess, type Limited } from '../../core/access/customer-limits.ts'
 import { teamId } from '../../core/access/team.ts'
-import { type Fault, type List, nouns, ownedLists } from '../../core/config/entries.ts'
+import { type FieldError, type List, nouns, ownedLists } from '../../core/config/entries.ts'
 import { isPlaceholder } from '../../core/config/match.ts'
 import { mapReferences } from '../../core/config/references.ts'
 import { readExcess } from '../../store/access/customer-limits.ts'
@@ -19,12 +19,12 @@ import type { Actor, ById, Tx } from '../actor.ts'
 import { changeContact, createContact, removeContact } from '../alerts/contacts.ts'
 import { changePolicy, createPolicy, removePolicy } from '../alerts/escalation-policies.ts'
 import { changeSchedule, createSchedule, removeSchedule } from '../alerts/schedules.ts'
-import { RequestFault } from '../faults.ts'
+import { RequestError } from '../errors.ts'
 import { changeMailSystem, createMailSystem, removeMailSystem } from '../monitors/mail-systems.ts'
 import { changeWindow, createWindow, removeWindow } from '../monitors/maintenance-windows.ts'
 import { changeMonitor, createMonitor, removeMonitor } from '../monitors/monitors.ts'
-import { refuseIfMany } from './many-faults.ts'
-import { faultsAt, type Plan, type Step } from './plan.ts'
+import { refuseIfMany } from './many-errors.ts'
+import { errorsAt, type Plan, type Step } from './plan.ts'
 import {
   finishMonitors,
   inGroups,
@@ -57,7 +57,12 @@ const manyCreated = 500
  * Goes on after a refusal, to find all faults at once. If it returns any, the caller must roll back.
  * `known`: the faults found so far.
  */
-export async function execute(tx: Tx, actor: Actor, { steps }: Plan, known: Fault[]): Promise<Fault[]> {
+export async function execute(
+  tx: Tx,
+  actor: Actor,
+  { steps }: Plan,
+  known: FieldError[],
+): Promise<FieldError[]> {
   refuseIfMany(known)
   const run = new Run({ ...tx, countsAtEnd: true }, actor, [...known])
   const excessBefore = await run.excess(steps)
@@ -105,7 +110,7 @@ export async function execute(tx: Tx, actor: Actor, { steps }: Plan, known: Faul
   return run.faults
 }
 
-const tooDisruptive = (count: number): Fault => ({
+const tooDisruptive = (count: number): FieldError => ({
   field: 'customers',
   message:
     `would delete or change the target of ${count} monitors: ` +
@@ -125,16 +130,16 @@ async function changeContractEarly({ sql }: Tx, { id, fields }: Step): Promise<v
 }
 
 class Run {
-  readonly faults: Fault[]
+  readonly faults: FieldError[]
   readonly #tx: Tx
   readonly #actor: Actor
   /** By placeholder. */
   readonly #createdIds = new Map<string, string>()
 
-  constructor(tx: Tx, actor: Actor, faults: Fault[]) {
+  constructor(tx: Tx, actor: Actor, errors: FieldError[]) {
     this.#tx = tx
     this.#actor = actor
-    this.faults = faults
+    this.faults = errors
   }
 
   async each(steps: readonly Step[], work = (step: Step) => this.#perform(step)): Promise<void> {
@@ -143,7 +148,7 @@ class Run {
       try {
         if (step !== undefined) await work(step)
       } catch (error) {
-        this.faults.push(...faultsOf(planned, error))
+        this.faults.push(...errorsOf(planned, error))
         refuseIfMany(this.faults)
       }
     }
@@ -198,12 +203,12 @@ class Run {
 
 const refusals = ['REQUEST_INVALID', 'CONFLICT', 'SERVICE_LEVEL_EXCEEDED', 'FORBIDDEN', 'NOT_FOUND']
 
-function faultsOf({ action, list, name, customer, path }: Step, error: unknown): Fault[] {
+function errorsOf({ action, list, name, customer, path }: Step, error: unknown): FieldError[] {
   if (!isMailscoutError(error) || !refusals.includes(error.code)) throw error
   if (action === 'delete') {
     const what = `the ${nouns[list]} "${name}"${customer === null ? '' : ` of ${customer}`}`
     return [{ field: 'prune', message: `cannot delete ${what}. ${error.message}` }]
   }
-  if (error instanceof RequestFault) return faultsAt(path, error.errors)
+  if (error instanceof RequestError) return errorsAt(path, error.errors)
   return [{ field: path, message: `is refused. ${error.message}` }]
 }

@@ -22,7 +22,7 @@ import { countMonitorsOf } from '../../store/config/snapshot.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
-import { fieldFault } from '../faults.ts'
+import { fieldError } from '../errors.ts'
 import { showTarget } from '../monitors/login.ts'
 import { defaults, type StoredMethod, shownMethods } from './compare.ts'
 import { loadOwned, loadUnowned } from './stored.ts'
@@ -31,7 +31,7 @@ import { loadOwned, loadUnowned } from './stored.ts'
 export async function exportConfig(sql: Sql, whose: Whose, named?: string): Promise<Fields> {
   const unowned = await loadUnowned(sql, whose)
   const only = named === undefined ? undefined : new Directory(unowned).find('customers', null, named)
-  if (only !== undefined && 'fault' in only) throw fieldFault('customer', only.fault)
+  if (only !== undefined && 'fault' in only) throw fieldError('customer', only.fault)
   const customers = unowned.filter(({ list, id }) => list === 'customers' && id === (only?.id ?? id))
   const owners = [...customers.map(({ id }) => id), ...(whose === null ? [teamId] : [])]
   refuseBeyondLimit(customers.length + (await countMonitorsOf(sql, owners)))

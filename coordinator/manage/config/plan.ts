@@ -3,15 +3,15 @@ import { isDeepStrictEqual } from 'node:util'
 import { teamId } from '../../core/access/team.ts'
 import type { Difference } from '../../core/config/differences.ts'
 import { Directory } from '../../core/config/directory.ts'
-import { type Fault, type Fields, type List, nameKey, type Stored } from '../../core/config/entries.ts'
-import { configFaultsMax } from '../../core/config/limits.ts'
+import { type FieldError, type Fields, type List, nameKey, type Stored } from '../../core/config/entries.ts'
+import { configErrorsMax } from '../../core/config/limits.ts'
 import type { Match, Matching } from '../../core/config/match.ts'
 import { currentOverrides } from '../../core/config/overrides.ts'
 import { mapReferences, withWrittenNames, writtenPath } from '../../core/config/references.ts'
 import type { Country } from '../../core/sms/phone-numbers.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
 import type { Actor } from '../actor.ts'
-import { fieldFault, RequestFault } from '../faults.ts'
+import { fieldError, RequestError } from '../errors.ts'
 import { compare, type Surroundings } from './compare.ts'
 
 export type Step = {
@@ -32,7 +32,7 @@ export type Step = {
 
 export type Pruning = { prune?: boolean; delete_customers?: boolean }
 /** `kept`: what is not in the file, and stays. */
-export type Plan = { steps: Step[]; faults: Fault[]; unchanged: number; kept: Stored[] }
+export type Plan = { steps: Step[]; faults: FieldError[]; unchanged: number; kept: Stored[] }
 
 export type Planning = Omit<Surroundings, 'customer'> & Pruning & { actor: Actor; nowMs: number }
 
@@ -63,7 +63,7 @@ export function planSteps(matching: Matching, stored: readonly Stored[], plannin
       // The fault of its customer or service level is reported.
       if (customer === null && owner !== null && owner !== teamId) continue
       if (planning.actor.customer_id !== null && 'team_policy_id' in entry.fields)
-        throw fieldFault('team_policy_id', 'can only be set by the operator')
+        throw fieldError('team_policy_id', 'can only be set by the operator')
       const { overrides } = entry.fields
       const current = overrides !== undefined && { overrides: currentOverrides(overrides, planning.nowMs) }
       let given = withIds({ ...entry.fields, ...current }, owner, future)
@@ -81,9 +81,9 @@ export function planSteps(matching: Matching, stored: readonly Stored[], plannin
           differences: differences.map((difference) => asWritten(difference, all)),
         })
     } catch (error) {
-      if (!(error instanceof RequestFault)) throw error
-      plan.faults.push(...faultsAt(entry.path, error.errors))
-      if (plan.faults.length > configFaultsMax) break
+      if (!(error instanceof RequestError)) throw error
+      plan.faults.push(...errorsAt(entry.path, error.errors))
+      if (plan.faults.length > configErrorsMax) break
     }
   }
   for (const one of deleted)
@@ -91,8 +91,8 @@ export function planSteps(matching: Matching, stored: readonly Stored[], plannin
   return plan
 }
 
-export const faultsAt = (path: string, faults: readonly Fault[]): Fault[] =>
-  faults.map(({ field, message }) => ({ field: `${path}.${writtenPath(field)}`, message }))
+export const errorsAt = (path: string, errors: readonly FieldError[]): FieldError[] =>
+  errors.map(({ field, message }) => ({ field: `${path}.${writtenPath(field)}`, message }))
 
 /** By name. Null: its entry is invalid. */
 type Levels = Map<string, Fields | null>
@@ -102,14 +102,14 @@ const isOverAlready = ({ list, entry, before }: Match, nowMs: number): boolean =
   list === 'maintenance_windows' && before === undefined && Date.parse(`${entry.fields?.ends_at}`) <= nowMs
 
 function withIds(fields: Fields, owner: string | null, directory: Directory): Fields {
-  const faults: Fault[] = []
+  const errors: FieldError[] = []
   const resolved = mapReferences(fields, (text, reference, field) => {
     const found = directory.find(reference.list, reference.owner ?? owner, text)
     if ('id' in found) return found.id
-    faults.push({ field, message: found.fault })
+    errors.push({ field, message: found.fault })
     return text
   })
-  if (faults.length > 0) throw new RequestFault(faults)
+  if (errors.length > 0) throw new RequestError(errors)
   return resolved
 }
 
@@ -117,11 +117,11 @@ function withIds(fields: Fields, owner: string | null, directory: Directory): Fi
 function completeCustomer(given: Fields, before: Fields | undefined, levels: Levels): Fields {
   const fields: Fields = { country: null, time_zone: 'UTC', report_recipients: [], ...before, ...given }
   const asked = fields.service_level
-  if (typeof asked !== 'string') throw fieldFault('service_level', 'is missing: a new customer needs one')
+  if (typeof asked !== 'string') throw fieldError('service_level', 'is missing: a new customer needs one')
   const names = [...levels.keys()]
   const service_level = levels.has(asked) ? asked : names.find((name) => nameKey(name) === nameKey(asked))
   if (service_level === undefined)
-    throw fieldFault('service_level', `names no service level: "${asked}" is unknown or being deleted`)
+    throw fieldError('service_level', `names no service level: "${asked}" is unknown or being deleted`)
   return { ...fields, service_level }
 }
 
@@ -129,11 +129,11 @@ function completeCustomer(given: Fields, before: Fields | undefined, levels: Lev
 function withinRights(list: List, given: Fields, before: Fields | undefined): Fields {
   if (list === 'monitors') return { ...given, team_policy_id: before?.team_policy_id ?? null }
   if (list !== 'customers') return given
-  if (before === undefined) throw fieldFault('name', 'is not the customer that this key belongs to')
+  if (before === undefined) throw fieldError('name', 'is not the customer that this key belongs to')
   const changed = ['service_level', 'country', 'time_zone', 'report_recipients'].find(
     (name) => !isDeepStrictEqual(given[name], before[name]),
   )
-  if (changed !== undefined) throw fieldFault(changed, 'can only be changed by the operator')
+  if (changed !== undefined) throw fieldError(changed, 'can only be changed by the operator')
   return before
 }
 

@@ -1,7 +1,7 @@
 import { type DomainDetail, findDomain } from '../../store/domains/domains.ts'
 import { hastenCheck } from '../../store/domains/schedule.ts'
 import { type Actor, audit, type ById, type Tx } from '../actor.ts'
-import { found } from '../faults.ts'
+import { found } from '../errors.ts'
 
 export async function checkDomainSoon(tx: Tx, actor: Actor, { id }: ById): Promise<DomainDetail> {
   const read = async () => found(await findDomain(tx.sql, actor.customer_id, id), 'domain')

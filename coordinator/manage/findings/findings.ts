@@ -10,7 +10,7 @@ import { cancelNotifications } from '../../store/findings/notifications.ts'
 import { requestReview } from '../../store/findings/reviews.ts'
 import { lockMonitorForChange } from '../../store/monitors/monitors.ts'
 import { type Actor, audit, type ById, readLocked, type Tx } from '../actor.ts'
-import { found } from '../faults.ts'
+import { found } from '../errors.ts'
 
 const lockedFinding = ({ sql }: Tx, actor: Actor, id: string): Promise<FindingRow> =>
   readLocked(

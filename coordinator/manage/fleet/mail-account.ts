@@ -7,7 +7,7 @@ import { sealSetting } from '../../settings/stored.ts'
 import { lockSettings, saveSetting } from '../../store/access/settings.ts'
 import { announce } from '../../store/db/announce.ts'
 import { type Actor, audit, type Tx } from '../actor.ts'
-import { fieldFault } from '../faults.ts'
+import { fieldError } from '../errors.ts'
 
 type TypedAccount = Static<typeof Typed>
 
@@ -17,9 +17,9 @@ export function readMailAccount(typed: TypedAccount, stored: MailAccount | null)
   const smtp = completeServer('smtp', typed.smtp, { implicit: 465, starttls: 587 }, 'starttls')
   const imap = completeServer('imap', typed.imap, { implicit: 993, starttls: 143 }, 'implicit')
   if (typed.password !== mask) return { address, user, password: typed.password, smtp, imap }
-  if (stored === null) throw fieldFault('password', 'is a mask, but none is stored: enter it')
+  if (stored === null) throw fieldError('password', 'is a mask, but none is stored: enter it')
   if (smtp.host !== stored.smtp.host || imap.host !== stored.imap.host)
-    throw fieldFault('password', 'must be entered again, because a host has changed')
+    throw fieldError('password', 'must be entered again, because a host has changed')
   return { address, user, password: stored.password, smtp, imap }
 }
 
@@ -33,7 +33,7 @@ function completeServer(
   const way = tls ?? ofPort ?? usual
   // The mix-up would only show as a timeout.
   if (ofPort !== undefined && way !== ofPort)
-    throw fieldFault(`${field}.tls`, `does not match port ${port}: leave it at its default`)
+    throw fieldError(`${field}.tls`, `does not match port ${port}: leave it at its default`)
   return { host, port: port ?? ports[way], tls: way }
 }
 

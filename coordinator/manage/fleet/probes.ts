@@ -17,7 +17,7 @@ import {
   updateProbe,
 } from '../../store/fleet/probes.ts'
 import { type Actor, audit, type ById, type Tx } from '../actor.ts'
-import { found, withFreeName } from '../faults.ts'
+import { found, withFreeName } from '../errors.ts'
 
 /** Only the hash of `token` is stored, so it cannot be shown again. */
 export type Enrollment = { row: ProbeRow; token: string }

@@ -13,14 +13,14 @@ import {
 } from '../../store/config/imports.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { type Actor, audit, type ById, type Tx } from '../actor.ts'
-import { fieldFault, found } from '../faults.ts'
+import { fieldError, found } from '../errors.ts'
 
 export type Upload = { service_level: string; preset: Preset; ignored_columns: string[]; rows: ImportRow[] }
 
 export async function createImport(tx: Tx, actor: Actor, { rows, ...upload }: Upload) {
   const level = await findServiceLevelByName(tx.sql, upload.service_level)
   if (level === undefined)
-    throw fieldFault('service_level', 'is not the name of a service level: GET /v1/service-levels lists them')
+    throw fieldError('service_level', 'is not the name of a service level: GET /v1/service-levels lists them')
   const id = uuidv7(tx.runtime)
   await insertImport(tx.sql, { ...upload, id, service_level: level.name, actor: importer(actor) }, rows)
   await audit(tx, actor, 'import.create', { id }, { rows: rows.length, service_level: level.name })

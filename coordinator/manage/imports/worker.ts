@@ -28,11 +28,11 @@ import { tryLockConfig } from '../../store/config/snapshot.ts'
 import { announce } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { dryRun } from '../../store/db/dry-run.ts'
-import { isConnectionFault, isLostRace } from '../../store/db/faults.ts'
+import { isConnectionError, isLostRace } from '../../store/db/errors.ts'
 import { insertDiscovery, lockDiscoveryLoad, readFleetAbilities } from '../../store/monitors/discoveries.ts'
 import type { ManageContext } from '../actor.ts'
 import { applyConfig, loadSnapshot } from '../config/apply.ts'
-import { type FieldFault, RequestFault } from '../faults.ts'
+import { type FieldError, RequestError } from '../errors.ts'
 import { applyPreset } from '../monitors/monitors.ts'
 import { customerOnly, desiredOf, label } from './desired-row.ts'
 
@@ -158,17 +158,17 @@ export async function applyRow(context: ManageContext, row: DueRow): Promise<boo
     if (outcome !== undefined) await advanceRow(system, row, { state: 'ready', outcome })
     return outcome !== undefined
   } catch (error) {
-    if (isConnectionFault(error) || isLostRace(error)) throw error
+    if (isConnectionError(error) || isLostRace(error)) throw error
     // Whatever is wrong with this row must not hold up the others.
-    if (!(error instanceof RequestFault)) context.logger.error({ err: error }, 'a row was not imported')
+    if (!(error instanceof RequestError)) context.logger.error({ err: error }, 'a row was not imported')
     const unexpected = 'The row could not be saved: import it again. The log has the details.'
-    await fail(system, row, error instanceof RequestFault ? error.errors.map(inWords).join(' ') : unexpected)
+    await fail(system, row, error instanceof RequestError ? error.errors.map(inWords).join(' ') : unexpected)
     return true
   }
 }
 
 /** A row has columns, and not the fields and ids of a file. */
-function inWords({ field, message }: FieldFault): string {
+function inWords({ field, message }: FieldError): string {
   const [owner = '', ...path] = field.split('.').filter((part) => !/^\d+$|^(target|methods)$/.test(part))
   const what = [owner.replace(/s$/, ''), ...path].join(' ').replace('customer service_level', 'service level')
   return `The ${what} ${message.replace(/, or give the id .*/, ' first')}.`

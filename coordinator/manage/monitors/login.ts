@@ -11,7 +11,7 @@ import { completeTarget } from '../../contract/monitors/complete-target.ts'
 import type { Login } from '../../contract/monitors/login.ts'
 import type { ApiTarget } from '../../contract/monitors/target.ts'
 import type { StoredOAuth } from '../../flow/monitors/access-tokens.ts'
-import type { FieldFault } from '../faults.ts'
+import type { FieldError } from '../errors.ts'
 import { secretField, showOAuth, takeOAuth } from './oauth-login.ts'
 import { readCa } from './pem.ts'
 
@@ -19,7 +19,7 @@ import { readCa } from './pem.ts'
 export type TakenTarget = {
   target: MonitorTarget
   secret?: { id: string; text: string; is_oauth: boolean }
-  faults: FieldFault[]
+  faults: FieldError[]
 }
 
 /**
@@ -32,7 +32,7 @@ export function takeTarget(
   newId: () => string,
   before?: MonitorTarget,
 ): TakenTarget {
-  const faults: FieldFault[] = []
+  const faults: FieldError[] = []
   const bare = withTlsOptionsRead(withLogin(given, undefined), 'target', faults)
   const target = completeTarget(kind, bare as MonitorTarget)
   const auth = 'mailbox' in given ? given.mailbox.auth : 'auth' in given ? given.auth : undefined
@@ -41,7 +41,7 @@ export function takeTarget(
   const { user, password } = auth
   const held = before && accessOf(before).auth
   const oauth = takeOAuth(auth, accessOf(target).host, held?.oauth)
-  for (const { field, message } of [...methodFaults(auth), ...(oauth?.faults ?? [])])
+  for (const { field, message } of [...methodErrors(auth), ...(oauth?.faults ?? [])])
     faults.push({ field: `${path}.${field}`, message })
   const withSecret = (secret: string) =>
     withLogin(target, { user, secret, ...(oauth && { oauth: oauth.grant }) }) as MonitorTarget
@@ -57,7 +57,7 @@ export function takeTarget(
   return { target: withSecret(id), faults }
 }
 
-function methodFaults(login: Login): FieldFault[] {
+function methodErrors(login: Login): FieldError[] {
   const [first, ...others] = (['password', 'oauth', 'service_account'] as const).filter(
     (name) => login[name] !== undefined,
   )
@@ -97,16 +97,16 @@ function withLogin(target: MonitorTarget | ApiTarget, auth: object | undefined):
 type TlsPart = Pick<Access, 'ca' | 'legacy_tls'> & { mailbox?: TlsPart; submission?: TlsPart }
 
 /** `legacy_tls: false` is left out, because it would keep older probes from the monitor for nothing. */
-function withTlsOptionsRead(part: TlsPart, path: string, faults: FieldFault[]): TlsPart {
+function withTlsOptionsRead(part: TlsPart, path: string, errors: FieldError[]): TlsPart {
   const { ca, legacy_tls, ...rest } = part
   const read: TlsPart = { ...rest, ...(legacy_tls && { legacy_tls }) }
   try {
     if (ca !== undefined) read.ca = readCa(ca)
   } catch (error) {
-    faults.push({ field: `${path}.ca`, message: errorMessage(error) })
+    errors.push({ field: `${path}.ca`, message: errorMessage(error) })
   }
   for (const name of ['mailbox', 'submission'] as const)
-    if (part[name] !== undefined) read[name] = withTlsOptionsRead(part[name], `${path}.${name}`, faults)
+    if (part[name] !== undefined) read[name] = withTlsOptionsRead(part[name], `${path}.${name}`, errors)
   return read
 }
 

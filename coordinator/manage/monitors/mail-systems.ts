@@ -18,7 +18,7 @@ import { findMonitors } from '../../store/monitors/monitors.ts'
 import { requireCustomer } from '../access/known-customer.ts'
 import { withinLimits } from '../access/limits.ts'
 import { type Actor, audit, type ById, customerOf, type Tx } from '../actor.ts'
-import { type FieldFault, found, RequestFault } from '../faults.ts'
+import { type FieldError, found, RequestError } from '../errors.ts'
 import {
   addMonitor,
   type NewMonitorRequest,
@@ -99,10 +99,10 @@ async function prepareMembers(
 ): Promise<PreparedMonitor[]> {
   const { customer_id: _, name: __, monitors: asked = [], ...common } = request
   const prepared: PreparedMonitor[] = []
-  const faults: RequestFault[] = []
+  const errors: RequestError[] = []
   const members = await withPresets(tx, customer_id, membersOf(request, mail_system_id))
   for (const [index, member] of members.entries()) {
-    const place = ({ field, message }: FieldFault): FieldFault => {
+    const place = ({ field, message }: FieldError): FieldError => {
       const [name = ''] = field.split('.')
       const isShared = name in common && !(name in (asked[index] ?? {}))
       return { field: isShared ? field : `monitors.${index}.${field}`, message }
@@ -110,12 +110,12 @@ async function prepareMembers(
     try {
       prepared.push(await prepareMonitor(tx, customer_id, member))
     } catch (error) {
-      if (!(error instanceof RequestFault)) throw error
-      faults.push(new RequestFault(error.errors.map(place), error.code))
+      if (!(error instanceof RequestError)) throw error
+      errors.push(new RequestError(error.errors.map(place), error.code))
     }
   }
-  const [first] = faults
+  const [first] = errors
   if (first === undefined) return prepared
-  const alike = faults.filter(({ code }) => code === first.code).flatMap(({ errors }) => errors)
-  throw new RequestFault([...new Map(alike.map((fault) => [fault.field, fault])).values()], first.code)
+  const alike = errors.filter(({ code }) => code === first.code).flatMap(({ errors }) => errors)
+  throw new RequestError([...new Map(alike.map((error) => [error.field, error])).values()], first.code)
 }

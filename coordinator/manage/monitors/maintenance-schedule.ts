@@ -4,7 +4,7 @@ import { dayMs } from '../../../common/durations.ts'
 import type { Weekly } from '../../contract/monitors/maintenance-windows.ts'
 import { isPermanent, type Schedule, type WeeklySchedule } from '../../core/monitors/maintenance.ts'
 import { isTimeZone } from '../../core/time/local-time.ts'
-import type { FieldFault } from '../faults.ts'
+import type { FieldError } from '../errors.ts'
 
 export type ScheduleRequest = { starts_at?: string; ends_at?: string; weekly?: Static<typeof Weekly> }
 
@@ -20,7 +20,7 @@ export function scheduleOf(
   request: ScheduleRequest,
   before: Schedule | null,
   nowMs: number,
-): Schedule | FieldFault[] {
+): Schedule | FieldError[] {
   const { starts_at, ends_at, weekly } = request
   const saysOnce = starts_at !== undefined || ends_at !== undefined
   if (weekly !== undefined)
@@ -36,7 +36,7 @@ export function scheduleOf(
   )
 }
 
-function weeklySchedule(weekly: WeeklySchedule): Schedule | FieldFault[] {
+function weeklySchedule(weekly: WeeklySchedule): Schedule | FieldError[] {
   if (!isTimeZone(weekly.time_zone))
     return [{ field: 'weekly.time_zone', message: 'must be an IANA time zone like Europe/Berlin' }]
   if (isPermanent(weekly)) return [{ field: 'weekly.duration_s', message: permanent }]
@@ -48,17 +48,17 @@ function onceSchedule(
   starts_ms: number | undefined,
   ends_ms: number | undefined,
   nowMs: number,
-): Schedule | FieldFault[] {
+): Schedule | FieldError[] {
   const missing = 'is missing: a window has starts_at and ends_at, or weekly'
-  const faults: FieldFault[] = []
-  const fault = (field: string, message: string) => faults.push({ field, message })
-  if (starts_ms === undefined) fault('starts_at', missing)
-  else if (Number.isNaN(starts_ms)) fault('starts_at', 'is not a valid time')
-  if (ends_ms === undefined) fault('ends_at', missing)
-  else if (Number.isNaN(ends_ms)) fault('ends_at', 'is not a valid time')
+  const errors: FieldError[] = []
+  const error = (field: string, message: string) => errors.push({ field, message })
+  if (starts_ms === undefined) error('starts_at', missing)
+  else if (Number.isNaN(starts_ms)) error('starts_at', 'is not a valid time')
+  if (ends_ms === undefined) error('ends_at', missing)
+  else if (Number.isNaN(ends_ms)) error('ends_at', 'is not a valid time')
   else if (ends_ms <= nowMs)
-    fault('ends_at', 'must be in the future: maintenance cannot be added for the past')
-  if (faults.length > 0 || starts_ms === undefined || ends_ms === undefined) return faults
+    error('ends_at', 'must be in the future: maintenance cannot be added for the past')
+  if (errors.length > 0 || starts_ms === undefined || ends_ms === undefined) return errors
   if (ends_ms <= starts_ms) return [{ field: 'ends_at', message: 'must be after starts_at' }]
   if (ends_ms - starts_ms > onceDaysMax * dayMs)
     return [{ field: 'ends_at', message: `must be at most ${onceDaysMax} days after starts_at` }]

@@ -18,7 +18,7 @@ import {
 import { requireCustomer } from '../access/known-customer.ts'
 import { withinLimits } from '../access/limits.ts'
 import { type Actor, audit, type ById, customerOf, readLocked, type Tx } from '../actor.ts'
-import { fieldFault, found, RequestFault } from '../faults.ts'
+import { fieldError, found, RequestError } from '../errors.ts'
 import { type ScheduleRequest, scheduleOf } from './maintenance-schedule.ts'
 
 /** A change counts too: it can bring a window that was over back into force. */
@@ -81,7 +81,7 @@ const lockedWindow = (sql: Sql, actor: Actor, id: string): Promise<MaintenanceWi
 
 async function readSchedule(sql: Sql, request: ScheduleRequest, before: Schedule | null): Promise<Schedule> {
   const schedule = scheduleOf(request, before, await databaseNowMs(sql))
-  if (Array.isArray(schedule)) throw new RequestFault(schedule)
+  if (Array.isArray(schedule)) throw new RequestError(schedule)
   return schedule
 }
 
@@ -89,7 +89,7 @@ async function checkMonitors(sql: Sql, customerId: string, monitorIds: string[] 
   if (monitorIds === null) return
   const own = new Set(await monitorsUnder(sql, customerId, monitorIds))
   const foreign = monitorIds.findIndex((id) => !own.has(id))
-  if (foreign >= 0) throw fieldFault(`monitor_ids.${foreign}`, 'is not a monitor of this customer')
+  if (foreign >= 0) throw fieldError(`monitor_ids.${foreign}`, 'is not a monitor of this customer')
 }
 
 /** Dashboards show which monitors are in maintenance. */

@@ -6,8 +6,8 @@ import { type MonitorSettings, planSettings } from '../../contract/monitors/moni
 import { completeTiming, openPeriodDefaultS, type Timing } from '../../contract/monitors/monitor-timing.ts'
 import type { Mode } from '../../core/evaluation/evaluate.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
-import type { FieldFault } from '../faults.ts'
-import { targetFaults } from './target-rules.ts'
+import type { FieldError } from '../errors.ts'
+import { targetErrors } from './target-rules.ts'
 
 export type MonitorRequest = Partial<MonitorSettings> & Pick<MonitorSettings, 'name' | 'kind' | 'target'>
 
@@ -31,44 +31,44 @@ export const completeMonitor = (request: MonitorRequest, level: ServiceLevel): M
 })
 
 /** Faults where settings contradict each other. */
-export const contradictions = (monitor: MonitorSettings): FieldFault[] => [
-  ...timingFaults(monitor),
-  ...targetFaults(monitor),
+export const contradictions = (monitor: MonitorSettings): FieldError[] => [
+  ...timingErrors(monitor),
+  ...targetErrors(monitor),
 ]
 
-export function timingFaults(monitor: Timing): FieldFault[] {
-  const faults: FieldFault[] = []
-  const fault = (field: string, message: string) => faults.push({ field, message })
+export function timingErrors(monitor: Timing): FieldError[] {
+  const errors: FieldError[] = []
+  const error = (field: string, message: string) => errors.push({ field, message })
   if (monitor.slow_s >= monitor.timeout_s)
-    fault('slow_s', `must be less than timeout_s (${monitor.timeout_s})`)
+    error('slow_s', `must be less than timeout_s (${monitor.timeout_s})`)
   if (monitor.open_period_s > monitor.period_s)
-    fault(
+    error(
       'open_period_s',
       `must be at most period_s (${monitor.period_s}): tests must not be less frequent during an incident`,
     )
   if (monitor.quorum > monitor.vantages)
-    fault('quorum', `must be at most vantages (${monitor.vantages}), the number of locations`)
+    error('quorum', `must be at most vantages (${monitor.vantages}), the number of locations`)
   if (monitor.vantages >= 2 && monitor.quorum < 2)
-    fault('quorum', 'must be at least 2 when there are several locations')
+    error('quorum', 'must be at least 2 when there are several locations')
   if (monitor.vantages === 1 && monitor.mode !== 'seed')
-    fault('mode', 'must be seed (Retry first) with a single location: only a re-test can confirm a failure')
+    error('mode', 'must be seed (Retry first) with a single location: only a re-test can confirm a failure')
   if (monitor.follow_up && !sendsMail(monitor.kind))
-    fault('follow_up', 'is only for round trips and mailbox checks')
-  return faults
+    error('follow_up', 'is only for round trips and mailbox checks')
+  return errors
 }
 
 /** Faults where settings ask for more than the contract grants. */
-export function beyondLevel(monitor: Timing, level: ServiceLevel): FieldFault[] {
-  const faults: FieldFault[] = []
-  const fault = (field: string, message: string) =>
-    faults.push({ field, message: `${message} in the service level ${level.name}` })
-  if (monitor.period_s < level.period_min_s) fault('period_s', `must be at least ${level.period_min_s}`)
+export function beyondLevel(monitor: Timing, level: ServiceLevel): FieldError[] {
+  const errors: FieldError[] = []
+  const error = (field: string, message: string) =>
+    errors.push({ field, message: `${message} in the service level ${level.name}` })
+  if (monitor.period_s < level.period_min_s) error('period_s', `must be at least ${level.period_min_s}`)
   if (monitor.open_period_s < openPeriodMinS(level))
-    fault('open_period_s', `must be at least ${openPeriodMinS(level)}`)
-  if (monitor.vantages > level.vantages) fault('vantages', `must be at most ${level.vantages}`)
+    error('open_period_s', `must be at least ${openPeriodMinS(level)}`)
+  if (monitor.vantages > level.vantages) error('vantages', `must be at most ${level.vantages}`)
   const granted = modesGranted(level)
-  if (!granted.includes(monitor.mode)) fault('mode', `must be ${granted.join(' or ')}`)
-  return faults
+  if (!granted.includes(monitor.mode)) error('mode', `must be ${granted.join(' or ')}`)
+  return errors
 }
 
 /** Whether assignments must be made anew: probes need other orders, or other places in the timetable. */

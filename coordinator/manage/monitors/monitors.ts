@@ -31,7 +31,7 @@ import { levelOf, requireWithinQuota } from '../access/known-customer.ts'
 import { withinSystemLimit } from '../access/limits.ts'
 import { changeTeamPolicy } from '../access/team.ts'
 import { type Actor, audit, type ById, customerOf, type Tx } from '../actor.ts'
-import { type FieldFault, fieldFault, found, RequestFault } from '../faults.ts'
+import { type FieldError, fieldError, found, RequestError } from '../errors.ts'
 import { showTarget, type TakenTarget, takeTarget } from './login.ts'
 import {
   beyondLevel,
@@ -88,7 +88,7 @@ async function saveChange(
   if (preset && asked.period_s && !asked.open_period_s)
     change.open_period_s = Math.min(before.open_period_s, asked.period_s)
   if ((change.kind ?? before.kind) !== before.kind)
-    throw fieldFault('kind', 'cannot be changed: create a monitor of that type, and delete this one')
+    throw fieldError('kind', 'cannot be changed: create a monitor of that type, and delete this one')
   const given = change.target ?? showTarget(before.target)
   const taken = takeTarget(before.kind, given, () => uuidv7(tx.runtime), before.target)
   const after = { ...before, ...change, target: taken.target }
@@ -248,16 +248,16 @@ async function checkMonitor(
   sql: Sql,
   customerId: string,
   monitor: MonitorSettings,
-  faultsOfLogin: FieldFault[],
+  errorsOfLogin: FieldError[],
 ): Promise<void> {
-  const faults = [...contradictions(monitor), ...faultsOfLogin]
+  const errors = [...contradictions(monitor), ...errorsOfLogin]
   const policyId = monitor.escalation_policy_id
   if (policyId !== null && !(await lockEscalationPolicy(sql, customerId, policyId)))
-    faults.push({ field: 'escalation_policy_id', message: 'is not an escalation policy of this customer' })
+    errors.push({ field: 'escalation_policy_id', message: 'is not an escalation policy of this customer' })
   const systemId = monitor.mail_system_id
   if (systemId !== null && !(await keepMailSystem(sql, customerId, systemId)))
-    faults.push({ field: 'mail_system_id', message: 'is not a mail system of this customer' })
-  if (faults.length > 0) throw new RequestFault(faults)
+    errors.push({ field: 'mail_system_id', message: 'is not a mail system of this customer' })
+  if (errors.length > 0) throw new RequestError(errors)
   const beyond = beyondLevel(monitor, await levelOf(sql, customerId))
-  if (beyond.length > 0) throw new RequestFault(beyond, 'SERVICE_LEVEL_EXCEEDED')
+  if (beyond.length > 0) throw new RequestError(beyond, 'SERVICE_LEVEL_EXCEEDED')
 }

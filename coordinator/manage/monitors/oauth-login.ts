@@ -4,11 +4,11 @@ import { google, microsoft, oauthPreset, tenantOf } from '../../../common/oauth-
 import type { OAuthGrant } from '../../../common/wire/assignment.ts'
 import type { Login } from '../../contract/monitors/login.ts'
 import type { OAuthSecrets } from '../../flow/monitors/access-tokens.ts'
-import type { FieldFault } from '../faults.ts'
+import type { FieldError } from '../errors.ts'
 import { readRsaKey } from './pem.ts'
 
 /** `secrets` is absent if the request has none. The fields of `faults` are relative to the login. */
-export type TakenOAuth = { grant: OAuthGrant; secrets?: OAuthSecrets; faults: FieldFault[] }
+export type TakenOAuth = { grant: OAuthGrant; secrets?: OAuthSecrets; faults: FieldError[] }
 
 /** `host`: of the mail server. `held`: what the login had before. Undefined for a login by password. */
 export function takeOAuth(login: Login, host: string | undefined, held?: OAuthGrant): TakenOAuth | undefined {
@@ -22,7 +22,7 @@ export function takeOAuth(login: Login, host: string | undefined, held?: OAuthGr
   const faults =
     token_url === ''
       ? [{ field: 'oauth.token_url', message: 'is missing: give it, or `tenant` for Microsoft 365' }]
-      : urlFaults('oauth.token_url', token_url)
+      : urlErrors('oauth.token_url', token_url)
   // Otherwise renewing an expired client secret would silently turn the user's login into the application's.
   if (held?.grant === 'refresh_token' && held.client_id === client_id && hasSecrets && !byRefresh)
     faults.push({
@@ -52,7 +52,7 @@ export function takeOAuth(login: Login, host: string | undefined, held?: OAuthGr
 function takeServiceAccount(account: NonNullable<Login['service_account']>): TakenOAuth {
   const { client_email: client_id, token_uri: token_url = google.tokenUrl, private_key: pasted } = account
   const grant = { grant: 'service_account', token_url, client_id, scope: google.scope } as const
-  const faults = urlFaults('service_account.token_uri', token_url)
+  const faults = urlErrors('service_account.token_uri', token_url)
   if (pasted === undefined) return { grant, faults }
   const private_key = readRsaKey(pasted)
   if (private_key === undefined)
@@ -63,7 +63,7 @@ function takeServiceAccount(account: NonNullable<Login['service_account']>): Tak
   return { grant, secrets: { private_key: private_key ?? '' }, faults }
 }
 
-function urlFaults(field: string, text: string): FieldFault[] {
+function urlErrors(field: string, text: string): FieldError[] {
   const url = URL.parse(text)
   const isOwnMachine = url !== null && (isLocalhost(url.hostname) || /^127(\.\d+){3}$/.test(url.hostname))
   const isSound = url !== null && url.username === '' && (url.protocol === 'https:' || isOwnMachine)

@@ -7,7 +7,7 @@ import type { Sql } from '../../store/db/connection.ts'
 import type { MonitorRow } from '../../store/monitors/monitors.ts'
 import { lockKnownCustomer } from '../access/known-customer.ts'
 import { type Actor, audit, type ById, type Tx } from '../actor.ts'
-import { fieldFault } from '../faults.ts'
+import { fieldError } from '../errors.ts'
 import { readTime } from '../read-time.ts'
 import { knownMonitor, monitorForChange } from './monitors.ts'
 
@@ -42,6 +42,6 @@ export async function pauseOrResumeCustomer(
 async function endOf(sql: Sql, { until }: Static<typeof NewPause>): Promise<number | null> {
   const untilMs = until ? readTime('until', until) : null
   if (untilMs !== null && untilMs <= (await databaseNowMs(sql)))
-    throw fieldFault('until', 'must be in the future')
+    throw fieldError('until', 'must be in the future')
   return untilMs
 }

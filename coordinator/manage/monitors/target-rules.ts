@@ -2,12 +2,12 @@
 
 import { isIP } from 'node:net'
 import { monitorTypes, sendsMail, serviceOnPort, tlsModesOf } from '../../../common/monitor-types/kinds.ts'
-import { bareAddressFault } from '../../../common/typed.ts'
+import { bareAddressError } from '../../../common/typed.ts'
 import { accessOf, type MonitorTarget, type TargetOf } from '../../../common/wire/assignment.ts'
 import { missing, type Node, nodeOf } from '../../contract/expectation.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import { Target } from '../../contract/monitors/target.ts'
-import type { FieldFault } from '../faults.ts'
+import type { FieldError } from '../errors.ts'
 
 const members: Record<string, Node> = nodeOf(Target).properties ?? {}
 
@@ -15,11 +15,11 @@ const inPlainText =
   'would send the password in plain text: use implicit or starttls, or allow it by setting ' +
   'verify_tls to false'
 
-export function targetFaults({ kind, target }: Pick<MonitorSettings, 'kind' | 'target'>): FieldFault[] {
+export function targetErrors({ kind, target }: Pick<MonitorSettings, 'kind' | 'target'>): FieldError[] {
   const { required, fields: known } = monitorTypes[kind]
   const given = target as Record<string, unknown> &
     Partial<Pick<TargetOf<'mailbox'>, 'address' | 'host' | 'mailbox' | 'submission'>>
-  const faults = [
+  const errors = [
     ...required
       .filter((name) => given[name] === undefined)
       .map((name) => ({ field: `target.${name}`, message: missing(members[name] ?? {}) })),
@@ -31,27 +31,27 @@ export function targetFaults({ kind, target }: Pick<MonitorSettings, 'kind' | 't
       })),
   ]
   if (kind === 'smtp' && given.address === undefined && given.host === undefined)
-    faults.push({ field: 'target.host', message: missing(members.host ?? {}) })
+    errors.push({ field: 'target.host', message: missing(members.host ?? {}) })
   if (given.mailbox?.protocol === 'pop3' && given.mailbox.folder !== undefined)
-    faults.push({ field: 'target.mailbox.folder', message: 'applies to IMAP only: POP3 has no folders' })
+    errors.push({ field: 'target.mailbox.folder', message: 'applies to IMAP only: POP3 has no folders' })
   const { port } = target
   const service = sendsMail(kind) || port === undefined ? undefined : serviceOnPort(port)
   if (service !== undefined && service !== kind)
-    faults.push({
+    errors.push({
       field: 'target.port',
       message: `is a port for ${service.toUpperCase()}, but the monitor is of kind ${kind}`,
     })
-  const tls = tlsFault(kind, target)
-  if (tls !== undefined) faults.push({ field: 'target.tls', message: tls })
+  const tls = tlsError(kind, target)
+  if (tls !== undefined) errors.push({ field: 'target.tls', message: tls })
   else if (tellsPassword(target))
-    faults.push({ field: 'mailbox' in target ? 'target.mailbox.tls' : 'target.tls', message: inPlainText })
+    errors.push({ field: 'mailbox' in target ? 'target.mailbox.tls' : 'target.tls', message: inPlainText })
   if (given.submission?.tls === 'none' && given.submission.verify_tls !== false)
-    faults.push({ field: 'target.submission.tls', message: inPlainText })
-  const address = given.address === undefined ? undefined : addressFault(given.address, given.host)
-  return address === undefined ? faults : [...faults, { field: 'target.address', message: address }]
+    errors.push({ field: 'target.submission.tls', message: inPlainText })
+  const address = given.address === undefined ? undefined : addressError(given.address, given.host)
+  return address === undefined ? errors : [...errors, { field: 'target.address', message: address }]
 }
 
-const tlsFault = (kind: MonitorSettings['kind'], { tls }: MonitorTarget): string | undefined =>
+const tlsError = (kind: MonitorSettings['kind'], { tls }: MonitorTarget): string | undefined =>
   tls === undefined || tlsModesOf(kind).includes(tls)
     ? undefined
     : `must be one of ${tlsModesOf(kind).join(', ')} for a monitor of kind ${kind}`
@@ -62,7 +62,7 @@ function tellsPassword(target: MonitorTarget): boolean {
 }
 
 /** Lengths by RFC 5321 §4.5.3.1 and RFC 1035 §2.3.4. The schema has already checked the characters. */
-function addressFault(address: string, host: string | undefined): string | undefined {
+function addressError(address: string, host: string | undefined): string | undefined {
   const [local = '', domain = ''] = address.split('@')
   if (local.length > 64) return 'must have at most 64 characters before the @, like scout@acme.example'
   if (local.startsWith('.') || local.endsWith('.') || local.includes('..'))
@@ -73,7 +73,7 @@ function addressFault(address: string, host: string | undefined): string | undef
   if (literal !== undefined)
     return isIP(literal) === 0 ? 'has no IP address in its brackets, like scout@[192.0.2.1]' : undefined
   // Where the server is named, nobody looks the domain up.
-  const bare = host === undefined ? bareAddressFault(address) : undefined
+  const bare = host === undefined ? bareAddressError(address) : undefined
   if (bare !== undefined) return bare
   if (!domain.split('.').every((label) => /^(?!-)[A-Za-z0-9-]{1,63}(?<!-)$/.test(label)))
     return (

@@ -5,7 +5,7 @@ import type { NewStatusPage, StatusPageChange } from '../../contract/status/stat
 import { isReservedHost } from '../../core/status/address.ts'
 import { announce } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import { isDuplicate } from '../../store/db/faults.ts'
+import { isDuplicate } from '../../store/db/errors.ts'
 import { monitorsUnder } from '../../store/monitors/maintenance.ts'
 import {
   deleteStatusPage,
@@ -17,7 +17,7 @@ import {
 import { requireCustomer } from '../access/known-customer.ts'
 import { withinLimits } from '../access/limits.ts'
 import { type Actor, audit, type ById, customerOf, readLocked, type Tx } from '../actor.ts'
-import { fieldFault, found } from '../faults.ts'
+import { fieldError, found } from '../errors.ts'
 
 export async function createStatusPage(
   tx: Tx,
@@ -87,16 +87,16 @@ async function save(sql: Sql, actor: Actor, page: Omit<StatusPageRow, 'created_a
     await saveStatusPage(sql, page)
   } catch (error) {
     const taken = ['slug', 'host'].find((field) => isDuplicate(error, `status_pages_${field}`))
-    throw taken === undefined ? error : fieldFault(taken, 'is taken by another status page', 'CONFLICT')
+    throw taken === undefined ? error : fieldError(taken, 'is taken by another status page', 'CONFLICT')
   }
   await announce(sql, 'status_page', { id: page.id })
   return await known(sql, actor, page.id)
 }
 
 function checkHost(actor: Actor, host: string | null, publicUrl: string): void {
-  if (actor.scope !== 'operator') throw fieldFault('host', 'can only be changed by an operator', 'FORBIDDEN')
+  if (actor.scope !== 'operator') throw fieldError('host', 'can only be changed by an operator', 'FORBIDDEN')
   if (host !== null && isReservedHost(host, publicUrl))
-    throw fieldFault('host', "must not be the installation's own host name, localhost or an IP address")
+    throw fieldError('host', "must not be the installation's own host name, localhost or an IP address")
 }
 
 async function checkMonitors(
@@ -106,10 +106,10 @@ async function checkMonitors(
   const ids = monitors.map(({ monitor_id }) => monitor_id)
   const own = await monitorsUnder(sql, customer_id, ids)
   for (const [index, { monitor_id, name }] of monitors.entries()) {
-    const fault = (field: string, message: string) => fieldFault(`monitors.${index}.${field}`, message)
-    if (!own.includes(monitor_id)) throw fault('monitor_id', 'is not a monitor of this customer')
-    if (ids.indexOf(monitor_id) < index) throw fault('monitor_id', 'is already on the page')
+    const error = (field: string, message: string) => fieldError(`monitors.${index}.${field}`, message)
+    if (!own.includes(monitor_id)) throw error('monitor_id', 'is not a monitor of this customer')
+    if (ids.indexOf(monitor_id) < index) throw error('monitor_id', 'is already on the page')
     if (monitors.findIndex((other) => other.name === name) < index)
-      throw fault('name', 'is taken by another monitor on the page')
+      throw error('name', 'is taken by another monitor on the page')
   }
 }

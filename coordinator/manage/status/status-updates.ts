@@ -11,7 +11,7 @@ import {
   type StatusUpdateRow,
 } from '../../store/status/updates.ts'
 import { type Actor, audit, type ById, readLocked, type Tx } from '../actor.ts'
-import { fieldFault, found } from '../faults.ts'
+import { fieldError, found } from '../errors.ts'
 import { lockedStatusPage } from './status-pages.ts'
 
 export async function postUpdate(
@@ -22,12 +22,12 @@ export async function postUpdate(
   const { customer_id, monitors } = await lockedStatusPage(tx.sql, actor, input.status_page_id)
   const { incident_id = null, title = null } = input
   if (incident_id === null && title === null)
-    throw fieldFault('title', 'is required, unless the update is about an incident')
+    throw fieldError('title', 'is required, unless the update is about an incident')
   if (incident_id !== null) {
-    if (title !== null) throw fieldFault('title', 'is only for notices: leave out title or incident_id')
+    if (title !== null) throw fieldError('title', 'is only for notices: leave out title or incident_id')
     const monitorId = await monitorOfIncident(tx.sql, customer_id, incident_id)
     if (!monitors.some(({ monitor_id }) => monitor_id === monitorId))
-      throw fieldFault('incident_id', 'is not an incident of a monitor on this page')
+      throw fieldError('incident_id', 'is not an incident of a monitor on this page')
   }
   const id = uuidv7(tx.runtime)
   const update = await insertStatusUpdate(tx.sql, { ...input, customer_id, id, incident_id, title })

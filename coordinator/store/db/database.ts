@@ -11,7 +11,7 @@ import type { Logger } from '../../../common/log.ts'
 import { type Runtime, sleep } from '../../../common/runtime.ts'
 import type { DatabaseProblem } from '../../core/operations/self-monitoring.ts'
 import { connect, type DatabaseAddress, describeAddress, type Sql, type SqlPool } from './connection.ts'
-import { isConnectionLost, isPoolerRefusal, WrongSessionError } from './faults.ts'
+import { isConnectionLost, isPoolerRefusal, WrongSessionError } from './errors.ts'
 import { Listener } from './listener.ts'
 import { migrate } from './migrate.ts'
 import { appRole, prepareRoles } from './roles.ts'
@@ -146,8 +146,8 @@ function assemble({ address, runtime, logger, ...limits }: DatabaseOptions, syst
     },
     nowMs: () => readNow(system),
     async ping() {
-      const fault = await supervisor.check()
-      if (fault !== null) throw unavailable(address, fault, 'cannot be written to')
+      const error = await supervisor.check()
+      if (error !== null) throw unavailable(address, error, 'cannot be written to')
     },
     problem: () => supervisor.problem(),
     async close() {

@@ -1,5 +1,5 @@
 import { type Runtime, sleep } from '../../../common/runtime.ts'
-import { isLostRace } from './faults.ts'
+import { isLostRace } from './errors.ts'
 
 const attemptsMax = 5
 const firstPauseMs = 10

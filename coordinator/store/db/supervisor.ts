@@ -8,7 +8,7 @@ import type { Logger } from '../../../common/log.ts'
 import type { Runtime } from '../../../common/runtime.ts'
 import type { DatabaseProblem } from '../../core/operations/self-monitoring.ts'
 import type { SqlPool } from './connection.ts'
-import { problemOf } from './faults.ts'
+import { problemOf } from './errors.ts'
 import type { Listener } from './listener.ts'
 import { checkWrite } from './write-check.ts'
 
@@ -28,7 +28,7 @@ export class Supervisor {
   #cancelTick = () => {}
   #writing: Promise<void> | null = null
   /** Why the latest check failed or is late. */
-  #checkFault: unknown = null
+  #checkError: unknown = null
   #uncheckedForMs = 0
   #diskFull: { error: unknown; untilMs: number } | null = null
   #isSuspended = false
@@ -44,24 +44,24 @@ export class Supervisor {
 
   /** By the latest check, and by what the pools have met. */
   problem(): DatabaseProblem | null {
-    const fault = this.#fault()
-    return fault === null ? null : problemOf(fault)
+    const error = this.#error()
+    return error === null ? null : problemOf(error)
   }
 
   /** Checks now, or joins the check that is under way. Returns why this process cannot write, or null. */
   async check(): Promise<unknown> {
     await this.#checkWithinDeadline()
-    return this.#fault()
+    return this.#error()
   }
 
   stop(): void {
     this.#cancelTick()
   }
 
-  #fault(): unknown {
-    this.#takePoolFaults()
+  #error(): unknown {
+    this.#takePoolErrors()
     const isFull = this.#diskFull !== null && this.#runtime.monotonicMs() < this.#diskFull.untilMs
-    return this.#checkFault ?? (isFull ? this.#diskFull?.error : null)
+    return this.#checkError ?? (isFull ? this.#diskFull?.error : null)
   }
 
   #schedule(): void {
@@ -76,7 +76,7 @@ export class Supervisor {
     this.#uncheckedForMs += tickMs
     if (this.#uncheckedForMs >= reconnectAfterMs) {
       this.#uncheckedForMs = 0
-      this.#reconnect([checkPool, listener.pool, ...workPools], this.#checkFault)
+      this.#reconnect([checkPool, listener.pool, ...workPools], this.#checkError)
     }
     const overdue = [listener.pool, ...workPools].filter((pool) => pool.advanceDeadlines(tickMs))
     this.#reconnect(overdue, 'a database statement timed out')
@@ -84,14 +84,14 @@ export class Supervisor {
     void this.check()
   }
 
-  #takePoolFaults(): void {
+  #takePoolErrors(): void {
     for (const pool of this.#supervised.workPools) {
-      const error = pool.takeFault()
+      const error = pool.takeError()
       if (error === null) continue
       if (problemOf(error) === 'disk_full')
         this.#diskFull = { error, untilMs: this.#runtime.monotonicMs() + diskFullForMs }
       // The check has reached a good server, but this pool has not.
-      else if (this.#checkFault === null) this.#reconnect([pool], error)
+      else if (this.#checkError === null) this.#reconnect([pool], error)
     }
   }
 
@@ -109,7 +109,7 @@ export class Supervisor {
     })
     const { promise, resolve } = Promise.withResolvers<void>()
     const cancel = this.#runtime.setTimer(checkMsMax, () => {
-      this.#checkFault ??= new Error(`no answer within ${checkMsMax / 1000} s`)
+      this.#checkError ??= new Error(`no answer within ${checkMsMax / 1000} s`)
       resolve()
     })
     void this.#writing.then(resolve)
@@ -122,7 +122,7 @@ export class Supervisor {
     try {
       this.#server = await checkWrite(checkPool)
     } catch (error) {
-      this.#checkFault = error
+      this.#checkError = error
       if (problemOf(error) !== 'wrong_session' || this.#isSuspended) return
       // Single statements are not verified one by one, so none may run until a new session is right.
       this.#isSuspended = true
@@ -130,7 +130,7 @@ export class Supervisor {
       for (const pool of workPools) pool.disconnect()
       return
     }
-    this.#checkFault = null
+    this.#checkError = null
     this.#uncheckedForMs = 0
     // The others may still be connected to the former primary, where they would wait or hear nothing.
     if (former !== null && former !== this.#server)

@@ -38,7 +38,7 @@ export function openForTasks(access: DatabaseAccess, replicaUrl: string | null, 
     database,
     onReplica,
     recover() {
-      for (const pool of pools) if (pool.takeFault() !== null) pool.reconnect()
+      for (const pool of pools) if (pool.takeError() !== null) pool.reconnect()
     },
   }
 }

@@ -11,7 +11,7 @@ import { targetIdsOf } from '../../core/alerting/escalation.ts'
 import type { ChannelKind } from '../../core/alerts/channels.ts'
 import { cameBack } from '../../core/fleet/probe-health.ts'
 import type { ReferenceSelfCheck } from '../../core/promise/promise.ts'
-import { phoneFault } from '../../core/sms/phone-numbers.ts'
+import { phoneError } from '../../core/sms/phone-numbers.ts'
 import { asTeam } from '../access/team.ts'
 import { disabledReason } from '../alerts/destinations.ts'
 import type { EscalationPolicyRow } from '../alerts/escalation-policies.ts'
@@ -65,7 +65,7 @@ export async function stepsOfPolicies(
     group by contact_id`
   const ways = new Map<string, Ways>()
   for (const { id, phones, channels } of contacts)
-    ways.set(id, { has_phone: phones.some((phone) => phoneFault(phone) === null), channels })
+    ways.set(id, { has_phone: phones.some((phone) => phoneError(phone) === null), channels })
   for (const { id, contact_ids } of schedules) ways.set(id, union(contact_ids, ways))
   const steps = new Map<string, StoredStep[]>(ids.map((id) => [id, []]))
   for await (const policy of withPauses(policies))

@@ -5,7 +5,7 @@ import { type Node, withoutNull } from '../../contract/expectation.ts'
 import { type Option, Options } from '../parts/select.tsx'
 import { clockTimeUtc, timeOf, zoneName } from '../words/time.ts'
 import { useForm } from './form.tsx'
-import { choiceLabel, faultSentence, hintOf, isDuration, labelOf } from './labels.ts'
+import { choiceLabel, errorSentence, hintOf, isDuration, labelOf } from './labels.ts'
 import { asn, count, dateAndTime, duration, type Notation, plain } from './typed.ts'
 import { nodeAt, valueAt } from './values.ts'
 
@@ -23,7 +23,7 @@ export function useField({ name, label = labelOf(name), hint, options, node: giv
   const id = useId()
   const whole = given ?? nodeAt(schema, name)
   const node = { ...withoutNull(whole), ...whole }
-  const fault = faults.find(({ field }) => field === name)
+  const error = faults.find(({ field }) => field === name)
   return {
     id,
     label,
@@ -31,10 +31,10 @@ export function useField({ name, label = labelOf(name), hint, options, node: giv
     options: options ?? optionsOf(node.items ?? node),
     value: valueAt(values, name),
     set: (value: unknown) => set(name, value),
-    attributes: { name, 'aria-invalid': fault !== undefined, 'aria-describedby': `${id}-note` },
+    attributes: { name, 'aria-invalid': error !== undefined, 'aria-describedby': `${id}-note` },
     note: (
-      <p id={`${id}-note`} class={fault ? 'field-fault' : 'field-hint'}>
-        {fault ? faultSentence(fault, label.replace(' (optional)', '')) : (hint ?? hintOf(whole.description))}
+      <p id={`${id}-note`} class={error ? 'field-fault' : 'field-hint'}>
+        {error ? errorSentence(error, label.replace(' (optional)', '')) : (hint ?? hintOf(whole.description))}
       </p>
     ),
   }

@@ -8,14 +8,14 @@ import { browser } from '../browser.ts'
 import { Loaded } from '../parts/panel.tsx'
 import { useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
-import { faultSentence } from './labels.ts'
-import { changes, type Fault, faultsOf, settable, type Values, withValue } from './values.ts'
+import { errorSentence as faultSentence } from './labels.ts'
+import { changes, errorsOf, type FieldError, settable, type Values, withValue } from './values.ts'
 
 type FormState = {
   forms: Forms
   schema: Node
   values: Values
-  faults: readonly Fault[]
+  faults: readonly FieldError[]
   set(field: string, value: unknown): void
   /** For a field that no longer applies: it is not sent, not even as emptied. */
   drop(field: string): void
@@ -37,7 +37,7 @@ type Props<T> = {
   /** Values to start with that count as changes, unlike `initial`. */
   draft?: Values
   /** Finds the faults that the schema cannot. */
-  check?: ((values: Values, forms: Forms) => Fault[]) | undefined
+  check?: ((values: Values, forms: Forms) => FieldError[]) | undefined
   /** Instead of making the request at once. */
   send?: (body: Values) => Promise<T>
   submit: string
@@ -92,7 +92,7 @@ function Ready<T>({
     if (busy) return
     const [method = '', path = ''] = request.replace(':id', id).split(' ')
     const body = method === 'PATCH' ? changes(before, values) : values
-    const found = [...faultsOf(schema, body), ...(check?.(body, forms) ?? [])]
+    const found = [...errorsOf(schema, body), ...(check?.(body, forms) ?? [])]
     refuse(found)
     if (found.length > 0) return
     setBusy(true)
@@ -131,7 +131,7 @@ function Ready<T>({
 /** Each fault stands at its field, and the first has the focus. What has no field is said below the form. */
 function useRefusal() {
   const element = useRef<HTMLFormElement>(null)
-  const [refusal, setRefusal] = useState({ faults: [] as readonly Fault[], sentence: '', count: 0 })
+  const [refusal, setRefusal] = useState({ faults: [] as readonly FieldError[], sentence: '', count: 0 })
   useEffect(() => {
     const faulty = element.current?.querySelectorAll<HTMLElement>('[aria-invalid=true]') ?? []
     for (const field of faulty) field.closest('details')?.setAttribute('open', '')
@@ -140,9 +140,9 @@ function useRefusal() {
   return {
     ...refusal,
     element,
-    refuse(faults: readonly Fault[], said = '') {
+    refuse(faults: readonly FieldError[], said = '') {
       const apart = faults.filter(({ field }) => !element.current?.elements.namedItem(field))
-      const sentence = said + apart.map((fault) => faultSentence(fault)).join(' ')
+      const sentence = said + apart.map((error) => faultSentence(error)).join(' ')
       setRefusal(({ count }) => ({ faults, sentence, count: count + 1 }))
     },
     mend: (name: string) =>

@@ -2,7 +2,7 @@
 import { modeNames, tlsWords } from '../words/kinds.ts'
 import { humanise } from '../words/verdicts.ts'
 import { duration } from './typed.ts'
-import type { Fault } from './values.ts'
+import type { FieldError } from './values.ts'
 
 const labels: Record<string, string> = {
   period_s: 'Interval',
@@ -76,7 +76,7 @@ const withLabels = (text: string): string =>
 /** The API counts in seconds, and a form takes any unit. */
 export const hintOf = (description = ''): string => withLabels(description).replace(', in seconds', '')
 
-export function faultSentence({ field, message }: Fault, label = labelOf(field)): string {
+export function errorSentence({ field, message }: FieldError, label = labelOf(field)): string {
   const said = isDuration(field)
     ? message
         .replace('a whole number', 'a duration with a unit,')

@@ -2,7 +2,7 @@
 import { type Node, withoutNull, wrong } from '../../contract/expectation.ts'
 
 export type Values = Record<string, unknown>
-export type Fault = { field: string; message: string }
+export type FieldError = { field: string; message: string }
 
 export const valueAt = (values: unknown, field: string): unknown =>
   field.split('.').reduce((inner, name) => (inner as Values | null | undefined)?.[name], values)
@@ -46,20 +46,20 @@ export const changes = (before: Values, after: Values): Values =>
   )
 
 /** Texts are left to the coordinator, which first puts in order what people type. */
-export function faultsOf(node: Node, value: unknown, path: string[] = []): Fault[] {
+export function errorsOf(node: Node, value: unknown, path: string[] = []): FieldError[] {
   const { type, items, properties = {}, required = [], minimum = 0, maximum = 0 } = withoutNull(node)
-  const fault = (message: string) => [{ field: path.join('.'), message }]
-  if (value === null) return node.anyOf === undefined ? fault('must not be empty') : []
+  const error = (message: string) => [{ field: path.join('.'), message }]
+  if (value === null) return node.anyOf === undefined ? error('must not be empty') : []
   if (type === 'integer')
     return Number.isInteger(value) && Number(value) >= minimum && Number(value) <= maximum
       ? []
-      : fault(wrong(withoutNull(node), null))
+      : error(wrong(withoutNull(node), null))
   if (items !== undefined)
-    return (value as unknown[]).flatMap((item, n) => faultsOf(items, item, [...path, String(n)]))
+    return (value as unknown[]).flatMap((item, n) => errorsOf(items, item, [...path, String(n)]))
   return Object.entries(properties).flatMap(([name, inner]) => {
     const member = valueAt(value, name)
     return member === undefined && !required.includes(name)
       ? []
-      : faultsOf(inner, member ?? null, [...path, name])
+      : errorsOf(inner, member ?? null, [...path, name])
   })
 }

@@ -3,7 +3,7 @@ import type { ComponentChildren } from 'preact'
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { useAction } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
-import { ActionFault } from './panel.tsx'
+import { ActionError } from './panel.tsx'
 
 type Words = { button: string; title: string }
 
@@ -76,7 +76,7 @@ function Answers({
       <button type="button" class="button" autoFocus onClick={close}>
         {no}
       </button>
-      <ActionFault of={[doing]} />
+      <ActionError of={[doing]} />
     </div>
   )
 }

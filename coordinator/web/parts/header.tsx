@@ -7,7 +7,7 @@ import { useAction, useNow } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
 import { clockTime, howLong, type Zone, zonedTime, zoneName } from '../words/time.ts'
 import { StateShape } from './mark.tsx'
-import { ActionFault } from './panel.tsx'
+import { ActionError } from './panel.tsx'
 
 const nextTheme: Record<Theme, Theme> = { auto: 'dark', dark: 'light', light: 'auto' }
 const themeWord: Record<Theme, string> = { auto: 'Auto', dark: 'Dark', light: 'Light' }
@@ -57,7 +57,7 @@ export function Header({ theme, onTheme, onZone, onSignOut }: Props) {
       <button type="button" class="button button-quiet" onClick={signOut} title={`${me.name}: ${roleOf(me)}`}>
         Sign out
       </button>
-      <ActionFault of={[leaving]} />
+      <ActionError of={[leaving]} />
     </header>
   )
 }

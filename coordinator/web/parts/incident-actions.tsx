@@ -7,7 +7,7 @@ import { recoveryOf } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 import { resolvesItself } from '../words/incidents.ts'
 import { Confirm } from './dialog.tsx'
-import { ActionFault } from './panel.tsx'
+import { ActionError } from './panel.tsx'
 
 export function IncidentActions({ incident }: { incident: Incident }) {
   const { api, dispatch, mayAct, me, state } = useSession()
@@ -42,7 +42,7 @@ export function IncidentActions({ incident }: { incident: Incident }) {
           it now and tests keep failing, a new incident opens and alerts are sent again.
         </p>
       </Confirm>{' '}
-      <ActionFault of={[acknowledging]} />
+      <ActionError of={[acknowledging]} />
     </div>
   )
 }

@@ -3,7 +3,7 @@ import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { useAction, useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
-import { ActionFault, Empty, Loaded } from './panel.tsx'
+import { ActionError, Empty, Loaded } from './panel.tsx'
 
 type Props = {
   title: string
@@ -53,7 +53,7 @@ export function PagedList<T>({ path, atOnce = 50, empty, children }: ListProps<T
           Show more
         </button>
       )}
-      <ActionFault of={[doing]} />
+      <ActionError of={[doing]} />
     </div>
   )
 }

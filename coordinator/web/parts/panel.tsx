@@ -51,7 +51,7 @@ export function Failure({ sentence, onRetry }: { sentence: string; onRetry?: () 
 }
 
 /** What went wrong with the last action, if anything did. */
-export function ActionFault({ of }: { of: readonly Doing[] }) {
+export function ActionError({ of }: { of: readonly Doing[] }) {
   const failed = of.find((doing) => doing.state === 'failed')
   return failed === undefined ? null : (
     <p class="action-fault" role="alert">

@@ -4,7 +4,7 @@ import type { NewTestMessage, TestMessage } from '../api/resources.ts'
 import { useAction } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
 import { testMessageWords } from '../words/destinations.ts'
-import { ActionFault } from './panel.tsx'
+import { ActionError } from './panel.tsx'
 
 type Props = { name: string; request: NewTestMessage; onChange: () => void }
 
@@ -32,7 +32,7 @@ export function TestButton({ name, request, onChange }: Props) {
       <p class={words === null ? 'small' : `small tone-${words.tone} strong`} role="status">
         {words?.text}
       </p>
-      <ActionFault of={[sending]} />
+      <ActionError of={[sending]} />
     </div>
   )
 }

@@ -4,7 +4,7 @@ import type { SmsTest, Testable } from '../api/resources.ts'
 import { useAction } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
 import { awaitsAnswer, testWords } from '../words/readiness.ts'
-import { ActionFault } from './panel.tsx'
+import { ActionError } from './panel.tsx'
 
 type Props = { what: Testable; onChange: () => void }
 
@@ -28,7 +28,7 @@ export function TestSms({ what, onChange }: Props) {
       <p class={words === null ? 'small' : `small tone-${words.tone} strong`} role="status">
         {words?.text}
       </p>
-      <ActionFault of={[sending]} />
+      <ActionError of={[sending]} />
       {unansweredId !== null && sending.state !== 'busy' && (
         <Arrival
           key={unansweredId}
@@ -58,7 +58,7 @@ function Arrival({ id, onAnswer }: { id: string; onAnswer: (test: SmsTest) => vo
       <button type="button" class="button button-small" onClick={sayNo}>
         No, not after a few minutes
       </button>
-      <ActionFault of={[yes, no]} />
+      <ActionError of={[yes, no]} />
     </fieldset>
   )
 }

@@ -1,11 +1,11 @@
 /** Asks for the API key, or leads to the identity provider. */
 import { useState } from 'preact/hooks'
-import type { SignInFault } from '../../contract/access/api-keys.ts'
+import type { SignInError } from '../../contract/access/api-keys.ts'
 import { errorSentence } from '../api/problem.ts'
-import { signInFaultFromHash, withQuery } from '../links.ts'
+import { signInErrorFromHash, withQuery } from '../links.ts'
 import { Logo } from '../parts/header.tsx'
 
-const faults: Record<SignInFault, string> = {
+const errors: Record<SignInError, string> = {
   unreachable: 'The identity provider cannot be reached. Try again, or sign in with an API key.',
   expired: 'The sign-in took more than 10 minutes, or this browser blocks cookies. Try again.',
   failed: 'The identity provider did not confirm the sign-in. The server log has the reason.',
@@ -14,17 +14,17 @@ const faults: Record<SignInFault, string> = {
 }
 
 function SingleSignOn({ url }: { url: string }) {
-  const code = signInFaultFromHash(location.hash)
-  const fault = Object.entries(faults).find(([name]) => name === code)?.[1]
+  const code = signInErrorFromHash(location.hash)
+  const error = Object.entries(errors).find(([name]) => name === code)?.[1]
   const page = location.hash.startsWith('#/') ? location.hash : undefined
   return (
     <>
       <a class="button button-primary button-wide" href={withQuery(url, { page })}>
         Continue with single sign-on
       </a>
-      {fault !== undefined && (
+      {error !== undefined && (
         <p class="field-fault" role="alert">
-          {fault}
+          {error}
         </p>
       )}
     </>
@@ -43,16 +43,16 @@ export function SignIn({
   const [key, setKey] = useState('')
   const [keep, setKeep] = useState(false)
   const [busy, setBusy] = useState(false)
-  const [fault, setFault] = useState(sentence)
+  const [error, setError] = useState(sentence)
   const submit = async (event: Event) => {
     event.preventDefault()
     const typed = key.replace(/\p{Cf}/gu, '').trim()
-    if (typed === '') return setFault('Enter an API key first.')
+    if (typed === '') return setError('Enter an API key first.')
     setBusy(true)
     try {
       await signIn(typed, keep)
     } catch (error) {
-      setFault(errorSentence(error))
+      setError(errorSentence(error))
       setBusy(false)
     }
   }
@@ -77,16 +77,16 @@ export function SignIn({
             value={key}
             onInput={(event) => setKey(event.currentTarget.value)}
             aria-describedby="key-help"
-            aria-invalid={fault !== null}
+            aria-invalid={error !== null}
           />
         </label>
         <label class="check">
           <input type="checkbox" checked={keep} onChange={() => setKeep(!keep)} />
           Stay signed in for 30 days instead of 12 hours
         </label>
-        {fault !== null && (
+        {error !== null && (
           <p class="field-fault" role="alert">
-            {fault}
+            {error}
           </p>
         )}
         <button

@@ -4,7 +4,7 @@ import type { Finding } from '../api/resources.ts'
 import { browser } from '../browser.ts'
 import { monitorHref } from '../links.ts'
 import { StateShape } from '../parts/mark.tsx'
-import { ActionFault } from '../parts/panel.tsx'
+import { ActionError } from '../parts/panel.tsx'
 import { Moment } from '../parts/time.tsx'
 import { useAction } from '../state/hooks.ts'
 import { showsCustomers } from '../state/select.ts'
@@ -87,7 +87,7 @@ function ActionButton({ id, verb, label }: { id: string; verb: string; label: st
       <button type="button" class="button button-small" aria-disabled={doing.state === 'busy'} onClick={act}>
         {label}
       </button>
-      <ActionFault of={[doing]} />
+      <ActionError of={[doing]} />
     </div>
   )
 }

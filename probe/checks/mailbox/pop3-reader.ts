@@ -2,7 +2,7 @@
  * Reads a mailbox by POP3. A session shows the mails that were there when it began, so each look is a new
  * one. Messages are read by TOP: unlike RETR it marks nothing as read.
  */
-import { Fault } from '../../../common/dialogue/failure.ts'
+import { DialogueError } from '../../../common/dialogue/failure.ts'
 import { hourMs } from '../../../common/durations.ts'
 import { type Instant, instantNow, sleep } from '../../../common/runtime.ts'
 import type { Mailbox } from '../../../common/wire/assignment.ts'
@@ -74,7 +74,7 @@ export class Pop3Reader implements Reader {
     let fault: unknown
     const skip = (error: unknown) => {
       // Another test has deleted its own mail since the session began. Ours may be the next.
-      if (!(error instanceof Fault) || error.reply === undefined) throw error
+      if (!(error instanceof DialogueError) || error.reply === undefined) throw error
       fault ??= error
     }
     for (const mails of [arrived, older]) {

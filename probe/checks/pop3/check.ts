@@ -1,5 +1,5 @@
 /** Asks a POP3 server whether people can fetch their mail: greeting, TLS, login, what the mailbox holds. */
-import { Fault } from '../../../common/dialogue/failure.ts'
+import { DialogueError } from '../../../common/dialogue/failure.ts'
 import { atService, type Check } from '../check.ts'
 import { Pop3Session } from './session.ts'
 
@@ -15,7 +15,7 @@ export const checkPop3: Check<'pop3'> = (target, options) =>
       await talk
         .during('auth', () => session.logIn(login))
         .catch(async (error: unknown) => {
-          if (error instanceof Fault && error.reply !== undefined) await askDelay()
+          if (error instanceof DialogueError && error.reply !== undefined) await askDelay()
           throw error
         })
       const status = await talk.during('stat', () => session.ask('STAT'))

@@ -1,7 +1,7 @@
 /** A POP3 session from its greeting to the login, and then command by command (RFC 1939). */
 import { createHash } from 'node:crypto'
 import { type Credentials, type Endpoint, redactor } from '../../../common/dialogue/credentials.ts'
-import { Fault, redacted } from '../../../common/dialogue/failure.ts'
+import { DialogueError, redacted } from '../../../common/dialogue/failure.ts'
 import { isForNow } from '../../../common/dialogue/for-now.ts'
 import {
   asUnsupported,
@@ -55,7 +55,7 @@ export class Pop3Session {
       await talk.during('starttls', async () => {
         const reply = await this.#send('STLS')
         if (isOk(reply)) return
-        throw new Fault('tls', `The server does not offer TLS (STLS), which is required here.`, {
+        throw new DialogueError('tls', `The server does not offer TLS (STLS), which is required here.`, {
           reply: { text: this.#words(reply) },
         })
       })
@@ -106,19 +106,19 @@ export class Pop3Session {
   async #logInByUser({ user, password }: Credentials): Promise<void> {
     const toUser = await this.#send(`USER ${user}`)
     if (!isOk(toUser)) {
-      const fault = this.#fault(toUser)
-      if (fault.category !== 'permanent') throw fault
-      if (commandRejected.test(toUser) || blamesMethod(toUser)) throw asUnsupported(fault)
+      const error = this.#error(toUser)
+      if (error.category !== 'permanent') throw error
+      if (commandRejected.test(toUser) || blamesMethod(toUser)) throw asUnsupported(error)
       // The user may be unknown, unless the server lists other ways and not this one.
       const hasOthers = (await this.#capability('SASL', capabilitiesMsMax)) !== undefined
-      throw hasOthers && !this.#capabilities?.includes('USER') ? asUnsupported(fault) : fault
+      throw hasOthers && !this.#capabilities?.includes('USER') ? asUnsupported(error) : error
     }
     const toPassword = await this.#send(`PASS ${password}`)
     if (isOk(toPassword)) return
-    throw blamesMethod(toPassword) ? asUnsupported(this.#fault(toPassword)) : this.#fault(toPassword)
+    throw blamesMethod(toPassword) ? asUnsupported(this.#error(toPassword)) : this.#error(toPassword)
   }
 
-  async #logInOtherwise(login: Credentials, first: Fault): Promise<void> {
+  async #logInOtherwise(login: Credentials, first: DialogueError): Promise<void> {
     const offered = (await this.#capability('SASL', loginCapabilitiesMsMax)) ?? []
     const methods: (Mechanism | 'APOP')[] = mechanismsFor(login, offered).filter((one) => one !== 'XOAUTH2')
     const timestamp = /<[!-~]+@[!-~]+>/.exec(this.#greeting)?.[0]
@@ -131,7 +131,8 @@ export class Pop3Session {
       methods,
       (method) =>
         method === 'APOP' ? this.ask(`APOP ${login.user} ${digest()}`) : this.#authenticate(method, login),
-      () => new Fault('unsupported', `${first.message} ${needed}`, first.reply && { reply: first.reply }),
+      () =>
+        new DialogueError('unsupported', `${first.message} ${needed}`, first.reply && { reply: first.reply }),
     )
   }
 
@@ -140,7 +141,7 @@ export class Pop3Session {
     const sasl = new SaslExchange(mechanism, login, this.#server)
     let reply = await this.#send(`AUTH ${sasl.start(0)}`)
     while (/^\+( |$)/.test(reply)) reply = await this.#send(sasl.respond(reply.slice(2)))
-    if (!isOk(reply)) throw sasl.hasResponded ? this.#fault(reply) : asUnsupported(this.#fault(reply))
+    if (!isOk(reply)) throw sasl.hasResponded ? this.#error(reply) : asUnsupported(this.#error(reply))
   }
 
   /** Its parameters; undefined if the server does not list it. */
@@ -161,13 +162,13 @@ export class Pop3Session {
 
   #mustBeOk(reply: string): string {
     if (isOk(reply)) return reply
-    throw this.#fault(reply)
+    throw this.#error(reply)
   }
 
-  #fault(reply: string): Fault {
+  #error(reply: string): DialogueError {
     const told = redacted({ text: reply }, this.#words(reply))
     const category = !/^-ERR\b/i.test(reply) ? 'protocol' : isForNow(reply) ? 'temporary' : 'permanent'
-    return new Fault(category, `The server responded ${JSON.stringify(told.text)}.`, { reply: told })
+    return new DialogueError(category, `The server responded ${JSON.stringify(told.text)}.`, { reply: told })
   }
 
   #words(octets: string): string {

@@ -34,7 +34,7 @@ const create = (methods: object[], headers = {}) =>
 const change = ({ id }: Json, methods: object[]) => ask('PATCH', `/v1/contacts/${id}`, { methods })
 const tryOut = async ({ id, methods }: Json, index = 0, as = ask) =>
   await as('POST', '/v1/test-messages', { contact_id: id, method_id: methods[index].id })
-const faultOf = ({ body }: Json) => `${body.errors?.[0].field} ${body.errors?.[0].message}`
+const errorOf = ({ body }: Json) => `${body.errors?.[0].field} ${body.errors?.[0].message}`
 
 async function everythingStored(): Promise<string> {
   const tables = ['contact_methods', 'secrets', 'settings', 'audit_log', 'idempotency_keys', 'sms_tests']
@@ -79,13 +79,13 @@ describe('a contact', () => {
     const [push, bot, duty, hook] = contact.methods
     const again = 'must be entered again, because the host has changed'
     const elsewhere = 'https://elsewhere.example'
-    expect(faultOf(await change(contact, [{ ...push, address: `${elsewhere}/topic` }]))).toBe(
+    expect(errorOf(await change(contact, [{ ...push, address: `${elsewhere}/topic` }]))).toBe(
       `methods.0.token ${again}`,
     )
-    expect(faultOf(await change(contact, [{ ...bot, url: elsewhere }]))).toBe(`methods.0.token ${again}`)
-    expect(faultOf(await change(contact, [{ ...duty, url: elsewhere }]))).toBe(`methods.0.address ${again}`)
+    expect(errorOf(await change(contact, [{ ...bot, url: elsewhere }]))).toBe(`methods.0.token ${again}`)
+    expect(errorOf(await change(contact, [{ ...duty, url: elsewhere }]))).toBe(`methods.0.address ${again}`)
     const masked = { ...push, address: push.address.replace(providers.origin, elsewhere) }
-    expect(faultOf(await change(contact, [masked]))).toContain('is a mask that matches no stored address')
+    expect(errorOf(await change(contact, [masked]))).toContain('is a mask that matches no stored address')
 
     const moved = async (address: string) =>
       (await change(contact, [{ ...hook, secret: null, address }])).body.methods[0]
@@ -118,7 +118,7 @@ describe('a contact', () => {
       'methods.0.kind is not included in the service level standard',
     ],
   ])('cannot have %j', async (method, fault) => {
-    expect(faultOf(await create([method]))).toContain(fault)
+    expect(errorOf(await create([method]))).toContain(fault)
   })
 
   test('that was disabled stays so when it is written back, and works again with a new token', async () => {
@@ -196,14 +196,14 @@ describe('the settings', () => {
     })
     expect(tested.body.outcome).toBe('accepted')
 
-    expect(faultOf(await set({ smtp: { ...saved.smtp, host: 'evil.example' } }))).toContain(
+    expect(errorOf(await set({ smtp: { ...saved.smtp, host: 'evil.example' } }))).toContain(
       'smtp.password must be entered',
     )
     const [twilio] = saved.sms_gateways
-    expect(faultOf(await set({ sms_gateways: [{ ...twilio, url: 'https://evil.example' }] }))).toContain(
+    expect(errorOf(await set({ sms_gateways: [{ ...twilio, url: 'https://evil.example' }] }))).toContain(
       'sms_gateways.0.secret must be entered again',
     )
-    expect(faultOf(await set({ sms_gateways: [{ kind: 'twilio', account: 'AC1' }] }))).toMatch(
+    expect(errorOf(await set({ sms_gateways: [{ kind: 'twilio', account: 'AC1' }] }))).toMatch(
       /^sms_gateways.0.*secret/,
     )
   })

@@ -3,7 +3,7 @@ import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
 import { connect } from '../../../coordinator/store/db/connection.ts'
 import { openDatabase } from '../../../coordinator/store/db/database.ts'
-import { isDuplicate, isForbidden } from '../../../coordinator/store/db/faults.ts'
+import { isDuplicate, isForbidden } from '../../../coordinator/store/db/errors.ts'
 import { withRetry } from '../../../coordinator/store/db/retry.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 

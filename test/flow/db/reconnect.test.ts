@@ -5,7 +5,7 @@ import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
 import type { Sql } from '../../../coordinator/store/db/connection.ts'
 import { setStatementTimeout } from '../../../coordinator/store/db/connection.ts'
 import { asAdministrator, type Database, openDatabase } from '../../../coordinator/store/db/database.ts'
-import { isConnectionFault } from '../../../coordinator/store/db/faults.ts'
+import { isConnectionError } from '../../../coordinator/store/db/errors.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import { DatabaseRelay } from '../../support/database-relay.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
@@ -63,7 +63,7 @@ describe('connections that silently drop packets', () => {
     relay.silence(pool)
     const stuck = outcomeOf(use(database))
     await pass(30)
-    expect(await stuck).toSatisfy(isConnectionFault)
+    expect(await stuck).toSatisfy(isConnectionError)
     expect(await outcomeOf(use(database))).toBe('succeeded')
   })
 
@@ -79,7 +79,7 @@ describe('connections that silently drop packets', () => {
     )
     await worked.promise
     await pass(30)
-    expect(await stuck).toSatisfy(isConnectionFault)
+    expect(await stuck).toSatisfy(isConnectionError)
   })
 
   test('if all go silent, it is not ready, reconnects after 10 s and listens again', async () => {
@@ -93,7 +93,7 @@ describe('connections that silently drop packets', () => {
     const ping = outcomeOf(database.ping())
     await runtime.advanceAsync(10_000)
     expect(await ping).toMatchObject({ code: 'DATABASE_UNAVAILABLE' })
-    expect((await stuck).map(isConnectionFault)).toEqual([true, true, true])
+    expect((await stuck).map(isConnectionError)).toEqual([true, true, true])
 
     await runtime.advanceAsync(1_000)
     await database.ping()
@@ -140,7 +140,7 @@ describe('a server that cannot write', () => {
   test('a full disk makes it not ready, although small writes still succeed', async () => {
     const { database, pass } = await open()
     const full = `do $$ begin raise disk_full using message = 'No space left on device'; end $$`
-    expect(await outcomeOf(database.system.begin((sql) => sql.unsafe(full)))).toSatisfy(isConnectionFault)
+    expect(await outcomeOf(database.system.begin((sql) => sql.unsafe(full)))).toSatisfy(isConnectionError)
     await expect(database.ping()).rejects.toThrow('No space left on device')
     expect(database.problem()).toBe('disk_full')
     await pass(15)
@@ -197,7 +197,7 @@ describe('a pooler that loses session settings', () => {
       .poll(() => outcomeOf(database.asCustomer(customer, noteRole)).then(String))
       .toContain('(role is ')
     await pass(2)
-    expect(await outcomeOf(noteRole(database.system))).toSatisfy(isConnectionFault)
+    expect(await outcomeOf(noteRole(database.system))).toSatisfy(isConnectionError)
     expect([database.problem(), roles]).toEqual(['wrong_session', []])
 
     relay.ignoredParameters = []

@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { connect, type Sql, type SqlPool } from '../../../coordinator/store/db/connection.ts'
-import { isConnectionFault } from '../../../coordinator/store/db/faults.ts'
+import { isConnectionError } from '../../../coordinator/store/db/errors.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import { DatabaseRelay } from '../../support/database-relay.ts'
 
@@ -45,7 +45,7 @@ test.each([
   'the database goes away %s: the fault is of the connection, and the next transaction succeeds',
   async (_when, statement) => {
     const { relay, pool } = await behindRelay(statement)
-    expect(await failed(pool.begin((sql) => mark(sql, statement)))).toSatisfy(isConnectionFault)
+    expect(await failed(pool.begin((sql) => mark(sql, statement)))).toSatisfy(isConnectionError)
     expect(relay.refusing).not.toBeNull()
     expect(await pool.begin(async (sql) => [...(await mark(sql, 'next')), 'done'])).toEqual(['done'])
     expect(await own.admin`select mark from marks where mark = ${statement}`).toEqual([])
@@ -70,7 +70,7 @@ test.each([
     await once(AbortSignal.timeout(50), 'abort')
     return await rest(sql)
   })
-  expect(await failed(transaction)).toSatisfy(isConnectionFault)
+  expect(await failed(transaction)).toSatisfy(isConnectionError)
   await once(AbortSignal.timeout(50), 'abort')
   expect(await pool.begin(async (sql) => (await sql`select 1 as one`).count)).toBe(1)
   expect(await own.admin`select mark from marks where mark = 'orphan'`).toEqual([])

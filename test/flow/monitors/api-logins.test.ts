@@ -227,7 +227,7 @@ describe('OAuth and TLS options', () => {
   const ca = selfSigned('ca.acme.example', systemRuntime).cert
   const app = { tenant: 'acme.onmicrosoft.com', client_id: 'app' }
   const byOAuth = (oauth: object, more = {}) => ({ ...mailbox, auth: { user: 'scout', oauth }, ...more })
-  const faultsOf = ({ body }: Answer) =>
+  const errorsOf = ({ body }: Answer) =>
     body.errors?.map(({ field, message }: Json) => `${field} ${message}`).join()
 
   test('a tenant is enough for Microsoft 365, and what is shown can be sent back', async () => {
@@ -254,11 +254,11 @@ describe('OAuth and TLS options', () => {
       byOAuth(app, { host: 'imap.thief.example' }),
     ]
     for (const target of changed)
-      expect(faultsOf(await change(body.id, target))).toMatch(
+      expect(errorsOf(await change(body.id, target))).toMatch(
         /^target.auth.oauth.client_secret must be entered again/,
       )
     const asPassword = await change(body.id, { ...mailbox, auth: { user: 'scout' } })
-    expect(faultsOf(asPassword)).toMatch(/^target.auth.password must be entered again/)
+    expect(errorsOf(asPassword)).toMatch(/^target.auth.password must be entered again/)
     expect(
       (await change(body.id, byOAuth(app, { legacy_tls: false }))).body.target.legacy_tls,
     ).toBeUndefined()
@@ -267,7 +267,7 @@ describe('OAuth and TLS options', () => {
   test('a new client secret does not drop the refresh token', async () => {
     const { body } = await create(byOAuth({ ...app, client_secret: 'old', refresh_token: 'token' }))
     const renewed = await change(body.id, byOAuth({ ...app, client_secret: 'new' }))
-    expect(faultsOf(renewed)).toContain('refresh_token must be entered again')
+    expect(errorsOf(renewed)).toContain('refresh_token must be entered again')
   })
 
   test.each([
@@ -298,6 +298,6 @@ describe('OAuth and TLS options', () => {
       'complete key',
     ],
   ])('a mistake is named: %#', async (target, words) => {
-    expect(faultsOf(await create(target))).toContain(words)
+    expect(errorsOf(await create(target))).toContain(words)
   })
 })

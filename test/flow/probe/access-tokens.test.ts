@@ -131,14 +131,14 @@ describe('without an access token', () => {
     endpoint = await tokenEndpoint('microsoft')
     const away = await tokenEndpoint('microsoft')
     await away.close()
-    const faultOf = (client: Partial<OAuthClient> = {}) =>
+    const errorOf = (client: Partial<OAuthClient> = {}) =>
       tokensOf(client)
         .current()
         .catch((error: unknown) => error)
     endpoint.fault = [503, { error: 'temporarily_unavailable' }]
-    const faults = [await faultOf()]
+    const faults = [await errorOf()]
     endpoint.fault = [429, {}]
-    faults.push(await faultOf(), await faultOf({ tokenUrl: away.tokenUrl }))
+    faults.push(await errorOf(), await errorOf({ tokenUrl: away.tokenUrl }))
     expect(faults.map(isRefusal)).toEqual([false, false, false])
     expect(faults.map(String)).toEqual([
       expect.stringContaining('temporarily_unavailable'),

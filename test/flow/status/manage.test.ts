@@ -12,7 +12,7 @@ let ask: Ask
 let page: Json
 let path: string
 
-const faultOf = ({ status, body }: Answer) => `${status} ${body.detail}`
+const errorOf = ({ status, body }: Answer) => `${status} ${body.detail}`
 
 beforeAll(async () => {
   api = await startTestApi()
@@ -27,7 +27,7 @@ afterAll(() => api.stop())
 
 test('each monitor needs a public name, and is listed once', async () => {
   const [shown] = page.monitors
-  const set = async (...monitors: object[]) => faultOf(await ask('PATCH', path, { monitors }))
+  const set = async (...monitors: object[]) => errorOf(await ask('PATCH', path, { monitors }))
   expect(await set({ monitor_id: shown.monitor_id })).toMatch(/^400 monitors.0.name is missing/)
   expect(await set(shown, { ...shown, name: 'Again' })).toBe(
     '400 monitors.1.monitor_id is already on the page',
@@ -37,7 +37,7 @@ test('each monitor needs a public name, and is listed once', async () => {
 test('a slug is taken once, a public page has no link to renew, and a customer has ten pages', async () => {
   const create = (more = {}) =>
     ask('POST', '/v1/status-pages', { title: 'x', monitors: page.monitors, ...more })
-  expect(faultOf(await create({ slug: 'acme' }))).toBe('409 slug is taken by another status page')
+  expect(errorOf(await create({ slug: 'acme' }))).toBe('409 slug is taken by another status page')
   expect((await ask('POST', `${path}/renew-link`)).status).toBe(409)
   const made = await Promise.all(Array.from({ length: 11 }, () => create()))
   expect(made.filter(({ status }) => status === 201)).toHaveLength(9)
@@ -52,7 +52,7 @@ test.each([
   'a.example:8080',
   'a.example/x',
 ])('%s cannot be the host of a page', async (host) =>
-  expect(faultOf(await api.operator('PATCH', path, { host }))).toMatch(/^400 host /),
+  expect(errorOf(await api.operator('PATCH', path, { host }))).toMatch(/^400 host /),
 )
 
 test('only the operator gives or takes a host', async () => {
@@ -67,9 +67,9 @@ test('only the operator gives or takes a host', async () => {
 test('an update needs a subject and plain text, can be corrected, and displaces the oldest', async () => {
   const post = (more: object) =>
     ask('POST', '/v1/status-updates', { status_page_id: page.id, state: 'info', text: 'x', ...more })
-  expect(faultOf(await post({}))).toMatch(/^400 title is required/)
+  expect(errorOf(await post({}))).toMatch(/^400 title is required/)
   for (const text of [' \n', 'a\u0007', 'x'.repeat(1001)])
-    expect(faultOf(await post({ title: 'x', text }))).toMatch(/^400 text /)
+    expect(errorOf(await post({ title: 'x', text }))).toMatch(/^400 text /)
   const { body: first } = await post({ title: 'x' })
   expect((await ask('PATCH', `/v1/status-updates/${first.id}`, { text: 'y' })).body).toEqual({
     ...first,
@@ -95,7 +95,7 @@ test('the logo may fill its limit, is served beside the page, and stays out of t
     `data:image/png;base64,${Buffer.concat([small], bytes).toString('base64')}`
   const set = (body: object) => api.operator('PATCH', '/v1/branding', body)
   const logo = logoOf(128 * 1024)
-  expect(faultOf(await set({ logo: logoOf(128 * 1024 + 1) }))).toBe(
+  expect(errorOf(await set({ logo: logoOf(128 * 1024 + 1) }))).toBe(
     '400 logo has 129 KiB: use an image of at most 128 KiB',
   )
   await ask('PATCH', path, { published: true })

@@ -11,7 +11,7 @@ const good = {
   kind: 'http',
   url: 'http://127.0.0.1:13013/cgi-bin/sendsms?username=u&password=p&to={to}&text={text}',
 }
-const faultsOf = (value: unknown): string => {
+const errorsOf = (value: unknown): string => {
   try {
     parseGateways(typeof value === 'string' ? value : JSON.stringify(value))
   } catch (error) {
@@ -126,12 +126,12 @@ describe('MAILSCOUT_SMS_GATEWAYS', () => {
     ],
   ]
   test.each(faults)('%s is refused with its place', (_, value, ...words) => {
-    const told = faultsOf(value)
+    const told = errorsOf(value)
     for (const word of words) expect(told).toContain(word)
   })
 
   test('all faults are told at once, and no value with a password is', () => {
-    const told = faultsOf([
+    const told = errorsOf([
       { kind: 'http', url: 'http://host/?password=hunter2', metod: 1 },
       {
         kind: 'http',
@@ -142,7 +142,7 @@ describe('MAILSCOUT_SMS_GATEWAYS', () => {
     ])
     expect(told).toMatch(/\[0\].*\[1\].*\[2\]/)
     expect(told).not.toContain('hunter2')
-    expect(faultsOf('[{"password": hunter2}]')).not.toContain('hunter2')
+    expect(errorsOf('[{"password": hunter2}]')).not.toContain('hunter2')
   })
 
   test('fits the settings reader, which names the variable', () => {

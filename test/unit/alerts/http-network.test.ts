@@ -2,16 +2,16 @@
 import { expect, test } from 'vitest'
 import { proxyFor, readProxies } from '../../../common/http/proxies.ts'
 import { addressesInHostsFile } from '../../../common/http/resolve.ts'
-import { addressFault, directNetwork, literalHostFault } from '../../../coordinator/channels/http/network.ts'
+import { addressError, directNetwork, literalHostError } from '../../../coordinator/channels/http/network.ts'
 import { retryAfterMs } from '../../../coordinator/channels/http/retry-after.ts'
 import { readCoordinatorConfig } from '../../../coordinator/config.ts'
 
 const allowing = (text: string) => readCoordinatorConfig({ MAILSCOUT_ALLOW_TARGETS: text }).network
 
 test('a public address is open on any port but those of mail', () => {
-  for (const port of [80, 443, 2586]) expect(addressFault('93.184.216.34', port, directNetwork)).toBeNull()
-  expect(addressFault('2606:4700::1111', 443, directNetwork)).toBeNull()
-  expect(addressFault('93.184.216.34', 25, directNetwork)).toContain('port 25 is a mail port')
+  for (const port of [80, 443, 2586]) expect(addressError('93.184.216.34', port, directNetwork)).toBeNull()
+  expect(addressError('2606:4700::1111', 443, directNetwork)).toBeNull()
+  expect(addressError('93.184.216.34', 25, directNetwork)).toContain('port 25 is a mail port')
 })
 
 test.for([
@@ -25,23 +25,23 @@ test.for([
   '::ffff:10.0.0.1',
   '64:ff9b::a00:1',
 ])('%s is closed, and the message names the setting', (address) => {
-  expect(addressFault(address, 443, directNetwork)).toMatch(/not a public address.*MAILSCOUT_ALLOW_TARGETS/)
+  expect(addressError(address, 443, directNetwork)).toMatch(/not a public address.*MAILSCOUT_ALLOW_TARGETS/)
 })
 
 test('MAILSCOUT_ALLOW_TARGETS opens its networks, but never a metadata service', () => {
   const network = allowing('10.1.0.0/16, 169.254.0.0/16')
-  expect(addressFault('10.1.2.3', 8065, network)).toBeNull()
-  expect(addressFault('10.2.2.3', 443, network)).not.toBeNull()
-  expect(addressFault('169.254.169.254', 80, network)).toContain('metadata service')
+  expect(addressError('10.1.2.3', 8065, network)).toBeNull()
+  expect(addressError('10.2.2.3', 443, network)).not.toBeNull()
+  expect(addressError('169.254.169.254', 80, network)).toContain('metadata service')
   expect(() => allowing('lab')).toThrow('MAILSCOUT_ALLOW_TARGETS must be networks')
 })
 
 test('a private host shows in the URL in any spelling', () => {
   for (const host of ['localhost', 'a.LOCALHOST.', '2130706433', '0x7f.1', '[::ffff:127.0.0.1]']) {
-    expect(literalHostFault(`http://${host}/`, directNetwork), host).not.toBeNull()
-    expect(literalHostFault(`http://${host}/`, allowing('127.0.0.0/8')), host).toBeNull()
+    expect(literalHostError(`http://${host}/`, directNetwork), host).not.toBeNull()
+    expect(literalHostError(`http://${host}/`, allowing('127.0.0.0/8')), host).toBeNull()
   }
-  expect(literalHostFault('https://hooks.example/', directNetwork)).toBeNull()
+  expect(literalHostError('https://hooks.example/', directNetwork)).toBeNull()
 })
 
 test.for([

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { dayMs, hourMs } from '../../../common/durations.ts'
 import type { ChannelKind } from '../../../coordinator/core/alerts/channels.ts'
-import { type EarlierTest, testLimitFault } from '../../../coordinator/core/alerts/test-limits.ts'
+import { type EarlierTest, testLimitError } from '../../../coordinator/core/alerts/test-limits.ts'
 
 const nowMs = 100 * dayMs
 const sent = (channel: ChannelKind, hoursAgo: number, changes: Partial<EarlierTest> = {}): EarlierTest => ({
@@ -21,7 +21,7 @@ test.each<[string, ChannelKind, EarlierTest[]]>([
   ['the hundredth message to a chat', 'slack', times(99, sent('slack', 1))],
   ['a call after ten that were refused', 'voice', times(10, sent('voice', 1, refused))],
 ])('%s may be sent', (_, channel, earlier) => {
-  expect(testLimitFault(channel, earlier)).toBeNull()
+  expect(testLimitError(channel, earlier)).toBeNull()
 })
 
 test.each<[string, ChannelKind, EarlierTest[], number]>([
@@ -31,10 +31,10 @@ test.each<[string, ChannelKind, EarlierTest[], number]>([
   ['10 test calls', 'voice', times(10, sent('voice', 3, elsewhere)), 21],
   ['100 test messages', 'slack', times(100, sent('slack', 4, refused)), 20],
 ])('after %s, the next waits until the oldest of them is a day old', (what, channel, earlier, hours) => {
-  expect(testLimitFault(channel, earlier)).toEqual({ what, again_ms: nowMs + hours * hourMs })
+  expect(testLimitError(channel, earlier)).toEqual({ what, again_ms: nowMs + hours * hourMs })
 })
 
 test('of two limits, the one that lasts longer is named', () => {
   const earlier = [...times(10, sent('voice', 1, elsewhere)), ...times(3, sent('voice', 5))]
-  expect(testLimitFault('voice', earlier)).toEqual({ what: '10 test calls', again_ms: nowMs + 23 * hourMs })
+  expect(testLimitError('voice', earlier)).toEqual({ what: '10 test calls', again_ms: nowMs + 23 * hourMs })
 })

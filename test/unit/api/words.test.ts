@@ -8,7 +8,7 @@ import type { ApiContext, ApiServer } from '../../../coordinator/api/context.ts'
 import { registerResources } from '../../../coordinator/api/server.ts'
 import { validatorCompiler } from '../../../coordinator/api/validation.ts'
 import { exampleOf, type Node, nodeOf, withoutNull } from '../../../coordinator/contract/expectation.ts'
-import type { FieldFault } from '../../../coordinator/manage/faults.ts'
+import type { FieldError } from '../../../coordinator/manage/errors.ts'
 
 type Part = { name: string; schema: TSchema; check: (value: unknown) => unknown }
 
@@ -51,8 +51,8 @@ function withValue(whole: unknown, [name, ...rest]: string[], value: unknown): u
   return { ...(whole as object), [name]: withValue(inner, rest, value) }
 }
 
-function faultsOf({ check }: Part, value: unknown): FieldFault[] {
-  const { error } = check(value) as { error?: { errors: FieldFault[] } }
+function errorsOf({ check }: Part, value: unknown): FieldError[] {
+  const { error } = check(value) as { error?: { errors: FieldError[] } }
   return error?.errors ?? []
 }
 
@@ -70,9 +70,9 @@ test('the routes are found', () => {
 describe('each fault says what is expected', () => {
   test.each(parts)('$name', (part) => {
     const example = exampleOf(nodeOf(part.schema))
-    expect(faultsOf(part, example), `the example ${JSON.stringify(example)}`).toEqual([])
+    expect(errorsOf(part, example), `the example ${JSON.stringify(example)}`).toEqual([])
     for (const { path } of places(nodeOf(part.schema))) {
-      const faults = wrong.flatMap((value) => faultsOf(part, withValue(example, path, value)))
+      const faults = wrong.flatMap((value) => errorsOf(part, withValue(example, path, value)))
       expect(faults.length, `nothing is refused as ${path.join('.')}`).toBeGreaterThan(0)
       for (const { field, message } of faults) {
         expect(message, field).toMatch(sentence)
@@ -89,11 +89,11 @@ test('a request full of faults is answered at once, with the first of them', () 
   const target = { address: '@'.repeat(120_000), host: ';'.repeat(120_000) }
   const many = Object.fromEntries(Array.from({ length: 5000 }, (_, at) => [`x${at}`, at]))
   const startedMs = performance.now()
-  expect(part && faultsOf(part, { target }).map(({ field }) => field)).toEqual([
+  expect(part && errorsOf(part, { target }).map(({ field }) => field)).toEqual([
     'target.address',
     'target.host',
   ])
-  expect(part && faultsOf(part, many)).toHaveLength(20)
+  expect(part && errorsOf(part, many)).toHaveLength(20)
   expect(performance.now() - startedMs).toBeLessThan(2000)
 })
 
@@ -133,5 +133,5 @@ test.each<[string, unknown, string, string]>([
   ],
 ])('%s is explained', (_, body, field, message) => {
   const part = parts.find(({ name }) => name === 'PATCH /monitors/:id body')
-  expect(part && faultsOf(part, body)).toEqual([{ field, message: expect.stringContaining(message) }])
+  expect(part && errorsOf(part, body)).toEqual([{ field, message: expect.stringContaining(message) }])
 })

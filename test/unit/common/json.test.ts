@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { jsonFault } from '../../../common/json.ts'
+import { jsonError } from '../../../common/json.ts'
 import { asMeant } from '../../../coordinator/api/as-meant.ts'
 import { parseGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
 import { nodeOf } from '../../../coordinator/contract/expectation.ts'
@@ -23,7 +23,7 @@ test.each([
   ['[{"a": []}', 'line 1, column 11: it ends before its closing ]'],
   ['```json\n{}\n```', 'line 1, column 1: remove the lines with ```'],
   ['{}}', 'line 1, column 3: remove what follows the end'],
-])('%j is refused at %s', (text, fault) => expect(jsonFault(text)).toContain(fault))
+])('%j is refused at %s', (text, fault) => expect(jsonError(text)).toContain(fault))
 
 test('it agrees with JSON.parse on every change of one character', () => {
   const sample = '{"a": [1, -0.5e+3, true, null, {}, [], "\\u00e9\\n"], "b": {"c": "[,"}}'
@@ -39,10 +39,10 @@ test('it agrees with JSON.parse on every change of one character', () => {
       [0, 1].map((removed) => sample.slice(0, at) + char + sample.slice(at + removed)),
     ),
   )
-  expect(changed.filter((text) => isJson(text) !== (jsonFault(text) === undefined))).toEqual([])
+  expect(changed.filter((text) => isJson(text) !== (jsonError(text) === undefined))).toEqual([])
 })
 
-test('nesting has no limit', () => expect(jsonFault('['.repeat(200_000))).toContain('column 200001'))
+test('nesting has no limit', () => expect(jsonError('['.repeat(200_000))).toContain('column 200001'))
 
 test('numbers and booleans may be strings, and strings that look like them stay strings', () => {
   const target = { port: ' 2525', verify_tls: 'False', auth: { user: '1234', password: 'true' } }

@@ -1,6 +1,6 @@
 /** What people type and copy, and what becomes of it. */
 import { describe, expect, test } from 'vitest'
-import { mailboxFault, oneLine, readMailbox, readServer, unquoted } from '../../../common/typed.ts'
+import { mailboxError, oneLine, readMailbox, readServer, unquoted } from '../../../common/typed.ts'
 
 test.each([
   ['as it should be', 'Acme Mail', 'Acme Mail'],
@@ -76,7 +76,7 @@ describe('a mail address', () => {
     ['scout', 'must be one mail address, like scout@acme.example'],
     ['a@x.example, b@x.example', 'must be one mail address'],
   ])('%s is refused with its cause', (address, cause) => {
-    expect(mailboxFault(address)).toContain(cause)
+    expect(mailboxError(address)).toContain(cause)
   })
 })
 

@@ -51,7 +51,7 @@ async function sample(mail: Omit<Reply['mail'], 'receivedAtWallMs'>, dns: DnsTab
 }
 
 /** The results that are not good, as `CHECK STATUS CODE`. */
-const faultsOf = ({ results }: MessageSample): string[] =>
+const errorsOf = ({ results }: MessageSample): string[] =>
   results
     .filter(({ status }) => status !== 'good')
     .map(({ check, status, code = '' }) => `${check.replace('message_', '')} ${status} ${code}`.trim())
@@ -117,7 +117,7 @@ const smtpCases: [string, Case, string[]][] = [
 
 describe('a reply at our own inbox', () => {
   it.for(smtpCases)('with %s', async ([, given, expected]) => {
-    expect(faultsOf(await bySmtp(given))).toEqual(expected)
+    expect(errorsOf(await bySmtp(given))).toEqual(expected)
   })
 
   it('is described with its address, domain and selector', async () => {
@@ -181,7 +181,7 @@ describe('a reply at our own inbox', () => {
       tls: 'TLSv1.3',
       offeredTls: true,
     })
-    expect(faultsOf(await sample(mail))).toEqual(['spf unknown', 'reverse_dns unknown', 'tls unknown'])
+    expect(errorsOf(await sample(mail))).toEqual(['spf unknown', 'reverse_dns unknown', 'tls unknown'])
   })
 })
 
@@ -248,6 +248,6 @@ const imapCases: [string, string, string[], DnsTable?][] = [
 describe('a reply in a return mailbox', () => {
   it.for(imapCases)('at %s', async ([, raw, expected, dns]) => {
     const found = await sample({ raw: Buffer.from(raw) }, dns)
-    expect([found.source, ...faultsOf(found)]).toEqual(['headers', ...expected])
+    expect([found.source, ...errorsOf(found)]).toEqual(['headers', ...expected])
   })
 })

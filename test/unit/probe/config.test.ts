@@ -10,7 +10,7 @@ const sound = {
   MAILSCOUT_INBOX: 'smtp://0.0.0.0:2525',
 }
 const read = (changes: Record<string, string | undefined> = {}) => readProbeConfig({ ...sound, ...changes })
-const faultOf = (environment: Record<string, string | undefined>): string => {
+const errorOf = (environment: Record<string, string | undefined>): string => {
   try {
     readProbeConfig(environment)
   } catch (error) {
@@ -41,7 +41,7 @@ describe("the probe's configuration", () => {
 
   it('needs no return address for service checks, but does for a relay', () => {
     expect(read(withoutMail)).toMatchObject({ returnAddress: undefined, inbox: undefined })
-    expect(faultOf({ ...sound, ...withoutMail, MAILSCOUT_RELAY: 'smtps://a:b@relay.example' })).toMatch(
+    expect(errorOf({ ...sound, ...withoutMail, MAILSCOUT_RELAY: 'smtps://a:b@relay.example' })).toMatch(
       /MAILSCOUT_RETURN_ADDRESS .*MAILSCOUT_INBOX /s,
     )
   })
@@ -69,13 +69,13 @@ describe("the probe's configuration", () => {
     ['smtps://hunter2@relay.example', 'the user or the password is missing'],
     ['smtps://ann:hunter2@relay.example:587', 'must start with smtp:// for port 587'],
   ])('refuses the relay %s without repeating the password', (MAILSCOUT_RELAY, cause) => {
-    const fault = faultOf({ ...sound, MAILSCOUT_RELAY })
+    const fault = errorOf({ ...sound, MAILSCOUT_RELAY })
     expect(fault).toContain(cause)
     expect(fault).not.toContain('hunter2')
   })
 
   it('reports every fault at once', () => {
-    const fault = faultOf({
+    const fault = errorOf({
       MAILSCOUT_INBOX: 'http://x',
       MAILSCOUT_DNS: 'dns.example',
       LOG_LEVEL: 'loud',
@@ -107,7 +107,7 @@ describe("the probe's configuration", () => {
   })
 
   it('names no password and no token in a fault', () => {
-    const fault = faultOf({
+    const fault = errorOf({
       ...sound,
       MAILSCOUT_INBOX: 'pop3://u:hunter2@host',
       MAILSCOUT_ENROLMENT_TOKEN: 'mse1.secret',
@@ -142,7 +142,7 @@ describe("the probe's configuration", () => {
       'fd00::/8',
     ])
     for (const text of ['10.0.0.0/33', '10.0.0.0/', 'lan', '10.0.0.0/8/8', '10.0.0.0/x']) {
-      expect(faultOf({ ...sound, MAILSCOUT_ALLOW_TARGETS: text })).toContain(
+      expect(errorOf({ ...sound, MAILSCOUT_ALLOW_TARGETS: text })).toContain(
         'MAILSCOUT_ALLOW_TARGETS must be networks',
       )
     }

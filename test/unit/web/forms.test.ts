@@ -5,9 +5,9 @@ import { nodeOf } from '../../../coordinator/contract/expectation.ts'
 import { monitorSettings } from '../../../coordinator/contract/monitors/monitor-settings.ts'
 import { partial } from '../../../coordinator/contract/schemas.ts'
 import { timeLabels, timeTicks } from '../../../coordinator/web/charts/ticks.ts'
-import { faultSentence, hintOf } from '../../../coordinator/web/forms/labels.ts'
+import { errorSentence, hintOf } from '../../../coordinator/web/forms/labels.ts'
 import { count, dateAndTime, duration } from '../../../coordinator/web/forms/typed.ts'
-import { changes, faultsOf, settable, withValue } from '../../../coordinator/web/forms/values.ts'
+import { changes, errorsOf, settable, withValue } from '../../../coordinator/web/forms/values.ts'
 import { byCustomer, monitorsInOrder } from '../../../coordinator/web/state/select.ts'
 import { whyStillWaiting } from '../../../coordinator/web/words/first-mail.ts'
 import { daysOf } from '../../../coordinator/web/words/history.ts'
@@ -22,7 +22,7 @@ test.each(['90 min', ' 1H30m ', '1,5 hours', '1.5\u00a0h', '５４００ｓ', '5
 )
 
 test.each(['20', '5 ms', '1 month', '-5 s', '1,200 s', '1:30'])('%j is refused, not guessed', (text) =>
-  expect(faultsOf(schema, { period_s: duration.read(text) }).map((fault) => faultSentence(fault))).toEqual([
+  expect(errorsOf(schema, { period_s: duration.read(text) }).map((fault) => errorSentence(fault))).toEqual([
     'Interval must be a duration with a unit, from 1 s to 1 d, like 20 min.',
   ]),
 )
@@ -51,7 +51,7 @@ test('a change holds what was touched, and only what may be null can be emptied'
   const before = settable(schema, sampleMonitor({ escalation_policy_id: 'p' })) as Record<string, unknown>
   const changed = changes(before, { ...before, name: undefined, escalation_policy_id: undefined, quorum: 3 })
   expect(changed).toEqual({ name: null, escalation_policy_id: null, quorum: 3 })
-  expect(faultsOf(schema, changed)).toEqual([{ field: 'name', message: 'must not be empty' }])
+  expect(errorsOf(schema, changed)).toEqual([{ field: 'name', message: 'must not be empty' }])
   expect(withValue({ host: 'a', auth: { user: 'b' } }, 'auth.user', undefined)).toEqual({ host: 'a' })
 })
 

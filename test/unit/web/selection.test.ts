@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import type { DiscoveredService } from '../../../common/wire/discovery.ts'
 import { propose } from '../../../coordinator/core/discovery/propose.ts'
 import type { Proposal } from '../../../coordinator/web/api/resources.ts'
-import { faultOf, monitorsOf, passwordHosts } from '../../../coordinator/web/setup/discovery/selection.ts'
+import { errorOf, monitorsOf, passwordHosts } from '../../../coordinator/web/setup/discovery/selection.ts'
 
 const answered = { tls: 'implicit', sources: [], state: 'ok', ms: 1 } satisfies Partial<DiscoveredService>
 const services: DiscoveredService[] = [
@@ -32,7 +32,7 @@ test('the password goes only into monitors whose servers are listed beside it', 
 
 test('only a mailbox check needs the password', () => {
   const without = { ...typed, password: '' }
-  expect(faultOf({ ...without, ticked: tick('imap') })).toBeUndefined()
+  expect(errorOf({ ...without, ticked: tick('imap') })).toBeUndefined()
   expect(monitorsOf({ ...without, ticked: tick('imap') })[0]?.target).not.toHaveProperty('auth')
-  expect(faultOf({ ...without, ticked: tick('mailbox') })).toMatch(/Enter the password/)
+  expect(errorOf({ ...without, ticked: tick('mailbox') })).toMatch(/Enter the password/)
 })

@@ -4,7 +4,7 @@
  */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { errorMessage } from '../../../../common/errors.ts'
-import type { SignInFault } from '../../../contract/access/api-keys.ts'
+import type { SignInError } from '../../../contract/access/api-keys.ts'
 import { roleFor } from '../../../core/access/role-rules.ts'
 import { hashKey } from '../../../manage/access/api-keys.ts'
 import { admitPerson } from '../../../manage/access/people.ts'
@@ -31,9 +31,9 @@ export function registerSingleSignOn(app: ApiServer, context: ApiContext, settin
   const redirectUri = () => `${setup.publicUrl}/sso-callback`
   const keep = (reply: FastifyReply, value: string, lastsS: number) =>
     reply.header('set-cookie', writeAttemptCookie(keys.rootKid, setup.publicUrl, value, lastsS))
-  const refuse = (reply: FastifyReply, fault: SignInFault, detail: object) => {
-    logger.warn({ fault, ...detail }, 'single sign-on failed')
-    return reply.redirect(`${setup.publicUrl}/#sso=${fault}`, 303)
+  const refuse = (reply: FastifyReply, error: SignInError, detail: object) => {
+    logger.warn({ fault: error, ...detail }, 'single sign-on failed')
+    return reply.redirect(`${setup.publicUrl}/#sso=${error}`, 303)
   }
   const options = {
     schema: { hide: true },

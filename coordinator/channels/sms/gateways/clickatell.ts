@@ -7,15 +7,15 @@ import { BaseUrl, HeaderSecret, Sender } from './kind.ts'
 import { bareNumber } from './numbers.ts'
 
 const Code = Type.Union([Type.Number(), Type.String()])
-const Fault = Type.Object({ code: Code, description: Type.Optional(Type.String()) })
-const MaybeFault = Type.Optional(Type.Union([Fault, Type.Null()]))
+const ApiError = Type.Object({ code: Code, description: Type.Optional(Type.String()) })
+const MaybeError = Type.Optional(Type.Union([ApiError, Type.Null()]))
 const Message = Type.Object({
   accepted: Type.Optional(Type.Boolean()),
   apiMessageId: Type.Optional(Type.Union([Type.String(), Type.Null()])),
-  error: MaybeFault,
+  error: MaybeError,
 })
 const MaybeMessages = Type.Optional(Type.Union([Type.Array(Message), Type.Null()]))
-const Messages = Type.Object({ messages: MaybeMessages, error: MaybeFault })
+const Messages = Type.Object({ messages: MaybeMessages, error: MaybeError })
 
 /** All other codes are refusals. 18, 19: internal errors. 43: too many requests. */
 const outcomes: Record<string, Verdict['outcome']> = { 18: 'unknown', 19: 'unknown', 43: 'unavailable' }
@@ -31,11 +31,11 @@ export const clickatell = httpKind({
     const outcome = outcomeOf(answer.status)
     const said = parsed(Messages, answer)
     const [message] = said?.messages ?? []
-    const fault = message?.error ?? said?.error
-    const words = fault ? `${fault.code} ${fault.description ?? ''}` : undefined
+    const error = message?.error ?? said?.error
+    const words = error ? `${error.code} ${error.description ?? ''}` : undefined
     if (outcome !== 'accepted') return { outcome, words }
-    const isRefused = Boolean(fault) || message?.accepted === false
-    if (isRefused) return { outcome: outcomes[fault?.code ?? ''] ?? 'refused', words }
+    const isRefused = Boolean(error) || message?.accepted === false
+    if (isRefused) return { outcome: outcomes[error?.code ?? ''] ?? 'refused', words }
     if (message?.accepted !== true) return unreadable
     return { outcome, providerId: message.apiMessageId ?? undefined, words: 'accepted' }
   },

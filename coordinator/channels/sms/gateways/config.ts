@@ -59,7 +59,7 @@ export function readGateways(value: readonly unknown[]): { settings: GatewaySett
   const items = value
     .map(tidied)
     .map((item) => (isKind(item?.kind) ? (typed(item, gatewaySchemas[item.kind] as Shape) as Item) : item))
-  const faults = items.flatMap((item, index) => faultsOf(item).map((fault) => `[${index}]${fault}`))
+  const faults = items.flatMap((item, index) => faultsOf(item).map((error) => `[${index}]${error}`))
   const settings = items.map((item) => ({ ...item, name: item?.name ?? item?.kind })) as GatewaySettings[]
   settings.forEach(({ name }, index) => {
     const first = settings.findIndex((other) => other.name === name)
@@ -105,19 +105,19 @@ function faultsOf(item: Item): string[] {
     const given = typeof kind === 'string' ? `, not ${JSON.stringify(kind.slice(0, 40))}` : ''
     return [`.kind must be one of ${Object.keys(kinds).join(', ')}${given}`]
   }
-  const { faultsOf } = kindNamed(kind)
+  const { errorsOf } = kindNamed(kind)
   const all = fieldsOf(kind)
   const found = [...Value.Errors(Type.Object(all, { additionalProperties: false }), item)]
   // An unknown field causes two errors.
   const distinct = found.filter(({ keyword }) => keyword !== 'boolean')
-  const faults = distinct.map((fault) => describeFault(fault, all))
-  return faults.length > 0 ? [...new Set(faults)] : (faultsOf?.(item as never) ?? [])
+  const errors = distinct.map((error) => describeError(error, all))
+  return errors.length > 0 ? [...new Set(errors)] : (errorsOf?.(item as never) ?? [])
 }
 
-type SchemaFault = ReturnType<typeof Value.Errors>[number]
+type SchemaError = ReturnType<typeof Value.Errors>[number]
 
 /** Instead of quoting a pattern, it says in words what the field must be. */
-function describeFault({ instancePath, keyword, message, params }: SchemaFault, fields: TProperties): string {
+function describeError({ instancePath, keyword, message, params }: SchemaError, fields: TProperties): string {
   const path = instancePath.replaceAll('/', '.')
   const rule = (fields[path.slice(1)] as { description?: string } | undefined)?.description
   if (keyword === 'pattern' && rule !== undefined) return `${path} ${rule}`

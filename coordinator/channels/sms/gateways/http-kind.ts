@@ -9,7 +9,7 @@ import { conclude, type Verdict } from '../../http/verdict.ts'
 import type { Callbacks, Gateway, Sms } from './gateway.ts'
 import type { KindOf, SettingsOf } from './kind.ts'
 
-type Parts<P extends TProperties> = Pick<KindOf<P>, 'fields' | 'faultsOf'> & {
+type Parts<P extends TProperties> = Pick<KindOf<P>, 'fields' | 'errorsOf'> & {
   request: (settings: SettingsOf<P>, sms: Sms) => HttpRequest
   read: (answer: Answer, settings: SettingsOf<P>) => Verdict
   callbacks?: (settings: SettingsOf<P>) => Callbacks
@@ -24,7 +24,7 @@ export const httpKind = <P extends TProperties>({
   callbacks,
   ...parts
 }: Parts<P>): KindOf<P> => ({
-  faultsOf: urlFaults,
+  errorsOf: urlErrors,
   ...parts,
   create(settings, { runtime, network = directNetwork }) {
     const { name, kind } = settings
@@ -52,7 +52,7 @@ export const httpKind = <P extends TProperties>({
   },
 })
 
-function urlFaults(settings: object): string[] {
+function urlErrors(settings: object): string[] {
   const url = 'url' in settings ? String(settings.url) : 'http://default'
   if (URL.canParse(url) && /^https?:\/\/[^/?#]+[^?#]*$/.test(url)) return []
   return ['.url must be an http:// or https:// address without a query']

@@ -43,7 +43,7 @@ const fields = {
 
 type Settings = SettingsOf<typeof fields>
 
-export const http = httpKind({ fields, faultsOf: templateFaults, request: fillRequest, read })
+export const http = httpKind({ fields, errorsOf: templateErrors, request: fillRequest, read })
 
 function fillRequest(settings: Settings, sms: Sms): HttpRequest {
   const headers: Record<string, string> = {}
@@ -83,30 +83,30 @@ function read({ status, location, body, complete }: Answer, { success, provider_
   return { outcome: 'accepted', providerId: match?.[1] ?? match?.[0] }
 }
 
-function templateFaults({ url, headers = {}, body, method, success, provider_id }: Settings): string[] {
+function templateErrors({ url, headers = {}, body, method, success, provider_id }: Settings): string[] {
   const bodyText = typeof body === 'string' ? body : JSON.stringify(body ?? '')
-  const faults: string[] = []
+  const errors: string[] = []
   if (!(URL.canParse(url) && /^https?:\/\/[^/{}]+(\/|\?|$)/.test(url))) {
-    faults.push('.url must be an http:// or https:// address, with placeholders only after the host')
+    errors.push('.url must be an http:// or https:// address, with placeholders only after the host')
   }
   const inHeaders = Object.entries(headers).map(([name, text]): [string, string] => [`headers.${name}`, text])
   for (const [where, template] of [['url', url], ...inHeaders, ['body', bodyText]] as const) {
     for (const name of unknownPlaceholders(template))
-      faults.push(`.${where} has an unknown placeholder {${name}}; available: ${placeholders}`)
+      errors.push(`.${where} has an unknown placeholder {${name}}; available: ${placeholders}`)
   }
   if (!mentions(url + bodyText, 'to') && !mentions(url + bodyText, 'digits')) {
-    faults.push('.url or .body must contain {to} or {digits}')
+    errors.push('.url or .body must contain {to} or {digits}')
   }
-  if (!mentions(url + bodyText, 'text')) faults.push('.url or .body must contain {text}')
-  if (body !== undefined && method === 'GET') faults.push('.body needs the method POST or PUT')
-  if (typeof body === 'string') faults.push(...contentTypeFaults(headers))
+  if (!mentions(url + bodyText, 'text')) errors.push('.url or .body must contain {text}')
+  if (body !== undefined && method === 'GET') errors.push('.body needs the method POST or PUT')
+  if (typeof body === 'string') errors.push(...contentTypeErrors(headers))
   for (const [where, pattern] of Object.entries({ 'success.body': success?.body, provider_id })) {
-    if (pattern !== undefined && !isPattern(pattern)) faults.push(`.${where} is not a regular expression`)
+    if (pattern !== undefined && !isPattern(pattern)) errors.push(`.${where} is not a regular expression`)
   }
-  return [...faults, ...headerFaults(headers)]
+  return [...errors, ...headerErrors(headers)]
 }
 
-function headerFaults(headers: Record<string, string>): string[] {
+function headerErrors(headers: Record<string, string>): string[] {
   return Object.entries(headers).flatMap(([name, text]) => [
     ...(mentions(text, 'text')
       ? [`.headers.${name} must not contain {text}: the message text cannot go in a header`]
@@ -115,7 +115,7 @@ function headerFaults(headers: Record<string, string>): string[] {
   ])
 }
 
-function contentTypeFaults(headers: Record<string, string>): string[] {
+function contentTypeErrors(headers: Record<string, string>): string[] {
   const type = Object.entries(headers).find(([name]) => name.toLowerCase() === 'content-type')?.[1] ?? ''
   if (escapeForContentType(type) !== undefined) return []
   const types = 'application/x-www-form-urlencoded, application/json, text/xml or text/plain'

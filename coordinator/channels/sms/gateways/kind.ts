@@ -23,14 +23,14 @@ export type KindOf<P extends TProperties> = {
   /** Its settings, apart from `name`, `kind` and `links`. */
   fields: P
   /** Faults that the schemas of `fields` cannot find, like `.url must …`. They quote no values. */
-  faultsOf?: (settings: SettingsOf<P>) => string[]
+  errorsOf?: (settings: SettingsOf<P>) => string[]
   create: (settings: SettingsOf<P>, surroundings: Surroundings) => Gateway
 }
 
 /** A kind whose settings are not known by type: they must be checked before they are passed to it. */
 export type Kind = {
   fields: TProperties
-  faultsOf?: (settings: never) => string[]
+  errorsOf?: (settings: never) => string[]
   create: (settings: never, surroundings: Surroundings) => Gateway
 }
 

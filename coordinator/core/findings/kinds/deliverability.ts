@@ -4,7 +4,7 @@
  */
 import type { CheckName } from '../../../../common/deliverability/checks.ts'
 import { problemOf } from '../../../../common/deliverability/problems.ts'
-import { faultsOf, type Tally } from '../../domains/tally.ts'
+import { errorsOf, type Tally } from '../../domains/tally.ts'
 import type { FindingEvidence, Kind, Location } from '../kind.ts'
 
 type Facts = { key: string; code: string; detail: string; locations: Location[] }
@@ -32,12 +32,12 @@ function describe({ code, detail }: Facts): string {
 const kindOf = (...checks: CheckName[]): Kind<Facts> => ({
   observe: (evidence) =>
     [...problemsOf(checks, evidence)].flatMap(([key, tallies]) => {
-      const faults = tallies.flatMap(faultsOf)
+      const errors = tallies.flatMap(errorsOf)
       const problems = tallies.flatMap(({ problem }) => problem ?? [])
       const severe = problems.find(({ seen }) => problemOf(seen.code)?.severity === 'severe')
       const shown = (severe ?? problems[0])?.seen
-      if (faults.length === 0 || shown === undefined) return []
-      const locations = new Map(faults.map(({ probe_id, region }) => [region, { probe_id, region }]))
+      if (errors.length === 0 || shown === undefined) return []
+      const locations = new Map(errors.map(({ probe_id, region }) => [region, { probe_id, region }]))
       return {
         key,
         urgency: severe === undefined ? 'normal' : 'high',

@@ -3,7 +3,7 @@
  * deadline, and no transaction runs on a connection whose session was not verified.
  */
 import type postgres from 'postgres'
-import { isServerUnusable } from '../faults.ts'
+import { isServerUnusable } from '../errors.ts'
 import { Deadlines, whenSent } from './deadlines.ts'
 import { type SessionSettings, verifySession } from './session.ts'
 import { type Begin, careful } from './transaction.ts'
@@ -21,7 +21,7 @@ export class Driver {
   /** Stops the connections that are still being made. */
   readonly #ended = new AbortController()
   #latestUnsafe: unknown
-  #fault: unknown = null
+  #error: unknown = null
 
   constructor(
     session: SessionSettings & { connectionsMax: number },
@@ -73,10 +73,10 @@ export class Driver {
     }
   }
 
-  takeFault(): unknown {
-    const fault = this.#fault
-    this.#fault = null
-    return fault
+  takeError(): unknown {
+    const error = this.#error
+    this.#error = null
+    return error
   }
 
   abandon(): void {
@@ -95,7 +95,7 @@ export class Driver {
   }
 
   #note(error: unknown): void {
-    if (isServerUnusable(error)) this.#fault = error
+    if (isServerUnusable(error)) this.#error = error
   }
 
   async #verify(sql: postgres.TransactionSql, backend: Backend): Promise<void> {

@@ -16,7 +16,7 @@ export type SqlPool = Omit<postgres.Sql, 'begin' | 'listen' | 'notify' | 'reserv
     /** Returns whether a statement or transaction has waited too long for an answer. */
     advanceDeadlines(elapsedMs: number): boolean
     /** The latest error since the last call which says that the server is unusable, or null. */
-    takeFault(): unknown
+    takeError(): unknown
     /** Fails everything that is under way, and all later statements until `reconnect`. */
     disconnect(): void
     /** Fails everything that is under way. Later statements get new connections. */
@@ -70,7 +70,7 @@ export function connect(address: DatabaseAddress, session: Session): SqlPool {
         return result
       }),
     advanceDeadlines: (elapsedMs) => current.deadlines.advance(elapsedMs),
-    takeFault: () => current.takeFault(),
+    takeError: () => current.takeError(),
     disconnect: () => current.abandon(),
     // postgres.js cannot be made to drop a connection that it waits on, so the whole driver is replaced.
     reconnect() {

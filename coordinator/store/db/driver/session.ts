@@ -1,7 +1,7 @@
 /** The settings that every connection gets when it starts, and the check that they took effect. */
 
 import type postgres from 'postgres'
-import { WrongSessionError } from '../faults.ts'
+import { WrongSessionError } from '../errors.ts'
 
 export type SessionSettings = {
   /** What `pg_stat_activity` shows. */

@@ -9,7 +9,7 @@
  * If the work lost another connection than this one, the transaction stays open until its deadline.
  */
 import type postgres from 'postgres'
-import { isConnectionLost } from '../faults.ts'
+import { isConnectionLost } from '../errors.ts'
 import { type Deadlines, neverSent, type Wait, whenSent } from './deadlines.ts'
 
 export type Begin = <T>(work: (sql: postgres.TransactionSql) => Promise<T>) => Promise<T>

@@ -6,7 +6,7 @@ import { inUnicode } from '../../../core/text/international-domains.ts'
 import { ApiError, readProblem } from '../../api/problem.ts'
 import type { Discovery, MailSystem, Monitor, Proposal } from '../../api/resources.ts'
 import { browser } from '../../browser.ts'
-import { faultSentence } from '../../forms/labels.ts'
+import { errorSentence } from '../../forms/labels.ts'
 import { valueAt } from '../../forms/values.ts'
 import { withQuery } from '../../links.ts'
 import { Failure, Loaded } from '../../parts/panel.tsx'
@@ -19,7 +19,7 @@ import { ChooseAlerting } from '../monitors/who-is-woken.tsx'
 import { Progress, Step } from '../steps.tsx'
 import { AdviceList, ProposalList } from './proposals.tsx'
 import {
-  faultOf,
+  errorOf,
   isMonitored,
   monitorsOf,
   type NewMonitor,
@@ -161,7 +161,7 @@ function Choices({
         customerId={customerId}
         policyId={system?.monitors[0]?.escalation_policy_id ?? null}
         submit="Create monitors"
-        fault={faultOf(selection)}
+        fault={errorOf(selection)}
         onChosen={(policyId) => create(monitorsOf(selection), policyId)}
       />
     </>
@@ -234,6 +234,6 @@ function useCreate(customer_id: string, system: { id?: string; name: string }) {
 /** The API names fields such as `monitors.2.target.address`, which this page does not show. */
 function inWords(error: unknown): unknown {
   if (!(error instanceof ApiError) || error.errors.length === 0) return error
-  const detail = [...new Set(error.errors.map((fault) => faultSentence(fault)))].join(' ')
+  const detail = [...new Set(error.errors.map((error) => errorSentence(error)))].join(' ')
   return new ApiError(readProblem(error.status, { detail }))
 }

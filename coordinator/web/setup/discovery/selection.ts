@@ -43,7 +43,7 @@ export function monitorsOf({
 const needsPassword = ({ monitor }: Proposal): boolean => monitor.kind === 'mailbox'
 
 /** What must be mended before the monitors can be created. */
-export function faultOf({ ticked, user, password, testAddress }: Selection): string | undefined {
+export function errorOf({ ticked, user, password, testAddress }: Selection): string | undefined {
   if (ticked.length === 0) return 'Tick at least one monitor.'
   if (password === '' && ticked.some(needsPassword)) return 'Enter the password, which mailbox checks need.'
   if (password !== '' && user.trim() === '' && passwordHosts(ticked).length > 0)

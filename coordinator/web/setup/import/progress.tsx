@@ -3,7 +3,7 @@ import { useEffect } from 'preact/hooks'
 import type { Import } from '../../../contract/config/imports.ts'
 import { several } from '../../../core/text/numbers.ts'
 import { browser } from '../../browser.ts'
-import { ActionFault, Loaded, Panel } from '../../parts/panel.tsx'
+import { ActionError, Loaded, Panel } from '../../parts/panel.tsx'
 import { useAction, useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 
@@ -83,7 +83,7 @@ function Summary({ shown, path, reload }: { shown: Import; path: string; reload:
         </p>
       )}
       {ignored_columns.length > 0 && <p class="quiet">Ignored columns: {ignored_columns.join(', ')}</p>}
-      <ActionFault of={[starting, discarding]} />
+      <ActionError of={[starting, discarding]} />
       <p class="actions">
         {state === 'ready' && count('ready') > 0 && (
           <button type="button" class="button button-primary" onClick={start}>

@@ -6,7 +6,7 @@ import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
 import { importBytesMax, importRowsMax } from '../../../core/imports/rows.ts'
 import type { LevelPresets, ServiceLevel } from '../../api/resources.ts'
 import { withQuery } from '../../links.ts'
-import { ActionFault, Loaded } from '../../parts/panel.tsx'
+import { ActionError, Loaded } from '../../parts/panel.tsx'
 import { Select } from '../../parts/select.tsx'
 import { useAction, useLoad } from '../../state/hooks.ts'
 import { useAll } from '../../state/lists.ts'
@@ -37,7 +37,7 @@ function UploadForm({ levels }: { levels: readonly ServiceLevel[] }) {
   const [preset, setPreset] = useState<Preset>('quick')
   const levelId = levels.find(({ name }) => name === level)?.id ?? null
   const [figures] = useLoad(() => api.get<LevelPresets>(`/service-levels/${levelId}/presets`), levelId)
-  const [fault, setFault] = useState('')
+  const [error, setError] = useState('')
   const [doing, upload] = useAction(async () => {
     const body = file === undefined ? { csv } : { csv_base64: await base64Of(file) }
     const created = await api.post<Import>(withQuery('/imports', { service_level: level, preset }), body)
@@ -45,8 +45,8 @@ function UploadForm({ levels }: { levels: readonly ServiceLevel[] }) {
   })
   const onSubmit = (event: Event) => {
     event.preventDefault()
-    const found = faultOf(file, csv)
-    setFault(found)
+    const found = errorOf(file, csv)
+    setError(found)
     if (found === '') upload()
   }
   return (
@@ -93,7 +93,7 @@ function UploadForm({ levels }: { levels: readonly ServiceLevel[] }) {
           note="For each round trip. Quick takes a longer interval where a sending limit requires it."
         />
       </div>
-      <ActionFault of={[fault === '' ? doing : { state: 'failed', sentence: fault }]} />
+      <ActionError of={[error === '' ? doing : { state: 'failed', sentence: error }]} />
       <p class="actions">
         <button type="submit" class="button button-primary" aria-busy={doing.state === 'busy'}>
           Preview
@@ -103,7 +103,7 @@ function UploadForm({ levels }: { levels: readonly ServiceLevel[] }) {
   )
 }
 
-function faultOf(file: File | undefined, csv: string): string {
+function errorOf(file: File | undefined, csv: string): string {
   if (file === undefined) return csv.trim() === '' ? 'Choose a file, or paste cells.' : ''
   if (csv.trim() !== '') return 'Use either the file or the pasted cells, not both.'
   return file.size > importBytesMax

@@ -206,7 +206,7 @@ type RunProps = { submit: string; tasks: () => Task[]; close: () => void; childr
 function Run({ submit, tasks, close, children }: RunProps) {
   const { reload } = useSession()
   const [progress, setProgress] = useState('')
-  const [faults, setFaults] = useState<string[]>([])
+  const [errors, setErrors] = useState<string[]>([])
   const [doing, start] = useAction(async () => {
     const failed: string[] = []
     const all = tasks()
@@ -215,7 +215,7 @@ function Run({ submit, tasks, close, children }: RunProps) {
       await run().catch((error: unknown) => failed.push(`${name}: ${errorSentence(error)}`))
     }
     setProgress(`${all.length - failed.length} of ${all.length} done.`)
-    setFaults(failed)
+    setErrors(failed)
     reload()
     if (failed.length === 0) close()
   })
@@ -223,15 +223,15 @@ function Run({ submit, tasks, close, children }: RunProps) {
     <>
       {children}
       <p role="status">{progress}</p>
-      {faults.length > 0 && (
+      {errors.length > 0 && (
         <ul class="action-fault" role="alert">
-          {faults.map((fault) => (
-            <li key={fault}>{fault}</li>
+          {errors.map((error) => (
+            <li key={error}>{error}</li>
           ))}
         </ul>
       )}
       <div class="actions">
-        {faults.length === 0 && (
+        {errors.length === 0 && (
           <button
             type="button"
             class="button button-primary"
@@ -242,7 +242,7 @@ function Run({ submit, tasks, close, children }: RunProps) {
           </button>
         )}
         <button type="button" class="button" onClick={close}>
-          {faults.length === 0 ? 'Cancel' : 'Close'}
+          {errors.length === 0 ? 'Cancel' : 'Close'}
         </button>
       </div>
     </>

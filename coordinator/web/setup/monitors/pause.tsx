@@ -2,7 +2,7 @@
 import { Field } from '../../forms/fields.tsx'
 import { Form, useForm } from '../../forms/form.tsx'
 import { Dialog } from '../../parts/dialog.tsx'
-import { ActionFault } from '../../parts/panel.tsx'
+import { ActionError } from '../../parts/panel.tsx'
 import { useAction, useNow } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { seconds } from '../../words/time.ts'
@@ -55,7 +55,7 @@ export function PauseButtons({ of, id, name, pause, onChange }: Props) {
           </>
         )}
       </Dialog>
-      <ActionFault of={[resuming]} />
+      <ActionError of={[resuming]} />
     </>
   )
 }

@@ -1,6 +1,6 @@
 /** The choice of a preset in a monitor's form. */
 import { useForm } from '../../forms/form.tsx'
-import { faultsOf, settable } from '../../forms/values.ts'
+import { errorsOf, settable } from '../../forms/values.ts'
 import type { Params } from '../../links.ts'
 import { PresetChoice, usePresetPreviews } from './preset-choice.tsx'
 import { targetQuery } from './target-query.ts'
@@ -17,7 +17,7 @@ export function PresetField({ customerId, monitorId }: { customerId: string; mon
     customer_id: customerId,
     monitor_id: monitorId,
   })
-  const previews = usePresetPreviews(faultsOf(schema, query).length > 0 ? [] : [query as Params])
+  const previews = usePresetPreviews(errorsOf(schema, query).length > 0 ? [] : [query as Params])
   const isQuick = monitorId === undefined ? values.preset === 'quick' : values.follow_up === true
   return (
     <PresetChoice

@@ -3,8 +3,8 @@
 import { several } from '../../../core/text/numbers.ts'
 import type { MonitorPreview } from '../../api/resources.ts'
 import { useForm } from '../../forms/form.tsx'
-import { choiceLabel, faultSentence } from '../../forms/labels.ts'
-import { type Fault, faultsOf, settable } from '../../forms/values.ts'
+import { choiceLabel, errorSentence } from '../../forms/labels.ts'
+import { errorsOf, type FieldError, settable } from '../../forms/values.ts'
 import { type Params, withQuery } from '../../links.ts'
 import { Loaded } from '../../parts/panel.tsx'
 import { SettingWarnings } from '../../parts/setting-warnings.tsx'
@@ -26,7 +26,7 @@ export function Preview({ customerId, beforeS, monitorId }: Props) {
     customer_id: customerId,
     monitor_id: monitorId,
   })
-  const faults = faultsOf(schema, asked)
+  const faults = errorsOf(schema, asked)
   const path = useSettled(faults.length > 0 ? '' : withQuery('/monitors/preview', asked as Params), 200)
   const within = (boundS: number) => seconds(Math.ceil(boundS))
   const preview = useLoad(() => api.get<MonitorPreview>(path), path || null)
@@ -34,7 +34,7 @@ export function Preview({ customerId, beforeS, monitorId }: Props) {
   if (faults.length > 0 && preview[0].state !== 'ready')
     return (
       <div class="promise field-wide" role="status">
-        <Faults of={faults} />
+        <Errors of={faults} />
       </div>
     )
   return (
@@ -51,7 +51,7 @@ export function Preview({ customerId, beforeS, monitorId }: Props) {
         }) => (
           <>
             {boundS === null || faults.length > 0 ? (
-              <Faults of={faults.length > 0 ? faults : errors} />
+              <Errors of={faults.length > 0 ? faults : errors} />
             ) : (
               <p>
                 Maximum time to alert: {within(boundS)}
@@ -76,6 +76,6 @@ export function Preview({ customerId, beforeS, monitorId }: Props) {
   )
 }
 
-function Faults({ of }: { of: readonly Fault[] }) {
-  return <p class="field-fault">{of.map((fault) => faultSentence(fault)).join(' ')}</p>
+function Errors({ of }: { of: readonly FieldError[] }) {
+  return <p class="field-fault">{of.map((error) => errorSentence(error)).join(' ')}</p>
 }

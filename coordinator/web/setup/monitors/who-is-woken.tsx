@@ -7,7 +7,7 @@ import { Field, Group } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
 import { monitorHref, withQuery } from '../../links.ts'
 import { useShowSecrets } from '../../parts/new-secrets.tsx'
-import { ActionFault, Loaded } from '../../parts/panel.tsx'
+import { ActionError, Loaded } from '../../parts/panel.tsx'
 import { Select } from '../../parts/select.tsx'
 import { useAction } from '../../state/hooks.ts'
 import { useAll } from '../../state/lists.ts'
@@ -127,7 +127,7 @@ function Choice(props: Props & { policies: EscalationPolicy[]; contacts: Contact
             {submit}
           </button>
           {obstacle}
-          <ActionFault of={[doing]} />
+          <ActionError of={[doing]} />
         </div>
       )}
     </>

@@ -6,7 +6,7 @@ import type { Api } from '../../api/client.ts'
 import type { Outcome, Rollout } from '../../api/resources.ts'
 import { monitorHref, settingsHref, withQuery } from '../../links.ts'
 import { CopyBlock } from '../../parts/copy.tsx'
-import { ActionFault, Failure, Panel } from '../../parts/panel.tsx'
+import { ActionError, Failure, Panel } from '../../parts/panel.tsx'
 import { useAction, useLoad, useNow } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { outcomeMark } from '../../words/verdicts.ts'
@@ -75,7 +75,7 @@ export function RolloutPanel() {
           </>
         )}
         {ready.length > 0 && <Ready steps={ready} onRaise={mayAct ? raise : undefined} />}
-        <ActionFault of={[testing, raising]} />
+        <ActionError of={[testing, raising]} />
         <p class={raised > 0 ? 'tone-good strong' : 'hidden'} role="status">
           {raised > 0 && `Quorum of two set for ${several(raised, 'monitor')}.`}
         </p>

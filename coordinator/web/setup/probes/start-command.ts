@@ -3,10 +3,10 @@ import { ownInbox, probeCommand } from '../../../core/readiness/commands.ts'
 
 export type ReturnWay = 'inbox' | 'relay' | 'none'
 export type Typed = Record<'domain' | 'address' | 'user' | 'password' | 'smtp' | 'imap' | 'networks', string>
-export type Faults = Partial<Record<keyof Typed, string>>
+export type FieldErrors = Partial<Record<keyof Typed, string>>
 
 /** `command` is absent while a field is empty or wrong. Only a wrong one has a fault. */
-export type Start = { command?: string; faults: Faults }
+export type Start = { command?: string; faults: FieldErrors }
 
 /** Anything but a host name is refused, because it goes into a command. */
 function readServer(typed: string): { host: string; port: string } | undefined {
@@ -41,10 +41,10 @@ const encoded = (text: string): string =>
   )
 
 export function startCommand(publicUrl: string, token: string, way: ReturnWay, typed: Typed): Start {
-  const faults: Faults = {}
-  const read = <T>(name: keyof Typed, reader: (text: string) => T | undefined, fault: string) => {
+  const faults: FieldErrors = {}
+  const read = <T>(name: keyof Typed, reader: (text: string) => T | undefined, error: string) => {
     const value = reader(typed[name])
-    if (value === undefined && typed[name].trim() !== '') faults[name] = fault
+    if (value === undefined && typed[name].trim() !== '') faults[name] = error
     return value
   }
   const networks = read('networks', readNetworks, 'Enter networks like 10.0.0.0/8, separated by commas.')
@@ -54,7 +54,7 @@ export function startCommand(publicUrl: string, token: string, way: ReturnWay, t
   return { command: probeCommand(publicUrl, token, settings, 'mailscout probe'), faults }
 }
 
-type Read = <T>(name: keyof Typed, reader: (text: string) => T | undefined, fault: string) => T | undefined
+type Read = <T>(name: keyof Typed, reader: (text: string) => T | undefined, error: string) => T | undefined
 
 function mailSettings(way: ReturnWay, typed: Typed, read: Read): Record<string, string> | undefined {
   if (way === 'none') return {}

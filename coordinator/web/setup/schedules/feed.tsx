@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks'
 import type { Schedule } from '../../api/resources.ts'
 import { CopyBlock } from '../../parts/copy.tsx'
-import { ActionFault, Panel } from '../../parts/panel.tsx'
+import { ActionError, Panel } from '../../parts/panel.tsx'
 import { useAction } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 
@@ -36,7 +36,7 @@ export function Feed({ schedule: { id, has_feed }, onChange }: { schedule: Sched
               Switch off
             </button>
           )}
-          <ActionFault of={[renewing, revoking]} />
+          <ActionError of={[renewing, revoking]} />
         </div>
       </div>
     </Panel>

@@ -1,11 +1,11 @@
 /** The form of one SMS gateway, generated from the schema of its kind. */
-import { jsonFault } from '../../../../common/json.ts'
+import { jsonError } from '../../../../common/json.ts'
 import type { Node } from '../../../contract/expectation.ts'
 import type { Forms } from '../../api/resources.ts'
 import { Field } from '../../forms/fields.tsx'
 import { useForm } from '../../forms/form.tsx'
 import { JsonField } from '../../forms/json-field.tsx'
-import { type Fault, type Values, valueAt } from '../../forms/values.ts'
+import { type FieldError, type Values, valueAt } from '../../forms/values.ts'
 import { gatewayFieldWords, gatewayTitle } from '../../words/gateways.ts'
 
 const takesObject = ({ type, anyOf = [] }: Node): boolean => type === 'object' || anyOf.some(takesObject)
@@ -44,7 +44,7 @@ export function GatewayFields({ name }: { name: string }) {
 }
 
 /** The coordinator checks the same, but in the words of a configuration file. */
-export function gatewayFaults(values: Values, forms: Forms): Fault[] {
+export function gatewayErrors(values: Values, forms: Forms): FieldError[] {
   return ((values.sms_gateways ?? []) as Values[]).flatMap((gateway, index) => {
     const { properties = {}, required = [] } = forms.gateways[String(gateway.kind)] ?? {}
     return Object.entries(properties).flatMap(([member, node]) => {
@@ -54,8 +54,8 @@ export function gatewayFaults(values: Values, forms: Forms): Fault[] {
       // A body may be a template in any format, but only together with its content type.
       const hasType = Object.keys(gateway.headers ?? {}).some((name) => name.toLowerCase() === 'content-type')
       if (node.type !== 'object' && (hasType || !/^\s*\{/.test(value))) return []
-      const fault = jsonFault(value)
-      return [{ field, message: `must be a JSON object${fault === undefined ? '' : `: ${fault}`}` }]
+      const error = jsonError(value)
+      return [{ field, message: `must be a JSON object${error === undefined ? '' : `: ${error}`}` }]
     })
   })
 }

@@ -1,7 +1,7 @@
 /** One part of the settings: a panel on the page, and a form of its own. */
 import type { ComponentType } from 'preact'
 import type { Forms, Settings } from '../../api/resources.ts'
-import type { Fault, Values } from '../../forms/values.ts'
+import type { FieldError, Values } from '../../forms/values.ts'
 import type { Session } from '../../state/session.tsx'
 
 export type SummaryProps = { settings: Settings; reload: () => void }
@@ -20,7 +20,7 @@ export type Section = {
   Summary: ComponentType<SummaryProps>
   Fields: ComponentType
   /** For what the request's schema leaves open. */
-  check?: (values: Values, forms: Forms) => Fault[]
+  check?: (values: Values, forms: Forms) => FieldError[]
   /** For an account, which is removed as a whole: what stops working then. */
   loss?: string
 }

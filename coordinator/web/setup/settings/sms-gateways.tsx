@@ -2,7 +2,7 @@ import type { Settings } from '../../api/resources.ts'
 import { Entries } from '../../forms/fields.tsx'
 import { TestSms } from '../../parts/test-sms.tsx'
 import { gatewayTitle } from '../../words/gateways.ts'
-import { GatewayFields, gatewayFaults } from './gateway-fields.tsx'
+import { GatewayFields, gatewayErrors } from './gateway-fields.tsx'
 import { ReplyUrls } from './reply-urls.tsx'
 import type { Section, SummaryProps } from './section.ts'
 
@@ -21,7 +21,7 @@ export const smsGateways: Section = {
       {(entry) => <GatewayFields name={entry} />}
     </Entries>
   ),
-  check: gatewayFaults,
+  check: gatewayErrors,
 }
 
 /** Tests of a gateway go to the operator's first phone. */

@@ -2,7 +2,7 @@
 import type { StatusPage } from '../../api/resources.ts'
 import { CopyBlock } from '../../parts/copy.tsx'
 import { Confirm } from '../../parts/dialog.tsx'
-import { ActionFault, Panel } from '../../parts/panel.tsx'
+import { ActionError, Panel } from '../../parts/panel.tsx'
 import { useAction } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 
@@ -32,7 +32,7 @@ export function Publication({ page, reload }: { page: StatusPage; reload: () => 
   return (
     <Panel title="Publication" tools={tools}>
       <div class="stack">
-        <ActionFault of={[publishing]} />
+        <ActionError of={[publishing]} />
         <p>{page.published ? `${audience} can open this page.` : 'Nobody can open this page yet.'}</p>
         <CopyBlock label="Address" text={page.url} />
         <div class="actions">

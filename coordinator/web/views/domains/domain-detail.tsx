@@ -5,7 +5,7 @@ import type { DomainDetail } from '../../api/resources.ts'
 import { settingsHref } from '../../links.ts'
 import { LoadingPage } from '../../parts/loading-page.tsx'
 import { Badge } from '../../parts/mark.tsx'
-import { ActionFault, Panel } from '../../parts/panel.tsx'
+import { ActionError, Panel } from '../../parts/panel.tsx'
 import { Age, Moment } from '../../parts/time.tsx'
 import { useAction, useLoad, useNow } from '../../state/hooks.ts'
 import { showsCustomers } from '../../state/select.ts'
@@ -90,7 +90,7 @@ function Head({ domain, reload }: { domain: DomainDetail; reload: () => void }) 
               Requested.
             </p>
           )}
-          <ActionFault of={[doing]} />
+          <ActionError of={[doing]} />
         </div>
       )}
     </header>

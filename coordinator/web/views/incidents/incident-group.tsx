@@ -5,7 +5,7 @@ import { asSentence } from '../../api/problem.ts'
 import type { Incident } from '../../api/resources.ts'
 import { incidentHref } from '../../links.ts'
 import { Badge } from '../../parts/mark.tsx'
-import { ActionFault } from '../../parts/panel.tsx'
+import { ActionError } from '../../parts/panel.tsx'
 import { useAction, useNow } from '../../state/hooks.ts'
 import { acknowledgementFor } from '../../state/incident-groups.ts'
 import { useSession } from '../../state/session.tsx'
@@ -66,7 +66,7 @@ export function IncidentGroup({ incidents }: { incidents: readonly Incident[] })
             {amount(waiting.length)}
           </button>
         )}
-        <ActionFault of={[doing]} />
+        <ActionError of={[doing]} />
       </footer>
     </article>
   )

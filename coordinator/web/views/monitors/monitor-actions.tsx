@@ -3,7 +3,7 @@
 import { isService } from '../../../../common/monitor-types/kinds.ts'
 import type { Monitor } from '../../api/resources.ts'
 import { monitorHref } from '../../links.ts'
-import { ActionFault } from '../../parts/panel.tsx'
+import { ActionError } from '../../parts/panel.tsx'
 import { PauseButtons } from '../../setup/monitors/pause.tsx'
 import { useAction } from '../../state/hooks.ts'
 import { useFetchMonitor } from '../../state/monitors.ts'
@@ -47,7 +47,7 @@ function SwitchToQuick({ id }: { id: string }) {
       >
         Switch to Quick
       </button>
-      <ActionFault of={[doing]} />
+      <ActionError of={[doing]} />
     </>
   )
 }
@@ -69,7 +69,7 @@ export function TestNow({ monitor }: { monitor: Monitor }) {
       <p class="small quiet action-note" role="status">
         {doing.state === 'done' && 'Testing from all locations.'}
       </p>
-      <ActionFault of={[doing]} />
+      <ActionError of={[doing]} />
     </>
   )
 }

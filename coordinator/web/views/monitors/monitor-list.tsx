@@ -6,7 +6,7 @@ import type { Monitor, Result } from '../../api/resources.ts'
 import { monitorHref, withQuery } from '../../links.ts'
 import { CustomerFilter } from '../../parts/filters.tsx'
 import { Badge } from '../../parts/mark.tsx'
-import { ActionFault, Empty, Panel } from '../../parts/panel.tsx'
+import { ActionError, Empty, Panel } from '../../parts/panel.tsx'
 import { Spark } from '../../parts/spark.tsx'
 import { VerdictChips } from '../../parts/votes.tsx'
 import { useAction, useNow } from '../../state/hooks.ts'
@@ -124,7 +124,7 @@ function More({ more, left, shown }: MoreProps) {
           ? 'Loading…'
           : `Show ${pageRows} more${left === null ? '' : ` (${amount(left)} left)`}`}
       </button>
-      <ActionFault of={[doing]} />
+      <ActionError of={[doing]} />
     </div>
   )
 }

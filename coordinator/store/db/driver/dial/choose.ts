@@ -3,7 +3,7 @@
  * timeout, and a former primary that still believes it is one loses to its successor.
  */
 import { errorMessage } from '../../../../../common/errors.ts'
-import { isConnectionLost } from '../../faults.ts'
+import { isConnectionLost } from '../../errors.ts'
 import { type Caller, type Login, logIn } from './login.ts'
 import { type Destination, describeServer, type Server } from './url.ts'
 import { codedError } from './wire.ts'

@@ -5,7 +5,7 @@
  */
 import { Socket } from 'node:net'
 import { errorMessage } from '../../../../../common/errors.ts'
-import { isConnectionLost } from '../../faults.ts'
+import { isConnectionLost } from '../../errors.ts'
 import { chooseServer, withinTimeout } from './choose.ts'
 import type { Caller, Login } from './login.ts'
 import { refuseSharedSessions } from './pooler.ts'

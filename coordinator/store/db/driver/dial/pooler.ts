@@ -1,5 +1,5 @@
 /** Tells a pooler that gives each client its own session from one that shares sessions between clients. */
-import { WrongSessionError } from '../../faults.ts'
+import { WrongSessionError } from '../../errors.ts'
 import { type Caller, type Login, logIn } from './login.ts'
 
 /** A full pool in session mode makes the second client wait. */

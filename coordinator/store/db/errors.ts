@@ -14,7 +14,7 @@ export class WrongSessionError extends MailscoutError {
   }
 }
 
-const connectionFaults = new Set([
+const connectionErrors = new Set([
   // postgres.js
   'CONNECT_TIMEOUT',
   'CONNECTION_CLOSED',
@@ -44,7 +44,7 @@ const errorCode = (error: unknown): string => {
 
 /** The server could not be reached or went away. The statement may have succeeded all the same. */
 export const isConnectionLost = (error: unknown): boolean =>
-  connectionFaults.has(errorCode(error)) || errorCode(error).startsWith('08')
+  connectionErrors.has(errorCode(error)) || errorCode(error).startsWith('08')
 
 /** What keeps a process from writing, if this error does. */
 export function problemOf(error: unknown): DatabaseProblem {
@@ -57,7 +57,7 @@ export function problemOf(error: unknown): DatabaseProblem {
 export const isServerUnusable = (error: unknown): boolean => problemOf(error) !== 'unavailable'
 
 /** The connection or its server is at fault and not the statement, which may succeed later. */
-export const isConnectionFault = (error: unknown): boolean =>
+export const isConnectionError = (error: unknown): boolean =>
   isConnectionLost(error) || isServerUnusable(error)
 
 /** PgBouncer has one code for everything, including `options` that it does not know and a wrong password. */
@@ -67,15 +67,15 @@ export const isPoolerRefusal = (error: unknown): boolean =>
 /** Among errors of any origin: the codes of the system mean the database only if a statement has them. */
 export const isDatabaseAway = (error: unknown): boolean =>
   errorCode(error) === 'DATABASE_UNAVAILABLE' ||
-  (isConnectionFault(error) && (!errorCode(error).startsWith('E') || 'query' in (error as object)))
+  (isConnectionError(error) && (!errorCode(error).startsWith('E') || 'query' in (error as object)))
 
 /**
  * postgres.js queries the array types on each new connection, and nobody handles the error if that fails (see
  * fetchArrayTypes in its connection.js). Nothing is lost: the statement that needed the connection fails or
  * waits on its own, and the next connection queries again.
  */
-export const isUnheardFault = (error: unknown): boolean =>
-  isConnectionFault(error) && String((error as { query?: unknown }).query).includes('pg_catalog.pg_type')
+export const isUnhandledDriverError = (error: unknown): boolean =>
+  isConnectionError(error) && String((error as { query?: unknown }).query).includes('pg_catalog.pg_type')
 
 /** Serialization failure or deadlock: the transaction was rolled back and can be run again. */
 export const isLostRace = (error: unknown): boolean => ['40001', '40P01'].includes(errorCode(error))

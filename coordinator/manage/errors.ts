@@ -1,13 +1,13 @@
 import { type ErrorCode, MailscoutError } from '../../common/errors.ts'
-import { isDuplicate } from '../store/db/faults.ts'
+import { isDuplicate } from '../store/db/errors.ts'
 
-export type FieldFault = { field: string; message: string }
+export type FieldError = { field: string; message: string }
 
 /** A request with faults in one or more fields. It names them all at once. */
-export class RequestFault extends MailscoutError {
-  readonly errors: FieldFault[]
+export class RequestError extends MailscoutError {
+  readonly errors: FieldError[]
 
-  constructor(errors: FieldFault[], code: ErrorCode = 'REQUEST_INVALID') {
+  constructor(errors: FieldError[], code: ErrorCode = 'REQUEST_INVALID') {
     super(code, errors.map(({ field, message }) => `${field} ${message}`).join('; '), {
       field: errors[0]?.field ?? '',
     })
@@ -15,11 +15,11 @@ export class RequestFault extends MailscoutError {
   }
 }
 
-export const fieldFault = (
+export const fieldError = (
   field: string,
   message: string,
   code: ErrorCode = 'REQUEST_INVALID',
-): RequestFault => new RequestFault([{ field, message }], code)
+): RequestError => new RequestError([{ field, message }], code)
 
 export const notFound = (what: string): MailscoutError =>
   new MailscoutError('NOT_FOUND', `No ${what} with this id exists, or your key has no access to it`)
@@ -36,6 +36,6 @@ export async function withFreeName<T>(what: string, work: () => Promise<T>): Pro
     return await work()
   } catch (error) {
     if (!isDuplicate(error)) throw error
-    throw fieldFault('name', `is taken by another ${what}`, 'CONFLICT')
+    throw fieldError('name', `is taken by another ${what}`, 'CONFLICT')
   }
 }
