@@ -7,9 +7,9 @@ import { runCheck } from '../probe/cli/run.ts'
 /** Time for QUIT or LOGOUT to leave. A server that never hangs up must not delay the exit any longer. */
 const lingerMs = 50
 
-export async function check(words: readonly string[]): Promise<void> {
+export async function check(text: readonly string[]): Promise<void> {
   const machine = { runtime, environment: process.env, hostname: hostname(), promptPassword }
-  const { output, exitCode } = await runCheck(words, machine)
+  const { output, exitCode } = await runCheck(text, machine)
   process.exitCode = exitCode
   // A reader such as `head -1` may close the pipe early, which must not change the exit status.
   process.stdout.on('error', () => {})

@@ -16,10 +16,10 @@ type Command = {
   semiSpaceMb?: number
 }
 
-const [name = '--help', ...words] = process.argv.slice(2)
+const [name = '--help', ...args] = process.argv.slice(2)
 /** Whom the doctor examines. */
 const patient =
-  ['probe', 'coordinator'].find((part) => part === words[0]) ??
+  ['probe', 'coordinator'].find((part) => part === args[0]) ??
   (process.env.MAILSCOUT_COORDINATORS ? 'probe' : 'coordinator')
 
 const root = join(import.meta.dirname, '..')
@@ -126,17 +126,17 @@ ${Object.entries(commands)
 
 mailscout COMMAND --help lists a command's settings. Documentation: ${manual('README.md')}`
 
-if (name === 'doctor' && words.length === 0) words.push(patient)
+if (name === 'doctor' && args.length === 0) args.push(patient)
 const command = Object.hasOwn(commands, name) ? commands[name] : undefined
 const isHelp = (word: string) => ['--help', '-h', 'help'].includes(word)
 if (name === '--version') console.log(version)
 else if (isHelp(name)) console.log(overview)
 else if (command === undefined) refuse(`unknown command ${name}\n\n${overview}`)
 // Imported, because starting Node a second time would take longer than the check of a nearby server.
-else if (name === 'check') await (await import(join(root, command.program))).check(words)
+else if (name === 'check') await (await import(join(root, command.program))).check(args)
 // The responder, export and apply have a help of their own.
-else if (command.data !== undefined && words.some(isHelp)) console.log(helpOf(command))
-else if (command.usage === undefined && words.length > 0)
+else if (command.data !== undefined && args.some(isHelp)) console.log(helpOf(command))
+else if (command.usage === undefined && args.length > 0)
   refuse(`${name} takes no options\n\n${helpOf(command)}`)
 else become(command)
 
@@ -151,7 +151,7 @@ function become(command: Command): void {
     process.execPath,
     ...(command.semiSpaceMb ? [`--max-semi-space-size=${command.semiSpaceMb}`] : []),
   ]
-  const line = [...node, join(root, command.program), ...(command.named ? [name] : []), ...words]
+  const line = [...node, join(root, command.program), ...(command.named ? [name] : []), ...args]
   // The same process, so that the signals of a service manager reach the program itself.
   if (process.execve === undefined) refuse('this command needs Linux or macOS')
   else process.execve(process.execPath, line, environment)

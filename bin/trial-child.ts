@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline'
 export type Child = {
   logFile: string
   /** Resolves once a line of the log contains these words; rejects if the process ends first. */
-  ready(words: string): Promise<void>
+  ready(text: string): Promise<void>
   /** The last lines of its log. */
   lastLines(): string
   /** How the process ended, the first time. */
@@ -77,12 +77,12 @@ export function startChild({
     ended,
     lastLines: () => last.join('\n'),
     stoppedOnPurpose: () => purpose,
-    async ready(words) {
+    async ready(text) {
       const lines: string[] = []
       await new Promise<void>((resolve, reject) => {
         const watch = (line: string) => {
           lines.push(line)
-          if (!line.includes(words)) return
+          if (!line.includes(text)) return
           watchers.delete(watch)
           resolve()
         }

@@ -44,7 +44,7 @@ export const discoveriesPerProbeMax = 8
 /** Mail servers bounce a message after about 25 `Received` headers, and a round trip has two legs. */
 export const hopsMax = 50
 /** The text of a mail server's reply kept as evidence; RFC 5321 §4.5.3.1.5 allows 512 octets a line. */
-export const serverWordsMax = 1000
+export const responseCharsMax = 1000
 
 /**
  * A probe starts control trips no more often than this. A responder answers it 600 times an hour for one

@@ -165,9 +165,9 @@ function refusal(
   status: number,
   { error, error_description: description }: Record<string, unknown>,
 ) {
-  const words = [error, String(description ?? '').split(/[\r\n]/, 1)[0]].filter(Boolean).join(': ')
-  const meaning = meanings.find(([pattern]) => pattern.test(words))?.[1]
-  const said = printable(words) || `HTTP ${status}`
+  const text = [error, String(description ?? '').split(/[\r\n]/, 1)[0]].filter(Boolean).join(': ')
+  const meaning = meanings.find(([pattern]) => pattern.test(text))?.[1]
+  const said = printable(text) || `HTTP ${status}`
   const message = `no access token from ${host}: ${meaning === undefined ? said : `${meaning} (${said})`}`
   // As imapflow marks a refused login: it is no use to try again soon.
   return Object.assign(new Error(message), {

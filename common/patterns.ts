@@ -4,5 +4,5 @@
 export const anyOf = (...sources: readonly string[]): RegExp => new RegExp(sources.join('|'), 'i')
 
 /** One word of each list, at most `gapMax` characters apart. */
-export const wordsInTurn = (gapMax: number, ...lists: readonly string[]): RegExp =>
-  new RegExp(lists.map((words) => `\\b(?:${words})\\b`).join(`.{0,${gapMax}}`), 'i')
+export const textInTurn = (gapMax: number, ...lists: readonly string[]): RegExp =>
+  new RegExp(lists.map((text) => `\\b(?:${text})\\b`).join(`.{0,${gapMax}}`), 'i')

@@ -75,7 +75,7 @@ export function unreadSettings(environment: Readonly<Record<string, string | und
 }
 
 /** For a log, without the value: it may be a secret. */
-export const unreadWords = ({ name, meant }: UnreadSetting): string =>
+export const unreadText = ({ name, meant }: UnreadSetting): string =>
   `${name} is set but not recognized${meant === null ? '' : `: did you mean ${meant}?`}`
 
 /** The typing error may be in the prefix itself. */

@@ -10,10 +10,10 @@ import { readCoordinatorConfig } from './config.ts'
 import { runProcess } from './process/lifecycle.ts'
 import { outageInOneLine } from './process/outage-log.ts'
 
-const words = process.argv.slice(2)
+const args = process.argv.slice(2)
 
-await runProcess({ isCommand: words.length > 0 }, async (prepare) => {
-  const command = readCommand(words)
+await runProcess({ isCommand: args.length > 0 }, async (prepare) => {
+  const command = readCommand(args)
   const config = readCoordinatorConfig(process.env)
   const options = prepare(
     config,

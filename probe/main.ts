@@ -2,7 +2,7 @@
 import { errorMessage, isMailscoutError } from '../common/errors.ts'
 import { createLogger, type Logger } from '../common/log.ts'
 import { systemRuntime } from '../common/runtime.ts'
-import { unreadSettings, unreadWords } from '../common/setting-names.ts'
+import { unreadSettings, unreadText } from '../common/setting-names.ts'
 import { type RunningProbe, startProbe } from './app.ts'
 import { readProbeConfig } from './config.ts'
 
@@ -41,7 +41,7 @@ process.on('SIGINT', () => void end(0))
 try {
   const config = readProbeConfig(process.env)
   logger = createLogger('probe', config.logLevel)
-  for (const setting of unreadSettings(process.env)) logger.warn(unreadWords(setting))
+  for (const setting of unreadSettings(process.env)) logger.warn(unreadText(setting))
   for (const warning of config.proxies.warnings) logger.warn(warning)
   running = await startProbe({ config, runtime: systemRuntime, logger, signal: stopping.signal })
 } catch (error) {

@@ -10,7 +10,7 @@ import { errorMessage, MailscoutError } from '../common/errors.ts'
 import { unstringed } from '../common/json.ts'
 import { isDomain, isMailAddress, isPinnableDomain, isRecipient } from '../common/mail/headers.ts'
 import { isPublicKeyX } from '../common/mail/jws.ts'
-import { unreadSettings, unreadWords } from '../common/setting-names.ts'
+import { unreadSettings, unreadText } from '../common/setting-names.ts'
 import type { TlsMode } from '../common/smtp/dialogue.ts'
 import { readMailbox, readServer, unquoted } from '../common/typed.ts'
 import { envelopeSenderError } from './envelope-sender.ts'
@@ -85,7 +85,7 @@ export function readResponderConfig(environment: Environment): ResponderConfig {
     const { stateDir = defaultStateDir(environment), submission } = config
     return { ...config, stateDir, submission: overSmtp(submission) }
   } catch (error) {
-    const slips = unreadSettings(environment).map(unreadWords)
+    const slips = unreadSettings(environment).map(unreadText)
     throw new MailscoutError('CONFIG_INVALID', [errorMessage(error), ...slips].join('; '), { cause: error })
   }
 }

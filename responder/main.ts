@@ -37,7 +37,7 @@ else if (mode === 'doctor') void doctor(options)
 else end(mode === '--help' || mode === '--version' ? 0 : 75, usage)
 
 async function pipe(): Promise<void> {
-  const fail = (words: string) => end(75, `${complaint(words)}\n`)
+  const fail = (args: string) => end(75, `${complaint(args)}\n`)
   // An answer may or may not have left by then. The mail server tries again, and the probe ignores a second
   // answer.
   runtime.setTimer(watchdogMs, () => fail(`timed out after ${watchdogMs / 1000} s`))
@@ -56,19 +56,19 @@ async function pipe(): Promise<void> {
   process.exit(status)
 }
 
-async function sink(words: readonly string[]): Promise<void> {
+async function sink(args: readonly string[]): Promise<void> {
   const { readSinkOptions, runSink } = await import('./sink/sink-main.ts')
-  await serve(readSinkOptions(words), runSink)
+  await serve(readSinkOptions(args), runSink)
 }
 
-async function agent(words: readonly string[]): Promise<void> {
+async function agent(args: readonly string[]): Promise<void> {
   const { readAgentOptions, runAgents } = await import('./agent/agent-main.ts')
-  await serve(readAgentOptions(words), runAgents)
+  await serve(readAgentOptions(args), runAgents)
 }
 
-async function dropFolder(words: readonly string[]): Promise<void> {
+async function dropFolder(args: readonly string[]): Promise<void> {
   const { readDropFolderOptions, runDropFolder } = await import('./files/drop-folder-main.ts')
-  await serve(readDropFolderOptions(words), runDropFolder)
+  await serve(readDropFolderOptions(args), runDropFolder)
 }
 
 /** For the modes that run until they are stopped. */
@@ -85,10 +85,10 @@ async function serve<Options extends object>(
   }
 }
 
-async function imail(words: readonly string[]): Promise<void> {
+async function imail(args: readonly string[]): Promise<void> {
   try {
     const { runImail } = await import('./files/imail-main.ts')
-    await runImail(words, { environment: process.env, receivedAtMs, runtime })
+    await runImail(args, { environment: process.env, receivedAtMs, runtime })
     process.exit(0)
   } catch (error) {
     end(75, `${complaint(errorMessage(error))}\n`)
@@ -109,19 +109,19 @@ async function explain(): Promise<void> {
   }
 }
 
-async function doctor(words: readonly string[]): Promise<void> {
+async function doctor(args: readonly string[]): Promise<void> {
   try {
     const { runDoctor } = await import('./doctor/doctor-main.ts')
     const program = [process.execPath, ...process.execArgv, process.argv[1] ?? '']
-    const found = await runDoctor(words, { environment: process.env, runtime, program })
+    const found = await runDoctor(args, { environment: process.env, runtime, program })
     process.stdout.write(found.words, () => process.exit(found.status))
   } catch (error) {
     end(1, `mailscout-responder: ${errorMessage(error)}\n`)
   }
 }
 
-function end(status: number, words: string): never {
+function end(status: number, args: string): never {
   const stream = status === 0 ? process.stdout : process.stderr
-  stream.write(words)
+  stream.write(args)
   process.exit(status)
 }

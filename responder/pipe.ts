@@ -34,8 +34,8 @@ export async function runPipe({ input, answer, complain }: PipeParts): Promise<P
 }
 
 /** Postfix and others take a leading status as the status of the delivery: it must be temporary too. */
-export const complaint = (words: string): string =>
-  `4.3.0 mailscout-responder: ${words.replace(/\s+/g, ' ').slice(0, 800)}`
+export const complaint = (text: string): string =>
+  `4.3.0 mailscout-responder: ${text.replace(/\s+/g, ' ').slice(0, 800)}`
 
 /** Reads to the end, even what is not kept: a mail server takes a broken pipe for a failure. */
 export async function drain(input: AsyncIterable<Uint8Array>): Promise<Uint8Array> {

@@ -1,7 +1,7 @@
 /** What the modes share that run for long: settings, state, a journal on standard output, and their end. */
 import type { Environment } from '../common/config.ts'
 import type { Runtime } from '../common/runtime.ts'
-import { unreadSettings, unreadWords } from '../common/setting-names.ts'
+import { unreadSettings, unreadText } from '../common/setting-names.ts'
 import { readResponderConfig } from './config.ts'
 import type { RespondParts } from './handle-mail.ts'
 import { createFileJournal, type Journal, journalLine } from './journal.ts'
@@ -29,7 +29,7 @@ export function openService({ environment, runtime }: Surroundings): Service {
     process.stdout.write(journalLine(runtime.wallMs(), entry))
     toFile(entry)
   }
-  for (const setting of unreadSettings(environment)) journal({ msg: unreadWords(setting) })
+  for (const setting of unreadSettings(environment)) journal({ msg: unreadText(setting) })
   if (stateDir === undefined)
     journal({ msg: 'no state directory can be written: a repeated test mail gets a fresh stamp' })
 

@@ -10,7 +10,7 @@ import type { Problem } from '../../coordinator/api/problem.ts'
 import type { Applied } from '../../coordinator/contract/config/config.ts'
 import { configBytesMax, configTooLarge } from '../../coordinator/core/config/limits.ts'
 import { type Environment, type LineError, readYaml } from './read-yaml.ts'
-import { describeApplied, describeErrors, shortField } from './words.ts'
+import { describeApplied, describeErrors, shortField } from './text.ts'
 
 /** `text` goes to standard output if `code` is 0, and otherwise to standard error. */
 export type Outcome = { code: number; text: string }

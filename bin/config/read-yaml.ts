@@ -20,7 +20,7 @@ const depthMax = 32
 const secretFields = ['password', 'client_secret', 'refresh_token', 'private_key', 'token', 'secret']
 
 /** The parser's own words for these are about its API, or quote the text, which may be a password. */
-const syntaxWords: Record<string, string> = {
+const syntaxText: Record<string, string> = {
   TAB_AS_INDENT: 'indent with spaces, not with tabs',
   MULTIPLE_DOCS: 'a second document begins here: remove the ---',
   DUPLICATE_KEY: 'this field is given twice',
@@ -42,7 +42,7 @@ export function readYaml(text: string, environment: Environment): ConfigFile {
   const byLine = Map.groupBy(problems, ({ pos }) => lineAt(pos[0]))
   const faults = [...byLine].map(([line, [first]]) => ({
     line,
-    message: syntaxWords[first?.code ?? ''] ?? first?.message ?? '',
+    message: syntaxText[first?.code ?? ''] ?? first?.message ?? '',
   }))
   if (faults.length > 0) return { config: undefined, faults, lineOf: () => 0 }
   const reader = new Reader(environment, lineAt)

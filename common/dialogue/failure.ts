@@ -4,15 +4,15 @@ import type { TlsReport } from './certificate.ts'
 import { type Credentials, redactor } from './credentials.ts'
 
 /** What a server said, as evidence: bounded, and plain data. Only SMTP has codes. */
-export type Words = { code?: number; enhanced?: string; text: string }
+export type ServerResponse = { code?: number; enhanced?: string; text: string }
 
 /** Kept apart, so that no log or result can carry them along with the words. */
-const originals = new WeakMap<Words, string>()
+const originals = new WeakMap<ServerResponse, string>()
 
 /** The words with `text` in the place of their own, which may contain credentials. */
-export function redacted<W extends Words>(words: W, text: string): W {
-  const shown = { ...words, text }
-  originals.set(shown, words.text)
+export function redacted<W extends ServerResponse>(response: W, text: string): W {
+  const shown = { ...response, text }
+  originals.set(shown, response.text)
   return shown
 }
 
@@ -20,13 +20,13 @@ export function redacted<W extends Words>(words: W, text: string): W {
  * What the server really said where `error` is its refusal, and otherwise ''. For decisions only, which must
  * not depend on what the password resembles.
  */
-export function saidIn(error: unknown): string {
+export function responseIn(error: unknown): string {
   const reply = error instanceof DialogueError || error instanceof DialogueFailure ? error.reply : undefined
   return reply === undefined ? '' : (originals.get(reply) ?? reply.text)
 }
 
 /** As a person reads it: `550 5.1.1 No such user`. */
-export const formatWords = ({ code, text }: Words): string =>
+export const formatResponse = ({ code, text }: ServerResponse): string =>
   (code === undefined ? text : `${code} ${text}`).trimEnd()
 
 /** How far an attempt got, whatever its end: the server answered as a mail server, or TLS was good. */
@@ -63,9 +63,13 @@ const codes: Record<FailureCategory, ErrorCode> = {
 /** Why a dialogue cannot go on. Whoever leads it adds the stage. */
 export class DialogueError extends Error {
   readonly category: FailureCategory
-  readonly reply: Words | undefined
+  readonly reply: ServerResponse | undefined
 
-  constructor(category: FailureCategory, message: string, details: { reply?: Words; cause?: unknown } = {}) {
+  constructor(
+    category: FailureCategory,
+    message: string,
+    details: { reply?: ServerResponse; cause?: unknown } = {},
+  ) {
     super(message, { cause: details.cause })
     this.category = category
     this.reply = details.reply
@@ -97,7 +101,7 @@ export type Attempt = { host: string; address: string; port: number; outcome: st
 export const neverConnected = ({ outcome }: Attempt): boolean => /^(connect|not tried):/.test(outcome)
 
 type Details = {
-  reply?: Words | undefined
+  reply?: ServerResponse | undefined
   stages?: readonly StageTime[]
   acceptedUnknown?: boolean
   attempts?: readonly Attempt[]
@@ -110,7 +114,7 @@ export class DialogueFailure extends MailscoutError {
   readonly stage: string
   readonly category: FailureCategory
   /** The server's words, where it spoke. */
-  readonly reply: Words | undefined
+  readonly reply: ServerResponse | undefined
   /** Every stage that was begun; the last one is the one that failed, timed up to the failure. */
   readonly stages: readonly StageTime[]
   /** The final dot was written and no answer came: the server may have accepted the mail. */

@@ -127,5 +127,5 @@ export const asUnsupported = (error: unknown): unknown =>
     : error
 
 /** Whether the words of a refusal blame the login method, and not the credentials. */
-export const blamesMethod = (words: string): boolean =>
-  /\b(unsupported|unknown|invalid) (\w+ )?mechanism\b|\b(plain|clear) ?text\b/i.test(words)
+export const blamesMethod = (response: string): boolean =>
+  /\b(unsupported|unknown|invalid) (\w+ )?mechanism\b|\b(plain|clear) ?text\b/i.test(response)

@@ -37,8 +37,8 @@ export function explainTls(error: unknown, isLegacy = false, option = 'legacy_tl
 export function tlsProblem(error: Error, isLegacy: boolean): string {
   const code = codeOf(error)
   // The message of OpenSSL has a thread and a source file around its reason.
-  const words = 'library' in error && 'reason' in error ? error.reason : error.message
-  const raw = printable(`${code === '' ? '' : `${code}: `}${words}`)
+  const response = 'library' in error && 'reason' in error ? error.reason : error.message
+  const raw = printable(`${code === '' ? '' : `${code}: `}${response}`)
   return explainTls(error, isLegacy) ?? raw.trim().replace(/\.$/, '').slice(0, 300)
 }
 

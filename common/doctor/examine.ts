@@ -31,9 +31,9 @@ export const examineDisk = (dataDir: string): Promise<Finding> =>
   examine('disk', "Run this as the service's user with its DATA_DIR, and keep 1 GB free.", async () => {
     accessSync(dataDir, constants.W_OK)
     const { bavail, bsize } = statfsSync(dataDir)
-    const words = `${((bavail * bsize) / 1e9).toFixed(1)} GB free in ${dataDir}`
-    if (bavail * bsize < freeBytesMin) throw new Error(`only ${words}`)
-    return words
+    const text = `${((bavail * bsize) / 1e9).toFixed(1)} GB free in ${dataDir}`
+    if (bavail * bsize < freeBytesMin) throw new Error(`only ${text}`)
+    return text
   })
 
 export function evaluateClock(behindMs: number, by: string): Finding {

@@ -20,7 +20,7 @@ const marks: Record<Finding['kind'], string> = { ok: 'ok   ', fault: 'FAULT', no
 export const findingLines = ({ kind, found, advice }: Finding): string =>
   `${marks[kind]}  ${shown(found)}\n${advice === undefined ? '' : `       → ${shown(advice)}\n`}`
 
-const shown = (words: string): string => printable(words.replace(/\n\s*/g, '\n         '))
+const shown = (text: string): string => printable(text.replace(/\n\s*/g, '\n         '))
 
 /** Words of others may hold control characters, and a terminal would obey them. Line ends stay. */
-export const printable = (words: string): string => words.replace(/[^\P{Cc}\n]+/gu, ' ')
+export const printable = (text: string): string => text.replace(/[^\P{Cc}\n]+/gu, ' ')

@@ -1,7 +1,13 @@
 /** An IMAP session from its greeting to the login, and then command by command (RFC 9051). */
 
 import { type Credentials, type Endpoint, quoted, redactor } from '../dialogue/credentials.ts'
-import { DialogueError, type FailureCategory, noLoginMethod, redacted, saidIn } from '../dialogue/failure.ts'
+import {
+  DialogueError,
+  type FailureCategory,
+  noLoginMethod,
+  redacted,
+  responseIn,
+} from '../dialogue/failure.ts'
 import { isForNow } from '../dialogue/for-now.ts'
 import {
   asUnsupported,
@@ -13,7 +19,7 @@ import {
   SaslExchange,
 } from '../dialogue/sasl.ts'
 import { Talk, type TalkOptions } from '../dialogue/talk.ts'
-import { serverWordsMax } from '../limits.ts'
+import { responseCharsMax } from '../limits.ts'
 import { type ImapData, ImapParser, type ImapReply, textIn } from './reply.ts'
 
 /** RFC 2683 §3.2.1.5 advises command lines of at most 1000 octets. */
@@ -57,9 +63,9 @@ export class ImapSession {
     if (tls === 'implicit') await talk.secure(verify)
     this.#greeting = await talk.during('banner', async () => {
       const { last } = await talk.channel.reply()
-      const words = last.replace(/^\* /, '')
-      if (!/^\* (OK|PREAUTH)\b/i.test(last)) throw this.#error('The server greeted with', words)
-      return words
+      const response = last.replace(/^\* /, '')
+      if (!/^\* (OK|PREAUTH)\b/i.test(last)) throw this.#error('The server greeted with', response)
+      return response
     })
     talk.greeted = true
     this.#noteCapabilities(/\[CAPABILITY ([^\]]*)\]/i.exec(this.#greeting)?.[1])
@@ -76,7 +82,7 @@ export class ImapSession {
       this.#capabilities = new Set()
       await this.askCapabilities()
     }
-    return this.#words(this.#greeting)
+    return this.#response(this.#greeting)
   }
 
   async logIn(login: Credentials): Promise<void> {
@@ -220,12 +226,12 @@ export class ImapSession {
     this.#knowsCapabilities = true
   }
 
-  #words(text: string): string {
-    return this.#clean(text.slice(0, 2 * serverWordsMax)).slice(0, serverWordsMax)
+  #response(text: string): string {
+    return this.#clean(text.slice(0, 2 * responseCharsMax)).slice(0, responseCharsMax)
   }
 
   #error(how: string, text: string, category = categoryOf(text)): DialogueError {
-    const reply = redacted({ text }, this.#words(text))
+    const reply = redacted({ text }, this.#response(text))
     const hint = /authenticated but not connected/i.test(text)
       ? ' Exchange accepted the login, but it has no access to this mailbox, or IMAP is turned off for it.'
       : ''
@@ -235,12 +241,15 @@ export class ImapSession {
 
 /** The server has said NO or BAD to a command, and the session goes on. */
 export const isRefused = (error: unknown): error is DialogueError =>
-  error instanceof DialogueError && /^(NO|BAD)\b/i.test(saidIn(error)) && error.category === 'permanent'
+  error instanceof DialogueError && /^(NO|BAD)\b/i.test(responseIn(error)) && error.category === 'permanent'
 
 /** Exchange announces no LOGINDISABLED and answers BAD, which is about the command, not the password. */
 function isAboutMethod(error: unknown): boolean {
-  const words = saidIn(error)
-  return blamesMethod(words) || (/^BAD\b/i.test(words) && !/\b(failed|password|credentials)\b/i.test(words))
+  const response = responseIn(error)
+  return (
+    blamesMethod(response) ||
+    (/^BAD\b/i.test(response) && !/\b(failed|password|credentials)\b/i.test(response))
+  )
 }
 
 function categoryOf(text: string): FailureCategory {

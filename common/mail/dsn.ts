@@ -3,7 +3,7 @@ import { anyOf } from '../patterns.ts'
 import { plainText } from './headers.ts'
 import { contentType, type Header, headerValue, type Message, readHeaders } from './message.ts'
 import { type Part, readParts } from './parts.ts'
-import { readable } from './report-words.ts'
+import { readable } from './report-text.ts'
 
 export type DsnRecipient = {
   finalRecipient?: string
@@ -18,7 +18,7 @@ export type DsnRecipient = {
 export type Dsn = { envelopeId?: string; recipients: DsnRecipient[] }
 
 const recipientsMax = 20
-const wordsMax = 1000
+const textMax = 1000
 const actions = new Set(['failed', 'delayed', 'delivered', 'relayed', 'expanded'])
 
 /** Undefined where the mail has no part with the fields of a report about a delivery. */
@@ -76,7 +76,7 @@ function readRecipient(group: { headers: Header[] }): DsnRecipient[] {
   if (!actions.has(action)) return []
   const finalRecipient = typed(headerValue(group, 'final-recipient'), 320)
   const status = /^([245]\.\d{1,3}\.\d{1,3})\b/.exec(headerValue(group, 'status') ?? '')?.[1]
-  const diagnostic = typed(headerValue(group, 'diagnostic-code'), wordsMax, readable)
+  const diagnostic = typed(headerValue(group, 'diagnostic-code'), textMax, readable)
   const remoteMta = typed(headerValue(group, 'remote-mta'), 255)
   return [
     {

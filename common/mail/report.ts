@@ -1,7 +1,7 @@
 /**
  * Is a mail a report about one of ours, and what does it say?
  *
- *   receipt? → fields for programs (dsn.ts) → else its looks → words from the text (report-words.ts)
+ *   receipt? → fields for programs (dsn.ts) → else its looks → words from the text (report-text.ts)
  */
 import { type DsnRecipient, looksLikeBounce, parseDsn, parseDsnInText } from './dsn.ts'
 import { isAutoReplied } from './loop-guard.ts'
@@ -15,7 +15,7 @@ import {
   tokenHeaderName,
 } from './message.ts'
 import { ownText, type Part, readParts } from './parts.ts'
-import { findStatus, findWords, isDelay, saysFailure } from './report-words.ts'
+import { findStatus, findWords, isDelay, saysFailure } from './report-text.ts'
 import { stampHeaderName } from './stamp.ts'
 import { type TokenClaims, testOfEnvelopeId } from './token.ts'
 

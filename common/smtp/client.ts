@@ -3,7 +3,7 @@ import { DialogueError } from '../dialogue/failure.ts'
 import type { TalkReport } from '../dialogue/talk.ts'
 import { checkAddress, type DsnRequest, type Envelope, encodeBody } from './commands.ts'
 import { type SessionOptions, SmtpDialogue } from './dialogue.ts'
-import type { Capabilities, ServerWords } from './reply.ts'
+import type { Capabilities, SmtpResponse } from './reply.ts'
 
 /**
  * The stages of one attempt, in order. With implicit TLS `tls` comes before `banner`. Without TLS there is no
@@ -40,10 +40,10 @@ export type SendResult = TalkReport & {
   /** When the mail was handed to the network, in one write: its last byte cannot have left earlier. */
   sentAtWallMs: number
   endOfDataMonotonicMs: number
-  greeting: ServerWords
+  greeting: SmtpResponse
   capabilities: Capabilities
   /** The server's words of acceptance. */
-  reply: ServerWords
+  reply: SmtpResponse
   /** The recipients that did not get it. */
   rejected: string[]
 }

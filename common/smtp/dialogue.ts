@@ -4,7 +4,7 @@ import { type Credentials, redactor } from '../dialogue/credentials.ts'
 import {
   DialogueError,
   type FailureCategory,
-  formatWords,
+  formatResponse,
   noLoginMethod,
   redacted,
 } from '../dialogue/failure.ts'
@@ -24,10 +24,10 @@ import {
 import {
   type Capabilities,
   parseCapabilities,
-  type ServerWords,
   type SmtpReply,
   SmtpReplyParser,
-  serverWords,
+  type SmtpResponse,
+  smtpResponse,
 } from './reply.ts'
 
 /**
@@ -72,18 +72,18 @@ export class SmtpDialogue {
   }
 
   /** Up to the point where the server is ready for an envelope, and knows us if we have credentials. */
-  async open(): Promise<{ greeting: ServerWords; capabilities: Capabilities }> {
+  async open(): Promise<{ greeting: SmtpResponse; capabilities: Capabilities }> {
     const opened = await this.talk.opening(() => this.#greet())
     await this.#authenticate(opened.capabilities)
     return opened
   }
 
-  async #greet(): Promise<{ greeting: ServerWords; capabilities: Capabilities }> {
+  async #greet(): Promise<{ greeting: SmtpResponse; capabilities: Capabilities }> {
     const { talk } = this
     const { tls, verify = tls !== 'opportunistic' } = this.#options
     await talk.connect()
     if (tls === 'implicit') await talk.secure(verify)
-    const greeting = this.#words(await talk.during('banner', () => this.#answer(2)))
+    const greeting = this.#response(await talk.during('banner', () => this.#answer(2)))
     let capabilities = await talk.during('ehlo', () => this.#hello())
     talk.greeted = true
     if (tls === 'required' || (tls === 'opportunistic' && capabilities.starttls)) {
@@ -109,16 +109,16 @@ export class SmtpDialogue {
     })
   }
 
-  async rcptTo(envelope: Envelope, offered: Capabilities, dsn?: DsnRequest): Promise<ServerWords> {
+  async rcptTo(envelope: Envelope, offered: Capabilities, dsn?: DsnRequest): Promise<SmtpResponse> {
     const reply = await this.talk.during('rcpt', () => this.#answer(2, rcptCommand(envelope, offered, dsn)))
-    return this.#words(reply)
+    return this.#response(reply)
   }
 
   /**
    * Sends the body. `sent` is called right before: a busy event loop learns late that a write has ended, and
    * the mail would seem to arrive before it left.
    */
-  async transmit(body: Body, sent: () => void): Promise<ServerWords> {
+  async transmit(body: Body, sent: () => void): Promise<SmtpResponse> {
     const { talk } = this
     await talk.during('data', () => this.#answer(3, 'DATA'))
     return await talk.during('accept', async () => {
@@ -129,7 +129,7 @@ export class SmtpDialogue {
       talk.channel.write(body.wire)
       const reply = await talk.channel.reply()
       talk.acceptedUnknown = false
-      return this.#words(this.#mustBe(2, reply))
+      return this.#response(this.#mustBe(2, reply))
     })
   }
 
@@ -141,7 +141,7 @@ export class SmtpDialogue {
     const { unasked } = channel
     if (unasked !== undefined && unasked.code !== 421) {
       throw new DialogueError('protocol', 'The server responded before it was asked.', {
-        reply: this.#words(unasked),
+        reply: this.#response(unasked),
       })
     }
     channel.write(`${line}\r\n`)
@@ -156,13 +156,13 @@ export class SmtpDialogue {
 
   #mustBe(replyClass: 2 | 3, reply: SmtpReply): SmtpReply {
     if (Math.floor(reply.code / 100) === replyClass) return reply
-    const words = this.#words(reply)
-    const category = this.talk.stage === 'auth' ? loginCategoryOf(serverWords(reply)) : categoryOf(words)
-    throw new DialogueError(category, this.#refusal(words), { reply: words })
+    const response = this.#response(reply)
+    const category = this.talk.stage === 'auth' ? loginCategoryOf(smtpResponse(reply)) : categoryOf(response)
+    throw new DialogueError(category, this.#refusal(response), { reply: response })
   }
 
-  #refusal(words: ServerWords): string {
-    return `The server responded ${JSON.stringify(formatWords(words))} at stage ${this.talk.stage}.`
+  #refusal(response: SmtpResponse): string {
+    return `The server responded ${JSON.stringify(formatResponse(response))} at stage ${this.talk.stage}.`
   }
 
   /** EHLO, and HELO for a server that does not know it (RFC 5321 §3.2). */
@@ -183,8 +183,8 @@ export class SmtpDialogue {
     if (Math.floor(reply.code / 100) === 2) return true
     if (reply.code === 421) this.#mustBe(2, reply)
     if (!mustHave) return false
-    const words = this.#words(reply)
-    throw new DialogueError('tls', this.#refusal(words), { reply: words })
+    const response = this.#response(reply)
+    throw new DialogueError('tls', this.#refusal(response), { reply: response })
   }
 
   async #authenticate(offered: Capabilities): Promise<void> {
@@ -211,9 +211,9 @@ export class SmtpDialogue {
   }
 
   /** Decisions are made on the reply itself. Only what is reported loses the credentials. */
-  #words(reply: SmtpReply): ServerWords {
+  #response(reply: SmtpReply): SmtpResponse {
     const lines = reply.lines.map((line) => this.#clean(line))
-    return redacted(serverWords(reply), serverWords({ ...reply, lines }).text)
+    return redacted(smtpResponse(reply), smtpResponse({ ...reply, lines }).text)
   }
 }
 
@@ -231,7 +231,7 @@ function checkCredentials({ auth, tls, verify, address }: SessionOptions): void 
 }
 
 /** The category of an unwelcome reply. The class of its code decides (RFC 5321 §4.2.1). */
-function categoryOf({ code }: ServerWords): FailureCategory {
+function categoryOf({ code }: SmtpResponse): FailureCategory {
   if (code >= 500) return 'permanent'
   return code >= 400 ? 'temporary' : 'protocol'
 }
@@ -239,7 +239,7 @@ function categoryOf({ code }: ServerWords): FailureCategory {
 /** The command or its mechanism is not accepted, at all or without TLS (RFC 4954 §6). */
 const unsupportedCodes = [500, 502, 503, 504, 530, 538]
 
-function loginCategoryOf(words: ServerWords): FailureCategory {
-  if (isForNow(words.text)) return 'temporary'
-  return unsupportedCodes.includes(words.code) ? 'unsupported' : categoryOf(words)
+function loginCategoryOf(response: SmtpResponse): FailureCategory {
+  if (isForNow(response.text)) return 'temporary'
+  return unsupportedCodes.includes(response.code) ? 'unsupported' : categoryOf(response)
 }

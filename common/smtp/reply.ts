@@ -1,7 +1,7 @@
 /** Replies of an SMTP server (RFC 5321 §4.2), read as they arrive. Pure: bytes in, replies out. */
 
 import { MailscoutError } from '../errors.ts'
-import { serverWordsMax } from '../limits.ts'
+import { responseCharsMax } from '../limits.ts'
 import { printable } from '../printable.ts'
 
 export type SmtpReply = {
@@ -13,7 +13,7 @@ export type SmtpReply = {
 }
 
 /** What is kept of a reply as evidence. */
-export type ServerWords = { code: number; enhanced?: string; text: string }
+export type SmtpResponse = { code: number; enhanced?: string; text: string }
 
 /** RFC 5321 §4.5.3.1.5 allows 512 octets a line. Some servers explain themselves at length. */
 export const replyLineBytesMax = 2 * 1024
@@ -110,9 +110,9 @@ function enhancedCode(code: number, text: string): string | undefined {
   return match !== null && Number(match[1]) === Math.floor(code / 100) ? match[0] : undefined
 }
 
-/** The reply as evidence: lines joined by a space, cut at `serverWordsMax` characters. */
-export function serverWords(reply: SmtpReply): ServerWords {
-  const text = reply.lines.join(' ').slice(0, serverWordsMax)
+/** The reply as evidence: lines joined by a space, cut at `responseCharsMax` characters. */
+export function smtpResponse(reply: SmtpReply): SmtpResponse {
+  const text = reply.lines.join(' ').slice(0, responseCharsMax)
   return reply.enhanced === undefined
     ? { code: reply.code, text }
     : { code: reply.code, enhanced: reply.enhanced, text }

@@ -1,6 +1,6 @@
 /** A coordinator's request to discover the services of a domain, and the probe's report. */
 import { type Static, Type } from 'typebox'
-import { serverWordsMax } from '../limits.ts'
+import { responseCharsMax } from '../limits.ts'
 import { DurationMs, HostName, literals, Port, strict, Uuid } from './schema.ts'
 
 /** From the request to the report. The slowest discovery takes about half of this. */
@@ -12,7 +12,7 @@ export const discoveredMax = 40
 export const DiscoveryRequest = strict({ id: Uuid, subject: Type.String({ minLength: 1, maxLength: 254 }) })
 export type DiscoveryRequest = Static<typeof DiscoveryRequest>
 
-const Sentence = Type.String({ maxLength: serverWordsMax })
+const Sentence = Type.String({ maxLength: responseCharsMax })
 export const discoverySources = ['mx', 'implicit_mx', 'srv', 'autoconfig', 'provider', 'guess'] as const
 
 const DiscoveredService = strict({

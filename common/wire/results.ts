@@ -1,6 +1,6 @@
 /** What a probe reports of its tests and of itself. */
 import { type Static, Type } from 'typebox'
-import { serverWordsMax } from '../limits.ts'
+import { responseCharsMax } from '../limits.ts'
 import { Hops } from './hops.ts'
 import {
   DurationMs,
@@ -58,7 +58,7 @@ export type TestCause = Static<typeof TestCause>
 export const Stage = strict({ name: Type.String({ maxLength: 20 }), ms: DurationMs })
 export type Stage = Static<typeof Stage>
 
-const Words = Type.String({ maxLength: serverWordsMax })
+const Text = Type.String({ maxLength: responseCharsMax })
 
 /** What a mailbox holds more of than the monitor allows. */
 export const Finding = strict({
@@ -78,13 +78,13 @@ export const Certificate = strict({
   valid_from: TimeMs,
   valid_until: TimeMs,
   /** Why clients refuse it, as the end of a sentence; left out: they take it. */
-  problem: Type.Optional(Words),
+  problem: Type.Optional(Text),
 })
 export type Certificate = Static<typeof Certificate>
 
 export const ResultDetail = strict({
   /** What the mail server said, in its own words. */
-  server_words: Type.Optional(Words),
+  server_words: Type.Optional(Text),
   /** The stage of the dialogue that failed. */
   stage: Type.Optional(Type.String({ maxLength: 20 })),
   /** The mail server spoken to, name and address. */
@@ -95,9 +95,9 @@ export const ResultDetail = strict({
   attempts: Type.Optional(Type.Integer({ minimum: 0 })),
   /** A bounce's status and diagnostic. */
   dsn_status: Type.Optional(Type.String({ maxLength: 20 })),
-  dsn_words: Type.Optional(Words),
+  dsn_words: Type.Optional(Text),
   /** Why the outcome is what it is, for people. */
-  reason: Type.Optional(Words),
+  reason: Type.Optional(Text),
   clock_suspect: Type.Optional(Type.Boolean()),
   /** When the responder received the first copy, if the delivery was repeated. */
   first_stamp_at: Type.Optional(TimeMs),

@@ -69,7 +69,7 @@ export async function collectReference(app: FastifyInstance, version: string): P
       },
     },
     transform: ({ schema = {}, url, route }) => {
-      const { params, querystring, body, response = {}, ...words } = schema as RouteSchema
+      const { params, querystring, body, response = {}, ...text } = schema as RouteSchema
       const needsKey = url.startsWith('/v1')
       const parts = {
         ...(params && { params: withoutExamples(params) }),
@@ -79,7 +79,7 @@ export async function collectReference(app: FastifyInstance, version: string): P
         ...(needsKey && { security: [{ key: [] }] }),
         response: describedAnswers(needsKey ? { ...response, default: ProblemSchema } : response),
       }
-      return { schema: { ...words, ...parts }, url }
+      return { schema: { ...text, ...parts }, url }
     },
   })
 }

@@ -9,17 +9,17 @@ import { printSignInLink } from './sign-in.ts'
 type Command = (options: CoordinatorOptions) => Promise<void>
 
 /** Undefined without words. Throws CONFIG_INVALID. */
-export function readCommand(words: readonly string[]): Command | undefined {
-  const [name, file = ''] = words
-  const hasFile = words.length === 2 && /^[^-]/.test(file)
+export function readCommand(args: readonly string[]): Command | undefined {
+  const [name, file = ''] = args
+  const hasFile = args.length === 2 && /^[^-]/.test(file)
   if (name === undefined) return undefined
   if (name === 'backup' && hasFile) return (options) => backUp(options, resolve(file))
   if (name === 'restore' && hasFile) return (options) => restore(options, resolve(file))
-  if (name === 'move' && words.length === 1) return move
-  if (name === 'rotate-secrets' && words.length === 1) return runRotation
-  if (name === 'sign-in' && words.length === 1) return printSignInLink
+  if (name === 'move' && args.length === 1) return move
+  if (name === 'rotate-secrets' && args.length === 1) return runRotation
+  if (name === 'sign-in' && args.length === 1) return printSignInLink
   throw new MailscoutError(
     'CONFIG_INVALID',
-    `Unknown command ${words.join(' ')}. Use sign-in, rotate-secrets, backup FILE, restore FILE or move`,
+    `Unknown command ${args.join(' ')}. Use sign-in, rotate-secrets, backup FILE, restore FILE or move`,
   )
 }

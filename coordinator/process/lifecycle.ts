@@ -4,7 +4,7 @@ import { setFlagsFromString } from 'node:v8'
 import { errorMessage, isMailscoutError } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import { systemRuntime } from '../../common/runtime.ts'
-import { unreadWords } from '../../common/setting-names.ts'
+import { unreadText } from '../../common/setting-names.ts'
 import type { CoordinatorOptions } from '../app.ts'
 import type { CoordinatorConfig } from '../config.ts'
 import { isUnhandledDriverError } from '../store/db/errors.ts'
@@ -41,7 +41,7 @@ export async function runProcess(
 
   const prepare: Prepare = (config, logger) => {
     log = logger
-    for (const setting of config.unread) logger.warn(unreadWords(setting))
+    for (const setting of config.unread) logger.warn(unreadText(setting))
     for (const warning of config.network.proxies.warnings) logger.warn(warning)
     // Readable by others, because the embedded server runs as another user; the keys are in a folder of their
     // own.

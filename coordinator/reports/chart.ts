@@ -1,7 +1,7 @@
 /** The median and 95th percentile of each day as inline SVG. Its labels are HTML, so they do not shrink. */
 
 import type { Report } from '../contract/history/reports.ts'
-import { dateWords } from '../core/text/dates.ts'
+import { dateText } from '../core/text/dates.ts'
 import { measured } from '../core/text/numbers.ts'
 import { type Html, html } from '../html.ts'
 
@@ -46,6 +46,6 @@ export function chart({ days }: Report['delivery'], title: string): Html {
 <path class="p95" d="${pathOf(days, 'p95_ms', topMs)}"/>
 <path class="p50" d="${pathOf(days, 'p50_ms', topMs)}"/>
 </svg>
-<div class="dates">${dates.map((date) => html`<span>${dateWords(date).replace(/ \d+$/, '')}</span>`)}</div>
+<div class="dates">${dates.map((date) => html`<span>${dateText(date).replace(/ \d+$/, '')}</span>`)}</div>
 </figure>`
 }

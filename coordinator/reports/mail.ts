@@ -2,7 +2,7 @@
 import { domainOf } from '../../common/mail/headers.ts'
 import { automaticHeaders, literal } from '../channels/email/render.ts'
 import type { Report } from '../contract/history/reports.ts'
-import { doubtWords, lengthWords, periodName, targetWords, uptimeWords } from '../core/reports/words.ts'
+import { doubtText, lengthText, periodName, targetText, uptimeText } from '../core/reports/text.ts'
 import { amount } from '../core/text/numbers.ts'
 import type { Branding } from '../store/access/branding.ts'
 import { csvType, reportCsv } from './csv.ts'
@@ -10,16 +10,16 @@ import { pageHeaders, renderReport, titleOf } from './page.ts'
 
 export function reportMail(report: Report, branding: Branding, from: string, recipients: readonly string[]) {
   const name = `report-${periodName(report)}`
-  const target = targetWords(report)
+  const target = targetText(report)
   const lines = [
     titleOf(report),
     '',
-    `Uptime: ${uptimeWords(report.uptime)}`,
+    `Uptime: ${uptimeText(report.uptime)}`,
     target,
     `Outages: ${amount(report.outages)}`,
-    `Downtime: ${report.down_s === 0 ? 'none' : lengthWords(report.down_s)}`,
+    `Downtime: ${report.down_s === 0 ? 'none' : lengthText(report.down_s)}`,
     `Open warnings: ${amount(report.findings.length)}`,
-    doubtWords(report),
+    doubtText(report),
     '',
     `The full report is attached. Open ${name}.html in a browser to read it, print it or save it as a PDF.`,
     branding.name && `\n${branding.name}`,

@@ -2,8 +2,8 @@
 import { join } from 'node:path'
 import type { Report } from '../contract/history/reports.ts'
 import { kindName } from '../core/monitors/mail-system.ts'
-import { doubtWords, lengthWords, periodWords, targetWords, uptimeWords } from '../core/reports/words.ts'
-import { timeWords } from '../core/text/dates.ts'
+import { doubtText, lengthText, periodText, targetText, uptimeText } from '../core/reports/text.ts'
+import { timeText } from '../core/text/dates.ts'
 import { amount, measured, several } from '../core/text/numbers.ts'
 import { type Html, html, inlineStyle } from '../html.ts'
 import type { Branding } from '../store/access/branding.ts'
@@ -13,7 +13,7 @@ const { style, policy } = inlineStyle(join(import.meta.dirname, 'report.css'), '
 export const pageHeaders = { 'content-type': 'text/html; charset=utf-8', 'content-security-policy': policy }
 
 export const titleOf = (report: Report): string =>
-  `Mail service report: ${report.customer_name}, ${periodWords(report)}`
+  `Mail service report: ${report.customer_name}, ${periodText(report)}`
 
 export function renderReport(report: Report, { name, logo }: Branding): string {
   const { customer_name, complete, to, created_at, time_zone } = report
@@ -27,7 +27,7 @@ ${style}
 <main>
 <header>
 <div><p class="quiet">Mail service report</p><h1 dir="auto">${customer_name}</h1>
-<p class="period">${periodWords(report)}${complete ? null : `, until ${timeWords(to, time_zone)}`}</p>
+<p class="period">${periodText(report)}${complete ? null : `, until ${timeText(to, time_zone)}`}</p>
 </div>
 <p class="brand">${logo && html`<img src="${logo}" alt="">`}
 ${name && html`<span dir="auto">${name}</span>`}</p>
@@ -44,7 +44,7 @@ ${warnings(report)}
 <p>Uptime is the share of the observed time in which a monitor was up. An outage starts and ends between two
 tests: it is counted from the last passed test to the next one, and uptime is rounded down.
 ${report.monitors.length > 1 ? 'Outages and downtime are added up over all monitors.' : null}</p>
-<p>Times are in ${time_zone}. Created on ${timeWords(created_at, time_zone)}.</p>
+<p>Times are in ${time_zone}. Created on ${timeText(created_at, time_zone)}.</p>
 </footer>
 </main>
 </html>
@@ -55,18 +55,18 @@ const figure = (term: string, value: string) => html`<div><dt>${term}</dt><dd>${
 
 function summary(report: Report): Html {
   const { uptime, target_met, outages, down_s, delivery, response, monitors } = report
-  const [target, doubt] = [targetWords(report), doubtWords(report)]
+  const [target, doubt] = [targetText(report), doubtText(report)]
   const missed = monitors.filter((monitor) => monitor.target_met === false).length
   const ofAll = `${amount(missed)} of ${several(monitors.length, 'monitor')}`
   const tone = target_met === null ? '' : target_met ? 'good' : 'bad'
   const [what, { p50_ms }] = delivery.p50_ms === null ? ['response', response] : ['delivery', delivery]
   return html`<section class="summary" aria-label="Summary">
 <div><p class="quiet">${monitors.length > 1 ? 'Average uptime' : 'Uptime'}</p>
-<p class="uptime">${uptimeWords(uptime)}</p>
+<p class="uptime">${uptimeText(uptime)}</p>
 ${target && html`<p class="target ${tone}">${target}</p>`}</div>
 <dl>
 ${figure('Outages', amount(outages))}
-${figure('Downtime', down_s === 0 ? 'None' : lengthWords(down_s))}
+${figure('Downtime', down_s === 0 ? 'None' : lengthText(down_s))}
 ${figure(`Median ${what} time`, measured(p50_ms))}
 </dl>
 ${missed > 0 && monitors.length > 1 ? html`<p class="note">${ofAll} missed the target.</p>` : null}
@@ -93,14 +93,14 @@ const section = (title: string, ...parts: (Html | null)[]) =>
   html`<section><h2>${title}</h2>${parts}</section>`
 const remark = (text: string) => html`<p class="quiet">${text}</p>`
 const withNote = (text: string, note: string) => html`<bdi>${text}</bdi><small dir="auto">${note}</small>`
-const lengthOrDash = (lengthS: number | null) => (lengthS ? lengthWords(lengthS) : '–')
+const lengthOrDash = (lengthS: number | null) => (lengthS ? lengthText(lengthS) : '–')
 
 function monitors(report: Report): Html {
   const rows = report.monitors.map(({ name, kind, deleted, uptime, target_met, ...one }) => [
     withNote(name, `${kindName(kind)}${deleted ? ', since deleted' : ''}`),
     target_met === false
-      ? html`<span class="bad">${uptimeWords(uptime)}<small>below target</small></span>`
-      : uptimeWords(uptime),
+      ? html`<span class="bad">${uptimeText(uptime)}<small>below target</small></span>`
+      : uptimeText(uptime),
     amount(one.outages),
     lengthOrDash(one.down_s),
     measured(one.p50_ms),
@@ -124,10 +124,10 @@ function incidents({ incidents, incidents_total, time_zone }: Report): Html {
   if (incidents.length === 0) return section('Incidents', remark('None in this period.'))
   const rows = incidents.map(({ monitor_name, cause, confirmed, started_at, ended_at, ...one }) => [
     withNote(monitor_name, confirmed ? cause : `Unconfirmed: ${cause}`),
-    html`<time>${timeWords(started_at, time_zone)}</time>`,
-    `${lengthWords(one.duration_s)}${ended_at === null ? ', ongoing' : ''}`,
+    html`<time>${timeText(started_at, time_zone)}</time>`,
+    `${lengthText(one.duration_s)}${ended_at === null ? ', ongoing' : ''}`,
     lengthOrDash(one.down_s),
-    one.acknowledged_after_s === null ? '–' : lengthWords(one.acknowledged_after_s),
+    one.acknowledged_after_s === null ? '–' : lengthText(one.acknowledged_after_s),
   ])
   const isReduced = incidents.some(({ down_s, duration_s }) => down_s < duration_s)
   return section(
@@ -146,8 +146,8 @@ function maintenance({ maintenance, time_zone }: Report): Html | null {
   if (maintenance.length === 0) return null
   const rows = maintenance.map(({ name, monitors, from, to }) => [
     withNote(name, monitors === null ? 'all monitors' : several(monitors, 'monitor')),
-    html`<time>${timeWords(from, time_zone)}</time>`,
-    lengthWords((Date.parse(to) - Date.parse(from)) / 1000),
+    html`<time>${timeText(from, time_zone)}</time>`,
+    lengthText((Date.parse(to) - Date.parse(from)) / 1000),
   ])
   return section('Maintenance', table(['Window', 'Started', '>Duration'], rows))
 }
@@ -162,7 +162,7 @@ function excluded(report: Report): Html | null {
   ]
   const rows = times
     .filter(([, , lengthS]) => lengthS > 0)
-    .map(([reason, meaning, lengthS]) => [withNote(reason, meaning), lengthWords(lengthS)])
+    .map(([reason, meaning, lengthS]) => [withNote(reason, meaning), lengthText(lengthS)])
   if (rows.length === 0) return null
   const sum = report.monitors.length > 1 ? ' It is added up over all monitors.' : ''
   return section(
@@ -175,7 +175,7 @@ function excluded(report: Report): Html | null {
 function warnings({ findings, time_zone }: Report): Html {
   const rows = findings.map(({ monitor_name, text, since }) => [
     withNote(monitor_name, text),
-    html`<time>${timeWords(since, time_zone)}</time>`,
+    html`<time>${timeText(since, time_zone)}</time>`,
   ])
   return section(
     'Open warnings',

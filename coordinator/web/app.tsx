@@ -14,10 +14,10 @@ import { Waiting } from './parts/panel.tsx'
 import { ThemeContext, useTheme } from './parts/theme.ts'
 import { useEntrance } from './state/entrance.ts'
 import { type Opening, type Session, SessionProvider, useLiveSession, useSession } from './state/session.tsx'
+import { statusSentence, tabTitle } from './text/headline.ts'
+import { showTimesIn, type Zone } from './text/time.ts'
+import type { Tone } from './text/verdicts.ts'
 import { SignIn } from './views/sign-in.tsx'
-import { statusSentence, tabTitle } from './words/headline.ts'
-import { showTimesIn, type Zone } from './words/time.ts'
-import type { Tone } from './words/verdicts.ts'
 
 export function App() {
   const { entrance, sentence, round, begin, onRead, signIn, signOut } = useEntrance()

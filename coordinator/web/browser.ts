@@ -1,5 +1,5 @@
 /** The dashboard's runtime: only this module reads the clock, draws random numbers or stores anything. */
-import type { Zone } from './words/time.ts'
+import type { Zone } from './text/time.ts'
 
 export const browser = {
   wallMs: (): number => Date.now(),

@@ -1,7 +1,7 @@
 /** Carries out the check of a service, and says what it means for the test. */
 
 import { type Credentials, credentialsOf } from '../../common/dialogue/credentials.ts'
-import { saidIn } from '../../common/dialogue/failure.ts'
+import { responseIn } from '../../common/dialogue/failure.ts'
 import { formatDuration } from '../../common/durations.ts'
 import { isService, type ServiceKind } from '../../common/monitor-types/kinds.ts'
 import { instantNow, type Runtime, randomFraction, sleep } from '../../common/runtime.ts'
@@ -79,7 +79,7 @@ export function createChecker(options: CheckerOptions): Checker {
         if (!isOfKind(plan, 'pop3')) return await session()
         return await turns.run({ ...plan.target, user: login.user }, waitMsMax, session)
       } catch (error) {
-        if (retries === lockedRetries || !lockedCode.test(saidIn(error))) throw error
+        if (retries === lockedRetries || !lockedCode.test(responseIn(error))) throw error
         await sleep(runtime, ((1 + randomFraction(runtime)) * waitMsMax) / 2, how.signal)
       }
     }
@@ -116,7 +116,7 @@ export function createChecker(options: CheckerOptions): Checker {
         if (auth === undefined) return failed(failure)
         logins.failed(plan, failure.outcome, startedAt.monotonicMs)
         if (failure.detail.stage !== 'auth') return failed(failure)
-        return loginFailed(failure, saidIn(error), logins.delayS(plan))
+        return loginFailed(failure, responseIn(error), logins.delayS(plan))
       }
     },
   }
@@ -126,11 +126,11 @@ export function createChecker(options: CheckerOptions): Checker {
  * The response code for a login that comes too early is optional. Without any code, only the coordinator can
  * tell whether the delay was the cause: it knows when the other locations logged in.
  */
-function loginFailed(failure: Failure, words: string, delayS: number | undefined): CheckOutcome {
+function loginFailed(failure: Failure, response: string, delayS: number | undefined): CheckOutcome {
   const detail = { ...failure.detail, ...(delayS ? { login_delay_s: delayS } : {}) }
-  if (loginDelayCode.test(words))
+  if (loginDelayCode.test(response))
     return skipped({ ...failure, detail: { ...detail, login_skipped: 'delay' } })
-  return failed(words === '' || anyCode.test(words) ? failure : { ...failure, detail })
+  return failed(response === '' || anyCode.test(response) ? failure : { ...failure, detail })
 }
 
 const skipped = (seen: Pick<Failure, 'stages' | 'detail' | 'reached'>): CheckOutcome =>

@@ -28,16 +28,16 @@ const exitCodes: Record<Status, number> = { OK: 0, WARNING: 1, CRITICAL: 2, UNKN
 
 /** Never rejects: a crash would exit with 1, which Nagios reads as WARNING. */
 export async function runCheck(
-  words: readonly string[],
+  text: readonly string[],
   machine: Machine,
 ): Promise<{ output: string; exitCode: number }> {
-  if (words.some((word) => ['--help', '-h', 'help'].includes(word))) return { output: help, exitCode: 0 }
+  if (text.some((word) => ['--help', '-h', 'help'].includes(word))) return { output: help, exitCode: 0 }
   const finish = (report: Report, args?: Arguments) => ({
-    output: words.includes('--json') ? formatJson(report) : formatText(report, args),
+    output: text.includes('--json') ? formatJson(report) : formatText(report, args),
     exitCode: exitCodes[report.status],
   })
   try {
-    const args = parseArguments(words)
+    const args = parseArguments(text)
     return finish(await check(args, machine), args)
   } catch (error) {
     return finish({ status: 'UNKNOWN', summary: oneLine(errorMessage(error)), services: [], notes: [] })

@@ -90,6 +90,6 @@ export function supports(
 export function imapMessage(error: unknown): string {
   const outdated = explainTls(error)
   if (outdated !== undefined) return `TLS failed: ${outdated}`
-  const words = error instanceof Error && 'responseText' in error ? String(error.responseText ?? '') : ''
-  return printable(words === '' ? errorMessage(error) : `${errorMessage(error)}: ${words}`).slice(0, 300)
+  const text = error instanceof Error && 'responseText' in error ? String(error.responseText ?? '') : ''
+  return printable(text === '' ? errorMessage(error) : `${errorMessage(error)}: ${text}`).slice(0, 300)
 }

@@ -40,10 +40,10 @@ export const isRefusal = (error: unknown): boolean =>
   error instanceof Error &&
   'authenticationFailed' in error &&
   error.authenticationFailed === true &&
-  !isForNow(wordsOf(error))
+  !isForNow(textOf(error))
 
 /** imapflow keeps the server's code apart from its words. */
-const wordsOf = (error: Error & { serverResponseCode?: unknown; responseText?: unknown }): string =>
+const textOf = (error: Error & { serverResponseCode?: unknown; responseText?: unknown }): string =>
   `[${error.serverResponseCode ?? ''}] ${error.responseText ?? ''}`
 
 /**

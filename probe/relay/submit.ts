@@ -1,6 +1,6 @@
 /** One SMTP session with the relay. */
 import type { Credentials } from '../../common/dialogue/credentials.ts'
-import { DialogueFailure, formatWords, type StageTime } from '../../common/dialogue/failure.ts'
+import { DialogueFailure, formatResponse, type StageTime } from '../../common/dialogue/failure.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { type Instant, instantNow, type Runtime } from '../../common/runtime.ts'
 import { machineName, submitMail } from '../../common/smtp/submit.ts'
@@ -48,14 +48,14 @@ export async function submitToRelay(
       ...{ envelope: { from, to }, message: Buffer.from(text) },
       dsn: envid === undefined ? undefined : { envid, notify: ['FAILURE', 'DELAY'] },
     })
-    const words = formatWords(reply).slice(0, textCharsMax)
+    const words = formatResponse(reply).slice(0, textCharsMax)
     return { ok: true, at: instantNow(runtime), stages: relayStages(stages), words }
   } catch (error) {
     const { stage = 'connect', stages = [], reply } = error instanceof DialogueFailure ? error : {}
     return {
       ...{ ok: false, stages: relayStages(stages), stage: relayStage(stage), smtpStage: stage },
       code: reply?.code,
-      words: (reply?.code === undefined ? errorMessage(error) : formatWords(reply)).slice(0, textCharsMax),
+      words: (reply?.code === undefined ? errorMessage(error) : formatResponse(reply)).slice(0, textCharsMax),
     }
   }
 }

@@ -1,9 +1,9 @@
 /** What an attempt says about the mail system where it fails: its outcome, and the evidence for it. */
 import { isIP } from 'node:net'
 import type { TlsReport } from '../../common/dialogue/certificate.ts'
-import { DialogueFailure, formatWords, saidIn } from '../../common/dialogue/failure.ts'
+import { DialogueFailure, formatResponse, responseIn } from '../../common/dialogue/failure.ts'
 import { errorMessage, isMailscoutError } from '../../common/errors.ts'
-import { serverWordsMax } from '../../common/limits.ts'
+import { responseCharsMax } from '../../common/limits.ts'
 import type { Tried } from '../../common/smtp/try-hosts.ts'
 import type { Reach, ResultDetail } from '../../common/wire/results.ts'
 import { isAboutUs } from './refusal.ts'
@@ -36,8 +36,8 @@ function evaluationOf(error: DialogueFailure): Pick<Failure, 'outcome' | 'perman
   const aboutUs =
     reply !== undefined &&
     (stage === 'auth'
-      ? isAboutUs(undefined, saidIn(error).replaceAll(securityCode, ''))
-      : isAboutUs(reply.enhanced, saidIn(error)))
+      ? isAboutUs(undefined, responseIn(error).replaceAll(securityCode, ''))
+      : isAboutUs(reply.enhanced, responseIn(error)))
   switch (category) {
     case 'permanent':
       if (stage === 'auth') return { outcome: 'auth', permanent: false }
@@ -79,7 +79,7 @@ export function detailOf(error: DialogueFailure): ResultDetail {
   return {
     reason: bounded(reason),
     stage: error.stage,
-    ...(error.reply === undefined ? {} : { server_words: bounded(formatWords(error.reply)) }),
+    ...(error.reply === undefined ? {} : { server_words: bounded(formatResponse(error.reply)) }),
     ...(at === undefined ? {} : serverAt({ ...at, tls: error.tls })),
   }
 }
@@ -98,4 +98,4 @@ export function serverAt(server: {
   }
 }
 
-export const bounded = (text: string, charsMax = serverWordsMax): string => text.slice(0, charsMax)
+export const bounded = (text: string, charsMax = responseCharsMax): string => text.slice(0, charsMax)

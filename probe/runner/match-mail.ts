@@ -3,7 +3,7 @@
  * the ENVID of a bounce, names the trip. A mail is `recorded` only once the journal or the spool holds what
  * it says.
  */
-import { lateMailMsMax, serverWordsMax, timeMsMax } from '../../common/limits.ts'
+import { lateMailMsMax, responseCharsMax, timeMsMax } from '../../common/limits.ts'
 import type { Logger } from '../../common/log.ts'
 import { type InboundMail, readReturnedMail } from '../../common/mail/inbound-mail.ts'
 import type { Runtime } from '../../common/runtime.ts'
@@ -199,9 +199,9 @@ function reportDetail(report: Extract<InboundMail, { kind: 'bounce' | 'delayed' 
     reason:
       `A server reports that the message ${what}${remoteMta === undefined ? '' : ` (${remoteMta})`}.`.slice(
         0,
-        serverWordsMax,
+        responseCharsMax,
       ),
     ...(status === undefined ? {} : { dsn_status: status.slice(0, 20) }),
-    ...(diagnostic === undefined ? {} : { dsn_words: diagnostic.slice(0, serverWordsMax) }),
+    ...(diagnostic === undefined ? {} : { dsn_words: diagnostic.slice(0, responseCharsMax) }),
   }
 }

@@ -9,9 +9,9 @@
  * test/unit/probe/refusal.test.ts. The wordings come from what providers and mail servers document: Gmail,
  * Microsoft, Yahoo, Apple, GMX, Orange, Comcast, Proofpoint, Mimecast, Postfix, Exim, Sendmail and others.
  */
-import { serverWordsMax } from '../../common/limits.ts'
-import { findStatus } from '../../common/mail/report-words.ts'
-import { anyOf, wordsInTurn } from '../../common/patterns.ts'
+import { responseCharsMax } from '../../common/limits.ts'
+import { findStatus } from '../../common/mail/report-text.ts'
+import { anyOf, textInTurn } from '../../common/patterns.ts'
 
 type Rule = { kind: string; isAboutUs: boolean; status?: RegExp; words?: readonly RegExp[] }
 
@@ -52,13 +52,13 @@ const rules: readonly Rule[] = [
     kind: 'a filter, a blocklist look-up or the configuration is out of order',
     isAboutUs: false,
     words: [
-      wordsInTurn(30, filter, outOfOrder),
-      wordsInTurn(
+      textInTurn(30, filter, outOfOrder),
+      textInTurn(
         30,
         'unable to|cannot|could not|failed to|error',
         `(connect|contact|reach|run|scan|talk)\\w*.{0,30}\\b(${filter})`,
       ),
-      wordsInTurn(
+      textInTurn(
         12,
         'dnsbl|rbl|uribl|(black|block) ?list',
         `(look-?up|query|queries).{0,12}\\b(${outOfOrder}|refused)`,
@@ -159,8 +159,8 @@ const rules: readonly Rule[] = [
       /spam|\b(virus|unsolicited|ube|phishing|malware|junk|bulk)\b/i,
       /\bcontent\b(?!-)|\bmime\b|\bcompliant\b|\bfrom: |\bmessage (filtered|not allowed)\b/i,
       /\b(rejecting|banned|illegal|suspicious|dangerous)\b.{0,30}\battachment/i,
-      wordsInTurn(30, 'headers?', 'rfc|not|missing|based|error|content|rejected|too'),
-      wordsInTurn(30, 'invalid|duplicate|improper|8-bit|multiple', 'headers?'),
+      textInTurn(30, 'headers?', 'rfc|not|missing|based|error|content|rejected|too'),
+      textInTurn(30, 'invalid|duplicate|improper|8-bit|multiple', 'headers?'),
     ],
   },
   {
@@ -168,7 +168,7 @@ const rules: readonly Rule[] = [
     isAboutUs: true,
     words: [
       /\b(rate|frequency) limit(ed)?\b(?! for)|\bconnection rate\b/i,
-      wordsInTurn(40, 'too (many|much)', 'from|this (ip|hour)|per connection|errors?|\\w+ recipients'),
+      textInTurn(40, 'too (many|much)', 'from|this (ip|hour)|per connection|errors?|\\w+ recipients'),
       /\bper (connection|session|minute|hour|day)\b|\bunexpected volume\b/i,
       /^(421 )?(4\.7\.0 )?(error: )?too many connections$/i,
     ],
@@ -194,14 +194,14 @@ const rules: readonly Rule[] = [
     kind: 'a client that may not connect or send',
     isAboutUs: true,
     words: [
-      wordsInTurn(80, client, refused),
+      textInTurn(80, client, refused),
       /\bnot allowed to connect\b|\bno access from\b|\bips?\b|\bopen proxy\b/i,
     ],
   },
   {
     kind: 'this mail is unwanted, and nothing is said against its recipient',
     isAboutUs: true,
-    words: [wordsInTurn(12, 'e?mail|message', 'rejected'), wordsInTurn(20, 'reject\\w*', 'e?mail|message')],
+    words: [textInTurn(12, 'e?mail|message', 'rejected'), textInTurn(20, 'reject\\w*', 'e?mail|message')],
   },
   {
     kind: 'a policy, or a demand on the session (RFC 3463: X.7, X.5)',
@@ -225,10 +225,10 @@ const blocklistHost = anyOf(
  * Without addresses, links and host names, which say nothing of the reason: a customer's server may well be
  * called spamfilter.example. A link that asks about an IP address still shows that it is about one.
  */
-function withoutNames(words: string): string {
+function withoutNames(text: string): string {
   const host = (name: string) => (blocklistHost.test(name) ? 'dnsbl' : '-')
-  return words
-    .slice(0, serverWordsMax)
+  return text
+    .slice(0, responseCharsMax)
     .replace(/[^\s<>()[\]:,;"]+@[\w.-]+/g, '@')
     .replace(
       /\bhttps?:\/\/([\w.-]+)\S*/gi,
@@ -239,7 +239,7 @@ function withoutNames(words: string): string {
     .trim()
 }
 
-/** `status`: the enhanced status code, where there is one. `words`: all the server said. */
+/** `status`: the enhanced status code, where there is one. `text`: all the server said. */
 export function isAboutUs(status: string | undefined, words: string): boolean {
   const text = withoutNames(words)
   // Who passes a refusal on may know less than its words: 5.0.0 beside `550 5.7.26 …`.

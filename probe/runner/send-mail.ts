@@ -3,7 +3,7 @@
  * mail: token, Message-ID and date come from the trip, and Ed25519 signs the same words in the same way.
  */
 
-import { DialogueFailure, formatWords } from '../../common/dialogue/failure.ts'
+import { DialogueFailure, formatResponse } from '../../common/dialogue/failure.ts'
 import { domainOf } from '../../common/mail/headers.ts'
 import { envelopeId } from '../../common/mail/token.ts'
 import { instantNow, type Runtime } from '../../common/runtime.ts'
@@ -116,7 +116,7 @@ function sentOf(delivered: Delivered, begunAt: Instant): Sent {
     at: { wallMs: delivered.sentAtWallMs, monotonicMs: delivered.endOfDataMonotonicMs },
     // For looking up names, and for addresses that did not answer.
     stages: [{ name: 'route', ms: routeMs }, ...delivered.stages],
-    detail: { server_words: bounded(formatWords(delivered.reply)), ...serverAt(delivered) },
+    detail: { server_words: bounded(formatResponse(delivered.reply)), ...serverAt(delivered) },
     reached: reachOf(delivered),
   }
 }

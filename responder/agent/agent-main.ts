@@ -14,11 +14,11 @@ import { requestMsMax } from './mailbox.ts'
 type Options = { file: string | undefined; once: boolean }
 
 /** The words behind `agent` on the command line. */
-export function readAgentOptions(words: readonly string[]): Options | { fault: string } {
-  const [file, ...rest] = words.filter((word) => word !== '--once')
+export function readAgentOptions(args: readonly string[]): Options | { fault: string } {
+  const [file, ...rest] = args.filter((word) => word !== '--once')
   return rest.length > 0 || file?.startsWith('-')
     ? { fault: 'agent takes one FILE at most, and --once' }
-    : { file, once: words.includes('--once') }
+    : { file, once: args.includes('--once') }
 }
 
 /** Throws CONFIG_INVALID, and with `once` whatever kept a mail from being answered. */

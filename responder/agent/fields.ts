@@ -66,7 +66,7 @@ export class Fields {
     }
   }
 
-  fault(name: string, words: string): void {
-    this.#errors.push(`${this.#path}${name}: ${words}`)
+  fault(name: string, text: string): void {
+    this.#errors.push(`${this.#path}${name}: ${text}`)
   }
 }

@@ -37,8 +37,8 @@ const restMsDefault = 30 * secondMs
 class GraphRefusal extends Error {
   readonly status: number
 
-  constructor(status: number, words: string) {
-    super(words)
+  constructor(status: number, text: string) {
+    super(text)
     this.status = status
   }
 }
@@ -153,10 +153,10 @@ export class GraphMailbox implements Mailbox {
     const { status, headers } = response
     const said = (await response.json().catch(() => null)) as { error?: Record<string, unknown> } | null
     const why = [status, said?.error?.code, said?.error?.message].filter(Boolean).join(' ')
-    const words = `Graph responded ${printable(why).slice(0, 500)}`
+    const text = `Graph responded ${printable(why).slice(0, 500)}`
     const retryAfter = headers.get('retry-after')
-    if (status !== 429 && retryAfter === null) throw new GraphRefusal(status, words)
-    throw new Rest(words, Math.min(Number(retryAfter) * secondMs || restMsDefault, hourMs))
+    if (status !== 429 && retryAfter === null) throw new GraphRefusal(status, text)
+    throw new Rest(text, Math.min(Number(retryAfter) * secondMs || restMsDefault, hourMs))
   }
 
   async #fetch(url: string, method: string, body: string | undefined): Promise<Response> {

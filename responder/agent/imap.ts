@@ -173,14 +173,14 @@ export class ImapMailbox implements Mailbox {
   }
 
   #loginError(server: Server, { category, message }: DialogueError | DialogueFailure): Error {
-    const words = `${this.#account.user} cannot log in at ${server.host} port ${server.port}. ${message}`
+    const text = `${this.#account.user} cannot log in at ${server.host} port ${server.port}. ${message}`
     if (typeof this.#secret !== 'string') this.#secret.forget()
-    if (typeof this.#secret !== 'string' || category !== 'permanent') return new Error(words)
+    if (typeof this.#secret !== 'string' || category !== 'permanent') return new Error(text)
     const startedMs = this.#runtime.monotonicMs()
     const attempt = { startedMs, confirmAtMs: startedMs + confirmAfterMs }
     const backoff = afterFailedLogin(this.#backoffs.get(server), attempt)
     this.#backoffs.set(server, backoff)
-    return new Rest(words, Math.round(backoff.nextAtMs - startedMs))
+    return new Rest(text, Math.round(backoff.nextAtMs - startedMs))
   }
 }
 

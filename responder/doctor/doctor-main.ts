@@ -20,12 +20,12 @@ export type DoctorOptions = { environment: Environment; runtime: Runtime; progra
 
 const runMsMax = 30_000
 
-/** `words`: behind `doctor` on the command line. Status 1: there is a fault. */
+/** `args`: behind `doctor` on the command line. Status 1: there is a fault. */
 export async function runDoctor(
-  words: readonly string[],
+  args: readonly string[],
   { environment, runtime, program }: DoctorOptions,
 ): Promise<{ words: string; status: 0 | 1 | 64 }> {
-  const [asked, ...rest] = words.filter((word) => word !== '--send')
+  const [asked, ...rest] = args.filter((word) => word !== '--send')
   if (rest.length > 0) return { words: 'doctor takes one user at most\n', status: 64 }
   const here = async () => (await selfCheck(environment, runtime)).map(findingLines).join('')
   if (asked === '--here') return ended(await here())
@@ -44,7 +44,7 @@ export async function runDoctor(
     sections[0]?.findings.push(
       remark('MAILSCOUT_RESPONDER_CONFIG is set in your shell. Mail servers do not pass it to a pipe.'),
     )
-  if (words.includes('--send')) sections.push(await tripSection(environment, runtime))
+  if (args.includes('--send')) sections.push(await tripSection(environment, runtime))
   const text = sections.map(sectionText).join('\n')
   const last = 'No problems found. Now press "Test now" on the dashboard.'
   return ended(text, /^FAULT/m.test(text) ? 'Fix the first problem: it may cause the others.' : last)

@@ -28,7 +28,7 @@ export type DoctorParts = {
 export type Section = { title: string; findings: Finding[]; checked?: string }
 
 /** The words that make the responder look at itself. */
-export const selfCheckWords = 'doctor --here'
+export const selfCheckText = 'doctor --here'
 
 export function examine({ files, uid, runAs }: DoctorParts, named?: Pipe): Section[] {
   const server = findMailServer(files)
@@ -100,8 +100,8 @@ const program = /(?<![^\s'"])(?:[^\s'"=<>|;&]*\/)?mailscout-responder[^\s'"/|;&]
 
 /** `… mailscout-responder || exit 75` → `… mailscout-responder doctor --here || exit 75` */
 export function asSelfCheck(command: string): string {
-  if (!program.test(command)) return `${command} ${selfCheckWords}`
-  return command.replace(program, `$& ${selfCheckWords}`).replace(/(--here)\s+pipe\b/, '$1')
+  if (!program.test(command)) return `${command} ${selfCheckText}`
+  return command.replace(program, `$& ${selfCheckText}`).replace(/(--here)\s+pipe\b/, '$1')
 }
 
 /** What this mail server asks of a pipe before it runs it. */
@@ -187,13 +187,13 @@ function smrshOf(
 }
 
 function notStarted({ status, stdout, stderr }: Ended, { file }: Pipe, user: User, path: string): Finding {
-  const words = plainText(`${stderr} ${stdout}`, 300) || `status ${status}, no output`
-  if (/returns genuine Mailscout test mails/.test(words))
+  const text = plainText(`${stderr} ${stdout}`, 300) || `status ${status}, no output`
+  if (/returns genuine Mailscout test mails/.test(text))
     return failed('The installed program is older than this one.', 'Replace it with the new version.')
-  const found = `The responder does not start as ${user.name} with the PATH ${path}: ${words}`
-  if (/\bnode\b.*(not found|no such file)/i.test(words))
+  const found = `The responder does not start as ${user.name} with the PATH ${path}: ${text}`
+  if (/\bnode\b.*(not found|no such file)/i.test(text))
     return failed(found, `In ${file}, put the full path of Node before the path of the responder.`)
-  if (/permission denied|EACCES/i.test(words))
+  if (/permission denied|EACCES/i.test(text))
     return failed(found, `Give ${user.name} read and execute access to the program, Node and their paths.`)
   return failed(found, `Run the command in ${file} manually as ${user.name}.`)
 }

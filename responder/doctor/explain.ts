@@ -23,22 +23,22 @@ export function explain(question: Question): Explanation {
   let looked: DecisionStep | undefined
   for (let step = steps.next(); ; step = steps.next()) {
     if (!step.done) {
-      if (looked !== undefined) findings.push(passed(passedWords(looked)))
+      if (looked !== undefined) findings.push(passed(passedText(looked)))
       looked = step.value
       continue
     }
     const decision = step.value
     if (decision.action === 'ignore')
       return { answered: false, findings: [...findings, refused(decision, looked, question)] }
-    if (looked !== undefined) findings.push(passed(passedWords(looked)))
+    if (looked !== undefined) findings.push(passed(passedText(looked)))
     return { answered: true, findings: [...findings, ...answerRemarks(decision, question)] }
   }
 }
 
-function passedWords(step: DecisionStep): string {
+function passedText(step: DecisionStep): string {
   switch (step.check) {
     case 'loop':
-      return `It is not an auto-reply, a bounce or a loop (${senderWords(step.sender)}, ${step.hops} hops).`
+      return `It is not an auto-reply, a bounce or a loop (${senderText(step.sender)}, ${step.hops} hops).`
     case 'envelope_sender':
       return `It does not come from ${step.own}, the envelope sender of replies.`
     case 'token':
@@ -181,5 +181,5 @@ function answerRemarks(
   ]
 }
 
-const senderWords = (sender: string | undefined): string =>
+const senderText = (sender: string | undefined): string =>
   sender === undefined ? 'sender not known' : `from ${plainText(sender, 254) || '<>'}`

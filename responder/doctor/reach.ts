@@ -1,5 +1,5 @@
 /** Greets the servers by which answers leave, as an answer would, and hands no mail over. */
-import { DialogueFailure, formatWords } from '../../common/dialogue/failure.ts'
+import { DialogueFailure, formatResponse } from '../../common/dialogue/failure.ts'
 import { type Finding, failed, passed, remark } from '../../common/doctor/finding.ts'
 import { errorMessage, isMailscoutError } from '../../common/errors.ts'
 import type { Runtime } from '../../common/runtime.ts'
@@ -76,7 +76,7 @@ async function greet(
         const { greeting, capabilities } = await dialogue.open()
         // Some relays refuse the null sender, and say so only here.
         await dialogue.mailFrom(envelope, noMail, capabilities)
-        return { words: formatWords(greeting) }
+        return { words: formatResponse(greeting) }
       })
     })
     return passed(

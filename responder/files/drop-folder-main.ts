@@ -14,13 +14,13 @@ const pauseMsMax = 60_000
 const submitMsMax = 20_000
 
 /** The words behind `drop-folder` on the command line. */
-export function readDropFolderOptions(words: readonly string[]): DropFolderOptions | { fault: string } {
-  const at = words.indexOf('--utc-offset')
-  const written = at < 0 ? undefined : (words[at + 1] ?? '')
+export function readDropFolderOptions(args: readonly string[]): DropFolderOptions | { fault: string } {
+  const at = args.indexOf('--utc-offset')
+  const written = at < 0 ? undefined : (args[at + 1] ?? '')
   const utcOffset = written === undefined ? undefined : readUtcOffset(written)
   if (written !== undefined && utcOffset === undefined)
     return { fault: `--utc-offset must be like +01:00, not ${JSON.stringify(written)}` }
-  const [folder, ...rest] = words.filter((_, index) => at < 0 || index < at || index > at + 1)
+  const [folder, ...rest] = args.filter((_, index) => at < 0 || index < at || index > at + 1)
   // In "C:\My mails\" Windows takes the last quote for a part of the name.
   const name = unquoted(folder ?? '').replace(/"$/, '')
   if (name === '' || name.startsWith('-') || rest.length > 0)

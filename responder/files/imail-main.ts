@@ -15,7 +15,7 @@ import { createFileJournal } from '../journal.ts'
 import { createDiskMemory, openStateDir, stateDirs } from '../memory.ts'
 import type { AnswerOptions } from '../pipe-answer.ts'
 import { createSubmit } from '../submit.ts'
-import { configFor, readImailWords } from './imail.ts'
+import { configFor, readImailArguments } from './imail.ts'
 import { readMailFile } from './mail-file.ts'
 
 const submitMsMax = 20 * secondMs
@@ -24,13 +24,13 @@ const pauseMsMax = minuteMs
 const patienceMs = 10 * minuteMs
 
 /** Resolves when the mail needs nothing more. What it throws is in the journal too. */
-export async function runImail(words: readonly string[], options: AnswerOptions): Promise<void> {
+export async function runImail(args: readonly string[], options: AnswerOptions): Promise<void> {
   const { receivedAtMs, runtime } = options
   const written = readConfig(options)
   const stateDir = openStateDir(stateDirs(written.stateDir))
   const journal = createFileJournal(stateDir, runtime.wallMs)
   try {
-    const named = readImailWords(words)
+    const named = readImailArguments(args)
     const raw = await readMailFile(named.file)
     if (findTokens(readMessage(raw)).length === 0) return
     const { config, remark } = configFor(named, written)

@@ -9,18 +9,18 @@ import { readMailbox, unquoted } from '../../common/typed.ts'
 import { overSmtp, type ResponderConfig, type Submission } from '../config.ts'
 import { envelopeSenderError } from '../envelope-sender.ts'
 
-export type ImailWords = { file: string; server: string | undefined; from: string | undefined }
+export type ImailArguments = { file: string; server: string | undefined; from: string | undefined }
 
 /** `C:\…`, `\\server\share\…` or `/…`, at the beginning of a word. */
 const absolutePath = /(?<!\S)["']?(?:[a-z]:[\\/]|\\\\|\/)/i
 
 /** Throws CONFIG_INVALID if there is no file among the words, or too much before it. */
-export function readImailWords(words: readonly string[]): ImailWords {
+export function readImailArguments(text: readonly string[]): ImailArguments {
   // A path with blanks and without quotes comes in pieces.
-  const line = words.join(' ')
+  const line = text.join(' ')
   const fileAt = line.search(absolutePath)
-  const file = fileAt < 0 ? words[words.length - 1] : line.slice(fileAt)
-  const before = fileAt < 0 ? words.slice(0, -1) : line.slice(0, fileAt).split(/\s+/)
+  const file = fileAt < 0 ? text[text.length - 1] : line.slice(fileAt)
+  const before = fileAt < 0 ? text.slice(0, -1) : line.slice(0, fileAt).split(/\s+/)
   const [server, from, ...rest] = before.map(unquoted).filter((word) => word !== '')
   if (file === undefined || unquoted(file) === '' || rest.length > 0)
     throw new MailscoutError('CONFIG_INVALID', 'Usage in the alias: imail [MAIL_SERVER] [FROM_ADDRESS]')
@@ -29,7 +29,7 @@ export function readImailWords(words: readonly string[]): ImailWords {
 
 /** The configuration with the mail server and the envelope sender that IMail named, and what was not used. */
 export function configFor(
-  { server, from }: ImailWords,
+  { server, from }: ImailArguments,
   config: ResponderConfig,
 ): { config: ResponderConfig; remark?: string } {
   const submission = server === undefined ? overSmtp(config.submission) : serverNamed(server)

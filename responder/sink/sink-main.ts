@@ -8,9 +8,9 @@ import { startSink } from './sink.ts'
 export type SinkOptions = { listen: { host: string; port: number } }
 
 /** The words behind `sink` on the command line. */
-export function readSinkOptions(words: readonly string[]): SinkOptions | { fault: string } {
+export function readSinkOptions(args: readonly string[]): SinkOptions | { fault: string } {
   // The client's first word tells LMTP from SMTP. The flag for it still stands in some units.
-  const [flag, address, ...rest] = words.filter((word) => word !== '--lmtp')
+  const [flag, address, ...rest] = args.filter((word) => word !== '--lmtp')
   if (flag !== '--listen' || address === undefined || rest.length > 0)
     return { fault: 'sink needs --listen HOST:PORT' }
   try {

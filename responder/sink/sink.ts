@@ -175,12 +175,12 @@ class Connection {
   }
 
   /** Says the last words. If the client does not hang up then, we do. */
-  #end(lastWords = ''): void {
+  #end(lastOutput = ''): void {
     if (this.#over) return
     this.#over = true
     this.#timers.idle()
     this.#timers.idle = this.#parts.runtime.setTimer(lingerMsMax, () => this.#socket.destroy())
-    this.#socket.end(lastWords)
+    this.#socket.end(lastOutput)
   }
 }
 

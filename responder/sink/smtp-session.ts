@@ -151,9 +151,9 @@ export class SmtpSession {
     if (this.#heloName === undefined) return '503 5.5.1 Send HELO, EHLO or LHLO first'
     if (this.#transaction !== undefined) return '503 5.5.1 Sender already given'
     if (this.#mails >= mailsMax) return '452 4.5.3 Too many messages in one session'
-    const [, sender, words = ''] = /^FROM: ?<([^<>\s]{0,254})>((?: \S+)*)$/i.exec(argument) ?? []
+    const [, sender, text = ''] = /^FROM: ?<([^<>\s]{0,254})>((?: \S+)*)$/i.exec(argument) ?? []
     if (sender === undefined) return '501 5.1.7 MAIL FROM:<address>'
-    const parameters = words.split(' ').filter((word) => word !== '')
+    const parameters = text.split(' ').filter((word) => word !== '')
     if (!parameters.every((word) => /^(SIZE=\d{1,12}|BODY=(7BIT|8BITMIME))$/i.test(word)))
       return '555 5.5.4 Unknown parameter'
     const size = parameters.find((word) => /^SIZE=/i.test(word))?.slice('SIZE='.length) ?? '0'

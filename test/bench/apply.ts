@@ -37,9 +37,9 @@ export async function benchApply(): Promise<Row[]> {
   const probe = await startProbe(coordinator, network)
   const file = join(coordinator.dataDir, 'config.yaml')
   const env = { MAILSCOUT_URL: `http://127.0.0.1:${coordinator.port}`, MAILSCOUT_KEY: coordinator.key }
-  const command = async (...words: string[]) => {
+  const command = async (...text: string[]) => {
     const options = { cwd: root, env, maxBuffer: 2 ** 26 }
-    return (await promisify(execFile)(process.execPath, ['bin/cli.ts', ...words], options)).stdout
+    return (await promisify(execFile)(process.execPath, ['bin/cli.ts', ...text], options)).stdout
   }
   const write = (config: object) => writeFileSync(file, stringify(config, { aliasDuplicateObjects: false }))
   const exportAndApply = async (): Promise<Row> => {

@@ -42,9 +42,9 @@ const benches: Record<string, Bench> = {
   ...serviceBenches,
 }
 
-const words = process.argv.slice(2)
-const asJson = words.includes('--json')
-const wanted = words.filter((word) => !word.startsWith('--'))
+const args = process.argv.slice(2)
+const asJson = args.includes('--json')
+const wanted = args.filter((word) => !word.startsWith('--'))
 const unknown = wanted.filter((word) => benches[word] === undefined)
 if (unknown.length > 0) {
   console.error(`No row is called ${unknown.join(', ')}; there are ${Object.keys(benches).join(', ')}`)

@@ -159,8 +159,8 @@ async function preparePeer(lab: Lab): Promise<() => Promise<number>> {
   const mailbox = lab.returns.addUser('nagios')
   lab.dovecot.setPassword('nagios', password)
   const address = lab.customer.addUser('nagios', mailbox)
-  const words = ['-H', lab.customer.hostname, '--mailto', address, '--mailfrom', mailbox]
-  words.push(
+  const text = ['-H', lab.customer.hostname, '--mailto', address, '--mailfrom', mailbox]
+  text.push(
     '--imap-server',
     lab.returns.hostname,
     '--imap-port',
@@ -172,13 +172,13 @@ async function preparePeer(lab: Lab): Promise<() => Promise<number>> {
     password,
   )
   // The plugin would also log in to the SMTP server with this name, but an MX host offers no login.
-  words.push('--smtp-username', '', '--smtp-password', '')
+  text.push('--smtp-username', '', '--smtp-password', '')
   // Waiting costs no CPU time, but checking again would.
-  words.push('--wait', '1', '--imap-check-interval', '1', '--imap-retries', '10')
+  text.push('--wait', '1', '--imap-check-interval', '1', '--imap-retries', '10')
   const env = { SSL_CERT_FILE: lab.returnMailbox.authorityFile }
   const script = `${plugin} "$@" || exit; times`
   return async () => {
-    const said = await mustRunInside(lab.host(region), ['bash', '-c', script, 'bash', ...words], { env })
+    const said = await mustRunInside(lab.host(region), ['bash', '-c', script, 'bash', ...text], { env })
     // The last line is for the child processes, as in `0m0.183s 0m0.041s`.
     const times = /(\d+)m([\d.]+)s (\d+)m([\d.]+)s\s*$/.exec(said)
     if (!said.includes('EMAIL DELIVERY OK') || times === null)

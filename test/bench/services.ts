@@ -1,7 +1,7 @@
 /**
  * `smtp`, `starttls`, `imap`, `imaps`, `pop3`: the CPU time that a check of a service costs the testing
- * machine, and how many it can do a second, beside the Prometheus blackbox exporter. Both ask the same Postfix
- * and Dovecot the same things, in turns.
+ * machine, and how many it can do a second, beside the Prometheus blackbox exporter. Both ask the same
+ * Postfix and Dovecot the same things, in turns.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { loadavg } from 'node:os'
@@ -192,8 +192,8 @@ async function askExporter(name: string, { port }: Service, lab: Lab, exporter: 
   return { perSecond, cpuMs: (cpuMsOf(exporter.pid) - before) / round.count }
 }
 
-async function measured(lab: Lab, script: string, ...words: string[]): Promise<Measured> {
-  const command = [process.execPath, join(import.meta.dirname, 'inside', script), ...words]
+async function measured(lab: Lab, script: string, ...text: string[]): Promise<Measured> {
+  const command = [process.execPath, join(import.meta.dirname, 'inside', script), ...text]
   const env = { NODE_EXTRA_CA_CERTS: lab.authority.certificateFile }
   return JSON.parse(await mustRunInside(lab.host('eu'), command, { env, timeoutMs: 300_000 })) as Measured
 }

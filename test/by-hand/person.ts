@@ -29,8 +29,8 @@ export class Person {
   }
 
   /**
-   * `shots`: the folder for screenshots, if any are wanted. The host is not localhost, which browsers trust like
-   * https: plain http is the harder case for cookies.
+   * `shots`: the folder for screenshots, if any are wanted. The host is not localhost, which browsers trust
+   * like https: plain http is the harder case for cookies.
    */
   static async at(browser: Browser, port: number, shots?: string, host = 'mailscout.test'): Promise<Person> {
     const baseURL = `http://${host}:${port}`
@@ -67,8 +67,8 @@ export class Person {
   }
 
   /** Each refusal of the coordinator counts as a fault. This one is meant. */
-  async isRefused(words: string): Promise<void> {
-    await this.see(words)
+  async isRefused(text: string): Promise<void> {
+    await this.see(text)
     assert.match(this.faults.pop() ?? '', /^4\d\d for /)
   }
 

@@ -32,7 +32,7 @@ function project(name: string, kind: string, settings: Record<string, string>, o
       .join(''),
   )
   writeFileSync(join(place, 'docker-compose.override.yml'), JSON.stringify({ version: '3.9', ...override }))
-  const compose = (words: string) => sh(`docker-compose ${words}`, place)
+  const compose = (text: string) => sh(`docker-compose ${text}`, place)
   removals.push(() => compose('down -v -t 1'))
   return compose
 }

@@ -61,8 +61,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     return { page, fixture: started }
   }
 
-  const headline = (page: Page, words: string) =>
-    page.getByRole('heading', { level: 1, name: words }).waitFor()
+  const headline = (page: Page, text: string) => page.getByRole('heading', { level: 1, name: text }).waitFor()
 
   it('asks for a key, says what is wrong with a false one, and lets the right one in', async () => {
     const { page, fixture } = await open('well', { signedIn: false })

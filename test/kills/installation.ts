@@ -138,15 +138,10 @@ export class Installation {
     ])
   }
 
-  #part(
-    name: string,
-    readyWords: string,
-    args: readonly string[],
-    environment: Record<string, string>,
-  ): Part {
+  #part(name: string, readyText: string, args: readonly string[], environment: Record<string, string>): Part {
     const { directory, onUnexpectedEnd, site } = this.#options
     const { namespace } = site.hostOf(name.replace(/^(coordinator|probe)-/, ''))
-    return new Part({ name, namespace, readyWords, args, environment, directory, onUnexpectedEnd })
+    return new Part({ name, namespace, readyText, args, environment, directory, onUnexpectedEnd })
   }
 
   #port(name: string): number {

@@ -19,7 +19,7 @@ export type PartOptions = {
   environment: Readonly<Record<string, string>>
   directory: string
   /** Words of the log line that reports it ready. */
-  readyWords: string
+  readyText: string
   /** Called if it ended although nobody had killed or stopped it. */
   onUnexpectedEnd: (what: string, part: Part) => void
 }
@@ -51,8 +51,8 @@ export class Part {
     const life: Life = { startedMs: Date.now(), readyMs: null, endedMs: null }
     const { namespace, args } = this.#options
     const inside = namespace === undefined ? [] : ['ip', 'netns', 'exec', namespace]
-    const [program = '', ...words] = [...inside, process.execPath, '--import', leash, ...args]
-    const child = spawn(program, words, {
+    const [program = '', ...text] = [...inside, process.execPath, '--import', leash, ...args]
+    const child = spawn(program, text, {
       cwd: root,
       env: { PATH: process.env.PATH, HOME: process.env.HOME, ...this.#options.environment },
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
@@ -128,7 +128,7 @@ export class Part {
         this.#log.write(`${line}\n`)
         this.#last.push(line)
         if (this.#last.length > linesKept) this.#last.shift()
-        if (line.includes(this.#options.readyWords)) onReady()
+        if (line.includes(this.#options.readyText)) onReady()
       })
     }
   }

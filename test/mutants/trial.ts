@@ -86,10 +86,10 @@ export function stopTrials(): void {
 const killGroup = ({ pid }: ChildProcess): boolean => pid !== undefined && process.kill(-pid, 'SIGKILL')
 
 /** The output of vitest once it has ended, whatever its status; null if it had to be killed. */
-async function vitest(directory: string, words: string[]): Promise<string | null> {
+async function vitest(directory: string, text: string[]): Promise<string | null> {
   const program = join(directory, 'node_modules/vitest/vitest.mjs')
   // In its own process group, because a worker in an endless loop outlives vitest.
-  const child = spawn(process.execPath, [program, ...words], {
+  const child = spawn(process.execPath, [program, ...text], {
     cwd: directory,
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],

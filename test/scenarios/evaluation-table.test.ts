@@ -23,13 +23,13 @@ const notification = readFileSync(
   join(import.meta.dirname, '../../docs/internals/evaluation-rules.md'),
   'utf8',
 )
-const words = (cell: string): string[] => cell.replaceAll('`', '').split(', ')
+const text = (cell: string): string[] => cell.replaceAll('`', '').split(', ')
 const turns = [...notification.matchAll(/^\| ([`\w, ]+) \| ([\w, ]+) \| `(\w+)` \| .+ \|$/gm)].flatMap(
   ([, to = '', from = '', reason = '']) =>
-    words(to).flatMap((one) => words(from).map((other) => `${other} → ${one}: ${reason}`)),
+    text(to).flatMap((one) => text(from).map((other) => `${other} → ${one}: ${reason}`)),
 )
 const status = [...notification.matchAll(/^\| ((?:`\w+`(?:, )?)+) \| `(\w+)` \| .+ \|$/gm)].flatMap(
-  ([, to = '', reason = '']) => words(to).map((one) => `${one} stands: ${reason}`),
+  ([, to = '', reason = '']) => text(to).map((one) => `${one} stands: ${reason}`),
 )
 const listed = [...turns, ...status]
 

@@ -86,8 +86,8 @@ export class ProbePromises {
     this.#jobs.clear()
   }
 
-  #compare(id: string, before: string, words: string): void {
-    if (before !== words) this.#broken('told_otherwise', `${id}: ${before} and then ${words}`)
+  #compare(id: string, before: string, text: string): void {
+    if (before !== text) this.#broken('told_otherwise', `${id}: ${before} and then ${text}`)
   }
 
   #asked(probeId: string): void {

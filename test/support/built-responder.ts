@@ -36,8 +36,8 @@ export class BuiltResponder {
   }
 
   /** `entries` gives the lines of its standard output as they come. */
-  start(words: readonly string[]) {
-    const child = spawn(process.execPath, [this.#program, ...words], {
+  start(text: readonly string[]) {
+    const child = spawn(process.execPath, [this.#program, ...text], {
       env: { HOME: this.at('home'), MAILSCOUT_RESPONDER_CONFIG: this.at('responder.json') },
       stdio: ['ignore', 'pipe', 'pipe'],
     })

@@ -11,13 +11,13 @@ export function makeChain(...names: string[]): Chain | undefined {
   const cwd = mkdtempSync(join(tmpdir(), 'mailscout-chain-'))
   const read = (file: string) => readFileSync(join(cwd, file), 'utf8')
   const issue = (name: string, issuer?: string, ...extensions: string[]) => {
-    const words = [
+    const text = [
       'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2',
       `-keyout ${name}.key -out ${name}.pem -subj /CN=${name}`,
       ...(issuer === undefined ? [] : [`-CA ${issuer}.pem -CAkey ${issuer}.key`]),
       ...extensions.map((extension) => `-addext ${extension}`),
     ]
-    execFileSync('openssl', words.join(' ').split(' '), { cwd, stdio: 'ignore' })
+    execFileSync('openssl', text.join(' ').split(' '), { cwd, stdio: 'ignore' })
     return read(`${name}.pem`)
   }
   try {

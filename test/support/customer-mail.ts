@@ -55,7 +55,7 @@ export const stampedAnswer = (verified: VerifiedToken, stampMs: number): string 
   })
 
 /** A failure notice of the customer's mail server (RFC 3464). */
-export const bounceOf = (testId: string, words = 'smtp; 550 5.1.1 User unknown'): string =>
+export const bounceOf = (testId: string, text = 'smtp; 550 5.1.1 User unknown'): string =>
   [
     'From: MAILER-DAEMON@customer.example',
     'To: rt@eu.probe.example',
@@ -75,7 +75,7 @@ export const bounceOf = (testId: string, words = 'smtp; 550 5.1.1 User unknown')
     'Final-Recipient: rfc822; scout@customer.example',
     'Action: failed',
     'Status: 5.1.1',
-    `Diagnostic-Code: ${words}`,
+    `Diagnostic-Code: ${text}`,
     '',
     '--b--',
     '',

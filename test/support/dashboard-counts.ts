@@ -1,8 +1,8 @@
 /** What the coordinator would count, for tests of the dashboard without one. */
 import { statuses } from '../../coordinator/core/monitors/display-status.ts'
 import type { Counts, Incident, Monitor } from '../../coordinator/web/api/resources.ts'
-import { inMaintenance } from '../../coordinator/web/words/maintenance.ts'
-import { statusOf } from '../../coordinator/web/words/verdicts.ts'
+import { inMaintenance } from '../../coordinator/web/text/maintenance.ts'
+import { statusOf } from '../../coordinator/web/text/verdicts.ts'
 
 export function countsOf(
   monitors: readonly Monitor[],

@@ -49,8 +49,8 @@ export async function startServe(settings: Record<string, string>, program = che
     /** With the link in `text`. */
     signIn: (text = output) => ask('POST', '/session', { link: /#link=(\S+)/.exec(text)?.[1] ?? 'none' }),
     /** What another `mailscout` command prints for this installation. */
-    command: async (...words: string[]) =>
-      (await promisify(execFile)(process.execPath, [program, ...words], { env })).stdout,
+    command: async (...text: string[]) =>
+      (await promisify(execFile)(process.execPath, [program, ...text], { env })).stdout,
     async stop(): Promise<number | null> {
       child.kill()
       return (await exited)[0]

@@ -130,8 +130,8 @@ const vonage: Provider = {
     const message = { to: fields.to, 'message-id': '0A01', status: '0', 'remaining-balance': '3.14' }
     const ring = { to: String(fields.to), from: fields.from, text }
     return { status: 200, body: { 'message-count': '1', messages: [message] }, ring }
-    function failed(status: string, words: string): Reply {
-      return { status: 200, body: { 'message-count': '1', messages: [{ status, 'error-text': words }] } }
+    function failed(status: string, text: string): Reply {
+      return { status: 200, body: { 'message-count': '1', messages: [{ status, 'error-text': text }] } }
     }
   },
   answers: [

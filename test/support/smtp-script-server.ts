@@ -126,13 +126,13 @@ function play(first: Socket, script: Step[], received: string[], onStall: () => 
       onStall()
       return false
     }
-    const words = step.raw ?? (step.say === undefined ? '' : `${step.say}\r\n`)
+    const text = step.raw ?? (step.say === undefined ? '' : `${step.say}\r\n`)
     inData = step.data ?? false
     if (step.close === 'end') {
-      socket.end(words)
+      socket.end(text)
       return false
     }
-    if (words !== '') socket.write(words)
+    if (text !== '') socket.write(text)
     if (step.close === 'reset') {
       socket.resetAndDestroy()
       return false

@@ -83,13 +83,9 @@ export function secondsOf({ at }: Line, time: string | undefined): number {
   return Number(minutes) * 60 + Number(seconds)
 }
 
-export function oneOf<const T extends string>(
-  { at }: Line,
-  word: string | undefined,
-  words: readonly T[],
-): T {
-  const found = words.find((known) => known === word)
-  if (found === undefined) throw new Error(`${at}: ${word} is none of ${words.join(', ')}`)
+export function oneOf<const T extends string>({ at }: Line, word: string | undefined, text: readonly T[]): T {
+  const found = text.find((known) => known === word)
+  if (found === undefined) throw new Error(`${at}: ${word} is none of ${text.join(', ')}`)
   return found
 }
 

@@ -47,8 +47,8 @@ let verdict: Parameters<typeof end> = [1, 'system tests: the run ended without a
 tests.on('test:summary', ({ counts, success }) => {
   const { tests: total, passed, skipped } = counts
   const failed = total - passed - skipped
-  const words = `system tests: ${passed} of ${total} passed, ${failed} failed, ${skipped} skipped`
-  verdict = [success && total > 0 && !(refusesSkips && skipped > 0) ? 0 : 1, words]
+  const args = `system tests: ${passed} of ${total} passed, ${failed} failed, ${skipped} skipped`
+  verdict = [success && total > 0 && !(refusesSkips && skipped > 0) ? 0 : 1, args]
 })
 // A failure outside the cases has no file of its own, so nothing is rerun for it.
 tests.on('test:fail', ({ file = '' }) => noteFailedFiles(files.includes(file) ? [file] : ['unknown']))

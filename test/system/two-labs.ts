@@ -29,8 +29,8 @@ export async function runInTwoLabs(labs: Labs, flags: readonly string[]): Promis
   return ends.every(({ status }) => status === 0) ? 0 : 1
 }
 
-async function run(lab: number, words: string[]): Promise<{ status: unknown; lines: string[] }> {
-  const child = spawn(process.execPath, [join(import.meta.dirname, 'main.ts'), ...words], {
+async function run(lab: number, text: string[]): Promise<{ status: unknown; lines: string[] }> {
+  const child = spawn(process.execPath, [join(import.meta.dirname, 'main.ts'), ...text], {
     stdio: ['ignore', 'pipe', 'pipe'],
   })
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => child.kill(signal))

@@ -107,11 +107,11 @@ function readContact({ contact, contact_email, contact_phone }: Cells): Pick<Row
 }
 
 function readTypes(cell = ''): string[] {
-  const words = cell
+  const text = cell
     .toLowerCase()
     .replace(/round[\s_-]*trip/g, 'roundtrip')
     .replace(/\bpop\b/g, 'pop3')
-  const types = [...new Set(words.split(/[\s,;/+&|]+/).filter((word) => word !== '' && word !== 'and'))]
+  const types = [...new Set(text.split(/[\s,;/+&|]+/).filter((word) => word !== '' && word !== 'and'))]
   if (types.includes('mailbox'))
     throw new RowError('A mailbox check needs a password, which an import does not take: add it afterwards.')
   const unknown = types.find((type) => type !== 'roundtrip' && !serviceKinds.some((one) => one === type))

@@ -56,7 +56,7 @@ export const configFile = ({ config }: GuideInput, more: object = {}): GuideFile
 })
 
 /** `runAs`: the line that names its user. */
-export const unitFile = (words: string, runAs: string): GuideFile => ({
+export const unitFile = (text: string, runAs: string): GuideFile => ({
   path: '/etc/systemd/system/mailscout-responder.service',
   mode: '0644',
   content: `[Unit]
@@ -64,7 +64,7 @@ Description=Mailscout responder
 After=network-online.target
 
 [Service]
-ExecStart=${programPath} ${words}
+ExecStart=${programPath} ${text}
 ${runAs}
 StateDirectory=mailscout-responder
 NoNewPrivileges=yes

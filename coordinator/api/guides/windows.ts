@@ -37,8 +37,8 @@ const protecting = (path: string): string =>
 /**
  * A task that is due every minute starts after a boot, a crash, and the 72 hours that Windows lets it run.
  */
-const scheduling = (task: string, words: string): string =>
-  `schtasks /create /tn ${task} /sc minute /ru SYSTEM /tr "${responder} ${words}"`
+const scheduling = (task: string, text: string): string =>
+  `schtasks /create /tn ${task} /sc minute /ru SYSTEM /tr "${responder} ${text}"`
 
 /** `content`: of agent.json. `fillIn`: what it leaves empty. */
 export function windowsAgentGuide(

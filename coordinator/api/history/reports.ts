@@ -11,7 +11,7 @@ import {
 import { CustomerId, field, listOf, query } from '../../contract/schemas.ts'
 import { reportLimits } from '../../core/reports/limits.ts'
 import { addMonths, countDays, type Days, dateAt, daysOfMonth, monthAt } from '../../core/reports/period.ts'
-import { periodName } from '../../core/reports/words.ts'
+import { periodName } from '../../core/reports/text.ts'
 import type { TaskContext } from '../../flow/heavy-work.ts'
 import { fieldError, found } from '../../manage/errors.ts'
 import { buildReport } from '../../reports/build.ts'

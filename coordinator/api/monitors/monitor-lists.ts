@@ -15,12 +15,12 @@ import { isoOrNull } from '../views.ts'
 import { showMonitor } from './monitor-view.ts'
 
 /** `down,unconfirmed`: any of them. */
-const anyOf = (words: readonly string[], description: string) =>
+const anyOf = (text: readonly string[], description: string) =>
   Type.String({
-    pattern: `^(${words.join('|')})(, ?(${words.join('|')}))*$`,
-    description: `${description}. One or more of these, separated by commas: ${words.join(', ')}`,
-    expects: `one of ${words.join(', ')}, or several with commas between them`,
-    examples: [words.slice(0, 2).join(',')],
+    pattern: `^(${text.join('|')})(, ?(${text.join('|')}))*$`,
+    description: `${description}. One or more of these, separated by commas: ${text.join(', ')}`,
+    expects: `one of ${text.join(', ')}, or several with commas between them`,
+    examples: [text.slice(0, 2).join(',')],
   })
 
 const MonitorsQuery = query({

@@ -1,7 +1,7 @@
 /** The page behind a link, if its reader is alerted to several incidents of one group. */
 import { fullNameOf } from '../../core/alerts/summary.ts'
 import type { Story } from './story.ts'
-import type { Screen } from './words.ts'
+import type { Screen } from './text.ts'
 
 export function withGroup(screen: Screen, { group, incident, link }: Story): Screen {
   if (group.every(({ id }) => id === incident.id)) return screen

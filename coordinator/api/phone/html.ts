@@ -1,7 +1,7 @@
 /** The page as HTML in one answer: without scripts, and with nothing loaded from elsewhere. */
 import { join } from 'node:path'
 import { type Html, html, inlineStyle } from '../../html.ts'
-import type { Screen } from './words.ts'
+import type { Screen } from './text.ts'
 
 const { style, policy } = inlineStyle(
   join(import.meta.dirname, 'phone.css'),

@@ -17,7 +17,7 @@ import { withGroup } from './group.ts'
 import { phoneHeaders, renderNotice, renderScreen } from './html.ts'
 import { readStory } from './story.ts'
 import { confirmTest, showTest } from './test-link.ts'
-import { screenOf } from './words.ts'
+import { screenOf } from './text.ts'
 
 /** It has the codes of a group's incidents. */
 const formBytesMax = 4096

@@ -2,7 +2,7 @@
 import type { PublicStatus } from '../../contract/status/public-status.ts'
 import type { Status } from '../../core/status/current.ts'
 import { html } from '../../html.ts'
-import { fitForXml, statusNames } from './words.ts'
+import { fitForXml, statusNames } from './text.ts'
 
 const colors: Record<Status, string> = {
   operational: '#0c6e44',

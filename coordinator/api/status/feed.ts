@@ -3,9 +3,9 @@ import { hash } from 'node:crypto'
 import type { PublicIncident, PublicStatus } from '../../contract/status/public-status.ts'
 import { fileNames } from '../../core/status/address.ts'
 import { updateStateNames } from '../../core/status/updates.ts'
-import { spanWords } from '../../core/text/dates.ts'
+import { spanText } from '../../core/text/dates.ts'
 import { html } from '../../html.ts'
-import { affects, fitForXml, incidentTimes, zoneWords } from './words.ts'
+import { affects, fitForXml, incidentTimes, zoneText } from './text.ts'
 
 const entriesMax = 50
 
@@ -21,7 +21,7 @@ function entriesOf(incident: PublicIncident, timeZone: string): Entry[] {
     text,
   }))
   if (kind === 'notice') return written
-  const text = `${incidentTimes(incident, timeZone)}, ${zoneWords(timeZone)}. ${affects(incident.monitors)}`
+  const text = `${incidentTimes(incident, timeZone)}, ${zoneText(timeZone)}. ${affects(incident.monitors)}`
   const start = { key: `start ${started_at}`, at: started_at, title, text }
   if (ended_at === null) return [...written, start]
   return [...written, { key: `end ${started_at}`, at: ended_at, title: `${title} (Ended)`, text }, start]
@@ -33,7 +33,7 @@ export function renderFeed(page: PublicStatus): string {
     key: `maintenance ${starts_at} ${ends_at} ${announced_at}`,
     at: announced_at,
     title: 'Planned maintenance',
-    text: `${spanWords(starts_at, ends_at, time_zone)}, ${zoneWords(time_zone)}. ${affects(monitors)}`,
+    text: `${spanText(starts_at, ends_at, time_zone)}, ${zoneText(time_zone)}. ${affects(monitors)}`,
   }))
   const entries = [...page.incidents.flatMap((incident) => entriesOf(incident, time_zone)), ...planned]
     .toSorted((a, b) => Date.parse(b.at) - Date.parse(a.at))

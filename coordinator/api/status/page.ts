@@ -6,10 +6,10 @@ import type { Status } from '../../core/status/current.ts'
 import { daysShown } from '../../core/status/days.ts'
 import { incidentsShownMax } from '../../core/status/events.ts'
 import { updateStateNames } from '../../core/status/updates.ts'
-import { spanWords, timeWords } from '../../core/text/dates.ts'
+import { spanText, timeText } from '../../core/text/dates.ts'
 import { type Html, html, inlineStyle } from '../../html.ts'
 import { bars, legend } from './bars.ts'
-import { affects, headline, incidentTimes, statusNames, zoneWords } from './words.ts'
+import { affects, headline, incidentTimes, statusNames, zoneText } from './text.ts'
 
 const { style, policy } = inlineStyle(
   ['status.css', 'bars.css'].map((file) => join(import.meta.dirname, file)),
@@ -55,7 +55,7 @@ ${bars(monitor)}</li>`
 function incidentCard(incident: PublicIncident, timeZone: string): Html {
   const updates = incident.updates.map(
     ({ at, state, text }) => html`<li><p><b>${updateStateNames[state]}</b>
-<time class="quiet" datetime="${at}">${timeWords(at, timeZone)}</time></p>
+<time class="quiet" datetime="${at}">${timeText(at, timeZone)}</time></p>
 <p class="text" dir="auto">${text}</p></li>`,
   )
   const tone = incident.kind === 'outage' ? 'outage' : 'maintenance'
@@ -69,7 +69,7 @@ ${updates.length === 0 ? null : html`<ol class="updates">${updates}</ol>`}</arti
 function maintenanceList({ maintenance, time_zone, updated_at }: PublicStatus): Html | null {
   const items = maintenance.map(
     ({ starts_at, ends_at, monitors }) => html`<article>
-<h3>${spanWords(starts_at, ends_at, time_zone)}${starts_at <= updated_at ? ' (in progress)' : ''}</h3>
+<h3>${spanText(starts_at, ends_at, time_zone)}${starts_at <= updated_at ? ' (in progress)' : ''}</h3>
 <p class="quiet">${affects(monitors)}</p></article>`,
   )
   return items.length === 0 ? null : html`<h2>Planned maintenance</h2><div class="card list">${items}</div>`
@@ -94,7 +94,7 @@ export function renderPage(page: PublicStatus): string {
   const open = page.incidents.filter(({ ended_at }) => ended_at === null)
   const feed = html`<link rel="alternate" type="application/atom+xml" href="${fileNames.feed}">`
   const logo = operator.logo_url && html`<img src="${fileNames.logo}" alt="">`
-  const asOf = html`<p class="quiet">As of ${timeWords(updated_at, time_zone)} (${zoneWords(time_zone)})</p>`
+  const asOf = html`<p class="quiet">As of ${timeText(updated_at, time_zone)} (${zoneText(time_zone)})</p>`
   const body = html`<header><h1 dir="auto">${title}</h1>
 <p class="brand">${logo}<span dir="auto">${operator.name}</span></p></header>
 <main>
@@ -110,7 +110,7 @@ ${legend(monitors)}
 ${maintenanceList(page)}
 ${history(page)}
 </main>
-<footer><p>Times are in ${zoneWords(time_zone)}. Downtime counts from the last successful check before an
+<footer><p>Times are in ${zoneText(time_zone)}. Downtime counts from the last successful check before an
 outage to the first one after it. Planned maintenance and time without checks are left out.</p>
 <p><a href="${fileNames.feed}">Atom feed</a> <a href="${fileNames.json}">JSON</a>
 <a href="${fileNames.badge}">Badge</a></p></footer>`

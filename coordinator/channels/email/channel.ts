@@ -2,7 +2,7 @@
 
 import type { SendMailOptions } from 'nodemailer'
 import MailComposer from 'nodemailer/lib/mail-composer'
-import { DialogueFailure, formatWords } from '../../../common/dialogue/failure.ts'
+import { DialogueFailure, formatResponse } from '../../../common/dialogue/failure.ts'
 import { errorMessage } from '../../../common/errors.ts'
 import { isMailAddress } from '../../../common/mail/headers.ts'
 import type { Runtime } from '../../../common/runtime.ts'
@@ -58,7 +58,7 @@ export async function sendMail(smtp: SmtpAccount, mail: SendMailOptions, runtime
       ...{ envelope: { from: from || '', to }, alsoTo, message: Buffer.from(text, 'latin1') },
     })
     const others = rejected.length === 0 ? '' : `rejected for ${rejected.join(', ')}; otherwise `
-    return { outcome: 'accepted', said: others + formatWords(reply), providerId: composed.messageId() }
+    return { outcome: 'accepted', said: others + formatResponse(reply), providerId: composed.messageId() }
   } catch (error) {
     return { outcome: outcomeOf(error), said: errorMessage(error) }
   }

@@ -58,8 +58,8 @@ export async function exchange(
     return { ...response, location: headers.location ?? '', retryAfterMs: waitMs }
   } catch (error) {
     // The URL may hold a password, so only its origin is named.
-    const words = errorMessage(error) || (error as NodeJS.ErrnoException).code
-    const message = `${name} (${request.url.origin}): ${words}`
+    const text = errorMessage(error) || (error as NodeJS.ErrnoException).code
+    const message = `${name} (${request.url.origin}): ${text}`
     throw new MailscoutError(codeOf(error, isSent), message, { cause: error })
   } finally {
     cancelTimer()

@@ -23,8 +23,8 @@ export async function post(
   try {
     const answer = await exchange(name, request, { runtime, network: outlets.network, isCustomers })
     const { status, body, retryAfterMs } = answer
-    const words = status >= 300 && status < 400 ? 'redirects are not followed: use the final URL' : body
-    return { outcome: outcomeOf(status), said: `${status} ${words}`, retryAfterMs, ...read?.(answer) }
+    const text = status >= 300 && status < 400 ? 'redirects are not followed: use the final URL' : body
+    return { outcome: outcomeOf(status), said: `${status} ${text}`, retryAfterMs, ...read?.(answer) }
   } catch (error) {
     // A name that resolves to a forbidden address may be corrected during the outage.
     const isUnsent =

@@ -55,7 +55,7 @@ export const afterKey = {
 
 function readingOf(title: string, details: readonly Detail[]): string {
   // Speech engines spell words in capitals.
-  const headline = title.replace(/^[A-Z ]+/, (words) => words.toLowerCase())
+  const headline = title.replace(/^[A-Z ]+/, (text) => text.toLowerCase())
   const facts = details.filter(([label]) => spokenLabels.includes(label)).map(sentenceOf)
   const sentences = ['This is Mailscout', headline, ...facts].map((text) =>
     escapeXml(cutTo(text, sentenceLengthMax)),

@@ -24,7 +24,7 @@ export function grownExcess(before: readonly Excess[], after: readonly Excess[])
   return after.find(({ kind, of, count }) => count > (counts.get(`${kind} ${of}`) ?? 0))
 }
 
-export function excessWords({ kind }: Excess): string {
+export function excessText({ kind }: Excess): string {
   const { max, what } = customerLimits[kind]
   const remedy = kind === 'window_changes' ? 'try again later' : 'delete one first'
   return `A customer can have ${max} ${what}: ${remedy}`

@@ -44,8 +44,7 @@ export function describeCause(
   const { vote, outcome, test, diagnosis } = best
   if (diagnosis === null) return { outcome, place: null, text: 'mail returns' }
   const { direction } = test.detail
-  const seen =
-    (direction === undefined ? '' : directionWords[direction]) + sentence(diagnosis, test, timeoutS)
+  const seen = (direction === undefined ? '' : directionText[direction]) + sentence(diagnosis, test, timeoutS)
   if (vote.vote !== 'abstain' && vote.reason !== 'awaiting_proof')
     return { outcome, place: diagnosis.place, text: seen }
   const why = diagnosis.place === 'our_side' ? undefined : whyNotCounted[vote.reason]
@@ -55,7 +54,7 @@ export function describeCause(
 const relayCapped = 'tests skipped at the relay cap'
 export const isRelayCap = (cause: string): boolean => cause.startsWith(relayCapped)
 
-const directionWords = { incoming: 'incoming: ', outgoing: 'outgoing: ', both: 'both directions: ' }
+const directionText = { incoming: 'incoming: ', outgoing: 'outgoing: ', both: 'both directions: ' }
 
 /** A refusal by policy speaks against the server only if it refuses every region. */
 const asVoted = ({ vote }: VoteView, diagnosis: Diagnosis | null): Diagnosis | null =>

@@ -56,7 +56,7 @@ export type EvidenceKind =
   | 'nothing'
 
 /**
- * `words`: what a mail server said about the failure. If the mail has come back, what the first server said
+ * `text`: what a mail server said about the failure. If the mail has come back, what the first server said
  * when it took the mail does not count.
  */
 export type Diagnosis = { evidence: EvidenceKind; place: Place | null; words: string | null }
@@ -219,5 +219,5 @@ const programWords: readonly RegExp[] = [
 /** `NO [AUTHENTICATIONFAILED] Authentication failed.` would say it twice, in half the room of an SMS. */
 const codedStatus = /^(NO|BAD|BYE|-ERR) \[[^\]]*\] (?=\S)/i
 
-const namesTheProgram = (words: string | undefined): boolean =>
-  words !== undefined && programWords.some((pattern) => pattern.test(words))
+const namesTheProgram = (text: string | undefined): boolean =>
+  text !== undefined && programWords.some((pattern) => pattern.test(text))

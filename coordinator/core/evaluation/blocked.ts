@@ -55,12 +55,12 @@ export function firstPassSince(sinceMs: number, { vantages }: Pick<Evidence, 'va
   return starts.length === 0 ? null : Math.min(...starts)
 }
 
-/** A refusal as it is shown; `words`: what the server said. */
+/** A refusal as it is shown; `text`: what the server said. */
 export type SeenBlock = { region: string; sender: string | null; server: string | null; words: string | null }
 
 /** What a mail server said, to stand behind a sentence; nothing if it said nothing. */
-export const serverSaid = (words: string | null): string =>
-  words === null ? '' : `: ${words.replace(/[.\s]+$/, '')}`
+export const serverSaid = (text: string | null): string =>
+  text === null ? '' : `: ${text.replace(/[.\s]+$/, '')}`
 
 /** Says what to do. The server itself names the address that it refuses. */
 export function blockedNotice({ region, sender, server, words }: SeenBlock): string {

@@ -48,11 +48,11 @@ export function destinations({
 }: ReadinessFacts): ReadinessItem {
   const title = 'Other channels'
   if (broken.count > 0) {
-    const words = broken.first.map(
+    const text = broken.first.map(
       ({ name, channel, is_disabled }) =>
         `${channel} of ${name} (${is_disabled ? 'disabled' : 'no account is set up'})`,
     )
-    return item('destinations', title, 'warning', `Cannot be sent to: ${some(words, broken.count)}.`, {
+    return item('destinations', title, 'warning', `Cannot be sent to: ${some(text, broken.count)}.`, {
       consequence: 'These destinations get no alerts.',
       steps: [
         step('Give a disabled destination a new address, or send it a test message to enable it again.'),
@@ -71,12 +71,12 @@ export function destinations({
       'ok',
       'No destination is disabled, and no policy depends on e-mail alone.',
     )
-  const words = emailOnly.first.map(({ name, customer }) => `“${name}” (${customer})`)
+  const text = emailOnly.first.map(({ name, customer }) => `“${name}” (${customer})`)
   return item(
     'destinations',
     title,
     'warning',
-    `Alerts go only by e-mail in ${some(words, emailOnly.count)}.`,
+    `Alerts go only by e-mail in ${some(text, emailOnly.count)}.`,
     {
       consequence: 'An e-mail outage may also stop the alert about it.',
       steps: [step('Add a method on another channel, such as ntfy, to one of the contacts.')],

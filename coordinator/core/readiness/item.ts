@@ -78,9 +78,9 @@ export function ago(atMs: number, nowMs: number): string {
 }
 
 /** `a, b and c` */
-export function listed(words: readonly string[]): string {
-  const last = words.at(-1) ?? ''
-  return words.length < 2 ? last : `${words.slice(0, -1).join(', ')} and ${last}`
+export function listed(text: readonly string[]): string {
+  const last = text.at(-1) ?? ''
+  return text.length < 2 ? last : `${text.slice(0, -1).join(', ')} and ${last}`
 }
 
 /** The first few by name, and how many more: `a, b and 7 more`. */

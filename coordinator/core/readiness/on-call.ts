@@ -51,7 +51,7 @@ export function onCallGaps({
 }): ReadinessItem | null {
   if (gaps.length === 0) return null
   const first = gaps.slice(0, shown)
-  const words = first.map(
+  const text = first.map(
     ({ policy_name, start_ms, is_uncovered }) =>
       `${is_uncovered ? 'all steps' : 'a step'} of “${policy_name}” ` +
       (start_ms === null ? 'now' : `from ${shortTime(start_ms)}`),
@@ -61,7 +61,7 @@ export function onCallGaps({
     'on_call_gaps',
     'On-call schedules',
     isUncovered ? 'warning' : 'ok',
-    `Nobody is on call in ${some(words, gaps.length)}.`,
+    `Nobody is on call in ${some(text, gaps.length)}.`,
     {
       consequence: isUncovered ? 'An outage at that time alerts nobody.' : null,
       steps: [

@@ -15,7 +15,7 @@ import {
   type Testable,
 } from './item.ts'
 
-const terminalWords = 'SMS are printed on the terminal (demo).'
+const terminalText = 'SMS are printed on the terminal (demo).'
 const isTrial = (facts: ReadinessFacts): boolean => smsWay(facts, [], null) === 'terminal'
 
 const gatewayExample = `MAILSCOUT_SMS_GATEWAYS='[{"kind":"kannel","account":"USER","secret":"PASSWORD"}]'`
@@ -24,7 +24,7 @@ export function smsGateways(facts: ReadinessFacts): ReadinessItem {
   const title = 'SMS gateways'
   const real = facts.gateways.filter((gateway) => !isConsole(gateway))
   if (real.length === 0) {
-    if (isTrial(facts)) return item('sms_gateways', title, 'ok', terminalWords)
+    if (isTrial(facts)) return item('sms_gateways', title, 'ok', terminalText)
     const { sms, others } = facts.in_use
     const hasOthers = others || facts.operator_others.some(({ works }) => works)
     if (hasOthers && !sms && facts.operator_phone === null)
@@ -42,10 +42,10 @@ export function smsGateways(facts: ReadinessFacts): ReadinessItem {
     })
   }
   const way = smsWay(facts, facts.operator_tests, facts.stuck)
-  const states = real.map((gateway) => ({ gateway, ...wordsOf(facts, gateway) }))
+  const states = real.map((gateway) => ({ gateway, ...textOf(facts, gateway) }))
   const isWell = states.every(({ well }) => well)
   const status: Status = way === 'failing' ? 'failing' : isWell ? 'ok' : 'warning'
-  const finding = [stuckWords(facts), ...states.map(({ words }) => words)].filter((words) => words !== null)
+  const finding = [stuckText(facts), ...states.map(({ words }) => words)].filter((text) => text !== null)
   return item('sms_gateways', title, status, finding.join(' '), {
     consequence:
       status === 'failing'
@@ -58,13 +58,13 @@ export function smsGateways(facts: ReadinessFacts): ReadinessItem {
   })
 }
 
-function stuckWords({ stuck, now_ms }: ReadinessFacts): string | null {
+function stuckText({ stuck, now_ms }: ReadinessFacts): string | null {
   if (stuck === null) return null
   const waited = formatDuration(now_ms - stuck.since_ms)
   return `No gateway is accepting SMS: a message has been waiting for ${waited} (${stuck.error}).`
 }
 
-function wordsOf(
+function textOf(
   { operator_tests, now_ms }: ReadinessFacts,
   { name }: GatewayName,
 ): { well: boolean; words: string } {
@@ -119,7 +119,7 @@ export function operatorPhone(facts: ReadinessFacts): ReadinessItem {
   if (working.length > 0 && phone?.fault == null)
     return item('operator_phone', title, 'ok', `You are alerted by ${listed([...new Set(working)])}.`)
   if (isTrial(facts) && phone !== null)
-    return item('operator_phone', title, 'ok', `${phone.address}. ${terminalWords}`)
+    return item('operator_phone', title, 'ok', `${phone.address}. ${terminalText}`)
   const set = setting(
     'Add a destination of your own under Settings, or set your phone number',
     'MAILSCOUT_OPERATOR_PHONE=+61412345678',
@@ -191,14 +191,14 @@ export function contacts(facts: ReadinessFacts): ReadinessItem {
   const title = 'Contact phones'
   if (isUnused(facts)) return item('contacts', title, 'ok', noPolicyYet)
   if (!facts.in_use.sms) return item('contacts', title, 'ok', 'No contact is alerted by SMS.')
-  if (isTrial(facts)) return item('contacts', title, 'ok', terminalWords)
+  if (isTrial(facts)) return item('contacts', title, 'ok', terminalText)
   if (count === 0)
     return item('contacts', title, 'ok', 'A test SMS has arrived on every phone that gets alerts.')
   const wrong = first.filter(({ fault }) => fault !== null)
   const finding =
     wrong.length > 0
       ? `${listed(wrong.map(({ name, address, fault }) => `${address} of ${name} ${fault}`))}.`
-      : `No test SMS has arrived yet at ${some(first.map(phoneWords), count)}.`
+      : `No test SMS has arrived yet at ${some(first.map(phoneText), count)}.`
   return item('contacts', title, wrong.length > 0 ? 'failing' : 'warning', finding, {
     consequence: 'A contact with a wrong number gets no alerts.',
     steps: [
@@ -216,7 +216,7 @@ export function contacts(facts: ReadinessFacts): ReadinessItem {
   })
 }
 
-const phoneWords = ({ name, customer, address }: UntestedPhone): string => `${address} (${name}, ${customer})`
+const phoneText = ({ name, customer, address }: UntestedPhone): string => `${address} (${name}, ${customer})`
 
 const testableContact = ({ id, name, customer, address, test }: UntestedPhone): Testable => ({
   name: `${name}, ${customer}, ${address}`,
@@ -229,12 +229,12 @@ export function smsPerDay({ overdrafts }: ReadinessFacts): ReadinessItem {
   if (overdrafts.length === 0)
     return item('sms_per_day', title, 'ok', 'No customer has exceeded the limit of their service level.')
   const first = overdrafts.slice(0, 5)
-  const words = first.map(({ name, sms, sms_per_day }) => `${name} (${sms} in 24 h, limit ${sms_per_day})`)
+  const text = first.map(({ name, sms, sms_per_day }) => `${name} (${sms} in 24 h, limit ${sms_per_day})`)
   return item(
     'sms_per_day',
     title,
     'warning',
-    `Over the daily SMS limit: ${some(words, overdrafts.length)}.`,
+    `Over the daily SMS limit: ${some(text, overdrafts.length)}.`,
     {
       consequence: 'Alerts are still sent, and may cost more than the contract covers.',
       steps: [

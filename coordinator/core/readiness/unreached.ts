@@ -12,11 +12,11 @@ export function unreachedAlerts({
   if (unreached.length === 0) return null
   const first = unreached.slice(0, shown)
   const isNobody = unreached.some(({ is_nobody }) => is_nobody)
-  const words = some(
+  const text = some(
     first.map(({ name, reason }) => `“${name}” (${reason})`),
     unreached.length,
   )
-  return item('unreached_alerts', 'Alerts', isNobody ? 'failing' : 'warning', `Not delivered: ${words}.`, {
+  return item('unreached_alerts', 'Alerts', isNobody ? 'failing' : 'warning', `Not delivered: ${text}.`, {
     consequence: isNobody
       ? 'There is an outage that nobody has been told of.'
       : 'Not everybody knows of an outage.',

@@ -3,7 +3,7 @@ import { calendarDay, isoTime } from '../../../common/durations.ts'
 import { offsetMs } from '../time/local-time.ts'
 
 /** `2026-11-23` is `23 Nov 2026`. */
-export const dateWords = (date: string): string => calendarDay(Date.parse(date))
+export const dateText = (date: string): string => calendarDay(Date.parse(date))
 
 function localOf(time: string, timeZone: string): { day: string; clock: string } {
   const localMs = Date.parse(time) + offsetMs(timeZone, Date.parse(time))
@@ -11,12 +11,12 @@ function localOf(time: string, timeZone: string): { day: string; clock: string }
 }
 
 /** `23 Nov 2026, 15:33`. */
-export function timeWords(time: string, timeZone: string): string {
+export function timeText(time: string, timeZone: string): string {
   const { day, clock } = localOf(time, timeZone)
   return `${day}, ${clock}`
 }
 
-export function spanWords(from: string, to: string, timeZone: string): string {
+export function spanText(from: string, to: string, timeZone: string): string {
   const [start, end] = [localOf(from, timeZone), localOf(to, timeZone)]
-  return `${timeWords(from, timeZone)} to ${start.day === end.day ? end.clock : timeWords(to, timeZone)}`
+  return `${timeText(from, timeZone)} to ${start.day === end.day ? end.clock : timeText(to, timeZone)}`
 }

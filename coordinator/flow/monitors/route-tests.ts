@@ -127,7 +127,7 @@ function tellChange(logger: Logger, { test, before, after }: Change): void {
   if (before === after) return
   const { monitor_id, probe_id, mx, family, outcome, detail } = test
   const what = { monitor: monitor_id, probe: probe_id, mx, family, outcome }
-  const words = detail.dsn_words ?? detail.server_words ?? detail.reason
-  if (after === 'failing') logger.warn({ ...what, words }, 'a per-MX check is failing')
+  const text = detail.dsn_words ?? detail.server_words ?? detail.reason
+  if (after === 'failing') logger.warn({ ...what, words: text }, 'a per-MX check is failing')
   else if (before === 'failing' && after === 'ok') logger.info(what, 'a per-MX check is passing again')
 }

@@ -1,5 +1,5 @@
 import { MailscoutError } from '../../../common/errors.ts'
-import { excessWords, grownExcess, type Limited } from '../../core/access/customer-limits.ts'
+import { excessText, grownExcess, type Limited } from '../../core/access/customer-limits.ts'
 import { lockCounts, readExcess } from '../../store/access/customer-limits.ts'
 import type { Tx } from '../actor.ts'
 
@@ -16,7 +16,7 @@ export async function withinLimits<T>(
   const before = await count()
   const result = await change()
   const excess = grownExcess(before, await count())
-  if (excess !== undefined) throw new MailscoutError('CONFLICT', excessWords(excess))
+  if (excess !== undefined) throw new MailscoutError('CONFLICT', excessText(excess))
   return result
 }
 

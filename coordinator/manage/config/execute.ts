@@ -3,7 +3,7 @@
  * that results, evaluation or escalation wait for. What does take such locks comes last, and is short.
  */
 import { isMailscoutError } from '../../../common/errors.ts'
-import { customerLimits, excessWords, grownExcess, type Limited } from '../../core/access/customer-limits.ts'
+import { customerLimits, excessText, grownExcess, type Limited } from '../../core/access/customer-limits.ts'
 import { teamId } from '../../core/access/team.ts'
 import { type FieldError, type List, nouns, ownedLists } from '../../core/config/entries.ts'
 import { isPlaceholder } from '../../core/config/match.ts'
@@ -105,7 +105,7 @@ export async function execute(
   await run.each(shrunk, ({ id }) => requireWithinQuota(tx.sql, id))
   const excess = grownExcess(excessBefore, await run.excess(steps))
   if (excess !== undefined)
-    run.faults.push({ field: 'customers', message: `is refused. ${excessWords(excess)}` })
+    run.faults.push({ field: 'customers', message: `is refused. ${excessText(excess)}` })
   if (run.faults.length === 0) await finishMonitors(tx, written)
   return run.faults
 }

@@ -162,13 +162,13 @@ export async function applyRow(context: ManageContext, row: DueRow): Promise<boo
     // Whatever is wrong with this row must not hold up the others.
     if (!(error instanceof RequestError)) context.logger.error({ err: error }, 'a row was not imported')
     const unexpected = 'The row could not be saved: import it again. The log has the details.'
-    await fail(system, row, error instanceof RequestError ? error.errors.map(inWords).join(' ') : unexpected)
+    await fail(system, row, error instanceof RequestError ? error.errors.map(asText).join(' ') : unexpected)
     return true
   }
 }
 
 /** A row has columns, and not the fields and ids of a file. */
-function inWords({ field, message }: FieldError): string {
+function asText({ field, message }: FieldError): string {
   const [owner = '', ...path] = field.split('.').filter((part) => !/^\d+$|^(target|methods)$/.test(part))
   const what = [owner.replace(/s$/, ''), ...path].join(' ').replace('customer service_level', 'service level')
   return `The ${what} ${message.replace(/, or give the id .*/, ' first')}.`

@@ -12,7 +12,7 @@ import type { Place } from './place.ts'
 
 export type ServerSettings = Readonly<Record<string, string>>
 
-export type ServerExit = { code: number | null; signal: NodeJS.Signals | null; lastWords: string }
+export type ServerExit = { code: number | null; signal: NodeJS.Signals | null; lastOutput: string }
 
 export type Server = {
   readonly pid: number
@@ -30,7 +30,7 @@ const startMsMax = 5 * 60_000
  * that.
  */
 const leftoverMsMax = 15_000
-const lastWordsMax = 20
+const lastOutputLinesMax = 20
 
 /**
  * Resolves when the server accepts connections. Throws DATABASE_UNAVAILABLE with the server's last log
@@ -43,18 +43,18 @@ export async function startServer(start: Start): Promise<Server> {
     const server = launch(start)
     const exit = await readyOrExit(server, start, startedMs + startMsMax)
     if (exit === undefined) return server
-    if (!isLeftover(exit.lastWords) || runtime.monotonicMs() - startedMs > leftoverMsMax) {
+    if (!isLeftover(exit.lastOutput) || runtime.monotonicMs() - startedMs > leftoverMsMax) {
       throw new MailscoutError(
         'DATABASE_UNAVAILABLE',
-        `The embedded PostgreSQL in ${start.place.folder} did not start:\n${exit.lastWords}`,
+        `The embedded PostgreSQL in ${start.place.folder} did not start:\n${exit.lastOutput}`,
       )
     }
     await sleep(runtime, 250)
   }
 }
 
-const isLeftover = (words: string) =>
-  /lock file .* already exists|shared memory block .* still in use/.test(words)
+const isLeftover = (text: string) =>
+  /lock file .* already exists|shared memory block .* still in use/.test(text)
 
 function launch({ binaries, place, settings, logger, runtime }: Start): Server {
   const child = spawn(binaries.postgres, ['-D', place.data, ...settingArguments(place, settings)], {
@@ -65,11 +65,11 @@ function launch({ binaries, place, settings, logger, runtime }: Start): Server {
     stdio: ['ignore', 'ignore', 'pipe'],
     ...place.runAs,
   })
-  const words = collectWords(child, logger)
+  const text = collectOutput(child, logger)
   const exited = new Promise<ServerExit>((resolve) => {
     // Not `exit`, because by `close` the last lines have been read.
-    child.once('error', (error) => resolve({ code: null, signal: null, lastWords: error.message }))
-    child.once('close', (code, signal) => resolve({ code, signal, lastWords: words.join('\n') }))
+    child.once('error', (error) => resolve({ code: null, signal: null, lastOutput: error.message }))
+    child.once('close', (code, signal) => resolve({ code, signal, lastOutput: text.join('\n') }))
   })
   return { pid: child.pid ?? 0, exited, stop: () => stop(child, exited, runtime, logger) }
 }
@@ -90,15 +90,15 @@ function settingArguments(place: Place, settings: ServerSettings): string[] {
   return Object.entries(all).flatMap(([name, value]) => ['-c', `${name}=${value}`])
 }
 
-function collectWords(child: ChildProcess, logger: Logger): string[] {
-  const words: string[] = []
-  if (child.stderr === null) return words
+function collectOutput(child: ChildProcess, logger: Logger): string[] {
+  const text: string[] = []
+  if (child.stderr === null) return text
   createInterface({ input: child.stderr }).on('line', (line) => {
-    words.push(line)
-    if (words.length > lastWordsMax) words.shift()
+    text.push(line)
+    if (text.length > lastOutputLinesMax) text.shift()
     logger[logLevel(line)]({ source: 'postgres' }, line)
   })
-  return words
+  return text
 }
 
 /**
@@ -123,7 +123,10 @@ async function readyOrExit(
     if (await isReady(place, server.pid)) return undefined
     if (runtime.monotonicMs() > deadlineMs) {
       await server.stop()
-      return { ...(await server.exited), lastWords: `it was not ready within ${startMsMax / 60_000} minutes` }
+      return {
+        ...(await server.exited),
+        lastOutput: `it was not ready within ${startMsMax / 60_000} minutes`,
+      }
     }
     await Promise.race([sleep(runtime, 10), watched])
   }

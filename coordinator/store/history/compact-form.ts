@@ -141,12 +141,12 @@ function leb128(numbers: number[]): string {
 }
 
 /** The column `words_change`, hexadecimal. A queue id or a clock usually is all that differs. */
-export function changeOfWords(stored: string | null, words: string | null): string {
-  if (stored === null || words === null || stored === words) return ''
-  const shorter = Math.min(stored.length, words.length)
+export function changeOfText(stored: string | null, text: string | null): string {
+  if (stored === null || text === null || stored === text) return ''
+  const shorter = Math.min(stored.length, text.length)
   let [head, tail] = [0, 0]
-  while (head < Math.min(shorter, 255) && stored[head] === words[head]) head++
-  while (tail < Math.min(shorter - head, 255) && stored.at(-1 - tail) === words.at(-1 - tail)) tail++
-  const between = Buffer.from(words.slice(head, words.length - tail))
+  while (head < Math.min(shorter, 255) && stored[head] === text[head]) head++
+  while (tail < Math.min(shorter - head, 255) && stored.at(-1 - tail) === text.at(-1 - tail)) tail++
+  const between = Buffer.from(text.slice(head, text.length - tail))
   return Buffer.from([head, tail, ...between]).toString('hex')
 }

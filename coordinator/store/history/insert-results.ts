@@ -2,7 +2,7 @@
 import { lateAfterMs } from '../../core/history/history.ts'
 import { arrayOf, linesOf } from '../db/arrays.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { type AdmittedResult, changeOfWords, type Packed, pack } from './compact-form.ts'
+import { type AdmittedResult, changeOfText, type Packed, pack } from './compact-form.ts'
 import { storeShapes } from './result-shapes.ts'
 
 type Probe = { id: string; region: string }
@@ -46,7 +46,7 @@ async function insertCompact(sql: Sql, probe: Probe, all: Packed[]): Promise<Adm
   const told = (name: 'id' | 'customer_id' | 'started_at' | 'clock_offset_ms') =>
     arrayOf(rows, ({ result }) => result[name])
   const value = (name: keyof Packed['values']) => arrayOf(rows, ({ values }) => values[name])
-  const change = ({ shape }: Packed) => changeOfWords(stored.get(shape.digest)?.words ?? null, shape.words)
+  const change = ({ shape }: Packed) => changeOfText(stored.get(shape.digest)?.words ?? null, shape.words)
   const monitorId = sql`(
     select monitor_id from result_shapes s
     where s.customer_id = added.customer_id and s.vantage = added.vantage and s.id = added.shape)`

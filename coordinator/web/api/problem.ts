@@ -68,8 +68,8 @@ export function problemSentence(problem: Problem): string {
 /** A host name keeps its spelling even at the beginning of a sentence. */
 const hostFirst = /^\S+\.[a-z0-9-]+\s/
 
-export const asSentence = (words: string): string => {
-  const begun = hostFirst.test(words) ? words : words.charAt(0).toUpperCase() + words.slice(1)
+export const asSentence = (text: string): string => {
+  const begun = hostFirst.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1)
   return /[.!?…]$/.test(begun) ? begun : `${begun}.`
 }
 

@@ -3,8 +3,8 @@
 import { several } from '../../core/text/numbers.ts'
 import type { History, Incident, Monitor, Outcome, Probe, Result } from '../api/resources.ts'
 import { resultTimeMs } from '../state/reduce.ts'
-import { timeOf } from '../words/time.ts'
-import { outcomeMark } from '../words/verdicts.ts'
+import { timeOf } from '../text/time.ts'
+import { outcomeMark } from '../text/verdicts.ts'
 import type { YScale } from './ticks.ts'
 
 export type Series = { probeId: string; label: string; place: number }

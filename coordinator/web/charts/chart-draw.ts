@@ -118,7 +118,7 @@ export function drawLimits(
 
 function writeWithHalo(
   ctx: CanvasRenderingContext2D,
-  words: string,
+  text: string,
   x: number,
   y: number,
   palette: Palette,
@@ -129,9 +129,9 @@ function writeWithHalo(
   ctx.strokeStyle = palette.surface
   ctx.lineWidth = 4 * devicePixelRatio
   ctx.lineJoin = 'round'
-  ctx.strokeText(words, x, y)
+  ctx.strokeText(text, x, y)
   ctx.restore()
-  ctx.fillText(words, x, y)
+  ctx.fillText(text, x, y)
 }
 
 /** Tests that are closer together than this are drawn without marks. */

@@ -1,8 +1,8 @@
 /** Percentiles step by step, with the gaps behind them. */
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { History } from '../api/resources.ts'
-import { figuresWords, gapMarks, gapsBetween } from '../words/history.ts'
-import { moment, seconds, timeOf } from '../words/time.ts'
+import { figuresText, gapMarks, gapsBetween } from '../text/history.ts'
+import { moment, seconds, timeOf } from '../text/time.ts'
 import { roundTripLabel, roundTripTicks, timeLabels, timeTicks, type YScale } from './ticks.ts'
 
 const [left, top, bottom, height] = [54, 22, 274, 300]
@@ -22,7 +22,7 @@ export function HistoryChart({ history, scale }: { history: History; scale: YSca
   const x = (ms: number) => left + ((ms - fromMs) / stepMs) * stepPx
   const [chosen, choose] = useState(Number.POSITIVE_INFINITY)
   const index = Math.max(0, Math.min(count - 1, chosen))
-  const words = stepWords(history, fromMs + index * stepMs)
+  const text = stepText(history, fromMs + index * stepMs)
   const plot = useMemo(
     () => <Plot history={history} scale={scale} width={width} x={x} />,
     [history, scale, width],
@@ -55,7 +55,7 @@ export function HistoryChart({ history, scale }: { history: History; scale: YSca
         aria-label="Position in the chart"
         aria-valuemax={count - 1}
         aria-valuenow={index}
-        aria-valuetext={words}
+        aria-valuetext={text}
         onPointerMove={point}
         onPointerDown={point}
         onKeyDown={press}
@@ -65,15 +65,15 @@ export function HistoryChart({ history, scale }: { history: History; scale: YSca
           <path class="cursor" d={`M${left + (index + 0.5) * stepPx} 0V${bottom}`} />
         </svg>
       </div>
-      <p class="quiet small num chart-summary">{words}</p>
+      <p class="quiet small num chart-summary">{text}</p>
     </>
   )
 }
 
-function stepWords({ steps, gaps, step_s, to }: History, startMs: number): string {
+function stepText({ steps, gaps, step_s, to }: History, startMs: number): string {
   const step = steps.find(({ from }) => timeOf(from) === startMs)
   const reasons = gapsBetween(gaps, startMs, startMs + step_s * 1000).map(({ words }) => words)
-  const said = [step ? figuresWords(step) : 'no tests', ...reasons].join('; ')
+  const said = [step ? figuresText(step) : 'no tests', ...reasons].join('; ')
   return `${seconds(step_s)} from ${moment(startMs, timeOf(to))}: ${said}.`
 }
 

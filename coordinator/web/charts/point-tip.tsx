@@ -3,9 +3,9 @@
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import { measured } from '../../core/text/numbers.ts'
 import { Mark } from '../parts/mark.tsx'
-import { causeWord, explanation, stageWord } from '../words/results.ts'
-import { zonedTime } from '../words/time.ts'
-import { outcomeMark } from '../words/verdicts.ts'
+import { causeWord, explanation, stageWord } from '../text/results.ts'
+import { zonedTime } from '../text/time.ts'
+import { outcomeMark } from '../text/verdicts.ts'
 import type { Point } from './chart-data.ts'
 
 type Props = {

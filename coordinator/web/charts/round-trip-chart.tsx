@@ -4,7 +4,7 @@ import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
 import uPlot from 'uplot'
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import 'uplot/dist/uPlot.min.css'
-import { labels, say } from '../words/kinds.ts'
+import { labels, say } from '../text/kinds.ts'
 import { type ChartData, type Point, type Series, type Span, type YRange, yRange } from './chart-data.ts'
 import {
   drawBands,

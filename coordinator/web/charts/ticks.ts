@@ -1,6 +1,6 @@
 /** Where the axes have their lines: in clock steps (1, 2, 5, 10, 30 s, 1 min …), not powers of ten. Pure. */
 import { measured } from '../../core/text/numbers.ts'
-import { clockTime, dayOf, dayStart, zoneOffsetMs } from '../words/time.ts'
+import { clockTime, dayOf, dayStart, zoneOffsetMs } from '../text/time.ts'
 
 export type YScale = 'log' | 'linear'
 

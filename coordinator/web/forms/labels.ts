@@ -1,6 +1,6 @@
 /** What the fields of the API are called in forms, and its messages in the same words. */
-import { modeNames, tlsWords } from '../words/kinds.ts'
-import { humanise } from '../words/verdicts.ts'
+import { modeNames, tlsText } from '../text/kinds.ts'
+import { humanise } from '../text/verdicts.ts'
 import { duration } from './typed.ts'
 import type { FieldError } from './values.ts'
 
@@ -49,7 +49,7 @@ const labels: Record<string, string> = {
   fail: 'Fail at',
 }
 
-const choices: Record<string, string> = { ...modeNames, ...tlsWords }
+const choices: Record<string, string> = { ...modeNames, ...tlsText }
 
 /** The other values of enums are abbreviations, like `imap`. */
 export const choiceLabel = (value: string): string => choices[value] ?? value.toUpperCase()

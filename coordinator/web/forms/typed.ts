@@ -1,6 +1,6 @@
 /** Between a value and the text in its field. What cannot be read stays text, which the schema refuses. */
 import { readAsn, readDuration, unitSeconds } from '../../contract/typed-numbers.ts'
-import { fromShown, shownDate } from '../words/time.ts'
+import { fromShown, shownDate } from '../text/time.ts'
 
 export type Notation = { write(value: never): string; read(text: string): unknown }
 

@@ -5,13 +5,13 @@ import { useAction } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
 import { ActionError } from './panel.tsx'
 
-type Words = { button: string; title: string }
+type Text = { button: string; title: string }
 
 export function Dialog({
   button,
   title,
   children,
-}: Words & { children: (close: () => void) => ComponentChildren }) {
+}: Text & { children: (close: () => void) => ComponentChildren }) {
   const id = useId()
   const dialog = useRef<HTMLDialogElement>(null)
   const [open, setOpen] = useState(false)
@@ -34,16 +34,16 @@ export function Dialog({
   )
 }
 
-type ConfirmProps = Words & { act: () => Promise<unknown>; no?: string; children: ComponentChildren }
+type ConfirmProps = Text & { act: () => Promise<unknown>; no?: string; children: ComponentChildren }
 
 /** `children` say what follows from it. */
-export function Confirm({ act, no = 'Cancel', children, ...words }: ConfirmProps) {
+export function Confirm({ act, no = 'Cancel', children, ...text }: ConfirmProps) {
   return (
-    <Dialog {...words}>
+    <Dialog {...text}>
       {(close) => (
         <>
           {children}
-          <Answers yes={`${words.button} now`} no={no} act={() => act().then(close)} close={close} />
+          <Answers yes={`${text.button} now`} no={no} act={() => act().then(close)} close={close} />
         </>
       )}
     </Dialog>

@@ -5,7 +5,7 @@ import type { Theme } from '../browser.ts'
 import { overviewHref, settingsHref } from '../links.ts'
 import { useAction, useNow } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
-import { clockTime, howLong, type Zone, zonedTime, zoneName } from '../words/time.ts'
+import { clockTime, howLong, type Zone, zonedTime, zoneName } from '../text/time.ts'
 import { StateShape } from './mark.tsx'
 import { ActionError } from './panel.tsx'
 

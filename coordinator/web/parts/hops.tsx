@@ -1,6 +1,6 @@
 /** The servers that a message passed, each with the time that it took to get there. */
 import type { Hop } from '../../contract/history/hops.ts'
-import { delayWords, legTitles, routeWords, slowestHop } from '../words/hops.ts'
+import { delayText, legTitles, routeText, slowestHop } from '../text/hops.ts'
 import { Mark } from './mark.tsx'
 import { Moment } from './time.tsx'
 
@@ -20,9 +20,9 @@ export function Hops({ hops }: { hops: readonly Hop[] }) {
                 <span>{hop.by ?? 'Unnamed server'}</span>
                 <span class="hop-delay">
                   {hop === slowest && <Mark mark={slowestMark} />}
-                  <span class={(hop.delay_ms ?? -1) < 0 ? 'quiet' : 'num'}>{delayWords(hop)}</span>
+                  <span class={(hop.delay_ms ?? -1) < 0 ? 'quiet' : 'num'}>{delayText(hop)}</span>
                 </span>
-                <span class="quiet">{routeWords(hop)}</span>
+                <span class="quiet">{routeText(hop)}</span>
                 <span class="quiet hop-time">{hop.at !== null && <Moment time={hop.at} seconds />}</span>
               </li>
             ))}

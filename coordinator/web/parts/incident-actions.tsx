@@ -5,7 +5,7 @@ import { useAction, useNow } from '../state/hooks.ts'
 import { acknowledgementFor } from '../state/incident-groups.ts'
 import { recoveryOf } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
-import { resolvesItself } from '../words/incidents.ts'
+import { resolvesItself } from '../text/incidents.ts'
 import { Confirm } from './dialog.tsx'
 import { ActionError } from './panel.tsx'
 

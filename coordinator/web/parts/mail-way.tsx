@@ -1,7 +1,7 @@
 /** The stations on the way of a mail: which it passed, and where it died. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { Place } from '../api/resources.ts'
-import { placeMeaning, placeWord, stations } from '../words/places.ts'
+import { placeMeaning, placeWord, stations } from '../text/places.ts'
 import { StateShape } from './mark.tsx'
 
 export function Way({ place, kind }: { place: Place; kind: Kind }) {

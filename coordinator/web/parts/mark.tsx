@@ -1,6 +1,6 @@
 /** The shape beside each word for a state, and two ways to show them together. */
 import type { ComponentChildren } from 'preact'
-import type { Mark as MarkWords, Shape } from '../words/verdicts.ts'
+import type { Mark as MarkText, Shape } from '../text/verdicts.ts'
 
 const paths: Record<Shape, ComponentChildren> = {
   check: [
@@ -49,7 +49,7 @@ export function StateShape({ shape }: { shape: Shape }) {
 }
 
 /** Shape and word in a line of text. */
-export function Mark({ mark }: { mark: MarkWords }) {
+export function Mark({ mark }: { mark: MarkText }) {
   return (
     <span class={`mark tone-${mark.tone}`} title={mark.meaning === '' ? undefined : mark.meaning}>
       <StateShape shape={mark.shape} />
@@ -59,7 +59,7 @@ export function Mark({ mark }: { mark: MarkWords }) {
 }
 
 /** Shape and word as a badge, for the state of a whole thing. */
-export function Badge({ mark }: { mark: MarkWords }) {
+export function Badge({ mark }: { mark: MarkText }) {
   return (
     <span class={`badge tone-${mark.tone}`} title={mark.meaning === '' ? undefined : mark.meaning}>
       <StateShape shape={mark.shape} />

@@ -1,6 +1,6 @@
 /** Warnings about a monitor's settings, with a button that applies the interval that fits. */
 import type { SettingWarning } from '../../core/monitors/setting-warnings.ts'
-import { seconds } from '../words/time.ts'
+import { seconds } from '../text/time.ts'
 import { StateShape } from './mark.tsx'
 
 type Props = { warnings: readonly SettingWarning[]; onInterval?: (periodS: number) => void }

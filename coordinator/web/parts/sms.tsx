@@ -3,9 +3,9 @@
 import { measured } from '../../core/text/numbers.ts'
 import type { Notification } from '../api/resources.ts'
 import { incidentHref } from '../links.ts'
-import { channelName } from '../words/destinations.ts'
-import { timeOf } from '../words/time.ts'
-import { deliveryMark, notificationMark, notificationWord } from '../words/verdicts.ts'
+import { channelName } from '../text/destinations.ts'
+import { timeOf } from '../text/time.ts'
+import { deliveryMark, notificationMark, notificationWord } from '../text/verdicts.ts'
 import { Mark } from './mark.tsx'
 import { Moment } from './time.tsx'
 

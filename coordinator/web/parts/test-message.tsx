@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks'
 import type { NewTestMessage, TestMessage } from '../api/resources.ts'
 import { useAction } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
-import { testMessageWords } from '../words/destinations.ts'
+import { testMessageText } from '../text/destinations.ts'
 import { ActionError } from './panel.tsx'
 
 type Props = { name: string; request: NewTestMessage; onChange: () => void }
@@ -17,7 +17,7 @@ export function TestButton({ name, request, onChange }: Props) {
     onChange()
   })
   if (!mayAct) return null
-  const words = test === null ? null : testMessageWords(test)
+  const text = test === null ? null : testMessageText(test)
   return (
     <div class="test-sms">
       <button
@@ -29,8 +29,8 @@ export function TestButton({ name, request, onChange }: Props) {
         {sending.state === 'busy' ? 'Sending…' : 'Send test'}
         <span class="hidden"> to {name}</span>
       </button>
-      <p class={words === null ? 'small' : `small tone-${words.tone} strong`} role="status">
-        {words?.text}
+      <p class={text === null ? 'small' : `small tone-${text.tone} strong`} role="status">
+        {text?.text}
       </p>
       <ActionError of={[sending]} />
     </div>

@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks'
 import type { SmsTest, Testable } from '../api/resources.ts'
 import { useAction } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
-import { awaitsAnswer, testWords } from '../words/readiness.ts'
+import { awaitsAnswer, testText } from '../text/readiness.ts'
 import { ActionError } from './panel.tsx'
 
 type Props = { what: Testable; onChange: () => void }
@@ -18,15 +18,15 @@ export function TestSms({ what, onChange }: Props) {
   })
   if (!mayAct) return null
   const unansweredId = test === null ? what.unanswered_id : awaitsAnswer(test) ? test.id : null
-  const words = test === null ? null : testWords(test)
+  const text = test === null ? null : testText(test)
   return (
     <div class="test-sms">
       <button type="button" class="button button-small" disabled={sending.state === 'busy'} onClick={send}>
         {sending.state === 'busy' ? 'Sending…' : 'Send test SMS'}
         <span class="hidden"> to {what.name}</span>
       </button>
-      <p class={words === null ? 'small' : `small tone-${words.tone} strong`} role="status">
-        {words?.text}
+      <p class={text === null ? 'small' : `small tone-${text.tone} strong`} role="status">
+        {text?.text}
       </p>
       <ActionError of={[sending]} />
       {unansweredId !== null && sending.state !== 'busy' && (

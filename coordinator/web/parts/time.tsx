@@ -1,6 +1,6 @@
 /** Times on the screen, as an age or by the clock. The tooltip has the full time in UTC. */
 import { useNow } from '../state/hooks.ts'
-import { ago, moment, timeOf } from '../words/time.ts'
+import { ago, moment, timeOf } from '../text/time.ts'
 
 type Time = string | number | null | undefined
 

@@ -1,9 +1,9 @@
 /** Verdicts and votes of the vantages, as chips. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { IncidentLocation, Verdict } from '../api/resources.ts'
-import { verdictReason } from '../words/reasons.ts'
-import { measuredShort } from '../words/time.ts'
-import { outcomeMark, verdictMark } from '../words/verdicts.ts'
+import { verdictReason } from '../text/reasons.ts'
+import { measuredShort } from '../text/time.ts'
+import { outcomeMark, verdictMark } from '../text/verdicts.ts'
 import { StateShape } from './mark.tsx'
 import { Age } from './time.tsx'
 

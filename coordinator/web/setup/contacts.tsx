@@ -5,7 +5,7 @@ import { Methods, testsRead } from '../parts/destinations.tsx'
 import { Loaded, Panel } from '../parts/panel.tsx'
 import { useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
-import { channelTitle } from '../words/destinations.ts'
+import { channelTitle } from '../text/destinations.ts'
 import type { Collection } from './collection.tsx'
 
 export const contacts: Collection<Contact> = {

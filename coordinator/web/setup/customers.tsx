@@ -14,7 +14,7 @@ import { useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 import type { Collection } from './collection.tsx'
 import { PauseButtons } from './monitors/pause.tsx'
-import { levelWords } from './service-levels.tsx'
+import { levelText } from './service-levels.tsx'
 
 export const blankCustomer = {
   service_level: 'standard',
@@ -41,7 +41,7 @@ export const customers: Collection<Customer> = {
       />
     </>
   ),
-  Summary: ({ item }) => `Service level “${item.service_level}”, ${monitorWords(item)}`,
+  Summary: ({ item }) => `Service level “${item.service_level}”, ${monitorText(item)}`,
   Extra: ({ item, reload }) => (
     <Panel title="Monitors">
       <div class="actions">
@@ -77,7 +77,7 @@ export const customers: Collection<Customer> = {
   ),
 }
 
-const monitorWords = ({ monitors, monitors_paused }: Customer): string =>
+const monitorText = ({ monitors, monitors_paused }: Customer): string =>
   `${several(monitors, 'monitor')}${monitors_paused > 0 ? `, ${monitors_paused} paused` : ''}`
 
 function Named({ path, what, of }: { path: string; what: string; of: Customer }) {
@@ -103,7 +103,7 @@ export function CustomerFields() {
           <Field
             name="service_level"
             hint="Sets the limits for this customer’s monitors"
-            options={levels.map((level) => ({ id: level.name, name: `${level.name}: ${levelWords(level)}` }))}
+            options={levels.map((level) => ({ id: level.name, name: `${level.name}: ${levelText(level)}` }))}
           />
         )}
       </Loaded>

@@ -8,7 +8,7 @@ import { optionsFrom, Select } from '../parts/select.tsx'
 import { useNow } from '../state/hooks.ts'
 import { useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
-import { dayNames, nextWords, scheduleWords } from '../words/maintenance.ts'
+import { dayNames, nextText, scheduleText } from '../text/maintenance.ts'
 import type { Collection, FieldsProps } from './collection.tsx'
 
 export const maintenanceWindows: Collection<MaintenanceWindow> = {
@@ -21,7 +21,7 @@ export const maintenanceWindows: Collection<MaintenanceWindow> = {
   Fields,
   Summary({ item }) {
     const monitors = item.monitor_ids ? several(item.monitor_ids.length, 'monitor') : 'all monitors'
-    return `${scheduleWords(item)} · ${nextWords(item, useNow()) ?? 'ended'} · ${monitors}`
+    return `${scheduleText(item)} · ${nextText(item, useNow()) ?? 'ended'} · ${monitors}`
   },
   Loss: () => (
     <p>

@@ -6,7 +6,7 @@ import { withQuery } from '../links.ts'
 import { Empty, Loaded } from '../parts/panel.tsx'
 import { optionsFrom } from '../parts/select.tsx'
 import { useAll } from '../state/lists.ts'
-import { warningChannelNames } from '../words/warnings.ts'
+import { warningChannelNames } from '../text/warnings.ts'
 import type { Collection, FieldsProps } from './collection.tsx'
 
 export const policies: Collection<EscalationPolicy> = {

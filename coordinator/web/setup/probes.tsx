@@ -5,9 +5,9 @@ import { Confirm } from '../parts/dialog.tsx'
 import { Mark } from '../parts/mark.tsx'
 import { Panel } from '../parts/panel.tsx'
 import { useSession } from '../state/session.tsx'
+import { abilityText } from '../text/probe-health.ts'
+import { probeMark } from '../text/verdicts.ts'
 import { ProbeFacts } from '../views/probe-list.tsx'
-import { abilityWords } from '../words/probe-health.ts'
-import { probeMark } from '../words/verdicts.ts'
 import type { Collection } from './collection.tsx'
 import { DnsRecords } from './probes/dns-records.tsx'
 import { Enrolment, useLive } from './probes/enrolment.tsx'
@@ -40,7 +40,7 @@ function Summary({ item }: { item: Probe }) {
   return (
     <>
       {item.region} <Mark mark={probeMark(probe.state)} />
-      {isInService && ` · ${abilityWords(probe).text}`}
+      {isInService && ` · ${abilityText(probe).text}`}
     </>
   )
 }

@@ -2,13 +2,13 @@ import { paidChannels } from '../../core/alerts/channels.ts'
 import { several } from '../../core/text/numbers.ts'
 import type { ServiceLevel } from '../api/resources.ts'
 import { Choices, Field } from '../forms/fields.tsx'
-import { channelTitle } from '../words/destinations.ts'
-import { modeNames } from '../words/kinds.ts'
-import { seconds } from '../words/time.ts'
+import { channelTitle } from '../text/destinations.ts'
+import { modeNames } from '../text/kinds.ts'
+import { seconds } from '../text/time.ts'
 import type { Collection } from './collection.tsx'
 import { TeamPolicyField } from './team-policy-field.tsx'
 
-export const levelWords = ({ vantages, period_min_s, monitors_max }: ServiceLevel): string =>
+export const levelText = ({ vantages, period_min_s, monitors_max }: ServiceLevel): string =>
   `${several(vantages, 'location')}, interval ≥ ${seconds(period_min_s)}` +
   (monitors_max === null ? '' : `, up to ${several(monitors_max, 'monitor')}`)
 
@@ -37,6 +37,6 @@ export const serviceLevels: Collection<ServiceLevel> = {
     </>
   ),
   Summary: ({ item }) =>
-    `${levelWords(item)}, mode “${modeNames[item.mode]}”, ${item.sms_per_day} SMS per day`,
+    `${levelText(item)}, mode “${modeNames[item.mode]}”, ${item.sms_per_day} SMS per day`,
   Loss: () => <p>Move any customers on this service level to another one first.</p>,
 }

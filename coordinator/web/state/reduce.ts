@@ -1,7 +1,7 @@
 /** How each action changes what the dashboard knows. Pure. */
 
 import type { Incident, Monitor, Result } from '../api/resources.ts'
-import { endedNews, incidentNews } from '../words/incidents.ts'
+import { endedNews, incidentNews } from '../text/incidents.ts'
 import { isUp } from './select.ts'
 import type { Action, Announcement, Link, Picture, State, StreamEvent } from './state.ts'
 

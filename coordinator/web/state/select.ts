@@ -2,8 +2,8 @@
 import { statuses } from '../../core/monitors/display-status.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
 import type { Counts, Incident, Me, Monitor, Notification, Probe } from '../api/resources.ts'
-import { inMaintenance } from '../words/maintenance.ts'
-import { statusOf } from '../words/verdicts.ts'
+import { inMaintenance } from '../text/maintenance.ts'
+import { statusOf } from '../text/verdicts.ts'
 import type { State, StreamEvent } from './state.ts'
 
 /** Which monitors a person wants to see; `status` null: any. */

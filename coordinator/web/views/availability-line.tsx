@@ -2,7 +2,7 @@
 import type { Availability, Monitor } from '../api/resources.ts'
 import { useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
-import { availabilityWords } from '../words/availability.ts'
+import { availabilityText } from '../text/availability.ts'
 
 const meaning =
   'Uptime is a range, because an outage starts and ends somewhere between two tests. It excludes ' +
@@ -16,7 +16,7 @@ export function AvailabilityLine({ monitor }: { monitor: Monitor }) {
     `${monitor.id} ${monitor.incident_id ?? ''} ${state.loads}`,
   )
   if (loading.state !== 'ready') return null
-  const { doubt, text, leftOut } = availabilityWords(loading.value)
+  const { doubt, text, leftOut } = availabilityText(loading.value)
   return (
     <p class="num" title={meaning}>
       {doubt !== null && <span class="tone-unsure strong">{doubt}. </span>}

@@ -4,7 +4,7 @@ import { hourMs } from '../../../common/durations.ts'
 import type { History, Monitor } from '../api/resources.ts'
 import { useLoad, useNow } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
-import { daysOf, daysShown } from '../words/history.ts'
+import { daysOf, daysShown } from '../text/history.ts'
 
 const heights = { bad: 20, unsure: 16, warn: 16, good: 11, idle: 4 }
 

@@ -9,8 +9,8 @@ import { Loaded } from '../parts/panel.tsx'
 import { Moment } from '../parts/time.tsx'
 import { useLoad, useNow } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
-import { gapMarks } from '../words/history.ts'
-import { howLong, timeOf } from '../words/time.ts'
+import { gapMarks } from '../text/history.ts'
+import { howLong, timeOf } from '../text/time.ts'
 
 export function useHistory(monitor: Monitor, lengthS: number) {
   const { api, state } = useSession()

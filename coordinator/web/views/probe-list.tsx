@@ -5,8 +5,8 @@ import { Empty, Panel } from '../parts/panel.tsx'
 import { Age } from '../parts/time.tsx'
 import { probesInOrder } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
-import { abilityWords, clockWords, healthWords, probeVolumeWords } from '../words/probe-health.ts'
-import { probeMark } from '../words/verdicts.ts'
+import { abilityText, clockText, healthText, probeVolumeText } from '../text/probe-health.ts'
+import { probeMark } from '../text/verdicts.ts'
 
 export function ProbeList() {
   const { state, mayAct } = useSession()
@@ -59,10 +59,10 @@ export function ProbeFacts({ probe }: { probe: Probe }) {
         tone: 'bad',
         text: 'fails for many domains that are up from other locations, so its failures do not count',
       }
-    : healthWords(probe)
-  const clock = clockWords(probe)
-  const abilities = abilityWords(probe)
-  const volume = probeVolumeWords(probe)
+    : healthText(probe)
+  const clock = clockText(probe)
+  const abilities = abilityText(probe)
+  const volume = probeVolumeText(probe)
   return (
     <dl class="probe-facts">
       {probe.abilities !== null && (

@@ -8,7 +8,7 @@ import { StateShape } from '../parts/mark.tsx'
 import { TestSms } from '../parts/test-sms.tsx'
 import { useLoad, useNow } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
-import { readinessHeadline, readinessMark, suggestionMark } from '../words/readiness.ts'
+import { readinessHeadline, readinessMark, suggestionMark } from '../text/readiness.ts'
 
 /** So that a fault that is fixed elsewhere disappears here without a click. */
 const reloadMs = 15_000

@@ -1,7 +1,7 @@
 /** Choosing a report: all customers in one table, or one customer's main figures and its files. */
 
 import { addMonths, daysOfMonth, monthAt } from '../../core/reports/period.ts'
-import { doubtWords, lengthWords, periodWords, targetWords, uptimeWords } from '../../core/reports/words.ts'
+import { doubtText, lengthText, periodText, targetText, uptimeText } from '../../core/reports/text.ts'
 import { amount } from '../../core/text/numbers.ts'
 import type { CustomerUsage, Report } from '../api/resources.ts'
 import { type Params, withQuery } from '../links.ts'
@@ -24,7 +24,7 @@ export function ReportsPage() {
   const asked = month === range ? { first_day, last_day } : { month }
   const months = Array.from({ length: monthsOffered }, (_, n) => addMonths(thisMonth, -n)).map((id) => ({
     id,
-    name: periodWords(daysOfMonth(id)) + (id === thisMonth ? ' so far' : ''),
+    name: periodText(daysOfMonth(id)) + (id === thisMonth ? ' so far' : ''),
   }))
   const isOfAll = me.customer_id === null && !hasOneCustomer && customer === undefined
   const customerId = me.customer_id ?? customer ?? customers[0]?.id
@@ -62,7 +62,7 @@ function OneCustomer({ id, asked }: { id: string; asked: Params }) {
   return (
     <Loaded of={useLoad(() => api.get<Report>(path), path)} what="the report">
       {(report) => (
-        <Panel title={`${report.customer_name}, ${periodWords(report)}`} note={report.time_zone}>
+        <Panel title={`${report.customer_name}, ${periodText(report)}`} note={report.time_zone}>
           <Figures report={report} />
           <div class="actions">
             <a class="button button-primary" href={href({ format: 'html' })} target="_blank" rel="noopener">
@@ -88,13 +88,13 @@ function OneCustomer({ id, asked }: { id: string; asked: Params }) {
 function Figures({ report }: { report: Report }) {
   const { uptime, outages, down_s, monitors } = report
   if (monitors.length === 0) return <Empty title="There were no monitors in this period." />
-  const doubt = doubtWords(report)
+  const doubt = doubtText(report)
   return (
     <>
       <dl class="report-figures num">
-        <Figure term="Uptime" value={uptimeWords(uptime)} />
+        <Figure term="Uptime" value={uptimeText(uptime)} />
         <Figure term="Outages" value={amount(outages)} />
-        <Figure term="Downtime" value={down_s === 0 ? 'None' : lengthWords(down_s)} />
+        <Figure term="Downtime" value={down_s === 0 ? 'None' : lengthText(down_s)} />
         <Figure term="Monitors" value={amount(monitors.length)} />
       </dl>
       <Target of={report} />
@@ -111,11 +111,11 @@ const Figure = ({ term, value }: { term: string; value: string }) => (
 )
 
 function Target({ of }: { of: Report | CustomerUsage }) {
-  const words = targetWords(of)
-  return words === null ? null : <p class={of.target_met === false ? 'tone-bad strong' : 'quiet'}>{words}</p>
+  const text = targetText(of)
+  return text === null ? null : <p class={of.target_met === false ? 'tone-bad strong' : 'quiet'}>{text}</p>
 }
 
-const mailWords: Record<string, string> = {
+const mailText: Record<string, string> = {
   pending: 'Not e-mailed yet',
   sent: 'E-mailed',
   unknown: 'Perhaps e-mailed',
@@ -134,13 +134,13 @@ function AllCustomers({ asked }: { asked: Params }) {
         {one.deleted && <span class="quiet"> deleted</span>}
         {one.mail_state && (
           <p class="quiet">
-            {mailWords[one.mail_state]}
+            {mailText[one.mail_state]}
             {one.mail_response && !/^2\d\d\b/.test(one.mail_response) && `: ${one.mail_response}`}
           </p>
         )}
       </th>
       <td>
-        {uptimeWords(one.uptime)}
+        {uptimeText(one.uptime)}
         {one.target_met === false && <Target of={one} />}
       </td>
       {[one.outages, one.monitors, one.sms + one.test_sms, one.team_sms, one.calls].map((count, n) => (

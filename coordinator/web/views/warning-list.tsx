@@ -8,7 +8,7 @@ import { optionsFrom, Select } from '../parts/select.tsx'
 import { useFindings } from '../state/findings.ts'
 import { useCustomers } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
-import { warningKinds } from '../words/warnings.ts'
+import { warningKinds } from '../text/warnings.ts'
 import { WarningRow } from './warning-row.tsx'
 
 const atOnce = 50

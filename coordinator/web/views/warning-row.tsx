@@ -9,7 +9,7 @@ import { Moment } from '../parts/time.tsx'
 import { useAction } from '../state/hooks.ts'
 import { showsCustomers } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
-import { closedBecause, warningKinds } from '../words/warnings.ts'
+import { closedBecause, warningKinds } from '../text/warnings.ts'
 
 function toneOf({ state, muted, urgency }: Finding) {
   if (state === 'closed' || muted) return 'idle'

@@ -7,7 +7,7 @@
  * connection at a time, and none is left when it ends.
  */
 import { credentialsOf } from '../../../common/dialogue/credentials.ts'
-import { saidIn } from '../../../common/dialogue/failure.ts'
+import { responseIn } from '../../../common/dialogue/failure.ts'
 import { type Instant, instantNow } from '../../../common/runtime.ts'
 import { checkTarget } from '../../../common/smtp/address-policy.ts'
 import type { Mailbox, PlanOf, TestPlan } from '../../../common/wire/assignment.ts'
@@ -110,7 +110,7 @@ export function createMailboxes({ mailer, checker, ...parts }: Parts): {
       } catch (error) {
         const failure = failureOf(error)
         logins.failed(order.plan, failure.outcome, how.startedAt.monotonicMs)
-        const isEarly = loginDelayCode.test(saidIn(error))
+        const isEarly = loginDelayCode.test(responseIn(error))
         return {
           kind: 'unread',
           failure: inMailbox(mailbox, isEarly ? { ...failure, outcome: 'not_run' } : failure),

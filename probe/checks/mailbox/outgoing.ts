@@ -3,7 +3,7 @@
  */
 
 import { credentialsOf } from '../../../common/dialogue/credentials.ts'
-import { formatWords } from '../../../common/dialogue/failure.ts'
+import { formatResponse } from '../../../common/dialogue/failure.ts'
 import { domainOf, isMailAddress } from '../../../common/mail/headers.ts'
 import { envelopeId } from '../../../common/mail/token.ts'
 import { checkTarget } from '../../../common/smtp/address-policy.ts'
@@ -64,7 +64,7 @@ export function createOutgoing({
         }),
       )
       logins.succeeded(plan)
-      return { accepted: { server_words: bounded(formatWords(delivered.reply)), ...serverAt(delivered) } }
+      return { accepted: { server_words: bounded(formatResponse(delivered.reply)), ...serverAt(delivered) } }
     } catch (error) {
       const failure = failureOf(error)
       logins.failed(plan, failure.outcome, how.startedAt.monotonicMs)

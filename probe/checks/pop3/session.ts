@@ -13,7 +13,7 @@ import {
   SaslExchange,
 } from '../../../common/dialogue/sasl.ts'
 import { Talk, type TalkOptions } from '../../../common/dialogue/talk.ts'
-import { serverWordsMax } from '../../../common/limits.ts'
+import { responseCharsMax } from '../../../common/limits.ts'
 import { printable } from '../../../common/printable.ts'
 import type { TargetOf } from '../../../common/wire/assignment.ts'
 import { isOk, Pop3Parser } from './replies.ts'
@@ -56,12 +56,12 @@ export class Pop3Session {
         const reply = await this.#send('STLS')
         if (isOk(reply)) return
         throw new DialogueError('tls', `The server does not offer TLS (STLS), which is required here.`, {
-          reply: { text: this.#words(reply) },
+          reply: { text: this.#response(reply) },
         })
       })
       await talk.secure(verify_tls)
     }
-    return this.#words(this.#greeting)
+    return this.#response(this.#greeting)
   }
 
   /** The usual way first, so that only a server that does not have it is asked for its others. */
@@ -166,13 +166,13 @@ export class Pop3Session {
   }
 
   #error(reply: string): DialogueError {
-    const told = redacted({ text: reply }, this.#words(reply))
+    const told = redacted({ text: reply }, this.#response(reply))
     const category = !/^-ERR\b/i.test(reply) ? 'protocol' : isForNow(reply) ? 'temporary' : 'permanent'
     return new DialogueError(category, `The server responded ${JSON.stringify(told.text)}.`, { reply: told })
   }
 
-  #words(octets: string): string {
-    const text = Buffer.from(octets.slice(0, 8 * serverWordsMax), 'latin1').toString()
-    return printable(this.#clean(text)).trimEnd().slice(0, serverWordsMax)
+  #response(octets: string): string {
+    const text = Buffer.from(octets.slice(0, 8 * responseCharsMax), 'latin1').toString()
+    return printable(this.#clean(text)).trimEnd().slice(0, responseCharsMax)
   }
 }

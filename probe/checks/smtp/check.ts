@@ -1,6 +1,6 @@
 /** Asks a mail server whether it is ready for mail, and where an address is given, for mail to it. */
 
-import { formatWords } from '../../../common/dialogue/failure.ts'
+import { formatResponse } from '../../../common/dialogue/failure.ts'
 import { domainOf } from '../../../common/mail/headers.ts'
 import { encodeBody } from '../../../common/smtp/commands.ts'
 import { SmtpDialogue, type TlsMode } from '../../../common/smtp/dialogue.ts'
@@ -26,13 +26,13 @@ export const checkSmtp: Check<'smtp'> = (target, { login, sender, ...options }) 
     const { talk } = dialogue
     return await talk.run(async () => {
       const { greeting, capabilities } = await dialogue.open()
-      let words = greeting
+      let response = greeting
       if (address !== undefined) {
         const envelope = { from, to: address }
         await dialogue.mailFrom(envelope, noMail, capabilities)
-        words = await dialogue.rcptTo(envelope, capabilities)
+        response = await dialogue.rcptTo(envelope, capabilities)
       }
-      return { ...talk.report, words: formatWords(words) }
+      return { ...talk.report, words: formatResponse(response) }
     })
   })
 }

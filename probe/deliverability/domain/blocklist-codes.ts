@@ -1,7 +1,7 @@
 /** What the A records of a blocklist mean. Only a known code is a listing. */
 import type { DnsAnswer } from '../../../common/dns/records.ts'
 import type { Blocklist } from '../../../common/wire/deliverability.ts'
-import { failureWords, listed } from './verdict.ts'
+import { failureText, listed } from './verdict.ts'
 
 export type ListAnswer =
   | { kind: 'listed'; codes: string }
@@ -38,7 +38,7 @@ function isStandardListing(code: string): boolean {
 
 export function readListAnswer(answer: DnsAnswer<string>, { name, codes }: Blocklist): ListAnswer {
   if (answer.status === 'failed')
-    return { kind: 'failed', reason: `The look-up in ${name} ${failureWords[answer.reason]}.` }
+    return { kind: 'failed', reason: `The look-up in ${name} ${failureText[answer.reason]}.` }
   const found = [...new Set(answer.records)].sort()
   if (found.length === 0) return { kind: 'not_listed' }
   const isSpamhaus = codes === 'spamhaus'

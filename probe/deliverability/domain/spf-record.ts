@@ -15,7 +15,7 @@ export type SpfTerm = {
 export const spfRecords = (texts: readonly string[]): string[] =>
   texts.filter((text) => /^v=spf1(?: |$)/i.test(text))
 
-const wordsOf = (record: string): string[] =>
+const textOf = (record: string): string[] =>
   record
     .split(' ')
     .filter((word) => word !== '')
@@ -23,15 +23,15 @@ const wordsOf = (record: string): string[] =>
 
 /** Completes "The SPF record …". One bad term spoils the whole record, wherever it stands. */
 export function syntaxError(record: string): string | undefined {
-  const words = wordsOf(record)
-  const invalid = words.find((word) => /[^ -~]/.test(word) || validateTerms([word]) !== false)
+  const text = textOf(record)
+  const invalid = text.find((word) => /[^ -~]/.test(word) || validateTerms([word]) !== false)
   if (invalid !== undefined) return `has the invalid term ${quoted(invalid)}`
-  return validateTerms(words) === false ? undefined : 'has more than one redirect or exp'
+  return validateTerms(text) === false ? undefined : 'has more than one redirect or exp'
 }
 
 /** The terms of a valid record that a receiver evaluates for an address that matches none, in order. */
 export function evaluatedTerms(record: string): SpfTerm[] {
-  const terms = wordsOf(record).map((text) => {
+  const terms = textOf(record).map((text) => {
     const [, qualifier, name = '', separator, rest = ''] = /^([-+~?]?)([^:/=]*)([:=]?)(.*)$/.exec(text) ?? []
     const target = separator === '' ? undefined : rest.replace(/(?:\/\d{1,3})?(?:\/\/\d{1,3})?$/, '')
     return {

@@ -16,7 +16,7 @@ export const unknown = (detail: string): Verdict => ({ status: 'unknown', detail
 export const outcome = (verdict: Verdict, ...records: DomainRecord[]): Outcome => ({ verdict, records })
 
 /** Each completes "The look-up …". */
-export const failureWords: Record<DnsFailure, string> = {
+export const failureText: Record<DnsFailure, string> = {
   servfail: 'failed with SERVFAIL',
   refused: 'was refused by the resolver',
   timeout: 'timed out',
@@ -27,7 +27,7 @@ export const failureWords: Record<DnsFailure, string> = {
 }
 
 export const lookupFailed = (type: string, name: string, { reason }: FailedAnswer): Verdict =>
-  unknown(`The ${type} look-up of ${name} ${failureWords[reason]}.`)
+  unknown(`The ${type} look-up of ${name} ${failureText[reason]}.`)
 
 /** Some patterns in mailauth take quadratic time, and no real record comes near this length. */
 export const parsedCharsMax = 8192

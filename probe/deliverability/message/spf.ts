@@ -53,11 +53,11 @@ async function evaluate(
 }
 
 /** mailauth tells the causes apart only in words, which is one reason why its version is pinned. */
-function permanentError(words: string): [ProblemCode, string] {
-  const duplicated = /^multiple SPF records found for (\S+)/.exec(words)?.[1]
+function permanentError(text: string): [ProblemCode, string] {
+  const duplicated = /^multiple SPF records found for (\S+)/.exec(text)?.[1]
   if (duplicated !== undefined) return ['spf_duplicate', `${duplicated} has more than one SPF record`]
-  if (words === 'Too many DNS requests') return ['spf_too_many_lookups', 'it needs more than 10 DNS look-ups']
-  if (words === 'Too many void DNS results')
+  if (text === 'Too many DNS requests') return ['spf_too_many_lookups', 'it needs more than 10 DNS look-ups']
+  if (text === 'Too many void DNS results')
     return ['spf_void_lookups', 'more than 2 of its look-ups find nothing']
-  return ['spf_invalid', `the record is not valid (${words.slice(0, 200)})`]
+  return ['spf_invalid', `the record is not valid (${text.slice(0, 200)})`]
 }

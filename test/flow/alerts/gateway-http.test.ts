@@ -259,11 +259,11 @@ describe('the answer', () => {
       'truncated',
     ],
   ]
-  test.each(refusals)('%s is told by its code', async (_, reply, value, code, words) => {
+  test.each(refusals)('%s is told by its code', async (_, reply, value, code, text) => {
     const error = await gatewayThat(reply, value)
       .send(sms)
       .catch((fault: unknown) => fault)
-    expect(error).toMatchObject({ code, message: expect.stringContaining(words) })
+    expect(error).toMatchObject({ code, message: expect.stringContaining(text) })
     expect(seen).toHaveLength(1)
   })
 })

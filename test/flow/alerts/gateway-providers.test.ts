@@ -80,13 +80,13 @@ describe.each(Object.entries(providers))('%s', (kind, provider) => {
   ]
   test.each([...provider.answers, ...anywhere])(
     'tells of %s: %i %j is %s',
-    async (_what, status, body, outcome, words) => {
+    async (_what, status, body, outcome, text) => {
       server.reply = () => ({ status, body })
       const delivery = await send(kind)
       expect(delivery.attempts[0]).toMatchObject({
         gateway: kind,
         outcome,
-        error: expect.stringContaining(words),
+        error: expect.stringContaining(text),
       })
       // A message that may already have gone out is sent again as a repeat, which the caller must mark.
       const goesOn = outcome === 'refused' || outcome === 'unavailable'

@@ -112,13 +112,13 @@ test.for([
 
 test("Twilio's errors are retried, and a call goes without callbacks if it rejects their URL", async () => {
   const { send } = await outage()
-  for (const [answer, words] of [
+  for (const [answer, text] of [
     [refusal(429, 20429, 'Too Many Requests'), '429 20429 Too Many Requests'],
     [refusal(401, 20003, 'Authenticate'), '401 20003 Authenticate'],
     [{ status: 200, body: '<html>' }, 'documented format'],
   ] as const) {
     twilio.reply = () => answer
-    expect(await send()).toMatchObject({ state: 'pending', last_error: expect.stringContaining(words) })
+    expect(await send()).toMatchObject({ state: 'pending', last_error: expect.stringContaining(text) })
   }
   twilio.reply = (asked) =>
     asked.fields.StatusCallback ? refusal(400, 21609, 'Invalid StatusCallback URL') : startCall(asked)

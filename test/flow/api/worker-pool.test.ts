@@ -46,8 +46,8 @@ test.each([
   ['throws', 'failed', 'on purpose'],
   ['is late', 'timeout', 'longer than 4 s'],
   ['spins', 'timeout', 'longer than 4 s'],
-] as const)('a task that %s changes nothing, says why, and is counted', async (oddity, outcome, words) => {
-  await expect(run(oddity)).rejects.toThrow(words)
+] as const)('a task that %s changes nothing, says why, and is counted', async (oddity, outcome, text) => {
+  await expect(run(oddity)).rejects.toThrow(text)
   expect(await api.admin`select from service_levels where name = 'standard' for update`).toHaveLength(1)
   expect((await heavyTasks.get()).values).toContainEqual({ labels: { task: oddity, outcome }, value: 1 })
 })

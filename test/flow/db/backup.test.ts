@@ -128,10 +128,10 @@ test.each<[string, (bytes: Buffer) => Buffer, string]>([
     (bytes) => gzipSync(String(gunzipSync(bytes)).replace('}]}\n', '},{"version":999}]}\n')),
     'run a newer Mailscout',
   ],
-])('a file %s changes nothing', async (_, spoil, words) => {
+])('a file %s changes nothing', async (_, spoil, text) => {
   const target = await made(emptyDatabase)
   writeFileSync(at('spoilt'), spoil(readFileSync(file)))
-  await expect(restore(site('untouched', target), at('spoilt'))).rejects.toThrow(words)
+  await expect(restore(site('untouched', target), at('spoilt'))).rejects.toThrow(text)
   expect([await everyRow(target.admin), existsSync(at('untouched/keys'))]).toEqual(['', false])
 })
 

@@ -97,9 +97,9 @@ describe.skipIf(chain === undefined || client === undefined)('connecting', () =>
     ['by_text@localhost', 'channel_binding=require', /demands channel_binding/],
     ['trusted@localhost', 'channel_binding=require', /demands channel_binding/],
     ['by_scram@localhost', 'colour=blue', /neither Mailscout nor PostgreSQL knows.*"colour"/],
-  ])('%s with "%s" is refused', async (who, query, words) => {
+  ])('%s with "%s" is refused', async (who, query, text) => {
     const found = await outcome(who, query)
-    expect(found).toMatch(words)
+    expect(found).toMatch(text)
     expect(found).toMatch(/^CONFIG_INVALID (?!.*cret)/)
   })
 

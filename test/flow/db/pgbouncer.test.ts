@@ -93,10 +93,10 @@ describe.skipIf(!existsSync(program))('PgBouncer', () => {
       (url: string) => `${url}?options=-c+work_mem%3D8MB`,
       /startup parameter/,
     ],
-  ])('%s: refused at once', async (_what, change, words) => {
+  ])('%s: refused at once', async (_what, change, text) => {
     await expect(open(change(await startPooler('')))).rejects.toMatchObject({
       code: 'CONFIG_INVALID',
-      message: expect.stringMatching(words),
+      message: expect.stringMatching(text),
     })
   })
 })

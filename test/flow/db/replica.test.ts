@@ -1,4 +1,7 @@
-/** DATABASE_READ_URL, against a real primary and a standby that follows it. Each test builds on the one before. */
+/**
+ * DATABASE_READ_URL, against a real primary and a standby that follows it. Each test builds on the one
+ * before.
+ */
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
@@ -148,7 +151,7 @@ test('coordinator, doctor and backup take a URL that lists the standby first', a
   const coordinator = spawn(process.execPath, [program, 'coordinator'], { env, stdio: 'ignore' })
   const exited = once(coordinator, 'exit')
   onTestFinished(async () => void (coordinator.kill() && (await exited)))
-  const run = (...words: string[]) => promisify(execFile)(process.execPath, [program, ...words], { env })
+  const run = (...text: string[]) => promisify(execFile)(process.execPath, [program, ...text], { env })
 
   // Its exit status tells that this installation has no probes.
   const doctor = async (): Promise<string> =>

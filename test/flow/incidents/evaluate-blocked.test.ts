@@ -17,13 +17,13 @@ beforeEach(async () => {
 })
 afterAll(() => api?.stop())
 
-const words = '554 5.7.1 Service unavailable; Client host [192.0.2.1] blocked using zen.spamhaus.org.'
+const text = '554 5.7.1 Service unavailable; Client host [192.0.2.1] blocked using zen.spamhaus.org.'
 const blocked = (agoS: number): Told => ({
   outcome: 'blocked',
   agoS,
   tookS: 1,
   cause: 'open',
-  detail: { mx: 'mx.customer.example', server_words: words },
+  detail: { mx: 'mx.customer.example', server_words: text },
 })
 const other = (outcome: Told['outcome'], agoS: number): Told => ({ outcome, agoS, tookS: 1, cause: 'open' })
 

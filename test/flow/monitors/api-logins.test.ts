@@ -297,7 +297,7 @@ describe('OAuth and TLS options', () => {
       { ...mailbox, auth: { user: 'a', service_account: { client_email: 'a@b', private_key: 'x' } } },
       'complete key',
     ],
-  ])('a mistake is named: %#', async (target, words) => {
-    expect(errorsOf(await create(target))).toContain(words)
+  ])('a mistake is named: %#', async (target, text) => {
+    expect(errorsOf(await create(target))).toContain(text)
   })
 })

@@ -115,10 +115,10 @@ async function listen() {
   const reader = (response.body as ReadableStream<Uint8Array>).getReader()
   const stream = {
     told: '',
-    async until(words: RegExp): Promise<void> {
-      while (!words.test(stream.told)) {
+    async until(text: RegExp): Promise<void> {
+      while (!text.test(stream.told)) {
         const { value, done } = await reader.read()
-        if (done) throw new Error(`The stream ended without ${words}`)
+        if (done) throw new Error(`The stream ended without ${text}`)
         stream.told += Buffer.from(value).toString()
       }
     },

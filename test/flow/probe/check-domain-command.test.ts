@@ -85,9 +85,9 @@ test.each([
   const hook = `import { registerHooks } from 'node:module'
     registerHooks({ load: (url, context, next) => (console.error(url), next(url, context)) })`
   const cli = join(import.meta.dirname, '../../../bin/cli.ts')
-  const words = ['--import', `data:text/javascript,${encodeURIComponent(hook)}`, cli, 'check', target]
+  const text = ['--import', `data:text/javascript,${encodeURIComponent(hook)}`, cli, 'check', target]
   const env = { ...process.env, MAILSCOUT_DNS: resolver.address }
-  const { stderr } = await promisify(execFile)(process.execPath, words, { env }).catch((error) => error)
+  const { stderr } = await promisify(execFile)(process.execPath, text, { env }).catch((error) => error)
   expect(stderr).toContain('probe/cli/run.ts')
   expect(['mailauth', 'typebox'].filter((name) => stderr.includes(`node_modules/${name}/`))).toEqual(expected)
 })

@@ -143,9 +143,9 @@ describe('an IMAP server', () => {
     '* BYE [ALERT] Fatal error: No such file or directory: No such file or directory',
     'a1 NO Server Unavailable. 15',
     'a1 NO Login failed: generic failure',
-  ])('in trouble is asked with the password again: %s', async (words) => {
+  ])('in trouble is asked with the password again: %s', async (text) => {
     const login = (say: string): Step => ({ expect: /^a1 AUTH/, say })
-    await using server = await scriptServer([greeting, login(words)], imapMailbox)
+    await using server = await scriptServer([greeting, login(text)], imapMailbox)
     const by = newChecker()
     const target = { ...access(server.port), auth }
     expect(await check('imap', target, { by })).toMatchObject({ failure: { outcome: 'deferred' } })
@@ -241,9 +241,9 @@ describe('a POP3 server', () => {
     "-ERR Can't get lock. Mailbox in use",
     '-ERR maildrop already locked',
     '-ERR Maximum number of connections from user+IP exceeded',
-  ])('in trouble is asked with the password again: %s', async (words) => {
+  ])('in trouble is asked with the password again: %s', async (text) => {
     const well: Step[] = [...login('+OK in'), { expect: /^STAT$/, say: '+OK 0 0' }]
-    await using server = await scriptServer([...login(words), noCapabilities], well)
+    await using server = await scriptServer([...login(text), noCapabilities], well)
     const by = newChecker()
     const target = { ...access(server.port), auth }
     expect(await check('pop3', target, { by })).toMatchObject({ failure: { outcome: 'deferred' } })
@@ -255,8 +255,8 @@ describe('a POP3 server', () => {
     '-ERR [AUTH] Internal error: wrong password',
     '-ERR Account temporarily locked after too many failed attempts, try again later',
     '-ERR Logon failure: unknown user name or bad password.',
-  ])('that refuses the password is not asked with it again: %s', async (words) => {
-    await using server = await scriptServer([...login(words), noCapabilities], [{ say: '+OK ready' }])
+  ])('that refuses the password is not asked with it again: %s', async (text) => {
+    await using server = await scriptServer([...login(text), noCapabilities], [{ say: '+OK ready' }])
     const by = newChecker()
     const target = { ...access(server.port), auth }
     await check('pop3', target, { by })
@@ -285,13 +285,13 @@ describe('an SMTP server', () => {
     '454 4.7.0 Temporary authentication failure: Connection lost to authentication server',
     '535 5.7.8 Error: authentication failed: Connection lost to authentication server',
     '535 5.7.8 Error: authentication failed: generic failure',
-  ])('in trouble is asked with the password again: %s', async (words) => {
+  ])('in trouble is asked with the password again: %s', async (text) => {
     const login = (say: string): Step[] => [
       { say: '220 mx' },
       { expect: /^EHLO /, say: '250-mx\r\n250 AUTH PLAIN' },
       { expect: /^AUTH PLAIN /, say },
     ]
-    await using server = await scriptServer(login(words), login('235 2.7.0 in'))
+    await using server = await scriptServer(login(text), login('235 2.7.0 in'))
     const by = newChecker()
     const target = { ...access(server.port), auth }
     expect(await check('smtp', target, { by })).toMatchObject({ failure: { outcome: 'deferred' } })

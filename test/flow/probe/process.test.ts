@@ -73,9 +73,9 @@ class Stage {
         wake()
       })
     }
-    const said = async (words: string): Promise<string> => {
+    const said = async (text: string): Promise<string> => {
       for (;;) {
-        const line = output.find((candidate) => candidate.includes(words))
+        const line = output.find((candidate) => candidate.includes(text))
         if (line !== undefined) return line
         await new Promise<void>((resolve) => {
           wake = resolve
@@ -241,10 +241,10 @@ describe.concurrent('the probe process', () => {
       ['MAILSCOUT_COORDINATORS is missing', 'MAILSCOUT_INBOX must be'],
     ],
     ['no token and no identity', {}, ['MAILSCOUT_ENROLMENT_TOKEN is missing']],
-  ])('ends with status 1 and says what to mend: %s', async ([, environment, words], { stage: { run } }) => {
+  ])('ends with status 1 and says what to mend: %s', async ([, environment, text], { stage: { run } }) => {
     const { ended, output } = run(environment)
     expect(await ended).toBe(1)
-    for (const word of words) expect(output.join('\n')).toContain(word)
+    for (const word of text) expect(output.join('\n')).toContain(word)
   })
 
   it('ends with status 1 when its token is refused', async ({ stage: { coordinator, run } }) => {

@@ -134,11 +134,11 @@ describe('doctor', () => {
       async () => submitBy(await freePort()),
       /cannot be sent through 127\.0\.0\.1, port \d+: .*\n +→ Check "submit"/,
     ],
-  ])('%s is a fault, with its remedy', async (_, spoil, words) => {
+  ])('%s is a fault, with its remedy', async (_, spoil, text) => {
     await spoil()
     const { status, stdout } = await run(['doctor', '--here'])
     expect(status).toBe(1)
-    expect(stdout).toMatch(words)
+    expect(stdout).toMatch(text)
   })
 
   test('a relay is asked whether it takes mail from the null sender, and given none', async () => {

@@ -34,9 +34,9 @@ const files = () => readdirSync(folder).sort()
 const reader = { rootKeysX: [root.x], probeX: probe.x }
 
 describe('the process', () => {
-  const start = (server: ScriptServer, ...words: string[]) => {
+  const start = (server: ScriptServer, ...text: string[]) => {
     responder.configure({ submit: { host: '127.0.0.1', port: server.port } })
-    return responder.start(['drop-folder', folder, ...words])
+    return responder.start(['drop-folder', folder, ...text])
   }
   const answersTo = ({ received }: ScriptServer) =>
     received
@@ -90,8 +90,8 @@ describe('the process', () => {
 
   test.each<[string[]]>([[[]], [['a', 'b']], [['a', '--utc-offset', 'soon']], [['--what']]])(
     'drop-folder %j gives the usage and status 64',
-    async (words) => {
-      const { status, stderr } = await responder.start(['drop-folder', ...words]).ended
+    async (text) => {
+      const { status, stderr } = await responder.start(['drop-folder', ...text]).ended
       expect([status, stderr]).toEqual([64, expect.stringContaining('drop-folder FOLDER')])
     },
   )

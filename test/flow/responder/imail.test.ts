@@ -18,7 +18,7 @@ beforeEach(() => {
   responder.configure()
 })
 
-const run = (...words: string[]) => responder.start(['imail', ...words]).ended
+const run = (...text: string[]) => responder.start(['imail', ...text]).ended
 const done = { status: 0, stderr: '' }
 const answerIn = ({ received }: ScriptServer) =>
   readReturnedMail(received.find((line) => line.includes('X-Mailscout-Stamp')) ?? '', {
@@ -35,9 +35,9 @@ test.each<[string, (port: number) => string[], string]>([
   ],
   ['a path in pieces', (port) => [`127.0.0.1:${port}`, ...file.split(' ')], ''],
   ['quotes that came along', (port) => [`"127.0.0.1:${port}"`, `"${file}"`], ''],
-])('with %s before the file, the mail is answered and its file removed', async (_, words, sender) => {
+])('with %s before the file, the mail is answered and its file removed', async (_, text, sender) => {
   await using server = await scriptServer(acceptingScript())
-  expect(await run(...words(server.port))).toEqual(done)
+  expect(await run(...text(server.port))).toEqual(done)
   expect(answerIn(server)).toMatchObject({ kind: 'returned', token: { tid } })
   expect(server.received).toContainEqual(expect.stringContaining(`MAIL FROM:<${sender}>`))
   expect(existsSync(file)).toBe(false)
@@ -84,7 +84,7 @@ test.each<[string, string[], string]>([
   ['no words at all', [], 'Usage in the alias: imail'],
   ['too many words', ['127.0.0.1', 'a@b.example', 'more', file], 'Usage in the alias: imail'],
   ['a mail server that is none', ['mx:25:25', file], 'must be HOST:PORT'],
-])('%s is told in the journal, as IMail reads nothing', async (_, words, why) => {
-  expect(await run(...words)).toMatchObject({ status: 75, stderr: expect.stringContaining(why) })
+])('%s is told in the journal, as IMail reads nothing', async (_, text, why) => {
+  expect(await run(...text)).toMatchObject({ status: 75, stderr: expect.stringContaining(why) })
   expect(responder.journal()).toMatchObject([{ msg: 'given up', error: expect.stringContaining(why) }])
 })

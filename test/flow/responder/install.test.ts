@@ -185,9 +185,9 @@ describe('after the installation', () => {
   test('a second run changes nothing', () => {
     installed()
     const before = everything()
-    const words = installed()
+    const text = installed()
     expect(everything()).toEqual(before)
-    expect(words).not.toMatch(/^(write|make|link|run)/m)
+    expect(text).not.toMatch(/^(write|make|link|run)/m)
   })
 
   test('uninstalling leaves what was there before', () => {
@@ -340,11 +340,11 @@ describe('when Node is gone or broken', () => {
 describe('nothing is changed', () => {
   test('by a dry run, which says what it would do', () => {
     const before = everything()
-    const words = installed('--dry-run')
+    const text = installed('--dry-run')
     expect(everything()).toEqual(before)
-    expect(words).toContain('would create the user scout\n')
-    expect(words).toContain(`would write ${command}\n`)
-    expect(words).toContain(pipeLine)
+    expect(text).toContain('would create the user scout\n')
+    expect(text).toContain(`would write ${command}\n`)
+    expect(text).toContain(pipeLine)
     installed()
     const full = everything()
     expect(script('--uninstall', '--dry-run').stdout).toContain(`would remove ${command}\n`)
@@ -377,11 +377,11 @@ describe('nothing is changed', () => {
       () => tool('old', 'echo 16'),
       /is Node.js 16, but 18/,
     ],
-  ])('if %s', (_, options, prepare, words) => {
+  ])('if %s', (_, options, prepare, text) => {
     prepare()
     const before = everything()
     const { status, stderr } = install(...options)
-    expect({ status, stderr }).toEqual({ status: 1, stderr: expect.stringMatching(words) })
+    expect({ status, stderr }).toEqual({ status: 1, stderr: expect.stringMatching(text) })
     expect(everything()).toEqual(before)
   })
 })

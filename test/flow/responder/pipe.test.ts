@@ -215,10 +215,10 @@ describe('a mail that is not to be answered', () => {
 })
 
 describe('status 75 and a reason that mail servers understand', () => {
-  const temporary = (words: string) => ({
+  const temporary = (text: string) => ({
     status: 75,
     stdout: '',
-    stderr: expect.stringMatching(new RegExp(`^4\\.3\\.0 mailscout-responder: .*${words}.*\\n$`)),
+    stderr: expect.stringMatching(new RegExp(`^4\\.3\\.0 mailscout-responder: .*${text}.*\\n$`)),
   })
 
   test.each<[string, () => void, string]>([
@@ -248,9 +248,9 @@ describe('status 75 and a reason that mail servers understand', () => {
       () => writeConfig({ submit: { host: '127.0.0.1', port: 1 } }),
       'ECONNREFUSED',
     ],
-  ])('for %s', async (_, spoil, words) => {
+  ])('for %s', async (_, spoil, text) => {
     spoil()
-    expect(await pipe(makeTestMail())).toEqual(temporary(words))
+    expect(await pipe(makeTestMail())).toEqual(temporary(text))
   })
 
   test('when it is asked to end', async () => {

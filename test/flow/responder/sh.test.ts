@@ -140,12 +140,12 @@ describe.skipIf(!hasOpenSsl3)('the form for sh', () => {
     ['has no setting adresses', () => configure({ adresses: ['a@b.example'] })],
     ['at least two labels', () => configure({ return_domains: ['example'] })],
     ['needs JSON', () => writeFileSync(site.at('responder.json'), '{')],
-  ])('lets a test mail wait, and no other: %s', (words, spoil) => {
+  ])('lets a test mail wait, and no other: %s', (text, spoil) => {
     spoil()
     expect(pipe(testMail)).toEqual({
       ...silent,
       status: 75,
-      said: expect.stringMatching(`^4.3.0 mailscout-responder: .*${words}`),
+      said: expect.stringMatching(`^4.3.0 mailscout-responder: .*${text}`),
     })
     expect(pipe(`Subject: a long letter\n\n${`${'Hello! '.repeat(10)}\n`.repeat(5000)}`)).toEqual(silent)
   })

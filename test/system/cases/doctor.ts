@@ -30,9 +30,9 @@ describe('the doctor', () => {
 
   const setCommand = (command: string) =>
     lab.customer.setForward(user, `"|env MAILSCOUT_RESPONDER_CONFIG=${configFile} ${command} || exit 75"`)
-  const doctor = async (...words: string[]) => {
+  const doctor = async (...text: string[]) => {
     const env = { MAILSCOUT_RESPONDER_CONFIG: configFile }
-    return await runInside(lab.customer.host, [lab.userNode, bundle, 'doctor', ...words], { env })
+    return await runInside(lab.customer.host, [lab.userNode, bundle, 'doctor', ...text], { env })
   }
 
   test('finds the line of a healthy installation in order, and sends a mail through it', async () => {

@@ -44,11 +44,11 @@ describe('the event sink', () => {
   })
 
   /** VBScript cannot make a list that is more than an array, as that of Event.Manager is. */
-  const runInstaller = (...words: string[]) => {
+  const runInstaller = (...text: string[]) => {
     const script = readFileSync(downloadPath(eventSinkScriptName), 'utf8')
       .replace('CreateObject("Event.Manager")', 'New EventManager')
       .replace('For Each binding In bindings', 'For Each binding In bindings.All')
-    return wine.script(`sink/${eventSinkScriptName}`, script + standIn('event-manager.vbs'), ...words)
+    return wine.script(`sink/${eventSinkScriptName}`, script + standIn('event-manager.vbs'), ...text)
   }
   /** Lets a mail arrive, and says what becomes of it. */
   const arrive = async (file: string, recipients = `SMTP:${address};`, ...trouble: string[]) => {

@@ -100,8 +100,8 @@ describe('Kannel', () => {
     ],
     ['for now: it tries again, and keeps the SMS', 0x0d, 'queued', /202: 3: Queued/],
   ]
-  for (const [words, status, outcome, said] of logins) {
-    test(`whose SMS centre refuses its login ${words}`, async () => {
+  for (const [text, status, outcome, said] of logins) {
+    test(`whose SMS centre refuses its login ${text}`, async () => {
       const other = await startKannel(`kannel-${status}`, { refusesLogin: status })
       const [attempt] = (await send(settings({ url: other.url }))).attempts
       assert.equal(attempt?.outcome, outcome)

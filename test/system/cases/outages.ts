@@ -82,15 +82,15 @@ describe('troubles', () => {
 
     test('the mail server refuses: the incident quotes it', async (t) => {
       const user = 'dismissed'
-      const words = 'The mailbox of the scout is closed'
+      const text = 'The mailbox of the scout is closed'
       const watched = await watch(t, user)
       const begunMs = Date.now()
       const incident = await assertOneIncident(watched, {
         outcome: 'refused',
-        begin: () => lab.customer.refuse(`550 5.2.1 ${words}`, user),
+        begin: () => lab.customer.refuse(`550 5.2.1 ${text}`, user),
         end: () => lab.customer.accept(user),
       })
-      assert.ok(incident.cause.text.includes(words), incident.cause.text)
+      assert.ok(incident.cause.text.includes(text), incident.cause.text)
       const [first] = (await watched.results()).filter(({ outcome }) => outcome === 'refused')
       assert.ok(first !== undefined && Date.parse(first.started_at) >= begunMs)
       const heldMs = Date.parse(incident.opened_at) - Date.parse(first.started_at)

@@ -53,8 +53,8 @@ describe('mail that is not genuine', { concurrency: true }, () => {
   test('a token that was changed gets no answer', async () => {
     const guarded = await mailscout.watch('changed')
     const { token, raw } = forgeTestMail({ root, from: returnAddress('eu'), to: guarded.address })
-    const [certificate = '', words = ''] = token.split('~')
-    const [header = '', payload = '', signature = ''] = words.split('.')
+    const [certificate = '', text = ''] = token.split('~')
+    const [header = '', payload = '', signature = ''] = text.split('.')
     const claims = { ...(JSON.parse(Buffer.from(payload, 'base64url').toString()) as object), ret: attacker }
     const changed = Buffer.from(JSON.stringify(claims)).toString('base64url')
     const forged = `X-Mailscout-Token: ${certificate}~${header}.${changed}.${signature}`

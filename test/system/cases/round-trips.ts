@@ -91,15 +91,15 @@ function fastestOf(results: Result[]): Result {
 function assertPlausible(result: Result, region: string): void {
   const { rtt_ms, stages, started_at, sent_at, stamp_at, returned_at } = result
   const delayMs = lab.host(region).delayMs
-  const words = `${region}: ${JSON.stringify(result)}`
-  assert.ok(rtt_ms !== null && sent_at !== null && stamp_at !== null && returned_at !== null, words)
-  assert.ok(started_at <= sent_at && sent_at <= stamp_at && stamp_at <= returned_at, words)
+  const text = `${region}: ${JSON.stringify(result)}`
+  assert.ok(rtt_ms !== null && sent_at !== null && stamp_at !== null && returned_at !== null, text)
+  assert.ok(started_at <= sent_at && sent_at <= stamp_at && stamp_at <= returned_at, text)
   // Connect, greeting, EHLO, MAIL, RCPT, DATA and the end: at least six times there and back.
-  assert.ok(rtt_ms > 12 * delayMs && rtt_ms < 6000, words)
+  assert.ok(rtt_ms > 12 * delayMs && rtt_ms < 6000, text)
   const connect = stages.find(({ name }) => name === 'connect')?.ms ?? -1
-  assert.ok(connect >= 2 * delayMs && connect < 2 * delayMs + 300, words)
+  assert.ok(connect >= 2 * delayMs && connect < 2 * delayMs + 300, text)
   assert.ok(
     stages.reduce((sum, { ms }) => sum + ms, 0) <= Date.parse(returned_at) - Date.parse(started_at) + rtt_ms,
-    words,
+    text,
   )
 }

@@ -49,7 +49,7 @@ export class Box {
       shSha256: await hashOf(shProgramPath),
     })
     /** What a step says after these words. */
-    const after = (words: string) => steps.find((step) => step.includes(words))?.split(words)[1] ?? 'false'
+    const after = (text: string) => steps.find((step) => step.includes(text))?.split(text)[1] ?? 'false'
     return { install: install ?? 'false', after }
   }
 

@@ -7,13 +7,13 @@ import type { Lab } from './lab.ts'
 
 export const checkout = join(import.meta.dirname, '../../..')
 
-const npm = (cwd: string, ...words: string[]) => promisify(execFile)('npm', words, { cwd })
+const npm = (cwd: string, ...text: string[]) => promisify(execFile)('npm', text, { cwd })
 
 let packing: Promise<string> | undefined
 
 /**
- * Installs into `prefix` below the folder, and returns the name of the packed file. Packing a Git URL would be
- * slower, and miss uncommitted changes.
+ * Installs into `prefix` below the folder, and returns the name of the packed file. Packing a Git URL would
+ * be slower, and miss uncommitted changes.
  */
 export async function installPackage(lab: Lab, folder: string): Promise<string> {
   packing ??= npm(checkout, 'pack', '--silent', '--pack-destination', lab.directory).then(({ stdout }) =>

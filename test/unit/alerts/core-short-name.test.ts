@@ -30,7 +30,7 @@ describe('a name in little room', () => {
 })
 
 describe('two names that differ', () => {
-  const word = (...words: string[]) => fc.constantFrom(...words)
+  const word = (...text: string[]) => fc.constantFrom(...text)
   const realistic = fc
     .tuple(
       word(

@@ -125,9 +125,9 @@ describe('MAILSCOUT_SMS_GATEWAYS', () => {
       '.provider_id is not',
     ],
   ]
-  test.each(faults)('%s is refused with its place', (_, value, ...words) => {
+  test.each(faults)('%s is refused with its place', (_, value, ...text) => {
     const told = errorsOf(value)
-    for (const word of words) expect(told).toContain(word)
+    for (const word of text) expect(told).toContain(word)
   })
 
   test('all faults are told at once, and no value with a password is', () => {

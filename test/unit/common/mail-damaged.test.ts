@@ -110,13 +110,13 @@ test('a damaged return is of this very test, or none', () => {
 })
 
 test('a mail of the greatest size costs little, whatever it repeats', () => {
-  const words = [
+  const text = [
     ...['\r\n', ' ', '\t', '>', '--', '--r', '=', '*', ':', ';', '<', '(', '"', '@', 'a@b.example', '550 '],
     ...['5.1.1', 'Content-Type: text/html', 'Action: failed', 'Received: a', 'message-id: a', '&lt;', '<p'],
     ...['X-Mailscout-Token: ', '-----BEGIN MAILSCOUT STAMP-----', '-----END MAILSCOUT STAMP-----'],
     ...['address failed: ', 'reason: ', 'not ', '\x1b$B', '\xff', '=41', '=\r\n'],
   ]
-  const unit = fc.array(fc.constantFrom(...words), { minLength: 1, maxLength: 5 })
+  const unit = fc.array(fc.constantFrom(...text), { minLength: 1, maxLength: 5 })
   const heads = reports.map((report) => report.slice(0, report.indexOf('\r\n\r\n') + 4))
   fc.assert(
     fc.property(fc.constantFrom(...heads), unit, (head, pieces) => {

@@ -50,9 +50,9 @@ describe('a header', () => {
 
   test('in another script becomes encoded words of at most 75 that never part a character', () => {
     const value = '測試郵件，請勿回覆 😀 '.repeat(10).trim()
-    const words = header('Subject', value).slice('Subject: '.length).trim().split('\r\n ')
-    for (const word of words) expect(word).toMatch(/^=\?utf-8\?B\?.{1,60}\?=$/)
-    const decoded = words.map((word) =>
+    const text = header('Subject', value).slice('Subject: '.length).trim().split('\r\n ')
+    for (const word of text) expect(word).toMatch(/^=\?utf-8\?B\?.{1,60}\?=$/)
+    const decoded = text.map((word) =>
       new TextDecoder('utf-8', { fatal: true }).decode(Buffer.from(word.slice(10, -2), 'base64')),
     )
     expect(decoded.join('')).toBe(value)

@@ -1,6 +1,6 @@
 /**
- * Reports as mail systems write them, one for each kind, about a test mail of ours: what is read of each. A kind
- * that is misread gets a line here first.
+ * Reports as mail systems write them, one for each kind, about a test mail of ours: what is read of each. A
+ * kind that is misread gets a line here first.
  */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
@@ -30,7 +30,7 @@ const daemon = 'From: Mail Delivery Subsystem <MAILER-DAEMON@mx.customer.example
 /** A multipart of `parts`, each with its own headers. */
 const multipart = (from: string, type: string, ...parts: string[]): string =>
   `${from}\r\nContent-Type: ${type}; boundary=b\r\n\r\n${parts.map((part) => `--b\r\n${part}\r\n`).join('')}--b--\r\n`
-const text = (...words: string[]): string => `Content-Type: text/plain\r\n\r\n${lines(...words)}`
+const text = (...text: string[]): string => `Content-Type: text/plain\r\n\r\n${lines(...text)}`
 const attached = `Content-Type: message/rfc822\r\n\r\n${mail}`
 const fields = (...more: string[]): string =>
   lines('Content-Type: message/delivery-status', '', 'Reporting-MTA: dns; mx.customer.example', '', ...more)

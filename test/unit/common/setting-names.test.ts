@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { prefixedSettings, unreadSettings, unreadWords } from '../../../common/setting-names.ts'
+import { prefixedSettings, unreadSettings, unreadText } from '../../../common/setting-names.ts'
 import { readResponderConfig } from '../../../responder/config.ts'
 
 const root = join(import.meta.dirname, '../../..')
@@ -37,7 +37,7 @@ describe('variables that nobody reads', () => {
 
   it('are told of without their value, which may be a secret', () => {
     const [setting] = unreadSettings({ MAILSCOUT_OPERATOR_KEYS: 'hunter2' })
-    expect(setting && unreadWords(setting)).toBe(
+    expect(setting && unreadText(setting)).toBe(
       'MAILSCOUT_OPERATOR_KEYS is set but not recognized: did you mean MAILSCOUT_OPERATOR_KEY?',
     )
   })

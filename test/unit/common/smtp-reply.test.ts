@@ -1,12 +1,12 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { formatWords } from '../../../common/dialogue/failure.ts'
+import { formatResponse } from '../../../common/dialogue/failure.ts'
 import {
   parseCapabilities,
   replyBytesMax,
   replyLineBytesMax,
   SmtpReplyParser,
-  serverWords,
+  smtpResponse,
 } from '../../../common/smtp/reply.ts'
 
 const parse = (text: string) => {
@@ -110,10 +110,10 @@ describe('reading replies', () => {
 
 describe("the server's words", () => {
   it('are bounded and plain', () => {
-    const words = serverWords({ code: 550, enhanced: '5.7.1', lines: ['5.7.1 no', 'x'.repeat(5000)] })
-    expect(words).toMatchObject({ code: 550, enhanced: '5.7.1' })
-    expect(words.text).toHaveLength(1000)
-    expect(formatWords({ code: 250, text: '' })).toBe('250')
+    const text = smtpResponse({ code: 550, enhanced: '5.7.1', lines: ['5.7.1 no', 'x'.repeat(5000)] })
+    expect(text).toMatchObject({ code: 550, enhanced: '5.7.1' })
+    expect(text.text).toHaveLength(1000)
+    expect(formatResponse({ code: 250, text: '' })).toBe('250')
   })
 })
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { readYaml } from '../../../bin/config/read-yaml.ts'
-import { shortField } from '../../../bin/config/words.ts'
+import { shortField } from '../../../bin/config/text.ts'
 
 const read = (text: string) => readYaml(text, { SECRET: ' two  blanks ', EMPTY: '' })
 

@@ -24,7 +24,7 @@ test.each<[string, string, Answer[], string]>([
     'cut the SCRAM exchange short',
   ],
   ['a wrong proof', 'disable', [offer, challenge, () => request(12, 'v=AAAA')], 'did not prove'],
-])('%s is refused', async (_what, sslmode, answers, words) => {
+])('%s is refused', async (_what, sslmode, answers, text) => {
   const server = createServer((socket) => {
     socket.on('error', () => {})
     socket.on('data', (bytes) => socket.write(answers.shift()?.(bytes.toString()) ?? ''))
@@ -34,5 +34,5 @@ test.each<[string, string, Answer[], string]>([
   const { port } = server.address() as AddressInfo
   const destination = readDatabaseUrl(`postgres://user:secret@127.0.0.1:${port}/db?sslmode=${sslmode}`)
   const caller = { destination, name: 'test', signal: new AbortController().signal }
-  await expect(logIn({ host: '127.0.0.1', port }, caller)).rejects.toThrow(words)
+  await expect(logIn({ host: '127.0.0.1', port }, caller)).rejects.toThrow(text)
 })

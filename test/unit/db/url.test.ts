@@ -80,7 +80,7 @@ test.each([
   ['postgres://u:secret@db/m?gssencmode=require', 'gssencmode: use sslmode=verify-full'],
   ['postgres://u:secret@db/m?require_auth=scram-sha-256', 'require_auth: use channel_binding=require'],
   ['postgres://u:secret@db/m?sslcrl=crl.pem', 'sslcrl but no sslrootcert'],
-])('%s is refused without its password', (url, words) => {
-  expect(() => configured(url)).toThrow(new RegExp(`DATABASE_URL .*${words}`))
+])('%s is refused without its password', (url, text) => {
+  expect(() => configured(url)).toThrow(new RegExp(`DATABASE_URL .*${text}`))
   expect(() => configured(url)).not.toThrow('secret')
 })

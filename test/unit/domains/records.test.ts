@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { minuteMs } from '../../../common/durations.ts'
-import { changeBefore } from '../../../coordinator/core/domains/change-words.ts'
+import { changeBefore } from '../../../coordinator/core/domains/change-text.ts'
 import { type KnownRecord, withRecords } from '../../../coordinator/core/domains/records.ts'
 
 /** `story`: `REGION:VALUE,VALUE`. */

@@ -5,8 +5,8 @@ import { availability } from '../../../coordinator/core/history/availability.ts'
 import { nextMail, stateAfter } from '../../../coordinator/core/reports/mail.ts'
 import { daysOfMonth, spanOf } from '../../../coordinator/core/reports/period.ts'
 import { sourcesFor } from '../../../coordinator/core/reports/sources.ts'
+import { lengthText, uptimeText } from '../../../coordinator/core/reports/text.ts'
 import { uptimeOfAll } from '../../../coordinator/core/reports/uptime.ts'
-import { lengthWords, uptimeWords } from '../../../coordinator/core/reports/words.ts'
 
 test.each([
   ['2026-03', 'Europe/Berlin', '2026-02-28T23:00', 743],
@@ -48,7 +48,7 @@ test('periods that follow each other read each moment once, and only from what i
 test('a millisecond of downtime among a thousand monitors is neither 100 % nor no time', () => {
   const up = availability({ start_ms: 0, end_ms: 31 * dayMs }, 0, [], [])
   const all = uptimeOfAll([{ ...up, down_max_ms: 1 }, ...Array(999).fill(up)], 100)
-  expect([uptimeWords(all.uptime), all.target_met, lengthWords(all.down_s)]).toEqual([
+  expect([uptimeText(all.uptime), all.target_met, lengthText(all.down_s)]).toEqual([
     '99.99\u00a0%',
     false,
     '1 s',

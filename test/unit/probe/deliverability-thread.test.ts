@@ -35,12 +35,12 @@ describe('the deliverability thread', () => {
     ['crash', 'crashed on purpose'],
     ['leak', 'memory limit'],
     ['hang', 'did not answer in time'],
-  ] as const)('is restarted after a %s, with a pause', async ([fault, words]) => {
+  ] as const)('is restarted after a %s, with a pause', async ([fault, text]) => {
     const { runtime, thread, logged, run } = host()
     const lost = Promise.all([run(fault), run('fine')])
     await runtime.advanceAsync(fault === 'hang' ? hangMs : 0)
     expect(await lost).toEqual([undefined, undefined])
-    await logged(words)
+    await logged(text)
     const next = run('fine')
     await runtime.advanceAsync(restartMs - 1)
     expect(thread.starts).toBe(1)

@@ -4,7 +4,7 @@ import { buildReturnedMail } from '../../../common/mail/returned-mail.ts'
 import { Hops } from '../../../common/wire/hops.ts'
 import { checker } from '../../../common/wire/schema.ts'
 import { showHops } from '../../../coordinator/contract/history/hops.ts'
-import { delayWords, slowestHop } from '../../../coordinator/web/words/hops.ts'
+import { delayText, slowestHop } from '../../../coordinator/web/text/hops.ts'
 import { hopsOf } from '../../../probe/deliverability/hops.ts'
 import { type Received, readReceived } from '../../../probe/deliverability/received.ts'
 import { tokenFor } from '../../support/customer-mail.ts'
@@ -99,7 +99,7 @@ describe('the hops of a reply', () => {
         connection: { address: '192.0.2.1', helo: 'out', tls: 'TLSv1.3', offeredTls: true },
       }),
     )
-    expect(hops.map((one) => `${one.leg} ${one.by}: ${delayWords(one)}`)).toEqual([
+    expect(hops.map((one) => `${one.leg} ${one.by}: ${delayText(one)}`)).toEqual([
       'out mx: start',
       'out filter: no time',
       'out store: +35 s',

@@ -71,8 +71,8 @@ function probe(assignments: Assignment[], options: { references?: Reference[]; t
         `${clock(runtime.wallMs() - epochMs)} ${order.kind === 'test' ? `${order.cause} ${order.attempt}` : 'control'}`,
       )
       if (fate === 'refused' || fate === 'deferred') {
-        const words = { stages: [{ name: 'rcpt', ms: 1 }], detail: { server_words: '550 no' } }
-        return { kind: 'failed', failure: { outcome: fate, permanent: fate === 'refused', ...words } }
+        const text = { stages: [{ name: 'rcpt', ms: 1 }], detail: { server_words: '550 no' } }
+        return { kind: 'failed', failure: { outcome: fate, permanent: fate === 'refused', ...text } }
       }
       if (fate === 'hangs') {
         await new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve()))

@@ -43,8 +43,8 @@ describe('a refusal', () => {
     [undefined, 'Too many wrong recipients'],
     ['5.7.1', 'Recipient address rejected: country-block'],
     ['5.5.1', 'Commands out of turn'],
-  ])('is about us: %s %s', (status, words) => {
-    expect(isAboutUs(status, words)).toBe(true)
+  ])('is about us: %s %s', (status, text) => {
+    expect(isAboutUs(status, text)).toBe(true)
   })
 
   it.each<[status: string | undefined, words: string]>([
@@ -109,7 +109,7 @@ describe('a refusal', () => {
     [undefined, 'No answer from dkim.customer.example[2001:db8::25]'],
     [undefined, "<o'spam@customer.example> cannot be delivered to"],
     [undefined, 'Out of order, see https://status.customer.example/abuse/policy'],
-  ])('is about the mail system: %s %s', (status, words) => {
-    expect(isAboutUs(status, words)).toBe(false)
+  ])('is about the mail system: %s %s', (status, text) => {
+    expect(isAboutUs(status, text)).toBe(false)
   })
 })

@@ -234,8 +234,8 @@ describe('reporting', () => {
 
   it('splits a backlog by number and by bytes, so that every batch fits into a frame', async () => {
     const { put, reporter, sent } = openReporter()
-    const words = 'ü'.repeat(1000)
-    const wordy = { server_words: words, dsn_words: words, reason: words }
+    const text = 'ü'.repeat(1000)
+    const wordy = { server_words: text, dsn_words: text, reason: text }
     put(...Array.from({ length: 201 }, (_, n) => resultOf(n)))
     put(...Array.from({ length: 190 }, (_, n) => resultOf(1000 + n, { detail: wordy })))
     reporter.opened(undefined)

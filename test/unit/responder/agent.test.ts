@@ -58,7 +58,7 @@ describe('agent.json', () => {
     [{ legacy_tls: 'maybe' }, 'legacy_tls: must be true or false'],
     [{ password: undefined, oauth: { tenant: 't', client_id: 'a' } }, 'client_secret: must be filled in'],
     [{ poll_s: 0 }, 'poll_s: must be from 1 to 300'],
-  ])('%j is refused', (changes, words) => expect(() => read(changes)).toThrow(words))
+  ])('%j is refused', (changes, text) => expect(() => read(changes)).toThrow(text))
 
   test.each([
     ['outlook.office365.com', { tenant: 'acme.example', client_secret: 's' }, '/acme.example/', /365.com/],
@@ -81,7 +81,7 @@ describe('agent.json', () => {
       Buffer.from('{"password": "hunter2ü"}', 'latin1'),
       /is not UTF-8 \(see line 1, column 22\): save it as UTF-8$/,
     ],
-  ])('is not quoted where it cannot be read', (bytes, words) => expect(() => load(bytes)).toThrow(words))
+  ])('is not quoted where it cannot be read', (bytes, text) => expect(() => load(bytes)).toThrow(text))
 })
 
 const data = (...lines: string[]) =>

@@ -205,8 +205,8 @@ describe('a fault is told with its remedy', () => {
       /note .*will bounce mail .*\n +→ Append: \|\| exit 75/,
     ],
     ['a pipe of root', { ...postfix, '/root/.forward': line }, {}, /FAULT {2}This would run as root/],
-  ])('%s', (_, host, options, words) => {
-    expect(examineHost(host, options).text).toMatch(words)
+  ])('%s', (_, host, options, text) => {
+    expect(examineHost(host, options).text).toMatch(text)
   })
 })
 

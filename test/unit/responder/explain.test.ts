@@ -60,11 +60,11 @@ note   The reply would go to ${returnAddress}, from the envelope sender <bounces
 test.each<[string, Partial<Question>, RegExp]>([
   ['delivered again', { memory: { ...fresh, firstStamp: () => nowMs - 1 } }, /already had a reply/],
   ['saved last year', { receivedAtMs: nowMs + 365 * 86_400_000 }, /clock.*2027-11-23T15:33:48.*has expired/],
-])('a genuine mail %s is answered all the same, with a remark', (_, changes, words) => {
+])('a genuine mail %s is answered all the same, with a remark', (_, changes, text) => {
   const { answered, findings } = explain(ask(makeTestMail(), changes))
   expect(answered).toBe(true)
   expect(findings.filter(({ kind }) => kind === 'note').map(({ found }) => found)).toContainEqual(
-    expect.stringMatching(words),
+    expect.stringMatching(text),
   )
 })
 

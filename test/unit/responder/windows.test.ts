@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { defaultStateDir, responderConfigPath } from '../../../responder/config.ts'
 import { readUtcOffset } from '../../../responder/files/arrival.ts'
-import { readImailWords } from '../../../responder/files/imail.ts'
+import { readImailArguments } from '../../../responder/files/imail.ts'
 
 const file = 'C:\\Program Files\\IMail\\spool\\a1.tmp'
 
@@ -15,8 +15,8 @@ test.each<[string[], object]>([
   [['', '', file], { file }],
   [['\\\\nas\\spool\\a1.tmp'], { file: '\\\\nas\\spool\\a1.tmp' }],
   [['127.0.0.1', 'a1.tmp'], { server: '127.0.0.1', file: 'a1.tmp' }],
-])('IMail says %j', (words, read) => {
-  expect(readImailWords(words)).toEqual({ server: undefined, from: undefined, ...read })
+])('IMail says %j', (text, read) => {
+  expect(readImailArguments(text)).toEqual({ server: undefined, from: undefined, ...read })
 })
 
 test('configuration and state lie where programs on Windows keep theirs', () => {

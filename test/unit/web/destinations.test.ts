@@ -2,29 +2,29 @@
 import { expect, test } from 'vitest'
 import type { TestMessage } from '../../../coordinator/web/api/resources.ts'
 import { jsonObject } from '../../../coordinator/web/forms/typed.ts'
-import { testMessageWords } from '../../../coordinator/web/words/destinations.ts'
-import { eventWords } from '../../../coordinator/web/words/events.ts'
-import { gatewayFieldWords } from '../../../coordinator/web/words/gateways.ts'
+import { testMessageText } from '../../../coordinator/web/text/destinations.ts'
+import { eventText } from '../../../coordinator/web/text/events.ts'
+import { gatewayFieldText } from '../../../coordinator/web/text/gateways.ts'
 
 test.each([
   ['accepted', '200 ok', 'good', 'Accepted: 200 ok'],
   ['gone', '410', 'bad', 'The destination no longer exists: 410'],
   ['unknown', null, 'warn', 'Delivery is uncertain.'],
 ])('a test message that is %s shows the response', (outcome, response, tone, text) =>
-  expect(testMessageWords({ outcome, response } as TestMessage)).toEqual({ tone, text }),
+  expect(testMessageText({ outcome, response } as TestMessage)).toEqual({ tone, text }),
 )
 
 test('the timeline names the channel, and why it failed', () => {
   const detail = { channel: 'teams', to: 'https://teams.example/***5f0c2a91be47', error: '404' }
-  expect(eventWords({ type: 'page_failed', detail })).toMatchObject({
+  expect(eventText({ type: 'page_failed', detail })).toMatchObject({
     title: 'Notification not sent by Teams',
     text: 'To https://teams.example/***5f0c2a91be47: 404',
   })
 })
 
 test('a gateway field has its provider’s label, and an unknown one its own name', () => {
-  expect(gatewayFieldWords('twilio', 'account').label).toBe('Account SID')
-  expect(gatewayFieldWords('newer', 'route_id').label).toBe('Route id')
+  expect(gatewayFieldText('twilio', 'account').label).toBe('Account SID')
+  expect(gatewayFieldText('newer', 'route_id').label).toBe('Route id')
 })
 
 test('only a JSON object is parsed: a body may also be a template', () =>

@@ -9,9 +9,9 @@ import { errorSentence, hintOf } from '../../../coordinator/web/forms/labels.ts'
 import { count, dateAndTime, duration } from '../../../coordinator/web/forms/typed.ts'
 import { changes, errorsOf, settable, withValue } from '../../../coordinator/web/forms/values.ts'
 import { byCustomer, monitorsInOrder } from '../../../coordinator/web/state/select.ts'
-import { whyStillWaiting } from '../../../coordinator/web/words/first-mail.ts'
-import { daysOf } from '../../../coordinator/web/words/history.ts'
-import { moment, showTimesIn } from '../../../coordinator/web/words/time.ts'
+import { whyStillWaiting } from '../../../coordinator/web/text/first-mail.ts'
+import { daysOf } from '../../../coordinator/web/text/history.ts'
+import { moment, showTimesIn } from '../../../coordinator/web/text/time.ts'
 import { sampleMonitor } from '../../support/web-samples.ts'
 
 const schema = nodeOf(partial(monitorSettings))

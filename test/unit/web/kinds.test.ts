@@ -1,14 +1,14 @@
 /** What the dashboard says of services, which are asked whether they are well, and of mails. */
 import { describe, expect, it, test } from 'vitest'
 import type { Monitor } from '../../../coordinator/web/api/resources.ts'
-import { monitorFacts } from '../../../coordinator/web/words/configuration.ts'
-import { eventWords } from '../../../coordinator/web/words/events.ts'
-import { recoverySentence, resolvesItself } from '../../../coordinator/web/words/incidents.ts'
-import { targetName } from '../../../coordinator/web/words/kinds.ts'
-import { placeMeaning, stations } from '../../../coordinator/web/words/places.ts'
-import { boundSentence } from '../../../coordinator/web/words/promise.ts'
-import { statusReason, verdictReason } from '../../../coordinator/web/words/reasons.ts'
-import { outcomeMark, statusMark, verdictMark } from '../../../coordinator/web/words/verdicts.ts'
+import { monitorFacts } from '../../../coordinator/web/text/configuration.ts'
+import { eventText } from '../../../coordinator/web/text/events.ts'
+import { recoverySentence, resolvesItself } from '../../../coordinator/web/text/incidents.ts'
+import { targetName } from '../../../coordinator/web/text/kinds.ts'
+import { placeMeaning, stations } from '../../../coordinator/web/text/places.ts'
+import { boundSentence } from '../../../coordinator/web/text/promise.ts'
+import { statusReason, verdictReason } from '../../../coordinator/web/text/reasons.ts'
+import { outcomeMark, statusMark, verdictMark } from '../../../coordinator/web/text/verdicts.ts'
 import { at, nightMs, sampleIncident, sampleMonitor } from '../../support/web-samples.ts'
 
 const decisions = ['up', 'slow', 'suspected', 'partial', 'down', 'unconfirmed', 'pending'] as const
@@ -40,7 +40,7 @@ describe.each(['smtp', 'imap', 'pop3'] as const)('of %s', (kind) => {
       ...['returned', 'returned_slow', 'failed'].map((reason) => verdictReason(reason, kind)),
       ...(['connection', 'tls', 'refused', 'deferred'] as const).map((place) => placeMeaning(place, kind)),
       ...['opened', 'witnessed', 'passes_again', 'all_clear_waits', 'fails_again', 'resolved'].map(
-        (type) => eventWords({ type, detail: { flapping: true } }, kind).title,
+        (type) => eventText({ type, detail: { flapping: true } }, kind).title,
       ),
       recoverySentence(recovery, nightMs, kind),
       resolvesItself(sampleIncident({ flapping: true }), null, nightMs, kind),

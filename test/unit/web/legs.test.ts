@@ -2,8 +2,8 @@
 import { describe, expect, it } from 'vitest'
 import { places } from '../../../coordinator/core/alerts/diagnosis.ts'
 import type { LegsReading, Place } from '../../../coordinator/web/api/resources.ts'
-import { clockWords, intervalWords, legsExplanation } from '../../../coordinator/web/words/legs.ts'
-import { placeBeside, placeMeaning, stations } from '../../../coordinator/web/words/places.ts'
+import { clockText, intervalText, legsExplanation } from '../../../coordinator/web/text/legs.ts'
+import { placeBeside, placeMeaning, stations } from '../../../coordinator/web/text/places.ts'
 import { lost, sampleResult } from '../../support/web-samples.ts'
 
 const reading = (given: Partial<LegsReading>): LegsReading => ({
@@ -27,8 +27,8 @@ describe('legs', () => {
     [{ offset_ms: -3_600_000, error_ms: 1100 }, '1 h behind, ± 1.1 s'],
     [{ offset_ms: -400 }, 'accurate (± 600 ms)'],
     [{ offset_ms: null, error_ms: null }, null],
-  ])('the clock of %o: %s', (given, words) => {
-    expect(clockWords(reading(given))).toBe(words)
+  ])('the clock of %o: %s', (given, text) => {
+    expect(clockText(reading(given))).toBe(text)
   })
 
   it.each<[number, number, string]>([
@@ -38,8 +38,8 @@ describe('legs', () => {
     [1110, 1120, '1.1 s'],
     [90_000, 125_000, '1 min 30 s to 2 min 5 s'],
     [42_000, 125_000, '42 s to 2 min 5 s'],
-  ])('from %i to %i ms: %s', (min, max, words) => {
-    expect(intervalWords({ min, max })).toBe(words)
+  ])('from %i to %i ms: %s', (min, max, text) => {
+    expect(intervalText({ min, max })).toBe(text)
   })
 
   it('says why there is nothing to see', () => {

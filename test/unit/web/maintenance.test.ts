@@ -7,11 +7,11 @@ import type {
   Monitor,
 } from '../../../coordinator/web/api/resources.ts'
 import { monitorsInOrder } from '../../../coordinator/web/state/select.ts'
-import { availabilityWords, outageWords } from '../../../coordinator/web/words/availability.ts'
-import { eventWords } from '../../../coordinator/web/words/events.ts'
-import { statusSentence, tabTitle } from '../../../coordinator/web/words/headline.ts'
-import { maintenanceMark, nextWords, scheduleWords } from '../../../coordinator/web/words/maintenance.ts'
-import { boundSentence } from '../../../coordinator/web/words/promise.ts'
+import { availabilityText, outageText } from '../../../coordinator/web/text/availability.ts'
+import { eventText } from '../../../coordinator/web/text/events.ts'
+import { statusSentence, tabTitle } from '../../../coordinator/web/text/headline.ts'
+import { maintenanceMark, nextText, scheduleText } from '../../../coordinator/web/text/maintenance.ts'
+import { boundSentence } from '../../../coordinator/web/text/promise.ts'
 import { countsOf } from '../../support/dashboard-counts.ts'
 import { at, nightMs, sampleMonitor } from '../../support/web-samples.ts'
 
@@ -94,7 +94,7 @@ describe('a monitor in maintenance', () => {
   })
 
   it('has the reason for its silence in the incident', () => {
-    const { title, text } = eventWords({
+    const { title, text } = eventText({
       type: 'page_suppressed_by_maintenance',
       detail: { window_id: 'w1', until: '2026-11-23T04:00:00Z' },
     })
@@ -135,7 +135,7 @@ describe('a window', () => {
     ],
     [{ weekly: { ...weekly, days: [...all] } }, 'Every day at 22:00 for 2 h 30 min, Europe/Berlin'],
     [{ starts_at: at(0), ends_at: at(-7200) }, 'Once, for 2 h'],
-  ])('%# says: %s', (given, words) => expect(scheduleWords(window(given))).toBe(words))
+  ])('%# says: %s', (given, text) => expect(scheduleText(window(given))).toBe(text))
 
   it.each<[MaintenanceWindow['next'], string | null]>([
     [null, null],
@@ -150,7 +150,7 @@ describe('a window', () => {
       { starts_at: '2026-11-28T23:00:00Z', ends_at: '2026-11-29T01:30:00Z' },
       'next 28 Nov 23:00 UTC to 29 Nov 01:30 UTC',
     ],
-  ])('%# comes: %s', (next, words) => expect(plain(nextWords(window({ next }), nightMs))).toBe(words))
+  ])('%# comes: %s', (next, text) => expect(plain(nextText(window({ next }), nightMs))).toBe(text))
 })
 
 describe('availability', () => {
@@ -229,7 +229,7 @@ describe('availability', () => {
       'Unconfirmed outage: every test failed for 50 min; No other uptime data',
     ],
   ])('%# says: %s', (given, words) => {
-    const { doubt, text, leftOut } = availabilityWords(found(given))
+    const { doubt, text, leftOut } = availabilityText(found(given))
     expect(plain([doubt, text, leftOut].filter((part) => part !== null).join('; '))).toBe(words)
   })
 
@@ -240,10 +240,10 @@ describe('availability', () => {
       earliest_end_at: at(20),
       latest_end_at: at(10),
     }
-    expect(plain(outageWords(outage, nightMs))).toBe(
+    expect(plain(outageText(outage, nightMs))).toBe(
       'Started between 03:24:14 UTC and 03:25:14 UTC, ended between 03:25:54 UTC and 03:26:04 UTC',
     )
     const open = { ...outage, earliest_start_at: null, earliest_end_at: null, latest_end_at: null }
-    expect(plain(outageWords(open, nightMs))).toBe('Started by 03:25:14 UTC')
+    expect(plain(outageText(open, nightMs))).toBe('Started by 03:25:14 UTC')
   })
 })

@@ -6,9 +6,9 @@ import {
   awaitsAnswer,
   phoneMark,
   readinessHeadline,
-  stepWords,
-  testWords,
-} from '../../../coordinator/web/words/readiness.ts'
+  stepText,
+  testText,
+} from '../../../coordinator/web/text/readiness.ts'
 import { bareFacts, probeFact, readyFacts, sampleNowMs } from '../../support/readiness-samples.ts'
 
 const sms = (changes: Partial<SmsTest> = {}): SmsTest => ({
@@ -50,7 +50,7 @@ it.each<[string, Partial<SmsTest>, string]>([
     'The SMS to +61412345678 may or may not have been sent, and will not be retried.',
   ],
 ])('a test SMS that was %s is told in words', (_what, changes, text) => {
-  expect(testWords(sms(changes)).text).toBe(text)
+  expect(testText(sms(changes)).text).toBe(text)
 })
 
 it('only what may have left is asked about, until somebody has said', () => {
@@ -72,7 +72,7 @@ it('a phone is as good as the newest test of which somebody has said', () => {
 })
 
 it('the steps of an escalation say when they are due', () => {
-  expect([stepWords(0, 0), stepWords(0, 60_000), stepWords(1, 0), stepWords(1, 300_000)]).toEqual([
+  expect([stepText(0, 0), stepText(0, 60_000), stepText(1, 0), stepText(1, 300_000)]).toEqual([
     'Immediately',
     'After 1 min',
     'At the same time',

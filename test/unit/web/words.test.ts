@@ -4,34 +4,34 @@ import { measured } from '../../../coordinator/core/text/numbers.ts'
 import { asSentence, problemSentence, readProblem } from '../../../coordinator/web/api/problem.ts'
 import type { Decision, Monitor, MonitorRoute, Probe } from '../../../coordinator/web/api/resources.ts'
 import { keyFromHash, monitorHref, parseRoute } from '../../../coordinator/web/links.ts'
-import { monitorFacts } from '../../../coordinator/web/words/configuration.ts'
-import { eventWords } from '../../../coordinator/web/words/events.ts'
+import { monitorFacts } from '../../../coordinator/web/text/configuration.ts'
+import { eventText } from '../../../coordinator/web/text/events.ts'
 import {
   probeSentence,
   statusSentence,
   tabTitle,
   whyUnconfirmed,
-} from '../../../coordinator/web/words/headline.ts'
+} from '../../../coordinator/web/text/headline.ts'
 import {
   failingSentence,
   incidentNews,
   incidentSpan,
   resolvesItself,
-} from '../../../coordinator/web/words/incidents.ts'
-import { routeMark, routeName, routeNote } from '../../../coordinator/web/words/mail-routes.ts'
-import { plainFacts } from '../../../coordinator/web/words/plain-facts.ts'
-import { clockWords, healthWords } from '../../../coordinator/web/words/probe-health.ts'
-import { boundSentence, noAlertsMark } from '../../../coordinator/web/words/promise.ts'
-import { statusReason } from '../../../coordinator/web/words/reasons.ts'
-import { explanation } from '../../../coordinator/web/words/results.ts'
-import { ago, clockOffset, howLong, measuredShort, moment } from '../../../coordinator/web/words/time.ts'
+} from '../../../coordinator/web/text/incidents.ts'
+import { routeMark, routeName, routeNote } from '../../../coordinator/web/text/mail-routes.ts'
+import { plainFacts } from '../../../coordinator/web/text/plain-facts.ts'
+import { clockText, healthText } from '../../../coordinator/web/text/probe-health.ts'
+import { boundSentence, noAlertsMark } from '../../../coordinator/web/text/promise.ts'
+import { statusReason } from '../../../coordinator/web/text/reasons.ts'
+import { explanation } from '../../../coordinator/web/text/results.ts'
+import { ago, clockOffset, howLong, measuredShort, moment } from '../../../coordinator/web/text/time.ts'
 import {
   evaluatedStatusMark,
   humanise,
   notificationWord,
   outcomeMark,
   verdictMark,
-} from '../../../coordinator/web/words/verdicts.ts'
+} from '../../../coordinator/web/text/verdicts.ts'
 import { countsOf } from '../../support/dashboard-counts.ts'
 import { at, lost, nightMs, sampleIncident, sampleMonitor, sampleProbe } from '../../support/web-samples.ts'
 
@@ -49,14 +49,14 @@ describe('times', () => {
     [125_400, '2 min 5 s'],
     [Number.NaN, '–'],
     [null, '–'],
-  ])('writes a measured %s ms as %s', (ms, words) => expect(measured(ms)).toBe(words))
+  ])('writes a measured %s ms as %s', (ms, text) => expect(measured(ms)).toBe(text))
 
   it.each([
     [4210, '4.2 s'],
     [97_400, '97 s'],
     [125_400, '2.1 min'],
     [7_200_000, '2.0 h'],
-  ])('writes %s ms with one unit as %s', (ms, words) => expect(measuredShort(ms)).toBe(words))
+  ])('writes %s ms with one unit as %s', (ms, text) => expect(measuredShort(ms)).toBe(text))
 
   it.each([
     [0, 'just now'],
@@ -68,8 +68,8 @@ describe('times', () => {
     [47 * 3600, '47 h ago'],
     [49 * 3600, '2 d ago'],
     [-90, 'in 1 min'],
-  ])('tells the age of what was %s s ago as %s', (secondsAgo, words) =>
-    expect(ago(at(secondsAgo), nightMs)).toBe(words),
+  ])('tells the age of what was %s s ago as %s', (secondsAgo, text) =>
+    expect(ago(at(secondsAgo), nightMs)).toBe(text),
   )
 
   it('says never where there is no time', () => expect(ago(null, nightMs)).toBe('never'))
@@ -88,7 +88,7 @@ describe('times', () => {
     [0.2, '±0 ms'],
     [-0.7, '1 ms ahead'],
     [null, '–'],
-  ])('writes a clock offset of %s ms as %s', (ms, words) => expect(clockOffset(ms)).toBe(words))
+  ])('writes a clock offset of %s ms as %s', (ms, text) => expect(clockOffset(ms)).toBe(text))
 })
 
 describe('the sentence on top', () => {
@@ -150,7 +150,7 @@ describe('the sentence on top', () => {
       'All 3 monitors are unconfirmed, the first since 03:12 UTC (14 min) | unsure',
     ],
     [['pending', 'pending'], 'Both monitors are waiting for the first successful test | idle'],
-  ])('for %j says: %s', (decisions, words) => expect(say(decisions)).toBe(words))
+  ])('for %j says: %s', (decisions, text) => expect(say(decisions)).toBe(text))
 
   it('gives the first of several outages', () => {
     const incidents = [
@@ -165,8 +165,8 @@ describe('the sentence on top', () => {
   it('speaks of all monitors, whichever are loaded', () => {
     const up = { standing: 'up' as const, monitors: 9999, since: null, flapping: 0 }
     const down = { standing: 'down' as const, monitors: 1, since: at(5 * 86_400), flapping: 0 }
-    const words = ({ text, rest }: ReturnType<typeof statusSentence>) => plain(`${text} | ${rest}`)
-    expect(words(statusSentence({ monitors: 10_000, standings: [down, up] }, nightMs))).toBe(
+    const text = ({ text, rest }: ReturnType<typeof statusSentence>) => plain(`${text} | ${rest}`)
+    expect(text(statusSentence({ monitors: 10_000, standings: [down, up] }, nightMs))).toBe(
       '1 monitor has been down since 18 Nov 03:26 UTC (5 d) | The other 9,999 are up',
     )
     expect(statusSentence({ monitors: 9999, standings: [up] }, nightMs).text).toBe(
@@ -244,7 +244,7 @@ describe('incidents in words', () => {
       { probe_id: 'p1', region: 'eu', vote: 'missing', reason: 'no_test_yet', outcome: null, test_id: null },
     ]
     expect(
-      eventWords({ type: 'opened', detail: { kind: 'down', cause: { text: 'mail bounced' }, votes } }),
+      eventText({ type: 'opened', detail: { kind: 'down', cause: { text: 'mail bounced' }, votes } }),
     ).toEqual({
       title: 'Incident opened',
       text: 'Mail bounced.',
@@ -258,24 +258,24 @@ describe('incidents in words', () => {
       place: 'return_leg',
       ...ways,
     }
-    expect(eventWords({ type: 'returned_late', detail: late })).toEqual({
+    expect(eventText({ type: 'returned_late', detail: late })).toEqual({
       title: 'A reply arrived late at eu',
       text:
         'After 15 min; your server’s timestamp is 03:02:02\u00a0UTC. ' +
         'The reply was delayed. Delivery time: 1.9 to 2.1 s; return time: 14 min 57 s to 14 min 58 s.',
       votes: [],
     })
-    expect(eventWords({ type: 'paged', detail: { to: ['Robin', 'operator'], round: 0 } }).title).toBe(
+    expect(eventText({ type: 'paged', detail: { to: ['Robin', 'operator'], round: 0 } }).title).toBe(
       'Alerting Robin, the operator',
     )
   })
   it('shows an event that it does not know with its facts', () => {
-    expect(eventWords({ type: 'fleet_held', detail: { wait_s: 30, probes: ['a', 'b'] } })).toEqual({
+    expect(eventText({ type: 'fleet_held', detail: { wait_s: 30, probes: ['a', 'b'] } })).toEqual({
       title: 'Fleet held',
       text: 'wait 30 s · probes a, b',
       votes: [],
     })
-    expect(eventWords({ type: 'constructor', detail: {} }).title).toBe('Constructor')
+    expect(eventText({ type: 'constructor', detail: {} }).title).toBe('Constructor')
   })
 })
 
@@ -415,22 +415,22 @@ describe('a monitor and its parts', () => {
       clock_offset_ms: null,
       clock_error_ms: null,
     }
-    const words = (health: Partial<Probe['health']>, state: Probe['state'] = 'connected') =>
-      healthWords({ state, health: health && { ...idle, ...health } })
-    expect(words({ inbox_ok: true, spool_depth: 0, tests_running: 2 })).toEqual({
+    const text = (health: Partial<Probe['health']>, state: Probe['state'] = 'connected') =>
+      healthText({ state, health: health && { ...idle, ...health } })
+    expect(text({ inbox_ok: true, spool_depth: 0, tests_running: 2 })).toEqual({
       tone: 'good',
       text: 'healthy, 2 tests running',
     })
-    expect(words({ inbox_ok: true, spool_depth: 0 }, 'lost')).toEqual({
+    expect(text({ inbox_ok: true, spool_depth: 0 }, 'lost')).toEqual({
       tone: 'idle',
       text: 'healthy (before it went offline)',
     })
-    expect(words({ inbox_ok: false, inbox_detail: 'login refused' })).toEqual({
+    expect(text({ inbox_ok: false, inbox_detail: 'login refused' })).toEqual({
       tone: 'bad',
       text: 'cannot receive mail: login refused',
     })
-    expect(words({ inbox_ok: true, spool_depth: 212 }).tone).toBe('warn')
-    expect(words(null).text).toBe('not reported')
+    expect(text({ inbox_ok: true, spool_depth: 212 }).tone).toBe('warn')
+    expect(text(null).text).toBe('not reported')
   })
   it.each([
     [{}, 'good', '2 ms behind'],
@@ -450,7 +450,7 @@ describe('a monitor and its parts', () => {
     [{ state: 'lost', clock_offset_ms: -3000 }, 'warn', '3.0 s ahead'],
     [{ state: 'connected', clock_offset_ms: -61_000 }, 'warn', '1 min 1 s ahead'],
   ] as const)('says of a probe with the clock %j: %s, %s', (given, tone, text) =>
-    expect(clockWords(sampleProbe(given))).toEqual({ tone, text }),
+    expect(clockText(sampleProbe(given))).toEqual({ tone, text }),
   )
   it('reads facts of any shape', () => {
     expect(plainFacts({ gateway: 'kannel', rtt_ms: 3, ok: false, none: null, deep: { a: 1 } })).toEqual([
@@ -467,7 +467,7 @@ describe('sentences', () => {
     ['no connection to mx1.example.com', 'No connection to mx1.example.com.'],
     ['mx1.example.com over IPv6 has not taken mail', 'mx1.example.com over IPv6 has not taken mail.'],
     ['mail refused: 550 5.1.1 who?', 'Mail refused: 550 5.1.1 who?'],
-  ])('of "%s": %s', (words, sentence) => expect(asSentence(words)).toBe(sentence))
+  ])('of "%s": %s', (text, sentence) => expect(asSentence(text)).toBe(sentence))
 })
 
 describe('problems', () => {

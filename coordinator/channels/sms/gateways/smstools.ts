@@ -49,7 +49,7 @@ async function send(folder: string, sms: Sms, runtime: Runtime): Promise<Accepta
   return { providerId: name, said: 'smsd has picked up the message' }
 }
 
-const unavailable = (words: string) => new MailscoutError('GATEWAY_UNAVAILABLE', words)
+const unavailable = (text: string) => new MailscoutError('GATEWAY_UNAVAILABLE', text)
 
 /** The text goes as Latin-1 if it fits, else as UTF-16, big endian. The header is always 8-bit text. */
 export function messageFile({ to, text }: Pick<Sms, 'to' | 'text'>): Buffer {

@@ -223,7 +223,7 @@ function useCreate(customer_id: string, system: { id?: string; name: string }) {
     return [...added.values()]
   }
   return async (monitors: NewMonitor[], policyId: string | null) => {
-    const created = await send(monitors, policyId).catch((error: unknown) => Promise.reject(inWords(error)))
+    const created = await send(monitors, policyId).catch((error: unknown) => Promise.reject(asText(error)))
     dispatch({ type: 'monitors_loaded', monitors: created })
     reload()
     // The way back must not lead to a second set of monitors.
@@ -232,7 +232,7 @@ function useCreate(customer_id: string, system: { id?: string; name: string }) {
 }
 
 /** The API names fields such as `monitors.2.target.address`, which this page does not show. */
-function inWords(error: unknown): unknown {
+function asText(error: unknown): unknown {
   if (!(error instanceof ApiError) || error.errors.length === 0) return error
   const detail = [...new Set(error.errors.map((error) => errorSentence(error)))].join(' ')
   return new ApiError(readProblem(error.status, { detail }))

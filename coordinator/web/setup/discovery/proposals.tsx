@@ -4,7 +4,7 @@ import { builtInProbeId } from '../../../core/operations/built-in.ts'
 import type { Discovery, Proposal } from '../../api/resources.ts'
 import { settingsHref, withQuery } from '../../links.ts'
 import { useSession } from '../../state/session.tsx'
-import { tlsWords } from '../../words/kinds.ts'
+import { tlsText } from '../../text/kinds.ts'
 import { mailAccountPath } from '../settings/mail-account.tsx'
 import { monitoredNetworks } from '../settings/networks.tsx'
 
@@ -102,5 +102,5 @@ export function ProposalList({ proposals, ticked, monitored, onToggle }: ListPro
 function facts({ monitor, sources }: Proposal): string {
   const { port, tls = '' } = monitor.target as { port?: number; tls?: string }
   if (port === undefined) return ''
-  return `Port ${port}, ${tlsWords[tls]}${sources.includes('guess') ? ', name guessed' : ''}. `
+  return `Port ${port}, ${tlsText[tls]}${sources.includes('guess') ? ', name guessed' : ''}. `
 }

@@ -109,7 +109,7 @@ function Summary({ shown, path, reload }: { shown: Import; path: string; reload:
   )
 }
 
-const waitingWords: Partial<Record<Row['state'], string>> = {
+const waitingText: Partial<Record<Row['state'], string>> = {
   queued: 'Waiting for a probe…',
   discovering: 'Finding mail servers…',
   checking: 'Checking…',
@@ -127,7 +127,7 @@ function Rows({ title, rows }: { title: string; rows: readonly Row[] }) {
             </p>
             <div>
               {error !== null && <p class="tone-bad">{error}</p>}
-              {waitingWords[state] && <p class="quiet">{waitingWords[state]}</p>}
+              {waitingText[state] && <p class="quiet">{waitingText[state]}</p>}
               {created.length > 0 && (
                 <p>
                   {state === 'imported' ? 'Created' : 'New'}: {created.join(', ')}

@@ -12,7 +12,7 @@ import { useAction, useLoad } from '../../state/hooks.ts'
 import { useAll } from '../../state/lists.ts'
 import { useSession } from '../../state/session.tsx'
 import { PresetChoice } from '../monitors/preset-choice.tsx'
-import { levelWords } from '../service-levels.tsx'
+import { levelText } from '../service-levels.tsx'
 
 export function Upload() {
   return (
@@ -82,7 +82,7 @@ function UploadForm({ levels }: { levels: readonly ServiceLevel[] }) {
         </div>
         <Select
           label="Default service level"
-          options={levels.map((one) => ({ id: one.name, name: `${one.name}: ${levelWords(one)}` }))}
+          options={levels.map((one) => ({ id: one.name, name: `${one.name}: ${levelText(one)}` }))}
           value={level}
           onChange={setLevel}
         />

@@ -16,7 +16,7 @@ import { Select } from '../../parts/select.tsx'
 import { useAction } from '../../state/hooks.ts'
 import { useAll } from '../../state/lists.ts'
 import { useSession } from '../../state/session.tsx'
-import { seconds } from '../../words/time.ts'
+import { seconds } from '../../text/time.ts'
 import { PresetChoice } from './preset-choice.tsx'
 
 type Selected = { monitors: readonly Monitor[] }

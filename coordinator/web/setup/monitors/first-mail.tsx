@@ -6,11 +6,11 @@ import { Panel } from '../../parts/panel.tsx'
 import { useLoad, useNow } from '../../state/hooks.ts'
 import { useFetchMonitor } from '../../state/monitors.ts'
 import { useSession } from '../../state/session.tsx'
+import { whyStillWaiting } from '../../text/first-mail.ts'
+import { boundSentence } from '../../text/promise.ts'
 import { EscalationPanel } from '../../views/incidents/escalation.tsx'
 import { TestNow } from '../../views/monitors/monitor-actions.tsx'
 import { Guide } from '../../views/monitors/responder-guide.tsx'
-import { whyStillWaiting } from '../../words/first-mail.ts'
-import { boundSentence } from '../../words/promise.ts'
 import { Progress, Step } from '../steps.tsx'
 
 export function FirstMail({ monitor }: { monitor: Monitor }) {

@@ -5,7 +5,7 @@ import { Dialog } from '../../parts/dialog.tsx'
 import { ActionError } from '../../parts/panel.tsx'
 import { useAction, useNow } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
-import { seconds } from '../../words/time.ts'
+import { seconds } from '../../text/time.ts'
 
 type Props = {
   of: 'monitors' | 'customers'

@@ -6,7 +6,7 @@ import type { MonitorPreview } from '../../api/resources.ts'
 import { type Params, withQuery } from '../../links.ts'
 import { useLoad, useSettled } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
-import { seconds } from '../../words/time.ts'
+import { seconds } from '../../text/time.ts'
 
 /** `detection_bound_s`: null while the other settings have a mistake. */
 type Figures = { detection_bound_s: number | null; messages_per_day: number; period_s: number }
@@ -33,7 +33,7 @@ export function PresetChoice({
           <input type="radio" name={id} checked={preset === value} onChange={() => onChange(preset)} />
           <span>
             <strong>{name}</strong>
-            {figures && <span class="preset-figures">{figureWords(figures[preset])}</span>}
+            {figures && <span class="preset-figures">{figureText(figures[preset])}</span>}
             <span class="fact-note">{about}</span>
           </span>
         </label>
@@ -43,7 +43,7 @@ export function PresetChoice({
   )
 }
 
-function figureWords({ detection_bound_s: boundS, messages_per_day, period_s }: Figures): string {
+function figureText({ detection_bound_s: boundS, messages_per_day, period_s }: Figures): string {
   const cost = `${amount(messages_per_day)} messages a day, every ${seconds(period_s)}`
   return boundS === null ? cost : `Alert within ${seconds(Math.ceil(boundS))} · ${cost}`
 }

@@ -10,8 +10,8 @@ import { Loaded } from '../../parts/panel.tsx'
 import { SettingWarnings } from '../../parts/setting-warnings.tsx'
 import { useLoad, useSettled } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
-import { volumeWords } from '../../words/configuration.ts'
-import { seconds } from '../../words/time.ts'
+import { volumeText } from '../../text/configuration.ts'
+import { seconds } from '../../text/time.ts'
 import { targetQuery } from './target-query.ts'
 
 type Props = { customerId: string; beforeS?: number; monitorId?: string }
@@ -66,7 +66,7 @@ export function Preview({ customerId, beforeS, monitorId }: Props) {
                   `${modes.map((mode) => `“${choiceLabel(mode)}”`).join(' or ')}.`}
             </p>
             {more.messages_per_day.received > 0 && (
-              <p class="fact-note">Messages a day in the mailbox: {volumeWords(more.messages_per_day)}.</p>
+              <p class="fact-note">Messages a day in the mailbox: {volumeText(more.messages_per_day)}.</p>
             )}
             <SettingWarnings warnings={more.warnings} onInterval={(periodS) => set('period_s', periodS)} />
           </>

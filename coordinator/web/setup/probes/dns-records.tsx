@@ -8,17 +8,17 @@ import { Loaded, Panel } from '../../parts/panel.tsx'
 import { TextInput } from '../../parts/text-input.tsx'
 import { useLoad, useSettled } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
-import type { Mark as MarkWords } from '../../words/verdicts.ts'
+import type { Mark as MarkText } from '../../text/verdicts.ts'
 
-const marks: Record<ProbeRecords['records'][number]['status'], MarkWords> = {
+const marks: Record<ProbeRecords['records'][number]['status'], MarkText> = {
   ok: { word: 'OK', tone: 'good', shape: 'check', meaning: '' },
   missing: { word: 'Missing', tone: 'warn', shape: 'alert', meaning: '' },
   wrong: { word: 'Wrong', tone: 'bad', shape: 'cross', meaning: '' },
   unknown: { word: 'Not checked', tone: 'idle', shape: 'question', meaning: '' },
 }
 
-const signingMark: MarkWords = { word: 'Signing', tone: 'good', shape: 'check', meaning: '' }
-const optionalMark: MarkWords = { word: 'Optional', tone: 'idle', shape: 'dash', meaning: '' }
+const signingMark: MarkText = { word: 'Signing', tone: 'good', shape: 'check', meaning: '' }
+const optionalMark: MarkText = { word: 'Optional', tone: 'idle', shape: 'dash', meaning: '' }
 
 const isAddress = (text: string): boolean =>
   /^((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(?!$)|$)){4}$/.test(text) ||

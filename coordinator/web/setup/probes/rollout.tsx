@@ -9,7 +9,7 @@ import { CopyBlock } from '../../parts/copy.tsx'
 import { ActionError, Failure, Panel } from '../../parts/panel.tsx'
 import { useAction, useLoad, useNow } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
-import { outcomeMark } from '../../words/verdicts.ts'
+import { outcomeMark } from '../../text/verdicts.ts'
 
 type Step = Rollout['data'][number]
 

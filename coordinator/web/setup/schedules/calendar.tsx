@@ -9,7 +9,7 @@ import { useLoad, useNow } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 
 const daysShown = 28
-const dayWords = new Intl.DateTimeFormat('en-GB', {
+const dayText = new Intl.DateTimeFormat('en-GB', {
   weekday: 'short',
   day: 'numeric',
   month: 'short',
@@ -44,7 +44,7 @@ export function Calendar({ schedule }: { schedule: Schedule }) {
           <ol class="calendar">
             {Array.from({ length: daysShown }, (_, index) => monday + index * dayMs).map((day) => (
               <li key={day} aria-current={day === today ? 'date' : undefined}>
-                <p class="quiet small">{dayWords.format(day)}</p>
+                <p class="quiet small">{dayText.format(day)}</p>
                 <Day shifts={data} zone={zone} day={day} />
               </li>
             ))}

@@ -6,7 +6,7 @@ import { Field } from '../../forms/fields.tsx'
 import { useForm } from '../../forms/form.tsx'
 import { JsonField } from '../../forms/json-field.tsx'
 import { type FieldError, type Values, valueAt } from '../../forms/values.ts'
-import { gatewayFieldWords, gatewayTitle } from '../../words/gateways.ts'
+import { gatewayFieldText, gatewayTitle } from '../../text/gateways.ts'
 
 const takesObject = ({ type, anyOf = [] }: Node): boolean => type === 'object' || anyOf.some(takesObject)
 
@@ -27,7 +27,7 @@ export function GatewayFields({ name }: { name: string }) {
       />
       {Object.entries(properties).map(([member, schema]) => {
         if (member === 'kind') return null
-        const { label, hint = '', example, none = 'Default' } = gatewayFieldWords(kind, member)
+        const { label, hint = '', example, none = 'Default' } = gatewayFieldText(kind, member)
         const choices = schema.anyOf?.flatMap((one) => ('const' in one ? [one.const] : [])) ?? []
         const node: Node = {
           ...(schema.type === 'boolean' && { type: 'boolean' }),

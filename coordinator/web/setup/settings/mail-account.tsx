@@ -21,7 +21,7 @@ const about =
   'The built-in probe sends its test messages through this account and reads the replies from its inbox, ' +
   'so this host needs no port 25. Use a separate account at another provider than the one you monitor.'
 
-const stateWords = {
+const stateText = {
   starting: null,
   running: null,
   failed: 'The built-in probe cannot start',
@@ -30,8 +30,8 @@ const stateWords = {
 }
 
 function ProbeState({ settings: { built_in_probe: probe } }: { settings: Settings }) {
-  const words = probe && stateWords[probe.state]
-  return words ? <p class="tone-warn strong">{probe.problem ? `${words}: ${probe.problem}` : words}</p> : null
+  const text = probe && stateText[probe.state]
+  return text ? <p class="tone-warn strong">{probe.problem ? `${text}: ${probe.problem}` : text}</p> : null
 }
 
 export function MailAccountPanel({ settings }: { settings: Settings }) {

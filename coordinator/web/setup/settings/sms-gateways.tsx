@@ -1,7 +1,7 @@
 import type { Settings } from '../../api/resources.ts'
 import { Entries } from '../../forms/fields.tsx'
 import { TestSms } from '../../parts/test-sms.tsx'
-import { gatewayTitle } from '../../words/gateways.ts'
+import { gatewayTitle } from '../../text/gateways.ts'
 import { GatewayFields, gatewayErrors } from './gateway-fields.tsx'
 import { ReplyUrls } from './reply-urls.tsx'
 import type { Section, SummaryProps } from './section.ts'

@@ -11,7 +11,7 @@ import { Loaded, Panel } from '../../parts/panel.tsx'
 import { optionsFrom } from '../../parts/select.tsx'
 import { useLoad, useNow } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
-import { moment } from '../../words/time.ts'
+import { moment } from '../../text/time.ts'
 
 const listedMax = 100
 

@@ -3,7 +3,7 @@ import { checkTitles } from '../../../../common/deliverability/checks.ts'
 import type { Domain, DomainCheck } from '../../api/resources.ts'
 import { Mark } from '../../parts/mark.tsx'
 import { Age, Moment } from '../../parts/time.tsx'
-import { checkMarks, isTrouble, namedMark, observationWords } from '../../words/domains.ts'
+import { checkMarks, isTrouble, namedMark, observationText } from '../../text/domains.ts'
 
 export function CheckSummary({ summary }: { summary: Domain['summary'] }) {
   return (
@@ -56,7 +56,7 @@ function CheckRow({ check }: { check: DomainCheck }) {
             {locations.map((location, index) => (
               <span key={location.region} title={location.detail}>
                 {index > 0 && ' · '}
-                {location.region}: {observationWords[location.status]}, <Age time={location.checked_at} />
+                {location.region}: {observationText[location.status]}, <Age time={location.checked_at} />
               </span>
             ))}
           </p>

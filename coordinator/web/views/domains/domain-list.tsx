@@ -14,7 +14,7 @@ import { useLoad, useNow, useSettled } from '../../state/hooks.ts'
 import { useCustomers } from '../../state/lists.ts'
 import { showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
-import { domainMark, isTrouble } from '../../words/domains.ts'
+import { domainMark, isTrouble } from '../../text/domains.ts'
 import { CheckSummary } from './checks.tsx'
 
 const about = 'Whether other servers accept the mail of each domain with a round-trip or mailbox monitor.'

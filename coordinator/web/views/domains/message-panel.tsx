@@ -4,7 +4,7 @@ import { monitorHref } from '../../links.ts'
 import { Hops } from '../../parts/hops.tsx'
 import { Panel } from '../../parts/panel.tsx'
 import { Age } from '../../parts/time.tsx'
-import { isTrouble } from '../../words/domains.ts'
+import { isTrouble } from '../../text/domains.ts'
 import { CheckRows } from './checks.tsx'
 
 type Monitor = DomainDetail['monitors'][number]

@@ -6,7 +6,7 @@ import { Methods, testsRead } from '../../parts/destinations.tsx'
 import { Loaded, Panel } from '../../parts/panel.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
-import { stepWords } from '../../words/readiness.ts'
+import { stepText } from '../../text/readiness.ts'
 
 type Escalation = {
   policy: EscalationPolicy
@@ -63,7 +63,7 @@ function Steps({
       <ol class="paged">
         {policy.steps.map((step, index) => (
           <li key={index}>
-            <p class="quiet small">{stepWords(index, step.after_s * secondMs)}</p>
+            <p class="quiet small">{stepText(index, step.after_s * secondMs)}</p>
             {schedules
               .filter(({ id }) => step.schedule_ids?.includes(id))
               .map(({ id, name, on_call }) => (

@@ -12,9 +12,9 @@ import { acknowledgementFor } from '../../state/incident-groups.ts'
 import { useMonitor } from '../../state/monitors.ts'
 import { recoveryOf, showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
-import { failingSentence, incidentSpan, recoverySentence } from '../../words/incidents.ts'
-import { maintenanceMark } from '../../words/maintenance.ts'
-import { type Mark, statusMark } from '../../words/verdicts.ts'
+import { failingSentence, incidentSpan, recoverySentence } from '../../text/incidents.ts'
+import { maintenanceMark } from '../../text/maintenance.ts'
+import { type Mark, statusMark } from '../../text/verdicts.ts'
 
 /** The current state of an incident, by its monitor. `maintenance` is set only while the incident is open. */
 export function useIncidentMarks(incident: Incident): {

@@ -14,11 +14,11 @@ import { IncidentUpdates } from '../../setup/status/updates.tsx'
 import { useLoad, useNow } from '../../state/hooks.ts'
 import { notificationsOf, showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
-import { outageWords } from '../../words/availability.ts'
-import { eventWords } from '../../words/events.ts'
-import { failingSentence, incidentSpan, recoverySentence } from '../../words/incidents.ts'
-import { clockTime, dayOf, timeOf } from '../../words/time.ts'
-import { evaluatedStatusMark } from '../../words/verdicts.ts'
+import { outageText } from '../../text/availability.ts'
+import { eventText } from '../../text/events.ts'
+import { failingSentence, incidentSpan, recoverySentence } from '../../text/incidents.ts'
+import { clockTime, dayOf, timeOf } from '../../text/time.ts'
+import { evaluatedStatusMark } from '../../text/verdicts.ts'
 import { IncidentChanges } from '../domains/changes.tsx'
 import { Acknowledgement, useIncidentMarks } from './incident-card.tsx'
 
@@ -97,7 +97,7 @@ function LoadedIncident({ incident }: { incident: Incident }) {
             )}
             <VoteChips vantages={incident.vantages} kind={kind} />
             {incident.outage !== null && (
-              <p class="quiet num">{asSentence(outageWords(incident.outage, now))}</p>
+              <p class="quiet num">{asSentence(outageText(incident.outage, now))}</p>
             )}
             <Acknowledgement incident={incident} />
           </Panel>
@@ -159,7 +159,7 @@ function Timeline({ incident }: { incident: Incident }) {
 type EventProps = { event: IncidentEvent; kind: Kind; day: string | null }
 
 function TimelineEvent({ event, kind, day }: EventProps) {
-  const { title, text, votes } = eventWords(event, kind)
+  const { title, text, votes } = eventText(event, kind)
   return (
     <li>
       <time class="num" dateTime={event.at} title={event.at}>

@@ -9,8 +9,8 @@ import { ActionError } from '../../parts/panel.tsx'
 import { useAction, useNow } from '../../state/hooks.ts'
 import { acknowledgementFor } from '../../state/incident-groups.ts'
 import { useSession } from '../../state/session.tsx'
-import { incidentSpan } from '../../words/incidents.ts'
-import { statusMark } from '../../words/verdicts.ts'
+import { incidentSpan } from '../../text/incidents.ts'
+import { statusMark } from '../../text/verdicts.ts'
 
 export function IncidentGroup({ incidents }: { incidents: readonly Incident[] }) {
   const { api, dispatch, mayAct, me } = useSession()

@@ -7,7 +7,7 @@ import { optionsFrom, Select } from '../../parts/select.tsx'
 import { useSettled } from '../../state/hooks.ts'
 import { useCustomers } from '../../state/lists.ts'
 import { useSession } from '../../state/session.tsx'
-import { fromShown } from '../../words/time.ts'
+import { fromShown } from '../../text/time.ts'
 import { IncidentRow } from './incident-row.tsx'
 
 const choices = [

@@ -4,7 +4,7 @@ import type { Incident } from '../../api/resources.ts'
 import { incidentHref, monitorHref } from '../../links.ts'
 import { StateShape } from '../../parts/mark.tsx'
 import { useNow } from '../../state/hooks.ts'
-import { incidentSpan, recoverySentence } from '../../words/incidents.ts'
+import { incidentSpan, recoverySentence } from '../../text/incidents.ts'
 import { Acknowledgement, useIncidentMarks } from './incident-card.tsx'
 
 /** `named`: with the name of its monitor. */

@@ -8,7 +8,7 @@ import { Failure, Panel } from '../../parts/panel.tsx'
 import { Moment } from '../../parts/time.tsx'
 import { useLoad, useNow } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
-import { clockWords, intervalWords, legsExplanation } from '../../words/legs.ts'
+import { clockText, intervalText, legsExplanation } from '../../text/legs.ts'
 
 const shownMax = 12
 const renewMs = 60_000
@@ -34,7 +34,7 @@ export function LegsPanel({ monitor }: { monitor: Monitor }) {
 }
 
 function Clock({ reading }: { reading: LegsReading }) {
-  const clock = clockWords(reading)
+  const clock = clockText(reading)
   return (
     <>
       {reading.notice !== null && (
@@ -88,9 +88,9 @@ function LegRow({ test }: { test: LegsOfTest }) {
           <LegBar outMin={out.min} outMax={out.max} whole={out.max + back.min} />
           <p class="small num">
             <span class="leg-key leg-key-out" aria-hidden="true" />
-            <span class="quiet">delivery</span> {intervalWords(out)} <span class="quiet">·</span>{' '}
+            <span class="quiet">delivery</span> {intervalText(out)} <span class="quiet">·</span>{' '}
             <span class="leg-key leg-key-back" aria-hidden="true" />
-            <span class="quiet">return</span> {intervalWords(back)}
+            <span class="quiet">return</span> {intervalText(back)}
           </p>
         </>
       )}

@@ -3,7 +3,7 @@ import type { Monitor } from '../../api/resources.ts'
 import { Mark } from '../../parts/mark.tsx'
 import { Panel } from '../../parts/panel.tsx'
 import { useNow } from '../../state/hooks.ts'
-import { routeMark, routeName, routeNote } from '../../words/mail-routes.ts'
+import { routeMark, routeName, routeNote } from '../../text/mail-routes.ts'
 
 export function RoutesPanel({ monitor: { routes } }: { monitor: Pick<Monitor, 'routes'> }) {
   const now = useNow()

@@ -6,7 +6,7 @@ import { StateShape } from '../../parts/mark.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { monitorsOfSystem } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
-import { statusMark, statusOf } from '../../words/verdicts.ts'
+import { statusMark, statusOf } from '../../text/verdicts.ts'
 
 export function MailSystem({ of }: { of: Monitor }) {
   const { api, state, dispatch } = useSession()

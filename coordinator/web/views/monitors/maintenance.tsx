@@ -4,8 +4,8 @@ import { Badge } from '../../parts/mark.tsx'
 import { Failure, Panel } from '../../parts/panel.tsx'
 import { useLoad, useNow } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
-import { maintenanceMark, nextWords, scheduleWords } from '../../words/maintenance.ts'
-import { timeOf } from '../../words/time.ts'
+import { maintenanceMark, nextText, scheduleText } from '../../text/maintenance.ts'
+import { timeOf } from '../../text/time.ts'
 
 export function MaintenanceBadge({ monitor }: { monitor: Monitor }) {
   const mark = maintenanceMark(monitor, useNow())
@@ -35,7 +35,7 @@ export function MaintenancePanel({ monitor }: { monitor: Monitor }) {
     )
   }
   const windows = loading.value.items
-    .map((window) => ({ window, next: nextWords(window, now) }))
+    .map((window) => ({ window, next: nextText(window, now) }))
     .filter(({ next }) => next !== null)
     .toSorted((a, b) => timeOf(a.window.next?.starts_at) - timeOf(b.window.next?.starts_at))
   return (
@@ -60,7 +60,7 @@ export function MaintenancePanel({ monitor }: { monitor: Monitor }) {
                 <a href={`#/maintenance-windows/${window.id}`}>{window.name}</a>
               </dt>
               <dd>
-                {scheduleWords(window)}
+                {scheduleText(window)}
                 <span class="fact-note num">{next}</span>
               </dd>
             </div>

@@ -21,8 +21,8 @@ import { ThemeContext } from '../../parts/theme.ts'
 import { type Loading, useLoad, useNow } from '../../state/hooks.ts'
 import { resultsPerMonitorMax, resultTimeMs } from '../../state/reduce.ts'
 import { useSession } from '../../state/session.tsx'
-import { labels, say } from '../../words/kinds.ts'
-import { moment } from '../../words/time.ts'
+import { labels, say } from '../../text/kinds.ts'
+import { moment } from '../../text/time.ts'
 import { MonitorHistory, useHistory } from '../history.tsx'
 
 const noResults: readonly Result[] = []

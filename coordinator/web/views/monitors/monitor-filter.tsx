@@ -5,7 +5,7 @@ import type { Counts } from '../../api/resources.ts'
 import { Segments } from '../../parts/segments.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
-import { type DisplayStatus, statusMark } from '../../words/verdicts.ts'
+import { type DisplayStatus, statusMark } from '../../text/verdicts.ts'
 
 export function MonitorSearch() {
   const { query, setParams, hasOneCustomer } = useSession()
@@ -25,8 +25,8 @@ export function MonitorSearch() {
 }
 
 type Choice = Counts['standings'][number]['standing'] | 'all'
-const words: Partial<Record<Choice, string>> = { all: 'All', maintenance: 'Maintenance' }
-const word = (choice: Choice): string => words[choice] ?? statusMark(choice as DisplayStatus).word
+const text: Partial<Record<Choice, string>> = { all: 'All', maintenance: 'Maintenance' }
+const word = (choice: Choice): string => text[choice] ?? statusMark(choice as DisplayStatus).word
 
 /** One choice for each standing that some monitor has. The chosen one stays even if no monitor has it now. */
 export function MonitorFilter() {

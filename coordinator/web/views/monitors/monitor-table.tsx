@@ -12,10 +12,10 @@ import type { MonitorList } from '../../state/monitors.ts'
 import { showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
 import { useUptimes } from '../../state/uptimes.ts'
-import { targetName } from '../../words/kinds.ts'
-import { maintenanceMark } from '../../words/maintenance.ts'
-import { noAlertsMark } from '../../words/promise.ts'
-import { statusMark, statusOf } from '../../words/verdicts.ts'
+import { targetName } from '../../text/kinds.ts'
+import { maintenanceMark } from '../../text/maintenance.ts'
+import { noAlertsMark } from '../../text/promise.ts'
+import { statusMark, statusOf } from '../../text/verdicts.ts'
 
 /** The coordinator orders by status only, so any other order needs the whole list. */
 const sortedMax = 500

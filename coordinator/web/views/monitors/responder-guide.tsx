@@ -124,10 +124,10 @@ function Steps({ guide }: { guide: ResponderGuide }) {
 }
 
 function Step({ step }: { step: string }) {
-  const [words, ...lines] = step.split('\n')
+  const [text, ...lines] = step.split('\n')
   return (
     <li>
-      {words}
+      {text}
       {lines.length > 0 && <CopyBlock text={lines.join('\n')} label="command" />}
     </li>
   )

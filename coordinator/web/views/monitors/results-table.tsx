@@ -9,10 +9,10 @@ import { Mark } from '../../parts/mark.tsx'
 import { Empty, Panel, Waiting } from '../../parts/panel.tsx'
 import { Moment } from '../../parts/time.tsx'
 import { useSession } from '../../state/session.tsx'
-import { labels, say } from '../../words/kinds.ts'
-import { placeBeside, placeMeaning } from '../../words/places.ts'
-import { causeWord, explanation, relayNote, stageWord } from '../../words/results.ts'
-import { outcomeMark } from '../../words/verdicts.ts'
+import { labels, say } from '../../text/kinds.ts'
+import { placeBeside, placeMeaning } from '../../text/places.ts'
+import { causeWord, explanation, relayNote, stageWord } from '../../text/results.ts'
+import { outcomeMark } from '../../text/verdicts.ts'
 
 const rowsStep = 10
 

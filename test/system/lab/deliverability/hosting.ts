@@ -160,8 +160,8 @@ export class Hosting {
     renameSync(`${file}.new`, file)
   }
 
-  async #postconf(...words: string[]): Promise<void> {
-    await mustRunInside(this.mailHost.host, ['postconf', '-e', ...words])
+  async #postconf(...text: string[]): Promise<void> {
+    await mustRunInside(this.mailHost.host, ['postconf', '-e', ...text])
   }
 }
 

@@ -74,8 +74,8 @@ export class SignedZones {
     return join(this.#directory, `${this.#keys.get(zone)}.ds`)
   }
 
-  #run(command: string, ...words: string[]): string {
-    return execFileSync(command, words, { cwd: this.#directory, encoding: 'utf8' })
+  #run(command: string, ...text: string[]): string {
+    return execFileSync(command, text, { cwd: this.#directory, encoding: 'utf8' })
   }
 }
 

@@ -32,12 +32,12 @@ export function readinessHeadline({ status, items }: Readiness): string {
 }
 
 /** What became of a test SMS. A customer's key sees no gateways. */
-export function testWords({ state, address, attempts }: SmsTest): { tone: Mark['tone']; text: string } {
+export function testText({ state, address, attempts }: SmsTest): { tone: Mark['tone']; text: string } {
   const said = attempts
     .map(({ gateway, outcome, said }) => said ?? `${gateway}: ${outcome.replaceAll('_', ' ')}`)
     .join('; ')
   const taken = attempts.at(-1)
-  const withWords = (text: string) => (said === '' ? `${text}.` : `${text}. ${said}`)
+  const withText = (text: string) => (said === '' ? `${text}.` : `${text}. ${said}`)
   switch (state) {
     case 'accepted':
       return {
@@ -45,16 +45,16 @@ export function testWords({ state, address, attempts }: SmsTest): { tone: Mark['
         text:
           taken?.said === null
             ? `Accepted for ${address} by ${taken.gateway}.`
-            : withWords(`Accepted for ${address}`),
+            : withText(`Accepted for ${address}`),
       }
     case 'not_accepted':
-      return { tone: 'bad', text: withWords(`Not accepted for ${address}`) }
+      return { tone: 'bad', text: withText(`Not accepted for ${address}`) }
     case 'sending':
       return { tone: 'idle', text: `Sending to ${address}.` }
     default:
       return {
         tone: 'warn',
-        text: withWords(`The SMS to ${address} may or may not have been sent, and will not be retried`),
+        text: withText(`The SMS to ${address} may or may not have been sent, and will not be retried`),
       }
   }
 }
@@ -82,7 +82,7 @@ export function phoneMark(tests: readonly SmsTest[], nowMs: number): Mark {
 }
 
 /** When a step of an escalation is due, unless somebody has acknowledged by then. */
-export function stepWords(index: number, afterMs: number): string {
+export function stepText(index: number, afterMs: number): string {
   if (index === 0) return afterMs === 0 ? 'Immediately' : `After ${formatDuration(afterMs)}`
   return afterMs === 0 ? 'At the same time' : `${formatDuration(afterMs)} later, if not acknowledged`
 }

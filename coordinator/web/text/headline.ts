@@ -2,7 +2,7 @@
 
 import { amount, several } from '../../core/text/numbers.ts'
 import type { Counts, Incident, Monitor, Probe } from '../api/resources.ts'
-import { untilWords } from './maintenance.ts'
+import { untilText } from './maintenance.ts'
 import { ago, howLong, moment, timeOf } from './time.ts'
 import { type DisplayStatus, statusMark, type Tone } from './verdicts.ts'
 
@@ -25,7 +25,7 @@ export function statusSentence({ monitors, standings }: Counts, nowMs: number, o
     return { tone: 'idle', standing: null, text: quietSentence(monitors, nowMs, only), rest: null }
   const { standing, monitors: affected, flapping } = worst
   const state = standing === 'down' && flapping === affected ? flaps : states[standing]
-  const since = sinceWords(worst, nowMs)
+  const since = sinceText(worst, nowMs)
   const verb = affected === 1 && since !== '' ? 'has been' : be(affected)
   const text = `${counted(affected, monitors, only)} ${verb} ${state}${since}`
   return {
@@ -39,7 +39,7 @@ export function statusSentence({ monitors, standings }: Counts, nowMs: number, o
 function quietSentence(monitors: number, nowMs: number, only: Only | undefined): string {
   if (monitors === 0) return 'No monitors yet'
   const until =
-    monitors === 1 && only !== undefined ? ` ${untilWords(only.maintenance?.ends_at ?? null, nowMs)}` : ''
+    monitors === 1 && only !== undefined ? ` ${untilText(only.maintenance?.ends_at ?? null, nowMs)}` : ''
   return `${counted(monitors, monitors, only)} ${be(monitors)} in maintenance${until}`
 }
 
@@ -66,11 +66,11 @@ const states: Record<DisplayStatus, string> = {
 const flaps = 'flapping'
 
 /** The headline gives a time only for what wakes people, or has woken them. */
-function sinceWords({ standing, monitors, since }: Alarming, nowMs: number): string {
+function sinceText({ standing, monitors, since }: Alarming, nowMs: number): string {
   if (standing !== 'down' && standing !== 'unconfirmed' && standing !== 'recovering') return ''
   const firstMs = timeOf(since)
   if (Number.isNaN(firstMs)) return ''
-  const unbroken = (words: string) => words.replaceAll(' ', '\u00a0')
+  const unbroken = (text: string) => text.replaceAll(' ', '\u00a0')
   const [start, duration] = [unbroken(moment(firstMs, nowMs)), unbroken(howLong(nowMs - firstMs))]
   return `${monitors > 1 ? ', the first' : ''} since ${start} (${duration})`
 }

@@ -27,7 +27,7 @@ export const namedMark = ({ check, status }: Domain['summary'][number]): Mark =>
   meaning: checkMarks[status].word,
 })
 
-export const observationWords: Record<DomainCheck['locations'][number]['status'], string> = {
+export const observationText: Record<DomainCheck['locations'][number]['status'], string> = {
   good: 'good',
   bad: 'fails',
   absent: 'not set up',

@@ -18,7 +18,7 @@ export const stageWord = (name: string): string => (name === 'route' ? 'dns' : n
 type Explained = Pick<Result, 'outcome' | 'detail'> & Partial<Result>
 
 /** A mail that came back after its deadline: it is noted, and changes no verdict. */
-export function lateWords(result: Explained): string | null {
+export function lateText(result: Explained): string | null {
   if (result.late_returned_at === null || result.late_returned_at === undefined) return null
   const tookMs = timeOf(result.late_returned_at) - timeOf(result.sent_at)
   return Number.isNaN(tookMs)
@@ -26,7 +26,7 @@ export function lateWords(result: Explained): string | null {
     : `The reply arrived late, after ${howLong(tookMs)}.`
 }
 
-const directionWords: Record<string, string> = {
+const directionText: Record<string, string> = {
   incoming: 'Incoming: ',
   outgoing: 'Outgoing: ',
   both: 'Both directions: ',
@@ -41,15 +41,15 @@ export function explanation(result: Explained): string | null {
   if (detail.relay !== undefined && outcome === 'not_run') return detail.reason ?? null
   // The server has only greeted: what it holds is too much.
   if (outcome === 'over_limit' && detail.reason) return detail.reason
-  const said = relayWords(detail) ?? detail.server_words ?? detail.dsn_words ?? detail.reason ?? null
+  const said = relayText(detail) ?? detail.server_words ?? detail.dsn_words ?? detail.reason ?? null
   const where = detail.mx ?? detail.address ?? null
-  const words = said === null || where === null ? said : `${said.replace(/\.$/, '')} (${where})`
-  const parts = [words, loginWords(result), lateWords(result)].filter((part) => part !== null)
-  return parts.length === 0 ? null : (directionWords[detail.direction ?? ''] ?? '') + parts.join('. ')
+  const text = said === null || where === null ? said : `${said.replace(/\.$/, '')} (${where})`
+  const parts = [text, loginText(result), lateText(result)].filter((part) => part !== null)
+  return parts.length === 0 ? null : (directionText[detail.direction ?? ''] ?? '') + parts.join('. ')
 }
 
 /** That the relay has accepted a message explains nothing. */
-const relayWords = ({ relay, stage, dsn_words }: Explained['detail']): string | undefined =>
+const relayText = ({ relay, stage, dsn_words }: Explained['detail']): string | undefined =>
   relay === undefined || stage !== undefined
     ? undefined
     : (dsn_words ?? `Sent through ${relay}, which does not say how far the message got`)
@@ -65,7 +65,7 @@ export function relayNote(results: readonly Explained[]): string | null {
 }
 
 /** When a refused login is tried again, after what the server said of it. */
-function loginWords({ outcome, detail }: Explained): string | null {
+function loginText({ outcome, detail }: Explained): string | null {
   const { server_words, reason } = detail
   if (outcome !== 'auth' || !server_words || !reason || reason.includes(server_words)) return null
   return reason

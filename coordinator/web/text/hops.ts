@@ -23,10 +23,10 @@ export function slowestHop(hops: readonly Hop[]): Hop | undefined {
   return timed[delays.indexOf(Math.max(noticeableMs, ...delays))]
 }
 
-export function delayWords({ at, delay_ms }: Hop): string {
+export function delayText({ at, delay_ms }: Hop): string {
   if (delay_ms === null) return at === null ? 'no time' : 'start'
   return delay_ms < 0 ? `clock ${howLong(-delay_ms)} behind` : `+${howLong(delay_ms)}`
 }
 
-export const routeWords = ({ from, protocol }: Hop): string =>
+export const routeText = ({ from, protocol }: Hop): string =>
   [from && `from ${from}`, protocol && `with ${protocol}`].filter(Boolean).join(' ')

@@ -8,7 +8,7 @@ import type { Tone } from './verdicts.ts'
 /** Results that usually wait on a probe at most; more means that the link or the coordinator is behind. */
 const spoolDepthUsual = 20
 
-export function healthWords({ state, health }: Pick<Probe, 'state' | 'health'>): {
+export function healthText({ state, health }: Pick<Probe, 'state' | 'health'>): {
   tone: Tone
   text: string
 } {
@@ -36,7 +36,7 @@ const clockBehindMsMax = 11 * minuteMs
  * A probe whose clock is too far off cannot prove itself: it stays lost until somebody sets the clock. That
  * must not look like a probe that is merely switched off.
  */
-export function clockWords(probe: Pick<Probe, 'state' | 'clock_offset_ms'>): { tone: Tone; text: string } {
+export function clockText(probe: Pick<Probe, 'state' | 'clock_offset_ms'>): { tone: Tone; text: string } {
   const { state, clock_offset_ms } = probe
   const text = clockOffset(clock_offset_ms)
   if (clock_offset_ms === null) return { tone: 'idle', text }
@@ -47,7 +47,7 @@ export function clockWords(probe: Pick<Probe, 'state' | 'clock_offset_ms'>): { t
 }
 
 /** Which tests it can run. A probe that reports no abilities is an older one, which runs them all. */
-export function abilityWords({ abilities }: Pick<Probe, 'abilities'>): { tone: Tone; text: string } {
+export function abilityText({ abilities }: Pick<Probe, 'abilities'>): { tone: Tone; text: string } {
   if (abilities === null) return { tone: 'good', text: 'all tests' }
   const { return_mail, relay, relay_problem, port_25 } = abilities
   const tests = !return_mail
@@ -64,7 +64,7 @@ export function abilityWords({ abilities }: Pick<Probe, 'abilities'>): { tone: T
 }
 
 /** Empty for a probe that sends and receives by itself. */
-export const probeVolumeWords = ({ messages_per_day: { relay, return_mailbox } }: Probe): string =>
+export const probeVolumeText = ({ messages_per_day: { relay, return_mailbox } }: Probe): string =>
   [
     ...(relay === null ? [] : [`${amount(relay)} through the relay`]),
     ...(return_mailbox === null ? [] : [`${amount(return_mailbox)} into the return mailbox`]),

@@ -72,9 +72,7 @@ function afterCue(text: string): string | undefined {
 
 function besideRecipient(text: string): string | undefined {
   const listed = besideAddress(text, recipient).find(saysSomething)
-  return (
-    listed ?? besideAddress(text, anyAddress).find((words) => saysSomething(words) && failing.test(words))
-  )
+  return listed ?? besideAddress(text, anyAddress).find((text) => saysSomething(text) && failing.test(text))
 }
 
 const besideAddress = (text: string, pattern: RegExp): string[] =>
@@ -90,8 +88,7 @@ const failingParagraph = (text: string): string | undefined =>
   text.split(/\n[ \t]*(?:\n|[-=*_]{4,})/).find((paragraph) => failing.test(paragraph))
 
 /** More than an address or a rule. */
-const saysSomething = (words: string): boolean =>
-  /\p{L}{3}/u.test(words.replace(new RegExp(address, 'g'), ''))
+const saysSomething = (text: string): boolean => /\p{L}{3}/u.test(text.replace(new RegExp(address, 'g'), ''))
 
 /** From there to the next blank line or rule. */
 function paragraphAt(text: string, start: number): string | undefined {

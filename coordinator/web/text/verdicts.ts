@@ -221,6 +221,6 @@ export const probeMark = (state: Probe['state']): Mark => probeStates[state] ?? 
 /** `responder_silent` → `Responder silent`; a sentence stays as it is. */
 export function humanise(code: string): string {
   if (!/^[a-z0-9]+([_.-][a-z0-9]+)*$/.test(code)) return code
-  const words = code.replace(/[_.-]+/g, ' ')
-  return words.charAt(0).toUpperCase() + words.slice(1)
+  const text = code.replace(/[_.-]+/g, ' ')
+  return text.charAt(0).toUpperCase() + text.slice(1)
 }

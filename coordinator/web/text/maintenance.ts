@@ -8,7 +8,7 @@ export const inMaintenance = (monitor: Pick<Monitor, 'maintenance'>, nowMs: numb
   (monitor.maintenance.ends_at === null || timeOf(monitor.maintenance.ends_at) > nowMs)
 
 /** `until 04:00 UTC`, or `without end`. */
-export const untilWords = (endsAt: string | null, nowMs: number): string =>
+export const untilText = (endsAt: string | null, nowMs: number): string =>
   endsAt === null ? 'with no end time' : `until ${moment(endsAt, nowMs)}`
 
 /** `Maintenance until 04:00 UTC` or `Maintenance without end`; null outside maintenance. */
@@ -18,7 +18,7 @@ export function maintenanceMark(monitor: Pick<Monitor, 'maintenance'>, nowMs: nu
   return {
     tone: 'idle',
     shape: 'pause',
-    word: `Maintenance ${untilWords(ends_at, nowMs)}`,
+    word: `Maintenance ${untilText(ends_at, nowMs)}`,
     meaning:
       ends_at === null
         ? 'Tests keep running, but no alerts are sent.'
@@ -38,7 +38,7 @@ export const dayNames = {
 const days = Object.keys(dayNames) as (keyof typeof dayNames)[]
 
 /** `Every Saturday and Sunday at 22:00 for 2 h, Australia/Sydney`, or `Once, for 2 h`. */
-export function scheduleWords({ weekly, starts_at, ends_at }: MaintenanceWindow): string {
+export function scheduleText({ weekly, starts_at, ends_at }: MaintenanceWindow): string {
   if (weekly === null) return `Once, for ${seconds((timeOf(ends_at) - timeOf(starts_at)) / 1000)}`
   const chosen = days.filter((day) => weekly.days.includes(day)).map((day) => dayNames[day])
   const which = chosen.length === 7 ? 'day' : joined(chosen)
@@ -49,7 +49,7 @@ const joined = (names: string[]): string =>
   names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`
 
 /** `now, until 04:00 UTC` · `next 28 Nov 11:00 UTC to 13:00 UTC`; null if none is still to come. */
-export function nextWords({ next }: MaintenanceWindow, nowMs: number): string | null {
+export function nextText({ next }: MaintenanceWindow, nowMs: number): string | null {
   if (next === null || timeOf(next.ends_at) <= nowMs) return null
   if (timeOf(next.starts_at) <= nowMs) return `now, until ${moment(next.ends_at, nowMs)}`
   const sameDay = dayStart(timeOf(next.starts_at)) === dayStart(timeOf(next.ends_at))

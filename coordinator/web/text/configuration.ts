@@ -61,12 +61,12 @@ export function monitorFacts(monitor: Monitor, nowMs: number): Fact[] {
   ]
 }
 
-export const volumeWords = ({ received, sent }: Monitor['messages_per_day']): string =>
+export const volumeText = ({ received, sent }: Monitor['messages_per_day']): string =>
   `${amount(received)} received, ${amount(sent)} sent`
 
 const volumeFact = ({ messages_per_day }: Monitor): Fact => ({
   term: 'Messages a day',
-  value: volumeWords(messages_per_day),
+  value: volumeText(messages_per_day),
   note: 'by the mailbox; more during an incident',
 })
 
@@ -130,7 +130,7 @@ function loginNote({ oauth, service_account }: NonNullable<Monitor['target']['au
   return [method, folder && `folder ${folder}`].filter(Boolean).join('; ') || null
 }
 
-const limitWords = {
+const limitText = {
   messages: { term: 'Messages', value: (limit: number) => amount(limit) },
   oldest_s: { term: 'Oldest message', value: (limit: number) => seconds(limit) },
   quota_percent: { term: 'Quota used', value: (limit: number) => `${limit} %` },
@@ -142,7 +142,7 @@ function serviceFacts({ kind, target }: Monitor): Fact[] {
   const { address } = target
   const limits = (['messages', 'oldest_s', 'quota_percent'] as const).flatMap((what): Fact[] => {
     const { warn, fail } = target[what] ?? {}
-    const { term, value } = limitWords[what]
+    const { term, value } = limitText[what]
     const parts = [
       ...(warn === undefined ? [] : [`warning at ${value(warn)}`]),
       ...(fail === undefined ? [] : [`failure at ${value(fail)}`]),

@@ -8,12 +8,12 @@ import { asSentence } from '../api/problem.ts'
 import type { IncidentEvent, IncidentLocation, Interval } from '../api/resources.ts'
 import { channelName } from './destinations.ts'
 import { type Said, say } from './kinds.ts'
-import { intervalWords } from './legs.ts'
+import { intervalText } from './legs.ts'
 import { plainFacts } from './plain-facts.ts'
 import { dayOf, howLong, timeOf, zonedTime } from './time.ts'
 import { humanise } from './verdicts.ts'
 
-export type EventWords = { title: string; text: string | null; votes: IncidentLocation[] }
+export type EventText = { title: string; text: string | null; votes: IncidentLocation[] }
 
 type Detail = Readonly<Record<string, unknown>>
 
@@ -108,10 +108,10 @@ const texts: Partial<Record<IncidentEventType, (detail: Detail) => string | null
   page_receipt_missing: receiptText,
 }
 
-export function eventWords(
+export function eventText(
   { type, detail }: Pick<IncidentEvent, 'type' | 'detail'>,
   kind: Kind = 'roundtrip',
-): EventWords {
+): EventText {
   const title = Object.hasOwn(titles, type) ? titles[type as IncidentEventType] : undefined
   if (title === undefined)
     return { title: humanise(type), text: plainFacts(detail).join(' · ') || null, votes: [] }
@@ -155,7 +155,7 @@ function returnText({ rtt_ms, stamp_at, place, return_ms, outbound_ms }: Detail)
   const stamped = stamp === null ? '' : `; your server’s timestamp is ${zonedTime(stamp, true)}`
   const legs = isInterval(outbound_ms) && isInterval(return_ms)
   const ways = legs
-    ? ` Delivery time: ${intervalWords(outbound_ms)}; return time: ${intervalWords(return_ms)}.`
+    ? ` Delivery time: ${intervalText(outbound_ms)}; return time: ${intervalText(return_ms)}.`
     : ''
   return `${after}${stamped}.${place === 'return_leg' ? ' The reply was delayed.' : ''}${ways}`
 }

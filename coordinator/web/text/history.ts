@@ -25,7 +25,7 @@ export const gapMarks: Record<Gap['reason'], Mark> = {
   not_created: { tone: 'idle', shape: 'dash', word: 'no data', meaning: 'The monitor did not exist yet.' },
 }
 
-export const figuresWords = ({ tests, failed, p50_ms, p95_ms, p99_ms }: Figures): string =>
+export const figuresText = ({ tests, failed, p50_ms, p95_ms, p99_ms }: Figures): string =>
   `${several(tests, 'test')}, ${failed === 0 ? 'none' : amount(failed)} failed` +
   (p50_ms === null
     ? ''

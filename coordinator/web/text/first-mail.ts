@@ -25,7 +25,7 @@ export function whyStillWaiting(
   ])
   if (said.size === 0) return [`The first tests are running. They can take up to ${seconds(timeout_s)}.`]
   const alike = Map.groupBy([...said.keys()].sort(), (region) => said.get(region))
-  return [...alike].map(([words, regions]) => `From ${regions.join(', ')}: ${words}`)
+  return [...alike].map(([text, regions]) => `From ${regions.join(', ')}: ${text}`)
 }
 
 function failure(test: Pick<Result, 'outcome' | 'detail'>, kind: Kind): string {

@@ -5,7 +5,7 @@ import type { Interval, LegsReading } from '../api/resources.ts'
 import { howLong } from './time.ts'
 
 /** `94 s ahead, ± 600 ms`; null as long as no mail has been stamped. */
-export function clockWords({ offset_ms, error_ms }: LegsReading): string | null {
+export function clockText({ offset_ms, error_ms }: LegsReading): string | null {
   if (offset_ms === null || error_ms === null) return null
   const bound = `± ${measured(error_ms)}`
   if (Math.abs(offset_ms) <= error_ms) return `accurate (${bound})`
@@ -29,7 +29,7 @@ export function legsExplanation({ state, runs }: LegsReading): string {
 }
 
 /** `1.1 to 1.4 s`, or one number if both ends read the same. */
-export function intervalWords({ min, max }: Interval): string {
+export function intervalText({ min, max }: Interval): string {
   const [low, high] = [measured(min), measured(max)]
   if (low === high) return low
   const unit = / (ms|s)$/.exec(high)?.[0]

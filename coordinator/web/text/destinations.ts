@@ -24,7 +24,7 @@ const outcomes: Record<string, [Mark['tone'], string]> = {
   gone: ['bad', 'The destination no longer exists'],
 }
 
-export function testMessageWords({ outcome, response }: TestMessage): { tone: Mark['tone']; text: string } {
+export function testMessageText({ outcome, response }: TestMessage): { tone: Mark['tone']; text: string } {
   const [tone, text] = outcomes[outcome] ?? ['warn', 'Delivery is uncertain']
   return { tone, text: response ? `${text}: ${response}` : `${text}.` }
 }

@@ -1,8 +1,8 @@
 /** What SMS providers and their settings are called. One that is missing here keeps its name in the API. */
 import { humanise } from './verdicts.ts'
 
-type FieldWords = { label: string; hint?: string; example?: string; none?: string }
-type Fields = Record<string, Partial<FieldWords>>
+type FieldText = { label: string; hint?: string; example?: string; none?: string }
+type Fields = Record<string, Partial<FieldText>>
 
 const common: Fields = {
   name: { hint: 'Needed for two gateways of the same provider. Lowercase letters, digits, - and _' },
@@ -67,7 +67,7 @@ const kinds: Record<string, { title: string; fields?: Fields }> = {
 
 export const gatewayTitle = (kind: string): string => kinds[kind]?.title ?? kind
 
-export const gatewayFieldWords = (kind: string, member: string): FieldWords => ({
+export const gatewayFieldText = (kind: string, member: string): FieldText => ({
   label: humanise(member),
   ...common[member],
   ...kinds[kind]?.fields?.[member],

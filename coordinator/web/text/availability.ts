@@ -4,7 +4,7 @@ import { percent } from '../../core/text/uptime.ts'
 import type { Availability, Outage } from '../api/resources.ts'
 import { howLong, moment, timeOf } from './time.ts'
 
-export type AvailabilityWords = {
+export type AvailabilityText = {
   /** Time in which every test failed. Said first, so that the rest cannot sound like "all well". */
   doubt: string | null
   text: string
@@ -16,7 +16,7 @@ export type AvailabilityWords = {
  * `99.93–99.95 % available in the last 30 days, 2 outages`; after an unconfirmed outage, first
  * `Not confirmed: every test failed for 2 h`.
  */
-export function availabilityWords(found: Availability): AvailabilityWords {
+export function availabilityText(found: Availability): AvailabilityText {
   const { availability_min, availability_max, outages, pending_s, observed_s, unconfirmed_failing_s } = found
   const isFailure = unconfirmed_failing_s > 0
   const doubt = isFailure
@@ -36,15 +36,15 @@ export function availabilityWords(found: Availability): AvailabilityWords {
   const period = pending_s * 1000 > hourMs ? `${observed} observed so far` : evaluated
   const counted = outages === 0 ? 'no outages' : outages === 1 ? '1 outage' : `${outages} outages`
   const text = `${percent(availability_min, availability_max)} uptime ${period}, ${counted}`
-  if (!isFailure) return { doubt, text, leftOut: leftOutWords(found) }
+  if (!isFailure) return { doubt, text, leftOut: leftOutText(found) }
   return {
     doubt,
     text: outages === 0 ? `No other outages ${period}` : `Otherwise ${text}`,
-    leftOut: leftOutWords(found),
+    leftOut: leftOutText(found),
   }
 }
 
-function leftOutWords({
+function leftOutText({
   maintenance_s,
   paused_s,
   unobserved_s,
@@ -64,7 +64,7 @@ function leftOutWords({
 }
 
 /** `Began between 03:00 UTC and 03:02 UTC, ended between 03:40 UTC and 03:42 UTC`. */
-export function outageWords(outage: Outage, nowMs: number): string {
+export function outageText(outage: Outage, nowMs: number): string {
   const between = (earliest: string | null, latest: string) =>
     earliest === null
       ? `by ${moment(latest, nowMs, true)}`

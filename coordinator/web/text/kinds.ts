@@ -39,7 +39,7 @@ export function targetName({ kind, target }: Pick<Monitor, 'kind' | 'target'>): 
 }
 
 /** How a service is spoken to; the same words as in the API, for those who set it up. */
-export const tlsWords: Record<string, string> = {
+export const tlsText: Record<string, string> = {
   implicit: 'Implicit TLS',
   starttls: 'STARTTLS',
   required: 'STARTTLS with a trusted certificate',
@@ -48,6 +48,6 @@ export const tlsWords: Record<string, string> = {
   never: 'No TLS',
 }
 export function tlsNote({ tls, verify_tls }: Monitor['target']): string {
-  const words = tlsWords[tls ?? ''] ?? 'Default TLS setting'
-  return verify_tls === false && tls !== 'none' ? `${words}, certificate not verified` : words
+  const text = tlsText[tls ?? ''] ?? 'Default TLS setting'
+  return verify_tls === false && tls !== 'none' ? `${text}, certificate not verified` : text
 }
