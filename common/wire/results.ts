@@ -61,13 +61,13 @@ export type Stage = Static<typeof Stage>
 const Text = Type.String({ maxLength: responseCharsMax })
 
 /** What a mailbox holds more of than the monitor allows. */
-export const Finding = strict({
+export const LimitExcess = strict({
   what: literals('messages', 'oldest_s', 'quota_percent'),
   value: Type.Number({ minimum: 0, maximum: 1e12 }),
   limit: Type.Number({ minimum: 0, maximum: 1e12 }),
   level: literals('warn', 'fail'),
 })
-export type Finding = Static<typeof Finding>
+export type LimitExcess = Static<typeof LimitExcess>
 
 const CertificateName = Type.String({ maxLength: 200 })
 
@@ -109,7 +109,7 @@ export const ResultDetail = strict({
   /** Until a mailbox agent read the mail. Left out for a coordinator that does not know it. */
   mailbox_wait_ms: Type.Optional(DurationMs),
   responder_version: Type.Optional(Type.String({ maxLength: 40 })),
-  findings: Type.Optional(Type.Array(Finding, { maxItems: 3 })),
+  findings: Type.Optional(Type.Array(LimitExcess, { maxItems: 3 })),
   /** Left out for a coordinator that does not know it. */
   certificate: Type.Optional(Certificate),
   /**

@@ -43,7 +43,6 @@ import type { ApiContext, ApiServer } from './context.ts'
 import { serveDashboard } from './dashboard.ts'
 import { registerDomainChanges } from './domains/changes.ts'
 import { registerDomains } from './domains/domains.ts'
-import { registerFindings } from './findings/findings.ts'
 import { registerMailAccount } from './fleet/mail-account.ts'
 import { registerOperations } from './fleet/operations.ts'
 import { registerProbeRecords } from './fleet/probe-records.ts'
@@ -80,6 +79,7 @@ import { TokenBuckets } from './rate-limit.ts'
 import { addSecurityHeaders } from './security-headers.ts'
 import { serveStatusPages } from './status/serve.ts'
 import { registerStatusPages } from './status/status-pages.ts'
+import { registerWarnings } from './warnings/warnings.ts'
 
 export type ServerOptions = DatabaseContext & {
   version: string
@@ -183,7 +183,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerResponder(app, context)
   registerIncidents(app, context)
   registerIncidentGroups(app, context)
-  registerFindings(app, context)
+  registerWarnings(app, context)
   registerDomains(app, context)
   registerDomainChanges(app, context)
   registerNotifications(app, context)

@@ -10,7 +10,6 @@ import { reportUnreached } from '../flow/alerts/unreached.ts'
 import type { DatabaseContext } from '../flow/context.ts'
 import { reviewListedProbes } from '../flow/domains/listed-probes.ts'
 import { orderDomainChecks } from '../flow/domains/order-checks.ts'
-import { reviewFindingsNext } from '../flow/findings/review.ts'
 import { assignNext, reviewAssignments } from '../flow/fleet/assign.ts'
 import { reviewFleet } from '../flow/fleet/fleet.ts'
 import { alertOfRejectedProbes } from '../flow/fleet/rejected-probes.ts'
@@ -19,6 +18,7 @@ import { rollUpNext, turnWeeks } from '../flow/history/history.ts'
 import { evaluateNext } from '../flow/incidents/evaluate.ts'
 import { resumeNext } from '../flow/monitors/pause.ts'
 import { surveyNext } from '../flow/monitors/surveys.ts'
+import { reviewWarningsNext } from '../flow/warnings/review.ts'
 import { startWorker, type Worker } from '../flow/worker.ts'
 import { openEscalations } from '../store/alerts/reviews.ts'
 import type { Due } from '../store/db/clock.ts'
@@ -108,7 +108,7 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
     findings: start(
       'findings',
       1,
-      () => reviewFindingsNext(context, turns.findings),
+      () => reviewWarningsNext(context, turns.findings),
       async () => null,
     ),
     domains: start(

@@ -4,8 +4,6 @@ import { isoTime } from '../../common/durations.ts'
 import { MailscoutError } from '../../common/errors.ts'
 import { sendsMail } from '../../common/monitor-types/kinds.ts'
 import type { Report } from '../contract/history/reports.ts'
-import { textOf } from '../core/findings/finding.ts'
-import { isMailArriving } from '../core/findings/kind.ts'
 import { maintenanceSpans } from '../core/monitors/maintenance.ts'
 import { acknowledgedAfterMs, downtimeMsOf, incidentsIn } from '../core/reports/incidents.ts'
 import { reportLimits } from '../core/reports/limits.ts'
@@ -13,13 +11,15 @@ import { countDays, type Days, pastOf, spanOf } from '../core/reports/period.ts'
 import { sourcesFor } from '../core/reports/sources.ts'
 import { uptimeOfAll } from '../core/reports/uptime.ts'
 import { type Span, within } from '../core/time/spans.ts'
+import { isMailArriving } from '../core/warnings/kind.ts'
+import { textOf } from '../core/warnings/warning.ts'
 import type { Sql } from '../store/db/connection.ts'
-import { listFindings } from '../store/findings/findings.ts'
 import { readTested, rolledUpUntil, samplesOf } from '../store/history/histograms.ts'
 import { incidentsMax } from '../store/history/outages.ts'
 import { isCutOff } from '../store/history/past.ts'
 import { windowVersions } from '../store/monitors/maintenance.ts'
 import { monitorsDuring, type ReportCustomer, type ReportMonitor } from '../store/reports/customers.ts'
+import { listWarnings } from '../store/warnings/warnings.ts'
 import { DailyDurations, timesOf } from './durations.ts'
 import { inBatches, type Measured, measurer, type Read } from './pasts.ts'
 
@@ -91,7 +91,7 @@ export async function buildReport(read: Read, customer: ReportCustomer, days: Da
     monitors: monitors.flatMap(({ id }) => rows.get(id) ?? []),
     ...incidentsOf(all, now_ms),
     maintenance: await read((sql) => readMaintenance(sql, id, period)),
-    findings: await read((sql) => readFindings(sql, id)),
+    findings: await read((sql) => readWarnings(sql, id)),
   }
 }
 
@@ -140,9 +140,9 @@ async function readMaintenance(sql: Sql, customerId: string, period: Span): Prom
     }))
 }
 
-async function readFindings(sql: Sql, customerId: string): Promise<Report['findings']> {
+async function readWarnings(sql: Sql, customerId: string): Promise<Report['findings']> {
   const paging = { before: undefined, limit: reportLimits.listed }
-  const rows = await listFindings(sql, customerId, paging, { state: 'open', muted: false })
+  const rows = await listWarnings(sql, customerId, paging, { state: 'open', muted: false })
   return rows.slice(0, paging.limit).map((row) => ({
     monitor_id: row.monitor_id,
     monitor_name: row.monitor_name,

@@ -10,7 +10,7 @@ import { type MailResolver, resolveHost } from '../../common/smtp/mx.ts'
 import { atHosts } from '../../common/smtp/submit.ts'
 import type { NotePort25, Tried } from '../../common/smtp/try-hosts.ts'
 import type { TargetOf } from '../../common/wire/assignment.ts'
-import type { Measures } from './findings.ts'
+import type { Measures } from './limits.ts'
 
 /** What a mailbox held at a login, by IMAP or by POP3. Whatever is not among it has arrived since. */
 export type Contents = { folder?: OpenFolder; ids?: ReadonlySet<string> }

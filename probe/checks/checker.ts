@@ -9,13 +9,13 @@ import { type AddressPolicy, checkTarget } from '../../common/smtp/address-polic
 import type { MailResolver } from '../../common/smtp/mx.ts'
 import type { NotePort25 } from '../../common/smtp/try-hosts.ts'
 import { isOfKind, type TargetOf, type TestPlan } from '../../common/wire/assignment.ts'
-import type { Finding } from '../../common/wire/results.ts'
+import type { LimitExcess } from '../../common/wire/results.ts'
 import type { Identity } from '../link/identity.ts'
 import { bounded, failureOf, reachOf, serverAt } from '../runner/failed-attempt.ts'
 import type { Failure, Instant, Sent } from '../runner/round-trip-state.ts'
 import type { Checked, CheckOptions } from './check.ts'
-import { findingsOf, type Limits } from './findings.ts'
 import { runCheck } from './kinds.ts'
+import { exceededLimits, type Limits } from './limits.ts'
 import { Logins } from './logins.ts'
 import { MailboxTurns } from './mailbox-turns.ts'
 
@@ -149,7 +149,7 @@ const failed = (failure: Failure): CheckOutcome => ({
 })
 
 function verdictOf({ target }: TestPlan, checked: Checked, begunAt: Instant, at: Instant): CheckOutcome {
-  const findings = findingsOf(checked.measures ?? {}, target as Limits)
+  const findings = exceededLimits(checked.measures ?? {}, target as Limits)
   const detail = {
     server_words: bounded(checked.words),
     ...serverAt(checked),
@@ -166,9 +166,9 @@ function verdictOf({ target }: TestPlan, checked: Checked, begunAt: Instant, at:
 
 const age = (seconds: number): string => formatDuration(seconds * 1000)
 
-const sentences: Record<Finding['what'], (value: number, limit: number) => string> = {
+const sentences: Record<LimitExcess['what'], (value: number, limit: number) => string> = {
   messages: (value, limit) => `The mailbox has ${value} messages (limit: ${limit}).`,
   oldest_s: (value, limit) => `The oldest message is ${age(value)} old (limit: ${age(limit)}).`,
   quota_percent: (value, limit) => `The mailbox is ${value} % full (limit: ${limit} %).`,
 }
-const sentenceOf = ({ what, value, limit }: Finding): string => sentences[what](value, limit)
+const sentenceOf = ({ what, value, limit }: LimitExcess): string => sentences[what](value, limit)

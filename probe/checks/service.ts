@@ -15,8 +15,8 @@ import type { TargetOf } from '../../common/wire/assignment.ts'
 import type { Outcome, ResultDetail } from '../../common/wire/results.ts'
 import { bounded, failureOf, serverAt } from '../runner/failed-attempt.ts'
 import type { Checked, CheckOptions } from './check.ts'
-import type { Measures } from './findings.ts'
 import { runCheck } from './kinds.ts'
+import type { Measures } from './limits.ts'
 
 /** The kind and the target of a monitor. */
 export type Service = { [K in ServiceKind]: { kind: K; target: TargetOf<K> } }[ServiceKind]

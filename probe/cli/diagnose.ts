@@ -3,8 +3,8 @@ import { noticeFromMs } from '../../common/certificate-warning.ts'
 import { neverConnected } from '../../common/dialogue/failure.ts'
 import { notTls } from '../../common/dialogue/tls-problem.ts'
 import { calendarDay } from '../../common/durations.ts'
-import type { Finding, Outcome } from '../../common/wire/results.ts'
-import { findingsOf, type Limits } from '../checks/findings.ts'
+import type { LimitExcess, Outcome } from '../../common/wire/results.ts'
+import { exceededLimits, type Limits } from '../checks/limits.ts'
 import type { Service, ServiceResult } from '../checks/service.ts'
 
 export type Status = 'OK' | 'WARNING' | 'CRITICAL' | 'UNKNOWN'
@@ -25,7 +25,7 @@ export function diagnose(service: Service, result: ServiceResult, context: Diagn
     return { status, diagnosis: [describeFailure(service, result), ...advice(service, result)].join(' ') }
   }
   const problems = [
-    ...findingsOf(result.measures ?? {}, service.target as Limits).map(overLimit),
+    ...exceededLimits(result.measures ?? {}, service.target as Limits).map(overLimit),
     ...warnings(result, context).map((diagnosis): Diagnosis => ({ status: 'WARNING', diagnosis })),
   ]
   if (problems.length === 0) return { status: 'OK', diagnosis: describeSuccess(result) }
@@ -70,7 +70,7 @@ function advice({ target }: Service, { detail: { stage, reason = '', server_word
   return []
 }
 
-function overLimit({ what, value, limit, level }: Finding): Diagnosis {
+function overLimit({ what, value, limit, level }: LimitExcess): Diagnosis {
   const diagnosis = {
     messages: `The mailbox has ${value} messages (limit: ${limit}).`,
     oldest_s: `The oldest message is ${value} s old (limit: ${limit} s).`,

@@ -4,7 +4,7 @@ import { isRecipient } from '../../common/mail/headers.ts'
 import { monitorTypes, type ServiceKind, tlsModesOf } from '../../common/monitor-types/kinds.ts'
 import type { TlsMode } from '../../common/monitor-types/monitor-type.ts'
 import { mailboxError, readMailbox } from '../../common/typed.ts'
-import { type Limits, limitNames } from '../checks/findings.ts'
+import { type Limits, limitNames } from '../checks/limits.ts'
 import { UsageError } from './usage.ts'
 
 /** `ca`: here the name of a file. */

@@ -14,7 +14,7 @@ export const noticeMutants: Mutant[] = [
   {
     name: 'flapping-never-noticed',
     file: 'coordinator/core/evaluation/flapping.ts',
-    find: '.length >= noticesOfSeries',
+    find: '.length >= notificationsOfSeries',
     replace: '.length > 1000',
     why: 'Mail that comes and goes is one unstable incident, not a storm of notices.',
     caughtBy: { file: flapping, test: 'mail that comes and goes > says so in its reason while it lasts' },

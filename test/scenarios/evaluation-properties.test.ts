@@ -10,7 +10,7 @@ import type {
   MonitorState,
 } from '../../coordinator/core/evaluation/evidence.ts'
 import { independentLocations } from '../../coordinator/core/evaluation/failure-domain.ts'
-import { withNotices } from '../../coordinator/core/evaluation/flapping.ts'
+import { withNotifications } from '../../coordinator/core/evaluation/flapping.ts'
 import type { TestFact } from '../../coordinator/core/evaluation/verdict.ts'
 import { defaultRules } from '../support/evaluation-setting.ts'
 
@@ -136,7 +136,7 @@ describe('whatever the evidence', () => {
       fc.property(history, ({ rules, before, evidence, watched, laterS }) => {
         const state = stateAfter(rules, before, watched, nowMs - laterS * s)
         const first = evaluate(state, rules, evidence, nowMs)
-        const second = evaluate(first.state, rules, withNotices(evidence, first.effects, nowMs), nowMs)
+        const second = evaluate(first.state, rules, withNotifications(evidence, first.effects, nowMs), nowMs)
         expect(second.effects).toEqual([])
         expect(second.state).toEqual(first.state)
       }),

@@ -5,7 +5,7 @@
 
 import { evaluate, initialMonitorState, isQuiet } from '../../coordinator/core/evaluation/evaluate.ts'
 import type { MonitorState } from '../../coordinator/core/evaluation/evidence.ts'
-import { withNotices } from '../../coordinator/core/evaluation/flapping.ts'
+import { withNotifications } from '../../coordinator/core/evaluation/flapping.ts'
 import type { SimBatch, SimJob, Surroundings } from './coordination.ts'
 import { Jobs } from './jobs.ts'
 import type { SimProbe } from './probe.ts'
@@ -109,7 +109,7 @@ export class SimCoordinator {
     }
     const { state, effects, wake_ms, votes, awaiting_proof } = evaluate(before, rules, evidence, events.nowMs)
     this.#state = state
-    this.#toldMs = withNotices(evidence, effects, events.nowMs).told_ms
+    this.#toldMs = withNotifications(evidence, effects, events.nowMs).told_ms
     this.#results.judged(state)
     this.#awaitingSelfCheck = new Set(awaiting_proof)
     if (state.decision !== before.decision) note(() => `decision ${state.decision} ${state.reason}`)

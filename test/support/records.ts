@@ -11,12 +11,12 @@ import { newIncident } from '../../coordinator/core/evaluation/confirmation.ts'
 import { initialMonitorState } from '../../coordinator/core/evaluation/evaluate.ts'
 import { insertNotifications } from '../../coordinator/store/alerts/outbox.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'
-import { saveFinding } from '../../coordinator/store/findings/findings.ts'
 import { insertAssignments } from '../../coordinator/store/fleet/assignments.ts'
 import { openSession, saveEnrolment } from '../../coordinator/store/fleet/probe-link.ts'
 import { insertProbe } from '../../coordinator/store/fleet/probes.ts'
 import { insertResults } from '../../coordinator/store/history/insert-results.ts'
 import { insertIncident, insertIncidentEvents } from '../../coordinator/store/incidents/incident-log.ts'
+import { saveWarning } from '../../coordinator/store/warnings/warnings.ts'
 import { testPlan } from './plans.ts'
 import { uptimeOf } from './uptime.ts'
 
@@ -185,7 +185,7 @@ export async function addFinding(
   { customer_id, id: monitor_id }: RecordedMonitor,
 ): Promise<string> {
   const id = newId()
-  await saveFinding(sql, {
+  await saveWarning(sql, {
     ...{ customer_id, id, monitor_id, kind: 'near_limit', key: 'messages', urgency: 'normal' },
     facts: { what: 'messages', value: 9, limit: 5, level: 'warn', probe_id: newId(), region: 'eu' },
     ...{ since_ms: Date.now(), opened_ms: Date.now(), unobserved_since_ms: null, flapping: false },

@@ -15,14 +15,14 @@ import type { MonitorState } from '../../coordinator/core/evaluation/evidence.ts
 import type { Refusal } from '../../coordinator/core/fleet/admission.ts'
 import { acknowledge } from '../../coordinator/flow/alerts/acknowledge.ts'
 import { type DatabaseContext, inTransaction } from '../../coordinator/flow/context.ts'
-import { reviewFindingsNext } from '../../coordinator/flow/findings/review.ts'
 import { ingestBatch, withClockKnown } from '../../coordinator/flow/fleet/ingest.ts'
 import { evaluateNext } from '../../coordinator/flow/incidents/evaluate.ts'
+import { reviewWarningsNext } from '../../coordinator/flow/warnings/review.ts'
 import type { SqlPool } from '../../coordinator/store/db/connection.ts'
-import { requestReview } from '../../coordinator/store/findings/reviews.ts'
 import { insertAssignments } from '../../coordinator/store/fleet/assignments.ts'
 import { beat } from '../../coordinator/store/fleet/probe-link.ts'
 import { insertMonitors } from '../../coordinator/store/monitors/monitors.ts'
+import { requestReview } from '../../coordinator/store/warnings/reviews.ts'
 import { passAlertTime } from './alert-time.ts'
 import type { TestDatabase } from './database.ts'
 import { testPlan } from './plans.ts'
@@ -259,7 +259,7 @@ export class WatchedMonitor {
    */
   async reviewFindings(forced?: 'forced'): Promise<void> {
     if (forced) await requestReview(this.sql, { customer_id: this.customerId, monitor_id: this.id })
-    while (await reviewFindingsNext(this.context)) {}
+    while (await reviewWarningsNext(this.context)) {}
     await reviewAlerts(this.context)
   }
 

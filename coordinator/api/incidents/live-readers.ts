@@ -2,32 +2,31 @@
 
 import type { ReadBacking } from '../../flow/monitors/backing.ts'
 import { findNotifications } from '../../store/alerts/notifications.ts'
-import { findFindings } from '../../store/findings/findings.ts'
 import { findProbes } from '../../store/fleet/probes.ts'
 import { findResults } from '../../store/history/results.ts'
 import { findIncidents } from '../../store/incidents/incidents.ts'
 import { findMonitors } from '../../store/monitors/monitors.ts'
-import { showFinding } from '../findings/finding-view.ts'
+import { findWarnings } from '../../store/warnings/warnings.ts'
 import { showMonitor } from '../monitors/monitor-view.ts'
 import { showPage, showProbe, showResult } from '../views.ts'
+import { showWarning } from '../warnings/warning-view.ts'
 import { showIncident } from './incident-view.ts'
-import type { LiveKind, LiveReader, Notice } from './live.ts'
+import type { LiveEvent, LiveKind, LiveReader } from './live.ts'
 
-const idsOf = (notices: Notice[]): string[] => notices.map((notice) => notice.id)
+const idsOf = (events: LiveEvent[]): string[] => events.map((event) => event.id)
 
 export const liveReaders = (backing: ReadBacking): Record<LiveKind, LiveReader> => ({
-  result: async (sql, whose, notices) => {
-    const keys = notices.flatMap(({ customer_id, id }) => (customer_id === null ? [] : [{ customer_id, id }]))
+  result: async (sql, whose, events) => {
+    const keys = events.flatMap(({ customer_id, id }) => (customer_id === null ? [] : [{ customer_id, id }]))
     return (await findResults(sql, whose, keys)).map((row) => showResult(row, null))
   },
-  monitor: async (sql, whose, notices) => {
+  monitor: async (sql, whose, events) => {
     const behind = await backing()
-    return (await findMonitors(sql, whose, idsOf(notices))).map((row) => showMonitor(row, behind))
+    return (await findMonitors(sql, whose, idsOf(events))).map((row) => showMonitor(row, behind))
   },
-  incident: async (sql, whose, notices) =>
-    (await findIncidents(sql, whose, idsOf(notices))).map(showIncident),
-  page: async (sql, whose, notices) => (await findNotifications(sql, whose, idsOf(notices))).map(showPage),
-  finding: async (sql, whose, notices) => (await findFindings(sql, whose, idsOf(notices))).map(showFinding),
-  probe: async (sql, whose, notices) =>
-    whose === null ? (await findProbes(sql, idsOf(notices))).map(showProbe) : [],
+  incident: async (sql, whose, events) => (await findIncidents(sql, whose, idsOf(events))).map(showIncident),
+  page: async (sql, whose, events) => (await findNotifications(sql, whose, idsOf(events))).map(showPage),
+  finding: async (sql, whose, events) => (await findWarnings(sql, whose, idsOf(events))).map(showWarning),
+  probe: async (sql, whose, events) =>
+    whose === null ? (await findProbes(sql, idsOf(events))).map(showProbe) : [],
 })

@@ -17,10 +17,10 @@ import { readAs } from '../read-as.ts'
 
 export type { LiveKind }
 /** One thing that has changed. A result also names its monitor. */
-export type Notice = { kind: LiveKind; customer_id: string | null; id: string; monitor_id?: string }
+export type LiveEvent = { kind: LiveKind; customer_id: string | null; id: string; monitor_id?: string }
 
 /** Reads the named resources as the API shows them, as far as the audience may see them. */
-export type LiveReader = (sql: Sql, whose: Whose, notices: Notice[]) => Promise<unknown[]>
+export type LiveReader = (sql: Sql, whose: Whose, events: LiveEvent[]) => Promise<unknown[]>
 
 export type LiveStream = {
   send(event: LiveKind, data: string): void
@@ -47,7 +47,7 @@ const kinds: readonly LiveKind[] = ['result', 'monitor', 'incident', 'page', 'pr
 type Audience = {
   whose: Whose
   streams: Set<LiveStream>
-  pending: Map<string, Notice>
+  pending: Map<string, LiveEvent>
   /** Set while a flush is planned or running. */
   cancelFlush: (() => void) | undefined
 }
@@ -62,10 +62,10 @@ export async function startLive(
   const unlisten = await context.database.listen(
     'live',
     (payload) => {
-      for (const notice of readNotices(payload)) {
-        audiences.gather(notice)
+      for (const event of readEvents(payload)) {
+        audiences.gather(event)
         // A new result may change its vantage's verdict, which the monitor shows.
-        const { kind, monitor_id, customer_id } = notice
+        const { kind, monitor_id, customer_id } = event
         if (kind === 'result' && monitor_id !== undefined)
           audiences.gather({ kind: 'monitor', id: monitor_id, customer_id }, 'if there is room')
       }
@@ -132,14 +132,14 @@ class Audiences {
   }
 
   gather(
-    notice: Notice,
-    when: 'always' | 'if there is room' = notice.kind === 'result' ? 'if there is room' : 'always',
+    event: LiveEvent,
+    when: 'always' | 'if there is room' = event.kind === 'result' ? 'if there is room' : 'always',
   ): void {
-    const key = `${notice.kind} ${notice.id}`
+    const key = `${event.kind} ${event.id}`
     const full = when === 'always' ? pendingMax : pendingResultsMax
     for (const audience of this.#audiences.values()) {
-      if (!concerns(audience.whose, notice)) continue
-      if (audience.pending.size < full || audience.pending.has(key)) audience.pending.set(key, notice)
+      if (!concerns(audience.whose, event)) continue
+      if (audience.pending.size < full || audience.pending.has(key)) audience.pending.set(key, event)
       else if (when === 'always') end(audience)
       this.#planFlush(audience)
     }
@@ -167,12 +167,12 @@ class Audiences {
 
   async #tell(audience: Audience): Promise<void> {
     const { database, logger } = this.#context
-    const byKind = Map.groupBy(audience.pending.values(), (notice) => notice.kind)
+    const byKind = Map.groupBy(audience.pending.values(), (event) => event.kind)
     audience.pending.clear()
     try {
-      for (const [kind, notices] of byKind) {
+      for (const [kind, events] of byKind) {
         const resources = await readAs(database, audience.whose, (sql) =>
-          this.#readers[kind](sql, audience.whose, notices),
+          this.#readers[kind](sql, audience.whose, events),
         )
         for (const data of resources.map((resource) => JSON.stringify(resource)))
           for (const stream of [...audience.streams]) stream.send(kind, data)
@@ -190,12 +190,15 @@ function end(audience: Audience): void {
 }
 
 /** Probes have no customer, so only operators hear of them. */
-const concerns = (whose: Whose, notice: Notice): boolean => whose === null || notice.customer_id === whose
+const concerns = (whose: Whose, event: LiveEvent): boolean => whose === null || event.customer_id === whose
 
-type Told = Partial<Omit<Notice, 'kind'>> & { kind?: string; results?: { id: string; monitor_id: string }[] }
+type Told = Partial<Omit<LiveEvent, 'kind'>> & {
+  kind?: string
+  results?: { id: string; monitor_id: string }[]
+}
 
 /** A payload names one thing, or many results of one customer. Kinds unknown here are ignored. */
-function readNotices(payload: string): Notice[] {
+function readEvents(payload: string): LiveEvent[] {
   try {
     const { kind: told, customer_id = null, id, monitor_id, results = [] } = JSON.parse(payload) as Told
     if (told === 'results') return results.map((result) => ({ ...result, kind: 'result', customer_id }))

@@ -7,7 +7,6 @@ import { isRelayable } from '../../../common/wire/abilities.ts'
 import type { Monitor, Verdict } from '../../contract/monitors/monitors.ts'
 import { domainOfTarget } from '../../core/evaluation/contradiction.ts'
 import { latestVerdict, verdictOf } from '../../core/evaluation/verdict.ts'
-import { isMailArriving } from '../../core/findings/kind.ts'
 import { allowsLegacyTls, legacyTlsWarning, quotaWarnings } from '../../core/monitors/setting-warnings.ts'
 import {
   type Backing,
@@ -18,10 +17,11 @@ import {
 import { mailboxExcess, mailboxUseOf } from '../../core/quotas/monitor-quota.ts'
 import { relayExcess } from '../../core/quotas/relay-cap.ts'
 import { volumeOf } from '../../core/quotas/volume.ts'
+import { isMailArriving } from '../../core/warnings/kind.ts'
 import { showTarget } from '../../manage/monitors/login.ts'
 import type { LatestTest, MonitorRow } from '../../store/monitors/monitors.ts'
-import { showNotices } from '../findings/finding-view.ts'
 import { isoOrNull } from '../views.ts'
+import { showNotices } from '../warnings/warning-view.ts'
 import { showCertificates } from './monitor-certificates.ts'
 import { showRoute } from './monitor-routes.ts'
 
@@ -84,7 +84,7 @@ export function showMonitor(
     created_at: isoTime(created_at),
     decision_since: isoTime(decision_since),
     verdicts: locations.map(showVerdict),
-    notices: findings.flatMap((finding) => showNotices(finding, situation)),
+    notices: findings.flatMap((warning) => showNotices(warning, situation)),
     messages_per_day: volumeOf(use),
     warnings: [
       ...quotaWarnings('mailbox_quota', [mailboxExcess(use)]),

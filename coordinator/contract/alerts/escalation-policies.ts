@@ -1,5 +1,5 @@
 import { type TSchema, Type } from 'typebox'
-import { warningChannels } from '../../core/findings/notify.ts'
+import { warningChannels } from '../../core/warnings/notify.ts'
 import {
   ContactId,
   CustomerId,

@@ -1,7 +1,7 @@
 import { type Static, Type } from 'typebox'
-import { findingKinds } from '../../core/findings/kinds.ts'
 import { reportLimits } from '../../core/reports/limits.ts'
 import { mailStates } from '../../core/reports/mail.ts'
+import { warningKinds } from '../../core/warnings/kinds.ts'
 import {
   at,
   CustomerId,
@@ -129,10 +129,10 @@ const Maintenance = Type.Object({
   monitors: field(orNull(Int), 'How many monitors it covered; null for all', null),
 })
 
-const Finding = Type.Object({
+const Warning = Type.Object({
   monitor_id: MonitorId,
   monitor_name,
-  kind: field(oneOf(...findingKinds), 'The kind of warning', 'certificate_expires'),
+  kind: field(oneOf(...warningKinds), 'The kind of warning', 'certificate_expires'),
   text: field(Text, 'What is wrong, and what to do', 'The certificate of mx.acme.example expires in 12 days'),
   since: field(Time, 'Since when', at('09:00:00.000')),
 })
@@ -152,7 +152,7 @@ export const Report = Type.Object({
   incidents: Type.Array(Incident, { description: `Oldest first; of more than ${incidents}, the longest` }),
   incidents_total: field(Int, 'How many incidents there were', 1),
   maintenance: Type.Array(Maintenance, { description: `The first ${listed} maintenance periods` }),
-  findings: Type.Array(Finding, { description: `Up to ${listed} warnings that are open now, and not muted` }),
+  findings: Type.Array(Warning, { description: `Up to ${listed} warnings that are open now, and not muted` }),
 })
 export type Report = Static<typeof Report>
 

@@ -1,13 +1,13 @@
 import { Type } from 'typebox'
 import { outcomes } from '../../../common/wire/results.ts'
-import { findingKinds } from '../../core/findings/kinds.ts'
 import { urgencies } from '../../core/monitors/certificates.ts'
 import { settingWarningCodes } from '../../core/monitors/setting-warnings.ts'
+import { warningKinds } from '../../core/warnings/kinds.ts'
 import { at, field, Int, oneOf, orNull, ProbeId, Text, Time } from '../schemas.ts'
 
 export const Notice = Type.Object({
   kind: field(
-    oneOf(...findingKinds),
+    oneOf(...warningKinds),
     "`sender_blocked`: the mail server rejects a probe's address by policy; clears when a test from that " +
       'probe passes. `route_failing`: one of the per-MX checks in `routes` fails; clears when it passes. ' +
       "`filed_as_junk`: replies land in a probe's spam folder; clears when one reaches the inbox. " +

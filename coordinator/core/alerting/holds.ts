@@ -1,6 +1,6 @@
 /** What keeps a subject from alerting for now, and from when on it may. */
 import { dayMs, isoTime } from '../../../common/durations.ts'
-import { roomForNoticeMs } from '../evaluation/flapping.ts'
+import { roomForNotificationMs } from '../evaluation/flapping.ts'
 import { type CustomerWord, customerWord } from '../evaluation/unconfirmed.ts'
 import { sawFailure } from '../evaluation/votes.ts'
 import { lastEnded, type MaintenanceWindow, maintenanceAt } from '../monitors/maintenance.ts'
@@ -83,6 +83,6 @@ export function startMs(subject: Subject, look: Look): number | null {
     return Math.max(subject.incident?.down_ms ?? subject.opened_ms, from_ms)
   const { kind, at_ms } = unconfirmedWord(subject, look)
   // Unlike a confirmed outage, it waits for room under the flapping limit.
-  const roomMs = roomForNoticeMs({ told_ms: subject.incident.notices_ms }, look.now_ms)
+  const roomMs = roomForNotificationMs({ told_ms: subject.incident.notices_ms }, look.now_ms)
   return kind === 'escalation' ? Math.max(at_ms, roomMs > look.now_ms ? roomMs : 0) : null
 }

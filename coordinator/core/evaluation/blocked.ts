@@ -63,7 +63,7 @@ export const serverSaid = (text: string | null): string =>
   text === null ? '' : `: ${text.replace(/[.\s]+$/, '')}`
 
 /** Says what to do. The server itself names the address that it refuses. */
-export function blockedNotice({ region, sender, server, words }: SeenBlock): string {
+export function blockedNotification({ region, sender, server, words }: SeenBlock): string {
   const refusal = `${server ?? 'the mail server'} rejects our probe in ${region} by policy`
   const remedy = `allowlist ${sender ?? 'our probe'} and the IP address in the SMTP response`
   return `${refusal}${serverSaid(words)}. These tests count only if all locations are rejected: ${remedy}`

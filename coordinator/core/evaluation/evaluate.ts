@@ -20,7 +20,7 @@ import type {
   MonitorState,
   OpenIncident,
 } from './evidence.ts'
-import { afterNotices } from './flapping.ts'
+import { afterNotifications } from './flapping.ts'
 import { evaluateIncident } from './incident.ts'
 import { withLoginRetries, withoutSkippedLogins } from './logins.ts'
 import {
@@ -108,7 +108,7 @@ export function evaluateInTurns(state: MonitorState, first: Moment): [Evaluation
     let last = turns[0];
     last.wake_ms !== null && last.wake_ms <= first.nowMs && turns.length < turnsMax;
   ) {
-    moment = afterNotices(moment, last.effects)
+    moment = afterNotifications(moment, last.effects)
     last = evaluateOnce(last.state, moment)
     turns.push(last)
   }
@@ -135,7 +135,7 @@ function withPastOutages(
   moment: Moment,
   isToTell = (_: PastOutage, _endedMs: number): boolean => true,
 ): Evaluation {
-  const told = tellPastOutages(before, afterNotices(moment, evaluation.effects), isToTell)
+  const told = tellPastOutages(before, afterNotifications(moment, evaluation.effects), isToTell)
   const settled_all_ms = Math.max(evaluation.state.settled_all_ms, told.state.settled_all_ms)
   const endsIncident = before.incident?.kind === 'down'
   // A vantage that is away may report more later. After an incident that is not waited for.
@@ -162,7 +162,7 @@ function declared(
   const next =
     earlier.effects.length === 0
       ? evaluation
-      : evaluateConfirmation(asked, confirmation, afterNotices(moment, earlier.effects))
+      : evaluateConfirmation(asked, confirmation, afterNotifications(moment, earlier.effects))
   return {
     ...next,
     state: { ...next.state, settled, settled_all_ms, late },
@@ -173,7 +173,7 @@ function declared(
 /** An incident is open. Outages from before it may still be reported, until it ends. */
 function evaluateLasting(state: MonitorState, incident: OpenIncident, moment: Moment): Evaluation {
   const earlier = evaluateLateNews(state, moment)
-  const known = afterNotices(moment, earlier.effects)
+  const known = afterNotifications(moment, earlier.effects)
   const evaluation = evaluateIncident(earlier.state, incident, known)
   const isBefore = (_: PastOutage, endedMs: number) => endedMs < incident.since_ms
   const last =

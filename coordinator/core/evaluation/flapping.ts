@@ -8,31 +8,32 @@ import type { Effect, Evidence, Moment, OpenIncident } from './evidence.ts'
 /**
  * Notices are counted over this window: those that the customer was given, not what maintenance held back.
  */
-export const noticeWindowMs = 60 * 60_000
+export const notificationWindowMs = 60 * 60_000
 /** Mail must have returned for this long before an unstable monitor is well. */
 const steadyMs = 30 * 60_000
 
 /** With this many notices behind it in the window, an outage is one of a series. */
-const noticesOfSeries = 2
+const notificationsOfSeries = 2
 
 type Told = Pick<Evidence, 'told_ms'>
 
 const recent = ({ told_ms }: Told, nowMs: number): number[] =>
-  told_ms.filter((atMs) => atMs > nowMs - noticeWindowMs)
+  told_ms.filter((atMs) => atMs > nowMs - notificationWindowMs)
 
 /**
  * Whether an incident that opens now is one of a series. In a series an outage that is already over wakes
  * nobody: the hour's third notice is kept for the next one that goes on.
  */
-export const isSeries = (told: Told, nowMs: number): boolean => recent(told, nowMs).length >= noticesOfSeries
+export const isSeries = (told: Told, nowMs: number): boolean =>
+  recent(told, nowMs).length >= notificationsOfSeries
 
 /** The most notices that the customer gets in any hour. */
-const noticesMax = 3
+const notificationsMax = 3
 
 /** From when on the hour has room for another notice. Only that of an unconfirmed outage may wait for it. */
-export function roomForNoticeMs(told: Told, nowMs: number): number {
-  const earliest = recent(told, nowMs)[noticesMax - 1]
-  return earliest === undefined ? nowMs : earliest + noticeWindowMs
+export function roomForNotificationMs(told: Told, nowMs: number): number {
+  const earliest = recent(told, nowMs)[notificationsMax - 1]
+  return earliest === undefined ? nowMs : earliest + notificationWindowMs
 }
 
 /**
@@ -58,7 +59,7 @@ export function allClearMs(
 ): number {
   if (!incident_told) return wellSinceMs
   const secondNewestMs = told_ms[1]
-  const roomMs = secondNewestMs === undefined ? wellSinceMs : secondNewestMs + noticeWindowMs
+  const roomMs = secondNewestMs === undefined ? wellSinceMs : secondNewestMs + notificationWindowMs
   return Math.max(roomMs, wellSinceMs + (incident.flapping ? steadyMs : 0))
 }
 
@@ -72,7 +73,11 @@ export const earliestAllClearMs = (
 ): number => allClearMs(incident, { told_ms: [nowMs, ...earlierMs], incident_told: true }, nowMs)
 
 /** The evidence with the notices that these effects give the customer. */
-export const withNotices = <T extends Told>(evidence: T, effects: readonly Effect[], nowMs: number): T => {
+export const withNotifications = <T extends Told>(
+  evidence: T,
+  effects: readonly Effect[],
+  nowMs: number,
+): T => {
   const told = effects.filter(
     (effect) =>
       effect.kind === 'confirm_incident' ||
@@ -86,7 +91,7 @@ export const withNotices = <T extends Told>(evidence: T, effects: readonly Effec
 }
 
 /** The same moment after these effects: what is judged next counts their notices. */
-export const afterNotices = (moment: Moment, effects: readonly Effect[]): Moment => ({
+export const afterNotifications = (moment: Moment, effects: readonly Effect[]): Moment => ({
   ...moment,
-  evidence: withNotices(moment.evidence, effects, moment.nowMs),
+  evidence: withNotifications(moment.evidence, effects, moment.nowMs),
 })

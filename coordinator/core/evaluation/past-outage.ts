@@ -16,7 +16,7 @@ import type {
   MonitorRules,
   MonitorState,
 } from './evidence.ts'
-import { afterNotices, isSeries } from './flapping.ts'
+import { afterNotifications, isSeries } from './flapping.ts'
 import { recovered } from './incident.ts'
 import { lastGoodMs } from './incident-opening.ts'
 import { memoryMs, replay } from './replay.ts'
@@ -139,7 +139,7 @@ export function tellPastOutages(
     const past = findPastOutage(told.state, moment.rules, moment.evidence, fromMs)
     if (past === null) return told
     fromMs = past.since_ms - memoryMs(moment.rules)
-    const effect = pastIncident(past, lastingSinceMs(told.state), afterNotices(moment, told.effects))
+    const effect = pastIncident(past, lastingSinceMs(told.state), afterNotifications(moment, told.effects))
     const span = { since_ms: past.since_ms, ended_ms: Math.max(effect.ended_ms, past.decided_ms) }
     // Vantages that are heard later may add to an outage that was reported: it is the same one.
     const isMore = told.state.late?.told.some(

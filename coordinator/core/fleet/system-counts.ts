@@ -8,10 +8,10 @@
 export type ByCustomer = Readonly<Record<string, number>>
 export type CountsByCustomer = { contradicted?: ByCustomer; rejected_by?: ByCustomer }
 
-type Finding = { probe_id: string; customer_id: string; domain: string }
+type SystemFailure = { probe_id: string; customer_id: string; domain: string }
 
-export function countByProbe(findings: readonly Finding[]): Map<string, ByCustomer> {
-  const counts = [...Map.groupBy(findings, ({ probe_id }) => probe_id)].map(([probeId, its]) => {
+export function countByProbe(warnings: readonly SystemFailure[]): Map<string, ByCustomer> {
+  const counts = [...Map.groupBy(warnings, ({ probe_id }) => probe_id)].map(([probeId, its]) => {
     const systems = [...Map.groupBy(its, ({ domain }) => domain).values()]
     const owners = systems.map((found) => found.map(({ customer_id }) => customer_id).sort()[0] ?? '')
     const byOwner = [...Map.groupBy(owners, (owner) => owner)].map(([owner, { length }]) => [owner, length])

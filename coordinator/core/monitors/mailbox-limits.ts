@@ -1,13 +1,13 @@
 /** Mailboxes that hold more than their monitor wants to hear of, and less than what fails a test. */
 import { formatDuration } from '../../../common/durations.ts'
-import type { Finding } from '../../../common/wire/results.ts'
+import type { LimitExcess } from '../../../common/wire/results.ts'
 
 const age = (seconds: number): string => formatDuration(seconds * 1000)
 
-const sentences: Record<Finding['what'], (value: number, limit: number) => string> = {
+const sentences: Record<LimitExcess['what'], (value: number, limit: number) => string> = {
   messages: (value, limit) => `the mailbox has ${value} messages (warning threshold: ${limit})`,
   oldest_s: (value, limit) => `the oldest message is ${age(value)} old (warning threshold: ${age(limit)})`,
   quota_percent: (value, limit) => `the mailbox is ${value} % full (warning threshold: ${limit} %)`,
 }
 
-export const limitNotice = ({ what, value, limit }: Finding): string => sentences[what](value, limit)
+export const limitNotice = ({ what, value, limit }: LimitExcess): string => sentences[what](value, limit)

@@ -61,9 +61,9 @@ export const item = (
 export const suggestion = (
   id: string,
   title: string,
-  finding: string,
+  warning: string,
   more: Parameters<typeof item>[4],
-): ReadinessItem => ({ ...item(id, title, 'ok', finding, more), suggestion: true })
+): ReadinessItem => ({ ...item(id, title, 'ok', warning, more), suggestion: true })
 
 export const step = (text: string, label: string | null = null, code: string | null = null): Step => ({
   text,

@@ -18,25 +18,25 @@ export function outgoingMail(facts: ReadinessFacts): ReadinessItem {
   const unable = there.filter(({ return_domain }) => return_domain === null)
   const isNeeded = facts.monitors.sending > 0
   if (blocked.length > 0) {
-    const finding = `Port 25 times out from ${names(blocked)}: the hosting provider probably blocks it.`
+    const warning = `Port 25 times out from ${names(blocked)}: the hosting provider probably blocks it.`
     const more = {
       consequence: 'Round trips and mailbox checks cannot run from there. Checks on other ports can.',
       steps: [...relaySteps(blocked), step('Or ask the hosting provider to open outbound port 25.')],
       concerns: concerning(blocked),
     }
-    if (!isNeeded) return suggestion(id, title, finding, more)
+    if (!isNeeded) return suggestion(id, title, warning, more)
     const hasOthers = there.some((probe) => !blocked.includes(probe) && !unable.includes(probe))
-    return item(id, title, hasOthers ? 'warning' : 'failing', finding, more)
+    return item(id, title, hasOthers ? 'warning' : 'failing', warning, more)
   }
   if (unable.length === 0) return item(id, title, 'ok', 'Every connected probe can send test messages.')
-  const finding = `Probes without a mail account or return address run service checks only: ${names(unable)}.`
+  const warning = `Probes without a mail account or return address run service checks only: ${names(unable)}.`
   const more = { steps: relaySteps(unable), concerns: concerning(unable) }
   return isNeeded && unable.length === there.length
-    ? item(id, title, 'failing', finding, {
+    ? item(id, title, 'failing', warning, {
         ...more,
         consequence: 'Round trips and mailbox checks do not run.',
       })
-    : suggestion(id, title, finding, {
+    : suggestion(id, title, warning, {
         ...more,
         consequence: 'Only a test message shows that mail really arrives.',
       })

@@ -57,13 +57,13 @@ export function independentProbes(facts: ReadinessFacts): ReadinessItem {
     )
   const missing = wanted - groups
   if (groups === 1 && facts.monitors.quorum_max <= 1)
-    return suggestion('independent_probes', title, `${probesFinding(facts, there, groups)} ${oneWorks}`, {
+    return suggestion('independent_probes', title, `${probesWarning(facts, there, groups)} ${oneWorks}`, {
       consequence:
         "With one location, a second test confirms a failure, and a fault in the probe's own network " +
         'may be reported as an outage.',
       steps: [...returnOf(facts), ...newProbe(facts, missing)],
     })
-  return item('independent_probes', title, 'failing', probesFinding(facts, there, groups), {
+  return item('independent_probes', title, 'failing', probesWarning(facts, there, groups), {
     consequence:
       `An outage cannot be confirmed: that needs ${wanted} independent locations. If all connected ` +
       'probes see it twice, the alert says MAYBE DOWN.',
@@ -72,7 +72,7 @@ export function independentProbes(facts: ReadinessFacts): ReadinessItem {
   })
 }
 
-function probesFinding({ probes }: ReadinessFacts, there: readonly ProbeFact[], groups: number): string {
+function probesWarning({ probes }: ReadinessFacts, there: readonly ProbeFact[], groups: number): string {
   if (probes.length === 0) return 'No probes have been added yet.'
   if (there.length === 0) return `No probe is connected. Registered probes: ${names(probes)}.`
   if (there.length === 1) return `Only one probe is connected: ${names(there)}.`
@@ -161,10 +161,10 @@ export function references(facts: ReadinessFacts): ReadinessItem {
         consequence: "A fault in a probe's own network may be reported as an outage.",
         steps: newReference(facts),
       })
-    const finding = many
+    const warning = many
       ? "None is configured, so probe self-checks rely on your customers' mail alone."
       : 'None is configured, and too few domains are monitored to use their mail for probe self-checks.'
-    return item('references', title, many ? 'warning' : 'failing', finding, {
+    return item('references', title, many ? 'warning' : 'failing', warning, {
       consequence: many ? 'If many domains fail at once, no outage can be confirmed.' : effect,
       steps: newReference(facts),
     })
@@ -217,13 +217,13 @@ const provableSteps = [
 ] as const
 
 /** A self-check proves only the steps that it takes. */
-function workingReferences(title: string, finding: string, there: readonly ProbeFact[]): ReadinessItem {
+function workingReferences(title: string, warning: string, there: readonly ProbeFact[]): ReadinessItem {
   const unproven = provableSteps.filter(({ reach }) =>
     there.some(({ trips }) => !trips.some(({ reached, returned }) => reached?.includes(reach) ?? returned)),
   )
-  if (unproven.length === 0) return item('references', title, 'ok', finding)
+  if (unproven.length === 0) return item('references', title, 'ok', warning)
   const what = unproven.map((one) => one.what).join(' or ')
-  return suggestion('references', title, `${finding} Self-checks cannot show that a probe's ${what} works.`, {
+  return suggestion('references', title, `${warning} Self-checks cannot show that a probe's ${what} works.`, {
     consequence: `A ${what} failure stays unconfirmed, unless that step works for another monitored domain.`,
     steps: unproven.map(({ remedy }) => step(remedy)),
   })

@@ -11,8 +11,8 @@ export function rejectedProbes({ probes }: ReadinessFacts): ReadinessItem {
   if (rejected.length === 0)
     return item('rejected_probes', title, 'ok', 'No probe is rejected by many domains.')
   const first = rejected.slice(0, shown)
-  const findings = first.map(({ name, rejected_by }) => `${rejected_by} domains reject ${name}`)
-  return item('rejected_probes', title, 'failing', `${some(findings, rejected.length)}.`, {
+  const warnings = first.map(({ name, rejected_by }) => `${rejected_by} domains reject ${name}`)
+  return item('rejected_probes', title, 'failing', `${some(warnings, rejected.length)}.`, {
     consequence: 'Rejected tests do not count, so an outage may go unconfirmed.',
     steps: [
       step(

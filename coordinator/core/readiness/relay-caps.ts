@@ -16,8 +16,8 @@ export function relayCaps({ relay_loads, relay_capped }: ReadinessFacts): Readin
   const names = first.map(
     ({ probe, customer, per_hour }) => `${customer.name} at ${probe.name} (${per_hour} an hour)`,
   )
-  const finding = `The cap on relayed test messages is reached: ${some(names, distinct.length)}.`
-  return item('relay_cap', 'Relay cap', relay_capped.length > 0 ? 'failing' : 'warning', finding, {
+  const warning = `The cap on relayed test messages is reached: ${some(names, distinct.length)}.`
+  return item('relay_cap', 'Relay cap', relay_capped.length > 0 ? 'failing' : 'warning', warning, {
     consequence: 'Tests beyond the cap are skipped, so an outage is noticed late or not at all.',
     steps: [
       step("Give that customer's round trips and mailbox checks longer intervals."),

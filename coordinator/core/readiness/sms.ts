@@ -31,8 +31,8 @@ export function smsGateways(facts: ReadinessFacts): ReadinessItem {
       return item('sms_gateways', title, 'ok', 'None is needed: all alerts go through other channels.')
     if (facts.built_in !== null && isUnused(facts) && facts.operator_phone === null)
       return item('sms_gateways', title, 'ok', 'None is needed for alerts by push, chat or webhook.')
-    const finding = "None is configured: SMS are only printed in the coordinator's output."
-    return item('sms_gateways', title, others ? 'warning' : 'failing', finding, {
+    const warning = "None is configured: SMS are only printed in the coordinator's output."
+    return item('sms_gateways', title, others ? 'warning' : 'failing', warning, {
       consequence: others ? 'Contacts who have only SMS get no alerts.' : 'No alert can reach a phone.',
       steps: [
         step('Give your contacts a method that needs no gateway, such as ntfy, Teams or a webhook.'),
@@ -45,8 +45,8 @@ export function smsGateways(facts: ReadinessFacts): ReadinessItem {
   const states = real.map((gateway) => ({ gateway, ...textOf(facts, gateway) }))
   const isWell = states.every(({ well }) => well)
   const status: Status = way === 'failing' ? 'failing' : isWell ? 'ok' : 'warning'
-  const finding = [stuckText(facts), ...states.map(({ words }) => words)].filter((text) => text !== null)
-  return item('sms_gateways', title, status, finding.join(' '), {
+  const warning = [stuckText(facts), ...states.map(({ words }) => words)].filter((text) => text !== null)
+  return item('sms_gateways', title, status, warning.join(' '), {
     consequence:
       status === 'failing'
         ? 'No alert can reach a phone.'
@@ -148,12 +148,12 @@ export function operatorPhone(facts: ReadinessFacts): ReadinessItem {
   }
   const [newest] = tests
   const waits = awaitsAnswer(newest)
-  const finding = waits
+  const warning = waits
     ? `A test SMS was sent to ${phone.address}: has it arrived?`
     : answered === undefined
       ? `No test SMS to ${phone.address} has arrived yet.`
       : `A test SMS to ${phone.address} has not arrived.`
-  return item('operator_phone', title, answered === undefined ? 'warning' : 'failing', finding, {
+  return item('operator_phone', title, answered === undefined ? 'warning' : 'failing', warning, {
     consequence: 'If the number is wrong, you will miss alerts about unhealthy probes and Mailscout itself.',
     steps: [step('Once a gateway is configured, send a test SMS and confirm whether it arrived.')],
     testable: facts.gateways.every(isConsole)
@@ -195,11 +195,11 @@ export function contacts(facts: ReadinessFacts): ReadinessItem {
   if (count === 0)
     return item('contacts', title, 'ok', 'A test SMS has arrived on every phone that gets alerts.')
   const wrong = first.filter(({ fault }) => fault !== null)
-  const finding =
+  const warning =
     wrong.length > 0
       ? `${listed(wrong.map(({ name, address, fault }) => `${address} of ${name} ${fault}`))}.`
       : `No test SMS has arrived yet at ${some(first.map(phoneText), count)}.`
-  return item('contacts', title, wrong.length > 0 ? 'failing' : 'warning', finding, {
+  return item('contacts', title, wrong.length > 0 ? 'failing' : 'warning', warning, {
     consequence: 'A contact with a wrong number gets no alerts.',
     steps: [
       step(

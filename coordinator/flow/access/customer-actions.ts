@@ -13,7 +13,7 @@ import {
 import { deleteSetup, detachMonitor } from '../../store/access/customers.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { withRetry } from '../../store/db/retry.ts'
-import { deleteFindings } from '../../store/findings/findings.ts'
+import { deleteWarnings } from '../../store/warnings/warnings.ts'
 import type { DatabaseContext } from '../context.ts'
 import { pauseMonitor, resumeMonitor } from '../monitors/pause.ts'
 import { removeMonitor } from '../monitors/remove-monitor.ts'
@@ -58,7 +58,7 @@ async function takeStep(context: DatabaseContext, sql: Sql, pending: CustomerAct
     else {
       if (!monitor.is_deleted) await removeMonitor(context, sql, monitor, actor)
       await detachMonitor(sql, monitor)
-      await deleteFindings(sql, monitor.id)
+      await deleteWarnings(sql, monitor.id)
     }
   }
   const last = monitors.at(-1)

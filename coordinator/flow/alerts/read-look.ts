@@ -5,10 +5,10 @@ import { targetIdsOf } from '../../core/alerting/escalation.ts'
 import { withTheirGroups } from '../../core/alerting/groups.ts'
 import { maintenanceMemoryMs, maintenanceStatus } from '../../core/alerting/holds.ts'
 import type { Look, Subject } from '../../core/alerting/inputs.ts'
-import { isMailArriving } from '../../core/findings/kind.ts'
-import { alertOf } from '../../core/findings/notify.ts'
 import { freshLookMs } from '../../core/monitors/maintenance.ts'
 import { byCoverage } from '../../core/monitors/maintenance-coverage.ts'
+import { isMailArriving } from '../../core/warnings/kind.ts'
+import { alertOf } from '../../core/warnings/notify.ts'
 import { deferEdit, dropReviews, takeDueReviews } from '../../store/alerts/reviews.ts'
 import {
   countDestinationsMax,
@@ -19,8 +19,8 @@ import {
   type SubjectRow,
 } from '../../store/alerts/subjects.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import { type FindingRow, findFindings } from '../../store/findings/findings.ts'
 import { windowsBetween } from '../../store/monitors/maintenance.ts'
+import { findWarnings, type WarningRow } from '../../store/warnings/warnings.ts'
 import type { Transaction } from '../context.ts'
 import { readPeople } from './people.ts'
 import { screen } from './safeguards.ts'
@@ -71,13 +71,13 @@ export async function readLook(
   const ids = due.map(({ id }) => id)
   const warningIds = due.flatMap(({ id, is_warning }) => (is_warning ? id : []))
   const deleted = marked.difference(new Set(live.map(({ id }) => id)))
-  const [, , rows, { log, size }, policies, findings] = await Promise.all([
+  const [, , rows, { log, size }, policies, warnings] = await Promise.all([
     dropReviews(sql, ownerId, [...ids, ...deleted]),
     deferEdit(sql, ownerId, [...new Set(editedIds).difference(new Set(ids))]),
     readSubjects(sql, ownerId, ids),
     readLog(sql, ownerId, ids, sizeMax),
     readPolicies(sql, ownerId, ids),
-    warningIds.length === 0 ? [] : findFindings(sql, null, warningIds),
+    warningIds.length === 0 ? [] : findWarnings(sql, null, warningIds),
   ])
   const fromMs = rows.reduce(
     (ms, { end, since_ms }) => (end === null ? ms : Math.min(ms, since_ms)),
@@ -100,7 +100,7 @@ export async function readLook(
     maintenance: maintenanceStatus(windows, now_ms),
   }))
   const policyOf = new Map(policies.map((policy) => [policy.id, policy]))
-  const findingOf = new Map(findings.map((finding) => [finding.id, finding]))
+  const warningOf = new Map(warnings.map((warning) => [warning.id, warning]))
   const subjects = rows.flatMap((row): Subject[] => {
     const { id, incident, policy_id, customer, times, progress } = row
     const common = {
@@ -114,11 +114,11 @@ export async function readLook(
       policy: policyOf.get(policy_id ?? '') ?? null,
     }
     if (incident !== null) return [{ ...common, incident, warning: null, grace_ms: freshLookMs(times) }]
-    const finding = findingOf.get(id)
-    if (finding === undefined) return []
+    const warning = warningOf.get(id)
+    if (warning === undefined) return []
     // The team gets a warning only if the customer has no policy.
-    const policy = finding.escalates && !(is_team && row.has_own_policy) ? common.policy : null
-    return [{ ...common, ...asWarning(finding), policy }]
+    const policy = warning.escalates && !(is_team && row.has_own_policy) ? common.policy : null
+    return [{ ...common, ...asWarning(warning), policy }]
   })
   const shown = rows.flatMap(({ id, shows_acknowledged }) => (shows_acknowledged && !is_team ? id : []))
   const safeguards = await screen(
@@ -133,17 +133,17 @@ export async function readLook(
 
 const monitorOf = ({ customer, monitor_id }: SubjectRow) => ({ customer_id: customer.id, id: monitor_id })
 
-function asWarning(finding: FindingRow) {
-  const { monitor_id, monitor_name: name, now_ms, since_ms, opened_ms, closed_ms } = finding
+function asWarning(warning: WarningRow) {
+  const { monitor_id, monitor_name: name, now_ms, since_ms, opened_ms, closed_ms } = warning
   const alert = alertOf(
-    finding,
+    warning,
     { monitor_id, name },
-    { now_ms, mail_arrives: isMailArriving(finding.decision) },
+    { now_ms, mail_arrives: isMailArriving(warning.decision) },
   )
-  const answeredMs = finding.acknowledged_ms ?? finding.muted_ms
+  const answeredMs = warning.acknowledged_ms ?? warning.muted_ms
   return {
     ...{ incident: null, warning: { ...alert, escalates: true as const }, since_ms, opened_ms, grace_ms: 0 },
-    is_failing: finding.unobserved_since_ms === null,
+    is_failing: warning.unobserved_since_ms === null,
     end:
       closed_ms === null
         ? null

@@ -28,7 +28,7 @@ import {
   saveDomain,
   saveLink,
 } from '../../store/domains/reports.ts'
-import { requestReview } from '../../store/findings/reviews.ts'
+import { requestReview } from '../../store/warnings/reviews.ts'
 import type { DatabaseContext } from '../context.ts'
 import { testEarly } from '../monitors/follow-ups.ts'
 

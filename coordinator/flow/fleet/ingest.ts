@@ -10,13 +10,12 @@ import type { SelfCheck, TestResult } from '../../../common/wire/results.ts'
 import { mailSystemOf } from '../../core/evaluation/contradiction.ts'
 import { isLateNews } from '../../core/evaluation/past-outage.ts'
 import { isPass, mayFail } from '../../core/evaluation/verdict.ts'
-import { suggestsFinding } from '../../core/findings/kinds.ts'
 import { admit, type Refusal, type ReportingProbe, type ServicePort } from '../../core/fleet/admission.ts'
 import { estimateLackMs } from '../../core/fleet/probe-clock.ts'
+import { suggestsWarning } from '../../core/warnings/kinds.ts'
 import { announce, announceResults } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import { requestReviews } from '../../store/findings/reviews.ts'
 import { recordFailures } from '../../store/fleet/fleet.ts'
 import {
   type Answered,
@@ -33,6 +32,7 @@ import {
 } from '../../store/fleet/ingest.ts'
 import type { AdmittedResult } from '../../store/history/compact-form.ts'
 import { insertResults } from '../../store/history/insert-results.ts'
+import { requestReviews } from '../../store/warnings/reviews.ts'
 import type { DatabaseContext } from '../context.ts'
 import { noteJunkReturns } from '../monitors/junk-returns.ts'
 import { ingestRouteTests } from '../monitors/route-tests.ts'
@@ -122,7 +122,7 @@ export async function ingestBatch(
   await noteRelayCaps(context, probe.id, admitted)
   // After the junk returns, which the review reads.
   const suspected = ofPresentTarget.filter((result) =>
-    suggestsFinding(result, result.finished_at + (result.clock_offset_ms ?? 0)),
+    suggestsWarning(result, result.finished_at + (result.clock_offset_ms ?? 0)),
   )
   await requestReviews(system, { ifOpen: ofPresentTarget.map(({ monitor_id }) => monitor_id), suspected })
   refused.push(...(await ingestRouteTests(context, probe, batch)))

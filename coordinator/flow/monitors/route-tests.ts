@@ -8,15 +8,14 @@
 import type { Logger } from '../../../common/log.ts'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
 import type { RouteTest } from '../../../common/wire/results.ts'
-import { suggestsFinding } from '../../core/findings/kinds.ts'
 import type { Refusal, ReportingProbe } from '../../core/fleet/admission.ts'
 import { admitRouteTest } from '../../core/fleet/admission.ts'
 import { type RouteFact, type RouteStatus, recordOf, statusOf } from '../../core/monitors/mail-routes.ts'
+import { suggestsWarning } from '../../core/warnings/kinds.ts'
 import { announce } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Database } from '../../store/db/database.ts'
-import { requestReviews } from '../../store/findings/reviews.ts'
 import { findGivenJobs } from '../../store/fleet/ingest.ts'
 import {
   insertRouteTests,
@@ -27,6 +26,7 @@ import {
   readRoutePasses,
   saveRoute,
 } from '../../store/monitors/mail-routes.ts'
+import { requestReviews } from '../../store/warnings/reviews.ts'
 
 type Change = { test: RouteTestRow; before: RouteStatus; after: RouteStatus }
 
@@ -46,7 +46,7 @@ export async function ingestRouteTests(
       changed.push(await review(sql, test))
     const suspected = [
       ...changed.filter(({ after }) => after === 'failing').map(({ test }) => test),
-      ...tests.filter((test) => suggestsFinding(test, test.started_at)),
+      ...tests.filter((test) => suggestsWarning(test, test.started_at)),
     ]
     await requestReviews(sql, { ifOpen: tests.map(({ monitor_id }) => monitor_id), suspected })
     return changed

@@ -19,7 +19,7 @@ import {
 import { reviewAfterEdit } from '../../store/alerts/reviews.ts'
 import { lockSchedules } from '../../store/alerts/schedules.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import { requestReviews } from '../../store/findings/reviews.ts'
+import { requestReviews } from '../../store/warnings/reviews.ts'
 import { withinLimits } from '../access/limits.ts'
 import { requireOwner } from '../access/team.ts'
 import { type Actor, audit, type ById, customerOf, readLocked, type Tx } from '../actor.ts'

@@ -1,6 +1,6 @@
 import type { PolicyStep } from '../../core/alerting/escalation.ts'
 import type { PolicyReach } from '../../core/alerts/email-only.ts'
-import type { WarningChannels } from '../../core/findings/notify.ts'
+import type { WarningChannels } from '../../core/warnings/notify.ts'
 import { ofListedOwner } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'

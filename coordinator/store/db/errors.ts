@@ -3,10 +3,10 @@ import { MailscoutError } from '../../../common/errors.ts'
 import type { DatabaseProblem } from '../../core/operations/self-monitoring.ts'
 
 export class WrongSessionError extends MailscoutError {
-  constructor(finding: string) {
+  constructor(warning: string) {
     super(
       'DATABASE_UNAVAILABLE',
-      `The database connection does not keep its own session (${finding}). ` +
+      `The database connection does not keep its own session (${warning}). ` +
         'This happens behind a pooler such as PgBouncer in transaction or statement mode. Mailscout needs ' +
         'the session for its role, its timeouts and LISTEN. Set pool_mode = session, or point DATABASE_URL ' +
         "directly at PostgreSQL (your provider's direct or session address).",

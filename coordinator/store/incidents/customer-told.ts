@@ -1,7 +1,7 @@
 /** What the customer or the team was told about a monitor, and when its all-clear may follow. */
 
 import type { OpenIncident } from '../../core/evaluation/evidence.ts'
-import { allClearMs, noticeWindowMs } from '../../core/evaluation/flapping.ts'
+import { allClearMs, notificationWindowMs } from '../../core/evaluation/flapping.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 
@@ -15,9 +15,9 @@ export const noticesOf = (sql: Sql, customerId: Part, monitorId: Part): Part => 
   from incidents n join pages p on p.incident_id = n.id
   where n.customer_id = ${customerId} and n.monitor_id = ${monitorId}
     and p.kind in ('down', 'resolved', 'past') and p.state not in ('cancelled', 'failed') and not n.closed
-    and (n.resolved_at is null or n.resolved_at > now() - ${noticeWindowMs} * interval '1 millisecond')
+    and (n.resolved_at is null or n.resolved_at > now() - ${notificationWindowMs} * interval '1 millisecond')
   group by p.incident_id, p.kind
-  having min(p.created_at) > now() - ${noticeWindowMs} * interval '1 millisecond'
+  having min(p.created_at) > now() - ${notificationWindowMs} * interval '1 millisecond'
   order by 1 desc))`
 
 type OfMonitor = { customer_id: string; monitor_id: string; incident_id: string | null }

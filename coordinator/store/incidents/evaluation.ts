@@ -7,9 +7,9 @@ import { lateNewsMs } from '../../core/evaluation/past-outage.ts'
 import { type Due, earliestDue } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
-import { requestReview } from '../findings/reviews.ts'
 import { overdueColumn, servicePort, settingColumns, targetDomain } from '../monitors/monitors.ts'
 import { endPending } from '../monitors/targets.ts'
+import { requestReview } from '../warnings/reviews.ts'
 
 export type ClaimedMonitor = {
   customer_id: string

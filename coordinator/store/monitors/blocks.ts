@@ -1,7 +1,7 @@
 /** Vantages that a target refuses by policy, with the words of its server: for findings and the metrics. */
 
 import type { MonitorState } from '../../core/evaluation/evidence.ts'
-import type { BlockedLocation } from '../../core/findings/kind.ts'
+import type { BlockedLocation } from '../../core/warnings/kind.ts'
 import type { Sql } from '../db/connection.ts'
 import { resultById } from '../history/result-rows.ts'
 

@@ -1,5 +1,5 @@
 /** Vantages whose returned mail is filed as junk, by monitor. */
-import type { JunkLocation } from '../../core/findings/kind.ts'
+import type { JunkLocation } from '../../core/warnings/kind.ts'
 import type { Sql } from '../db/connection.ts'
 import { newestResults } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'

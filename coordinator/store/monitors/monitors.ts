@@ -7,7 +7,6 @@ import { initialMonitorState, type Mode } from '../../core/evaluation/evaluate.t
 import type { OpenIncident } from '../../core/evaluation/evidence.ts'
 import type { FailureDomain } from '../../core/evaluation/failure-domain.ts'
 import type { TestFact } from '../../core/evaluation/verdict.ts'
-import type { Finding } from '../../core/findings/finding.ts'
 import type { OwnTest } from '../../core/fleet/probe-health.ts'
 import { healthOf } from '../../core/fleet/service-health.ts'
 import { type CountsByCustomer, countFor } from '../../core/fleet/system-counts.ts'
@@ -15,12 +14,12 @@ import type { CheckedRoute } from '../../core/monitors/mail-routes.ts'
 import type { Maintenance } from '../../core/monitors/maintenance.ts'
 import type { ReferenceSelfCheck } from '../../core/promise/promise.ts'
 import type { RelayLoad } from '../../core/quotas/relay-cap.ts'
+import type { Warning } from '../../core/warnings/warning.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import { databaseNowMs } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import { linkDomains, unlinkDomain } from '../domains/links.ts'
-import { closeFindings, observedFindings } from '../findings/findings.ts'
 import { type HealthRecord, readProbeRecords } from '../fleet/health-evidence.ts'
 import { isLost, relayOf } from '../fleet/probes.ts'
 import { listRelayLoads } from '../fleet/relay-caps.ts'
@@ -28,6 +27,7 @@ import { locationOf, newestResults } from '../history/result-rows.ts'
 import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
 import { type Recovery, readRecovery } from '../incidents/customer-told.ts'
 import { readUnanswered } from '../incidents/unanswered.ts'
+import { closeWarnings, observedWarnings } from '../warnings/warnings.ts'
 import { routesOfMonitors } from './mail-routes.ts'
 import { readMaintained, readMaintenanceOf } from './maintenance.ts'
 import { findWorstFirst, type MonitorFilter, matches, type WorstPlace } from './monitor-search.ts'
@@ -84,7 +84,7 @@ export type MonitorRow = MonitorSettings & {
   /** Its customer's, at each probe that has a relay. */
   relay_loads: RelayLoad[]
   /** The open ones that the latest tests show. */
-  findings: Finding[]
+  findings: Warning[]
   /** The ways to the target, where there are several. */
   routes: CheckedRoute[]
   /** Of its escalation policy, or else of the team's; null: it has neither. */
@@ -242,7 +242,7 @@ async function withLatestTests(sql: Sql, monitors: readonly BareMonitor[]): Prom
     .flatMap(({ id }) => byMonitor.get(id)?.filter(({ outcome }) => outcome === 'timeout') ?? [])
   const ignored = new Set(await readUnanswered(sql, lostAlone, []))
   const maintenanceOf = await readMaintenanceOf(sql, monitors)
-  const findings = await observedFindings(
+  const warnings = await observedWarnings(
     sql,
     monitors.map(({ id }) => id),
   )
@@ -264,7 +264,7 @@ async function withLatestTests(sql: Sql, monitors: readonly BareMonitor[]): Prom
     recovery: recoveries[index] ?? null,
     relay_loads: loads.filter(({ customer }) => customer.id === monitor.customer_id),
     maintenance: maintenanceOf(monitor),
-    findings: findings.get(monitor.id) ?? [],
+    findings: warnings.get(monitor.id) ?? [],
     routes: routes.get(monitor.id) ?? [],
     steps:
       steps.get(monitor.escalation_policy_id ?? '') ??
@@ -414,7 +414,7 @@ export async function replaceMonitor(
 export async function deleteMonitor(sql: Sql, customerId: string, id: string): Promise<void> {
   await deleteSurvey(sql, { customer_id: customerId, monitor_id: id })
   await unlinkDomain(sql, id)
-  await closeFindings(sql, { customer_id: customerId, monitor_id: id }, 'monitor_deleted')
+  await closeWarnings(sql, { customer_id: customerId, monitor_id: id }, 'monitor_deleted')
   // A report still covers its past, and needs to know its last pause and its first passed test.
   await endPause(sql, { customer_id: customerId, id })
   await sql`

@@ -4,7 +4,7 @@ import type { Span } from '../../core/time/spans.ts'
 import type { Sql } from '../db/connection.ts'
 import { eachMonitor } from '../db/listing.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
-import { closeFindings } from '../findings/findings.ts'
+import { closeWarnings } from '../warnings/warnings.ts'
 
 export type MonitorKey = { customer_id: string; id: string }
 export type Pause = { since_ms: number; by: string; with_customer: boolean }
@@ -20,7 +20,7 @@ export async function beginPause(
     update monitors set resume_at = ${untilMs}, assign_at = now(),
       pause = ${sql.json(pause)}::jsonb || coalesce(pause - 'by' - 'with_customer', '{}')
     where customer_id = ${customer_id} and id = ${id}`
-  await closeFindings(sql, { customer_id, monitor_id: id }, 'monitor_paused')
+  await closeWarnings(sql, { customer_id, monitor_id: id }, 'monitor_paused')
 }
 
 /** False if it was not paused. */

@@ -5,7 +5,7 @@
 
 import type { Sql } from '../db/connection.ts'
 import { eachMonitor } from '../db/listing.ts'
-import { closeFindings } from '../findings/findings.ts'
+import { closeWarnings } from '../warnings/warnings.ts'
 import { forgetJunk } from './junk-returns.ts'
 import { forgetRoutes } from './mail-routes.ts'
 import type { MonitorKey } from './pauses.ts'
@@ -22,7 +22,7 @@ export async function leaveTarget(sql: Sql, { customer_id, monitor_id }: Named):
   await sql`delete from overdues where ${ofMonitor}`
   await forgetRoutes(sql, { customer_id, monitor_id })
   await forgetJunk(sql, { customer_id, monitor_id })
-  await closeFindings(sql, { customer_id, monitor_id }, 'target_changed')
+  await closeWarnings(sql, { customer_id, monitor_id }, 'target_changed')
   await sql`
     insert into pending_spans (customer_id, monitor_id, start_at)
     select customer_id, monitor_id, now() from monitor_states

@@ -22,7 +22,6 @@ import type * as smsTests from '../../contract/alerts/sms-tests.ts'
 import type * as testMessages from '../../contract/alerts/test-messages.ts'
 import type * as domains from '../../contract/domains/domains.ts'
 import type { Node } from '../../contract/expectation.ts'
-import type * as findings from '../../contract/findings/findings.ts'
 import type * as mailAccount from '../../contract/fleet/mail-account.ts'
 import type * as probeRecords from '../../contract/fleet/probe-records.ts'
 import type * as probes from '../../contract/fleet/probes.ts'
@@ -39,6 +38,7 @@ import type * as windows from '../../contract/monitors/maintenance-windows.ts'
 import type * as monitors from '../../contract/monitors/monitors.ts'
 import type * as responder from '../../contract/monitors/responder.ts'
 import type * as status from '../../contract/status/status-pages.ts'
+import type * as warnings from '../../contract/warnings/warnings.ts'
 
 /** For members that the schema leaves open, or that the dashboard reads in another way. */
 type With<T, Members> = Omit<T, keyof Members> & Members
@@ -98,7 +98,7 @@ export type StatusPage = Static<typeof status.StatusPage>
 export type StatusUpdate = Static<typeof status.StatusUpdate>
 export type Branding = Static<typeof branding.Branding>
 
-export type Finding = Static<typeof findings.Finding>
+export type Warning = Static<typeof warnings.Warning>
 
 export type Domain = Static<typeof domains.Domain>
 export type DomainDetail = Static<typeof domains.DomainDetail>

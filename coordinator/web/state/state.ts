@@ -1,11 +1,11 @@
 /** What the dashboard knows, and what can happen to it. */
-import type { Counts, Finding, Incident, Monitor, Notification, Probe, Result } from '../api/resources.ts'
+import type { Counts, Incident, Monitor, Notification, Probe, Result, Warning } from '../api/resources.ts'
 
 export type StreamEvent =
   | { kind: 'result'; resource: Result }
   | { kind: 'monitor'; resource: Monitor }
   | { kind: 'incident'; resource: Incident }
-  | { kind: 'finding'; resource: Finding }
+  | { kind: 'finding'; resource: Warning }
   | { kind: 'page'; resource: Notification }
   | { kind: 'probe'; resource: Probe }
 
@@ -47,7 +47,7 @@ export type State = {
   /** More incidents are open than are loaded. */
   moreOpen: boolean
   /** Warnings that have changed since the last complete load. Views load the others themselves. */
-  findings: ReadonlyMap<string, Finding>
+  findings: ReadonlyMap<string, Warning>
   pages: ReadonlyMap<string, Notification>
   probes: ReadonlyMap<string, Probe> | null
   /** Results by monitor, oldest first; only for monitors that a view asked for. */

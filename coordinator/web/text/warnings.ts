@@ -1,7 +1,7 @@
 /** What the dashboard calls the kinds of warning, the reasons for closing one, and the ways to send it. */
-import type { EscalationPolicy, Finding } from '../api/resources.ts'
+import type { EscalationPolicy, Warning } from '../api/resources.ts'
 
-export const warningKinds: Record<Finding['kind'], string> = {
+export const warningKinds: Record<Warning['kind'], string> = {
   certificate_expires: 'Certificate expiry',
   near_limit: 'Mailbox near a limit',
   oauth_rejected: 'OAuth credentials rejected',
@@ -20,7 +20,7 @@ export const warningKinds: Record<Finding['kind'], string> = {
   outgoing_tls: 'Mail sent without TLS',
 }
 
-export const closedBecause: Record<NonNullable<Finding['close_reason']>, string> = {
+export const closedBecause: Record<NonNullable<Warning['close_reason']>, string> = {
   cleared: 'cleared',
   unobserved: 'closed after a week without evidence',
   monitor_paused: 'closed when the monitor was paused',

@@ -5,9 +5,9 @@ import { CustomerFilter } from '../parts/filters.tsx'
 import { Page } from '../parts/page.tsx'
 import { Empty, Failure, Loaded } from '../parts/panel.tsx'
 import { optionsFrom, Select } from '../parts/select.tsx'
-import { useFindings } from '../state/findings.ts'
 import { useCustomers } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
+import { useWarnings } from '../state/warnings.ts'
 import { warningKinds } from '../text/warnings.ts'
 import { WarningRow } from './warning-row.tsx'
 
@@ -37,14 +37,14 @@ export function WarningList() {
         ))}
       </div>
       <div class="panel">
-        <Loaded of={useFindings(filter, count)} what="the warnings">
+        <Loaded of={useWarnings(filter, count)} what="the warnings">
           {({ items, complete }) => (
             <>
               <h2 class="hidden">Results</h2>
               {items.length === 0 && complete && <Empty title="No warnings found." />}
               <ul class="warning-rows">
-                {items.map((finding) => (
-                  <WarningRow key={finding.id} finding={finding} named />
+                {items.map((warning) => (
+                  <WarningRow key={warning.id} finding={warning} named />
                 ))}
               </ul>
               {!complete && (
@@ -61,13 +61,13 @@ export function WarningList() {
 }
 
 export function MonitorWarnings({ monitor }: { monitor: Monitor }) {
-  const [loading, reload] = useFindings({ monitor_id: monitor.id, state: 'open' }, atOnce)
+  const [loading, reload] = useWarnings({ monitor_id: monitor.id, state: 'open' }, atOnce)
   if (loading.state === 'failed') return <Failure sentence={loading.sentence} onRetry={reload} />
   if (loading.state === 'loading' || loading.value.items.length === 0) return null
   return (
     <ul class="monitor-warnings" aria-label="Warnings">
-      {loading.value.items.map((finding) => (
-        <WarningRow key={finding.id} finding={finding} />
+      {loading.value.items.map((warning) => (
+        <WarningRow key={warning.id} finding={warning} />
       ))}
     </ul>
   )

@@ -1,6 +1,6 @@
 /** One warning, with the buttons that acknowledge or mute it. */
 import { asSentence } from '../api/problem.ts'
-import type { Finding } from '../api/resources.ts'
+import type { Warning } from '../api/resources.ts'
 import { browser } from '../browser.ts'
 import { monitorHref } from '../links.ts'
 import { StateShape } from '../parts/mark.tsx'
@@ -11,13 +11,13 @@ import { showsCustomers } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 import { closedBecause, warningKinds } from '../text/warnings.ts'
 
-function toneOf({ state, muted, urgency }: Finding) {
+function toneOf({ state, muted, urgency }: Warning) {
   if (state === 'closed' || muted) return 'idle'
   return urgency === 'highest' ? 'bad' : 'warn'
 }
 
 /** `named`: with the name of its monitor. */
-export function WarningRow({ finding, named = false }: { finding: Finding; named?: boolean }) {
+export function WarningRow({ finding, named = false }: { finding: Warning; named?: boolean }) {
   const session = useSession()
   return (
     <li class={`warning-row tone-${toneOf(finding)}`}>
@@ -37,7 +37,7 @@ export function WarningRow({ finding, named = false }: { finding: Finding; named
   )
 }
 
-function History({ finding }: { finding: Finding }) {
+function History({ finding }: { finding: Warning }) {
   const { kind, since, flapping, unobserved_since, close_reason, closed_at, muted_by } = finding
   return (
     <p class="quiet small">
@@ -62,7 +62,7 @@ function History({ finding }: { finding: Finding }) {
   )
 }
 
-function Actions({ finding }: { finding: Finding }) {
+function Actions({ finding }: { finding: Warning }) {
   if (!useSession().mayAct || finding.state === 'closed') return null
   return (
     <div class="warning-actions">
@@ -79,7 +79,7 @@ function Actions({ finding }: { finding: Finding }) {
 function ActionButton({ id, verb, label }: { id: string; verb: string; label: string }) {
   const { api, dispatch } = useSession()
   const [doing, act] = useAction(async () => {
-    const resource = await api.post<Finding>(`/findings/${id}/${verb}`)
+    const resource = await api.post<Warning>(`/findings/${id}/${verb}`)
     dispatch({ type: 'events', events: [{ kind: 'finding', resource }], nowMs: browser.wallMs() })
   })
   return (

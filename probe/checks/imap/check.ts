@@ -4,7 +4,7 @@ import { internalDateMs } from '../../../common/imap/reply.ts'
 import { ImapSession } from '../../../common/imap/session.ts'
 import type { TargetOf } from '../../../common/wire/assignment.ts'
 import { atService, type Check } from '../check.ts'
-import type { Measures } from '../findings.ts'
+import type { Measures } from '../limits.ts'
 
 export const checkImap: Check<'imap'> = (target, options) =>
   atService(target, options, async (talkOptions) => {

@@ -1,7 +1,7 @@
 /** What the newest results say of certificates and of full mailboxes, as the API shows it with a monitor. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { dayMs } from '../../../common/durations.ts'
-import type { Finding, ResultDetail } from '../../../common/wire/results.ts'
+import type { LimitExcess, ResultDetail } from '../../../common/wire/results.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
 
@@ -61,7 +61,7 @@ test('a certificate by which the test fails is no notice', async () => {
 
 test('a mailbox that fills is a notice by the newest test that could look into it', async () => {
   const monitor = await watch()
-  const full = (value: number): Finding => ({ what: 'quota_percent', value, limit: 80, level: 'warn' })
+  const full = (value: number): LimitExcess => ({ what: 'quota_percent', value, limit: 80, level: 'warn' })
   await monitor.report('eu', [{ outcome: 'ok', agoS: 100, detail: { ...server, findings: [full(81)] } }])
   await monitor.report('us', [{ outcome: 'ok', agoS: 90, detail: { ...server, findings: [full(83)] } }])
   await monitor.report('ap', [{ outcome: 'unreachable', agoS: 50, detail: server }])

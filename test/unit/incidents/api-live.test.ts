@@ -2,9 +2,9 @@
 import { beforeEach, expect, test } from 'vitest'
 import { silentLogger } from '../../../common/log.ts'
 import {
+  type LiveEvent,
   type LiveHub,
   type LiveReader,
-  type Notice,
   startLive,
 } from '../../../coordinator/api/incidents/live.ts'
 import type { Database } from '../../../coordinator/store/db/database.ts'
@@ -62,7 +62,7 @@ function join(whose: string | null) {
   return { stream, leave: hub.join(whose, stream) }
 }
 
-const notice = (kind: Notice['kind'], customer_id: string | null, id: string) =>
+const notice = (kind: LiveEvent['kind'], customer_id: string | null, id: string) =>
   tell(JSON.stringify({ kind, customer_id, id }))
 
 test('a burst about one thing is read once and told once', async () => {

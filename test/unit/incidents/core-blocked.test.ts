@@ -1,7 +1,7 @@
 /** Which notices stand after tests that were refused by policy. */
 import { describe, expect, test } from 'vitest'
 import type { Outcome } from '../../../common/wire/results.ts'
-import { blockedNotice, findBlocked } from '../../../coordinator/core/evaluation/blocked.ts'
+import { blockedNotification, findBlocked } from '../../../coordinator/core/evaluation/blocked.ts'
 import type { Evidence, LocationEvidence } from '../../../coordinator/core/evaluation/evidence.ts'
 
 /** Newest first; each was sent at the second of its place, counted from the oldest. */
@@ -67,7 +67,7 @@ describe('a vantage', () => {
 })
 
 test('a notice does without what is not known', () => {
-  expect(blockedNotice({ region: 'eu', sender: null, server: null, words: null })).toBe(
+  expect(blockedNotification({ region: 'eu', sender: null, server: null, words: null })).toBe(
     'the mail server rejects our probe in eu by policy. These tests count only if all locations are rejected: allowlist our probe and the IP address in the SMTP response',
   )
 })

@@ -6,19 +6,19 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import { uuidv7 } from '../../../common/runtime.ts'
-import type { Finding } from '../../core/findings/finding.ts'
-import { reconcile, reviewTimes } from '../../core/findings/reconcile.ts'
+import { reconcile, reviewTimes } from '../../core/warnings/reconcile.ts'
+import type { Warning } from '../../core/warnings/warning.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { isConnectionError, isLostRace } from '../../store/db/errors.ts'
 import type { Turns } from '../../store/db/turns.ts'
-import { loadReviewedMonitors, type ReviewedMonitor } from '../../store/findings/evidence.ts'
-import { announceFindings, findingsToReview, saveFinding } from '../../store/findings/findings.ts'
+import { loadReviewedMonitors, type ReviewedMonitor } from '../../store/warnings/evidence.ts'
 import {
   claimDueReviews,
   type OfMonitor,
   postponeReviews,
   scheduleReviews,
-} from '../../store/findings/reviews.ts'
+} from '../../store/warnings/reviews.ts'
+import { announceWarnings, saveWarning, warningsToReview } from '../../store/warnings/warnings.ts'
 import type { DatabaseContext } from '../context.ts'
 import { notifyOf } from './notify.ts'
 
@@ -27,7 +27,7 @@ const reviewsAtOnce = 100
 const pauseAfterErrorMsMax = 60_000
 
 /** Reviews the next due monitors; true if more may be waiting. */
-export async function reviewFindingsNext(context: DatabaseContext, turns?: Turns): Promise<boolean> {
+export async function reviewWarningsNext(context: DatabaseContext, turns?: Turns): Promise<boolean> {
   const { system } = context.database
   let claimed: OfMonitor[] = []
   try {
@@ -46,7 +46,7 @@ export async function reviewFindingsNext(context: DatabaseContext, turns?: Turns
 
 async function reviewAll(context: DatabaseContext, sql: Sql, due: readonly OfMonitor[]): Promise<void> {
   const ids = [...new Set(due.map(({ monitor_id }) => monitor_id))]
-  const [monitors, known] = await Promise.all([loadReviewedMonitors(sql, ids), findingsToReview(sql, ids)])
+  const [monitors, known] = await Promise.all([loadReviewedMonitors(sql, ids), warningsToReview(sql, ids)])
   const reviewed = []
   for (const monitor of monitors)
     reviewed.push(await review(context, sql, monitor, known.get(monitor.monitor_id) ?? []))
@@ -54,29 +54,29 @@ async function reviewAll(context: DatabaseContext, sql: Sql, due: readonly OfMon
     sql,
     reviewed.flatMap(({ next }) => next),
   )
-  await announceFindings(
+  await announceWarnings(
     sql,
     reviewed.flatMap(({ changed }) => changed),
   )
 }
 
-async function review(context: DatabaseContext, sql: Sql, monitor: ReviewedMonitor, known: Finding[]) {
+async function review(context: DatabaseContext, sql: Sql, monitor: ReviewedMonitor, known: Warning[]) {
   const { customer_id, monitor_id, evidence } = monitor
-  const findings = evidence === null ? known : reconcile(known, evidence, () => uuidv7(context.runtime))
-  const times = evidence === null ? [] : reviewTimes(findings, evidence)
+  const warnings = evidence === null ? known : reconcile(known, evidence, () => uuidv7(context.runtime))
+  const times = evidence === null ? [] : reviewTimes(warnings, evidence)
   const changed = []
-  for (const reconciled of findings) {
+  for (const reconciled of warnings) {
     const { wait_ms, ...sent } = await notifyOf(context, sql, monitor, reconciled)
     if (wait_ms !== undefined) times.push(wait_ms)
-    const finding = { ...reconciled, ...sent }
-    const before = known.find(({ id }) => id === finding.id)
-    if (isDeepStrictEqual(before, finding)) continue
-    await saveFinding(sql, { ...finding, customer_id, monitor_id })
-    changed.push({ customer_id, monitor_id, id: finding.id })
-    if (before?.closed_ms !== finding.closed_ms)
+    const warning = { ...reconciled, ...sent }
+    const before = known.find(({ id }) => id === warning.id)
+    if (isDeepStrictEqual(before, warning)) continue
+    await saveWarning(sql, { ...warning, customer_id, monitor_id })
+    changed.push({ customer_id, monitor_id, id: warning.id })
+    if (before?.closed_ms !== warning.closed_ms)
       context.logger.info(
-        { monitor: monitor_id, finding: finding.id, kind: finding.kind },
-        finding.closed_ms === null ? 'a warning opened' : 'a warning closed',
+        { monitor: monitor_id, finding: warning.id, kind: warning.kind },
+        warning.closed_ms === null ? 'a warning opened' : 'a warning closed',
       )
   }
   return {

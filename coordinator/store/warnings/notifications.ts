@@ -4,37 +4,37 @@ import type { Destination } from '../../core/alerting/inputs.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import { disabledReason } from '../alerts/destinations.ts'
 import type { Sql } from '../db/connection.ts'
-import type { StoredFinding } from './findings.ts'
+import type { StoredWarning } from './warnings.ts'
 
-type OfFinding = Pick<StoredFinding, 'customer_id' | 'id'>
+type OfWarning = Pick<StoredWarning, 'customer_id' | 'id'>
 
 /** The opening has arrived, may have arrived, or is still on its way. */
-const openings = (sql: Sql, { id }: OfFinding) => sql`
+const openings = (sql: Sql, { id }: OfWarning) => sql`
   pages where finding_id = ${id} and kind = 'warning'
     and (state not in ('failed', 'cancelled') or doubts > 0)`
 
 /** The contact methods that got the opening, if they still exist and work. */
-export const readWarned = (sql: Sql, finding: OfFinding) =>
+export const readWarned = (sql: Sql, warning: OfWarning) =>
   sql<(Destination & { owner_id: string })[]>`
     select m.customer_id as owner_id, m.id as recipient, m.id as contact_method_id, m.kind as channel,
       m.address
     from contact_methods m
     where ${disabledReason(sql, 'm')} is null and (m.customer_id, m.id, m.address) in (
-      select customer_id, contact_method_id, address from ${openings(sql, finding)})
+      select customer_id, contact_method_id, address from ${openings(sql, warning)})
     order by m.id`
 
 /** Cancels what is still queued. Returns true if somebody got the opening all the same. */
-export async function cancelNotifications(sql: Sql, finding: OfFinding): Promise<boolean> {
+export async function cancelNotifications(sql: Sql, warning: OfWarning): Promise<boolean> {
   await sql`
     update pages set state = 'cancelled'
-    where finding_id = ${finding.id} and state = 'pending'`
-  return (await sql`select from ${openings(sql, finding)} limit 1`).length > 0
+    where finding_id = ${warning.id} and state = 'pending'`
+  return (await sql`select from ${openings(sql, warning)} limit 1`).length > 0
 }
 
 /** True if the same condition was sent for another monitor of this policy, and has not been cleared there. */
 export async function isSentForOtherMonitor(
   sql: Sql,
-  { customer_id, monitor_id, kind, key }: StoredFinding,
+  { customer_id, monitor_id, kind, key }: StoredWarning,
   policyId: string,
 ): Promise<boolean> {
   const rows = await sql`

@@ -20,11 +20,11 @@ const kinds = {
   ...deliverabilityKinds,
 }
 
-export type FindingKind = keyof typeof kinds
-export const findingKinds = Object.keys(kinds) as FindingKind[]
+export type WarningKind = keyof typeof kinds
+export const warningKinds = Object.keys(kinds) as WarningKind[]
 
 /** The facts of a finding are only ever handed back to the kind that made them. */
-export const kindOf = (name: FindingKind): Kind<object> => kinds[name]
+export const kindOf = (name: WarningKind): Kind<object> => kinds[name]
 
-export const suggestsFinding = (test: TestOutcome, nowMs: number): boolean =>
-  findingKinds.some((name) => kindOf(name).isSuggestedBy?.(test, nowMs))
+export const suggestsWarning = (test: TestOutcome, nowMs: number): boolean =>
+  warningKinds.some((name) => kindOf(name).isSuggestedBy?.(test, nowMs))

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest'
 import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
-import type { Finding as Reading } from '../../../common/wire/results.ts'
-import { type Finding, noticesOf, textOf } from '../../../coordinator/core/findings/finding.ts'
-import type { FindingEvidence } from '../../../coordinator/core/findings/kind.ts'
-import { reconcile, reviewTimes } from '../../../coordinator/core/findings/reconcile.ts'
+import type { LimitExcess as Reading } from '../../../common/wire/results.ts'
 import type { SeenCertificate } from '../../../coordinator/core/monitors/certificates.ts'
 import type { CheckedRoute } from '../../../coordinator/core/monitors/mail-routes.ts'
+import type { WarningEvidence } from '../../../coordinator/core/warnings/kind.ts'
+import { reconcile, reviewTimes } from '../../../coordinator/core/warnings/reconcile.ts'
+import { noticesOf, textOf, type Warning } from '../../../coordinator/core/warnings/warning.ts'
 
-type Seen = Partial<FindingEvidence>
+type Seen = Partial<WarningEvidence>
 const startMs = Date.parse('2026-11-23T12:00:00Z')
 const eu = { probe_id: 'p', region: 'eu' }
 const nothing = {
@@ -19,15 +19,15 @@ const nothing = {
   domain: null,
   mail_arrives: true,
 }
-const at = (afterMs: number, seen: Seen): FindingEvidence => ({
+const at = (afterMs: number, seen: Seen): WarningEvidence => ({
   ...nothing,
   now_ms: startMs + afterMs,
   ...seen,
 })
 
-function after(steps: [number, Seen][], known: Finding[] = []): Finding[] {
+function after(steps: [number, Seen][], known: Warning[] = []): Warning[] {
   return steps.reduce(
-    (findings, [afterMs, seen]) => reconcile(findings, at(afterMs, seen), () => `id ${findings.length}`),
+    (warnings, [afterMs, seen]) => reconcile(warnings, at(afterMs, seen), () => `id ${warnings.length}`),
     known,
   )
 }
@@ -89,22 +89,22 @@ test('a finding that no test can check is closed after a week', () => {
 
 test('one certificate on two servers is one finding, with a notice for each', () => {
   const evidence = at(0, { certificates: [certificate({ host: 'mx2.example' }), certificate()] })
-  const findings = after([[0, evidence]])
-  expect(findings.map((finding) => textOf(finding, evidence))).toEqual([
+  const warnings = after([[0, evidence]])
+  expect(warnings.map((warning) => textOf(warning, evidence))).toEqual([
     expect.stringMatching(/of mx1.example .* in 10 days.* Also affected: mx2.example on port 25$/),
   ])
-  expect(findings.flatMap((finding) => noticesOf(finding, evidence))).toHaveLength(2)
+  expect(warnings.flatMap((warning) => noticesOf(warning, evidence))).toHaveLength(2)
 })
 
 test('a certificate opens its finding and raises the urgency on time, without new results', () => {
   const seen = { certificates: [certificate({ valid_until: startMs + 22 * dayMs })] }
   const changes: [number, string | undefined][] = []
-  let findings: Finding[] = []
+  let warnings: Warning[] = []
   for (let afterMs = 0; afterMs < 22 * dayMs; ) {
-    findings = after([[afterMs, seen]], findings)
-    const urgency = findings[0]?.urgency
+    warnings = after([[afterMs, seen]], warnings)
+    const urgency = warnings[0]?.urgency
     if (urgency !== changes.at(-1)?.[1]) changes.push([afterMs / dayMs, urgency])
-    afterMs = Math.min(...reviewTimes(findings, at(afterMs, seen))) - startMs
+    afterMs = Math.min(...reviewTimes(warnings, at(afterMs, seen))) - startMs
   }
   expect(changes).toEqual([
     [1, 'normal'],

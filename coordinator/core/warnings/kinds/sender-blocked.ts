@@ -1,5 +1,5 @@
 /** The mail server rejects the address of one or more probes by policy. */
-import { blockedNotice } from '../../evaluation/blocked.ts'
+import { blockedNotification } from '../../evaluation/blocked.ts'
 import { acrossLocations, type BlockedLocation, type Kind, withOthers } from '../kind.ts'
 
 export const senderBlocked: Kind<{ locations: BlockedLocation[] }> = {
@@ -8,8 +8,9 @@ export const senderBlocked: Kind<{ locations: BlockedLocation[] }> = {
   isOver: () => true,
   describe: ({ locations }) =>
     withOthers(
-      locations.map(blockedNotice),
+      locations.map(blockedNotification),
       locations.map(({ region }) => region),
     ),
-  notices: ({ locations }) => locations.map((location) => ({ ...location, text: blockedNotice(location) })),
+  notices: ({ locations }) =>
+    locations.map((location) => ({ ...location, text: blockedNotification(location) })),
 }

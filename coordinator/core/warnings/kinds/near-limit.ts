@@ -1,11 +1,11 @@
 /** A mailbox has reached a `warn` threshold. */
-import type { Finding as Reading } from '../../../../common/wire/results.ts'
+import type { LimitExcess as Reading } from '../../../../common/wire/results.ts'
 import { isPass } from '../../evaluation/verdict.ts'
 import { limitNotice } from '../../monitors/mailbox-limits.ts'
-import type { FindingEvidence, Kind, Location } from '../kind.ts'
+import type { Kind, Location, WarningEvidence } from '../kind.ts'
 
 /** All locations look into the same mailbox, so the latest test that could do so speaks for them. */
-const latestLook = ({ tests }: FindingEvidence) =>
+const latestLook = ({ tests }: WarningEvidence) =>
   tests
     .filter(({ outcome }) => isPass(outcome) || outcome === 'over_limit')
     .toSorted((a, b) => b.finished_ms - a.finished_ms)[0]

@@ -1,14 +1,14 @@
 /** Findings as the API and the event stream show them. */
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import type { Finding as Shown } from '../../contract/findings/findings.ts'
 import type { Notice } from '../../contract/monitors/monitor-warnings.ts'
-import { type Finding, noticesOf, textOf } from '../../core/findings/finding.ts'
-import { isMailArriving, type Situation } from '../../core/findings/kind.ts'
-import type { FindingRow } from '../../store/findings/findings.ts'
+import type { Warning as Shown } from '../../contract/warnings/warnings.ts'
+import { isMailArriving, type Situation } from '../../core/warnings/kind.ts'
+import { noticesOf, textOf, type Warning } from '../../core/warnings/warning.ts'
+import type { WarningRow } from '../../store/warnings/warnings.ts'
 import { isoOrNull } from '../views.ts'
 
-export function showFinding(row: FindingRow): Static<typeof Shown> {
+export function showWarning(row: WarningRow): Static<typeof Shown> {
   const situation = { now_ms: row.now_ms, mail_arrives: isMailArriving(row.decision) }
   return {
     id: row.id,
@@ -37,10 +37,10 @@ export function showFinding(row: FindingRow): Static<typeof Shown> {
 }
 
 /** The finding as entries of its monitor's `notices`. */
-export const showNotices = (finding: Finding, situation: Situation): Static<typeof Notice>[] =>
-  noticesOf(finding, situation).map(({ probe_id, region, since_ms = finding.since_ms, text }) => ({
-    kind: finding.kind,
-    urgency: finding.urgency,
+export const showNotices = (warning: Warning, situation: Situation): Static<typeof Notice>[] =>
+  noticesOf(warning, situation).map(({ probe_id, region, since_ms = warning.since_ms, text }) => ({
+    kind: warning.kind,
+    urgency: warning.urgency,
     probe_id,
     region,
     since: isoTime(since_ms),

@@ -2,10 +2,10 @@
 import { readFile } from 'node:fs/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { dayMs } from '../../../common/durations.ts'
-import { reviewFindingsNext } from '../../../coordinator/flow/findings/review.ts'
+import { reviewWarningsNext } from '../../../coordinator/flow/warnings/review.ts'
 import { tidyUp } from '../../../coordinator/store/db/housekeeping.ts'
 import { Turns } from '../../../coordinator/store/db/turns.ts'
-import { claimDueReviews } from '../../../coordinator/store/findings/reviews.ts'
+import { claimDueReviews } from '../../../coordinator/store/warnings/reviews.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/api.ts'
 import { server, watchService, withCertificate, withQuota } from '../../support/findings.ts'
 import { WatchedMonitor } from '../../support/watched-monitor.ts'
@@ -105,7 +105,7 @@ describe('the review', () => {
     await monitor.sql.begin(async (sql) => {
       expect(await claimDueReviews(sql, 100)).toMatchObject([{ monitor_id: monitor.id }])
       await report(withQuota(82))
-      await reviewFindingsNext(monitor.context)
+      await reviewWarningsNext(monitor.context)
       expect(await findings()).toEqual([])
     })
     await monitor.reviewFindings()
@@ -127,7 +127,7 @@ describe('the review', () => {
     await report(withQuota(81))
     const [before] = await reviewsOf(monitor)
     await api.admin`alter table findings add constraint broken check (false) not valid`
-    await expect(reviewFindingsNext(monitor.context)).rejects.toThrow('broken')
+    await expect(reviewWarningsNext(monitor.context)).rejects.toThrow('broken')
     await api.admin`alter table findings drop constraint broken`
     const [after] = await reviewsOf(monitor)
     expect(after).toBeGreaterThan(before)

@@ -1,10 +1,10 @@
-import { Finding, FindingsQuery } from '../../contract/findings/findings.ts'
 import { query } from '../../contract/schemas.ts'
-import { acknowledgeFinding, muteOrUnmuteFinding } from '../../manage/findings/findings.ts'
-import { findFinding, listFindings } from '../../store/findings/findings.ts'
+import { Warning, WarningsQuery } from '../../contract/warnings/warnings.ts'
+import { acknowledgeWarning, muteOrUnmuteWarning } from '../../manage/warnings/warnings.ts'
+import { findWarning, listWarnings } from '../../store/warnings/warnings.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'
-import { showFinding } from './finding-view.ts'
+import { showWarning } from './warning-view.ts'
 
 const verbs = [
   {
@@ -15,15 +15,15 @@ const verbs = [
   { verb: 'unmute', summary: 'Unmute a warning', description: 'If it was never sent, it is sent now.' },
 ] as const
 
-export function registerFindings(app: ApiServer, context: ApiContext): void {
+export function registerWarnings(app: ApiServer, context: ApiContext): void {
   const routes = resourceRoutes(app, context, {
     path: 'findings',
     name: 'warning',
-    Shown: Finding,
-    view: () => showFinding,
+    Shown: Warning,
+    view: () => showWarning,
   })
-  routes.list({ summary: 'List warnings', querystring: FindingsQuery }, listFindings)
-  routes.show({ summary: 'Show a warning' }, findFinding)
+  routes.list({ summary: 'List warnings', querystring: WarningsQuery }, listWarnings)
+  routes.show({ summary: 'Show a warning' }, findWarning)
   routes.change(
     {
       verb: 'acknowledge',
@@ -31,10 +31,10 @@ export function registerFindings(app: ApiServer, context: ApiContext): void {
       description: 'Stops its escalation. Whoever was notified still hears when it clears.',
       body: query({}),
     },
-    acknowledgeFinding,
+    acknowledgeWarning,
   )
   for (const operation of verbs)
     routes.change({ ...operation, body: query({}) }, (tx, actor, { id }) =>
-      muteOrUnmuteFinding(tx, actor, { id, verb: operation.verb }),
+      muteOrUnmuteWarning(tx, actor, { id, verb: operation.verb }),
     )
 }

@@ -13,7 +13,7 @@ beforeAll(async () => {
 afterAll(() => api?.stop())
 
 const both = ['eu', 'us']
-const kinds = (findings: Json[]) => findings.map(({ kind }) => kind)
+const kinds = (warnings: Json[]) => warnings.map(({ kind }) => kind)
 
 test('a broken record and the messages that fail because of it are one warning, and no outage', async () => {
   const { monitor, report, sample, findings, show } = await checkedDomain(api)

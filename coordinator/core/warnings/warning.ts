@@ -1,6 +1,6 @@
 /** A finding is a stored condition that needs attention but is no outage. Users know it as a warning. */
 import type { Condition, LocalNotice, Situation } from './kind.ts'
-import { type FindingKind, kindOf } from './kinds.ts'
+import { kindOf, type WarningKind } from './kinds.ts'
 
 export const closeReasons = [
   'cleared',
@@ -11,9 +11,9 @@ export const closeReasons = [
 ] as const
 export type CloseReason = (typeof closeReasons)[number]
 
-export type Finding = Condition<object> & {
+export type Warning = Condition<object> & {
   id: string
-  kind: FindingKind
+  kind: WarningKind
   opened_ms: number
   /** Since then the tests have shown neither the condition nor its end. */
   unobserved_since_ms: number | null
@@ -32,9 +32,9 @@ export type Finding = Condition<object> & {
 }
 
 /** A closed finding reads as it did when it closed. */
-export const textOf = ({ kind, facts, closed_ms }: Finding, situation: Situation): string =>
+export const textOf = ({ kind, facts, closed_ms }: Warning, situation: Situation): string =>
   kindOf(kind).describe(facts, closed_ms === null ? situation : { now_ms: closed_ms, mail_arrives: false })
 
 /** One for each location or server that shows the condition. */
-export const noticesOf = ({ kind, facts }: Finding, situation: Situation): LocalNotice[] =>
+export const noticesOf = ({ kind, facts }: Warning, situation: Situation): LocalNotice[] =>
   kindOf(kind).notices?.(facts, situation) ?? []

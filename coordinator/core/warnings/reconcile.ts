@@ -1,8 +1,8 @@
 /** Brings the findings of one monitor in line with its evidence. */
 import { dayMs, hourMs } from '../../../common/durations.ts'
-import type { Finding } from './finding.ts'
-import type { Condition, FindingEvidence } from './kind.ts'
-import { type FindingKind, findingKinds, kindOf } from './kinds.ts'
+import type { Condition, WarningEvidence } from './kind.ts'
+import { kindOf, type WarningKind, warningKinds } from './kinds.ts'
+import type { Warning } from './warning.ts'
 
 /** A condition that returns within this time is flapping. It must then stay away this long to be over. */
 export const flappingMs = 6 * hourMs
@@ -13,26 +13,26 @@ const openReviewMs = hourMs
 
 /** `known`: the open and the recently closed findings, oldest first. Returns them and any new ones. */
 export function reconcile(
-  known: readonly Finding[],
-  evidence: FindingEvidence,
+  known: readonly Warning[],
+  evidence: WarningEvidence,
   newId: () => string,
-): Finding[] {
-  const observed = findingKinds.flatMap((kind) =>
+): Warning[] {
+  const observed = warningKinds.flatMap((kind) =>
     kindOf(kind)
       .observe(evidence)
       .map((condition) => {
-        const last = known.findLast((finding) => finding.kind === kind && finding.key === condition.key)
+        const last = known.findLast((warning) => warning.kind === kind && warning.key === condition.key)
         return continued(last, condition, evidence.now_ms) ?? opened(kind, condition, last, evidence, newId())
       }),
   )
   // A probe's report could name one condition twice.
   const distinct = [...new Map(observed.map((one) => [`${one.kind} ${one.key}`, one])).values()]
-  const others = known.filter(({ id }) => !distinct.some((finding) => finding.id === id))
-  return [...others.map((finding) => notObserved(finding, evidence)), ...distinct]
+  const others = known.filter(({ id }) => !distinct.some((warning) => warning.id === id))
+  return [...others.map((warning) => notObserved(warning, evidence)), ...distinct]
 }
 
 /** Null if the condition needs a new finding. */
-function continued(last: Finding | undefined, condition: Condition<object>, nowMs: number): Finding | null {
+function continued(last: Warning | undefined, condition: Condition<object>, nowMs: number): Warning | null {
   if (last === undefined) return null
   const current = { ...last, ...condition, unobserved_since_ms: null }
   if (last.closed_ms === null) return { ...current, since_ms: last.since_ms }
@@ -41,12 +41,12 @@ function continued(last: Finding | undefined, condition: Condition<object>, nowM
 }
 
 function opened(
-  kind: FindingKind,
+  kind: WarningKind,
   condition: Condition<object>,
-  last: Finding | undefined,
-  { now_ms }: FindingEvidence,
+  last: Warning | undefined,
+  { now_ms }: WarningEvidence,
   id: string,
-): Finding {
+): Warning {
   const isBack = last !== undefined && last.close_reason !== 'target_changed' && closedRecently(last, now_ms)
   return {
     ...condition,
@@ -66,23 +66,23 @@ function opened(
   }
 }
 
-const closedRecently = ({ closed_ms }: Finding, nowMs: number): boolean =>
+const closedRecently = ({ closed_ms }: Warning, nowMs: number): boolean =>
   closed_ms !== null && nowMs - closed_ms < flappingMs
 
-function notObserved(finding: Finding, evidence: FindingEvidence): Finding {
-  if (finding.closed_ms !== null) return finding
+function notObserved(warning: Warning, evidence: WarningEvidence): Warning {
+  if (warning.closed_ms !== null) return warning
   const { now_ms } = evidence
-  if (kindOf(finding.kind).isOver(finding.facts, evidence))
-    return { ...finding, closed_ms: now_ms, close_reason: 'cleared' }
-  const unobserved_since_ms = finding.unobserved_since_ms ?? now_ms
+  if (kindOf(warning.kind).isOver(warning.facts, evidence))
+    return { ...warning, closed_ms: now_ms, close_reason: 'cleared' }
+  const unobserved_since_ms = warning.unobserved_since_ms ?? now_ms
   return now_ms - unobserved_since_ms < unobservedMsMax
-    ? { ...finding, unobserved_since_ms }
-    : { ...finding, closed_ms: now_ms, close_reason: 'unobserved' }
+    ? { ...warning, unobserved_since_ms }
+    : { ...warning, closed_ms: now_ms, close_reason: 'unobserved' }
 }
 
 /** The times at which the monitor must be reviewed again even if no result arrives. */
-export function reviewTimes(findings: readonly Finding[], evidence: FindingEvidence): number[] {
-  const changes = findingKinds.flatMap((kind) => kindOf(kind).changesAt?.(evidence) ?? [])
-  const regular = findings.some(({ closed_ms }) => closed_ms === null) ? [evidence.now_ms + openReviewMs] : []
+export function reviewTimes(warnings: readonly Warning[], evidence: WarningEvidence): number[] {
+  const changes = warningKinds.flatMap((kind) => kindOf(kind).changesAt?.(evidence) ?? [])
+  const regular = warnings.some(({ closed_ms }) => closed_ms === null) ? [evidence.now_ms + openReviewMs] : []
   return [...changes, ...regular].filter((ms) => ms > evidence.now_ms)
 }

@@ -18,7 +18,7 @@ export type Situation = {
 }
 
 /** What is known about one monitor's present target. */
-export type FindingEvidence = Situation & {
+export type WarningEvidence = Situation & {
   /** The latest test of each location. */
   tests: readonly (Location & TestOutcome & { finished_ms: number })[]
   certificates: readonly SeenCertificate[]
@@ -37,9 +37,9 @@ export type LocalNotice = Location & { text: string; since_ms?: number }
 
 export type Kind<Facts> = {
   /** The conditions that the evidence shows. */
-  observe(evidence: FindingEvidence): Condition<Facts>[]
+  observe(evidence: WarningEvidence): Condition<Facts>[]
   /** For a condition that is not observed any more: true if it is over, false if the evidence cannot tell. */
-  isOver(facts: Facts, evidence: FindingEvidence): boolean
+  isOver(facts: Facts, evidence: WarningEvidence): boolean
   /** What was observed, and what to do. */
   describe(facts: Facts, situation: Situation): string
   /** Left out by a kind that no probe observes. */
@@ -47,7 +47,7 @@ export type Kind<Facts> = {
   /** True if this new result calls for a review. It runs for every result, so it must be cheap. */
   isSuggestedBy?(test: TestOutcome, nowMs: number): boolean
   /** The times at which `observe` can give another answer for the same evidence. */
-  changesAt?(evidence: FindingEvidence): number[]
+  changesAt?(evidence: WarningEvidence): number[]
   /** The same key on two monitors of a customer is the same problem, and is sent for one of them only. */
   spansMonitors?: true
 }

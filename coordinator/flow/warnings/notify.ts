@@ -2,38 +2,38 @@
 
 import { Recipients } from '../../core/alerting/recipients.ts'
 import type { WarningAlert } from '../../core/alerts/alert.ts'
-import type { Finding } from '../../core/findings/finding.ts'
-import { kindOf } from '../../core/findings/kinds.ts'
-import { alertOf, isSevere, nextStep, sendsWarnings } from '../../core/findings/notify.ts'
+import { kindOf } from '../../core/warnings/kinds.ts'
+import { alertOf, isSevere, nextStep, sendsWarnings } from '../../core/warnings/notify.ts'
+import type { Warning } from '../../core/warnings/warning.ts'
 import { openWarningEscalation } from '../../store/alerts/reviews.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import type { ReviewedMonitor, ReviewedPolicy } from '../../store/findings/evidence.ts'
-import { isSentForOtherMonitor, readWarned } from '../../store/findings/notifications.ts'
+import type { ReviewedMonitor, ReviewedPolicy } from '../../store/warnings/evidence.ts'
+import { isSentForOtherMonitor, readWarned } from '../../store/warnings/notifications.ts'
 import { readPeople } from '../alerts/people.ts'
 import { writeNotices } from '../alerts/write-notifications.ts'
 import type { DatabaseContext } from '../context.ts'
 
 /** What changes in the finding, and when to look again if a notification has to wait. */
-type Sent = Partial<Pick<Finding, 'notified' | 'escalates'>> & { wait_ms?: number | undefined }
+type Sent = Partial<Pick<Warning, 'notified' | 'escalates'>> & { wait_ms?: number | undefined }
 
 export async function notifyOf(
   context: DatabaseContext,
   sql: Sql,
   monitor: ReviewedMonitor,
-  finding: Finding,
+  warning: Warning,
 ): Promise<Sent> {
   const { policy } = monitor
-  if (!policy?.escalate_warnings || !isSevere(finding))
-    return { escalates: false, ...(await sendOnce(context, sql, monitor, finding)) }
-  if (await isSentElsewhere(sql, monitor, policy, finding)) return { escalates: true }
-  await openWarningEscalation(sql, { ...monitor, id: finding.id }, policy.customer_id)
-  return { escalates: true, notified: finding.notified || finding.muted_ms === null }
+  if (!policy?.escalate_warnings || !isSevere(warning))
+    return { escalates: false, ...(await sendOnce(context, sql, monitor, warning)) }
+  if (await isSentElsewhere(sql, monitor, policy, warning)) return { escalates: true }
+  await openWarningEscalation(sql, { ...monitor, id: warning.id }, policy.customer_id)
+  return { escalates: true, notified: warning.notified || warning.muted_ms === null }
 }
 
 /** `ownerId`: the customer or the team that the recipients belong to. */
-function alertFor(monitor: ReviewedMonitor, finding: Finding, ownerId: string): WarningAlert {
+function alertFor(monitor: ReviewedMonitor, warning: Warning, ownerId: string): WarningAlert {
   const { customer_id: id, customer_name: name, evidence, now_ms } = monitor
-  const alert = alertOf(finding, monitor, evidence ?? { now_ms, mail_arrives: false })
+  const alert = alertOf(warning, monitor, evidence ?? { now_ms, mail_arrives: false })
   return ownerId === id ? alert : { ...alert, customer: { id, name } }
 }
 
@@ -41,25 +41,25 @@ async function sendOnce(
   context: DatabaseContext,
   sql: Sql,
   monitor: ReviewedMonitor,
-  finding: Finding,
+  warning: Warning,
 ): Promise<Sent> {
   const { customer_id, now_ms } = monitor
-  const step = nextStep(finding, monitor.maintenance, now_ms)
+  const step = nextStep(warning, monitor.maintenance, now_ms)
   if (step.action === 'nothing') return {}
   if (step.action === 'wait') return { wait_ms: step.until_ms }
   if (step.action === 'skip_clearing') return { notified: false }
   const opens = step.action === 'send_opening'
   const recipients = opens
-    ? await recipientsOf(sql, monitor, finding)
-    : await readWarned(sql, { customer_id, id: finding.id })
+    ? await recipientsOf(sql, monitor, warning)
+    : await readWarned(sql, { customer_id, id: warning.id })
   if (recipients.length === 0) return { notified: false }
   const tx = { ...context, sql }
   for (const [ownerId, theirs] of Map.groupBy(recipients, ({ owner_id }) => owner_id))
-    await writeNotices(tx, ownerId, alertFor(monitor, finding, ownerId), theirs)
+    await writeNotices(tx, ownerId, alertFor(monitor, warning, ownerId), theirs)
   return { notified: opens }
 }
 
-async function recipientsOf(sql: Sql, monitor: ReviewedMonitor, finding: Finding) {
+async function recipientsOf(sql: Sql, monitor: ReviewedMonitor, warning: Warning) {
   const { policy } = monitor
   if (policy === null) return []
   const chosen = new Recipients({
@@ -69,15 +69,15 @@ async function recipientsOf(sql: Sql, monitor: ReviewedMonitor, finding: Finding
     .first(policy)
     .filter(({ channel }) => sendsWarnings(policy.warnings, channel))
     .map((recipient) => ({ ...recipient, owner_id: policy.customer_id }))
-  return chosen.length > 0 && (await isSentElsewhere(sql, monitor, policy, finding)) ? [] : chosen
+  return chosen.length > 0 && (await isSentElsewhere(sql, monitor, policy, warning)) ? [] : chosen
 }
 
 const isSentElsewhere = async (
   sql: Sql,
   { customer_id, monitor_id }: ReviewedMonitor,
   policy: ReviewedPolicy,
-  finding: Finding,
+  warning: Warning,
 ): Promise<boolean> =>
-  kindOf(finding.kind).spansMonitors === true &&
-  !finding.notified &&
-  (await isSentForOtherMonitor(sql, { ...finding, customer_id, monitor_id }, policy.id))
+  kindOf(warning.kind).spansMonitors === true &&
+  !warning.notified &&
+  (await isSentForOtherMonitor(sql, { ...warning, customer_id, monitor_id }, policy.id))

@@ -2,10 +2,10 @@
 
 import type { EscalationPolicy } from '../../core/alerting/escalation.ts'
 import type { MonitorState } from '../../core/evaluation/evidence.ts'
-import { type FindingEvidence, isMailArriving } from '../../core/findings/kind.ts'
-import type { WarningChannels } from '../../core/findings/notify.ts'
 import { certificatesSeen } from '../../core/monitors/certificates.ts'
 import type { Maintenance } from '../../core/monitors/maintenance.ts'
+import { isMailArriving, type WarningEvidence } from '../../core/warnings/kind.ts'
+import type { WarningChannels } from '../../core/warnings/notify.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { domainsOfMonitors } from '../domains/links.ts'
@@ -33,7 +33,7 @@ export type ReviewedMonitor = OfMonitor & {
   /** Its own, or else the team's. */
   policy: ReviewedPolicy | null
   /** Null if the monitor is paused or deleted. */
-  evidence: FindingEvidence | null
+  evidence: WarningEvidence | null
 }
 
 type Row = OfMonitor & {
@@ -99,7 +99,7 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
 
 async function latestTests(sql: Sql, monitorIds: string[]) {
   const counts = sql`not ${isBackedOff(sql, 'r')} and ${ofTarget(sql, sql`r`, sql`m.target_generation`)}`
-  const rows = await sql<(FindingEvidence['tests'][number] & { monitor_id: string; started_ms: number })[]>`
+  const rows = await sql<(WarningEvidence['tests'][number] & { monitor_id: string; started_ms: number })[]>`
     select a.monitor_id, a.probe_id, p.region, r.outcome, r.detail, r.started_at as started_ms,
       r.finished_at as finished_ms
     from monitors m

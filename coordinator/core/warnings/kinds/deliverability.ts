@@ -5,7 +5,7 @@
 import type { CheckName } from '../../../../common/deliverability/checks.ts'
 import { problemOf } from '../../../../common/deliverability/problems.ts'
 import { errorsOf, type Tally } from '../../domains/tally.ts'
-import type { FindingEvidence, Kind, Location } from '../kind.ts'
+import type { Kind, Location, WarningEvidence } from '../kind.ts'
 
 type Facts = { key: string; code: string; detail: string; locations: Location[] }
 
@@ -13,7 +13,7 @@ type Facts = { key: string; code: string; detail: string; locations: Location[] 
 const causesOfDmarc: readonly CheckName[] = ['message_spf', 'message_dkim']
 
 /** By key. A listed address is one problem for all domains that send from it. */
-function problemsOf(checks: readonly CheckName[], { domain }: FindingEvidence): Map<string, Tally[]> {
+function problemsOf(checks: readonly CheckName[], { domain }: WarningEvidence): Map<string, Tally[]> {
   if (domain === null) return new Map()
   const confirmed = domain.tallies.filter(({ problem }) => problem !== null)
   const hasCause = confirmed.some(({ check }) => causesOfDmarc.includes(check))

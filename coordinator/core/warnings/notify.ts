@@ -4,10 +4,10 @@ import { minuteMs } from '../../../common/durations.ts'
 import type { WarningAlert } from '../alerts/alert.ts'
 import { type ChannelKind, isPaid } from '../alerts/channels.ts'
 import type { Maintenance } from '../monitors/maintenance.ts'
-import { type CloseReason, type Finding, textOf } from './finding.ts'
 import type { Situation } from './kind.ts'
 import { deliverabilityKinds } from './kinds/deliverability.ts'
 import { flappingMs } from './reconcile.ts'
+import { type CloseReason, textOf, type Warning } from './warning.ts'
 
 /** The values of an escalation policy's `warnings`. */
 export const warningChannels = ['free_channels', 'all_channels', 'none'] as const
@@ -17,7 +17,7 @@ export const sendsWarnings = (setting: WarningChannels, channel: ChannelKind): b
   setting === 'all_channels' || (setting === 'free_channels' && !isPaid(channel))
 
 /** Such a warning runs through the steps like an outage. It opens no incident, so uptime does not suffer. */
-export const isSevere = ({ kind, urgency, closed_ms }: Finding): boolean =>
+export const isSevere = ({ kind, urgency, closed_ms }: Warning): boolean =>
   kind in deliverabilityKinds && urgency !== 'normal' && closed_ms === null
 
 /** A maintenance window can be ended early. */
@@ -28,8 +28,8 @@ export type Step =
   | { action: 'nothing' | 'send_opening' | 'send_clearing' | 'skip_clearing' }
   | { action: 'wait'; until_ms: number }
 
-export function nextStep(finding: Finding, maintenance: Maintenance | null, nowMs: number): Step {
-  const { closed_ms, notified, muted_ms, acknowledged_ms, flapping, close_reason } = finding
+export function nextStep(warning: Warning, maintenance: Maintenance | null, nowMs: number): Step {
+  const { closed_ms, notified, muted_ms, acknowledged_ms, flapping, close_reason } = warning
   if (closed_ms === null ? notified || (muted_ms ?? acknowledged_ms) !== null : !notified)
     return { action: 'nothing' }
   if (closed_ms !== null && flapping && close_reason === 'cleared' && nowMs < closed_ms + flappingMs)
@@ -49,18 +49,18 @@ const reasons: Record<CloseReason, string> = {
 }
 
 export function alertOf(
-  finding: Finding,
+  warning: Warning,
   monitor: { monitor_id: string; name: string },
   situation: Situation,
 ): WarningAlert {
   return {
-    type: finding.closed_ms === null ? 'warning' : 'warning_cleared',
-    finding_id: finding.id,
-    finding_kind: finding.kind,
+    type: warning.closed_ms === null ? 'warning' : 'warning_cleared',
+    finding_id: warning.id,
+    finding_kind: warning.kind,
     monitor_id: monitor.monitor_id,
     monitor_name: monitor.name,
-    urgency: finding.urgency,
-    text: `${reasons[finding.close_reason ?? 'cleared']}${textOf(finding, situation)}`,
-    since_ms: finding.since_ms,
+    urgency: warning.urgency,
+    text: `${reasons[warning.close_reason ?? 'cleared']}${textOf(warning, situation)}`,
+    since_ms: warning.since_ms,
   }
 }

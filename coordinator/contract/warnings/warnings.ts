@@ -1,5 +1,5 @@
 import { Type } from 'typebox'
-import { closeReasons } from '../../core/findings/finding.ts'
+import { closeReasons } from '../../core/warnings/warning.ts'
 import { Notice } from '../monitors/monitor-warnings.ts'
 import {
   at,
@@ -19,7 +19,7 @@ import {
 const { kind, urgency, since, text } = Notice.properties
 const State = oneOf('open', 'closed')
 
-export const Finding = Type.Object({
+export const Warning = Type.Object({
   id: field(Id, 'The id of the warning', '01a2091d-8c3a-7b52-8e07-3c9a41d6f2b8'),
   customer_id: CustomerId,
   customer_name: field(Text, 'The name of the customer', 'Acme'),
@@ -53,7 +53,7 @@ export const Finding = Type.Object({
   acknowledged_by: field(orNull(Text), 'Who acknowledged it; null if nobody did', null),
 })
 
-export const FindingsQuery = query({
+export const WarningsQuery = query({
   ...OwnedListQuery.properties,
   monitor_id: Type.Optional(field(MonitorId, 'Filter by monitor')),
   state: Type.Optional(field(State, 'Filter by state', 'open')),

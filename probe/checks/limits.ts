@@ -1,15 +1,15 @@
 /** What a mailbox holds, against the limits of its monitor. */
 import type { Limit } from '../../common/wire/assignment.ts'
-import type { Finding } from '../../common/wire/results.ts'
+import type { LimitExcess } from '../../common/wire/results.ts'
 
-export type Measures = Partial<Record<Finding['what'], number>>
-export type Limits = Partial<Record<Finding['what'], Limit>>
+export type Measures = Partial<Record<LimitExcess['what'], number>>
+export type Limits = Partial<Record<LimitExcess['what'], Limit>>
 
 export const limitNames = ['quota_percent', 'messages', 'oldest_s'] as const
 
 /** What is over a limit. A measure that the server does not tell is over none. */
-export function findingsOf(measures: Measures, limits: Limits): Finding[] {
-  return limitNames.flatMap((what): Finding[] => {
+export function exceededLimits(measures: Measures, limits: Limits): LimitExcess[] {
+  return limitNames.flatMap((what): LimitExcess[] => {
     const [value, { warn, fail } = {}] = [measures[what], limits[what]]
     if (value === undefined) return []
     if (fail !== undefined && value >= fail) return [{ what, value, limit: fail, level: 'fail' }]
