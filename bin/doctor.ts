@@ -1,5 +1,5 @@
 /** `doctor probe [ADDRESS …]` and `doctor coordinator`, with the settings of that part. Status 1: a fault. */
-import { tellFindings } from '../common/doctor/examine.ts'
+import { printFindings } from '../common/doctor/examine.ts'
 import { type Finding, failed } from '../common/doctor/finding.ts'
 import { errorMessage } from '../common/errors.ts'
 import { systemRuntime } from '../common/runtime.ts'
@@ -20,4 +20,4 @@ async function examinePart([part, ...addresses]: string[]): Promise<Finding[]> {
 const findings = await examinePart(process.argv.slice(2)).catch((error: unknown) => [
   failed(errorMessage(error), "Run this with the service's environment variables."),
 ])
-process.exit(tellFindings(findings, (text) => process.stdout.write(text)))
+process.exit(printFindings(findings, (text) => process.stdout.write(text)))

@@ -20,7 +20,7 @@ import { createGateways, defaultGateways } from './channels/sms/gateways/config.
 import type { CoordinatorConfig } from './config.ts'
 import { type Problem, stalledWorker } from './core/operations/self-monitoring.ts'
 import type { DatabaseContext } from './flow/context.ts'
-import { tellUnreadableSecrets } from './flow/monitors/secrets.ts'
+import { logUnreadableSecrets } from './flow/monitors/secrets.ts'
 import { secretKeysFrom } from './keys/secret-keys.ts'
 import { loadCoordinatorKeys } from './keys/signing-keys.ts'
 import { setUpFirstStart } from './manage/access/first-start.ts'
@@ -178,7 +178,7 @@ async function startOnce(options: CoordinatorOptions, settings: InstallationSett
     const managing = { ...context, keys, secretKeys, settings }
     const signInToken = await setUpOneHost(managing, options)
     await ensureBasics(context, options)
-    await tellUnreadableSecrets(context, secretKeys)
+    await logUnreadableSecrets(context, secretKeys)
     const builtIn = options.oneHost && new BuiltInProbe(options.oneHost.probe, managing)
     const backups = options.oneHost?.backups
     const replica = config.databaseReadUrl === null ? undefined : openReplica(config.databaseReadUrl, context)

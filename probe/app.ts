@@ -88,14 +88,14 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
     version,
     logger,
   })
-  const { spool, orders, passwordOf, tellProgress, takesSamples, tellSample } = coordination
+  const { spool, orders, passwordOf, reportProgress, takesSamples, reportSample } = coordination
   const { dnsServers, allowTargets, proxyVariables } = config
   const deliverability: Deliverability = new Deliverability({
     runtime,
     settings: { dnsServers, allowTargets, proxyVariables, returnAddress: identity.returnAddress },
     port25Blocked: () => tester.abilities().port_25 === 'blocked',
     takesSamples,
-    tellSample,
+    reportSample,
     logger,
   })
   const sending = new OwnSending({ runtime, config, logger })
@@ -107,7 +107,7 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
     spool,
     orders,
     passwordOf,
-    tellProgress,
+    reportProgress,
     sign: sending.sign,
     onReply: (order, mail) => deliverability.noteReply(order, mail),
     logger,

@@ -22,7 +22,7 @@ export async function examine(what: string, advice: string, look: () => Promise<
 }
 
 /** Prints them, and returns the exit status. */
-export function tellFindings(findings: readonly Finding[], write: (text: string) => void): number {
+export function printFindings(findings: readonly Finding[], write: (text: string) => void): number {
   write(findings.map(findingLines).join(''))
   return findings.some(({ kind }) => kind === 'fault') ? 1 : 0
 }

@@ -62,7 +62,7 @@ export async function tryHosts<T>(
   )
   const attempts: Attempt[] = []
   const reached = new Set<Reached>()
-  let telling: DialogueFailure | undefined
+  let mostRelevant: DialogueFailure | undefined
   for (let route = routes.shift(); route !== undefined; route = routes.shift()) {
     const { host, address, tls } = route
     const verdict = options.admit?.(address, port)
@@ -71,7 +71,7 @@ export async function tryHosts<T>(
       continue
     }
     const leftMs = endMs - runtime.monotonicMs()
-    if (leftMs <= 0 && telling !== undefined) break
+    if (leftMs <= 0 && mostRelevant !== undefined) break
     try {
       const result = await attempt({ host, address, tls, ...timesFor(tls, leftMs, routes.length) })
       attempts.push({ host, address, port, outcome: 'accepted' })
@@ -92,11 +92,11 @@ export async function tryHosts<T>(
         // How TLS fails says more than that the server demands it.
         if (inPlainText) continue
       }
-      if (telling === undefined || weight(error) > weight(telling)) telling = error
+      if (mostRelevant === undefined || weight(error) > weight(mostRelevant)) mostRelevant = error
       if (isFinal(error)) break
     }
   }
-  if (telling !== undefined) throw telling.withAttempts(attempts, [...reached])
+  if (mostRelevant !== undefined) throw mostRelevant.withAttempts(attempts, [...reached])
   const reasons = attempts.map(({ outcome }) => outcome).join('; ')
   throw new MailscoutError(
     'TARGET_FORBIDDEN',

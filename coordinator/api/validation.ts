@@ -8,7 +8,7 @@ import { Compile } from 'typebox/compile'
 import { Settings } from 'typebox/system'
 import { Value } from 'typebox/value'
 import { isStorable } from '../../common/storable.ts'
-import { missing, type Node, nodeOf, unheardOf, withoutNull, wrong } from '../contract/expectation.ts'
+import { missing, type Node, nodeOf, unknownName, withoutNull, wrong } from '../contract/expectation.ts'
 import { type FieldError, RequestError } from '../manage/errors.ts'
 import { asMeant } from './as-meant.ts'
 
@@ -63,7 +63,7 @@ function errorsOf(schema: Node, error: SchemaError, value: unknown): FieldError[
         message: missing(members[name] ?? {}),
       }))
     case 'boolean':
-      return [{ field, message: unheardOf(path.at(-1) ?? '', Object.keys(members)) }]
+      return [{ field, message: unknownName(path.at(-1) ?? '', Object.keys(members)) }]
     case 'additionalProperties':
       // Each of them also causes a `boolean` error.
       return []

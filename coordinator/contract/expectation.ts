@@ -33,7 +33,7 @@ export const withoutNull = (node: Node): Node => node.anyOf?.find(({ type }) => 
 export const missing = (node: Node): string => `is missing: it must be ${expectation(node)}`
 
 /** Whoever writes `serviceLevel` or `service-level` means service_level. */
-export function unheardOf(name: string, known: readonly string[]): string {
+export function unknownName(name: string, known: readonly string[]): string {
   const bare = (text: string) => text.toLowerCase().replace(/[^a-z0-9]/g, '')
   const meant = known.find((other) => bare(other) === bare(name))
   if (meant !== undefined) return `is not a known field: did you mean ${meant}?`

@@ -129,14 +129,14 @@ export async function checkProof(
     maxAgeMs: anyAgeMs,
   }).catch(async (error: unknown) => {
     const aheadMs = datedAheadMs(error, nowMs)
-    if (aheadMs !== null) await tellClock(context, probe, -aheadMs)
+    if (aheadMs !== null) await reportClock(context, probe, -aheadMs)
     throw error
   })
   if (body.nonce !== nonce)
     throw new MailscoutError('DOCUMENT_REPLAYED', 'The authentication response is for another challenge')
   const behindMs = nowMs - issuedAtMs
   if (behindMs <= batchAgeMsMax + clockToleranceMs) return
-  await tellClock(context, probe, behindMs)
+  await reportClock(context, probe, behindMs)
   const what =
     `The authentication response is dated ${Math.round(behindMs / 1000)} s in the past: the sender's ` +
     'clock or ours is wrong'
@@ -158,7 +158,7 @@ export const signedBy = ({ keys, runtime }: HubContext, probe: LinkedProbe): Ope
  * A probe is cut off while its clock is ahead, or so far behind that its batches look old. The log and the
  * list of probes tell the operator why. `lackMs`: what must be added to its clock.
  */
-async function tellClock(
+async function reportClock(
   { database, logger }: HubContext,
   probe: LinkedProbe,
   lackMs: number,

@@ -5,7 +5,7 @@ import { buildServer, type ServerOptions } from '../api/server.ts'
 import type { DailyBackup } from '../backup/daily.ts'
 import type { BuiltInProbe } from '../built-in/supervisor.ts'
 import type { CoordinatorConfig } from '../config.ts'
-import { readinessFrom, tellReadiness } from '../flow/fleet/readiness.ts'
+import { logReadiness, readinessFrom } from '../flow/fleet/readiness.ts'
 import type { Setup } from '../flow/monitors/backing.ts'
 import { startHub } from '../hub/server.ts'
 import type { CoordinatorKeys } from '../keys/signing-keys.ts'
@@ -70,6 +70,6 @@ export async function serve(context: Serving, config: CoordinatorConfig, stops: 
   )
   // `mailscout serve` leads to the dashboard, which has the list.
   if (setup.builtIn) return
-  const stopTelling = tellReadiness(context, heavyWork)
-  stops.push(async () => stopTelling())
+  const stopLogging = logReadiness(context, heavyWork)
+  stops.push(async () => stopLogging())
 }

@@ -14,7 +14,7 @@ import { maintenanceWindows } from './setup/maintenance-windows.tsx'
 import { AddMonitor } from './setup/monitors/add-monitor.tsx'
 import { FirstMail } from './setup/monitors/first-mail.tsx'
 import { MonitorSettings } from './setup/monitors/monitor-settings.tsx'
-import { WhoIsWoken } from './setup/monitors/who-is-woken.tsx'
+import { WhoIsAlerted } from './setup/monitors/who-is-alerted.tsx'
 import { policies } from './setup/policies.tsx'
 import { probes } from './setup/probes.tsx'
 import { schedules } from './setup/schedules/schedules.tsx'
@@ -136,7 +136,7 @@ export function CurrentPage() {
 
 const monitorPages = new Map([
   ['settings', MonitorSettings],
-  ['woken', WhoIsWoken],
+  ['woken', WhoIsAlerted],
   ['install', FirstMail],
 ])
 

@@ -37,7 +37,7 @@ export type DeliverabilityOptions = {
   port25Blocked: () => boolean
   /** Whether a coordinator that knows samples is connected. */
   takesSamples: () => boolean
-  tellSample: (sample: MessageSample) => Promise<void>
+  reportSample: (sample: MessageSample) => Promise<void>
   logger: Logger
 }
 
@@ -87,7 +87,7 @@ export class Deliverability {
   }
 
   async #sample({ id, plan, customerId }: MonitorOrder, mail: ReturnedMail): Promise<void> {
-    const { runtime, takesSamples, tellSample } = this.#options
+    const { runtime, takesSamples, reportSample } = this.#options
     const domain = 'address' in plan.target ? domainOf(plan.target.address) : undefined
     if (customerId === undefined || !isDomain(domain) || !takesSamples()) return
     const seen = { monitorId: plan.monitor_id, customerId, domain, sender: this.#senderOf(mail) }
@@ -96,7 +96,7 @@ export class Deliverability {
       this.#thread.run('message', { monitor_id: plan.monitor_id, test_id: id, domain, mail }),
     )
     this.#counts[sample === undefined ? 'dropped' : 'messages'] += 1
-    if (sample !== undefined) await tellSample(sample)
+    if (sample !== undefined) await reportSample(sample)
   }
 
   /** Hashed, because it is kept for every monitor and the sender chooses its length. */

@@ -45,11 +45,11 @@ export type Coordination = {
    */
   passwordOf(secret: string, waitMs: number): Promise<string>
   /** Lost if no coordinator listens. */
-  tellProgress(jobId: string, progress: Progress): void
+  reportProgress(jobId: string, progress: Progress): void
   /** Whether a coordinator that knows the deliverability checks is connected. */
   takesSamples(): boolean
   /** Lost if none is. */
-  tellSample(sample: MessageSample): Promise<void>
+  reportSample(sample: MessageSample): Promise<void>
   /** Dials. */
   start(parts: Parts): void
   /** Records were put into the spool. */
@@ -139,17 +139,17 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     send: (answer) => link.send(answer),
     logger,
   })
-  let hearsProgress = false
+  let acceptsProgress = false
   let shared: Capabilities = []
   const closed = (): void => {
-    hearsProgress = false
+    acceptsProgress = false
     reporter.closed()
     orders.abandon()
     secrets.closed()
     tokens.closed()
   }
   const opened = (coordinatorVersion: string | undefined, capabilities: Capabilities): void => {
-    hearsProgress = knowsMembersOf02(coordinatorVersion)
+    acceptsProgress = knowsMembersOf02(coordinatorVersion)
     shared = capabilities
     reporter.opened(coordinatorVersion, capabilities)
     secrets.opened(coordinatorVersion)
@@ -164,12 +164,12 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     passwordOf: (secret, waitMs) =>
       // A token may have to come from the provider first.
       secrets.isOAuth(secret) ? tokens.tokenOf(secret, 2 * waitMs) : secrets.passwordOf(secret, waitMs),
-    tellProgress(job_id, given) {
+    reportProgress(job_id, given) {
       const progress = withDetailFor(shared, given)
-      if (hearsProgress) link.send({ v: wireVersion, type: 'job_progress', job_id, progress })
+      if (acceptsProgress) link.send({ v: wireVersion, type: 'job_progress', job_id, progress })
     },
     takesSamples,
-    tellSample: domainChecks.tellSample,
+    reportSample: domainChecks.reportSample,
     start(given) {
       parts = given
       link.start()

@@ -30,7 +30,7 @@ export type DomainChecksOptions = {
 export type DomainChecks = {
   /** Resolves once the check is queued. Throws a coded error for a request that is not authentic. */
   accept(jws: string): Promise<void>
-  tellSample(sample: MessageSample): Promise<void>
+  reportSample(sample: MessageSample): Promise<void>
 }
 
 export function createDomainChecks(options: DomainChecksOptions): DomainChecks {
@@ -58,7 +58,7 @@ export function createDomainChecks(options: DomainChecksOptions): DomainChecks {
         logger.error({ err: error }, 'a domain check was not reported'),
       )
     },
-    async tellSample(body) {
+    async reportSample(body) {
       send({ v: wireVersion, type: 'sample', sample: await seal('message_sample', body, signing()) })
     },
   }

@@ -97,7 +97,7 @@ export class Reporter {
     this.#wake?.cancel()
     this.#wake = undefined
     this.#cancelHealth()
-    this.#tellIdle()
+    this.#reportIdle()
   }
 
   acknowledged(ack: Extract<CoordinatorFrame, { type: 'ack' }>): void {
@@ -114,7 +114,7 @@ export class Reporter {
         `the coordinator rejected a record, which will not be sent again: ${detail}`,
       )
     }
-    this.#tellIdle()
+    this.#reportIdle()
     void this.#pump()
   }
 
@@ -197,7 +197,7 @@ export class Reporter {
     return this.#session === undefined || this.#options.spool.depth() === 0
   }
 
-  #tellIdle(): void {
+  #reportIdle(): void {
     if (!this.#isIdle()) return
     for (const resolve of this.#idle.splice(0)) resolve()
   }

@@ -6,13 +6,13 @@ import type { Runtime } from '../../common/runtime.ts'
 import type { Progress } from '../../common/wire/results.ts'
 import type { RoundTrip } from './round-trip-state.ts'
 
-export type TellProgress = (jobId: string, progress: Progress) => void
+export type ReportProgress = (jobId: string, progress: Progress) => void
 
 type Options = {
   runtime: Pick<Runtime, 'setTimer'>
   /** Undefined once the trip is over. */
   stateOf: (testId: string) => Pick<RoundTrip, 'sent' | 'failure' | 'echo'> | undefined
-  tell: TellProgress
+  tell: ReportProgress
 }
 
 /** A mail system that is well has answered by then. */

@@ -194,7 +194,7 @@ export class RunningTests {
   }
 
   /** Applies an event to every relayed test. */
-  tellRelayed(event: TestEvent): void {
+  reportRelayed(event: TestEvent): void {
     for (const { order, state } of [...this.#tests.values()])
       if (state.course.relayed) this.dispatch(order.id, event)
   }

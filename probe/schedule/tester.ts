@@ -17,7 +17,7 @@ import type { OnMail } from '../inbox/inbox.ts'
 import type { AssignmentSet } from '../link/assignments.ts'
 import type { Spool } from '../link/spool.ts'
 import { machineTimeServers } from '../machine-time-servers.ts'
-import { followJobs, type TellProgress } from '../runner/job-progress.ts'
+import { followJobs, type ReportProgress } from '../runner/job-progress.ts'
 import { createJournal } from '../runner/journal.ts'
 import { type MailAccess, type MailAccessOptions, mailAccess } from '../runner/mail-access.ts'
 import { createMatcher, type MailFate, type MatcherOptions } from '../runner/match-mail.ts'
@@ -37,7 +37,7 @@ export type TesterOptions = MailAccessOptions & {
   spool: Pick<Spool, 'put'>
   orders: AssignmentSet
   logger: Logger
-  tellProgress?: TellProgress
+  reportProgress?: ReportProgress
   onReply?: MatcherOptions['onReply']
   /** Carries the mails; by default SMTP to the target's mail servers. */
   runner?: Runner
@@ -73,7 +73,7 @@ export class Tester {
 
   constructor(options: TesterOptions) {
     const { runtime, config, identity, store, spool, orders, logger } = options
-    const { testsMax = testsMaxDefault, tellProgress: tell } = options
+    const { testsMax = testsMaxDefault, reportProgress: tell } = options
     this.#access = mailAccess(options)
     const { runner, survey } = { ...this.#access, ...options }
     const routing = createRouting(identity.returnAddress, config.relay)
@@ -241,7 +241,7 @@ export class Tester {
     const returned = state.back !== null
     if (returned || order.kind === 'control') this.#access.relay?.noteDelivery(returned)
     if (order.kind === 'control')
-      this.#tests.tellRelayed({ kind: 'control_ended', startedMs: state.startedAt.monotonicMs, returned })
+      this.#tests.reportRelayed({ kind: 'control_ended', startedMs: state.startedAt.monotonicMs, returned })
   }
 }
 

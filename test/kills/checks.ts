@@ -199,9 +199,9 @@ const has = (incident: SeenIncident, ...types: string[]): boolean =>
  * The all-clear of an unstable monitor waits until mail has worked for half an hour, and until the past hour
  * holds at most one notice.
  */
-const allClearWaitsMsMax = 65 * 60_000
+const recoveryWaitsMsMax = 65 * 60_000
 
-const waitsForAllClear = ({ flapping, events }: SeenIncident): boolean =>
+const waitsForRecovery = ({ flapping, events }: SeenIncident): boolean =>
   flapping ||
   events.findLast(({ type }) => type === 'all_clear_waits' || type === 'fails_again')?.type ===
     'all_clear_waits'
@@ -212,7 +212,7 @@ function stuckIncidents({ incidents, pages, outages, endedMs }: History): string
   const open = incidents.filter(
     (incident) =>
       incident.resolvedMs === null &&
-      !(waitsForAllClear(incident) && endedMs < lastOutageMs + allClearWaitsMsMax),
+      !(waitsForRecovery(incident) && endedMs < lastOutageMs + recoveryWaitsMsMax),
   )
   const waiting = pages.filter(
     ({ state, writtenMs }) => ['pending', 'sending'].includes(state) && writtenMs < endedMs - 60_000,
@@ -252,7 +252,7 @@ function untoldIncidents(history: History): string[] {
   })
 }
 
-const allClearOf: Readonly<Record<string, string>> = { down: 'resolved', unconfirmed: 'unconfirmed_resolved' }
+const recoveryOf: Readonly<Record<string, string>> = { down: 'resolved', unconfirmed: 'unconfirmed_resolved' }
 
 /** Every phone that got the alarm must get the all-clear. */
 function missingAllClears({ incidents, pages, sms }: History): string[] {
@@ -264,7 +264,7 @@ function missingAllClears({ incidents, pages, sms }: History): string[] {
     return all
       .filter(
         ({ kind, to }) =>
-          kind in allClearOf && !all.some((clear) => clear.kind === allClearOf[kind] && clear.to === to),
+          kind in recoveryOf && !all.some((clear) => clear.kind === recoveryOf[kind] && clear.to === to),
       )
       .map(({ kind, to }) => `${show(incident)}: ${to} was paged (${kind}) but got no all-clear`)
   })

@@ -45,7 +45,7 @@ export const alertingMutants: Mutant[] = [
     ],
     [
       'failed-counts-as-told',
-      'alerting/told',
+      'alerting/notified',
       "(entry.state === 'failed' && entry.in_doubt)",
       "entry.state === 'failed'",
       'A refused alert is written again.',
@@ -103,7 +103,7 @@ export const alertingMutants: Mutant[] = [
     ],
     [
       'doubt-counts-as-untold',
-      'alerting/told',
+      'alerting/notified',
       'counts(entry) || entry.in_doubt',
       'counts(entry)',
       'An alert that may have arrived gets its recovery.',

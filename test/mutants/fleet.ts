@@ -32,7 +32,7 @@ export const noticeMutants: Mutant[] = [
   },
   {
     name: 'cancelled-page-is-a-notice',
-    file: 'coordinator/store/incidents/customer-told.ts',
+    file: 'coordinator/store/incidents/customer-notified.ts',
     find: "p.state not in ('cancelled', 'failed')",
     replace: 'true',
     why: 'What nobody was told of makes no outage one of a series, and holds no all-clear.',
@@ -55,7 +55,7 @@ export const noticeMutants: Mutant[] = [
   {
     name: 'past-outage-told-in-pieces',
     file: 'coordinator/core/evaluation/past-outage.ts',
-    find: 'nowMs >= givenUpMs || !isBeingTold(past, moment)',
+    find: 'nowMs >= givenUpMs || !isBeingReported(past, moment)',
     replace: 'true',
     why: 'An outage that is reported in several batches is one outage.',
     caughtBy: {
@@ -85,7 +85,7 @@ export const noticeMutants: Mutant[] = [
   {
     name: 'past-outage-told-twice',
     file: 'coordinator/core/evaluation/past-outage.ts',
-    find: 'told.state = withTold(told.state, span)',
+    find: 'told.state = withReported(told.state, span)',
     replace: 'return told',
     why: 'Failures that are heard of later belong to the past outage that was already reported.',
     caughtBy: {
@@ -96,8 +96,8 @@ export const noticeMutants: Mutant[] = [
   {
     name: 'past-outage-first-alone',
     file: 'coordinator/core/evaluation/past-outage.ts',
-    find: 'if (!isMore && !isToTell(past, effect.ended_ms)) return told',
-    replace: 'if (told.effects.length > 0 || (!isMore && !isToTell(past, effect.ended_ms))) return told',
+    find: 'if (!isMore && !shouldReport(past, effect.ended_ms)) return told',
+    replace: 'if (told.effects.length > 0 || (!isMore && !shouldReport(past, effect.ended_ms))) return told',
     why: 'Each of several outages in one absence is reported.',
     caughtBy: { file: transcripts, test: 'past-outage > of two outages while no coordinator was there' },
   },
@@ -230,8 +230,8 @@ export const fleetMutants: Mutant[] = [
   {
     name: 'blind-spell-hides-what-joins',
     file: 'coordinator/core/fleet/monitoring-outage.ts',
-    find: 'if (nowMs < spell.told_ms + tellAgainMs) return',
-    replace: 'if (nowMs < spell.told_ms + 1000 * tellAgainMs) return',
+    find: 'if (nowMs < spell.told_ms + notifyAgainMs) return',
+    replace: 'if (nowMs < spell.told_ms + 1000 * notifyAgainMs) return',
     why: 'What joins a spell that lasts is told of, once an hour at most.',
     caughtBy: {
       file: 'test/flow/alerts/transcripts.test.ts',

@@ -51,7 +51,7 @@ export const notificationMutants: Mutant[] = [
   },
   {
     name: 'all-clear-to-who-was-not-told',
-    file: 'coordinator/core/alerting/told.ts',
+    file: 'coordinator/core/alerting/notified.ts',
     find: 'counts(entry) || entry.in_doubt',
     replace: "entry.state !== 'failed'",
     why: 'The all-clear goes to those who were told of the trouble, and to nobody else.',

@@ -32,7 +32,7 @@ import {
 } from '../../coordinator/flow/incidents/incident.ts'
 import { findAlertedByCode } from '../../coordinator/store/alerts/phone-links.ts'
 import { openEscalations } from '../../coordinator/store/alerts/reviews.ts'
-import { readTold } from '../../coordinator/store/incidents/customer-told.ts'
+import { readNotified } from '../../coordinator/store/incidents/customer-notified.ts'
 import {
   type ClaimedMonitor,
   lockMonitor,
@@ -204,7 +204,7 @@ export class AlertStory {
 
   async #carryOut(what: string, tx: Transaction, monitor: ClaimedMonitor): Promise<string | null> {
     const nowMs = this.#nowMs
-    const flapping = what === 'down' && isSeries(await readTold(tx.sql, monitor), nowMs)
+    const flapping = what === 'down' && isSeries(await readNotified(tx.sql, monitor), nowMs)
     const known = { since_ms: nowMs - 60_000, last_good_ms: null, flapping, votes: failing }
     const opening = (
       incident_kind: 'down' | 'unconfirmed',

@@ -40,7 +40,7 @@ const sinceS = 1230
 /** Longer than that, so that no slot of a vantage answers instead of a job. */
 const periodS = 3600
 
-export type Told = Partial<TestResult> & { outcome: Outcome; agoS: number; tookS?: number }
+export type ResultSpec = Partial<TestResult> & { outcome: Outcome; agoS: number; tookS?: number }
 
 export class WatchedMonitor {
   readonly context: DatabaseContext
@@ -166,7 +166,7 @@ export class WatchedMonitor {
   }
 
   /** A result of the region's probe. By default it is that of a slot. */
-  result(told: Told): TestResult {
+  result(told: ResultSpec): TestResult {
     const { agoS, tookS = told.outcome === 'ok' ? 4 : 600, ...changes } = told
     const started_at = this.startMs - agoS * 1000
     const slot = 100 - Math.round((agoS - sinceS) / periodS)
@@ -203,11 +203,11 @@ export class WatchedMonitor {
    */
   async report(
     region: string,
-    told: (Told | TestResult)[],
+    told: (ResultSpec | TestResult)[],
     { sealedAtMs, ...changes }: Partial<ResultBatch> & { sealedAtMs?: number } = {},
   ): Promise<Refusal[]> {
     const results = told.map((result) =>
-      'id' in result && 'finished_at' in result ? (result as TestResult) : this.result(result as Told),
+      'id' in result && 'finished_at' in result ? (result as TestResult) : this.result(result as ResultSpec),
     )
     const batch: ResultBatch = {
       boot_id: 'boot',

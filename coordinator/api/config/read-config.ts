@@ -2,7 +2,7 @@
 import { MailscoutError } from '../../../common/errors.ts'
 import { NewCustomer } from '../../contract/access/customers.ts'
 import { entrySchemas } from '../../contract/config/config.ts'
-import { unheardOf } from '../../contract/expectation.ts'
+import { unknownName } from '../../contract/expectation.ts'
 import {
   type Desired,
   type Entry,
@@ -75,7 +75,7 @@ function countEntries(body: Fields): number {
 function refuseUnknown(map: Fields, prefix: string, known: readonly string[], errors: FieldError[]): void {
   const unknown = Object.keys(map).filter((name) => !known.includes(name))
   for (const name of unknown.slice(0, unknownMax).map((whole) => whole.slice(0, 100)))
-    errors.push({ field: prefix + name, message: unheardOf(name, known) })
+    errors.push({ field: prefix + name, message: unknownName(name, known) })
 }
 
 const readLists = (owner: Fields, path: string, lists: readonly OwnedList[], errors: FieldError[]): Lists =>

@@ -7,7 +7,7 @@ import { acknowledge } from '../../flow/alerts/acknowledge.ts'
 import { callNext } from '../../flow/alerts/next-call.ts'
 import { logIncidentEvent } from '../../flow/alerts/write-notifications.ts'
 import { insertAudit } from '../../store/access/audit-log.ts'
-import { listToldEvents, type PhoneLink, readListed } from '../../store/alerts/phone-links.ts'
+import { listShownEvents, type PhoneLink, readListed } from '../../store/alerts/phone-links.ts'
 import { announce } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -85,7 +85,7 @@ async function takeOn(context: ApiContext, sql: Sql, link: PhoneLink): Promise<b
   }
   // The operator looks for a fault of ours, so the incident is not acknowledged: its customer must still hear
   // of the outage.
-  const events = await listToldEvents(sql, link)
+  const events = await listShownEvents(sql, link)
   const isOver = incident.resolved_at !== null
   if (isOver || events.some(({ type }) => type === 'fleet_acknowledged')) return false
   await logIncidentEvent(tx, { customer_id, id }, await databaseNowMs(tx.sql), 'fleet_acknowledged', {

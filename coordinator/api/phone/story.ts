@@ -4,14 +4,14 @@ import { fullNameOf } from '../../core/alerts/summary.ts'
 import { findNextCall, type NextCall } from '../../flow/alerts/next-call.ts'
 import {
   type GroupMember,
-  listToldEvents,
+  listShownEvents,
   type PhoneLink,
   readListed,
-  type ToldEvent,
+  type ShownEvent,
 } from '../../store/alerts/phone-links.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import type { Recovery } from '../../store/incidents/customer-told.ts'
+import type { Recovery } from '../../store/incidents/customer-notified.ts'
 import { readIncident } from '../../store/incidents/incident-log.ts'
 import { findIncident, type ReadIncident } from '../../store/incidents/incidents.ts'
 import { findMonitor } from '../../store/monitors/monitors.ts'
@@ -23,7 +23,7 @@ export type Story = {
   recovery: Recovery | null
   /** Who is called next; null: nobody is left. */
   next: NextCall | null
-  events: ToldEvent[]
+  events: ShownEvent[]
   /** What its reader was told of with it, and has yet to acknowledge. */
   group: GroupMember[]
   /** When the operator took on an unconfirmed incident, which delays the SMS to the customer. */
@@ -55,7 +55,7 @@ export async function readStory(sql: Sql, link: PhoneLink): Promise<Story | null
     group: link.is_operator ? [] : await readListed(sql, link.page_id, true),
     recovery: isOpen ? ((await findMonitor(sql, customer_id, monitor_id))?.recovery ?? null) : null,
     next: await findNextCall(sql, link),
-    events: await listToldEvents(sql, link),
+    events: await listShownEvents(sql, link),
     put_off_ms: row.put_off_at,
     now_ms: await databaseNowMs(sql),
   }

@@ -3,12 +3,12 @@ import { secondMs } from '../../../common/durations.ts'
 import type { NotificationKind } from '../alerts/alert.ts'
 import { carries } from '../alerts/carries.ts'
 import { isSystem } from '../alerts/channels.ts'
-import { allClearMs } from '../evaluation/flapping.ts'
+import { recoveryMs } from '../evaluation/flapping.ts'
 import { maintenanceHold } from './holds.ts'
 import type { Destination, Entry } from './inputs.ts'
+import { alertKindOf, believesDown, counts, has, mayHaveArrived, retryMs } from './notified.ts'
 import type { Line } from './outcome.ts'
 import type { Escalated, Scene } from './steps.ts'
-import { alertKindOf, believesDown, counts, has, mayHaveArrived, retryMs } from './told.ts'
 
 /** `contact_name` is missing if the destination has been removed or disabled. */
 export type Addressee = Destination & { contact_name?: string }
@@ -44,7 +44,7 @@ export function owedTo(scene: Scene, escalated: Escalated, to: Addressee, entrie
   if (end === null || !believesDown(entries)) return lines
   // Evaluation keeps a confirmed incident open for the flapping limit. An unconfirmed one waits here.
   const told = { told_ms: incident.notices_ms, incident_told: true }
-  owe('resolved', 'resolved', incident.status === 'down' ? 0 : allClearMs(incident, told, end.at_ms))
+  owe('resolved', 'resolved', incident.status === 'down' ? 0 : recoveryMs(incident, told, end.at_ms))
   return lines
 }
 

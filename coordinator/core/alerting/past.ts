@@ -3,9 +3,9 @@ import { isSeries } from '../evaluation/flapping.ts'
 import { maintenanceOver } from '../monitors/maintenance.ts'
 import { isInMaintenance, isInMassOutage } from './holds.ts'
 import type { IncidentSubject, Subject } from './inputs.ts'
+import { followUpMsMax, has } from './notified.ts'
 import { namesOf } from './recipients.ts'
 import type { Escalated, Scene } from './steps.ts'
-import { followUpMsMax, has } from './told.ts'
 
 /**
  * Also one that opened and ended while no coordinator looked at it, if it outlasted the first step's delay.

@@ -4,9 +4,9 @@ import { patienceMs } from '../evaluation/unconfirmed.ts'
 import { firstStep, passedSteps, type StepCursor, stepAfter } from './escalation.ts'
 import { isInMaintenance, isInMassOutage, startMs } from './holds.ts'
 import type { Contact, Look, Method, Policy, Subject } from './inputs.ts'
+import { alertKindOf, counts, has, retryMs } from './notified.ts'
 import type { Outcome } from './outcome.ts'
 import { namesOf, type Recipients } from './recipients.ts'
-import { alertKindOf, counts, has, retryMs } from './told.ts'
 
 export type Scene = { look: Look; out: Outcome; recipients: Recipients }
 

@@ -6,10 +6,10 @@ import { carries } from '../alerts/carries.ts'
 import { isSystem } from '../alerts/channels.ts'
 import { maintenanceHold, unconfirmedWord } from './holds.ts'
 import type { Entry, IncidentSubject } from './inputs.ts'
+import { has, mayHaveArrived } from './notified.ts'
 import type { Outcome } from './outcome.ts'
 import { namesOf } from './recipients.ts'
 import type { Scene } from './steps.ts'
-import { has, mayHaveArrived } from './told.ts'
 import { factsOf, unconfirmedEnd } from './wording.ts'
 
 const isOperators = ({ recipient }: Entry): boolean => recipient === 'operator'
@@ -74,10 +74,10 @@ export function followUpUnconfirmed(scene: Scene, subjects: readonly IncidentSub
     }
   }
   if (!scene.look.is_team)
-    for (const subject of unknown) tellNotWatched(scene, subject, unknown.length - 1, notWatched)
+    for (const subject of unknown) notifyNotWatched(scene, subject, unknown.length - 1, notWatched)
 }
 
-function tellNotWatched(
+function notifyNotWatched(
   { look, out, recipients }: Scene,
   subject: IncidentSubject,
   others: number,

@@ -5,10 +5,10 @@
 import { minuteMs } from '../../../common/durations.ts'
 import type { NotificationKind } from '../alerts/alert.ts'
 import type { Entry, Subject } from './inputs.ts'
+import { alertKindOf, believesDown, has, mayHaveArrived } from './notified.ts'
 import type { Line, Message } from './outcome.ts'
 import { type Addressee, owedTo } from './owed.ts'
 import type { Escalated, Scene } from './steps.ts'
-import { alertKindOf, believesDown, has, mayHaveArrived } from './told.ts'
 import { alertAbout } from './wording.ts'
 
 const firstUpdateMs = 2 * minuteMs

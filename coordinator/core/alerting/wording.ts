@@ -3,7 +3,7 @@ import type { Alert, IncidentAlert, NotificationFacts, SummaryAlert } from '../a
 import { withoutDoubt } from '../alerts/cause.ts'
 import { listOf } from '../alerts/summary.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
-import { earliestAllClearMs } from '../evaluation/flapping.ts'
+import { earliestRecoveryMs } from '../evaluation/flapping.ts'
 import { sawFailure } from '../evaluation/votes.ts'
 import { nameWithin } from '../monitors/mail-system.ts'
 import type { IncidentSubject, Look, Subject } from './inputs.ts'
@@ -44,7 +44,7 @@ function incidentAlert(subject: IncidentSubject, kind: Line['kind'], nowMs: numb
   }
   if (!incident.flapping) return { type: 'down', ...facts }
   const earlierMs = incident.notices_ms.filter((atMs) => atMs < (incident.down_ms ?? subject.opened_ms))
-  return { type: 'down', ...facts, up_from_ms: earliestAllClearMs(incident, earlierMs, nowMs) }
+  return { type: 'down', ...facts, up_from_ms: earliestRecoveryMs(incident, earlierMs, nowMs) }
 }
 
 /** `named`: those of the first line's kind. `stillDown` and `ended`: the rest of the group's state. */

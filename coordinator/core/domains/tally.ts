@@ -100,12 +100,12 @@ function isOnlyIndependentLocation(
   error: Observation,
   { locations, now_ms }: Observer,
 ): boolean {
-  const cannotTell = ({ region }: Location): boolean => {
+  const isInconclusive = ({ region }: Location): boolean => {
     const latest = observations.find((one) => one.region === region)
     if (latest?.status === 'unknown' && latest.count >= 2) return true
     return now_ms - Math.max(error.since_ms, latest?.at_ms ?? 0) >= silenceMsMax
   }
-  return error.count >= 2 && locations.filter(({ region }) => region !== error.region).every(cannotTell)
+  return error.count >= 2 && locations.filter(({ region }) => region !== error.region).every(isInconclusive)
 }
 
 /** A problem may be about to open or to clear, so the other locations should be asked. */

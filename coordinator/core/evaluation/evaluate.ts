@@ -25,9 +25,9 @@ import { evaluateIncident } from './incident.ts'
 import { withLoginRetries, withoutSkippedLogins } from './logins.ts'
 import {
   evaluateLateNews,
-  moreMayBeTold,
+  mayReportMore,
   type PastOutage,
-  tellPastOutages,
+  reportPastOutages,
   withLateNews,
 } from './past-outage.ts'
 import { evaluateSteadyState } from './steady-state.ts'
@@ -133,13 +133,13 @@ function withPastOutages(
   evaluation: Evaluation,
   before: MonitorState,
   moment: Moment,
-  isToTell = (_: PastOutage, _endedMs: number): boolean => true,
+  shouldReport = (_: PastOutage, _endedMs: number): boolean => true,
 ): Evaluation {
-  const told = tellPastOutages(before, afterNotifications(moment, evaluation.effects), isToTell)
+  const told = reportPastOutages(before, afterNotifications(moment, evaluation.effects), shouldReport)
   const settled_all_ms = Math.max(evaluation.state.settled_all_ms, told.state.settled_all_ms)
   const endsIncident = before.incident?.kind === 'down'
   // A vantage that is away may report more later. After an incident that is not waited for.
-  const late = !endsIncident && moreMayBeTold(told.state, moment) ? told.state.late : null
+  const late = !endsIncident && mayReportMore(told.state, moment) ? told.state.late : null
   const reason = told.effects.length > 0 && !endsIncident ? 'over_before_heard' : evaluation.state.reason
   return {
     ...evaluation,

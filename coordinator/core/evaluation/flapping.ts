@@ -52,7 +52,7 @@ export const isSeriesOver = (
  * mail. An incident that the customer was not told of ends at once, or the end of maintenance would report an
  * outage that is over. `wellSinceMs`: since when the votes have said without a break that it is over.
  */
-export function allClearMs(
+export function recoveryMs(
   incident: Pick<OpenIncident, 'flapping'>,
   { told_ms, incident_told }: Pick<Evidence, 'told_ms' | 'incident_told'>,
   wellSinceMs: number,
@@ -66,11 +66,11 @@ export function allClearMs(
 /**
  * The earliest all-clear of an incident that is reported now: when it would come if mail returned at once.
  */
-export const earliestAllClearMs = (
+export const earliestRecoveryMs = (
   incident: Pick<OpenIncident, 'flapping'>,
   earlierMs: readonly number[],
   nowMs: number,
-): number => allClearMs(incident, { told_ms: [nowMs, ...earlierMs], incident_told: true }, nowMs)
+): number => recoveryMs(incident, { told_ms: [nowMs, ...earlierMs], incident_told: true }, nowMs)
 
 /** The evidence with the notices that these effects give the customer. */
 export const withNotifications = <T extends Told>(

@@ -3,7 +3,7 @@
 import { turn } from './confirmation.ts'
 import type { Effect, Evaluation, Moment, MonitorRules, MonitorState, OpenIncident } from './evidence.ts'
 import { independentCount } from './failure-domain.ts'
-import { allClearMs, isSeriesOver } from './flapping.ts'
+import { isSeriesOver, recoveryMs } from './flapping.ts'
 import { lastPass, settleUpTo } from './settled.ts'
 import { isPass, staleAfterMs } from './verdict.ts'
 import { type CastVote, isAbsent, tallyVotes, testsItself, testsSince, viewOf, votesSince } from './votes.ts'
@@ -17,7 +17,7 @@ export function evaluateIncident(state: MonitorState, incident: OpenIncident, mo
   const views = votes.map(viewOf)
   const heard = votes.filter((vote) => !staysAway(vote, moment))
   const well_since_ms = recovered(heard, incident.opened_ms, rules) ? (incident.well_since_ms ?? nowMs) : null
-  const endsMs = well_since_ms === null ? null : allClearMs(incident, evidence, well_since_ms)
+  const endsMs = well_since_ms === null ? null : recoveryMs(incident, evidence, well_since_ms)
   if (endsMs !== null && nowMs >= endsMs) {
     const ended = {
       ...settleUpTo(lastPass(votes), state, evidence),

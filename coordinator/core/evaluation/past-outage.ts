@@ -34,7 +34,7 @@ export type PastOutage = { since_ms: number; decided_ms: number; votes: CastVote
 const unsettledFailures = (state: MonitorState, location: LocationEvidence): TestFact[] => {
   const afterMs = settledMs(asBeforeNews(state), location)
   return location.tests.filter(
-    (test) => mayFail(test.outcome) && test.started_ms > afterMs && !isTold(state, test),
+    (test) => mayFail(test.outcome) && test.started_ms > afterMs && !isReported(state, test),
   )
 }
 
@@ -44,13 +44,13 @@ const asBeforeNews = (state: MonitorState): MonitorState => ({
   settled_all_ms: state.late?.settled_all_ms ?? state.settled_all_ms,
 })
 
-const withoutTold = (state: MonitorState, location: LocationEvidence): LocationEvidence => ({
+const withoutReported = (state: MonitorState, location: LocationEvidence): LocationEvidence => ({
   ...location,
-  tests: location.tests.filter((test) => !(mayFail(test.outcome) && isTold(state, test))),
+  tests: location.tests.filter((test) => !(mayFail(test.outcome) && isReported(state, test))),
 })
 
 /** The failure belongs to a past outage that has been reported. */
-const isTold = ({ late }: MonitorState, { started_ms }: TestFact): boolean =>
+const isReported = ({ late }: MonitorState, { started_ms }: TestFact): boolean =>
   late?.told.some(({ since_ms, ended_ms }) => started_ms >= since_ms && started_ms <= ended_ms) ?? false
 
 /**
@@ -74,7 +74,7 @@ export function withLateNews(state: MonitorState, moment: Moment): MonitorState 
   const { settled, settled_all_ms, late } = state
   if (hasLateNews(state, moment.evidence, lastingSinceMs(state)))
     return { ...state, late: late ?? { seen_ms: moment.nowMs, settled, settled_all_ms, told: [] } }
-  return moreMayBeTold(state, moment) ? state : { ...state, late: null }
+  return mayReportMore(state, moment) ? state : { ...state, late: null }
 }
 
 const lastingSinceMs = ({ incident }: MonitorState): number =>
@@ -84,7 +84,7 @@ const lastingSinceMs = ({ incident }: MonitorState): number =>
  * More late news may come from a vantage that is away, or is back and has reported nothing recent yet: of an
  * outage that is known, or of one that nobody else saw.
  */
-export const moreMayBeTold = ({ late }: MonitorState, { rules, evidence, nowMs }: Moment): boolean =>
+export const mayReportMore = ({ late }: MonitorState, { rules, evidence, nowMs }: Moment): boolean =>
   late !== null &&
   (newsIsOut(evidence) ||
     plannedOf(evidence).some(({ tests: [newest] }) => newest !== undefined && isStale(newest, rules, nowMs)))
@@ -103,7 +103,7 @@ export function findPastOutage(
 ): PastOutage | null {
   if (!hasLateNews(state, evidence)) return null
   let asked = asBeforeNews(state)
-  const vantages = evidence.vantages.map((location) => withoutTold(state, location))
+  const vantages = evidence.vantages.map((location) => withoutReported(state, location))
   const failing = evidence.vantages
     .map((location) => unsettledFailures(state, location))
     .filter(({ length }) => length > 0)
@@ -126,13 +126,13 @@ const withTests = <T>(isKept: (test: T) => boolean, evidence: Evidence<T>): Evid
 })
 
 /**
- * Reports the past outages in order, each opened and resolved at once, until `isToTell` says that one must
- * wait. Each takes its failures with it, so the search ends.
+ * Reports the past outages in order, each opened and resolved at once, until `shouldReport` says that one
+ * must wait. Each takes its failures with it, so the search ends.
  */
-export function tellPastOutages(
+export function reportPastOutages(
   state: MonitorState,
   moment: Moment,
-  isToTell: (past: PastOutage, endedMs: number) => boolean,
+  shouldReport: (past: PastOutage, endedMs: number) => boolean,
 ): { state: MonitorState; effects: Effect[] } {
   const told = { state, effects: [] as Effect[] }
   for (let fromMs = 0; ; ) {
@@ -145,14 +145,14 @@ export function tellPastOutages(
     const isMore = told.state.late?.told.some(
       (other) => span.since_ms <= other.ended_ms && span.ended_ms >= other.since_ms,
     )
-    if (!isMore && !isToTell(past, effect.ended_ms)) return told
+    if (!isMore && !shouldReport(past, effect.ended_ms)) return told
     if (!isMore) told.effects.push(effect)
-    told.state = withTold(told.state, span)
+    told.state = withReported(told.state, span)
   }
 }
 
 /** Nothing sent before its end is suspected any more, but an earlier outage may still be found there. */
-const withTold = (state: MonitorState, span: LateNews['told'][number]): MonitorState => ({
+const withReported = (state: MonitorState, span: LateNews['told'][number]): MonitorState => ({
   ...state,
   settled_all_ms: Math.max(state.settled_all_ms, span.ended_ms),
   late: state.late === null ? null : { ...state.late, told: [...state.late.told, span] },
@@ -231,10 +231,10 @@ export function evaluateLateNews(
   const lasting = incident?.kind === 'down' ? incident : null
   const isPast = (past: PastOutage, endedMs: number): boolean =>
     lasting === null ? isOver(past, moment) : endedMs < lasting.since_ms
-  const { state: told, effects } = tellPastOutages(
+  const { state: told, effects } = reportPastOutages(
     state,
     moment,
-    (past, endedMs) => isPast(past, endedMs) && (nowMs >= givenUpMs || !isBeingTold(past, moment)),
+    (past, endedMs) => isPast(past, endedMs) && (nowMs >= givenUpMs || !isBeingReported(past, moment)),
   )
   const next = withLateNews(told, moment)
   if (next.late === null) return { state: next, effects, wake_ms: null }
@@ -256,7 +256,7 @@ function isOver(past: PastOutage, moment: Moment): boolean {
  * A vantage that failed then is back, and has reported nothing recent yet. Its spooled results come in
  * batches, and the next batch may show that the outage went on.
  */
-function isBeingTold(past: PastOutage, { rules, evidence, nowMs }: Moment): boolean {
+function isBeingReported(past: PastOutage, { rules, evidence, nowMs }: Moment): boolean {
   const failed = new Set(past.votes.flatMap(({ vote, probe_id }) => (vote === 'fail' ? [probe_id] : [])))
   return evidence.vantages.some(
     ({ probe_id, lost, tests: [newest] }) =>

@@ -18,25 +18,25 @@ export type MonitoringOutage = {
 /**
  * How the operator hears of a monitor that cannot be judged: by its own page, by one for all, or not at all.
  */
-export type Telling = 'alone' | 'together' | 'not'
+export type NotifyMode = 'alone' | 'together' | 'not'
 
 /** Up to this many monitors that cannot be judged are reported one by one. */
 const fewMax = 4
 /**
  * After this long, monitors that have joined since are reported once more: a long spell must not hide them.
  */
-const tellAgainMs = 60 * 60_000
+const notifyAgainMs = 60 * 60_000
 
 /**
  * Called when the page of an unconfirmed incident is due. `unevaluated`: how many such incidents are open,
  * this one included, without those held by maintenance.
  */
-export function tellUnevaluated(
+export function reportUnevaluated(
   spell: MonitoringOutage | null,
   unevaluated: number,
   incident: { customer_id: string; id: string; code: string },
   nowMs: number,
-): { spell: MonitoringOutage | null; telling: Telling } {
+): { spell: MonitoringOutage | null; telling: NotifyMode } {
   if (unevaluated <= fewMax) return { spell, telling: 'alone' }
   if (spell === null) {
     const { customer_id, id: incident_id, code } = incident
@@ -45,7 +45,7 @@ export function tellUnevaluated(
       telling: 'together',
     }
   }
-  if (nowMs < spell.told_ms + tellAgainMs) return { spell, telling: 'not' }
+  if (nowMs < spell.told_ms + notifyAgainMs) return { spell, telling: 'not' }
   return { spell: { ...spell, told_ms: nowMs, round: spell.round + 1 }, telling: 'together' }
 }
 

@@ -149,13 +149,13 @@ async function admitResults(
     if ('code' in admission) refused.push({ id: result.id, ...admission })
     else {
       const port = result.detail.port ?? admission.port
-      admitted.push({ ...result, ...admission, port, isLateNews: tellsOfPast(result, nowMs) })
+      admitted.push({ ...result, ...admission, port, isLateNews: isAboutPast(result, nowMs) })
     }
   }
   return admitted
 }
 
-const tellsOfPast = ({ outcome, finished_at, clock_offset_ms }: TestResult, nowMs: number): boolean =>
+const isAboutPast = ({ outcome, finished_at, clock_offset_ms }: TestResult, nowMs: number): boolean =>
   mayFail(outcome) && isLateNews(finished_at + (clock_offset_ms ?? 0), nowMs)
 
 /** Writes late returns and overdue mails. Returns the overdue ones, and the late returns that are new. */

@@ -75,7 +75,7 @@ const ofProbes: readonly string[] = ['independent_probes', 'references', 'inboxe
  * reconnect. Unread settings and passwords were logged at the start already. The returned function cancels
  * the second look.
  */
-export function tellReadiness(
+export function logReadiness(
   { logger, runtime, setup }: { runtime: Runtime; logger: Logger; setup: SetupFacts },
   heavyWork: HeavyWork,
 ): () => void {

@@ -157,7 +157,7 @@ async function carryOut(
         await recordPastIncident(tx, monitor, effect)
         break
       case 'sender_blocked':
-        await tellBlocked(tx, monitor, effect)
+        await logBlocked(tx, monitor, effect)
         break
       case 'block_ended': {
         const { customer_id, monitor_id } = monitor
@@ -170,7 +170,7 @@ async function carryOut(
 }
 
 /** Nobody is paged, but somebody must let the probe through: the log and the monitor's notice say so. */
-async function tellBlocked(
+async function logBlocked(
   tx: Transaction,
   { customer_id, monitor_id }: ClaimedMonitor,
   { probe_id, test_id }: Extract<Effect, { kind: 'sender_blocked' }>,

@@ -1,7 +1,7 @@
 /** Pages to the operator about monitors that cannot be judged: one page each, or one for many at once. */
 import type { IncidentSubject } from '../../core/alerting/inputs.ts'
 import { factsOf } from '../../core/alerting/wording.ts'
-import { isMonitoringOutageOver, tellUnevaluated } from '../../core/fleet/monitoring-outage.ts'
+import { isMonitoringOutageOver, reportUnevaluated } from '../../core/fleet/monitoring-outage.ts'
 import { withdrawMonitoringOutage } from '../../store/alerts/outbox.ts'
 import { lockMonitoringOutage, saveMonitoringOutage } from '../../store/fleet/fleet.ts'
 import { logIncidentEvent, notifyOperator, writeNotifications } from '../alerts/write-notifications.ts'
@@ -19,7 +19,7 @@ export async function notifyUnevaluated(
   for (const [index, subject] of subjects.entries()) {
     const incident = { customer_id: subject.customer.id, id: subject.id, code: subject.incident.code }
     const unjudged = locked.unjudged - (subjects.length - 1 - index)
-    const { spell: next, telling } = tellUnevaluated(spell, unjudged, incident, nowMs)
+    const { spell: next, telling } = reportUnevaluated(spell, unjudged, incident, nowMs)
     if (next !== spell) await saveMonitoringOutage(tx.sql, next)
     spell = next
     if (telling === 'alone' || next === null) {

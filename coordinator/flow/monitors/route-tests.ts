@@ -51,7 +51,7 @@ export async function ingestRouteTests(
     await requestReviews(sql, { ifOpen: tests.map(({ monitor_id }) => monitor_id), suspected })
     return changed
   })
-  for (const change of changes) tellChange(logger, change)
+  for (const change of changes) logChange(logger, change)
   const monitors = new Map(changes.map(({ test }) => [test.monitor_id, test.customer_id]))
   for (const [id, customer_id] of monitors)
     await announce(database.system, 'live', { kind: 'monitor', customer_id, id })
@@ -123,7 +123,7 @@ async function review(sql: Sql, test: RouteTestRow): Promise<Change> {
   return { ...status, after: statusOf(record, nowMs) }
 }
 
-function tellChange(logger: Logger, { test, before, after }: Change): void {
+function logChange(logger: Logger, { test, before, after }: Change): void {
   if (before === after) return
   const { monitor_id, probe_id, mx, family, outcome, detail } = test
   const what = { monitor: monitor_id, probe: probe_id, mx, family, outcome }

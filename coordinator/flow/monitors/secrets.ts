@@ -15,7 +15,7 @@ import {
 } from '../../store/monitors/secrets.ts'
 
 /** Only the monitors that log in suffer from a wrong key: the coordinator goes on without them. */
-export async function tellUnreadableSecrets(
+export async function logUnreadableSecrets(
   { database, logger }: { database: Database; logger: Logger },
   secretKeys: ReadSecretKeys,
 ): Promise<void> {

@@ -49,14 +49,14 @@ export async function changeMailSystem(
 ): Promise<SystemWithMonitors> {
   const system = await known(tx.sql, actor.customer_id, id)
   await renameMailSystem(tx.sql, { ...system, ...change })
-  await tellOf(tx.sql, system)
+  await announceSystem(tx.sql, system)
   await audit(tx, actor, 'mail_system.change', system, change)
   return await readMailSystem(tx.sql, actor.customer_id, id)
 }
 
 export async function removeMailSystem(tx: Tx, actor: Actor, { id }: ById): Promise<void> {
   const system = await known(tx.sql, actor.customer_id, id)
-  await tellOf(tx.sql, system)
+  await announceSystem(tx.sql, system)
   await reviewAfterEdit(tx.sql, system.customer_id)
   await deleteMailSystem(tx.sql, system.customer_id, id)
   await audit(tx, actor, 'mail_system.delete', system)
@@ -72,7 +72,7 @@ const known = async (sql: Sql, whose: Whose, id: string): Promise<MailSystemRow>
   found(await findMailSystem(sql, whose, id), 'mail system')
 
 /** Tells the dashboards that its monitors have changed, and returns their ids. */
-async function tellOf(sql: Sql, system: MailSystemRow): Promise<string[]> {
+async function announceSystem(sql: Sql, system: MailSystemRow): Promise<string[]> {
   const ids = (await monitorsOfSystems(sql, [system])).map(({ id }) => id)
   for (const id of ids) await announce(sql, 'live', { kind: 'monitor', customer_id: system.customer_id, id })
   return ids

@@ -43,7 +43,7 @@ export function targetErrors({ kind, target }: Pick<MonitorSettings, 'kind' | 't
     })
   const tls = tlsError(kind, target)
   if (tls !== undefined) errors.push({ field: 'target.tls', message: tls })
-  else if (tellsPassword(target))
+  else if (exposesPassword(target))
     errors.push({ field: 'mailbox' in target ? 'target.mailbox.tls' : 'target.tls', message: inPlainText })
   if (given.submission?.tls === 'none' && given.submission.verify_tls !== false)
     errors.push({ field: 'target.submission.tls', message: inPlainText })
@@ -56,7 +56,7 @@ const tlsError = (kind: MonitorSettings['kind'], { tls }: MonitorTarget): string
     ? undefined
     : `must be one of ${tlsModesOf(kind).join(', ')} for a monitor of kind ${kind}`
 
-function tellsPassword(target: MonitorTarget): boolean {
+function exposesPassword(target: MonitorTarget): boolean {
   const { auth, tls, verify_tls } = accessOf(target)
   return auth !== undefined && verify_tls !== false && (tls === 'none' || tls === 'opportunistic')
 }

@@ -113,10 +113,10 @@ export const readListed = (sql: Sql, notificationId: string, withUpdates: boolea
       where e.subject_id = i.id and e.owner_id = own.customer_id and e.acknowledged_at is not null)
     order by c.name, m.name, i.id limit ${groupMax}`
 
-export type ToldEvent = { type: IncidentEventType; at: number; detail: Record<string, unknown> }
+export type ShownEvent = { type: IncidentEventType; at: number; detail: Record<string, unknown> }
 
 /** The log entries that the page behind a link shows: who was paged, whether pages wait, and how it ended. */
-export function listToldEvents(sql: Sql, { customer_id, incident_id }: PhoneLink): Promise<ToldEvent[]> {
+export function listShownEvents(sql: Sql, { customer_id, incident_id }: PhoneLink): Promise<ShownEvent[]> {
   const told: IncidentEventType[] = ['paged', 'page_held_by_fleet_guard', 'fleet_acknowledged']
   const ends: IncidentEventType[] = [
     'resolved',
@@ -125,7 +125,7 @@ export function listToldEvents(sql: Sql, { customer_id, incident_id }: PhoneLink
     'monitor_paused',
     'target_changed',
   ]
-  return sql<ToldEvent[]>`
+  return sql<ShownEvent[]>`
     select type, at, detail from incident_events
     where customer_id = ${customer_id} and incident_id = ${incident_id} and type = any(${[...told, ...ends]})
     order by id`

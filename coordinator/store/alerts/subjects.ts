@@ -4,7 +4,7 @@ import type { Contact, Entry, Incident, Policy, Subject } from '../../core/alert
 import { closings } from '../../core/alerts/alert.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { noticesOf } from '../incidents/customer-told.ts'
+import { noticesOf } from '../incidents/customer-notified.ts'
 import { disabledReason } from './destinations.ts'
 
 const ms = (sql: Sql, time: Part) => sql`floor(extract(epoch from ${time}) * 1000)`

@@ -20,7 +20,7 @@ import { newestResults } from '../history/result-rows.ts'
 import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
 import { ofTarget } from '../monitors/monitors.ts'
 import { backlogKeys } from './backlog-tests.ts'
-import { readTold } from './customer-told.ts'
+import { readNotified } from './customer-notified.ts'
 import type { ClaimedMonitor } from './evaluation.ts'
 import { readUnanswered } from './unanswered.ts'
 
@@ -101,7 +101,7 @@ export async function loadEvidence(
     pool: needsPool ? await loadPool(sql, monitor, probeIds) : [],
     observing_since_ms: await observingSince(sql),
     late_since_ms: monitor.late_since_ms,
-    ...(await readTold(sql, monitor)),
+    ...(await readNotified(sql, monitor)),
   }
 }
 

@@ -25,7 +25,7 @@ import { isLost, relayOf } from '../fleet/probes.ts'
 import { listRelayLoads } from '../fleet/relay-caps.ts'
 import { locationOf, newestResults } from '../history/result-rows.ts'
 import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
-import { type Recovery, readRecovery } from '../incidents/customer-told.ts'
+import { type Recovery, readRecovery } from '../incidents/customer-notified.ts'
 import { readUnanswered } from '../incidents/unanswered.ts'
 import { closeWarnings, observedWarnings } from '../warnings/warnings.ts'
 import { routesOfMonitors } from './mail-routes.ts'
@@ -93,14 +93,15 @@ export type MonitorRow = MonitorSettings & {
   now_ms: number
 }
 
-type ToldTest = Omit<TestFact, 'doubted' | 'proved' | 'proved_since'> & OwnTest & { port: number | null }
+type ResultColumns = Omit<TestFact, 'doubted' | 'proved' | 'proved_since'> & OwnTest & { port: number | null }
 type LatestTestColumns = Omit<LatestTest, 'test' | 'domain' | 'trips'> &
   FailureDomain & {
     monitor_id: string
     counts_by_customer: CountsByCustomer
     skipped_until_ms: number | null
-  } & (ToldTest | { [K in keyof ToldTest]: null })
-const isTold = <T extends { id: string | null }>(row: T): row is Extract<T, { id: string }> => row.id !== null
+  } & (ResultColumns | { [K in keyof ResultColumns]: null })
+const hasResult = <T extends { id: string | null }>(row: T): row is Extract<T, { id: string }> =>
+  row.id !== null
 
 /** Newest first. */
 export async function listMonitors(
@@ -235,7 +236,7 @@ async function withLatestTests(sql: Sql, monitors: readonly BareMonitor[]): Prom
     left join lateral ${newest(sql`not ${isBackedOff(sql, 'r')} and ${current}`)} r on true
     order by p.region, p.id`
   const byMonitor = Map.groupBy(rows, (row) => row.monitor_id)
-  const recordOf = await readProbeRecords(sql, rows.filter(isTold))
+  const recordOf = await readProbeRecords(sql, rows.filter(hasResult))
   // Until the first reply, and in an outage, all locations lose their messages alike.
   const lostAlone = monitors
     .filter(({ decision }) => decision !== 'pending' && decision !== 'down')
@@ -306,7 +307,7 @@ function latestTestOf(
     counts_by_customer,
     monitors_held,
     skipped_until_ms,
-    ...told
+    ...result
   } = rest
   const contradicted = countFor(customer_id, all, counts_by_customer.contradicted)
   const location = {
@@ -320,12 +321,12 @@ function latestTestOf(
     follows_up,
   }
   const status = { ...location, rtt_ms, detail, passed_ms, address_since_ms, contradicted, monitors_held }
-  if (!isTold(told)) return { ...status, test: null }
-  const { boot_id: __, started_uptime_ms: ___, finished_uptime_ms: ____, ...shown } = told
+  if (!hasResult(result)) return { ...status, test: null }
+  const { boot_id: __, started_uptime_ms: ___, finished_uptime_ms: ____, ...shown } = result
   const { mx, port, ...test } = shown
   const domain = domainOfTarget(target)
   const system = mailSystemOf(domain, mx ?? undefined)
-  const health = healthOf(told, recordOf(probe_id), { domain, system, port })
+  const health = healthOf(result, recordOf(probe_id), { domain, system, port })
   const login = {
     login_skipped: detail?.login_skipped ?? null,
     ...(skipped_until_ms ? { skipped_until_ms } : {}),

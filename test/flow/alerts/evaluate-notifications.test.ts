@@ -69,8 +69,8 @@ const recovered = async () => {
   const story = await down()
   await send(story.sending(gateway('sound', 'accepts')))
   await story.monitor.recover()
-  const allClear = async () => (await story.monitor.pages()).find(({ kind }) => kind === 'resolved')
-  return { ...story, allClear }
+  const recovery = async () => (await story.monitor.pages()).find(({ kind }) => kind === 'resolved')
+  return { ...story, recovery }
 }
 
 describe('steps', () => {
@@ -249,14 +249,14 @@ describe('sending', () => {
   })
 
   test('an all-clear that every gateway refuses is logged as failed after about two hours, and then written again', async () => {
-    const { monitor, sending, allClear } = await recovered()
+    const { monitor, sending, recovery } = await recovered()
     const strict = gateway('strict', 'GATEWAY_REFUSED')
     for (let minute = 0; minute < 130; minute++) {
-      expect(await allClear()).toMatchObject({ state: 'pending' })
+      expect(await recovery()).toMatchObject({ state: 'pending' })
       await send(sending(strict))
       await monitor.passTime(60)
     }
-    expect(await allClear()).toMatchObject({ state: 'failed', attempts: 130 })
+    expect(await recovery()).toMatchObject({ state: 'failed', attempts: 130 })
     expect(await monitor.events()).toContain('page_failed')
     const sound = gateway('sound', 'accepts')
     await send(sending(sound))
@@ -288,17 +288,17 @@ describe('sending', () => {
   })
 
   test('an all-clear that found no gateway for long is not given up at the first doubt', async () => {
-    const { monitor, sending, allClear } = await recovered()
+    const { monitor, sending, recovery } = await recovered()
     const away = gateway('away', 'GATEWAY_UNAVAILABLE')
     for (let i = 0; i < 10; i++) {
       await send(sending(away))
       await monitor.passTime(60)
     }
     await send(sending(gateway('silent', 'GATEWAY_OUTCOME_UNKNOWN')))
-    expect(await allClear()).toMatchObject({ state: 'pending', attempts: 11 })
+    expect(await recovery()).toMatchObject({ state: 'pending', attempts: 11 })
     await monitor.passTime(15)
     expect(await send(sending(gateway('sound', 'accepts')))).toBe(1)
-    expect(await allClear()).toMatchObject({ state: 'accepted' })
+    expect(await recovery()).toMatchObject({ state: 'accepted' })
   })
 
   test.each([
@@ -350,10 +350,10 @@ describe('sending', () => {
   })
 
   test('an all-clear to which no gateway answers is given up after eight times', async () => {
-    const { sending, allClear } = await recovered()
+    const { sending, recovery } = await recovered()
     await own.admin`update pages set attempts = 7, doubts = 7 where state = 'pending'`
     await send(sending(gateway('silent', 'GATEWAY_OUTCOME_UNKNOWN')))
-    expect(await allClear()).toMatchObject({ state: 'failed', attempts: 8 })
+    expect(await recovery()).toMatchObject({ state: 'failed', attempts: 8 })
   })
 
   test('a coordinator that vanished in the middle: another sends it again, marked as a repeat', async () => {
@@ -463,12 +463,12 @@ describe('the end of an incident', () => {
     await monitor.recover()
     const [incident] = await monitor.incidents()
     const lastedMs = Number(incident?.first_pass_at) - Number(incident?.since_at)
-    const allClear = (await monitor.pages()).find(({ kind }) => kind === 'resolved')
-    expect(allClear?.text).toContain(`, after ${formatDuration(lastedMs)}. `)
+    const recovery = (await monitor.pages()).find(({ kind }) => kind === 'resolved')
+    expect(recovery?.text).toContain(`, after ${formatDuration(lastedMs)}. `)
   })
 
   test('is told to nobody who has heard since that mail is gone again', async () => {
-    const { monitor, sending, allClear } = await recovered()
+    const { monitor, sending, recovery } = await recovered()
     await send(sending(gateway('away', 'GATEWAY_UNAVAILABLE')))
     await monitor.goDownAgain()
     const sound = gateway('sound', 'accepts')
@@ -477,11 +477,11 @@ describe('the end of an incident', () => {
     await monitor.passTime(60)
     await send(sending(sound))
     expect(sound.sent).toEqual([expect.stringMatching(/ (DOWN|UNSTABLE) /)])
-    expect(await allClear()).toMatchObject({ state: 'cancelled' })
+    expect(await recovery()).toMatchObject({ state: 'cancelled' })
   })
 
   test('waits while newer trouble is being told of, and is told where that reaches no phone before it is over', async () => {
-    const { monitor, incident, sending, allClear } = await recovered()
+    const { monitor, incident, sending, recovery } = await recovered()
     await send(sending(gateway('away', 'GATEWAY_UNAVAILABLE')))
     await monitor.goDownAgain()
     await monitor.passTime(2)
@@ -503,7 +503,7 @@ describe('the end of an incident', () => {
     await monitor.passTime(60)
     await send(sending(sound))
     expect(sound.sent).toEqual([expect.stringMatching(/ UP /)])
-    expect(await allClear()).toMatchObject({ state: 'cancelled' })
+    expect(await recovery()).toMatchObject({ state: 'cancelled' })
   })
 
   test('by hand: says that it was closed, not that mail returns, and the next failing test opens another', async () => {

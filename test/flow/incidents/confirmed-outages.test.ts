@@ -4,7 +4,7 @@ import type { ResultBatch } from '../../../common/wire/documents.ts'
 import type { Reach } from '../../../common/wire/results.ts'
 import type { MonitorSettings } from '../../../coordinator/contract/monitors/monitor-settings.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
-import { type Told, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { type ResultSpec, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let api: TestApi
 beforeEach(async () => {
@@ -24,9 +24,9 @@ const refusedAt = (name: string, address: string) =>
   }) as const
 const stopped = refusedAt('acme', '192.0.2.1')
 
-type Tested = Pick<Told, 'outcome' | 'detail'>
+type Tested = Pick<ResultSpec, 'outcome' | 'detail'>
 /** A pass, then a failure and its re-test. */
-const outage = (how: Tested): Told[] =>
+const outage = (how: Tested): ResultSpec[] =>
   [{ outcome: 'ok', agoS: 400 } as const, { ...how, agoS: 250 }, { ...how, agoS: 20 }].map((told) => ({
     ...{ tookS: 1, cause: 'open' },
     ...told,

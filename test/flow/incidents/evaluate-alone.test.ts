@@ -3,7 +3,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
 import { testSettings } from '../../support/settings.ts'
-import { type Told, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { type ResultSpec, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let own: TestDatabase
 beforeEach(async () => {
@@ -21,7 +21,11 @@ async function alone(settings: object = {}, probes?: WatchedMonitor): Promise<Wa
   return monitor
 }
 
-async function tell(monitor: WatchedMonitor, region: string, told: Omit<Told, 'tookS'> & { tookS?: number }) {
+async function tell(
+  monitor: WatchedMonitor,
+  region: string,
+  told: Omit<ResultSpec, 'tookS'> & { tookS?: number },
+) {
   await monitor.report(region, [{ tookS: 1, cause: 'open', ...told }], { controls: [] })
   await monitor.judge()
 }
@@ -29,7 +33,10 @@ async function tell(monitor: WatchedMonitor, region: string, told: Omit<Told, 't
 const stopped = { outcome: 'unreachable', detail: { stage: 'connect', mx: 'mx.customer.example' } } as const
 const rejected = { outcome: 'blocked', detail: { server_words: '554 5.7.1 Service unavailable' } } as const
 
-async function failsTwice(monitor: WatchedMonitor, how: Pick<Told, 'outcome' | 'detail'>): Promise<void> {
+async function failsTwice(
+  monitor: WatchedMonitor,
+  how: Pick<ResultSpec, 'outcome' | 'detail'>,
+): Promise<void> {
   await tell(monitor, 'eu', { outcome: 'ok', agoS: 400 })
   await tell(monitor, 'eu', { ...how, agoS: 200 })
   await tell(monitor, 'eu', { ...how, agoS: 5 })

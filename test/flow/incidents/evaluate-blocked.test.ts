@@ -5,7 +5,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { readBacklog } from '../../../coordinator/store/fleet/backlog.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
-import { type Told, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { type ResultSpec, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let api: TestApi
 let monitor: WatchedMonitor
@@ -18,16 +18,21 @@ beforeEach(async () => {
 afterAll(() => api?.stop())
 
 const text = '554 5.7.1 Service unavailable; Client host [192.0.2.1] blocked using zen.spamhaus.org.'
-const blocked = (agoS: number): Told => ({
+const blocked = (agoS: number): ResultSpec => ({
   outcome: 'blocked',
   agoS,
   tookS: 1,
   cause: 'open',
   detail: { mx: 'mx.customer.example', server_words: text },
 })
-const other = (outcome: Told['outcome'], agoS: number): Told => ({ outcome, agoS, tookS: 1, cause: 'open' })
+const other = (outcome: ResultSpec['outcome'], agoS: number): ResultSpec => ({
+  outcome,
+  agoS,
+  tookS: 1,
+  cause: 'open',
+})
 
-async function tell(region: string, ...told: Told[]): Promise<void> {
+async function tell(region: string, ...told: ResultSpec[]): Promise<void> {
   await monitor.report(region, told)
   await monitor.judge()
 }

@@ -5,7 +5,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import type { LateReturn } from '../../../common/wire/results.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { type Row, type Told, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { type ResultSpec, type Row, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let own: TestDatabase
 let monitor: WatchedMonitor
@@ -18,7 +18,12 @@ beforeEach(async () => {
 afterAll(() => own?.drop())
 
 const synchronised = { clock_offset_ms: 0, detail: { clock_error_ms: 8 } }
-const lostOf = (told: Partial<Told>): Told => ({ outcome: 'timeout', agoS: 600, ...synchronised, ...told })
+const lostOf = (told: Partial<ResultSpec>): ResultSpec => ({
+  outcome: 'timeout',
+  agoS: 600,
+  ...synchronised,
+  ...told,
+})
 
 /** The customer's mail is down. The responder's clock is known from a mail that came back before. */
 async function goDown(): Promise<void> {

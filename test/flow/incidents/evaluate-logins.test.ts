@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import { uuidOf } from '../../support/plans.ts'
-import { type Told, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { type ResultSpec, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let api: TestApi
 let monitor: WatchedMonitor
@@ -17,7 +17,7 @@ beforeEach(async () => {
 })
 afterAll(() => api?.stop())
 
-type Seen = Pick<Told, 'outcome' | 'detail'>
+type Seen = Pick<ResultSpec, 'outcome' | 'detail'>
 const passed: Seen = { outcome: 'ok' }
 const failed: Seen = { outcome: 'auth', detail: { stage: 'auth', server_words: '-ERR Login failed.' } }
 const backedOff: Seen = { outcome: 'not_run', detail: { login_skipped: 'backoff' } }

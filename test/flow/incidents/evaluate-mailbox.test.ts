@@ -10,7 +10,7 @@ import { lockMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
 import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
 import { findMonitors } from '../../../coordinator/store/monitors/monitors.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database.ts'
-import { type KnownProbe, newId, type Told, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { type KnownProbe, newId, type ResultSpec, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let own: TestDatabase
 beforeAll(async () => {
@@ -49,7 +49,7 @@ async function healthIn(monitor: WatchedMonitor) {
 test('a mailbox that cannot be reached is judged by its port, and the way to it by mail', async () => {
   const monitor = await monitorOf('customer.example')
   const other = await monitorOf('other.example', [monitor.probe('eu')])
-  const failed = (agoS: number, detail: ResultDetail): Told => ({
+  const failed = (agoS: number, detail: ResultDetail): ResultSpec => ({
     ...{ outcome: 'unreachable', agoS, tookS: 5, cause: 'retest', attempt: 2 },
     detail: { stage: 'connect', ...detail },
   })
@@ -64,7 +64,13 @@ test('a mailbox that cannot be reached is judged by its port, and the way to it 
   expect(await healthIn(monitor)).toEqual({ doubted: false, proved: true })
 
   await monitor.report('eu', [failed(400, inMailbox)])
-  const found: Told = { outcome: 'ok', agoS: 390, cause: 'open', detail: { port: 993 }, reached: ['ehlo'] }
+  const found: ResultSpec = {
+    outcome: 'ok',
+    agoS: 390,
+    cause: 'open',
+    detail: { port: 993 },
+    reached: ['ehlo'],
+  }
   await other.report('eu', [found], { controls: [] })
   expect(await healthIn(monitor)).toEqual({ doubted: false, proved: true })
   // Nothing has come back to the probe from there.

@@ -10,7 +10,7 @@ import { dropEarlierAlerts } from '../../support/alert-time.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import { sendNextNotification } from '../../support/sending.ts'
 import { sendingThrough } from '../../support/settings.ts'
-import { type Told, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { type ResultSpec, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let api: TestApi
 beforeEach(async () => {
@@ -42,7 +42,7 @@ async function others(
   return monitors
 }
 
-const tell = (monitor: WatchedMonitor, region: string, told: Omit<Told, 'tookS'>) =>
+const tell = (monitor: WatchedMonitor, region: string, told: Omit<ResultSpec, 'tookS'>) =>
   monitor.report(region, [{ tookS: 1, cause: 'open', ...told }])
 
 const stopped = { outcome: 'unreachable', detail: { stage: 'connect', port: 993 } } as const
@@ -50,7 +50,7 @@ const rejected = { outcome: 'blocked', detail: { server_words: '554 5.7.1 listed
 
 async function decisionAfter(
   monitor: WatchedMonitor,
-  how: Pick<Told, 'outcome' | 'detail'>,
+  how: Pick<ResultSpec, 'outcome' | 'detail'>,
 ): Promise<string> {
   for (const region of regions) {
     await tell(monitor, region, { outcome: 'ok', agoS: 400 })

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Outcome, ResultDetail, TestResult } from '../../../common/wire/results.ts'
 import { places } from '../../../coordinator/core/alerts/diagnosis.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
-import { type Told, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { type ResultSpec, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let api: TestApi
 beforeAll(async () => {
@@ -81,7 +81,7 @@ async function tell(
   monitor: WatchedMonitor,
   region: string,
   seen: Seen,
-  told: Partial<Told> & { agoS: number },
+  told: Partial<ResultSpec> & { agoS: number },
 ): Promise<void> {
   const { outcome, detail = {}, lateStampMs } = seen
   const known = { clock_offset_ms: 0, detail: { ...detail, clock_error_ms: 8 } }

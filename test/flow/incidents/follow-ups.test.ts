@@ -4,7 +4,7 @@ import type { MonitorSettings } from '../../../coordinator/contract/monitors/mon
 import { takeDomainReport } from '../../../coordinator/flow/domains/take-reports.ts'
 import { readJobsToSend } from '../../../coordinator/store/fleet/probe-link.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
-import { newId, type Told, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { newId, type ResultSpec, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let api: TestApi
 beforeEach(async () => {
@@ -62,7 +62,7 @@ test('an overdue message has the other locations asked, whose follow-ups are adm
   ).toEqual([])
 })
 
-test.each<[string, Partial<Told>, number]>([
+test.each<[string, Partial<ResultSpec>, number]>([
   ['quick replies', { tookS: 14 }, 30],
   ['a server that has become slow', { tookS: 100 }, 240],
   ['a mailbox agent, however quick', { tookS: 2, detail: { mailbox_wait_ms: 500 } }, 120],

@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest'
 import { saveProgress } from '../../../coordinator/store/alerts/escalations.ts'
 import { cancelNotifications } from '../../../coordinator/store/alerts/outbox.ts'
-import { readTold } from '../../../coordinator/store/incidents/customer-told.ts'
+import { readNotified } from '../../../coordinator/store/incidents/customer-notified.ts'
 import {
   codeIsFree,
   confirmIncident,
@@ -186,7 +186,7 @@ describe('an unconfirmed incident', () => {
 })
 
 describe('the flapping limit', () => {
-  const notices = async () => (await readTold(stage.sql, { ...stage.key, incident_id: null })).told_ms
+  const notices = async () => (await readNotified(stage.sql, { ...stage.key, incident_id: null })).told_ms
 
   test('counts one notification for all steps and recipients, unless nobody gets it', async () => {
     const id = await open()

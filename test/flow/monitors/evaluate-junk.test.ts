@@ -9,7 +9,7 @@ import { readBacklog } from '../../../coordinator/store/fleet/backlog.ts'
 import { leaveTarget } from '../../../coordinator/store/monitors/targets.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import { recordingLogger } from '../../support/probe-parts.ts'
-import { type Told, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { type ResultSpec, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let api: TestApi
 let monitor: WatchedMonitor
@@ -21,7 +21,7 @@ beforeEach(async () => {
 })
 afterAll(() => api?.stop())
 
-const returned = (agoS: number, detail: Told['detail'] = { via: 'imap' }): Told => ({
+const returned = (agoS: number, detail: ResultSpec['detail'] = { via: 'imap' }): ResultSpec => ({
   outcome: 'ok',
   agoS,
   cause: 'open',

@@ -49,11 +49,17 @@ async function survey(): Promise<Order | undefined> {
   return (await orders())[before.length]
 }
 
-type Told = { mx?: string; family?: 'ipv4' | 'ipv6'; outcome: Outcome; agoS?: number; detail?: ResultDetail }
+type ResultSpec = {
+  mx?: string
+  family?: 'ipv4' | 'ipv6'
+  outcome: Outcome
+  agoS?: number
+  detail?: ResultDetail
+}
 
 const routeTest = (
   job_id: string,
-  { mx = 'mx2.customer.example', family = 'ipv4', outcome, agoS = 60, detail = {} }: Told,
+  { mx = 'mx2.customer.example', family = 'ipv4', outcome, agoS = 60, detail = {} }: ResultSpec,
 ): RouteTest => {
   const started_at = Date.now() - agoS * 1000
   const passes = outcome === 'ok'
@@ -73,7 +79,7 @@ const routeTest = (
 }
 
 /** One more survey, with the report of its probe. */
-async function tell(...told: Told[]): Promise<Refusal[]> {
+async function tell(...told: ResultSpec[]): Promise<Refusal[]> {
   const order = await survey()
   if (order === undefined) throw new Error('nobody was asked')
   const routes = told.map((each) => routeTest(order.id, each))
@@ -85,7 +91,7 @@ async function shown() {
   return (await api.operator('GET', `/v1/monitors/${monitor.id}`)).body
 }
 const words = '550 5.7.1 Relay access denied'
-const refused = (agoS: number): Told => ({
+const refused = (agoS: number): ResultSpec => ({
   outcome: 'refused',
   agoS,
   detail: { server_words: words, mx: 'mx2.customer.example' },
@@ -153,7 +159,7 @@ describe('a survey', () => {
 
 describe('what a survey finds', () => {
   test('is shown by route; one that two surveys in a row find failing is a notice, and nobody is paged', async () => {
-    const well: Told = { mx: 'mx1.customer.example', outcome: 'ok', agoS: 7200 }
+    const well: ResultSpec = { mx: 'mx1.customer.example', outcome: 'ok', agoS: 7200 }
     expect(await tell(well, refused(7200))).toEqual([])
     expect(await shown()).toMatchObject({
       notices: [],

@@ -11,7 +11,7 @@ import { forgetProbeKey } from '../../../coordinator/store/fleet/probes.ts'
 import { startTestApi, type TestApi } from '../../support/api.ts'
 import { unpackResults } from '../../support/records.ts'
 import { reviewAlerts } from '../../support/sending.ts'
-import { type Told, WatchedMonitor } from '../../support/watched-monitor.ts'
+import { type ResultSpec, WatchedMonitor } from '../../support/watched-monitor.ts'
 
 let api: TestApi
 let monitor: WatchedMonitor
@@ -39,15 +39,15 @@ async function moveTo(target: object, stored = target): Promise<void> {
 }
 
 /** The answers to the last job of each of these probes. */
-async function answer(told: Record<string, Told>): Promise<void> {
+async function answer(told: Record<string, ResultSpec>): Promise<void> {
   for (const [region, result] of Object.entries(told))
     await monitor.report(region, [{ ...result, ...(await monitor.job(region)) }])
   await monitor.judge()
 }
 
 const askAgain = () => api.operator('POST', `/v1/monitors/${monitor.id}/test`, {})
-const back: Told = { outcome: 'ok', agoS: 0, tookS: 0 }
-const lost: Told = { outcome: 'timeout', agoS: 60, tookS: 59 }
+const back: ResultSpec = { outcome: 'ok', agoS: 0, tookS: 0 }
+const lost: ResultSpec = { outcome: 'timeout', agoS: 60, tookS: 59 }
 
 describe('a monitor whose mail goes elsewhere', () => {
   test('is pending again, and an address that was never proven pages nobody', async () => {
@@ -179,7 +179,7 @@ describe('the same destination', () => {
 })
 
 describe('a mail that is deferred until the deadline', () => {
-  const deferred: Told = { outcome: 'deferred', agoS: 0, tookS: 0 }
+  const deferred: ResultSpec = { outcome: 'deferred', agoS: 0, tookS: 0 }
   const verdictOfEu = async () =>
     (await shown()).verdicts.find(({ region }: { region: string }) => region === 'eu')
   async function passedDaysAgo(days: number) {

@@ -102,8 +102,8 @@ describe('other servers', { timeout }, () => {
     servers.runner.authdaemon.start()
     await Promise.all(
       runner.map(async ({ name }) => {
-        const [, allClear] = await monitorOf(name).awaitSms(2, recoveryWithinMs)
-        assert.match(allClear?.text ?? '', new RegExp(`^UP ${name} `))
+        const [, recovery] = await monitorOf(name).awaitSms(2, recoveryWithinMs)
+        assert.match(recovery?.text ?? '', new RegExp(`^UP ${name} `))
       }),
     )
   })

@@ -264,8 +264,8 @@ async function assertOneIncident(watched: Watched, { outcome, begin, end }: Outa
   await watched.until('the incident to be resolved', recoveryWithinMs, async () =>
     (await watched.incidents()).every(({ resolved_at }) => resolved_at !== null),
   )
-  const [, allClear] = await watched.awaitSms(2, 15_000)
-  assert.match(allClear?.text ?? '', new RegExp(`^UP ${watched.user} since .*Code ${open.code}$`))
+  const [, recovery] = await watched.awaitSms(2, 15_000)
+  assert.match(recovery?.text ?? '', new RegExp(`^UP ${watched.user} since .*Code ${open.code}$`))
   await never(`${watched.user}: a third SMS`, () => watched.sms().length > 2, calmMs)
   const [incident, ...more] = await watched.incidents()
   assert.deepEqual(more, [])

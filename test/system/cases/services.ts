@@ -158,8 +158,8 @@ describe('services', () => {
     }
     await Promise.all(
       failing.map(async (name) => {
-        const [, allClear] = await monitorOf(name).awaitSms(2, recoveryWithinMs)
-        assert.match(allClear?.text ?? '', new RegExp(`^UP ${name} `))
+        const [, recovery] = await monitorOf(name).awaitSms(2, recoveryWithinMs)
+        assert.match(recovery?.text ?? '', new RegExp(`^UP ${name} `))
       }),
     )
     await never('a third SMS', () => failing.some((name) => monitorOf(name).sms().length > 2), calmMs)

@@ -40,7 +40,7 @@ function places(node: Node, path: string[] = []): Place[] {
 }
 
 const wrong = [
-  ...[null, true, 7, -1, 1.5, 1e12, {}, { unheardOf: 1 }, [], [{}], ['x', 'x'], new Array(600).fill('x')],
+  ...[null, true, 7, -1, 1.5, 1e12, {}, { unknownName: 1 }, [], [{}], ['x', 'x'], new Array(600).fill('x')],
   ...['7', 'true', '', ' ', 'x', '\u0007', 'ü@ü.example', 'mx.example:0', 'x'.repeat(400)],
 ]
 

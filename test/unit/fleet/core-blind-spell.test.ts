@@ -6,20 +6,20 @@ import { describe, expect, test } from 'vitest'
 import {
   isMonitoringOutageOver,
   type MonitoringOutage,
-  tellUnevaluated,
+  reportUnevaluated,
 } from '../../../coordinator/core/fleet/monitoring-outage.ts'
 
 const min = 60_000
 const incident = { customer_id: 'customer', id: 'fifth', code: 'K7QX' }
 const begun = (): MonitoringOutage => {
-  const { spell } = tellUnevaluated(null, 5, incident, 0)
+  const { spell } = reportUnevaluated(null, 5, incident, 0)
   if (spell === null) throw new Error('five are a spell')
   return spell
 }
 
 describe('monitors that cannot be judged', () => {
   test.each([1, 4])('are told of one by one up to the fourth: %i', (unevaluated) => {
-    expect(tellUnevaluated(null, unevaluated, incident, 0)).toEqual({ spell: null, telling: 'alone' })
+    expect(reportUnevaluated(null, unevaluated, incident, 0)).toEqual({ spell: null, telling: 'alone' })
   })
 
   test('are told of as one from the fifth on, whose code the page bears', () => {
@@ -31,15 +31,15 @@ describe('monitors that cannot be judged', () => {
       told_ms: 0,
       round: 0,
     }
-    expect(tellUnevaluated(null, 5, incident, 0)).toEqual({ spell, telling: 'together' })
+    expect(reportUnevaluated(null, 5, incident, 0)).toEqual({ spell, telling: 'together' })
   })
 
   test('that join are not told of for an hour, and then once more for all, as the same spell', () => {
     const later = { ...incident, id: 'later', code: 'WXYZ' }
-    expect(tellUnevaluated(begun(), 500, later, 60 * min - 1)).toEqual({ spell: begun(), telling: 'not' })
-    const again = tellUnevaluated(begun(), 501, later, 60 * min)
+    expect(reportUnevaluated(begun(), 500, later, 60 * min - 1)).toEqual({ spell: begun(), telling: 'not' })
+    const again = reportUnevaluated(begun(), 501, later, 60 * min)
     expect(again).toEqual({ spell: { ...begun(), told_ms: 60 * min, round: 1 }, telling: 'together' })
-    expect(tellUnevaluated(again.spell, 502, later, 61 * min).telling).toBe('not')
+    expect(reportUnevaluated(again.spell, 502, later, 61 * min).telling).toBe('not')
   })
 
   test('are a spell until no more than four are left', () => {

@@ -15,7 +15,7 @@ import { useLoad, useNow } from '../../state/hooks.ts'
 import { useAll } from '../../state/lists.ts'
 import { useSession } from '../../state/session.tsx'
 import { ChooseCustomer } from '../choose-customer.tsx'
-import { ChooseAlerting } from '../monitors/who-is-woken.tsx'
+import { ChooseAlerting } from '../monitors/who-is-alerted.tsx'
 import { Progress, Step } from '../steps.tsx'
 import { AdviceList, ProposalList } from './proposals.tsx'
 import {

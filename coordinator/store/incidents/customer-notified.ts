@@ -1,7 +1,7 @@
 /** What the customer or the team was told about a monitor, and when its all-clear may follow. */
 
 import type { OpenIncident } from '../../core/evaluation/evidence.ts'
-import { allClearMs, notificationWindowMs } from '../../core/evaluation/flapping.ts'
+import { notificationWindowMs, recoveryMs } from '../../core/evaluation/flapping.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 
@@ -23,7 +23,7 @@ export const noticesOf = (sql: Sql, customerId: Part, monitorId: Part): Part => 
 type OfMonitor = { customer_id: string; monitor_id: string; incident_id: string | null }
 
 /** `incident_told`: an alert about the open incident was sent, or is on its way. */
-export async function readTold(sql: Sql, { customer_id, monitor_id, incident_id }: OfMonitor) {
+export async function readNotified(sql: Sql, { customer_id, monitor_id, incident_id }: OfMonitor) {
   return only(
     await sql<{ told_ms: number[]; incident_told: boolean }[]>`
       select ${noticesOf(sql, sql`${customer_id}`, sql`${monitor_id}`)} as told_ms,
@@ -47,6 +47,6 @@ export async function readRecovery(
 ): Promise<Recovery | null> {
   const since_ms = incident?.well_since_ms ?? null
   if (incident === null || since_ms === null) return null
-  const told = await readTold(sql, monitor)
-  return { since_ms, closes_ms: allClearMs(incident, told, since_ms) }
+  const told = await readNotified(sql, monitor)
+  return { since_ms, closes_ms: recoveryMs(incident, told, since_ms) }
 }

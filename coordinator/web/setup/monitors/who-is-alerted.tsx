@@ -15,7 +15,7 @@ import { useSession } from '../../state/session.tsx'
 import { Step } from '../steps.tsx'
 
 /** The third step of adding a monitor by hand. */
-export function WhoIsWoken({ monitor: { id, customer_id, escalation_policy_id } }: { monitor: Monitor }) {
+export function WhoIsAlerted({ monitor: { id, customer_id, escalation_policy_id } }: { monitor: Monitor }) {
   const { api, route, dispatch } = useSession()
   const follow = async (policyId: string | null) => {
     const changed = await api.send<Monitor>('PATCH', `/monitors/${id}`, { escalation_policy_id: policyId })
