@@ -30,25 +30,28 @@ export function needsVersion03(target: TestPlan['target'] | Part): boolean {
   return mailbox !== undefined && needsVersion03(mailbox)
 }
 
-export type Skills = Pick<Abilities, 'return_mail' | 'relay' | 'port_25'>
+export type KnownAbilities = Pick<Abilities, 'return_mail' | 'relay' | 'port_25'>
 type Plan = Pick<TestPlan, 'kind' | 'target'>
 
 /**
- * `unlikely`: the test needs port 25, which seems to be blocked. `skills` is null for a probe that reports
+ * `unlikely`: the test needs port 25, which seems to be blocked. `abilities` is null for a probe that reports
  * none, as no probe before 0.3 does.
  */
-export function canRun(skills: Skills | null, { kind, target }: Plan): 'yes' | 'unlikely' | 'no' {
-  if (skills === null) return needsVersion03(target) ? 'no' : 'yes'
-  if (sendsMail(kind) && !skills.return_mail) return 'no'
-  if (sendsMail(kind) && skills.relay !== null && isRelayable(target)) return 'yes'
-  return skills.port_25 === 'blocked' && (target.port ?? 25) === 25 ? 'unlikely' : 'yes'
+export function canRun(abilities: KnownAbilities | null, { kind, target }: Plan): 'yes' | 'unlikely' | 'no' {
+  if (abilities === null) return needsVersion03(target) ? 'no' : 'yes'
+  if (sendsMail(kind) && !abilities.return_mail) return 'no'
+  if (sendsMail(kind) && abilities.relay !== null && isRelayable(target)) return 'yes'
+  return abilities.port_25 === 'blocked' && (target.port ?? 25) === 25 ? 'unlikely' : 'yes'
 }
 
 /**
  * The probes that can run the test. A blocked port is only a guess, so probes that seem to have one are still
  * used where there is no other: a wrong guess must not leave a monitor unwatched.
  */
-export function ableToRun<T extends { abilities?: Skills | null }>(probes: readonly T[], plan: Plan): T[] {
+export function ableToRun<T extends { abilities?: KnownAbilities | null }>(
+  probes: readonly T[],
+  plan: Plan,
+): T[] {
   const those = (answer: string) =>
     probes.filter(({ abilities = null }) => canRun(abilities, plan) === answer)
   const able = those('yes')

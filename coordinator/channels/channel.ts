@@ -29,7 +29,7 @@ export type Field = {
   read: (typed: string, country: Country | null) => string
 }
 
-export type Parcel = {
+export type OutgoingMessage = {
   /** The same for every attempt. */
   id: string
   created_ms: number
@@ -96,5 +96,5 @@ export type ChannelForm = {
 }
 
 export type Channel = ChannelForm & {
-  send(destination: Destination, parcel: Parcel, way: Way): Promise<Sent>
+  send(destination: Destination, outgoing: OutgoingMessage, way: Way): Promise<Sent>
 }

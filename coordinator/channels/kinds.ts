@@ -6,7 +6,7 @@ import { storableText } from '../../common/storable.ts'
 import type { Alert } from '../core/alerts/alert.ts'
 import type { ChannelKind } from '../core/alerts/channels.ts'
 import { describeAlert } from '../core/alerts/message.ts'
-import type { Channel, Destination, Parcel, Sent, Way } from './channel.ts'
+import type { Channel, Destination, OutgoingMessage, Sent, Way } from './channel.ts'
 import { discord } from './discord/channel.ts'
 import { email } from './email/channel.ts'
 import { ntfy } from './ntfy/channel.ts'
@@ -35,13 +35,13 @@ export const channels: Record<ChannelKind, Channel> = {
 const saidLengthMax = 300
 
 /** Never throws. */
-export async function sendTo(destination: Destination, parcel: Parcel, way: Way): Promise<Sent> {
+export async function sendTo(destination: Destination, outgoing: OutgoingMessage, way: Way): Promise<Sent> {
   const channel = channels[destination.kind]
   const sent = await channel
-    .send(destination, parcel, way)
+    .send(destination, outgoing, way)
     .catch((error: unknown): Sent => ({ outcome: 'unknown', said: errorMessage(error) }))
   const providerId = sent.providerId && storableText(sent.providerId.slice(0, 200))
-  const hide = (text: string) => fitToStore(hideSecrets(text, channel, destination, parcel, way.outlets))
+  const hide = (text: string) => fitToStore(hideSecrets(text, channel, destination, outgoing, way.outlets))
   const attempts = sent.attempts?.map((one) =>
     one.error === undefined ? one : { ...one, error: hide(one.error) },
   )
@@ -52,12 +52,12 @@ export const fitToStore = (said: string): string =>
   storableText(printable(said.slice(0, saidLengthMax)).trim())
 
 /** For what is sent without the outbox, and belongs to no incident. */
-export const parcelOfOwn = (
+export const outgoingOfOwn = (
   id: string,
   alert: Alert,
   created_ms: number,
-  customer: Parcel['customer'] = null,
-): Parcel => ({
+  customer: OutgoingMessage['customer'] = null,
+): OutgoingMessage => ({
   ...{ id, created_ms, alert, customer, incident: null, link: null, escalated: false },
   message: describeAlert(alert, customer?.name ?? null),
 })

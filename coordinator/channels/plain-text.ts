@@ -1,13 +1,14 @@
 /** Names and SMTP responses come from strangers, and must stay text in every chat. */
 import { cutTo, detailLines } from '../core/alerts/message.ts'
-import type { Parcel } from './channel.ts'
+import type { OutgoingMessage } from './channel.ts'
 
 /** Fits every provider, even as UTF-8 or with each character escaped, and leaves room for a link. */
 const detailsLengthMax = 800
 
-export const detailsOf = ({ message }: Parcel): string => cutTo(detailLines(message), detailsLengthMax)
+export const detailsOf = ({ message }: OutgoingMessage): string =>
+  cutTo(detailLines(message), detailsLengthMax)
 
-export const withLink = (text: string, { link }: Parcel): string =>
+export const withLink = (text: string, { link }: OutgoingMessage): string =>
   link === null ? text : `${text}\nAcknowledge: ${link}`
 
 /** A zero-width space keeps `@channel` from being a mention. Mail addresses stay as they are. */

@@ -1,5 +1,5 @@
 /** A provider's response may quote the request, and responses are stored, logged and shown. */
-import type { ChannelForm, Destination, FieldName, Outlets, Parcel } from './channel.ts'
+import type { ChannelForm, Destination, FieldName, OutgoingMessage, Outlets } from './channel.ts'
 
 /** Shorter pieces would also remove parts of ordinary words. */
 const pieceLengthMin = 4
@@ -10,7 +10,7 @@ export function hideSecrets(
   text: string,
   { fields }: ChannelForm,
   destination: Destination,
-  { link, receiptUrl }: Pick<Parcel, 'link' | 'receiptUrl'>,
+  { link, receiptUrl }: Pick<OutgoingMessage, 'link' | 'receiptUrl'>,
   { smtp, voice }: Outlets,
 ): string {
   const own = Object.entries(fields).flatMap(([name, { secret }]) =>

@@ -17,7 +17,7 @@ import type { HeavyWork } from '../flow/heavy-work.ts'
 import { rollUpNext, turnWeeks } from '../flow/history/history.ts'
 import { evaluateNext } from '../flow/incidents/evaluate.ts'
 import { resumeNext } from '../flow/monitors/pause.ts'
-import { surveyNext } from '../flow/monitors/surveys.ts'
+import { orderRouteChecks } from '../flow/monitors/route-checks.ts'
 import { reviewWarningsNext } from '../flow/warnings/review.ts'
 import { startWorker, type Worker } from '../flow/worker.ts'
 import { openEscalations } from '../store/alerts/reviews.ts'
@@ -98,7 +98,7 @@ export async function startWorkers(context: WorkContext): Promise<Workers> {
     pages: startDispatcher(context),
     // These can wait for the next poll, and then share a transaction.
     receipts: start('receipts', 1, evaluateNextReceipt, async () => null),
-    surveys: start('surveys', 1, surveyNext, async () => null),
+    surveys: start('surveys', 1, orderRouteChecks, async () => null),
     pauses: start(
       'pauses',
       1,

@@ -2,7 +2,7 @@
 import type { Logger } from '../../common/log.ts'
 import { type Runtime, uuidv7 } from '../../common/runtime.ts'
 import type { Destination } from '../channels/channel.ts'
-import { parcelOfOwn, sendTo } from '../channels/kinds.ts'
+import { outgoingOfOwn, sendTo } from '../channels/kinds.ts'
 import type { LiveSettings } from '../channels/live-settings.ts'
 import type { SelfAlert } from '../core/alerts/alert.ts'
 import { carries } from '../core/alerts/carries.ts'
@@ -54,8 +54,8 @@ export class DirectAlert {
       isQueued = true
     }
     const earlier = { doubts: this.#doubtfulRounds, noteQueued }
-    const parcel = { ...parcelOfOwn(this.#id, this.#alert, runtime.wallMs()), earlier }
-    const { outcome, said, inDoubt } = await sendTo(destination, parcel, {
+    const outgoing = { ...outgoingOfOwn(this.#id, this.#alert, runtime.wallMs()), earlier }
+    const { outcome, said, inDoubt } = await sendTo(destination, outgoing, {
       outlets,
       runtime,
       isCustomers: false,

@@ -13,8 +13,8 @@ import { credentialsOf } from '../relay/credentials.ts'
 import { Relay } from '../relay/relay.ts'
 import type { Sign } from '../sending/dkim-signer.ts'
 import type { Store } from '../store.ts'
+import { createRouteCheck, type RouteCheck } from './find-routes.ts'
 import { createRunner, type Runner } from './runner.ts'
-import { createSurvey, type Survey } from './survey.ts'
 
 export type MailAccessOptions = {
   runtime: Runtime
@@ -25,7 +25,7 @@ export type MailAccessOptions = {
   sign?: Sign
 }
 
-export type MailAccess = { runner: Runner; survey: Survey; port25: Port25; relay: Relay | undefined }
+export type MailAccess = { runner: Runner; survey: RouteCheck; port25: Port25; relay: Relay | undefined }
 
 export function mailAccess(options: MailAccessOptions): MailAccess {
   const { runtime, identity, config, store, passwordOf, sign } = options
@@ -60,7 +60,7 @@ export function mailAccess(options: MailAccessOptions): MailAccess {
       sign,
       notePort25: port25.note,
     }),
-    survey: createSurvey({ runtime, resolver }),
+    survey: createRouteCheck({ runtime, resolver }),
     port25,
     relay,
   }

@@ -5,12 +5,12 @@
 import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import { isOfKind, type Job } from '../../common/wire/assignment.ts'
+import type { RouteCheck } from '../runner/find-routes.ts'
 import type { RunningTests } from '../runner/running-tests.ts'
-import type { Survey } from '../runner/survey.ts'
 import { routeOrder } from '../runner/test-order.ts'
 
 export type RouteTestsOptions = {
-  survey: Survey
+  survey: RouteCheck
   trips: Pick<RunningTests, 'begin' | 'makeRoom'>
   newId: () => string
   isRunning: () => boolean

@@ -17,6 +17,7 @@ import type { OnMail } from '../inbox/inbox.ts'
 import type { AssignmentSet } from '../link/assignments.ts'
 import type { Spool } from '../link/spool.ts'
 import { machineTimeServers } from '../machine-time-servers.ts'
+import type { RouteCheck } from '../runner/find-routes.ts'
 import { followJobs, type ReportProgress } from '../runner/job-progress.ts'
 import { createJournal } from '../runner/journal.ts'
 import { type MailAccess, type MailAccessOptions, mailAccess } from '../runner/mail-access.ts'
@@ -24,7 +25,6 @@ import { createMatcher, type MailFate, type MatcherOptions } from '../runner/mat
 import { createRouting } from '../runner/routing.ts'
 import type { Runner } from '../runner/runner.ts'
 import { RunningTests } from '../runner/running-tests.ts'
-import type { Survey } from '../runner/survey.ts'
 import { followUpOrder, isRelayed, jobOrder, type RunningTest } from '../runner/test-order.ts'
 import type { AfterCommit } from '../store.ts'
 import { Sequences } from './retest-sequences.ts'
@@ -42,7 +42,7 @@ export type TesterOptions = MailAccessOptions & {
   /** Carries the mails; by default SMTP to the target's mail servers. */
   runner?: Runner
   /** Finds the routes of a target; by default from DNS and this machine's network. */
-  survey?: Survey
+  survey?: RouteCheck
   /** Tests under way at once; any beyond that are reported as not run. */
   testsMax?: number
 }

@@ -464,7 +464,7 @@ export const incidentMutants: Mutant[] = [
 export const boundMutants: Mutant[] = [
   {
     name: 'bound-gap-of-the-lost',
-    file: 'coordinator/core/promise/detection-bound.ts',
+    file: 'coordinator/core/time-to-alert/detection-bound.ts',
     find: "lost || verdict === 'abstain' || verdict === 'no_data' ? []",
     replace: "verdict === 'abstain' || verdict === 'no_data' ? []",
     why: 'A vantage that is lost leaves a gap between the starts of the others.',
@@ -475,7 +475,7 @@ export const boundMutants: Mutant[] = [
   },
   {
     name: 'bound-without-quorum',
-    file: 'coordinator/core/promise/detection-bound.ts',
+    file: 'coordinator/core/time-to-alert/detection-bound.ts',
     find: 'if (new Set(inTurn.map(({ witness }) => witness)).size < quorum) return null',
     replace: 'if (inTurn.length < quorum) return null',
     why: 'Vantages that share their fate are one witness: nothing can be promised where those that are left make no quorum.',
@@ -486,7 +486,7 @@ export const boundMutants: Mutant[] = [
   },
   {
     name: 'bound-seed',
-    file: 'coordinator/core/promise/detection-bound.ts',
+    file: 'coordinator/core/time-to-alert/detection-bound.ts',
     find: "if (mode === 'seed') return wait + timeout",
     replace: "if (mode === 'seed') return timeout",
     why: 'Mode seed adds the wait before the re-test and the re-test.',
@@ -497,7 +497,7 @@ export const boundMutants: Mutant[] = [
   },
   {
     name: 'bound-fast',
-    file: 'coordinator/core/promise/detection-bound.ts',
+    file: 'coordinator/core/time-to-alert/detection-bound.ts',
     find: "mode === 'fast' ? Math.min(quorumWaitS, timeout)",
     replace: "mode === 'fast' ? quorumWaitS",
     why: 'In mode fast no peer answers later than a test that it was asked for takes.',
@@ -508,7 +508,7 @@ export const boundMutants: Mutant[] = [
   },
   {
     name: 'bound-hedged',
-    file: 'coordinator/core/promise/detection-bound.ts',
+    file: 'coordinator/core/time-to-alert/detection-bound.ts',
     find: ': Math.min(slow, quorumWaitS, timeout)',
     replace: ': Math.min(quorumWaitS, timeout)',
     why: 'In mode hedged the peers start at the slow mark.',

@@ -68,7 +68,7 @@ export const routeMutants: Mutant[] = [
   },
   {
     name: 'survey-in-an-incident',
-    file: 'coordinator/core/monitors/surveys.ts',
+    file: 'coordinator/core/monitors/route-checks.ts',
     find: '!settled.includes(decision) || suspected || has_incident',
     replace: "decision === 'pending'",
     why: 'In trouble no survey is made: every mail then is one that counts.',
@@ -77,8 +77,8 @@ export const routeMutants: Mutant[] = [
   {
     name: 'one-failure-is-a-failing-route',
     file: 'coordinator/core/monitors/mail-routes.ts',
-    find: 'const surveysToFail = 2',
-    replace: 'const surveysToFail = 1',
+    find: 'const routeChecksToFail = 2',
+    replace: 'const routeChecksToFail = 1',
     why: 'A route fails with its second survey in a row, and not while a mail server is being restarted.',
     caughtBy: {
       file: 'test/unit/monitors/core-routes.test.ts',

@@ -4,7 +4,11 @@
  * there. Still, a late start is better than none.
  */
 import { describe, expect, test } from 'vitest'
-import { boundS, detectionBoundS, detectionBudgetS } from '../../coordinator/core/promise/detection-bound.ts'
+import {
+  boundS,
+  detectionBoundS,
+  detectionBudgetS,
+} from '../../coordinator/core/time-to-alert/detection-bound.ts'
 import { defaultRules as rules } from '../support/evaluation-setting.ts'
 import { evaluateHistory } from './oracle.ts'
 import { Random } from './random.ts'

@@ -9,7 +9,7 @@ import { readPastedHost } from '../../contract/monitors/pasted-host.ts'
 import { field, MonitorId, NewOwner, partial, query, Truth } from '../../contract/schemas.ts'
 import { overdueSOf } from '../../core/monitors/reply-history.ts'
 import { legacyTlsWarning } from '../../core/monitors/setting-warnings.ts'
-import { contractS } from '../../core/promise/promise.ts'
+import { contractS } from '../../core/time-to-alert/time-to-alert.ts'
 import { previewWarnings } from '../../flow/monitors/preview-warnings.ts'
 import { levelOf } from '../../manage/access/known-customer.ts'
 import { customerOf } from '../../manage/actor.ts'
@@ -17,7 +17,7 @@ import { beyondLevel, modesGranted, timingErrors } from '../../manage/monitors/m
 import { presetSettings } from '../../manage/monitors/presets.ts'
 import { canFollowUp, readReplyHistory } from '../../store/monitors/follow-ups.ts'
 import { findBareMonitor } from '../../store/monitors/monitors.ts'
-import { stepsOfPolicies } from '../../store/monitors/promises.ts'
+import { stepsOfPolicies } from '../../store/monitors/time-to-alert.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 
 const { name: _, target: __, accept_echo: ___, mail_system_id: ____, ...timing } = monitorSettings

@@ -8,15 +8,15 @@ import type { Monitor, Verdict } from '../../contract/monitors/monitors.ts'
 import { domainOfTarget } from '../../core/evaluation/contradiction.ts'
 import { latestVerdict, verdictOf } from '../../core/evaluation/verdict.ts'
 import { allowsLegacyTls, legacyTlsWarning, quotaWarnings } from '../../core/monitors/setting-warnings.ts'
-import {
-  type Backing,
-  isSelfCheckWaived,
-  type PromisedLocation,
-  promise,
-} from '../../core/promise/promise.ts'
 import { mailboxExcess, mailboxUseOf } from '../../core/quotas/monitor-quota.ts'
 import { relayExcess } from '../../core/quotas/relay-cap.ts'
 import { volumeOf } from '../../core/quotas/volume.ts'
+import {
+  type Backing,
+  isSelfCheckWaived,
+  type TimedLocation,
+  timeToAlert,
+} from '../../core/time-to-alert/time-to-alert.ts'
 import { isMailArriving } from '../../core/warnings/kind.ts'
 import { showTarget } from '../../manage/monitors/login.ts'
 import type { LatestTest, MonitorRow } from '../../store/monitors/monitors.ts'
@@ -59,7 +59,7 @@ export function showMonitor(
     overdue_s: standing.every(({ follows_up }) => follows_up) ? row.overdue_s : null,
   }
   const situation = { now_ms, mail_arrives: isMailArriving(decision) }
-  const promised = promise(watched, locations.map(promisedLocation), steps, backing)
+  const promised = timeToAlert(watched, locations.map(timedLocation), steps, backing)
   const mx = [...routes.map(({ mx }) => mx), ...standing.flatMap(({ detail }) => detail?.mx ?? [])]
   const use = mailboxUseOf(row, { mx, routes: routes.length })
   const isRelayed = sendsMail(row.kind) && isRelayable(row.target) && pause === null
@@ -125,13 +125,13 @@ function showVerdict({
  * Slots start by the probe's own clock, so its offset counts, rounded to seconds: the budget covers the rest.
  * A vantage that still awaits its proof of health could not report an outage either.
  */
-function promisedLocation({
+function timedLocation({
   phase_ms,
   clock_offset_ms,
   verdict,
   reason,
   ...location
-}: EvaluatedLocation): PromisedLocation {
+}: EvaluatedLocation): TimedLocation {
   const start_ms = phase_ms + Math.round((clock_offset_ms ?? 0) / 1000) * 1000
   return { ...location, start_ms, verdict: reason === 'awaiting_proof' ? 'abstain' : verdict }
 }

@@ -18,11 +18,11 @@ export const discord: Channel = {
       'https://discord.com/api/webhooks/…',
     ),
   },
-  send({ address }, parcel, way) {
+  send({ address }, outgoing, way) {
     const url = new URL(address)
     // Without it, Discord answers 204 even if it has not saved the message.
     url.searchParams.set('wait', 'true')
-    return post('discord', postJson(url, messageOf(parcel)), way, (answer) => {
+    return post('discord', postJson(url, messageOf(outgoing)), way, (answer) => {
       // Discord bans an IP address that keeps causing these, which would hit every customer.
       if (answer.status === 401 || answer.status === 404) return { outcome: 'gone' }
       if (answer.status === 403) return { outcome: 'refused' }

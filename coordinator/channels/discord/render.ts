@@ -1,5 +1,5 @@
 import { cutTo } from '../../core/alerts/message.ts'
-import type { Parcel } from '../channel.ts'
+import type { OutgoingMessage } from '../channel.ts'
 import { detailsOf, escapeMarkdown, withLink, withoutMentions } from '../plain-text.ts'
 
 const suppressEmbeds = 4
@@ -9,10 +9,10 @@ const textLengthMax = 1700
 /** Angle brackets make mentions, timestamps and custom emoji. */
 const literal = (text: string): string => escapeMarkdown(withoutMentions(text)).replaceAll('<', '\\<')
 
-export function messageOf(parcel: Parcel) {
-  const text = `**${literal(parcel.message.title)}**\n${literal(detailsOf(parcel))}`
+export function messageOf(outgoing: OutgoingMessage) {
+  const text = `**${literal(outgoing.message.title)}**\n${literal(detailsOf(outgoing))}`
   return {
-    content: withLink(cutTo(text, textLengthMax), parcel),
+    content: withLink(cutTo(text, textLengthMax), outgoing),
     allowed_mentions: { parse: [] },
     flags: suppressEmbeds,
   }

@@ -36,8 +36,8 @@ export const email: Channel = {
       read: readAddress,
     },
   },
-  send: async ({ address }, parcel, { outlets: { smtp }, runtime }) =>
-    smtp === null ? noAccount : await sendMail(smtp, mailOf(smtp.from, address, parcel), runtime),
+  send: async ({ address }, outgoing, { outlets: { smtp }, runtime }) =>
+    smtp === null ? noAccount : await sendMail(smtp, mailOf(smtp.from, address, outgoing), runtime),
 }
 
 export const noAccount: Sent = { outcome: 'unavailable', said: 'the operator has not set up an SMTP account' }

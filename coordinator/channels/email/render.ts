@@ -1,6 +1,6 @@
 import { domainOf } from '../../../common/mail/headers.ts'
 import { detailLines } from '../../core/alerts/message.ts'
-import type { Parcel } from '../channel.ts'
+import type { OutgoingMessage } from '../channel.ts'
 
 /** No out-of-office replies. */
 export const automaticHeaders = { 'Auto-Submitted': 'auto-generated', 'X-Auto-Response-Suppress': 'All' }
@@ -8,7 +8,7 @@ export const automaticHeaders = { 'Auto-Submitted': 'auto-generated', 'X-Auto-Re
 /** For a header: a mail program would decode `=?utf-8?…?=` in a name. */
 export const literal = (text: string): string => text.replaceAll('=?', '=\u200b?')
 
-export function mailOf(from: string, to: string, { id, alert, message, incident, link }: Parcel) {
+export function mailOf(from: string, to: string, { id, alert, message, incident, link }: OutgoingMessage) {
   const thread = 'finding_id' in alert ? alert.finding_id : incident?.id
   const messageId = (name: string) => `<${name}@${domainOf(from)}>`
   return {

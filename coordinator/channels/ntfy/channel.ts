@@ -36,12 +36,12 @@ export const ntfy: Channel = {
       read: matching(/^[!-~]{1,500}$/, 'ASCII without spaces'),
     },
   },
-  send({ address, token }, parcel, way) {
+  send({ address, token }, outgoing, way) {
     const root = new URL(address)
     const topic = root.pathname.slice(root.pathname.lastIndexOf('/') + 1)
     root.pathname = root.pathname.slice(0, -topic.length)
     const login = token === undefined ? {} : { authorization: `Bearer ${token}` }
-    return post('ntfy', postJson(root, publicationOf(topic, parcel), login), way, (answer) => {
+    return post('ntfy', postJson(root, publicationOf(topic, outgoing), login), way, (answer) => {
       const refusal = parsed(Refusal, answer)
       if (refusal !== undefined) return { said: `${answer.status} ${refusal.error}` }
       if (answer.status !== 200) return undefined

@@ -1,5 +1,5 @@
 import type { Level } from '../../core/alerts/alert.ts'
-import type { Parcel } from '../channel.ts'
+import type { OutgoingMessage } from '../channel.ts'
 import { detailsOf, withLink } from '../plain-text.ts'
 
 /** Priority 5 can override Do Not Disturb. Tags are shown as emoji. */
@@ -10,14 +10,14 @@ const looks: Record<Level, { priority: number; tags: string[] }> = {
   info: { priority: 3, tags: [] },
 }
 
-export function publicationOf(topic: string, parcel: Parcel) {
-  const { message, link } = parcel
+export function publicationOf(topic: string, outgoing: OutgoingMessage) {
+  const { message, link } = outgoing
   const answer =
     link === null ? {} : { click: link, actions: [{ action: 'view', label: 'Acknowledge', url: link }] }
   return {
     topic,
     title: message.title,
-    message: withLink(detailsOf(parcel), parcel),
+    message: withLink(detailsOf(outgoing), outgoing),
     ...looks[message.level],
     ...answer,
   }

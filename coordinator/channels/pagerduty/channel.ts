@@ -16,14 +16,14 @@ export const pagerduty: Channel = {
     },
     url: serverUrl('Only for an account in the EU region', 'https://events.eu.pagerduty.com'),
   },
-  async send({ address, url = 'https://events.pagerduty.com' }, parcel, way) {
+  async send({ address, url = 'https://events.pagerduty.com' }, outgoing, way) {
     const enqueue = (event: object) =>
       post(
         'pagerduty',
         postJson(`${url.replace(/\/v2\/enqueue$/, '')}/v2/enqueue`, { routing_key: address, ...event }),
         way,
       )
-    const [first, second] = eventsOf(parcel)
+    const [first, second] = eventsOf(outgoing)
     const sent = await enqueue(first)
     return second === undefined || sent.outcome !== 'accepted' ? sent : await enqueue(second)
   },

@@ -1,6 +1,6 @@
 import type { Alert, Level } from '../../core/alerts/alert.ts'
 import { cutTo } from '../../core/alerts/message.ts'
-import type { Parcel } from '../channel.ts'
+import type { OutgoingMessage } from '../channel.ts'
 
 const severities: Record<Level, string> = {
   alert: 'critical',
@@ -19,7 +19,7 @@ const endings: readonly Alert['type'][] = [
 ]
 
 /** PagerDuty merges events with the same key, so a repeat or a later step opens no second alert. */
-function dedupKeyOf({ id, alert, incident }: Parcel): string {
+function dedupKeyOf({ id, alert, incident }: OutgoingMessage): string {
   if ('finding_id' in alert) return alert.finding_id
   if ('host' in alert) return `mailscout-${alert.host}`
   if ('newest_ms' in alert) return 'mailscout-not-reached'
@@ -29,9 +29,9 @@ function dedupKeyOf({ id, alert, incident }: Parcel): string {
 }
 
 /** What is over already is opened and resolved at once, so that it leaves a record and no open alert. */
-export function eventsOf(parcel: Parcel): [object, object?] {
-  const { alert, message, link } = parcel
-  const event = (event_action: string) => ({ event_action, dedup_key: dedupKeyOf(parcel) })
+export function eventsOf(outgoing: OutgoingMessage): [object, object?] {
+  const { alert, message, link } = outgoing
+  const event = (event_action: string) => ({ event_action, dedup_key: dedupKeyOf(outgoing) })
   if (alert.type === 'acknowledged') return [event('acknowledge')]
   if (endings.includes(alert.type)) return [event('resolve')]
   const trigger = {

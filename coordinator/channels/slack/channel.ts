@@ -17,8 +17,8 @@ export const slack: Channel = {
       'https://hooks.slack.com/services/…',
     ),
   },
-  send: ({ address }, parcel, way) =>
-    post('slack', postJson(address, postOf(parcel)), way, ({ status, body }) =>
+  send: ({ address }, outgoing, way) =>
+    post('slack', postJson(address, postOf(outgoing)), way, ({ status, body }) =>
       status >= 400 && gone.test(body.trim()) ? { outcome: 'gone' } : undefined,
     ),
 }

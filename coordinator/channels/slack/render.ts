@@ -1,7 +1,7 @@
 /** Slack shows `blocks`, and `text` only in notifications. Mattermost shows `text`, as Markdown. */
 
 import { cutTo } from '../../core/alerts/message.ts'
-import type { Parcel } from '../channel.ts'
+import type { OutgoingMessage } from '../channel.ts'
 import { detailsOf, escapeMarkdown, withLink, withoutMentions } from '../plain-text.ts'
 
 const escapeControls = (text: string): string =>
@@ -14,14 +14,14 @@ const plain = (text: string, lengthMax: number) => ({
   emoji: false,
 })
 
-export function postOf(parcel: Parcel) {
-  const { message, link } = parcel
-  const details = detailsOf(parcel)
+export function postOf(outgoing: OutgoingMessage) {
+  const { message, link } = outgoing
+  const details = detailsOf(outgoing)
   // A button would make Slack call back an app that does not exist.
   const answer =
     link === null ? [] : [{ type: 'section', text: { type: 'mrkdwn', text: `<${link}|Acknowledge>` } }]
   return {
-    text: withLink(escapeControls(escapeMarkdown(withoutMentions(`${message.title}\n${details}`))), parcel),
+    text: withLink(escapeControls(escapeMarkdown(withoutMentions(`${message.title}\n${details}`))), outgoing),
     blocks: [
       { type: 'header', text: plain(message.title, 150) },
       { type: 'section', text: plain(details, 3000) },

@@ -5,7 +5,7 @@ import { smsText } from '../../core/sms/alert-text.ts'
 import { readPhone } from '../../core/sms/phone-numbers.ts'
 import { linkedTestSmsText } from '../../core/sms/test-sms.ts'
 import { addLink, markRepeat } from '../../core/sms/text.ts'
-import type { Channel, Field, Parcel, Sent, Way } from '../channel.ts'
+import type { Channel, Field, OutgoingMessage, Sent, Way } from '../channel.ts'
 import { type Attempt, type Delivery, inTurn, sendThrough, unknownLast } from './gateways/failover.ts'
 import type { Gateway, Sms } from './gateways/gateway.ts'
 
@@ -23,8 +23,8 @@ export const phoneNumber: Field = {
 export const sms: Channel = {
   title: 'SMS',
   fields: { address: phoneNumber },
-  async send({ address }, parcel, way): Promise<Sent> {
-    const { earlier } = parcel
+  async send({ address }, outgoing, way): Promise<Sent> {
+    const { earlier } = outgoing
     const { doubts = 0, queued_by = [], receipts = {} } = earlier ?? {}
     const gateways = usableGateways(way.outlets.gateways, receipts)
     const attempts: Attempt[] = []
@@ -36,11 +36,11 @@ export const sms: Channel = {
       const repeated = isRepeat()
       const delivery = await sendThrough(
         left,
-        (gateway) => smsOf(address, parcel, way, gateway, repeated),
+        (gateway) => smsOf(address, outgoing, way, gateway, repeated),
         way,
       )
       attempts.push(...delivery.attempts)
-      if (delivery.outcome !== 'queued' || parcel.alert.type === 'test') return delivery
+      if (delivery.outcome !== 'queued' || outgoing.alert.type === 'test') return delivery
       // Stored first: whoever sends this message after us must not hand it to that gateway again.
       holders.push(delivery.gateway)
       await earlier?.noteQueued(delivery.gateway)
@@ -54,12 +54,12 @@ export const sms: Channel = {
     // nothing.
     const repeats =
       first.outcome === 'unknown' &&
-      parcel.alert.type !== 'test' &&
+      outgoing.alert.type !== 'test' &&
       (doubts === 0 || isDoubtfulForLong({ doubts }))
     const last = repeats ? await tryAll(unknownLast(gateways, first.gateway)) : first
     if (last.outcome === 'accepted') {
       const { links = true } = gateways.find(({ name }) => name === last.gateway) ?? {}
-      return { ...last, said: last.said ?? '', attempts, text: textOf(parcel, links, isRepeat()) }
+      return { ...last, said: last.said ?? '', attempts, text: textOf(outgoing, links, isRepeat()) }
     }
     const before = queued_by.map((name) => `${name}: queued there by an earlier attempt, but not sent`)
     const said = [
@@ -75,7 +75,7 @@ export const sms: Channel = {
 }
 
 /** Without the link itself, which is never stored. */
-function textOf({ alert, link }: Parcel, withLink: boolean, isRepeat: boolean): string {
+function textOf({ alert, link }: OutgoingMessage, withLink: boolean, isRepeat: boolean): string {
   // Room for the longest token, so that every attempt has the same text.
   const room = withLink && link !== null ? link.lastIndexOf('/') + 15 : 0
   const written = smsText(alert, room)
@@ -84,14 +84,14 @@ function textOf({ alert, link }: Parcel, withLink: boolean, isRepeat: boolean): 
 
 function smsOf(
   to: string,
-  parcel: Parcel,
+  outgoing: OutgoingMessage,
   { callbackUrls: urls }: Way,
   gateway: Gateway,
   isRepeat: boolean,
 ): Sms {
   const { name, links = true, callbacks } = gateway
-  const { id: reference, link, alert } = parcel
-  const plain = textOf(parcel, links, isRepeat)
+  const { id: reference, link, alert } = outgoing
+  const plain = textOf(outgoing, links, isRepeat)
   const text =
     link === null || !links ? plain : alert.type === 'test' ? linkedTestSmsText(link) : addLink(plain, link)
   return urls && callbacks?.givesReceipts(urls.publicUrl)

@@ -13,8 +13,8 @@ export const teams: Channel = {
       'https://….powerplatform.com/…',
     ),
   },
-  send: ({ address }, parcel, way) =>
-    post('teams', postJson(address, cardOf(parcel)), way, ({ status }) =>
+  send: ({ address }, outgoing, way) =>
+    post('teams', postJson(address, cardOf(outgoing)), way, ({ status }) =>
       status === 202
         ? { said: '202 The workflow has started. Only the channel shows whether it posted the card.' }
         : undefined,

@@ -1,6 +1,6 @@
 /** An Adaptive Card. A TextBlock or FactSet would read Markdown; a TextRun does not. */
 import type { Level } from '../../core/alerts/alert.ts'
-import type { Parcel } from '../channel.ts'
+import type { OutgoingMessage } from '../channel.ts'
 
 const colors: Record<Level, string> = {
   alert: 'attention',
@@ -12,7 +12,7 @@ const colors: Record<Level, string> = {
 const run = (text: string, look = {}) => ({ type: 'TextRun', text, ...look })
 const bold = { weight: 'bolder' }
 
-export function cardOf({ message: { title, level, details }, link }: Parcel) {
+export function cardOf({ message: { title, level, details }, link }: OutgoingMessage) {
   const content = {
     $schema: 'http://adaptivecards.io/schemas/adaptive-card.json',
     type: 'AdaptiveCard',

@@ -37,21 +37,26 @@ export const telegram: Channel = {
     },
     url: serverUrl('Only for a Bot API server of your own', 'https://api.telegram.org'),
   },
-  async send({ address, token, url = 'https://api.telegram.org' }, parcel, way) {
+  async send({ address, token, url = 'https://api.telegram.org' }, outgoing, way) {
     let movedTo: number | undefined
     const sendToChat = (chat: string) =>
-      post('telegram', postJson(`${url}/bot${token}/sendMessage`, messageOf(chat, parcel)), way, (answer) => {
-        const response = parsed(Response, answer)
-        if (response === undefined) return answer.status === 200 ? { outcome: 'unknown' } : undefined
-        const { ok, description = '', parameters, result } = response
-        if (ok) return { providerId: result && String(result.message_id), said: `${answer.status} ok` }
-        movedTo = parameters?.migrate_to_chat_id
-        const sent: Partial<Sent> = { said: `${answer.status} ${description}` }
-        if (answer.status === 200) sent.outcome = 'refused'
-        if (gone.test(description)) sent.outcome = 'gone'
-        if (parameters?.retry_after !== undefined) sent.retryAfterMs = parameters.retry_after * 1000
-        return sent
-      })
+      post(
+        'telegram',
+        postJson(`${url}/bot${token}/sendMessage`, messageOf(chat, outgoing)),
+        way,
+        (answer) => {
+          const response = parsed(Response, answer)
+          if (response === undefined) return answer.status === 200 ? { outcome: 'unknown' } : undefined
+          const { ok, description = '', parameters, result } = response
+          if (ok) return { providerId: result && String(result.message_id), said: `${answer.status} ok` }
+          movedTo = parameters?.migrate_to_chat_id
+          const sent: Partial<Sent> = { said: `${answer.status} ${description}` }
+          if (answer.status === 200) sent.outcome = 'refused'
+          if (gone.test(description)) sent.outcome = 'gone'
+          if (parameters?.retry_after !== undefined) sent.retryAfterMs = parameters.retry_after * 1000
+          return sent
+        },
+      )
     const sent = await sendToChat(address)
     // A group gets a new ID when it becomes a supergroup, and the old one keeps pointing to it.
     return movedTo === undefined ? sent : await sendToChat(String(movedTo))

@@ -1,9 +1,9 @@
-import type { Parcel } from '../channel.ts'
+import type { OutgoingMessage } from '../channel.ts'
 import { detailsOf, withLink, withoutMentions } from '../plain-text.ts'
 
 /** Without `parse_mode` nothing is markup. The link is in the text, as a button accepts only some URLs. */
-export const messageOf = (chat: string, parcel: Parcel) => ({
+export const messageOf = (chat: string, outgoing: OutgoingMessage) => ({
   chat_id: chat,
-  text: withLink(withoutMentions(`${parcel.message.title}\n${detailsOf(parcel)}`), parcel),
+  text: withLink(withoutMentions(`${outgoing.message.title}\n${detailsOf(outgoing)}`), outgoing),
   link_preview_options: { is_disabled: true },
 })

@@ -1,5 +1,5 @@
 /** A phone call through the operator's Twilio account. */
-import type { Channel, Parcel, Sent, Way } from '../channel.ts'
+import type { Channel, OutgoingMessage, Sent, Way } from '../channel.ts'
 import { post, type Reading } from '../http/post.ts'
 import { canCallBack } from '../http/reach.ts'
 import { Created, Refusal, twilioRequest, urlDefault } from '../http/twilio-api.ts'
@@ -20,31 +20,31 @@ export const voice: Channel = {
       read: (typed, country) => `tel:${phoneNumber.read(numberOf(typed), country)}`,
     },
   },
-  async send({ address }, parcel, way) {
+  async send({ address }, outgoing, way) {
     const twilio = way.outlets.voice
     if (twilio === null) return { outcome: 'unavailable', said: 'the operator has not set up phone calls' }
     const to = numberOf(address)
     const error = callError(twilio, to)
     if (error !== null) return { outcome: 'refused', said: `the number ${error}` }
-    const { receiptUrl } = parcel
+    const { receiptUrl } = outgoing
     if (receiptUrl !== undefined && canCallBack(twilio.url ?? urlDefault, receiptUrl)) {
-      const sent = await call(twilio, to, parcel, receiptUrl, way)
+      const sent = await call(twilio, to, outgoing, receiptUrl, way)
       if (!invalidCallback.test(sent.said)) return { ...sent, givesReceipt: true }
     }
-    return await call(twilio, to, parcel, null, way)
+    return await call(twilio, to, outgoing, null, way)
   },
 }
 
 function call(
   twilio: VoiceAccount,
   to: string,
-  parcel: Parcel,
+  outgoing: OutgoingMessage,
   receiptUrl: string | null,
   way: Way,
 ): Promise<Sent> {
-  const keyUrl = receiptUrl === null || parcel.link === null ? null : receiptUrl + keyPath
+  const keyUrl = receiptUrl === null || outgoing.link === null ? null : receiptUrl + keyPath
   const status = receiptUrl === null ? {} : { StatusCallback: receiptUrl }
-  const fields = { To: to, From: twilio.sender, Twiml: twimlOf(parcel, keyUrl), ...status }
+  const fields = { To: to, From: twilio.sender, Twiml: twimlOf(outgoing, keyUrl), ...status }
   return post('twilio', twilioRequest(twilio, 'Calls', fields), { ...way, isCustomers: false }, read)
 }
 

@@ -1,6 +1,6 @@
 /** What a call says, as TwiML. */
 import { cutTo, type Detail } from '../../core/alerts/message.ts'
-import type { Parcel } from '../channel.ts'
+import type { OutgoingMessage } from '../channel.ts'
 
 export const acknowledgeKey = '1'
 
@@ -41,7 +41,7 @@ const gather = (keyUrl: string, xml: string): string =>
   say('The alert has not been acknowledged. Goodbye.')
 
 /** Everything is said twice. `keyUrl`: where a pressed key is reported; null if there is nothing to ask. */
-export function twimlOf({ message }: Pick<Parcel, 'message'>, keyUrl: string | null): string {
+export function twimlOf({ message }: Pick<OutgoingMessage, 'message'>, keyUrl: string | null): string {
   const reading = say(readingOf(message.title, message.details)) + (keyUrl === null ? '' : prompt)
   const twice = pause + reading + pause + reading
   return response(keyUrl === null ? twice : gather(keyUrl, twice))

@@ -28,14 +28,14 @@ export const webhook: Channel = {
       read: matching(/^whsec_[A-Za-z0-9+/]{32,86}={0,2}$/, 'whsec_ followed by 24 to 64 bytes in base64'),
     },
   },
-  async send({ address, secret = '' }, parcel, way) {
-    const request = postJson(address, eventOf(parcel))
+  async send({ address, secret = '' }, outgoing, way) {
+    const request = postJson(address, eventOf(outgoing))
     const timestamp = String(Math.floor(way.runtime.wallMs() / 1000))
     const signature = createHmac('sha256', Buffer.from(secret.slice(prefix.length), 'base64'))
-      .update(`${parcel.id}.${timestamp}.${request.body}`)
+      .update(`${outgoing.id}.${timestamp}.${request.body}`)
       .digest('base64')
     const signed = {
-      'webhook-id': parcel.id,
+      'webhook-id': outgoing.id,
       'webhook-timestamp': timestamp,
       'webhook-signature': `v1,${signature}`,
     }

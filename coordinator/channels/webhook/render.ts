@@ -2,7 +2,7 @@
 import { isoTime } from '../../../common/durations.ts'
 import type { Alert, IncidentAlert } from '../../core/alerts/alert.ts'
 import { detailLines } from '../../core/alerts/message.ts'
-import type { Parcel } from '../channel.ts'
+import type { OutgoingMessage } from '../channel.ts'
 
 export const eventTypes = {
   down: 'incident.opened',
@@ -35,24 +35,24 @@ export const eventTypes = {
   test: 'test',
 } satisfies Record<Alert['type'], string>
 
-export function eventOf(parcel: Parcel) {
-  const { alert, message, customer, link, escalated } = parcel
+export function eventOf(outgoing: OutgoingMessage) {
+  const { alert, message, customer, link, escalated } = outgoing
   return {
     type: escalated
       ? `${alert.type === 'warning' ? 'warning' : 'incident'}.escalated`
       : eventTypes[alert.type],
-    timestamp: isoTime(parcel.created_ms),
+    timestamp: isoTime(outgoing.created_ms),
     data: {
       title: message.title,
       text: detailLines(message),
       customer,
-      ...subjectOf(parcel),
+      ...subjectOf(outgoing),
       acknowledge_url: link,
     },
   }
 }
 
-function subjectOf({ alert, incident }: Parcel) {
+function subjectOf({ alert, incident }: OutgoingMessage) {
   if ('finding_id' in alert) {
     const { finding_id: id, finding_kind: kind, urgency, text } = alert
     return {

@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox'
 import { statuses } from '../../core/monitors/display-status.ts'
-import { type Lack, lacks } from '../../core/promise/lacks.ts'
+import { type Lack, lacks } from '../../core/time-to-alert/lacks.ts'
 import {
   at,
   CustomerId,

@@ -1,5 +1,5 @@
 /** What a monitor still needs before it can use the locations that were added after it. */
-import { canRun, type Skills } from '../../../common/wire/abilities.ts'
+import { canRun, type KnownAbilities } from '../../../common/wire/abilities.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import { knowsPlan } from '../../../common/wire/knows.ts'
 import { type FailureDomain, independentLocations } from '../evaluation/failure-domain.ts'
@@ -9,7 +9,7 @@ export type RolloutLocation = FailureDomain & {
   probe_id: string
   name: string
   version: string
-  abilities: Skills | null
+  abilities: KnownAbilities | null
   /** A test of the monitor has passed from there. */
   passed: boolean
   /** The responder is not known to answer it (core/evaluation/counting.ts). */

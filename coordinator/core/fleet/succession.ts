@@ -4,7 +4,7 @@
  */
 
 import { firstSlotFrom } from '../../../common/timetable.ts'
-import { ableToRun, type Skills } from '../../../common/wire/abilities.ts'
+import { ableToRun, type KnownAbilities } from '../../../common/wire/abilities.ts'
 import type { Assignment, TestPlan } from '../../../common/wire/assignment.ts'
 import { knowsPlan } from '../../../common/wire/knows.ts'
 import type { FailureDomain } from '../evaluation/failure-domain.ts'
@@ -14,7 +14,7 @@ export type ProbeCandidate = {
   probe_id: string
   version: string
   healthy: boolean
-  abilities?: Skills | null
+  abilities?: KnownAbilities | null
 } & FailureDomain
 
 /** An assignment without an end. */

@@ -45,7 +45,7 @@ export type CheckedRoute = MailRoute &
 export type RouteStatus = 'ok' | 'failing' | 'unknown'
 
 /** One survey is a single moment: a mail server that is being restarted has not failed. */
-const surveysToFail = 2
+const routeChecksToFail = 2
 /**
  * The next surveys may come from probes that learn nothing about the route. After this long its state is
  * unknown.
@@ -67,14 +67,14 @@ export function recordOf(
   )
   const passAt = telling.findIndex(({ outcome }) => isPass(outcome))
   const failures = passAt < 0 ? telling : telling.slice(0, passAt)
-  const surveys = new Set(failures.map(({ job_id }) => job_id)).size
+  const routeChecks = new Set(failures.map(({ job_id }) => job_id)).size
   const [newest] = telling
   return {
     tested_ms: facts[0].started_ms,
     spoke_ms: newest?.started_ms ?? null,
     test_id: newest?.id ?? null,
     passed_ms: telling[passAt]?.started_ms ?? null,
-    failing_since_ms: surveys >= surveysToFail ? (failures.at(-1)?.started_ms ?? null) : null,
+    failing_since_ms: routeChecks >= routeChecksToFail ? (failures.at(-1)?.started_ms ?? null) : null,
   }
 }
 

@@ -2,7 +2,7 @@
 import { formatDuration, minuteMs, secondMs } from '../../../common/durations.ts'
 import { type FailureDomain, independentLocations, shareFate } from '../evaluation/failure-domain.ts'
 import { builtInProbeId } from '../operations/built-in.ts'
-import { canSelfCheck, provingDomainsMin } from '../promise/promise.ts'
+import { canSelfCheck, provingDomainsMin } from '../time-to-alert/time-to-alert.ts'
 import { call, ownInbox, probeCommand, probeRecords, setting, withKey } from './commands.ts'
 import type { ProbeFact, ReadinessFacts } from './facts.ts'
 import {

@@ -2,7 +2,7 @@
 
 import { errorMessage } from '../../../common/errors.ts'
 import { voiceSource } from '../../channels/callback-urls.ts'
-import type { Destination, Parcel, Sent } from '../../channels/channel.ts'
+import type { Destination, OutgoingMessage, Sent } from '../../channels/channel.ts'
 import { channels, sendTo } from '../../channels/kinds.ts'
 import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
 import { teamId } from '../../core/access/team.ts'
@@ -51,20 +51,20 @@ export async function sendNotification(
     noteQueued: (gateway: string) =>
       noteQueued(context.database.system, notification, context.coordinatorId, gateway),
   }
-  const parcel = { ...parcelOf(notification, facts, link), receiptUrl, earlier }
-  const sent = refusalOf(notification, facts) ?? (await attempt(context, notification, key, parcel))
+  const outgoing = { ...outgoingOf(notification, facts, link), receiptUrl, earlier }
+  const sent = refusalOf(notification, facts) ?? (await attempt(context, notification, key, outgoing))
   if (sent.outcome !== 'accepted') {
     const { id, channel, address } = notification
     context.logger.warn({ page: id, channel, address, reason: sent.said }, 'a notification was not accepted')
   }
-  await recordSent(context, notification, key, { text: wholeText(parcel.message), ...sent })
+  await recordSent(context, notification, key, { text: wholeText(outgoing.message), ...sent })
 }
 
-function parcelOf(
+function outgoingOf(
   notification: ClaimedNotification,
   { customer_name, monitor_id, escalated }: SendingFacts,
   link: string | null,
-): Parcel {
+): OutgoingMessage {
   const { id, created_ms, customer_id, incident_id } = notification
   const alert = notification.facts ?? { type: 'text', text: notification.text }
   // These merely borrow the incident of one customer.
@@ -99,12 +99,12 @@ async function attempt(
   context: ChannelContext,
   notification: ClaimedNotification,
   key: DestinationKey,
-  parcel: Parcel,
+  outgoing: OutgoingMessage,
 ): Promise<Sent> {
   const destination = await destinationOf(context, notification, key)
   if ('outcome' in destination) return destination
   const { settings: outlets, runtime, callbackUrls } = context
-  return await sendTo(destination, parcel, {
+  return await sendTo(destination, outgoing, {
     outlets,
     runtime,
     callbackUrls,

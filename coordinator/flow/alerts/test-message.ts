@@ -2,8 +2,8 @@
  * Sending a stored test message on any channel, once. After a crash in between it is shown as `unknown`, and
  * is not sent again.
  */
-import type { Destination, Parcel, Sent } from '../../channels/channel.ts'
-import { parcelOfOwn, sendTo } from '../../channels/kinds.ts'
+import type { Destination, OutgoingMessage, Sent } from '../../channels/channel.ts'
+import { outgoingOfOwn, sendTo } from '../../channels/kinds.ts'
 import type { Gateway } from '../../channels/sms/gateways/gateway.ts'
 import { teamId } from '../../core/access/team.ts'
 import { enableDestination } from '../../store/alerts/destinations.ts'
@@ -12,7 +12,7 @@ import { endTest, saveTestLink, type TestRow } from '../../store/alerts/tests.ts
 import type { DatabaseContext } from '../context.ts'
 import { makeLink, urlForPhones } from './phone-link.ts'
 
-export type Tested = { customer: Parcel['customer']; address: string; destination: Destination }
+export type Tested = { customer: OutgoingMessage['customer']; address: string; destination: Destination }
 
 /** `gateways`: for an SMS, if not all are to be tried. */
 export async function sendTest(
@@ -26,13 +26,13 @@ export async function sendTest(
   const url = destination.kind === 'sms' ? urlForPhones(context) : null
   const link = url === null ? null : makeLink(url, runtime)
   if (link !== null) await saveTestLink(database.system, test.id, link.token_hash)
-  const parcel = {
-    ...parcelOfOwn(test.id, { type: 'test' }, runtime.wallMs(), customer),
+  const outgoing = {
+    ...outgoingOfOwn(test.id, { type: 'test' }, runtime.wallMs(), customer),
     link: link?.link ?? null,
   }
   const outlets = { gateways, smtp: settings.smtp, voice: settings.voice, network: settings.network }
   const isCustomers = customer !== null && customer.id !== teamId
-  const sent = await sendTo(destination, parcel, { outlets, runtime, callbackUrls, isCustomers })
+  const sent = await sendTo(destination, outgoing, { outlets, runtime, callbackUrls, isCustomers })
   if (sent.outcome !== 'accepted')
     logger.warn({ test: test.id, reason: sent.said }, 'a test message was not accepted')
   else if (await enableDestination(database.system, test))

@@ -9,8 +9,8 @@ import type { ProbeHost } from '../../built-in/host.ts'
 import { channelsWithoutAccount, type LiveSettings, operatorPhoneOf } from '../../channels/live-settings.ts'
 import type { BuiltInStatus } from '../../core/operations/built-in.ts'
 import type { DailyBackups } from '../../core/operations/daily-backups.ts'
-import type { Backing } from '../../core/promise/promise.ts'
 import { smsWay } from '../../core/sms/way.ts'
+import type { Backing } from '../../core/time-to-alert/time-to-alert.ts'
 import {
   countedDomains,
   hasOtherChannels,

@@ -68,7 +68,7 @@ function mayExceed(use: MailboxUse, others: readonly Traffic[]): boolean {
   return most > Math.min(lowestHiddenQuota, ...quotasOf(use).map(({ per_day }) => per_day))
 }
 
-/** Counts routes as probe/runner/survey.ts does. Without an answer, the names in the target must do. */
+/** Counts routes as probe/runner/find-routes.ts does. Without an answer, the names in the target must do. */
 export async function withRoutes(
   { setup, runtime }: { runtime: Runtime; setup?: Pick<Setup, 'dnsServers'> },
   monitor: Parameters<typeof mailboxUseOf>[0],

@@ -5,7 +5,6 @@ import { monitorTypes, sendsMail } from '../../../common/monitor-types/kinds.ts'
 import { isRelayable } from '../../../common/wire/abilities.ts'
 import type { MonitorSettings, Preset } from '../../contract/monitors/monitor-settings.ts'
 import { completeTiming } from '../../contract/monitors/monitor-timing.ts'
-import { detectionBoundS } from '../../core/promise/detection-bound.ts'
 import { mailboxUseOf, type TargetNames } from '../../core/quotas/monitor-quota.ts'
 import { accountKey } from '../../core/quotas/providers.ts'
 import {
@@ -16,6 +15,7 @@ import {
   type Surroundings,
 } from '../../core/quotas/quick-interval.ts'
 import { dayS } from '../../core/quotas/volume.ts'
+import { detectionBoundS } from '../../core/time-to-alert/detection-bound.ts'
 import { withRoutes } from '../../flow/monitors/preview-warnings.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
 import { listLoadedProbes } from '../../store/fleet/probes.ts'

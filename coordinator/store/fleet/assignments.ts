@@ -7,7 +7,7 @@ import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import { claimInTurn, type Turns } from '../db/turns.ts'
 import { planColumns } from '../monitors/monitors.ts'
-import { isConnected, isLost, relayOf, skillsOf } from './probes.ts'
+import { isConnected, isLost, knownAbilitiesOf, relayOf } from './probes.ts'
 
 type DueMonitor = MonitorToAssign & { assign_at: number }
 
@@ -45,7 +45,7 @@ export const nextAssignmentDue = (sql: Sql): Promise<Due | null> =>
 /** Every probe that has enrolled and is not retired; healthy means connected within the last minute. */
 const candidates = (sql: Sql) => sql`(
   select id as probe_id, version, region, asn, split_part(return_address, '@', 2) as return_domain,
-    ${relayOf(sql)} as relay, ${skillsOf(sql)} as abilities,
+    ${relayOf(sql)} as relay, ${knownAbilitiesOf(sql)} as abilities,
     coalesce(last_seen_at > now() - interval '60 seconds', false) as healthy
   from probes p where enrolled_at is not null and retired_at is null) c`
 

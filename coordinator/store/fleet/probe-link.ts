@@ -99,16 +99,16 @@ export async function touchSessions(
 
 /** Returns whether the probe can now run other tests than before, or shares a relay with other probes. */
 export async function saveHealth(sql: Sql, probeId: string, health: Health): Promise<boolean> {
-  const skills = sql`jsonb_strip_nulls(jsonb_build_object(
+  const abilities = sql`jsonb_strip_nulls(jsonb_build_object(
     'service_only', nullif(p.health#>>'{abilities,return_mail}' = 'false', false),
     'blocked', nullif(p.health#>>'{abilities,port_25}' = 'blocked', false),
     'relay', ${relayOf(sql)}))`
   const [row] = await sql<{ changed: boolean }[]>`
-    with before as (select ${skills} as skills from probes p where id = ${probeId})
+    with before as (select ${abilities} as skills from probes p where id = ${probeId})
     update probes p set health = ${sql.json(health)}, clock_offset_ms = ${health.clock_offset_ms},
       version = ${health.version}, last_seen_at = now()
     where id = ${probeId}
-    returning ${skills} <> (select skills from before) as changed`
+    returning ${abilities} <> (select skills from before) as changed`
   return row?.changed === true
 }
 

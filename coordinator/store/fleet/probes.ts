@@ -33,7 +33,7 @@ export const isLost = (sql: Sql): Part => sql`coalesce(p.last_seen_at < now() - 
 export const isConnected = (sql: Sql): Part => sql`last_seen_at > now() - interval '45 seconds'`
 
 /** The `Skills` of `probes p`; null if it reports none. */
-export const skillsOf = (sql: Sql): Part => sql`((p.health->'abilities') - 'relay_problem')`
+export const knownAbilitiesOf = (sql: Sql): Part => sql`((p.health->'abilities') - 'relay_problem')`
 export const relayOf = (sql: Sql): Part => sql`p.health#>>'{abilities,relay}'`
 
 /**

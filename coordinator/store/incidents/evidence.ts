@@ -2,7 +2,7 @@
  * What a judgement reads: the tests of the monitor's vantages, and what proves the health of their probes.
  */
 import { followUpTimes } from '../../../common/follow-up.ts'
-import { canRun, type Skills } from '../../../common/wire/abilities.ts'
+import { canRun, type KnownAbilities } from '../../../common/wire/abilities.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import { knowsPlan } from '../../../common/wire/knows.ts'
 import { mailSystemOf } from '../../core/evaluation/contradiction.ts'
@@ -15,7 +15,7 @@ import { type CountsByCustomer, countFor } from '../../core/fleet/system-counts.
 import { clockLacks } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { readProbeRecords } from '../fleet/health-evidence.ts'
-import { isConnected, isLost, relayOf, skillsOf } from '../fleet/probes.ts'
+import { isConnected, isLost, knownAbilitiesOf, relayOf } from '../fleet/probes.ts'
 import { newestResults } from '../history/result-rows.ts'
 import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
 import { ofTarget } from '../monitors/monitors.ts'
@@ -272,10 +272,13 @@ async function loadPool(
   probeIds: string[],
 ): Promise<Evidence['pool']> {
   const rows = await sql<
-    ({ probe_id: string; version: string; abilities: Skills | null } & Pick<TestPlan, 'kind' | 'target'> &
+    ({ probe_id: string; version: string; abilities: KnownAbilities | null } & Pick<
+      TestPlan,
+      'kind' | 'target'
+    > &
       FailureDomain)[]
   >`
-    select p.id as probe_id, version, m.kind, m.target, ${skillsOf(sql)} as abilities,
+    select p.id as probe_id, version, m.kind, m.target, ${knownAbilitiesOf(sql)} as abilities,
       ${relayOf(sql)} as relay, region, asn, split_part(return_address, '@', 2) as return_domain
     from probes p join monitors m on m.customer_id = ${customer_id} and m.id = ${monitor_id}
     where retired_at is null and ${isConnected(sql)}

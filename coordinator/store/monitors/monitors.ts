@@ -12,8 +12,8 @@ import { healthOf } from '../../core/fleet/service-health.ts'
 import { type CountsByCustomer, countFor } from '../../core/fleet/system-counts.ts'
 import type { CheckedRoute } from '../../core/monitors/mail-routes.ts'
 import type { Maintenance } from '../../core/monitors/maintenance.ts'
-import type { ReferenceSelfCheck } from '../../core/promise/promise.ts'
 import type { RelayLoad } from '../../core/quotas/relay-cap.ts'
+import type { ReferenceSelfCheck } from '../../core/time-to-alert/time-to-alert.ts'
 import type { Warning } from '../../core/warnings/warning.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import { databaseNowMs } from '../db/clock.ts'
@@ -32,9 +32,9 @@ import { routesOfMonitors } from './mail-routes.ts'
 import { readMaintained, readMaintenanceOf } from './maintenance.ts'
 import { findWorstFirst, type MonitorFilter, matches, type WorstPlace } from './monitor-search.ts'
 import { endPause, type MonitorKey, type Pause } from './pauses.ts'
-import { newestSelfChecks, type StoredStep, stepsOfPolicies, stepsOfTeam } from './promises.ts'
-import { deleteSurvey, insertSurveys } from './surveys.ts'
+import { deleteRouteCheck, insertRouteChecks } from './route-checks.ts'
 import { leaveTarget } from './targets.ts'
+import { newestSelfChecks, type StoredStep, stepsOfPolicies, stepsOfTeam } from './time-to-alert.ts'
 
 /** One vantage's newest test, with what its verdict depends on. */
 export type LatestTest = {
@@ -350,7 +350,7 @@ export async function insertMonitors(sql: Sql, monitors: (MonitorSettings & Moni
     insert into monitor_states (customer_id, monitor_id, state, decision, decision_reason, decision_since)
     select customer_id, id, ${sql.json(state)}, ${state.decision}, ${state.reason}, ${state.decision_since_ms}
     from added`
-  await insertSurveys(
+  await insertRouteChecks(
     sql,
     monitors.filter(({ kind }) => kind === 'roundtrip'),
     nowMs,
@@ -413,7 +413,7 @@ export async function replaceMonitor(
 
 /** Without a state row nothing judges the monitor any more, whatever results still arrive. */
 export async function deleteMonitor(sql: Sql, customerId: string, id: string): Promise<void> {
-  await deleteSurvey(sql, { customer_id: customerId, monitor_id: id })
+  await deleteRouteCheck(sql, { customer_id: customerId, monitor_id: id })
   await unlinkDomain(sql, id)
   await closeWarnings(sql, { customer_id: customerId, monitor_id: id }, 'monitor_deleted')
   // A report still covers its past, and needs to know its last pause and its first passed test.

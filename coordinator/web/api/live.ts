@@ -122,7 +122,7 @@ async function follow(
 }
 
 /** Does the work at once. Requests during the pause that follows are answered together, once it is over. */
-export function calmly(
+export function throttle(
   runtime: Pick<LiveRuntime, 'setTimer'>,
   pauseMs: number,
   work: () => void,

@@ -4,7 +4,7 @@ import { createContext } from 'preact'
 import { useContext, useEffect, useMemo, useReducer, useRef, useState } from 'preact/hooks'
 import { statuses } from '../../core/monitors/display-status.ts'
 import { type Api, type ApiOptions, createApi } from '../api/client.ts'
-import { calmly, lastWins, runLive } from '../api/live.ts'
+import { lastWins, runLive, throttle } from '../api/live.ts'
 import { errorSentence } from '../api/problem.ts'
 import type { Counts, Entrance, Incident, Me, Monitor, Notification, Probe } from '../api/resources.ts'
 import { browser } from '../browser.ts'
@@ -105,7 +105,7 @@ export function useLiveSession(opening: Opening): Session {
       dispatch({ type: 'counted', counts, nowMs: browser.wallMs() })
       return counts
     }
-    const recountSoon = calmly(browser, recountMs, () => void recount().catch(() => undefined))
+    const recountSoon = throttle(browser, recountMs, () => void recount().catch(() => undefined))
     anew.current = { load: () => void load().catch(() => undefined), count: recountSoon }
     return runLive(api, browser, {
       onConnecting: () => dispatch({ type: 'connecting' }),

@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import type { SmtpAccount } from '../../../coordinator/channels/email/account.ts'
 import { directNetwork } from '../../../coordinator/channels/http/network.ts'
-import { parcelOfOwn, sendTo } from '../../../coordinator/channels/kinds.ts'
+import { outgoingOfOwn, sendTo } from '../../../coordinator/channels/kinds.ts'
 import { makeCertificate } from '../../support/certificate.ts'
 
 const certificate = makeCertificate()
@@ -42,8 +42,8 @@ async function account(options: SMTPServerOptions) {
       ...changes,
     }
     const outlets = { gateways: [], smtp, voice: null, network: directNetwork }
-    const parcel = parcelOfOwn('page-1', { type: 'probe_rejected', name, rejected_by: 3 }, 0)
-    return sendTo({ kind: 'email', address: 'ann@example.org' }, parcel, {
+    const outgoing = outgoingOfOwn('page-1', { type: 'probe_rejected', name, rejected_by: 3 }, 0)
+    return sendTo({ kind: 'email', address: 'ann@example.org' }, outgoing, {
       outlets,
       runtime,
       isCustomers: true,

@@ -5,8 +5,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import type { Outcome, ResultDetail, RouteTest } from '../../../common/wire/results.ts'
 import type { Refusal } from '../../../coordinator/core/fleet/admission.ts'
+import { orderRouteChecks } from '../../../coordinator/flow/monitors/route-checks.ts'
 import { ingestRouteTests } from '../../../coordinator/flow/monitors/route-tests.ts'
-import { surveyNext } from '../../../coordinator/flow/monitors/surveys.ts'
 import { moveTarget } from '../../../coordinator/flow/monitors/target.ts'
 import { tidyUp } from '../../../coordinator/store/db/housekeeping.ts'
 import { readJobsToSend } from '../../../coordinator/store/fleet/probe-link.ts'
@@ -42,10 +42,10 @@ const orders = async (): Promise<Order[]> => [
 ]
 
 /** The survey that is due now; undefined if no probe is asked. */
-async function survey(): Promise<Order | undefined> {
+async function routeCheck(): Promise<Order | undefined> {
   const before = await orders()
   await due()
-  while (await surveyNext(monitor.context)) {}
+  while (await orderRouteChecks(monitor.context)) {}
   return (await orders())[before.length]
 }
 
@@ -80,7 +80,7 @@ const routeTest = (
 
 /** One more survey, with the report of its probe. */
 async function tell(...told: ResultSpec[]): Promise<Refusal[]> {
-  const order = await survey()
+  const order = await routeCheck()
   if (order === undefined) throw new Error('nobody was asked')
   const routes = told.map((each) => routeTest(order.id, each))
   return await monitor.report(order.region, [], { routes, controls: [] })
@@ -99,7 +99,7 @@ const refused = (agoS: number): ResultSpec => ({
 
 describe('a survey', () => {
   test('is ordered from one vantage, and the next, within the hour after, from another', async () => {
-    const [first, second, third] = [await survey(), await survey(), await survey()]
+    const [first, second, third] = [await routeCheck(), await routeCheck(), await routeCheck()]
     expect(first).toMatchObject({ cause: 'routes' })
     expect(new Set([first?.region, second?.region, third?.region])).toEqual(new Set(['eu', 'us', 'ap']))
     expect(await nextDueS()).toBeGreaterThan(0)
@@ -108,12 +108,12 @@ describe('a survey', () => {
 
   test('is ordered once, however many coordinators there are', async () => {
     await due()
-    await Promise.all([1, 2, 3].map(() => surveyNext(monitor.context)))
+    await Promise.all([1, 2, 3].map(() => orderRouteChecks(monitor.context)))
     expect(await orders()).toHaveLength(1)
   })
 
   test('reaches its probe as a job like others, with the plan', async () => {
-    const order = await survey()
+    const order = await routeCheck()
     const probe = monitor.probe(order?.region ?? '')
     expect(await readJobsToSend(monitor.sql, probe.id)).toMatchObject([
       {
@@ -146,7 +146,7 @@ describe('a survey', () => {
     if (what === 'that nobody could order for an hour')
       await monitor.sql`update route_surveys set due_at = now() - interval '1 hour'
         where monitor_id = ${monitor.id}`
-    while (await surveyNext(monitor.context)) {}
+    while (await orderRouteChecks(monitor.context)) {}
     expect(await orders()).toHaveLength(before)
     expect(await nextDueS()).toBeGreaterThan(0)
   })
@@ -203,7 +203,7 @@ describe('what a survey finds', () => {
     const { logger, lines } = recordingLogger()
     const context = { database: monitor.context.database, logger }
     for (const outcome of ['ok', 'refused', 'refused', 'timeout', 'ok', 'ok'] as const) {
-      const order = await survey()
+      const order = await routeCheck()
       const routes = [routeTest(order?.id ?? '', { outcome, agoS: 30 })]
       await ingestRouteTests(context, monitor.probe(order?.region ?? ''), { routes, health: healthy })
     }
@@ -214,7 +214,7 @@ describe('what a survey finds', () => {
   })
 
   test('counts once, however often it is told', async () => {
-    const order = await survey()
+    const order = await routeCheck()
     const routes = [routeTest(order?.id ?? '', refused(60))]
     for (const _ of [1, 2, 3]) await monitor.report(order?.region ?? '', [], { routes, controls: [] })
     expect(await monitor.sql`select id from route_tests where monitor_id = ${monitor.id}`).toHaveLength(1)
@@ -229,7 +229,7 @@ describe('what a survey finds', () => {
   })
 
   test('is dated by our clock, where that of the probe is known to be wrong', async () => {
-    const order = await survey()
+    const order = await routeCheck()
     const routes = [
       { ...routeTest(order?.id ?? '', { outcome: 'ok', agoS: 3600 }), clock_offset_ms: 600_000 },
     ]
@@ -240,7 +240,7 @@ describe('what a survey finds', () => {
 
   test('is forgotten with the target, and what comes in of the old one afterwards is left out', async () => {
     await tell({ outcome: 'ok' })
-    const order = await survey()
+    const order = await routeCheck()
     await monitor.sql.begin(async (sql) => {
       await moveTarget(
         { ...monitor.context, sql },
@@ -339,7 +339,7 @@ describe('a test of a route never votes', () => {
   })
 
   test('nor does one end an incident', async () => {
-    const order = await survey()
+    const order = await routeCheck()
     await monitor.goDown()
     const routes = [routeTest(order?.id ?? '', { outcome: 'ok', agoS: 0 })]
     await monitor.report(order?.region ?? '', [], { routes, controls: [] })
@@ -348,7 +348,7 @@ describe('a test of a route never votes', () => {
   })
 
   test('and is refused where a probe calls it a result', async () => {
-    const order = await survey()
+    const order = await routeCheck()
     const { id, region } = { id: '', region: 'eu', ...order }
     const claimed = { cause: 'job', job_id: id, generation: null } as const
     expect(await monitor.report(region, [{ outcome: 'timeout', agoS: 60, ...claimed }])).toMatchObject([
@@ -358,7 +358,7 @@ describe('a test of a route never votes', () => {
   })
 
   test('and is refused of a survey that another probe was given', async () => {
-    const order = await survey()
+    const order = await routeCheck()
     const other = order?.region === 'eu' ? 'us' : 'eu'
     const routes = [routeTest(order?.id ?? '', { outcome: 'ok' })]
     expect(await monitor.report(other, [], { routes, controls: [] })).toMatchObject([

@@ -7,8 +7,8 @@ import type { MailResolver } from '../../../common/smtp/mx.ts'
 import { RouteTest } from '../../../common/wire/results.ts'
 import { checker } from '../../../common/wire/schema.ts'
 import { sortRecords } from '../../../probe/link/batch.ts'
+import { createRouteCheck } from '../../../probe/runner/find-routes.ts'
 import { createRunner } from '../../../probe/runner/runner.ts'
-import { createSurvey } from '../../../probe/runner/survey.ts'
 import { loopbackProbe } from '../../support/loopback-probe.ts'
 import { testPlan, uuidOf } from '../../support/plans.ts'
 import { noPassword } from '../../support/probe-parts.ts'
@@ -48,7 +48,7 @@ async function world() {
       policy,
       passwordOf: noPassword,
     }),
-    survey: createSurvey({
+    survey: createRouteCheck({
       runtime: probe.runtime,
       resolver: zone,
       hasWayTo: async (address) => !address.includes(':'),

@@ -11,7 +11,7 @@ import type { Watched } from '../lab/watched.ts'
 
 const lab = useLab()
 /** A refused test ends at once, a passing one within seconds. */
-const surveyedWithinMs = 60_000
+const checkedWithinMs = 60_000
 
 describe('the routes to a domain with a backup mail server', { concurrency: true }, () => {
   let mailscout: Mailscout
@@ -27,24 +27,23 @@ describe('the routes to a domain with a backup mail server', { concurrency: true
     const before = await watched.results()
 
     const [works, refuses] = (
-      await survey(watched, 'a test of each route', ({ routes }) => routes.length === 2)
+      await routeCheck(watched, 'a test of each route', ({ routes }) => routes.length === 2)
     ).routes
     assert.deepEqual([works?.mx, works?.family, works?.standing], ['mail.routed.test', 'ipv4', 'ok'])
     assert.deepEqual([refuses?.mx, refuses?.standing], ['mx.ap.probe.test', 'unknown'])
 
-    const { notices, decision } = await survey(watched, 'a notice', (monitor) => monitor.notices.length > 0)
+    const { notices, decision } = await routeCheck(
+      watched,
+      'a notice',
+      (monitor) => monitor.notices.length > 0,
+    )
     assert.deepEqual([notices[0]?.kind, decision], ['route_failing', 'up'])
     assert.match(
       notices[0]?.text ?? '',
       /^mx\.ap\.probe\.test over IPv4 has not accepted mail since .+: 554 5\.7\.1 .*Relay access denied; mail still arrives by other routes$/,
     )
 
-    await watched.awaitResult(
-      'a test that votes',
-      before,
-      surveyedWithinMs,
-      ({ outcome }) => outcome === 'ok',
-    )
+    await watched.awaitResult('a test that votes', before, checkedWithinMs, ({ outcome }) => outcome === 'ok')
     assert.deepEqual(
       new Set((await watched.results()).map(({ detail }) => detail.mx)),
       new Set(['mail.routed.test']),
@@ -59,8 +58,12 @@ describe('the routes to a domain with a backup mail server', { concurrency: true
     const watched = await mailscout.watch('scout', { on: silent, settings: { slow_s: 15 } })
     t.after(() => mailscout.unwatch(watched))
     await watched.awaitUp()
-    await survey(watched, 'a test of each route', ({ routes }) => routes.length === 2)
-    const { notices, decision } = await survey(watched, 'a notice', (monitor) => monitor.notices.length > 0)
+    await routeCheck(watched, 'a test of each route', ({ routes }) => routes.length === 2)
+    const { notices, decision } = await routeCheck(
+      watched,
+      'a notice',
+      (monitor) => monitor.notices.length > 0,
+    )
     assert.deepEqual([notices[0]?.kind, decision], ['route_failing', 'up'])
     assert.match(
       notices[0]?.text ?? '',
@@ -83,12 +86,16 @@ describe('the routes to a domain with a backup mail server', { concurrency: true
 })
 
 /** Brings the next survey, due within the hour, forward, and returns what the monitor then shows. */
-async function survey(watched: Watched, what: string, fits: (monitor: Monitor) => boolean): Promise<Monitor> {
+async function routeCheck(
+  watched: Watched,
+  what: string,
+  fits: (monitor: Monitor) => boolean,
+): Promise<Monitor> {
   await lab.database.query(
     `update route_surveys set due_at = now() where monitor_id = '${watched.id}'`,
     'mailscout',
   )
-  return await watched.until(what, surveyedWithinMs, async () => {
+  return await watched.until(what, checkedWithinMs, async () => {
     const monitor = await watched.monitor()
     return fits(monitor) && monitor
   })

@@ -1,7 +1,7 @@
 /** Each channel against a stand-in of its provider: what it sends, and what it makes of the responses. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
-import type { Destination, Parcel } from '../../../coordinator/channels/channel.ts'
+import type { Destination, OutgoingMessage } from '../../../coordinator/channels/channel.ts'
 import { directNetwork } from '../../../coordinator/channels/http/network.ts'
 import { channels, sendTo } from '../../../coordinator/channels/kinds.ts'
 import type { Alert } from '../../../coordinator/core/alerts/alert.ts'
@@ -30,7 +30,7 @@ const down = {
 } satisfies Alert
 
 function send(kind: Kind, alert: Alert = down, customer = 'Acme Ltd', network = loopbackAllowed) {
-  const parcel: Parcel = {
+  const outgoing: OutgoingMessage = {
     ...{ id: 'page-1', created_ms: down.since_ms, alert, link, escalated: false },
     message: describeAlert(alert, customer),
     customer: { id: 'customer-1', name: customer },
@@ -38,7 +38,7 @@ function send(kind: Kind, alert: Alert = down, customer = 'Acme Ltd', network = 
   }
   const destination: Destination = providers.methods[kind]
   const outlets = { gateways: [], smtp: null, voice: null, network }
-  return sendTo(destination, parcel, { outlets, runtime, isCustomers: true })
+  return sendTo(destination, outgoing, { outlets, runtime, isCustomers: true })
 }
 const sentBody = () => providers.received.at(-1)?.body
 

@@ -137,12 +137,12 @@ describe('mail over one route', () => {
     port: null,
     generation: 2,
   }
-  const survey = new Map<string, GivenJob>([[uuidOf(77), { ...given, id: uuidOf(77), cause: 'routes' }]])
+  const routeCheck = new Map<string, GivenJob>([[uuidOf(77), { ...given, id: uuidOf(77), cause: 'routes' }]])
   const recent = { started_at: nowMs - 2000, finished_at: nowMs - 1000 }
 
   test('is no result, whatever its probe makes of it: a survey has none', () => {
     const result = ofSlot(20, { ...job, job_id: uuidOf(77) })
-    expect(admit(result, [holding], survey, nowMs)).toMatchObject({ code: 'RESULT_FOREIGN' })
+    expect(admit(result, [holding], routeCheck, nowMs)).toMatchObject({ code: 'RESULT_FOREIGN' })
   })
 
   test.each<[string, Partial<RouteTest>, object]>([
@@ -160,7 +160,9 @@ describe('mail over one route', () => {
       { code: 'RESULT_MALFORMED' },
     ],
   ])('%s', (_, changes, admission) => {
-    expect(admitRouteTest(routeTestOf(9, { ...recent, ...changes }), survey, nowMs)).toMatchObject(admission)
+    expect(admitRouteTest(routeTestOf(9, { ...recent, ...changes }), routeCheck, nowMs)).toMatchObject(
+      admission,
+    )
   })
 
   test('is refused of a job that asked for a vote', () => {

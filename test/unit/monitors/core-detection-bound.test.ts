@@ -11,7 +11,7 @@ import {
   detectionBudgetS,
   type Timing,
   watchersNow,
-} from '../../../coordinator/core/promise/detection-bound.ts'
+} from '../../../coordinator/core/time-to-alert/detection-bound.ts'
 import { boundMs, independentCount } from '../../sim/oracle.ts'
 import { promptWorld } from '../../sim/sweep.ts'
 import { sampleTimes } from '../../support/sample-settings.ts'

@@ -1,14 +1,14 @@
 /** A time is promised only while somebody would be told within it. */
 
 import { describe, expect, it } from 'vitest'
+import { gatewayStatus, smsWay, type TestOfWay } from '../../../coordinator/core/sms/way.ts'
 import {
   type Backing,
   canSelfCheck,
-  type PromisedLocation,
-  promise,
   type Reach,
-} from '../../../coordinator/core/promise/promise.ts'
-import { gatewayStatus, smsWay, type TestOfWay } from '../../../coordinator/core/sms/way.ts'
+  type TimedLocation,
+  timeToAlert,
+} from '../../../coordinator/core/time-to-alert/time-to-alert.ts'
 import { sampleRules } from '../../support/sample-settings.ts'
 
 const timing = { ...sampleRules, vantages: 2 }
@@ -19,7 +19,7 @@ const trip = (reference: string, returned = true) => ({
   returned,
 })
 const reference = 'scout@reference.example'
-const location = (region: string, changes: Partial<PromisedLocation> = {}): PromisedLocation => ({
+const location = (region: string, changes: Partial<TimedLocation> = {}): TimedLocation => ({
   start_ms: region === 'eu' ? 0 : 600_000,
   domain: { region, asn: null, return_domain: `${region}.probe.example` },
   lost: false,
@@ -41,7 +41,7 @@ const backing: Backing = {
 const boundS = 600 + 600 + 630 + 30
 
 describe('the promise of a monitor', () => {
-  it.each<[string, Parameters<typeof promise>, number | null, string[]]>([
+  it.each<[string, Parameters<typeof timeToAlert>, number | null, string[]]>([
     ['all is there', [monitor, both, atOnce, backing], boundS, []],
     ['a person watches the terminal', [monitor, both, atOnce, { ...backing, sms: 'terminal' }], boundS, []],
     [
@@ -109,7 +109,7 @@ describe('the promise of a monitor', () => {
       ['policy', 'gateway', 'return', 'vantages'],
     ],
   ])('where %s', (_what, asked, now_s, lacks) => {
-    expect(promise(...asked)).toMatchObject({ now_s, lacks })
+    expect(timeToAlert(...asked)).toMatchObject({ now_s, lacks })
   })
 })
 

@@ -1,10 +1,14 @@
 /** When the routes of a target are surveyed, and by whom. */
 import { describe, expect, test } from 'vitest'
 import { hourMs, minuteMs } from '../../../common/durations.ts'
-import { nextSurveyMs, planSurvey, type SurveyCase } from '../../../coordinator/core/monitors/surveys.ts'
+import {
+  nextRouteCheckMs,
+  planRouteCheck,
+  type RouteCheckCase,
+} from '../../../coordinator/core/monitors/route-checks.ts'
 
 const nowMs = Date.UTC(2026, 10, 24, 12)
-const well: SurveyCase = {
+const well: RouteCheckCase = {
   due_ms: nowMs,
   decision: 'up',
   suspected: false,
@@ -16,7 +20,7 @@ const lost = (...ids: string[]) =>
   well.vantages.map(({ probe_id }) => ({ probe_id, lost: ids.includes(probe_id) }))
 
 describe('a survey', () => {
-  test.each<[string, Partial<SurveyCase>, string | null, string]>([
+  test.each<[string, Partial<RouteCheckCase>, string | null, string]>([
     ['is made by one vantage', {}, 'ap', 'due'],
     ['by the next one', { last_probe_id: 'ap' }, 'eu', 'due'],
     ['and after the last by the first again', { last_probe_id: 'us' }, 'ap', 'due'],
@@ -34,18 +38,18 @@ describe('a survey', () => {
     ['is not caught up', { due_ms: nowMs - 11 * minuteMs }, null, 'missed'],
     ['may be some minutes late', { due_ms: nowMs - 9 * minuteMs }, 'ap', 'due'],
   ])('%s', (_, changes, probe_id, reason) => {
-    expect(planSurvey({ ...well, ...changes }, nowMs)).toEqual({ probe_id, reason })
+    expect(planRouteCheck({ ...well, ...changes }, nowMs)).toEqual({ probe_id, reason })
   })
 
   test('of each monitor has its own minute of the hour, spread over it', () => {
     const monitors = Array.from({ length: 600 }, (_, n) => `monitor-${n}`)
     const minutes = monitors.map((id) => {
-      const first = nextSurveyMs(id, nowMs)
+      const first = nextRouteCheckMs(id, nowMs)
       expect(first).toBeGreaterThan(nowMs)
       expect(first).toBeLessThanOrEqual(nowMs + hourMs)
       // However late it was ordered.
-      expect(nextSurveyMs(id, first + 7 * minuteMs)).toBe(first + hourMs)
-      expect(nextSurveyMs(id, first)).toBe(first + hourMs)
+      expect(nextRouteCheckMs(id, first + 7 * minuteMs)).toBe(first + hourMs)
+      expect(nextRouteCheckMs(id, first)).toBe(first + hourMs)
       return Math.floor((first % hourMs) / (10 * minuteMs))
     })
     for (const sixth of [0, 1, 2, 3, 4, 5])

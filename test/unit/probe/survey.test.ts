@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
 import type { MailResolver } from '../../../common/smtp/mx.ts'
 import type { TargetOf } from '../../../common/wire/assignment.ts'
-import { createSurvey } from '../../../probe/runner/survey.ts'
+import { createRouteCheck } from '../../../probe/runner/find-routes.ts'
 
 const fault = (code: string) => Promise.reject(Object.assign(new Error(code), { code }))
 type Zone = { mx?: [string, number][]; a?: Record<string, string[]>; aaaa?: Record<string, string[]> }
@@ -21,8 +21,8 @@ async function routesOf(
   waysTo: (address: string) => boolean = () => true,
 ) {
   const hasWayTo = async (address: string) => waysTo(address)
-  const survey = createSurvey({ runtime: systemRuntime, resolver: resolverOf(zone), hasWayTo })
-  const routes = await survey({ address: 'scout@customer.example', ...target })
+  const routeCheck = createRouteCheck({ runtime: systemRuntime, resolver: resolverOf(zone), hasWayTo })
+  const routes = await routeCheck({ address: 'scout@customer.example', ...target })
   return routes.map(
     ({ route, refusal }) => `${route.mx} ${route.family}${refusal === undefined ? '' : `: ${refusal}`}`,
   )
@@ -95,13 +95,13 @@ test('the kernel says whether there is a way, without sending', async () => {
     mx: two.mx ?? [],
     a: { 'mx1.customer.example': ['127.0.0.1'], 'mx2.customer.example': ['127.0.0.2'] },
   }
-  const survey = createSurvey({ runtime: systemRuntime, resolver: resolverOf(zone) })
-  expect((await survey({ address: 'scout@customer.example' })).map(({ refusal }) => refusal)).toEqual([
+  const routeCheck = createRouteCheck({ runtime: systemRuntime, resolver: resolverOf(zone) })
+  expect((await routeCheck({ address: 'scout@customer.example' })).map(({ refusal }) => refusal)).toEqual([
     undefined,
     undefined,
   ])
   // There is no way to a link-local address unless its interface is named.
-  const nowhere = createSurvey({
+  const nowhere = createRouteCheck({
     runtime: systemRuntime,
     resolver: resolverOf({ ...zone, aaaa: { 'mx2.customer.example': ['fe80::1'] } }),
   })

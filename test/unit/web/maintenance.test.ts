@@ -11,7 +11,7 @@ import { availabilityText, outageText } from '../../../coordinator/web/text/avai
 import { eventText } from '../../../coordinator/web/text/events.ts'
 import { statusSentence, tabTitle } from '../../../coordinator/web/text/headline.ts'
 import { maintenanceMark, nextText, scheduleText } from '../../../coordinator/web/text/maintenance.ts'
-import { boundSentence } from '../../../coordinator/web/text/promise.ts'
+import { boundSentence } from '../../../coordinator/web/text/time-to-alert.ts'
 import { countsOf } from '../../support/dashboard-counts.ts'
 import { at, nightMs, sampleMonitor } from '../../support/web-samples.ts'
 

@@ -3,11 +3,11 @@ import { describe, expect, it } from 'vitest'
 import { type Api, serverClockOffsetMs } from '../../../coordinator/web/api/client.ts'
 import { createStreamParser } from '../../../coordinator/web/api/event-stream.ts'
 import {
-  calmly,
   lastWins,
   readStreamMessage,
   retryDelayMs,
   runLive,
+  throttle,
 } from '../../../coordinator/web/api/live.ts'
 import type { Incident, Monitor, Notification } from '../../../coordinator/web/api/resources.ts'
 import {
@@ -366,7 +366,7 @@ describe('what is done calmly', () => {
   it('is done at once, and a burst after that once more', () => {
     const runtime = new FakeRuntime()
     const done: number[] = []
-    const ask = calmly(runtime, 2000, () => done.push(runtime.monotonicMs()))
+    const ask = throttle(runtime, 2000, () => done.push(runtime.monotonicMs()))
     const startMs = runtime.monotonicMs()
     for (let times = 0; times < 5; times += 1) ask()
     runtime.advance(1999)

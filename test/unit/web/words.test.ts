@@ -21,10 +21,10 @@ import {
 import { routeMark, routeName, routeNote } from '../../../coordinator/web/text/mail-routes.ts'
 import { plainFacts } from '../../../coordinator/web/text/plain-facts.ts'
 import { clockText, healthText } from '../../../coordinator/web/text/probe-health.ts'
-import { boundSentence, noAlertsMark } from '../../../coordinator/web/text/promise.ts'
 import { statusReason } from '../../../coordinator/web/text/reasons.ts'
 import { explanation } from '../../../coordinator/web/text/results.ts'
 import { ago, clockOffset, howLong, measuredShort, moment } from '../../../coordinator/web/text/time.ts'
+import { boundSentence, noAlertsMark } from '../../../coordinator/web/text/time-to-alert.ts'
 import {
   evaluatedStatusMark,
   humanise,

@@ -6,7 +6,7 @@ import type postgres from 'postgres'
 import { isServerUnusable } from '../errors.ts'
 import { Deadlines, whenSent } from './deadlines.ts'
 import { type SessionSettings, verifySession } from './session.ts'
-import { type Begin, careful } from './transaction.ts'
+import { type Begin, guardTransaction } from './transaction.ts'
 
 /** postgres.js keeps one such object for each place in its pool, and refills it with each new connection. */
 type Backend = { pid: number; secret: number }
@@ -34,7 +34,7 @@ export class Driver {
     // transaction would stay open, and swallow the statements of others. In a pool of its own no `begin` has
     // any ahead.
     this.#transactions = session.connectionsMax === 1 ? this.statements : open(this.#ended.signal)
-    this.#begin = careful(this.#transactions.begin, this.deadlines)
+    this.#begin = guardTransaction(this.#transactions.begin, this.deadlines)
     // postgres.js sends `begin` through `unsafe`, so this is the only way to see that statement.
     for (const sql of this.#instances()) {
       const { unsafe } = sql

@@ -30,7 +30,7 @@ export async function setStatementTimeout(sql: postgres.ISql, statementMsMax: nu
  * Commits and returns the value of the work, or rolls back and throws its error, or that of the connection.
  * From the start of the work to the end of the commit, each answer must follow the last within the deadline.
  */
-export const careful =
+export const guardTransaction =
   (begin: postgres.Sql['begin'], deadlines: Deadlines): Begin =>
   async (work) => {
     let isGone = false

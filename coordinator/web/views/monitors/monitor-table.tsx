@@ -14,7 +14,7 @@ import { useSession } from '../../state/session.tsx'
 import { useUptimes } from '../../state/uptimes.ts'
 import { targetName } from '../../text/kinds.ts'
 import { maintenanceMark } from '../../text/maintenance.ts'
-import { noAlertsMark } from '../../text/promise.ts'
+import { noAlertsMark } from '../../text/time-to-alert.ts'
 import { statusMark, statusOf } from '../../text/verdicts.ts'
 
 /** The coordinator orders by status only, so any other order needs the whole list. */

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto'
 import { hourMs, minuteMs } from '../../../common/durations.ts'
 import type { MonitorStatus } from '../evaluation/evidence.ts'
 
-export type SurveyCase = {
+export type RouteCheckCase = {
   due_ms: number
   decision: MonitorStatus
   /** A suspicion is open, whatever the decision still says. */
@@ -18,7 +18,7 @@ export type SurveyCase = {
   last_probe_id: string | null
 }
 
-export type SurveyPlan =
+export type RouteCheckPlan =
   | { probe_id: string; reason: 'due' }
   | { probe_id: null; reason: 'missed' | 'in_question' | 'no_vantage' }
 
@@ -31,7 +31,7 @@ const lateMsMax = 10 * minuteMs
 const settled: readonly MonitorStatus[] = ['up', 'slow', 'partial']
 
 /** Whose turn it is: the one after the last, so that with several vantages none says the same thing twice. */
-export function planSurvey(monitor: SurveyCase, nowMs: number): SurveyPlan {
+export function planRouteCheck(monitor: RouteCheckCase, nowMs: number): RouteCheckPlan {
   const { due_ms, decision, suspected, has_incident, vantages, last_probe_id } = monitor
   if (nowMs - due_ms > lateMsMax) return { probe_id: null, reason: 'missed' }
   // Before the first return nobody has proved that we may send mail there, and during trouble every mail
@@ -48,7 +48,7 @@ export function planSurvey(monitor: SurveyCase, nowMs: number): SurveyPlan {
  * The monitor's own minute of the hour, drawn from its id: surveys are spread evenly, and each keeps its
  * minute.
  */
-export function nextSurveyMs(monitorId: string, nowMs: number): number {
+export function nextRouteCheckMs(monitorId: string, nowMs: number): number {
   const draw = createHash('sha256').update(`survey ${monitorId}`).digest().readUInt32BE()
   const phaseMs = Math.floor((draw / 2 ** 32) * periodMs)
   return (Math.floor((nowMs - phaseMs) / periodMs) + 1) * periodMs + phaseMs

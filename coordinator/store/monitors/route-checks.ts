@@ -1,19 +1,19 @@
 /** Which surveys of routes are due. */
 import type { MonitorStatus } from '../../core/evaluation/evidence.ts'
-import { nextSurveyMs, type SurveyCase } from '../../core/monitors/surveys.ts'
+import { nextRouteCheckMs, type RouteCheckCase } from '../../core/monitors/route-checks.ts'
 import type { Sql } from '../db/connection.ts'
 import { isLost, relayOf } from '../fleet/probes.ts'
 import type { MonitorKey } from './pauses.ts'
 
 type Named = { customer_id: string; monitor_id: string }
-export type DueSurvey = Named & SurveyCase & { now_ms: number }
+export type DueRouteCheck = Named & RouteCheckCase & { now_ms: number }
 
 /** How many surveys are ordered in one transaction. */
-export const surveysAtOnce = 500
+export const routeChecksAtOnce = 500
 
 /** Locks the surveys that have been due longest, skipping those that another coordinator is ordering. */
-export async function claimDueSurveys(sql: Sql): Promise<DueSurvey[]> {
-  type Row = Omit<DueSurvey, 'vantages'> & {
+export async function claimDueRouteChecks(sql: Sql): Promise<DueRouteCheck[]> {
+  type Row = Omit<DueRouteCheck, 'vantages'> & {
     vantages: { probe_id: string; lost: boolean }[] | null
     decision: MonitorStatus
   }
@@ -21,7 +21,7 @@ export async function claimDueSurveys(sql: Sql): Promise<DueSurvey[]> {
     with due as (
       select customer_id, monitor_id, due_at, probe_id from route_surveys
       where due_at <= now()
-      order by due_at limit ${surveysAtOnce} for update skip locked)
+      order by due_at limit ${routeChecksAtOnce} for update skip locked)
     select due.customer_id, due.monitor_id, due.due_at as due_ms, due.probe_id as last_probe_id, s.decision,
       jsonb_typeof(s.state->'suspicion') = 'object' as suspected, s.incident_id is not null as has_incident,
       clock_timestamp() as now_ms, (
@@ -39,27 +39,27 @@ export async function claimDueSurveys(sql: Sql): Promise<DueSurvey[]> {
 }
 
 /** `probe_id`: the probe that makes the survey that was due; null: none does. */
-export async function setNextSurveys(
+export async function setNextRouteChecks(
   sql: Sql,
-  surveys: (Named & { next_ms: number; probe_id: string | null })[],
+  routeChecks: (Named & { next_ms: number; probe_id: string | null })[],
 ): Promise<void> {
   await sql`
     update route_surveys s set due_at = to_timestamp(next_ms / 1000), probe_id = coalesce(n.probe_id,
       s.probe_id)
-    from jsonb_to_recordset(${sql.json(surveys)})
+    from jsonb_to_recordset(${sql.json(routeChecks)})
       as n (customer_id uuid, monitor_id uuid, next_ms float8, probe_id uuid)
     where s.customer_id = n.customer_id and s.monitor_id = n.monitor_id`
 }
 
-export async function insertSurveys(sql: Sql, monitors: MonitorKey[], nowMs: number): Promise<void> {
+export async function insertRouteChecks(sql: Sql, monitors: MonitorKey[], nowMs: number): Promise<void> {
   if (monitors.length === 0) return
   await sql`
     insert into route_surveys (customer_id, monitor_id, due_at)
     select * from unnest(${monitors.map((one) => one.customer_id)}::uuid[],
       ${monitors.map((one) => one.id)}::uuid[],
-      ${monitors.map((one) => nextSurveyMs(one.id, nowMs))}::timestamptz[])`
+      ${monitors.map((one) => nextRouteCheckMs(one.id, nowMs))}::timestamptz[])`
 }
 
-export async function deleteSurvey(sql: Sql, { customer_id, monitor_id }: Named): Promise<void> {
+export async function deleteRouteCheck(sql: Sql, { customer_id, monitor_id }: Named): Promise<void> {
   await sql`delete from route_surveys where customer_id = ${customer_id} and monitor_id = ${monitor_id}`
 }

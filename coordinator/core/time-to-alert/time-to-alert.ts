@@ -25,7 +25,7 @@ export type Backing = {
 /** A control trip that has ended. */
 export type ReferenceSelfCheck = { reference: string; domain: string; returned: boolean }
 
-export type PromisedLocation = CurrentLocation & {
+export type TimedLocation = CurrentLocation & {
   /** Newest first. */
   trips: readonly ReferenceSelfCheck[]
   contradicted: number
@@ -37,7 +37,7 @@ export type Reach =
   | readonly { after_s: number; has_phone: boolean; channels?: readonly ChannelKind[] }[]
   | null
 
-export type Promised = {
+export type TimeToAlert = {
   /** The bound while everything in the contract is well. */
   contract_s: number
   /** Null: `lacks` says why. */
@@ -45,12 +45,12 @@ export type Promised = {
   lacks: Lack[]
 }
 
-export function promise(
+export function timeToAlert(
   monitor: Timing & { domain: string; pending: boolean; paused?: boolean },
-  locations: readonly PromisedLocation[],
+  locations: readonly TimedLocation[],
   reach: Reach,
   backing: Backing,
-): Promised {
+): TimeToAlert {
   const hasSms = backing.sms === 'gateway' || backing.sms === 'terminal'
   const working = reach?.map(({ after_s, has_phone, channels = [] }) => ({
     after_s,
@@ -106,11 +106,11 @@ export const isSelfCheckWaived = ({ quorum }: Pick<Timing, 'quorum'>, { referenc
 
 /** A vantage whose failing tests would not count does not watch. */
 const unlessProven = (
-  location: PromisedLocation,
+  location: TimedLocation,
   domain: string,
   backing: Backing,
   isWaived: boolean,
-): PromisedLocation =>
+): TimedLocation =>
   // A probe with a relay brings its own proof: a control message to itself.
   (isWaived || location.domain.relay != null || canSelfCheck(location.trips, domain, backing)) &&
   !failsWidely(location)

@@ -20,12 +20,12 @@ import type { TargetOf } from '../../common/wire/assignment.ts'
 import type { MailRoute } from '../../common/wire/results.ts'
 
 /** `refusal`: why this probe cannot test the route. It says nothing about the route itself. */
-export type SurveyedRoute = { route: MailRoute; refusal: string | undefined }
+export type FoundRoute = { route: MailRoute; refusal: string | undefined }
 
 /** Rejects if the target cannot be looked up. Tests that vote report that. */
-export type Survey = (target: TargetOf<'roundtrip'>) => Promise<SurveyedRoute[]>
+export type RouteCheck = (target: TargetOf<'roundtrip'>) => Promise<FoundRoute[]>
 
-export type SurveyOptions = {
+export type RouteCheckOptions = {
   runtime: Pick<Runtime, 'randomBytes'>
   resolver: MailResolver
   /** Whether this machine has a network route to the address. Nothing is sent to find out. */
@@ -33,7 +33,11 @@ export type SurveyOptions = {
 }
 
 /** Finds none if there is only one: tests that vote take that. */
-export function createSurvey({ runtime, resolver, hasWayTo = hasOwnWayTo }: SurveyOptions): Survey {
+export function createRouteCheck({
+  runtime,
+  resolver,
+  hasWayTo = hasOwnWayTo,
+}: RouteCheckOptions): RouteCheck {
   return async ({ address, host }) => {
     const hosts =
       host === undefined

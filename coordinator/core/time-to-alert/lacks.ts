@@ -1,5 +1,5 @@
 /**
- * What may be missing for a promise (promise.ts). `return`: no mail has come back yet. `proof`: enough
+ * What may be missing for a promise (time-to-alert.ts). `return`: no mail has come back yet. `proof`: enough
  * vantages work, but too few can prove that a failure is not their own. `running`: it is paused.
  */
 export const lacks = [

@@ -1,0 +1,40 @@
+/**
+ * Ordering the hourly survey of each monitor's routes, as a job for one vantage
+ * (core/monitors/route-checks.ts).
+ */
+import { jobStartMsMax } from '../../../common/limits.ts'
+import { uuidv7 } from '../../../common/runtime.ts'
+import { nextRouteCheckMs, planRouteCheck } from '../../core/monitors/route-checks.ts'
+import { announceAll } from '../../store/db/announce.ts'
+import { insertJobs } from '../../store/incidents/evaluation.ts'
+import {
+  claimDueRouteChecks,
+  routeChecksAtOnce,
+  setNextRouteChecks,
+} from '../../store/monitors/route-checks.ts'
+import type { DatabaseContext } from '../context.ts'
+
+/** Orders a number of due surveys; true if more are waiting. */
+export async function orderRouteChecks({ database, runtime, logger }: DatabaseContext): Promise<boolean> {
+  return await database.system.begin(async (sql) => {
+    const due = await claimDueRouteChecks(sql)
+    if (due.length === 0) return false
+    const planned = due.map((routeCheck) => {
+      const { customer_id, monitor_id, now_ms } = routeCheck
+      const { probe_id, reason } = planRouteCheck(routeCheck, now_ms)
+      logger.debug({ monitor: monitor_id, probe: probe_id, reason }, 'per-MX checks')
+      return { customer_id, monitor_id, probe_id, next_ms: nextRouteCheckMs(monitor_id, now_ms) }
+    })
+    const jobs = planned.flatMap(({ probe_id, ...routeCheck }) =>
+      probe_id === null ? [] : { ...routeCheck, probe_id, id: uuidv7(runtime) },
+    )
+    await setNextRouteChecks(sql, planned)
+    await insertJobs(sql, jobs, 'routes', jobStartMsMax)
+    await announceAll(
+      sql,
+      'probe',
+      jobs.map(({ probe_id }) => ({ probe_id })),
+    )
+    return due.length === routeChecksAtOnce
+  })
+}
