@@ -23,7 +23,7 @@ const patient =
   (process.env.MAILSCOUT_COORDINATORS ? 'probe' : 'coordinator')
 
 const root = join(import.meta.dirname, '..')
-const ofTrial = { program: 'bin/trial-signal.ts', named: true, data: 'trial' } as const
+const ofDemo = { program: 'bin/demo-signal.ts', named: true, data: 'trial' } as const
 const ofCoordinator = { program: 'coordinator/main.ts', named: true, data: 'coordinator' } as const
 const ofConfig = { program: 'bin/config.ts', named: true } as const
 const databaseUrl =
@@ -51,11 +51,11 @@ ${databaseUrl}`,
     summary: 'runs a local demo: a coordinator, three probes and a demo customer',
     help: `  PORT                       dashboard port (default: 8080)
   MAILSCOUT_OPERATOR_KEY     at least 32 characters (default: generated)`,
-    program: 'bin/trial.ts',
+    program: 'bin/demo.ts',
     data: 'trial',
   },
-  break: { summary: "stops the demo customer's mail server", ...ofTrial },
-  mend: { summary: "restarts the demo customer's mail server", ...ofTrial },
+  break: { summary: "stops the demo customer's mail server", ...ofDemo },
+  mend: { summary: "restarts the demo customer's mail server", ...ofDemo },
   check: {
     usage: 'TARGET',
     summary: 'checks a mail domain or one service, once; also works as a Nagios plugin',

@@ -7,7 +7,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createApi } from './api.ts'
-import { demoRegions, responderConfig, setUpMonitor, setUpProbe } from './demo.ts'
+import { demoRegions, responderConfig, setUpMonitor, setUpProbe } from './demo-setup.ts'
 
 const [url, folder] = process.argv.slice(2)
 const key = process.env.MAILSCOUT_OPERATOR_KEY

@@ -11,7 +11,7 @@ import { exchange } from '../common/dns/exchange.ts'
 import { normalName, type RecordType } from '../common/dns/records.ts'
 import { isWithin } from '../common/domains.ts'
 import { systemRuntime as runtime } from '../common/runtime.ts'
-import { demoDomains } from './demo.ts'
+import { demoDomains } from './demo-setup.ts'
 
 const { customer } = demoDomains
 const zone: Answer[] = [

@@ -1,127 +1,237 @@
 /**
- * Sets up a demonstration through the public API: three probes, a customer with a contact, and one monitor
- * with short times. Whatever exists already is used again.
+ * `npm start`: shows Mailscout at work on this machine, with nothing to configure. It runs the coordinator
+ * with its embedded database, three probes, two mail systems made of the responder, and a demo monitor with
+ * short times. Data and keys are kept in DATA_DIR (./data), and the next start continues from there.
  */
-import type { Api } from './api.ts'
+import { randomBytes } from 'node:crypto'
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
+import { join, resolve } from 'node:path'
+import { readDnsServers, SettingsReader } from '../common/config.ts'
+import { errorMessage } from '../common/errors.ts'
+import { type Api, createApi } from './api.ts'
+import { type Child, startChild } from './demo-child.ts'
+import { startDemoDns } from './demo-dns.ts'
+import { commands, runningDemo } from './demo-process.ts'
+import {
+  type DemoRegion,
+  demoDomains,
+  demoRegions,
+  responderConfig,
+  returnAddress,
+  setUpMonitor,
+  setUpProbe,
+  setUpStatusPage,
+} from './demo-setup.ts'
 
-export const demoRegions = ['eu', 'us', 'ap'] as const
-export type DemoRegion = (typeof demoRegions)[number]
+type DemoState = { operatorKey: string; ports: Record<string, number> }
 
-export const demoDomains = { customer: 'customer.example', reference: 'reference.example' }
-const returnDomain = (region: DemoRegion): string => `${region}.probe.example`
-export const returnAddress = (region: DemoRegion): string => `rt@${returnDomain(region)}`
+const root = join(import.meta.dirname, '..')
+const dataDir = resolve(process.env.DATA_DIR ?? join(root, 'data'))
+const port = Number(process.env.PORT ?? 8080)
+const host = process.env.HOST ?? '127.0.0.1'
+const address = `http://localhost:${port}`
+const pidFile = join(dataDir, 'trial.pid')
+const orderFile = join(dataDir, 'trial.order')
+const children: Child[] = []
 
-type Named = { id: string; name: string }
-type Probe = Named & { state: string }
+let stopping = false
+let claimed = false
+let obey = (_order: string): void => {}
+process.on('SIGUSR2', () => obey(readFileSync(orderFile, 'utf8')))
+for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.on(signal, () => void stop(0))
 
-async function findOrCreate<T extends Named>(
-  api: Api,
-  path: string,
-  name: string,
-  body: object,
-  query = '',
-): Promise<T> {
-  const { data } = await api.get<{ data: T[] }>(`${path}?limit=500${query}`)
-  return data.find((item) => item.name === name) ?? (await api.post<T>(path, { name, ...body }))
+try {
+  await start()
+} catch (error) {
+  // If a part has ended, that is the reason, and it has been printed already.
+  if (!stopping) console.error(`\n  Mailscout did not start: ${errorMessage(error)}\n`)
+  await stop(1)
 }
 
-/**
- * Creates the probe if there is none. `token` enrols it; it is null if the probe has enrolled or is retired.
- */
-export async function setUpProbe(
-  api: Api,
-  region: DemoRegion,
-): Promise<{ retired: boolean; token: string | null }> {
-  const created = await findOrCreate<Probe & { enrolment_token?: string }>(
-    api,
-    '/v1/probes',
-    `demo-${region}`,
-    { region },
-  )
-  if (created.enrolment_token !== undefined) return { retired: false, token: created.enrolment_token }
-  if (created.state !== 'pending') return { retired: created.state === 'retired', token: null }
-  const { enrolment_token } = await api.post<{ enrolment_token: string }>(
-    `/v1/probes/${created.id}/enrolment-token`,
-    {},
-  )
-  return { retired: false, token: enrolment_token }
-}
-
-/**
- * Creates the demo customer and monitor; `server` is the customer's mail system. Returns the monitor's id.
- */
-export async function setUpMonitor(api: Api, server: { host: string; port: number }): Promise<string> {
-  // By its address, because whoever tries the dashboard may have renamed it.
-  const {
-    data: [known],
-  } = await api.get<{ data: Named[] }>(`/v1/monitors?search=scout@${demoDomains.customer}`)
-  if (known !== undefined) return known.id
-  await findOrCreate(api, '/v1/service-levels', 'demo', {
-    vantages: 3,
-    quorum: 2,
-    period_min_s: 5,
-    mode: 'seed',
-    channels: ['sms'],
-    sms_per_day: 100,
+async function start(): Promise<void> {
+  mkdirSync(dataDir, { recursive: true, mode: 0o755 })
+  mkdirSync(join(dataDir, 'logs'), { recursive: true, mode: 0o700 })
+  await claim()
+  await freePort(port, host).catch((error: unknown) => {
+    throw new Error(
+      `port ${port} cannot be used (${errorMessage(error)}).\n  Stop the program using it, or choose ` +
+        `another: PORT=${port === 8081 ? 8082 : 8081} ${commands.start}`,
+    )
   })
-  const customer = await findOrCreate<Named>(api, '/v1/customers', 'Demo customer', { service_level: 'demo' })
-  const ofCustomer = `&customer_id=${customer.id}`
-  const owned = { customer_id: customer.id }
-  const contact = await findOrCreate<Named>(
-    api,
-    '/v1/contacts',
-    'Night shift',
-    { ...owned, methods: [{ kind: 'sms', address: '+61400000000' }] },
-    ofCustomer,
+  const kept = await loadState()
+  const state = { ...kept, operatorKey: process.env.MAILSCOUT_OPERATOR_KEY || kept.operatorKey }
+  console.log('  starting the coordinator and its database …')
+  await run('coordinator', ['coordinator/main.ts'], {
+    PORT: String(port),
+    HOST: host,
+    DATA_DIR: join(dataDir, 'coordinator'),
+    PUBLIC_URL: address,
+    MAILSCOUT_OPERATOR_KEY: state.operatorKey,
+    MAILSCOUT_REFERENCES: `scout@${demoDomains.reference}=127.0.0.1:${state.ports.reference}`,
+    MAILSCOUT_OPERATOR_PHONE: '+61400000001',
+    MAILSCOUT_TRIAL: 'on',
+    MAILSCOUT_ALLOW_TARGETS: `127.0.0.0/8,::1,${process.env.MAILSCOUT_ALLOW_TARGETS ?? ''}`,
+  }).ready('coordinator ready')
+  const api = createApi(`http://127.0.0.1:${port}`, state.operatorKey)
+  const customer = await startMailSystems(api, state)
+  const dns = await startDemoDns(readDnsServers(new SettingsReader(process.env)))
+  const started = await Promise.all(demoRegions.map((region) => startProbe(api, region, state, dns)))
+  const monitorId = await setUpMonitor(api, { host: '127.0.0.1', port: state.ports.customer ?? 0 })
+  controlCustomer(customer)
+  greet(
+    state,
+    demoRegions.filter((_, at) => started[at]),
+    await setUpStatusPage(api, monitorId),
   )
-  const policy = await findOrCreate<Named>(
-    api,
-    '/v1/escalation-policies',
-    'Alert the night shift',
-    { ...owned, steps: [{ after_s: 0, contact_ids: [contact.id] }], repeat: 0 },
-    ofCustomer,
-  )
-  const monitor = await findOrCreate<Named>(
-    api,
-    '/v1/monitors',
-    'Demo customer mail',
-    {
-      ...owned,
-      kind: 'roundtrip',
-      target: { address: `scout@${demoDomains.customer}`, ...server },
-      // Short times, to show it at work. By default a test runs every 20 min and times out after 10 min.
-      period_s: 10,
-      timeout_s: 8,
-      slow_s: 3,
-      retest_wait_s: 3,
-      hard_confirm_s: 10,
-      open_period_s: 5,
-      vantages: 3,
-      quorum: 2,
-      mode: 'seed',
-      escalation_policy_id: policy.id,
-    },
-    ofCustomer,
-  )
-  return monitor.id
 }
 
-/** Publishes a status page with the demo monitor. Returns its address. */
-export async function setUpStatusPage(api: Api, monitor_id: string): Promise<string> {
-  type Notification = { url: string }
-  // Any page will do, because whoever tries the dashboard may have changed the demo's.
-  const { data } = await api.get<{ data: Notification[] }>('/v1/status-pages?limit=500')
-  const known = data.at(-1)
-  if (known !== undefined) return known.url
-  const { customer_id } = await api.get<{ customer_id: string }>(`/v1/monitors/${monitor_id}`)
-  const monitors = [{ monitor_id, name: 'Mail delivery' }]
-  const notification = { customer_id, title: 'Demo customer e-mail', slug: 'demo', published: true, monitors }
-  return (await api.post<Notification>('/v1/status-pages', notification)).url
+async function startMailSystems(api: Api, state: DemoState): Promise<Child> {
+  const responder = await responderConfig(api, (region) => `127.0.0.1:${state.ports[region]}`)
+  const [customer, reference] = await Promise.all(
+    (['customer', 'reference'] as const).map(async (system) => {
+      const config = { ...responder, state_dir: join(dataDir, system) }
+      const path = join(dataDir, `${system}.json`)
+      writeFileSync(path, JSON.stringify(config, null, 2))
+      const child = run(
+        system,
+        ['responder/main.ts', 'sink', '--listen', `127.0.0.1:${state.ports[system]}`],
+        { MAILSCOUT_RESPONDER_CONFIG: path },
+      )
+      await child.ready('listening')
+      return child
+    }),
+  )
+  if (customer === undefined || reference === undefined) throw new Error('the mail servers did not start')
+  return customer
 }
 
-/** The configuration of a responder that answers by SMTP; `inboxOf` says where each probe receives mail. */
-export async function responderConfig(api: Api, inboxOf: (region: DemoRegion) => string): Promise<object> {
-  const routes = Object.fromEntries(demoRegions.map((region) => [returnDomain(region), inboxOf(region)]))
-  const { root_key } = await api.get<{ root_key: string }>('/v1/me')
-  return { root_keys: [root_key], return_domains: Object.keys(routes), submit: { routes } }
+/** Returns false if the probe was retired: the coordinator would always refuse it. */
+async function startProbe(api: Api, region: DemoRegion, state: DemoState, dns: string): Promise<boolean> {
+  const { retired, token } = await setUpProbe(api, region)
+  if (retired) {
+    console.log(
+      `  The probe demo-${region} was retired, so it is not started. To start over, delete ${dataDir}.`,
+    )
+    return false
+  }
+  await run(`probe-${region}`, ['probe/main.ts'], {
+    DATA_DIR: join(dataDir, `probe-${region}`),
+    // If PORT is set, it is meant for the coordinator: the probes of a trial open no port of their own.
+    PORT: '',
+    MAILSCOUT_COORDINATORS: `ws://127.0.0.1:${port}/probe`,
+    MAILSCOUT_RETURN_ADDRESS: returnAddress(region),
+    MAILSCOUT_INBOX: `smtp://127.0.0.1:${state.ports[region]}`,
+    MAILSCOUT_ALLOW_TARGETS: '127.0.0.0/8',
+    MAILSCOUT_DNS: dns,
+    MAILSCOUT_NTP: 'off',
+    ...(token === null ? {} : { MAILSCOUT_ENROLMENT_TOKEN: token }),
+  }).ready('probe ready')
+  return true
+}
+
+/** Starts a part of the trial. If a part ends by itself, the whole trial stops. */
+function run(name: string, args: string[], environment: Record<string, string>): Child {
+  const child = startChild({ name, args, environment, root, logFile: join(dataDir, 'logs', `${name}.log`) })
+  children.push(child)
+  void child.ended.then((how) => {
+    if (stopping || child.stoppedOnPurpose()) return
+    console.error(
+      `\n  ${name} has exited (${how}). The last lines of its log, ` +
+        `${child.logFile}:\n\n${child.lastLines()}\n`,
+    )
+    void stop(1, `${name} has exited (${how})`)
+  })
+  return child
+}
+
+/**
+ * `npm run trial:break` and `trial:mend` write their order into a file and send a signal; this obeys them.
+ */
+function controlCustomer(customer: Child): void {
+  obey = (order) => {
+    if (order === 'break' && !customer.stoppedOnPurpose()) {
+      console.log(
+        "\n  The customer's mail server has been stopped. An incident should open in about half a " +
+          'minute.\n  If one is already open, it continues without a new alert.',
+      )
+      void customer.stop()
+    }
+    if (order === 'mend' && customer.stoppedOnPurpose()) {
+      console.log(
+        "\n  The customer's mail server is running again. The incident should resolve within seconds.\n " +
+          ' After a second outage within an hour, that takes 30 to 60 minutes.',
+      )
+      customer.restart()
+    }
+  }
+}
+
+function greet(state: DemoState, regions: readonly DemoRegion[], statusUrl: string): void {
+  // The other commands find the trial by its data folder.
+  const theSame = process.env.DATA_DIR === undefined ? '' : `DATA_DIR='${dataDir}' `
+  console.log(`
+  Mailscout is running.
+
+    Dashboard       ${address}/#key=${encodeURIComponent(state.operatorKey)}
+    Status page     ${statusUrl}
+    API reference   ${address}/docs
+    Operator's key  ${state.operatorKey}
+    Logs            ${join(dataDir, 'logs')}
+
+  Every 10 s each probe (${regions.join(', ')}) sends a test message to scout@${demoDomains.customer}
+  and waits for the reply.
+
+    Break the customer's mail    ${theSame}${commands.break}
+    Restore it                   ${theSame}${commands.mend}
+
+  When two locations confirm an outage, the SMS alert appears here. Ctrl-C stops everything.
+  To get it as a push message too, add an ntfy method under Alerting > Contacts > Night shift.
+
+  To monitor your own mail, stop the demo and run: ${commands.serve}
+`)
+}
+
+/** `because` is printed last, just above the prompt, because the end of a log may have filled the screen. */
+async function stop(code: number, because?: string): Promise<void> {
+  if (stopping) return
+  stopping = true
+  // The coordinator last, so that the probes can still deliver their results.
+  const [coordinator, ...others] = children
+  await Promise.all(others.map((child) => child.stop()))
+  await coordinator?.stop()
+  if (claimed) rmSync(pidFile, { force: true })
+  if (because !== undefined)
+    console.error(`  Everything has stopped, because ${because}. The data is kept.\n`)
+  process.exit(code)
+}
+
+/** Only one trial at a time may use the data. */
+async function claim(): Promise<void> {
+  const pid = await runningDemo(pidFile)
+  if (pid !== undefined)
+    throw new Error(`it is already running with the data in ${dataDir}, as process ${pid}`)
+  writeFileSync(pidFile, String(process.pid))
+  claimed = true
+}
+
+/** Key and ports are chosen at the first start and kept, because monitors and mail systems refer to them. */
+async function loadState(): Promise<DemoState> {
+  const path = join(dataDir, 'trial.json')
+  if (existsSync(path)) return JSON.parse(readFileSync(path, 'utf8')) as DemoState
+  const ports: Record<string, number> = {}
+  for (const name of ['customer', 'reference', ...demoRegions]) ports[name] = await freePort()
+  const state = { operatorKey: randomBytes(32).toString('base64url'), ports }
+  writeFileSync(path, JSON.stringify(state, null, 2), { mode: 0o600 })
+  return state
+}
+
+function freePort(wanted = 0, at = '127.0.0.1'): Promise<number> {
+  return new Promise((done, fail) => {
+    const server = createServer().once('error', fail)
+    server.listen(wanted, at, () => {
+      const bound = server.address()
+      server.close(() => done(typeof bound === 'object' && bound !== null ? bound.port : 0))
+    })
+  })
 }

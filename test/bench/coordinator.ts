@@ -2,7 +2,7 @@
 import { chmodSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createApi } from '../../bin/api.ts'
-import { startChild } from '../../bin/trial-child.ts'
+import { startChild } from '../../bin/demo-child.ts'
 import { silentLogger as logger } from '../../common/log.ts'
 import { systemRuntime as runtime } from '../../common/runtime.ts'
 import { connect } from '../../coordinator/store/db/connection.ts'

@@ -6,8 +6,8 @@ import { chmodSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { createApi } from '../../bin/api.ts'
-import { demoRegions } from '../../bin/demo.ts'
-import { startChild } from '../../bin/trial-child.ts'
+import { startChild } from '../../bin/demo-child.ts'
+import { demoRegions } from '../../bin/demo-setup.ts'
 import { silentLogger as logger } from '../../common/log.ts'
 import { systemRuntime as runtime } from '../../common/runtime.ts'
 import { asAdministrator } from '../../coordinator/store/db/database.ts'
@@ -30,7 +30,7 @@ export async function benchAssignments(): Promise<Row | string> {
   const trial = startChild({
     name: 'trial',
     root: join(import.meta.dirname, '../..'),
-    args: ['bin/trial.ts'],
+    args: ['bin/demo.ts'],
     environment: {
       DATA_DIR: directory.path,
       PORT: String(port),

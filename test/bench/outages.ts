@@ -3,7 +3,7 @@ import { createServer as createHttpServer } from 'node:http'
 import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
-import { startChild } from '../../bin/trial-child.ts'
+import { startChild } from '../../bin/demo-child.ts'
 import { freePort } from '../support/free-port.ts'
 import type { Coordinator } from './coordinator.ts'
 

@@ -2,7 +2,7 @@
  * From an empty coordinator through every page of the dashboard, with real probes and real mail. In order.
  */
 import assert from 'node:assert/strict'
-import { demoRegions } from '../../bin/demo.ts'
+import { demoRegions } from '../../bin/demo-setup.ts'
 import { dayMs } from '../../common/durations.ts'
 import { addMadeUpYear } from '../support/made-up-year.ts'
 import { channelSteps } from './channels.ts'

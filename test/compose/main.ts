@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
-import { demoRegions, responderConfig, setUpMonitor, setUpProbe } from '../../bin/demo.ts'
+import { demoRegions, responderConfig, setUpMonitor, setUpProbe } from '../../bin/demo-setup.ts'
 import { until } from '../system/lab/until.ts'
 import {
   api,

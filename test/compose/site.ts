@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { Api } from '../../bin/api.ts'
-import { type DemoRegion, returnAddress } from '../../bin/demo.ts'
+import { type DemoRegion, returnAddress } from '../../bin/demo-setup.ts'
 
 export const root = join(import.meta.dirname, '../..')
 export const folder = mkdtempSync(join(tmpdir(), 'mailscout-compose-'))

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { runningTrial } from '../../bin/trial-process.ts'
+import { runningDemo } from '../../bin/demo-process.ts'
 
 let directory: string
 beforeEach(() => {
@@ -14,7 +14,7 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true }))
 
 test('a part of the trial is stopped where the trial has gone', async () => {
-  const leash = join(import.meta.dirname, '../../bin/trial-leash.ts')
+  const leash = join(import.meta.dirname, '../../bin/demo-leash.ts')
   const part = spawn(
     process.execPath,
     ['--import', leash, '-e', 'process.send("up"); setInterval(() => {}, 1000)'],
@@ -30,9 +30,9 @@ test('a part of the trial is stopped where the trial has gone', async () => {
 
 test('a file left behind names no trial, whoever has the process id now', async () => {
   const file = join(directory, 'trial.pid')
-  expect(await runningTrial(file)).toBeUndefined()
+  expect(await runningDemo(file)).toBeUndefined()
   for (const text of ['', 'x', '-1', '0', '999999999', String(process.pid)]) {
     writeFileSync(file, text)
-    expect(await runningTrial(file)).toBeUndefined()
+    expect(await runningDemo(file)).toBeUndefined()
   }
 })

@@ -16,7 +16,7 @@ import {
 } from './item.ts'
 
 const terminalText = 'SMS are printed on the terminal (demo).'
-const isTrial = (facts: ReadinessFacts): boolean => smsWay(facts, [], null) === 'terminal'
+const isDemo = (facts: ReadinessFacts): boolean => smsWay(facts, [], null) === 'terminal'
 
 const gatewayExample = `MAILSCOUT_SMS_GATEWAYS='[{"kind":"kannel","account":"USER","secret":"PASSWORD"}]'`
 
@@ -24,7 +24,7 @@ export function smsGateways(facts: ReadinessFacts): ReadinessItem {
   const title = 'SMS gateways'
   const real = facts.gateways.filter((gateway) => !isConsole(gateway))
   if (real.length === 0) {
-    if (isTrial(facts)) return item('sms_gateways', title, 'ok', terminalText)
+    if (isDemo(facts)) return item('sms_gateways', title, 'ok', terminalText)
     const { sms, others } = facts.in_use
     const hasOthers = others || facts.operator_others.some(({ works }) => works)
     if (hasOthers && !sms && facts.operator_phone === null)
@@ -118,7 +118,7 @@ export function operatorPhone(facts: ReadinessFacts): ReadinessItem {
   const working = facts.operator_others.flatMap(({ channel, works }) => (works ? [channel] : []))
   if (working.length > 0 && phone?.fault == null)
     return item('operator_phone', title, 'ok', `You are alerted by ${listed([...new Set(working)])}.`)
-  if (isTrial(facts) && phone !== null)
+  if (isDemo(facts) && phone !== null)
     return item('operator_phone', title, 'ok', `${phone.address}. ${terminalText}`)
   const set = setting(
     'Add a destination of your own under Settings, or set your phone number',
@@ -191,7 +191,7 @@ export function contacts(facts: ReadinessFacts): ReadinessItem {
   const title = 'Contact phones'
   if (isUnused(facts)) return item('contacts', title, 'ok', noPolicyYet)
   if (!facts.in_use.sms) return item('contacts', title, 'ok', 'No contact is alerted by SMS.')
-  if (isTrial(facts)) return item('contacts', title, 'ok', terminalText)
+  if (isDemo(facts)) return item('contacts', title, 'ok', terminalText)
   if (count === 0)
     return item('contacts', title, 'ok', 'A test SMS has arrived on every phone that gets alerts.')
   const wrong = first.filter(({ fault }) => fault !== null)

@@ -90,8 +90,8 @@ async function checkHosts(policy: Policy, hosts: readonly Host[], network: Domai
       ? bad('mta_sts_mx_missing', `${allows} the MX host ${listed(uncovered)}.`)
       : await checkCertificates(hosts.slice(0, visitedHostsMax), network)
   const detail = `The MTA-STS mode is ${policy.mode}. ${verdict.detail}`
-  const isTrial = verdict.status === 'bad' && policy.mode === 'testing'
-  return isTrial ? bad('mta_sts_testing_fails', detail) : { ...verdict, detail }
+  const isDemo = verdict.status === 'bad' && policy.mode === 'testing'
+  return isDemo ? bad('mta_sts_testing_fails', detail) : { ...verdict, detail }
 }
 
 async function checkCertificates(hosts: readonly Host[], network: DomainNetwork): Promise<Verdict> {

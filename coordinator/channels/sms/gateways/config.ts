@@ -130,9 +130,9 @@ function describeError({ instancePath, keyword, message, params }: SchemaError, 
 
 export function createGateways(
   settings: readonly GatewaySettings[],
-  surroundings: Omit<Surroundings, 'isTrial'>,
+  surroundings: Omit<Surroundings, 'isDemo'>,
 ): Gateway[] {
-  const around = { ...surroundings, isTrial: settings.every(({ kind }) => kind === 'console') }
+  const around = { ...surroundings, isDemo: settings.every(({ kind }) => kind === 'console') }
   return settings.map((gateway) => ({
     ...kindNamed(gateway.kind).create(gateway as never, around),
     links: gateway.links ?? true,

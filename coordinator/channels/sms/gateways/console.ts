@@ -13,16 +13,16 @@ const printedMax = 10_000
 
 export const consoleKind: KindOf<Record<never, never>> = {
   fields: {},
-  create({ name, kind }, { write, isTrial }) {
+  create({ name, kind }, { write, isDemo }) {
     const printed = new Set<string>()
     return {
       name,
       kind,
       async send({ to, text, reference }) {
-        if (isTrial || !printed.has(reference)) {
+        if (isDemo || !printed.has(reference)) {
           write(`\n${frame(`SMS to ${to}`, wrap(text), `reference ${reference}`).join('\n')}\n\n`)
         }
-        if (isTrial) return { said: 'printed on the terminal' }
+        if (isDemo) return { said: 'printed on the terminal' }
         const [oldest] = printed
         if (printed.size >= printedMax && oldest !== undefined) printed.delete(oldest)
         printed.add(reference)

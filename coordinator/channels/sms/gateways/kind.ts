@@ -12,7 +12,7 @@ export type Surroundings = {
   /** Where the kind `console` prints. */
   write: (text: string) => void
   /** No gateway of the list reaches phones. */
-  isTrial: boolean
+  isDemo: boolean
 }
 
 type Named = { readonly name: string; readonly kind: string }

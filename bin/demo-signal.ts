@@ -1,13 +1,13 @@
 /** `npm run trial:break` stops the customer's mail system of a running trial; `trial:mend` restarts it. */
 import { writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { commands, runningTrial } from './trial-process.ts'
+import { commands, runningDemo } from './demo-process.ts'
 
 const order = process.argv[2] ?? ''
 const dataDir = resolve(process.env.DATA_DIR ?? join(import.meta.dirname, '..', 'data'))
 
 if (order !== 'break' && order !== 'mend') throw new Error('expected break or mend')
-const pid = await runningTrial(join(dataDir, 'trial.pid'))
+const pid = await runningDemo(join(dataDir, 'trial.pid'))
 if (pid === undefined) {
   console.error(`No demo is running with the data in ${dataDir}: start one with ${commands.start}.`)
   process.exitCode = 1

@@ -1,0 +1,127 @@
+/**
+ * Sets up a demonstration through the public API: three probes, a customer with a contact, and one monitor
+ * with short times. Whatever exists already is used again.
+ */
+import type { Api } from './api.ts'
+
+export const demoRegions = ['eu', 'us', 'ap'] as const
+export type DemoRegion = (typeof demoRegions)[number]
+
+export const demoDomains = { customer: 'customer.example', reference: 'reference.example' }
+const returnDomain = (region: DemoRegion): string => `${region}.probe.example`
+export const returnAddress = (region: DemoRegion): string => `rt@${returnDomain(region)}`
+
+type Named = { id: string; name: string }
+type Probe = Named & { state: string }
+
+async function findOrCreate<T extends Named>(
+  api: Api,
+  path: string,
+  name: string,
+  body: object,
+  query = '',
+): Promise<T> {
+  const { data } = await api.get<{ data: T[] }>(`${path}?limit=500${query}`)
+  return data.find((item) => item.name === name) ?? (await api.post<T>(path, { name, ...body }))
+}
+
+/**
+ * Creates the probe if there is none. `token` enrols it; it is null if the probe has enrolled or is retired.
+ */
+export async function setUpProbe(
+  api: Api,
+  region: DemoRegion,
+): Promise<{ retired: boolean; token: string | null }> {
+  const created = await findOrCreate<Probe & { enrolment_token?: string }>(
+    api,
+    '/v1/probes',
+    `demo-${region}`,
+    { region },
+  )
+  if (created.enrolment_token !== undefined) return { retired: false, token: created.enrolment_token }
+  if (created.state !== 'pending') return { retired: created.state === 'retired', token: null }
+  const { enrolment_token } = await api.post<{ enrolment_token: string }>(
+    `/v1/probes/${created.id}/enrolment-token`,
+    {},
+  )
+  return { retired: false, token: enrolment_token }
+}
+
+/**
+ * Creates the demo customer and monitor; `server` is the customer's mail system. Returns the monitor's id.
+ */
+export async function setUpMonitor(api: Api, server: { host: string; port: number }): Promise<string> {
+  // By its address, because whoever tries the dashboard may have renamed it.
+  const {
+    data: [known],
+  } = await api.get<{ data: Named[] }>(`/v1/monitors?search=scout@${demoDomains.customer}`)
+  if (known !== undefined) return known.id
+  await findOrCreate(api, '/v1/service-levels', 'demo', {
+    vantages: 3,
+    quorum: 2,
+    period_min_s: 5,
+    mode: 'seed',
+    channels: ['sms'],
+    sms_per_day: 100,
+  })
+  const customer = await findOrCreate<Named>(api, '/v1/customers', 'Demo customer', { service_level: 'demo' })
+  const ofCustomer = `&customer_id=${customer.id}`
+  const owned = { customer_id: customer.id }
+  const contact = await findOrCreate<Named>(
+    api,
+    '/v1/contacts',
+    'Night shift',
+    { ...owned, methods: [{ kind: 'sms', address: '+61400000000' }] },
+    ofCustomer,
+  )
+  const policy = await findOrCreate<Named>(
+    api,
+    '/v1/escalation-policies',
+    'Alert the night shift',
+    { ...owned, steps: [{ after_s: 0, contact_ids: [contact.id] }], repeat: 0 },
+    ofCustomer,
+  )
+  const monitor = await findOrCreate<Named>(
+    api,
+    '/v1/monitors',
+    'Demo customer mail',
+    {
+      ...owned,
+      kind: 'roundtrip',
+      target: { address: `scout@${demoDomains.customer}`, ...server },
+      // Short times, to show it at work. By default a test runs every 20 min and times out after 10 min.
+      period_s: 10,
+      timeout_s: 8,
+      slow_s: 3,
+      retest_wait_s: 3,
+      hard_confirm_s: 10,
+      open_period_s: 5,
+      vantages: 3,
+      quorum: 2,
+      mode: 'seed',
+      escalation_policy_id: policy.id,
+    },
+    ofCustomer,
+  )
+  return monitor.id
+}
+
+/** Publishes a status page with the demo monitor. Returns its address. */
+export async function setUpStatusPage(api: Api, monitor_id: string): Promise<string> {
+  type Notification = { url: string }
+  // Any page will do, because whoever tries the dashboard may have changed the demo's.
+  const { data } = await api.get<{ data: Notification[] }>('/v1/status-pages?limit=500')
+  const known = data.at(-1)
+  if (known !== undefined) return known.url
+  const { customer_id } = await api.get<{ customer_id: string }>(`/v1/monitors/${monitor_id}`)
+  const monitors = [{ monitor_id, name: 'Mail delivery' }]
+  const notification = { customer_id, title: 'Demo customer e-mail', slug: 'demo', published: true, monitors }
+  return (await api.post<Notification>('/v1/status-pages', notification)).url
+}
+
+/** The configuration of a responder that answers by SMTP; `inboxOf` says where each probe receives mail. */
+export async function responderConfig(api: Api, inboxOf: (region: DemoRegion) => string): Promise<object> {
+  const routes = Object.fromEntries(demoRegions.map((region) => [returnDomain(region), inboxOf(region)]))
+  const { root_key } = await api.get<{ root_key: string }>('/v1/me')
+  return { root_keys: [root_key], return_domains: Object.keys(routes), submit: { routes } }
+}
