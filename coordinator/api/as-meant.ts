@@ -1,7 +1,7 @@
 /**
- * Turns input into its one form before it is checked: blanks and capitals make no difference, and `read` of a
- * schema knows the other ways in which people write a value. Routes, audit log and repeated requests see only
- * that form.
+ * Normalizes input before validation. Extra whitespace and the case of enum values are ignored, and a
+ * schema's `read` converts alternative notations. Routes, the audit log and idempotency checks see only the
+ * result.
  */
 import { unstringed } from '../../common/json.ts'
 import { oneLine } from '../../common/typed.ts'
@@ -22,6 +22,6 @@ export function asMeant(schema: Node, written: unknown): unknown {
   return node.type === 'object' ? read(Object.fromEntries(members)) : value
 }
 
-/** Choices are found whatever their capitals: `Seed` is `seed`. */
+/** Matches enum values case-insensitively: `Seed` becomes `seed`. */
 const chosen = (node: Node, text: string): unknown =>
   node.enum?.find((one) => String(one).toLowerCase() === text.toLowerCase()) ?? text

@@ -1,4 +1,4 @@
-/** The body of a request: JSON or nothing, in the encoding that the request names. */
+/** Accepts only JSON or an empty body, decoded with the charset that the request declares. */
 
 import { decodeJson } from '../../common/encoding.ts'
 import { errorMessage, MailscoutError } from '../../common/errors.ts'
@@ -14,7 +14,7 @@ export function takeJsonOnly(app: ApiServer, bodyLimit: number): void {
     (request, bytes, done) => {
       const text = textOf(bytes, request.headers['content-type'])
       if (text instanceof Error) return done(text)
-      // Many clients announce JSON even if they send nothing.
+      // Many clients send a JSON content type with an empty body.
       if (text === '') return done(null, undefined)
       return parse(request, text, (error, value) =>
         done(error === null ? null : (syntaxError(text) ?? error), value),

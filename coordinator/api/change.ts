@@ -1,6 +1,6 @@
 /**
- * The only way in which a request changes anything: the change, with its line in the audit log, and the
- * answer kept for its Idempotency-Key commit in one transaction.
+ * Every request that changes anything goes through `change`. The change, its audit log entry and the response
+ * stored for its Idempotency-Key commit in one transaction.
  */
 import { createHash, createHmac } from 'node:crypto'
 import type { FastifyReply, FastifyRequest } from 'fastify'
@@ -16,9 +16,9 @@ import type { RouteContext } from './context.ts'
 type Options = {
   request: FastifyRequest
   reply: FastifyReply
-  /** Whose rows the transaction sees; by default those that the key sees. */
+  /** The customer whose rows the transaction sees. Defaults to the key's customer. */
   whose?: Whose
-  /** A member of the answer that is shown once and never kept: a repeated request gets null. */
+  /** A response field that is shown once and never stored: a repeated request gets null. */
   secret?: string
 }
 
@@ -53,7 +53,7 @@ export async function change<T>(
   })
 }
 
-/** A member named `secret` is shown once wherever it stands, as in the methods of a contact. */
+/** Also clears fields named `secret` at any depth, such as in a contact's methods. */
 const withoutSecrets = (answer: unknown, member: string | undefined): unknown =>
   answer === undefined
     ? answer
@@ -73,7 +73,7 @@ function idempotencyKeyOf(request: FastifyRequest): IdempotencyKey | undefined {
     throw fieldError('Idempotency-Key', 'must be 1 to 255 printable characters without spaces, like a UUID')
   const secret = request.headers[request.identity.bySession ? 'cookie' : 'authorization']
   const body = JSON.stringify(request.body ?? {}, hidePasswords(secret ?? ''))
-  // Ids in capitals are the same ids.
+  // Ids in the URL are case-insensitive.
   const text = `${request.method} ${request.url.toLowerCase()}\n${body}`
   return {
     api_key_id: request.identity.key_id,
@@ -83,8 +83,8 @@ function idempotencyKeyOf(request: FastifyRequest): IdempotencyKey | undefined {
 }
 
 /**
- * A plain hash would tell a stolen database whether a password was guessed. The key or cookie of the request
- * is not in there, and a repeated request has the same.
+ * With a plain hash, a stolen database would allow testing password guesses. The HMAC key is the request's
+ * API key or cookie, which is not in the database and is the same in a repeated request.
  */
 const hidePasswords = (apiKey: string) => (name: string, value: unknown) =>
   ['password', 'token', 'secret'].includes(name) || (name === 'address' && String(value).includes('/'))

@@ -1,10 +1,10 @@
-/** Keeps one customer's requests from taking all database connections that customers share. */
+/** Prevents one customer's requests from using all of the shared database connections. */
 import type { Database } from '../store/db/database.ts'
 import { RateLimited } from './problem.ts'
 
-/** Of the five in the pool. Further requests of this customer wait here, behind its own only. */
+/** The pool has five connections. Further requests wait in a separate queue for each customer. */
 const connectionsPerCustomer = 2
-/** More than the request rate admits at once, so only a customer whose requests are stuck gets here. */
+/** Larger than the rate limit's burst, so it is reached only if a customer's requests are stuck. */
 const waitingMax = 2000
 
 type Line = { running: number; waiting: (() => void)[] }

@@ -1,4 +1,4 @@
-/** What the routes work with, and whose rows a key may see. */
+/** The dependencies of the routes, and helpers that limit reads to the rows that a key may see. */
 
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox'
@@ -15,7 +15,7 @@ import type { LiveHub } from './incidents/live.ts'
 import type { TokenBuckets } from './rate-limit.ts'
 import { readAs } from './read-as.ts'
 
-/** All that a route has if it runs in a worker process. */
+/** The part of the context that is available in a worker process. */
 export type RouteContext = TaskContext & { backing: ReadBacking; heavyWork: HeavyWork }
 
 export type ApiContext = RouteContext & {
@@ -24,9 +24,9 @@ export type ApiContext = RouteContext & {
   live: LiveHub
   setup: Setup
   settings: InstallationSettings
-  /** The built responder. */
+  /** Path of the built responder. */
   responderPath: string
-  /** Limits tests on demand, per monitor: each sends its mail system a mail from every vantage. */
+  /** Rate-limits "Test now" per monitor, because each test sends a message from every location. */
   testNow: TokenBuckets
 }
 
@@ -40,17 +40,17 @@ export type ApiServer = FastifyInstance<
 
 declare module 'fastify' {
   interface FastifyRequest {
-    /** Set before anything else on every route under /v1. */
+    /** Set first on every route under /v1. */
     identity: Identity
   }
   interface FastifyContextConfig {
-    /** What the caller's key must be allowed to do. Every route under /v1 says so. */
+    /** The access that the caller's key must have. Every route under /v1 declares it. */
     needs?: Needs
-    /** Its work grows with a customer's data, so it runs in a worker process (forward.ts). */
+    /** The route's work grows with a customer's data, so it runs in a worker process (forward.ts). */
     heavy?: true
     /** The body is a whole file, and the route limits the size of its parts itself. */
     takesFile?: true
-    /** This member of the body holds a file as text, and the route limits its size itself. */
+    /** This body field holds a file as text, and the route limits its size itself. */
     fileField?: string
   }
 }
@@ -65,8 +65,8 @@ export const read = <T>(context: TaskContext, whose: Whose, work: (sql: Sql) => 
   readAs(context.database, whose, work)
 
 /**
- * For charts and reports, which may be a few seconds old. Any failure at the standby is repeated at the
- * primary, including "not found": the monitor may be new.
+ * Reads from the replica, for charts and reports, which may be a few seconds old. Any failure is retried on
+ * the primary, including "not found", because the monitor may be new.
  */
 export function readHistory<T>(
   context: TaskContext,
@@ -80,7 +80,7 @@ export function readHistory<T>(
     : fromPrimary()
 }
 
-/** One part of a list, as far as the caller's key sees it. */
+/** Returns one page of a list, limited to the rows that the caller's key may see. */
 export async function showList<Row extends { id: string }, View>(
   context: TaskContext,
   request: Caller & { query: PageQuery & { customer_id?: string } },

@@ -1,4 +1,4 @@
-/** Cursors are opaque to callers: base64url of the last row's place in the order. */
+/** Cursors are opaque to callers: the last row's sort position in base64url. */
 
 import { uuidPattern } from '../contract/schemas.ts'
 import { fieldError } from '../manage/errors.ts'
@@ -17,7 +17,7 @@ export const pagingOf = (query: PageQuery): Paging => ({
 
 export const limitOf = (query: PageQuery): number => query.limit ?? limitDefault
 
-/** `rows` holds one more than `limit` if the list goes on. That one is not shown. */
+/** If there is a next page, `rows` has one row more than `limit`. The extra row is not returned. */
 export function pageOf<Row extends { id: string }, View>(
   rows: readonly Row[],
   limit: number,

@@ -22,7 +22,7 @@ export async function serveDashboard(app: FastifyInstance, webRoot: string): Pro
     preCompressed: true,
     cacheControl: false,
     dotfiles: 'ignore',
-    // Files under assets/ get another name whenever their content changes. index.html names the current ones.
+    // File names under assets/ change with their content, and index.html refers to the current ones.
     setHeaders: (reply, path) =>
       void reply.header(
         'cache-control',

@@ -1,10 +1,10 @@
-/** The schemas of all requests at /forms.json. The dashboard builds and checks its forms by them. */
+/** Serves all request schemas at /forms.json. The dashboard uses them to build and validate its forms. */
 
 import type { FastifyInstance } from 'fastify'
 import { channels } from '../channels/kinds.ts'
 import { gatewaySchemas } from '../channels/sms/gateways/config.ts'
 
-/** Call it before the routes are added: it collects them. */
+/** Must be called before the routes are added, because it collects their schemas. */
 export function serveForms(app: FastifyInstance): void {
   const requests: Record<string, unknown> = {}
   app.addHook('onRoute', ({ method, routePath, schema }) => {

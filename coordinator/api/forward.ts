@@ -1,6 +1,6 @@
 /**
- * Passes requests for routes with `heavy: true` to a worker process, unparsed, once they are authenticated.
- * A route's own `onRequest` hooks run here, and all the rest of it there (heavy-routes.ts).
+ * Forwards authenticated requests for routes with `heavy: true` to a worker process, unparsed. A route's
+ * `onRequest` hooks run in this process, and the rest of it in the worker (heavy-routes.ts).
  */
 import type { Readable } from 'node:stream'
 import { errorCodes, type FastifyRequest } from 'fastify'
@@ -8,7 +8,7 @@ import type { HeavyWork } from '../flow/heavy-work.ts'
 import type { ApiServer } from './context.ts'
 import { type Forwarded, requestTask } from './heavy-routes.ts'
 
-/** They describe the worker's response, not ours. */
+/** These headers apply only to the worker's response, and are not forwarded. */
 const ownHeaders = ['connection', 'content-length', 'date', 'transfer-encoding']
 
 export function forwardHeavyRoutes(app: ApiServer, heavyWork: HeavyWork): void {

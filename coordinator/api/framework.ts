@@ -1,4 +1,4 @@
-/** Fastify as both the coordinator and its worker processes use it. */
+/** The Fastify setup shared by the coordinator and its worker processes. */
 import type { Socket } from 'node:net'
 import Fastify, {
   type FastifyReply,
@@ -33,7 +33,7 @@ export function createFramework(context: DatabaseContext): ApiServer {
 function frameworkOptions({ logger, runtime }: DatabaseContext): FastifyServerOptions {
   return {
     loggerInstance: logger as unknown as NonNullable<FastifyServerOptions['loggerInstance']>,
-    // `measure` logs each answer at debug level instead.
+    // `measure` logs each response at debug level instead.
     logController: new LogController({ disableRequestLogging: true }),
     bodyLimit: bodyBytesMax,
     routerOptions: { maxParamLength: parameterLengthMax },
@@ -47,11 +47,11 @@ function frameworkOptions({ logger, runtime }: DatabaseContext): FastifyServerOp
   }
 }
 
-/** The caller's request id is used in our log and answer if it is harmless there. */
+/** The caller's request id is reused in the log and the response, if it contains only safe characters. */
 const safeRequestId = (header: string | string[] | undefined): string | undefined =>
   typeof header === 'string' && /^[A-Za-z0-9._-]{1,64}$/.test(header) ? header : undefined
 
-/** Answers bytes that are no HTTP: they never become a request. */
+/** Responds to input that is not valid HTTP, and so never reaches the error handler for requests. */
 function clientErrorHandler(error: NodeJS.ErrnoException, socket: Socket): void {
   if (error.code === 'ECONNRESET' || socket.destroyed) return
   const body = JSON.stringify(describeProblem('REQUEST_INVALID', 'This is not a readable HTTP request'))

@@ -1,4 +1,4 @@
-/** Answers forwarded requests in a worker process, with the same routes on a server that has no port. */
+/** Handles forwarded requests in a worker process, using the same routes on a server that does not listen. */
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http'
 import { inThisProcess, type TaskContext } from '../flow/heavy-work.ts'
 import { createBacking } from '../flow/monitors/backing.ts'
@@ -63,13 +63,13 @@ export async function answerRequest(context: TaskContext, request: Forwarded): P
 export const requestTask = { module: import.meta.url, run: answerRequest }
 
 async function buildServer(given: TaskContext): Promise<ApiServer> {
-  // Read anew for each request, because no cache here learns of the coordinator's changes.
+  // Reload for each request, because a cache here would not be invalidated by the coordinator's changes.
   const backing = () => createBacking(given, given.setup)()
   const context: RouteContext = { ...given, backing, heavyWork: inThisProcess(given) }
   const app = createFramework(context)
   app.addHook('onRoute', (route) => {
     route.onRequest = []
-    // Compiling the schemas of routes that are never asked for here would double the time to start.
+    // Compiling the schemas of routes that never run here would double the startup time.
     if (!route.config?.heavy) route.schema = {}
   })
   app.addHook('onRequest', async (request) => {

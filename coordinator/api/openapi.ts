@@ -1,4 +1,4 @@
-/** The API reference, made from the schemas of the routes: OpenAPI 3.1 at /openapi.json, a page at /docs. */
+/** The API reference, generated from the route schemas: OpenAPI 3.1 at /openapi.json, and a page at /docs. */
 import { STATUS_CODES } from 'node:http'
 import swagger from '@fastify/swagger'
 import swaggerUi from '@fastify/swagger-ui'
@@ -19,7 +19,7 @@ const description = `Send your API key as \`Authorization: Bearer msk_…\`. On 
 
 The examples all describe the same outage: Acme's mail is down for half an hour on 23 November.`
 
-/** In the order of the page: what is watched, who is called, the installation. */
+/** In display order: monitoring, alerting, then the installation. */
 const tags = {
   monitors: 'What is monitored: round trips, mailbox checks, and SMTP, IMAP and POP3 service checks',
   'mail-systems': 'Named groups of monitors, such as the services of one mail server',
@@ -57,7 +57,7 @@ function serversAt(publicUrl: string) {
   return { servers: [{ url: publicUrl }, { url: '/', description: 'Directly, without the reverse proxy' }] }
 }
 
-/** Call it before the routes are added: it collects them. */
+/** Must be called before the routes are added, because it collects their schemas. */
 export async function collectReference(app: FastifyInstance, version: string): Promise<void> {
   await app.register(swagger, {
     openapi: {
@@ -84,7 +84,7 @@ export async function collectReference(app: FastifyInstance, version: string): P
   })
 }
 
-/** Call it after the routes are added. */
+/** Must be called after the routes are added. */
 export async function serveReference(
   app: FastifyInstance,
   setup: { readonly publicUrl: string },
@@ -116,11 +116,11 @@ type RouteSchema = {
   response?: Record<string, TSchema>
 }
 
-/** Functions and `expects` serve messages about requests, not readers. */
+/** Strips functions and `expects`, which serve validation errors and do not belong in the reference. */
 const published = (schema: TSchema): object =>
   JSON.parse(JSON.stringify(schema, (key, value) => (key === 'expects' ? undefined : value)))
 
-/** "Try it out" would fill in the examples of path and query, and so filter by things that do not exist. */
+/** "Try it out" would prefill path and query parameters with the examples, which match no real resource. */
 function withoutExamples(schema: TSchema): object {
   const { properties = {}, ...rest } = published(schema) as Members
   const members = Object.entries(properties).map(([name, { examples: _, ...member }]) => [name, member])

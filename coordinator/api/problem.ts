@@ -1,4 +1,4 @@
-/** Every error of the API as application/problem+json (RFC 9457) with a code from the closed list. */
+/** Formats every API error as application/problem+json (RFC 9457), with a code from a fixed list. */
 
 import { STATUS_CODES } from 'node:http'
 import type { FastifyReply, FastifyRequest } from 'fastify'
@@ -15,7 +15,6 @@ export type Problem = {
   errors?: FieldError[]
 }
 
-/** A refusal that says when to try again. */
 export class RateLimited extends MailscoutError {
   readonly retryAfterS: number
 
@@ -54,7 +53,7 @@ export function describeProblem(code: ErrorCode, detail: string, errors?: FieldE
   }
 }
 
-/** What the framework itself refuses, told by its status. */
+/** Maps Fastify's own errors by their HTTP status. */
 function frameworkProblem(status: number, message: string): Problem | undefined {
   if (status === 413) return describeProblem('BODY_TOO_LARGE', 'The request body must be at most 256 KiB')
   if (status === 415) return describeProblem('MEDIA_TYPE_UNSUPPORTED', 'Send the body as application/json')
@@ -86,7 +85,7 @@ export function problemOf(error: unknown, requestId: string): Problem {
   if (isBusy(error)) return describeProblem('NOT_READY', 'The database is too busy: retry in a few seconds')
   const { statusCode, message } = (error ?? {}) as { statusCode?: unknown; message?: string }
   const known = typeof statusCode === 'number' ? frameworkProblem(statusCode, message ?? '') : undefined
-  // The error may name files, addresses or SQL, so only the log gets it.
+  // The error may contain paths, addresses or SQL, so it is only logged.
   return (
     known ??
     describeProblem('INTERNAL', `Internal error. For details, search the log for request ${requestId}`)

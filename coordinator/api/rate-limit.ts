@@ -1,8 +1,8 @@
-/** Token buckets in memory, one per name: `burst` at once, then `perSecond`. */
+/** In-memory token buckets, one per name. Each holds `burst` tokens and refills at `perSecond`. */
 
 type Bucket = { tokens: number; atMs: number }
 
-/** There are only as many names as keys or monitors. This is a safeguard for the day when that changes. */
+/** A safeguard against unbounded memory use. */
 const bucketsMax = 20_000
 
 export class TokenBuckets {
@@ -15,7 +15,7 @@ export class TokenBuckets {
     this.#perSecond = limit.perSecond
   }
 
-  /** Takes a token, or tells in how many seconds there will be one. `nowMs` is of a monotonic clock. */
+  /** Takes a token, or returns the seconds until one is available. `nowMs` comes from a monotonic clock. */
   take(name: string, nowMs: number): { taken: true } | { taken: false; retryAfterS: number } {
     const known = this.#buckets.get(name)
     const refilled =
@@ -23,7 +23,7 @@ export class TokenBuckets {
     const tokens = Math.min(this.#burst, refilled)
     if (tokens < 1)
       return { taken: false, retryAfterS: Math.max(1, Math.ceil((1 - tokens) / this.#perSecond)) }
-    // A map keeps the order of insertion, so its first bucket is the one that was used longest ago.
+    // A Map keeps insertion order, so its first bucket is the least recently used.
     this.#buckets.delete(name)
     if (this.#buckets.size >= bucketsMax) this.#buckets.delete(this.#buckets.keys().next().value ?? '')
     this.#buckets.set(name, { tokens: tokens - 1, atMs: nowMs })

@@ -1,6 +1,6 @@
 /**
- * Limits on the size and depth of a request, checked before its schema. Validation recurses, and it looks for
- * all faults at once, so it also runs patterns and `uniqueItems` on values that it knows to be too large.
+ * Limits the size and depth of a request before schema validation. Validation is recursive and collects all
+ * errors, so it would run patterns and `uniqueItems` even on values that it has already found too large.
  */
 
 import { pemCharsMax } from '../contract/monitors/login.ts'
@@ -30,7 +30,7 @@ function withoutFile(body: unknown, field: string | undefined): unknown {
   return field !== undefined && typeof members?.[field] === 'string' ? { ...members, [field]: '' } : body
 }
 
-/** The first place where `whole` exceeds a limit. `name` is what a fault of the whole is called. */
+/** Returns the first limit that `whole` exceeds. `name` is the field name for an error at the top level. */
 export function sizeError(whole: unknown, name: string): FieldError | undefined {
   let values = 0
   const visit = (value: unknown, path: readonly string[]): FieldError | undefined => {

@@ -1,4 +1,6 @@
-/** The usual routes of a resource: list, show, create, change and delete, on the functions of `manage`. */
+/**
+ * Builds a resource's standard routes (list, show, create, change, delete) from the functions in `manage`.
+ */
 import type { FastifyReply, FastifyRequest, HTTPMethods } from 'fastify'
 import { type Static, type TSchema, Type } from 'typebox'
 import { ById as IdParameter, listOf, OwnedListQuery } from '../contract/schemas.ts'
@@ -14,12 +16,12 @@ import { type PageQuery, pageOf, pagingOf } from './cursor.ts'
 type View<Row, Shown extends TSchema> = (row: Row) => Static<Shown>
 
 type Resource<Row, Shown extends TSchema> = {
-  /** Also its tag in the API reference: `contacts`. */
+  /** The URL segment and the tag in the API reference, such as `contacts`. */
   path: string
-  /** As an error message calls one: `contact`. */
+  /** The singular name for error messages, such as `contact`. */
   name: string
   Shown: Shown
-  /** Only operators change it, and such a change is not limited to one customer's rows. */
+  /** Only operators may change the resource, and their changes are not limited to one customer's rows. */
   ofOperator?: true
   /** Called before any transaction begins, so that it may load what the view needs. */
   view: () => View<Row, Shown> | Promise<View<Row, Shown>>
@@ -27,7 +29,7 @@ type Resource<Row, Shown extends TSchema> = {
 
 type Operation = { summary: string; description?: string; needs?: Needs; heavy?: true }
 type Changing<Body extends TSchema> = Operation & { body: Body }
-/** `prepare` brings the body into its stored form before a repeated request is compared with the first. */
+/** `prepare` normalizes the body before a repeated request is compared with the original. */
 type Prepare<Body extends TSchema> = { prepare?: (actor: Actor, body: Static<Body>) => Promise<void> }
 /** `after` runs once the change is committed. */
 type After = { after?: (id: string) => unknown }
@@ -39,7 +41,7 @@ export function resourceRoutes<Row extends ById, Shown extends TSchema>(
   context: RouteContext,
   { path, name, Shown, ofOperator, view }: Resource<Row, Shown>,
 ) {
-  /** `tail` follows the resource's path. */
+  /** `tail` is appended to the resource's path. */
   function route<Body = unknown, Query = unknown>(
     method: HTTPMethods,
     tail: string,

@@ -1,4 +1,4 @@
-/** Headers of every answer. The dashboard loads nothing from elsewhere, and no other site may frame it. */
+/** Headers for every response. The dashboard loads no external resources, and no other site may frame it. */
 import type { FastifyInstance } from 'fastify'
 
 const policy = (extra: string) =>
@@ -21,12 +21,12 @@ export const securityHeaders: Record<string, string> = {
 export function addSecurityHeaders(app: FastifyInstance): void {
   app.addHook('onRequest', async (request, reply) => {
     reply.headers(securityHeaders)
-    // A browser that opens a page by plain http ignores this one, and logs an error.
+    // Over plain http, browsers ignore this header and log an error.
     if (request.headers['upgrade-insecure-requests'] && !request.headers['sec-fetch-site'])
       reply.removeHeader('cross-origin-opener-policy')
     reply.header('x-request-id', request.id)
     if (request.url.startsWith('/docs')) reply.header('content-security-policy', referencePolicy)
-    // What the API answers depends on the key and the moment.
+    // API responses depend on the key and change over time.
     if (/^\/(v1|session)/.test(request.url)) reply.header('cache-control', 'no-store')
   })
 }

@@ -1,10 +1,10 @@
 /**
  * The HTTP server of a coordinator.
  *
- *   request ─► id and headers ─► who is asking, may they, how often ─► (worker process) ─► size ─► schema
- *           ─► route ─► change or read ─► answer or problem
+ *   request ─► id and headers ─► authentication, rate limit, permissions ─► (worker process) ─► size
+ *           ─► schema ─► route ─► change or read ─► response or problem
  *
- * The probe link attaches itself to `app.server` and takes the WebSocket upgrades at /probe.
+ * The probe link attaches to `app.server` and handles the WebSocket upgrades at /probe.
  */
 
 import { Histogram, type Registry } from 'prom-client'
@@ -99,15 +99,15 @@ export type ServerOptions = DatabaseContext & {
   requestRate?: { burst: number; perSecond: number }
 }
 
-/** Longer than the pings of the event stream, so that only dead connections are cut off. */
+/** Longer than the event stream's ping interval, so that only dead connections are closed. */
 const socketIdleMsMax = 120_000
 const requestRateDefault = { burst: 300, perSecond: 50 }
-/** A customer may have any number of keys, so together they get the rate of this many. */
+/** A customer may have any number of keys, so their combined rate is capped at that of this many keys. */
 const keysAtFullRate = 4
-/** Without a limit, tests on demand could be used to bomb a mailbox. */
+/** Without a limit, on-demand tests could be used to flood a mailbox. */
 const testNowRate = { burst: 5, perSecond: 1 / 60 }
 
-/** The caller makes it listen: `await server.listen({ host, port })`. */
+/** The caller starts the server with `await server.listen({ host, port })`. */
 export async function buildServer(given: ServerOptions): Promise<ApiServer> {
   const options = {
     ...given,
@@ -125,7 +125,8 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
     testNow: new TokenBuckets(testNowRate),
   }
   const app = createFramework(options)
-  // Not for every connection: each probe would keep a timer. One that never asks ends by Node's time limit.
+  // Set per request, not per connection, to avoid a timer for every probe. Node's own timeout closes
+  // connections that send no request.
   app.server.on('request', ({ socket }) => socket.setTimeout(socketIdleMsMax))
   await serveStatusPages(app, context)
   refuseUnknownRoutes(app)
@@ -203,7 +204,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerStream(app, context)
 }
 
-/** Every route needs a key, and must say which. */
+/** Authenticates, rate-limits and authorizes requests. Every route must declare `needs`. */
 function guard(app: ApiServer, context: ApiContext, rate: typeof requestRateDefault): void {
   const ofKeys = new TokenBuckets(rate)
   const ofCustomers = new TokenBuckets({
@@ -229,7 +230,7 @@ function guard(app: ApiServer, context: ApiContext, rate: typeof requestRateDefa
   })
 }
 
-/** 405 with the methods that the address takes, if only the method is wrong; otherwise 404. */
+/** Responds with 405 and the allowed methods if only the method is wrong, and otherwise with 404. */
 function refuseUnknownRoutes(app: ApiServer): void {
   const methodsByPath = new Map<string, { pattern: RegExp; methods: Set<string> }>()
   app.addHook('onRoute', ({ url, method }) => {

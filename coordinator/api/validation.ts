@@ -1,6 +1,6 @@
 /**
- * Checks requests against the schemas of their routes, after `asMeant` has read them. Nothing is added
- * to a body, or removed from it.
+ * Validates requests against their route schemas, after `normalizeInput`. No fields are added to a body or
+ * removed from it.
  */
 import type { FastifySchemaCompiler } from 'fastify'
 import type { TSchema } from 'typebox'
@@ -12,7 +12,7 @@ import { missing, type Node, nodeOf, unknownName, withoutNull, wrong } from '../
 import { type FieldError, RequestError } from '../manage/errors.ts'
 import { asMeant } from './as-meant.ts'
 
-/** More than a person reads at once. */
+/** More errors than this would not be read. */
 const errorsMax = 20
 Settings.Set({ maxErrors: errorsMax })
 
@@ -21,7 +21,7 @@ type SchemaError = { keyword: string; schemaPath: string; instancePath: string; 
 export const validatorCompiler: FastifySchemaCompiler<TSchema> = ({ schema, httpPart }) => {
   const validator = Compile(schema)
   return (value: unknown) => {
-    // A missing body is taken for an empty one, so that the missing fields are named.
+    // Treat a missing body as empty, so that the errors name the missing fields.
     const meant = asMeant(nodeOf(schema), value ?? {})
     const candidate = httpPart === 'body' ? meant : Value.Convert(schema, meant)
     if (validator.Check(candidate)) {
@@ -43,7 +43,7 @@ function unstorableIn(value: unknown, path: readonly string[]): FieldError[] {
 function describeErrors(schema: Node, errors: SchemaError[], value: unknown): FieldError[] {
   const faults = new Map<string, FieldError>()
   for (const error of errors.flatMap((error) => errorsOf(schema, error, value))) {
-    // A fault inside says more than the one that the whole matches none of its alternatives.
+    // An error in a nested field is more useful than the error that its parent matches no alternative.
     const told = [...faults.keys()].some((field) => `${field}.`.startsWith(`${error.field}.`))
     if (!told) faults.set(error.field, error)
   }
@@ -53,7 +53,7 @@ function describeErrors(schema: Node, errors: SchemaError[], value: unknown): Fi
 function errorsOf(schema: Node, error: SchemaError, value: unknown): FieldError[] {
   const path = parts(error.instancePath)
   const field = path.join('.')
-  // A fault in one alternative is described as a fault of their union.
+  // Report an error in one alternative as an error of the union.
   const node = at(schema, parts(error.schemaPath.replace(/\/(anyOf\/\d+|additionalProperties)$/, ''))) as Node
   const members = withoutNull(node).properties ?? {}
   switch (error.keyword) {
@@ -65,7 +65,7 @@ function errorsOf(schema: Node, error: SchemaError, value: unknown): FieldError[
     case 'boolean':
       return [{ field, message: unknownName(path.at(-1) ?? '', Object.keys(members)) }]
     case 'additionalProperties':
-      // Each of them also causes a `boolean` error.
+      // Each unknown field also causes a `boolean` error.
       return []
     default:
       return [{ field: field || 'body', message: wrong(node, at(value, path)) }]

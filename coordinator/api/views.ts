@@ -1,4 +1,4 @@
-/** Results, pages and probes as the API and the event stream show them. */
+/** Results, notifications and probes as the API and the event stream show them. */
 
 import type { Static } from 'typebox'
 import { isoTime } from '../../common/durations.ts'
@@ -19,7 +19,7 @@ import type { ResultRow } from '../store/history/results.ts'
 
 export const isoOrNull = (ms: number | null): string | null => (ms === null ? null : isoTime(ms))
 
-/** `legs`: those of a mail that came back late; null where they are not known. */
+/** `legs` holds the delivery and return times of a late reply, or null if they are unknown. */
 export const showResult = (row: ResultRow, legs: Legs | null): Static<typeof Result> => ({
   id: row.id,
   monitor_id: row.monitor_id,

@@ -1,4 +1,7 @@
-/** `backup`, `restore` and `move`: an installation's database and keys, by way of one file. */
+/**
+ * The `backup`, `restore` and `move` commands, which transfer an installation's database and keys in one
+ * file.
+ */
 import { existsSync, readdirSync, readFileSync, renameSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
@@ -23,10 +26,10 @@ export type BackupOptions = Pick<CoordinatorOptions, 'logger' | 'runtime' | 'wri
   progress?: ShowProgress
 }
 
-/** A person waits, and can ask again. */
+/** Short, because the commands are interactive and can be retried. */
 const waitMs = 5000
 
-/** Coordinators go on meanwhile, and nothing is migrated: so it also serves before an upgrade. */
+/** Coordinators can keep running. No migrations are applied, so this also works before an upgrade. */
 export async function backUp(options: BackupOptions, path: string): Promise<void> {
   const { config, write } = options
   const keys = installedKeys(config.dataDir)
@@ -55,7 +58,7 @@ async function load(options: BackupOptions, path: string): Promise<void> {
       await prepareRoles(pool)
       await pool.begin(async (sql) => {
         await loadSnapshot(sql, backup)
-        // Before the commit: a restore that fails here can be repeated.
+        // Write the keys before the commit, so that a restore that fails here can be repeated.
         putKeys(options, backup.keys)
       })
     }),
@@ -63,7 +66,7 @@ async function load(options: BackupOptions, path: string): Promise<void> {
   options.write(`Restored the backup from ${backup.made_at}. Start the coordinator with the same settings.\n`)
 }
 
-/** From the embedded database, which stays as it is, to that of DATABASE_URL. Throws CONFLICT if it runs. */
+/** Copies the embedded database to DATABASE_URL and leaves it unchanged. Throws CONFLICT if it is running. */
 export async function move(options: BackupOptions): Promise<void> {
   const { config } = options
   if (config.databaseUrl === null)
@@ -92,7 +95,7 @@ type Work = (address: DatabaseAddress) => Promise<void>
 const atDatabase = (options: BackupOptions, work: Work): Promise<void> =>
   options.config.databaseUrl === null ? atEmbedded(options, work) : work(options.config.databaseUrl)
 
-/** Whether or not a coordinator is running. */
+/** Runs `work` on the installation's database, whether or not a coordinator is running. */
 export const atInstalledDatabase = (options: BackupOptions, work: Work): Promise<void> =>
   atDatabase(options, work).catch(async (error: unknown) => {
     if (!isMailscoutError(error, 'CONFLICT')) throw error
@@ -117,7 +120,7 @@ function keysIn(folder: string): Backup['keys'] {
   return Object.fromEntries(names.map((name) => [name, readFileSync(join(folder, name), 'utf8')]))
 }
 
-/** No key is ever overwritten. */
+/** Never overwrites a key: existing keys are moved aside. */
 function putKeys({ config, runtime, write }: BackupOptions, keys: Backup['keys']): void {
   const folder = join(config.dataDir, 'keys')
   const there = keysIn(folder)

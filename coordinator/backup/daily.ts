@@ -1,6 +1,6 @@
 /**
- * The daily backups of `mailscout serve`. Each is `mailscout backup` in a process of its own, so that neither
- * its work nor its memory burdens the one that alerts.
+ * The daily backups of `mailscout serve`. Each runs `mailscout backup` in a separate process, so that its CPU
+ * and memory use do not affect alerting.
  */
 import { execFile } from 'node:child_process'
 import { mkdirSync, readdirSync, rmSync, statfsSync, statSync } from 'node:fs'
@@ -32,7 +32,7 @@ function lowerPriority(pid: number): void {
   try {
     setPriority(pid, Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL))
   } catch {
-    // A backup at our own priority is better than none.
+    // A backup at normal priority is better than none.
   }
 }
 

@@ -1,14 +1,14 @@
-/** A backup under a passphrase is the plain file in the age format, so the `age` tool can open it too. */
+/** An encrypted backup is the plain backup file in the age format, so the `age` tool can also decrypt it. */
 import type { Readable } from 'node:stream'
 import { errorMessage, MailscoutError } from '../../common/errors.ts'
 
 type Bytes = AsyncIterable<Uint8Array>
 
 const ageMark = 'age-encryption.org/'
-/** It needs 128 MiB. The default needs twice that, which a host with 1 GB cannot spare beside `serve`. */
+/** Needs 128 MiB. The default needs twice that, which a 1 GB host cannot spare while running `serve`. */
 const scryptWorkFactor = 17
 
-/** A step of a pipeline. */
+/** Returns a transform step for `pipeline`. */
 export const encrypting = (passphrase: string | null) =>
   async function* (plain: Bytes): Bytes {
     if (passphrase === null) return yield* plain
@@ -20,7 +20,7 @@ export const encrypting = (passphrase: string | null) =>
 
 /** Passes a plain file through. Throws CONFIG_INVALID for an encrypted one without the right passphrase. */
 export async function* decrypted(file: Readable, passphrase: string | null): Bytes {
-  // By its first bytes and without opening it twice, because it may be a pipe.
+  // Detect the format from the first bytes without reopening the file, because it may be a pipe.
   const chunks: AsyncIterator<Buffer> = file[Symbol.asyncIterator]()
   const { value: first = Buffer.alloc(0) } = await chunks.next()
   async function* whole(): Bytes {

@@ -1,6 +1,6 @@
 /**
- * The file of a backup: gzip of one JSON object a line, first its head and then rows of tables. Gzip's own
- * checksum shows a file that is cut or damaged.
+ * The backup file format: gzipped JSON Lines, with a header followed by batches of table rows. The gzip
+ * checksum detects a truncated or damaged file.
  */
 import { createReadStream, createWriteStream } from 'node:fs'
 import { rename, rm } from 'node:fs/promises'
@@ -10,12 +10,12 @@ import { errorMessage, isMailscoutError, MailscoutError } from '../../common/err
 import type { Rows, Snapshot } from '../store/db/backup.ts'
 import { decrypted, encrypting } from './encryption.ts'
 
-/** `keys`: the text of each file in DATA_DIR/keys, by its name. */
+/** `keys` maps each file name in DATA_DIR/keys to its content. */
 export type Backup = Snapshot & { made_at: string; keys: Record<string, string> }
 
 const format = 'mailscout-backup 1'
 
-/** Whole or not at all, and for its owner alone. */
+/** Writes the file atomically, readable only by its owner. */
 export async function writeBackup(
   path: string,
   { rows, ...head }: Backup,
@@ -36,7 +36,9 @@ export async function writeBackup(
   }
 }
 
-/** Throws CONFIG_INVALID or DOCUMENT_MALFORMED. `rows` may throw the latter up to their very end. */
+/**
+ * Throws CONFIG_INVALID or DOCUMENT_MALFORMED. Iterating `rows` may throw the latter, even at the very end.
+ */
 export async function readBackup(path: string, passphrase: string | null): Promise<Backup> {
   const objects = objectsIn(path, passphrase)
   const head = (await objects.next()).value as (Backup & { format: string }) | undefined
@@ -47,7 +49,7 @@ export async function readBackup(path: string, passphrase: string | null): Promi
 
 async function* objectsIn(path: string, passphrase: string | null): AsyncGenerator<unknown> {
   const unpacked = createGunzip().setEncoding('utf8')
-  // Its errors destroy `unpacked`, and are thrown below.
+  // A pipeline error destroys `unpacked`, and is thrown by the loop below.
   pipeline(decrypted(createReadStream(path), passphrase), unpacked).catch(() => {})
   let rest = ''
   try {
@@ -59,7 +61,7 @@ async function* objectsIn(path: string, passphrase: string | null): AsyncGenerat
     }
   } catch (cause) {
     if (isMailscoutError(cause)) throw cause
-    // JSON.parse would quote the text, which may be a key.
+    // The message of JSON.parse quotes its input, which may contain a key.
     const why = cause instanceof SyntaxError ? 'a line is not JSON' : errorMessage(cause)
     throw new MailscoutError('DOCUMENT_MALFORMED', `${path} is not a complete backup: ${why}`)
   }

@@ -1,11 +1,11 @@
-/** One line on a terminal that says how far a backup or a restore is. */
+/** Shows the progress of a backup or restore on one terminal line. */
 import type { Runtime } from '../../common/runtime.ts'
 import { several } from '../core/text/numbers.ts'
 import type { Rows, Snapshot } from '../store/db/backup.ts'
 
 const everyMs = 200
 
-/** Replaces the line; the empty text clears it. */
+/** Replaces the line. An empty string clears it. */
 export type ShowProgress = (line: string) => void
 
 export const onTerminal: ShowProgress = (line) => {

@@ -1,4 +1,3 @@
-/** The settings of backups. */
 import { readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { SettingsReader } from '../../common/config.ts'
@@ -27,7 +26,7 @@ export function readBackupSettings(settings: SettingsReader, dataDir: string): B
   }
 }
 
-/** The same words must open the file, whichever editor or keyboard they come from. */
+/** Normalizes the passphrase, so that it works regardless of the editor or keyboard that produced it. */
 function readPassphrase(text: string): string {
   const passphrase = text.trim().normalize('NFC')
   if (passphrase.length >= passphraseLengthMin) return passphrase

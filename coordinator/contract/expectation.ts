@@ -1,11 +1,11 @@
 /**
- * What a schema expects, in plain words: no message quotes a pattern or names a keyword of JSON Schema. The
- * messages complete the sentence "FIELD …".
+ * Describes what a schema expects in plain words, without patterns or JSON Schema keywords. Each message
+ * completes the sentence "FIELD …".
  */
 import type { TSchema } from 'typebox'
 import type { Typed } from './schemas.ts'
 
-/** The part of JSON Schema in which requests are described. */
+/** The subset of JSON Schema that request schemas use. */
 export type Node = Typed<never> & {
   type?: string
   format?: string
@@ -27,12 +27,12 @@ export type Node = Typed<never> & {
 
 export const nodeOf = (schema: TSchema): Node => schema as Node
 
-/** The schema of a value that may be null, for when it is not. */
+/** Returns the non-null alternative of a nullable schema. */
 export const withoutNull = (node: Node): Node => node.anyOf?.find(({ type }) => type !== 'null') ?? node
 
 export const missing = (node: Node): string => `is missing: it must be ${expectation(node)}`
 
-/** Whoever writes `serviceLevel` or `service-level` means service_level. */
+/** Suggests a known field if possible, such as `service_level` for `serviceLevel` or `service-level`. */
 export function unknownName(name: string, known: readonly string[]): string {
   const bare = (text: string) => text.toLowerCase().replace(/[^a-z0-9]/g, '')
   const meant = known.find((other) => bare(other) === bare(name))
@@ -64,7 +64,7 @@ export function expectation(node: Node): string {
 const alternatives = (values: readonly unknown[]): string =>
   values.length === 1 ? String(values[0]) : `one of ${values.join(', ')}`
 
-/** A valid value: the example, or one made of the required members. */
+/** Returns a valid value: the schema's example, or one built from its required fields. */
 export function exampleOf(node: Node): unknown {
   const { type, examples, properties = {}, required = [] } = node
   if (examples !== undefined) return examples[0]

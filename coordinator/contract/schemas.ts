@@ -3,19 +3,22 @@ import { teamId } from '../core/access/team.ts'
 import { readDuration } from './typed-numbers.ts'
 
 /**
- * What a schema knows beside JSON Schema, for messages about requests. `expects` completes "must be …, like
- * EXAMPLE". `read` turns the ways in which people write a value into one. `fault` says what is wrong with
- * this very value, as in "has a …".
+ * Extensions to JSON Schema for parsing and error messages. `expects` completes "must be …, like EXAMPLE".
+ * `read` normalizes alternative notations of a value. `fault` describes what is wrong with a specific value,
+ * as in "has a …".
  */
 export type Typed<T> = {
   expects?: string
   read?: (value: T) => unknown
   fault?: (value: T) => string | undefined
-  /** Every character counts, as in a password: nothing is put in order. */
+  /** Disables normalization, for values such as passwords. */
   verbatim?: boolean
 }
 
-/** The schema with its meaning in this place, and an example that fits those of its neighbours. */
+/**
+ * Copies a schema with a description for this use, and an example that is consistent with the adjacent
+ * fields.
+ */
 export const field = <T extends TSchema>(schema: T, description: string, example?: Static<T>): T =>
   Type.With(schema, example === undefined ? { description } : { description, examples: [example] }) as T
 
@@ -49,7 +52,7 @@ export const NewOwner = Type.Optional(
     'The customer it belongs to. Required with an operator key; a customer key implies its own customer',
   ),
 )
-/** The same for what the operator's team can have too. */
+/** Like `NewOwner`, for resources that the operator's team can also own. */
 export const NewOwnerOrTeam = Type.Optional(
   field(
     NewOwner,
@@ -64,8 +67,8 @@ export const OwnerFilter = Type.Optional(
 )
 
 /**
- * Control characters, half surrogate pairs, line separators, and marks that reverse the reading direction:
- * names appear in SMS.
+ * Names appear in SMS, so they must not contain control characters, lone surrogates, line separators or
+ * bidirectional controls.
  */
 const unfitForNames = '\\p{Cc}\\p{Cs}\\p{Zl}\\p{Zp}\\u202a-\\u202e\\u2066-\\u2069'
 export const Name = Type.String({
@@ -88,7 +91,7 @@ export const Time = Type.String({
   examples: ['2026-11-23T15:33:48.123Z'],
   read: readTime,
 })
-/** `usual`: the example in messages and in the reference. */
+/** `usual` is the example shown in error messages and in the API reference. */
 export const Seconds = (minimum: number, maximum: number, usual = minimum) =>
   Type.Integer({ minimum, maximum, examples: [usual], read: readDuration })
 export const Region = Type.String({
@@ -108,7 +111,9 @@ function nameError(name: string): string | undefined {
   return `contains the invisible character U+${code}: remove it`
 }
 
-/** Takes a blank for the T, no seconds, and a blank for the + (a URL decodes a plain + to a blank). */
+/**
+ * Accepts a space for the T, missing seconds, and a space for the + (which URL decoding turns into a space).
+ */
 function readTime(text: string): string {
   const parts = /^(\d{4}-\d\d-\d\d)[Tt ](\d\d:\d\d)(:\d\d(?:\.\d+)?)?(?: ?[Zz]|([ +-])(\d\d):?(\d\d))$/.exec(
     text,
@@ -130,7 +135,7 @@ export const Mode = field(
   'seed',
 )
 
-/** For answers: `type: [x, null]` is serialised faster than a union. */
+/** For responses: `type: [x, null]` is serialized faster than a union. */
 export const orNull = <T extends TSchema & { type: string }>(schema: T) =>
   Type.Unsafe<Static<T> | null>({ ...schema, type: [schema.type, 'null'] })
 
@@ -172,11 +177,14 @@ export const pagingQuery = {
   ),
 }
 
-/** The object of a query or body. It refuses unknown fields by name. */
+/** An object schema for a query or body. Unknown fields are rejected. */
 export const query = <T extends Record<string, TSchema>>(properties: T) =>
   Type.Object(properties, { additionalProperties: false })
 
-/** The body of a PATCH: any of the members, and no others (which Type.Partial alone would let pass). */
+/**
+ * The body of a PATCH: all fields are optional, and unknown ones are rejected, which Type.Partial does not
+ * do.
+ */
 export const partial = <T extends Record<string, TSchema>>(properties: T) =>
   query(Type.Partial(Type.Object(properties)).properties)
 
@@ -185,7 +193,7 @@ export const OwnedListQuery = query({ ...pagingQuery, customer_id: OwnerFilter }
 export const ListQuery = query(pagingQuery)
 
 const tooShort = 'has too few digits: it should look like +61412345678'
-/** One answer for every refusal (RFC 9457). The example is that of a new contact with a digit missing. */
+/** The format of every error response (RFC 9457). The example is a new contact whose number lacks a digit. */
 export const ProblemSchema = Type.Object({
   type: field(Text, 'The error code as a URN', 'urn:mailscout:problem:REQUEST_INVALID'),
   title: field(Text, 'The HTTP status text', 'Bad Request'),
@@ -203,5 +211,5 @@ export const ProblemSchema = Type.Object({
   ),
 })
 
-/** A time of the outage that the examples of the reference tell of. */
+/** A timestamp on the day of the example outage in the API reference. */
 export const at = (time: string): string => `2026-11-23T${time}Z`

@@ -1,6 +1,6 @@
 /**
- * Numbers that people write with letters, for the API and the dashboard's forms alike. Text that cannot be
- * read is returned as it is, and the schema refuses it.
+ * Parses numbers written with units or prefixes, for the API and the dashboard's forms. Unparsable text is
+ * returned unchanged, for the schema to reject.
  */
 export const unitSeconds = { d: 86_400, h: 3600, min: 60, s: 1 }
 const durationPart =
@@ -8,7 +8,7 @@ const durationPart =
 
 const plain = (typed: string): string => typed.normalize('NFKC').toLowerCase().trim()
 
-/** In seconds. A number by itself needs its unit: whoever types 20 may mean minutes. */
+/** Returns seconds. A unit is required, because a bare 20 could mean minutes. */
 export function readDuration(typed: string): number | string {
   const text = withLastUnit(plain(typed))
   if (text === '0') return 0
@@ -21,7 +21,7 @@ export function readDuration(typed: string): number | string {
   return Math.round(parts.reduce((sum, part) => sum + part, 0))
 }
 
-/** `1h30` is `1h30min`. `1h90` and `1.5h30` are more likely typing errors, and stay without a unit. */
+/** Completes `1h30` to `1h30min`. `1h90` and `1.5h30` are probably typos, and are left unchanged. */
 function withLastUnit(text: string): string {
   const [, unit, last] = /(?<![\d.,])\d+\s*([dhm])[a-z]*\s*(\d\d?)$/.exec(text) ?? []
   if (unit === undefined || Number(last) >= (unit === 'd' ? 24 : 60)) return text

@@ -1,4 +1,4 @@
-/** Computes the report on one customer. Every format is made from its result. */
+/** Computes the report for one customer. Every format is rendered from its result. */
 
 import { isoTime } from '../../common/durations.ts'
 import { MailscoutError } from '../../common/errors.ts'
@@ -69,7 +69,7 @@ export async function buildReport(read: Read, customer: ReportCustomer, days: Da
     }
     all.push(...measured)
   }
-  // Two lanes, so that the database reads one batch while the other is added up.
+  // Process two batches concurrently, so that the database reads one while the other is summed.
   const batches = inBatches(monitors, countDays(days))
   const lane = async () => {
     for (let batch = batches.pop(); batch !== undefined; batch = batches.pop()) await addBatch(batch)

@@ -10,7 +10,7 @@ type Day = Report['delivery']['days'][number]
 const gridSteps = 4
 const datesShown = 4
 
-/** The lowest round step with which the grid reaches this time. From a minute on, whole minutes are round. */
+/** The smallest round step at which the grid covers `highestMs`. Steps above 30 s are whole minutes. */
 function stepFor(highestMs: number): number {
   const unitMs = highestMs / gridSteps > 30_000 ? 60_000 : 1
   const least = Math.max(1, highestMs / gridSteps / unitMs)
@@ -18,7 +18,7 @@ function stepFor(highestMs: number): number {
   return unitMs * power * ([1, 2, 3, 5].find((factor) => factor * power >= least) ?? 10)
 }
 
-/** A day without a passed test breaks the line. `h0` makes a day by itself a dot. */
+/** A day without a passed test breaks the line. `h0` draws an isolated day as a dot. */
 function pathOf(days: readonly Day[], line: 'p50_ms' | 'p95_ms', topMs: number): string {
   const point = (day: Day, n: number) => {
     const ms = day[line]

@@ -1,4 +1,4 @@
-/** Reports as tables for a spreadsheet. The columns are named like the members of the JSON. */
+/** Renders reports as CSV. The columns are named after the JSON fields. */
 import { stringify } from 'csv-stringify/sync'
 import type { CustomerUsage, Report } from '../contract/history/reports.ts'
 import { hundredthsOf } from '../core/text/uptime.ts'

@@ -24,7 +24,7 @@ export class DailyDurations {
   add(rows: readonly Tested[], sources: Sources): void {
     const { first_day, last_day } = this.#days
     for (const [startMs, its] of Map.groupBy(rows, ({ start_ms }) => start_ms)) {
-      // The middle of a roll-up at either end may lie just outside.
+      // Clamp the date, because the midpoint of the first or last roll-up may be just outside the period.
       const [, date = ''] = [first_day, dateAt(this.#timeZone, middleOf(startMs, sources)), last_day].sort()
       this.#byDate.set(date, [sumOf([...(this.#byDate.get(date) ?? []), ...samplesOf(its)])])
     }

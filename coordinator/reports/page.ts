@@ -75,7 +75,7 @@ ${doubt && html`<p class="note">${doubt}</p>`}
 }
 
 type Cell = string | Html
-/** A heading that starts with `>` is of a column of figures. */
+/** A heading that starts with `>` marks a numeric column. */
 function table(headings: readonly string[], rows: readonly Cell[][]): Html {
   const named = (n: number) => headings[n]?.replace('>', '') ?? ''
   const align = (n: number) => (headings[n]?.startsWith('>') ? 'figure' : 'text')

@@ -6,10 +6,10 @@ import type { Sql } from '../store/db/connection.ts'
 import { readPastMaintenance, readPasts } from '../store/history/past.ts'
 import type { ReportMonitor } from '../store/reports/customers.ts'
 
-/** Each call is a transaction of its own, with the rights of whoever asks. */
+/** Each call is a separate transaction, with the caller's permissions. */
 export type Read = <T>(work: (sql: Sql) => Promise<T>) => Promise<T>
 
-/** `lifetime`: the part of the period in which it existed. */
+/** `lifetime` is the part of the period in which the monitor existed. */
 export type Measured = { monitor: ReportMonitor; lifetime: Span; past: Past; uptime: Availability }
 
 const monitorDaysAtOnce = 1500
@@ -21,7 +21,10 @@ export function inBatches<T>(monitors: readonly T[], days: number): T[][] {
   return Array.from({ length: count }, (_, n) => monitors.slice(n * size, (n + 1) * size))
 }
 
-/** Measures batches of these monitors. Their windows are read once, because most cover all batches. */
+/**
+ * Returns a function that computes uptime for a batch of these monitors. Maintenance windows are read only
+ * once, because most apply to all batches.
+ */
 export async function measurer(read: Read, all: readonly ReportMonitor[], period: Span) {
   const maintenance = await read((sql) => readPastMaintenance(sql, all, period))
   return async (batch: readonly ReportMonitor[]): Promise<Measured[]> => {

@@ -1,6 +1,6 @@
 /**
- * Sends the monthly reports. They stay out of the outbox, where a message in doubt is sent twice and a report
- * that takes seconds to compute would hold a place that an alert needs.
+ * Sends the monthly reports. They bypass the outbox, which resends a message if its delivery is uncertain,
+ * and where a report that takes seconds to compute would delay alerts.
  */
 import { errorMessage } from '../../common/errors.ts'
 import type { Sent } from '../channels/channel.ts'
@@ -30,7 +30,7 @@ export const startReportWorker = (context: Context): Worker =>
     nextDue: async () => null,
   })
 
-/** Does the next piece; false if there is none. */
+/** Queues or sends one report. Returns false if there is nothing to do. */
 export const advanceReports = async (context: Context): Promise<boolean> =>
   (await queueNext(context)) || (await sendNext(context))
 
@@ -80,7 +80,7 @@ async function attempt(
   const turn = { owner: claimed.customer_id, name: 'monthly report' }
   const task = { module: import.meta.url, run: writeMail }
   const mail = await heavyWork.run(turn, task, () => ({ ...claimed, from: smtp.from }))
-  // Stored first, so that a coordinator that dies from here on leaves nothing for another one to repeat.
+  // Record the attempt first, so that no other coordinator sends the report again if this one crashes.
   const isOurs = await recordMail(database.system, claimed, 'unknown', 'no response was recorded')
   return isOurs
     ? await sendMail(smtp, mail, runtime)

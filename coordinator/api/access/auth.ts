@@ -1,9 +1,9 @@
 /**
- * Who is asking: `Authorization: Bearer <key>`, or the cookie of a session that a key has opened.
+ * Authenticates requests by `Authorization: Bearer <key>`, or by a session cookie obtained with a key.
  *
- * A key is `msk_<uuid>_<32 random bytes, base64url>`. The database holds only its SHA-256: keys cannot be
- * guessed, so they need no slow hash as passwords do. An operator's key may also be any text
- * (MAILSCOUT_OPERATOR_KEY). That one has a fixed id.
+ * A key is `msk_<uuid>_<32 random bytes, base64url>`. The database stores only its SHA-256: keys cannot be
+ * guessed, so unlike passwords they need no slow hash. The operator key in MAILSCOUT_OPERATOR_KEY may be any
+ * text, and has a fixed id.
  */
 
 import { timingSafeEqual } from 'node:crypto'
@@ -27,11 +27,13 @@ import { readCookie } from './session-cookie.ts'
 
 export type Identity = Actor & { bySession: boolean }
 
-/** The key that a route needs: any, one that may change things, or an operator's. */
+/** The access that a route requires: any key, a key with write access, or an operator key. */
 export type Needs = 'read' | 'write' | 'operator'
 
-/** For this long a key that was revoked at another coordinator may still pass here. An event stream takes
- * a second more to notice, and 5 s are promised. */
+/**
+ * How long a key revoked at another coordinator may still be accepted here. An event stream takes one more
+ * second to notice, and the documented limit is 5 s.
+ */
 const cacheMsMax = 3_000
 const cacheSizeMax = 10_000
 const bearerLengthMax = 512
@@ -45,9 +47,9 @@ const sameHash = (a: string, b: string): boolean =>
 export type Authenticator = {
   /** Throws UNAUTHENTICATED. */
   authenticate(headers: IncomingHttpHeaders): Promise<Identity>
-  /** The same, with null in the place of the refusal. */
+  /** Like `authenticate`, but returns null instead of throwing UNAUTHENTICATED. */
   identify(headers: IncomingHttpHeaders): Promise<Identity | null>
-  /** Call it when a key was changed here, or the customer with this id deleted: that then holds at once. */
+  /** Evicts a key or a customer from the cache, so that a change or deletion takes effect immediately. */
   forget(id: string): void
   forgetSession(token: string): void
 }
@@ -67,7 +69,7 @@ export function createAuthenticator(database: Database, runtime: Runtime, rootKi
   }
 
   const authenticate = async (headers: IncomingHttpHeaders): Promise<Identity> => {
-    // A proxy may ask for a password of its own in the same header.
+    // A proxy may use the same header for its own password.
     const token = /^Bearer/i.test(headers.authorization ?? '') ? undefined : readCookie(rootKid, headers)
     if (token !== undefined) return cached(`session ${hashKey(token)}`, () => ofSession(database, token))
     const key = readBearer(headers.authorization)
@@ -130,14 +132,13 @@ export function requireRights(identity: Identity, needs: Needs, onlyReads: boole
     throw new MailscoutError('FORBIDDEN', 'This key is read-only: use a key with scope customer')
 }
 
-/** Operators see pages and incidents of the installation itself, which customers do not. */
+/** Operators also see the notifications and incidents about the installation itself. Customers do not. */
 export const rightsOf = ({ customer_id }: Identity): 'operator' | 'customer' =>
   customer_id === null ? 'operator' : 'customer'
 
 /**
- * Makes sure that an operator's key exists. `configured` replaces any key that was configured earlier.
- * Without it, a key is made if there is none, and returned so that it can be shown once. Throws
- * CONFIG_INVALID.
+ * Ensures that an operator key exists. `configured` replaces any previously configured key. Without it, a key
+ * is generated if none exists, and returned so that it can be shown once. Throws CONFIG_INVALID.
  */
 export async function ensureOperatorKey(
   context: { database: Database; runtime: Runtime },

@@ -1,14 +1,16 @@
-/** The cookie that stands for a key in a browser, and where a request with it may come from. */
+/**
+ * The session cookie that replaces the API key in a browser, and the origin check for requests that use it.
+ */
 import type { IncomingHttpHeaders } from 'node:http'
 import { MailscoutError } from '../../../common/errors.ts'
 
-/** Browsers share cookies between the ports of a host, so each installation has a name of its own. */
+/** Browsers share cookies between the ports of a host, so each installation uses its own cookie name. */
 const nameOf = (rootKid: string): string => `mailscout_${rootKid.slice(0, 8)}`
 
 export const readCookie = (rootKid: string, { cookie = '' }: IncomingHttpHeaders): string | undefined =>
   new RegExp(`(?:^|; *)${nameOf(rootKid)}=([\\w-]+)`).exec(cookie)?.[1]
 
-/** It has no Path, and so holds for the folder of /session, wherever a proxy has put that. */
+/** Without a Path, the cookie applies to the directory of /session, wherever a proxy has mounted it. */
 function cookieOf(pair: string, origin: string, lastsS: number, sameSite: 'Strict' | 'Lax'): string {
   const secure = origin.startsWith('https:') ? '; Secure' : ''
   return `${pair}; Max-Age=${lastsS}; HttpOnly; SameSite=${sameSite}${secure}`
@@ -20,13 +22,16 @@ export const writeCookie = (rootKid: string, origin: string, token: string, last
 export const readAttemptCookie = (rootKid: string, { cookie = '' }: IncomingHttpHeaders): string =>
   new RegExp(`(?:^|; *)${nameOf(rootKid)}_sso=([\\w.-]+)`).exec(cookie)?.[1] ?? ''
 
-/** For a sign-in that is under way. It is Lax because the browser returns from the provider's site. */
+/**
+ * The cookie for a single sign-on in progress. It is Lax because the browser returns from the provider's
+ * site.
+ */
 export const writeAttemptCookie = (rootKid: string, origin: string, value: string, lastsS: number): string =>
   cookieOf(`${nameOf(rootKid)}_sso=${value}`, origin, lastsS, 'Lax')
 
 /**
- * SameSite lets other hosts of the same domain pass. Browsers send Sec-Fetch-Site over https only, and
- * Origin always. Throws FORBIDDEN.
+ * SameSite alone would allow other hosts of the same domain. Browsers send Sec-Fetch-Site only over https,
+ * but always send Origin. Throws FORBIDDEN.
  */
 export function requireOwnOrigin(headers: IncomingHttpHeaders, publicUrl: string): void {
   const { origin = '', host, 'sec-fetch-site': site } = headers

@@ -1,4 +1,4 @@
-/** Signing a browser in and out. It stands outside /v1, where every request needs a key. */
+/** Browser sign-in and sign-out. These routes are outside /v1, where every request needs a key. */
 
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { Type } from 'typebox'
@@ -22,7 +22,7 @@ import { readCookie, requireOwnOrigin, writeCookie } from './session-cookie.ts'
 
 export const shiftS = 12 * 3600
 const keptS = 30 * 86_400
-/** For each customer, and for each operator's key. Signing in uses the connections of the workers. */
+/** Per customer, or per operator key. Limited because signing in uses the background workers' connections. */
 const signInRate = { burst: 200, perSecond: 2 }
 
 const NewSession = query({
@@ -37,7 +37,7 @@ const NewSession = query({
   ),
 })
 
-/** Ends the session that the browser had, and gives it the cookie of this one. */
+/** Ends the browser's previous session and sets the cookie for the new one. */
 export async function replaceSession(
   { authenticator, database, keys }: ApiContext,
   { headers }: FastifyRequest,
@@ -56,7 +56,7 @@ export function registerSession(app: ApiServer, context: ApiContext, single_sign
   const { authenticator, backing, database, runtime, setup } = context
   const signIns = new TokenBuckets(signInRate)
   const schema = { tags: ['me'], response: { 200: Session } }
-  // Whoever is signed in may have added a method just now. Anonymous requests get the cached value.
+  // A signed-in user may have just added a contact method, so only anonymous requests get the cached value.
   const hasOthers = async (me: Identity | null) =>
     me === null
       ? (await backing()).has_other_channels
@@ -112,7 +112,7 @@ export function registerSession(app: ApiServer, context: ApiContext, single_sign
       },
     },
     async (request, reply) => {
-      // By the key alone: a session cannot prolong itself.
+      // Ignore the cookie, so that a session cannot extend itself.
       const { link } = request.body
       const { authorization } = request.headers
       const me = await (link === undefined ? authenticator.authenticate({ authorization }) : ofLink(link))

@@ -60,7 +60,7 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
       const shown = await change(context, { request, reply, whose: null }, async (tx) =>
         show(tx, await changeSettings(tx, request.identity, request.body, settings.environment)),
       )
-      // The caller's next request may be a test.
+      // Reload immediately, because the caller's next request may test the new settings.
       await settings.load(database.system)
       return shown
     },

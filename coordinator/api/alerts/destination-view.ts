@@ -1,4 +1,3 @@
-/** A contact method or a destination of the operator, as the API shows it. */
 import type { Static } from 'typebox'
 import type { Outlets } from '../../channels/channel.ts'
 import { callError, numberOf } from '../../channels/voice/account.ts'

@@ -9,7 +9,7 @@ import {
 import type { ApiServer, RouteContext } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'
 
-/** The effect of every change of who is alerted. */
+/** Part of the description of every route that changes who is alerted. */
 export const appliesAtOnce =
   'In an open, unacknowledged incident, anyone whose step is already due after the change is alerted now.'
 

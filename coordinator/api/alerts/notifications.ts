@@ -30,7 +30,7 @@ export function registerNotifications(app: ApiServer, context: ApiContext): void
       },
     },
     async (request) => {
-      // Operators who look at one customer still see the pages that went to themselves.
+      // Operators who filter by customer still see the notifications that were sent to the operator.
       const rights = rightsOf(request.identity)
       return showList(
         context,

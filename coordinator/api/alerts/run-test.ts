@@ -1,4 +1,4 @@
-/** What both routes for test messages do: check the limits, store the test, and send it. */
+/** Shared by both routes for test messages: checks the limits, stores the test and sends it. */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { isoTime } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
@@ -24,7 +24,7 @@ export async function runTest(
   gateways?: readonly Gateway[],
 ): Promise<TestRow> {
   let tested: Tested | undefined
-  // On the system's connection, because the limit of an address counts the tests of all customers.
+  // Use the system connection, because the per-address limit counts the tests of all customers.
   const test = await change(context, { request, reply: reply.code(201), whose: null }, async (tx) => {
     tested = await find(tx)
     return await writeTest(tx, request, tested)

@@ -1,4 +1,4 @@
-/** The iCalendar feed of a schedule. Calendar programs cannot send a key, so its address is the secret. */
+/** The iCalendar feed of a schedule. Calendar apps cannot send a key, so the feed's URL is the secret. */
 import { dayMs } from '../../../common/durations.ts'
 import { calendarOf } from '../../core/on-call/icalendar.ts'
 import { shiftsIn } from '../../core/on-call/shifts.ts'
@@ -11,7 +11,7 @@ import { TokenBuckets } from '../rate-limit.ts'
 
 export const feedPath = '/calendar'
 
-/** Behind a proxy, this is for all calendars together. */
+/** Per IP address, so all calendars behind a proxy share this limit. */
 const rate = { burst: 100, perSecond: 2 }
 
 export const nameIn = ({ names }: ScheduleRow, contactId: string): string =>
@@ -26,7 +26,7 @@ export function registerScheduleFeeds(app: ApiServer, { database, runtime }: Rou
     {
       config: { heavy: true },
       schema: { hide: true },
-      // A guessed address starts no worker.
+      // Check the token first, so that a guessed URL does not start a worker process.
       async onRequest(request) {
         const allowed = callers.take(request.ip, runtime.monotonicMs())
         if (!allowed.taken) throw new RateLimited('Too many requests', allowed.retryAfterS)
@@ -36,7 +36,7 @@ export function registerScheduleFeeds(app: ApiServer, { database, runtime }: Rou
     async (request, reply) => {
       const row = await find(request.params.file)
       const span = { start_ms: row.now_ms - 35 * dayMs, end_ms: row.now_ms + 365 * dayMs }
-      // A shift that is cut off would be another event at each request.
+      // Omit a past shift that the range truncates, because it would be a different event on each request.
       const shifts = shiftsIn(row, span)
         .filter(({ start_ms, end_ms }) => start_ms > span.start_ms || end_ms > row.now_ms)
         .map((shift) => ({ ...shift, contact_name: nameIn(row, shift.contact_id) }))

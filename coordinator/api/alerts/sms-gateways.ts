@@ -1,4 +1,4 @@
-/** How the SMS gateways report back. They are configured in the settings. */
+/** Lists each SMS gateway's support for receipts and replies. Gateways are configured in the settings. */
 import { SmsGateways } from '../../contract/alerts/sms-gateways.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 

@@ -1,4 +1,4 @@
-/** Test SMS to a contact or the operator: does a gateway take it, and does it arrive? */
+/** Sends a test SMS to a contact or the operator, to check that a gateway accepts it and that it arrives. */
 
 import type { FastifyRequest } from 'fastify'
 import type { Static } from 'typebox'

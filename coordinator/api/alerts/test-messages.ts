@@ -1,4 +1,4 @@
-/** The test button of every channel: one message, and the provider's response. */
+/** Sends one test message on any channel and returns the provider's response. */
 
 import type { FastifyRequest } from 'fastify'
 import type { Static } from 'typebox'
@@ -36,7 +36,7 @@ export function registerTestMessages(app: ApiServer, context: ApiContext): void 
     },
     async (request, reply) => {
       const test = await runTest(context, request, reply, (tx) => findTested(tx, request))
-      // The gateways are the operator's, and their responses may name accounts and credit.
+      // The gateways belong to the operator, and their responses may reveal accounts and credit balances.
       const isHidden = test.channel === 'sms' && request.identity.customer_id !== null
       return { ...test, address: numberOf(test.address), ...(isHidden && { response: null }) }
     },

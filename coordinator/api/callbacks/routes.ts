@@ -1,6 +1,7 @@
 /**
- * Where providers report delivery receipts, replies and pressed keys. They have no API key: the URL has a
- * token, and some sign their requests. Errors have no body, because a provider may send a body on as an SMS.
+ * Callbacks for providers' delivery receipts, replies and key presses. Instead of an API key, the URL
+ * contains a token, and some providers sign their requests. Errors have no body, because a provider may
+ * forward it as an SMS.
  */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { callbackPath } from '../../channels/callback-urls.ts'
@@ -12,9 +13,9 @@ import { problemOf, RateLimited } from '../problem.ts'
 import { TokenBuckets } from '../rate-limit.ts'
 import { type Address, type FindSender, senderOfKey, senderOfReceipt, senderOfReply } from './senders.ts'
 
-/** The longest SMS that Twilio passes on has 1,600 characters, of up to 9 bytes each in a form. */
+/** The longest SMS that Twilio forwards has 1,600 characters, each up to 9 bytes when form-encoded. */
 const bodyLimit = 32 * 1024
-/** Each has buckets of its own, so that strangers cannot use up what a provider needs. */
+/** Separate buckets, so that requests without a valid token cannot exhaust a provider's limit. */
 const rates = {
   stranger: { burst: 30, perSecond: 0.5 },
   message: { burst: 30, perSecond: 0.5 },
@@ -38,7 +39,7 @@ export function registerCallbacks(root: ApiServer, context: ApiContext): void {
     app.route<Addressed>({
       ...{ url, bodyLimit, schema: { hide: true } },
       method: ['GET', 'POST'],
-      // Before the body is read.
+      // Runs before the body is read.
       async onRequest(request, reply) {
         if (senderOf(request) !== undefined) return admit(buckets, request.params.token ?? '')
         admit(strangers, request.ip)

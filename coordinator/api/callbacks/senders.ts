@@ -1,4 +1,4 @@
-/** Who may call back at a URL, and what their request does. */
+/** Identifies the provider behind a callback URL, and handles its request. */
 import { voiceSource } from '../../channels/callback-urls.ts'
 import { type Callback, type CallbackAnswer, isSameSecret } from '../../channels/http/callback.ts'
 import { isSignedByTwilio } from '../../channels/http/twilio-signature.ts'
@@ -13,17 +13,17 @@ import { noteReply } from '../../store/alerts/sms-replies.ts'
 import type { ApiContext } from '../context.ts'
 import { carryOut } from '../phone/answer.ts'
 
-/** `name`: a gateway, or `voice`. */
+/** `name` is the name of a gateway, or `voice`. */
 export type Sender = {
   name: string
   isAuthentic(callback: Callback): boolean
   handle(callback: Callback): Promise<CallbackAnswer>
 }
 
-/** `id`: of the message, empty in the URL for replies. */
+/** `id` is the message id. It is empty in the URL for replies. */
 export type Address = { id: string; token: string }
 
-/** Undefined: the token is not one of ours. */
+/** Returns undefined if the token is invalid. */
 export type FindSender = (context: ApiContext, address: Address) => Sender | undefined
 
 function gatewayWith({ settings }: ApiContext, token: string, tokenOf: (name: string) => string | undefined) {
@@ -71,7 +71,7 @@ export const senderOfReply: FindSender = (context, { token }) => {
   }
 }
 
-/** Returns what came of it, for the log. */
+/** Returns the outcome, for the log. */
 async function takeReply(context: ApiContext, gateway: string, { id, from, text }: Reply): Promise<string> {
   const code = acknowledgedCode(text)
   if (code === null) return 'not ACK with a code'

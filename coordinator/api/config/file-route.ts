@@ -1,4 +1,4 @@
-/** What routes share whose body is a whole file. */
+/** Shared code for routes whose body is a whole file. */
 import type { FastifyError, FastifyReply, FastifyRequest } from 'fastify'
 import type { TSchema } from 'typebox'
 import { MailscoutError } from '../../../common/errors.ts'
@@ -8,7 +8,7 @@ import { handleError } from '../problem.ts'
 import { sizeError } from '../request-size.ts'
 import { validatorCompiler } from '../validation.ts'
 
-/** A body that announces more than `bodyLimit` is refused with `tooLarge` before it is read. */
+/** A body whose declared length exceeds `bodyLimit` is rejected with `tooLarge` before it is read. */
 export const fileRoute = (needs: Needs, bodyLimit: number, tooLarge: string) => ({
   config: { needs, takesFile: true as const, heavy: true as const },
   bodyLimit,
@@ -20,7 +20,7 @@ export const fileRoute = (needs: Needs, bodyLimit: number, tooLarge: string) => 
 
 export type Checked<T> = { value: T; faults?: undefined } | { value?: undefined; faults: FieldError[] }
 
-/** Reads and checks one part of a file exactly as if it were the body of a request. */
+/** Normalizes and validates one part of a file exactly as if it were a request body. */
 export function partChecker<T>(schema: TSchema): (part: unknown) => Checked<T> {
   let validate: ReturnType<typeof validatorCompiler> | undefined
   return (part) => {

@@ -16,7 +16,7 @@ import { decodeTable, readTable } from './read-table.ts'
 const tooLarge = `The table must be at most ${importBytesMax / 2 ** 20} MiB: split it into several imports`
 
 export function registerImports(app: ApiServer, context: RouteContext): void {
-  // In a scope of its own, because no other route takes CSV.
+  // Use a separate scope, because no other route accepts CSV.
   app.register(async (scope) => registerUpload(scope.withTypeProvider(), context))
   const routes = resourceRoutes(app, context, {
     ...{ path: 'imports', name: 'import', Shown: Import, ofOperator: true },

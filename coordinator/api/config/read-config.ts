@@ -1,4 +1,4 @@
-/** From a request to a desired configuration. Each entry is checked by itself, to find all faults. */
+/** Parses a request into the desired configuration. Entries are validated separately, to find all errors. */
 import { MailscoutError } from '../../../common/errors.ts'
 import { NewCustomer } from '../../contract/access/customers.ts'
 import { entrySchemas } from '../../contract/config/config.ts'
@@ -26,7 +26,7 @@ const checkers = Object.fromEntries(
 
 const sections = ['service_levels', 'team', 'customers']
 const customerFields = ['id', ...Object.keys(NewCustomer.properties)]
-/** A request with thousands of unknown fields is not answered with thousands of faults. */
+/** Limits the errors reported for an object with thousands of unknown fields. */
 const unknownMax = 20
 
 const isMap = (value: unknown): value is Fields =>
@@ -88,7 +88,9 @@ const readLists = (owner: Fields, path: string, lists: readonly OwnedList[], err
 const readList = (list: List, value: unknown, path: string, errors: FieldError[]): Entry[] =>
   itemsOf(value, path, errors).flatMap(([item, itemPath]) => readEntry(list, item, itemPath, errors))
 
-/** A heading with nothing below it is not an empty list: the file may be cut off, and would prune it all. */
+/**
+ * A key without a value is not an empty list: the file may be truncated, and pruning would delete everything.
+ */
 function itemsOf(value: unknown, path: string, errors: FieldError[]): [Fields, string][] {
   if (!Array.isArray(value)) {
     errors.push({ field: path, message: 'must be a list whose entries begin with "- ", or [] for none' })
@@ -102,7 +104,7 @@ function itemsOf(value: unknown, path: string, errors: FieldError[]): [Fields, s
   })
 }
 
-/** Nothing if it does not even have a name. */
+/** Returns no entry if the item is invalid and has no name. */
 function readEntry(list: List, item: Fields, path: string, errors: FieldError[]): Entry[] {
   refuseIfMany(errors)
   const checked = checkers[list](item)

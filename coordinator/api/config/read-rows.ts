@@ -1,4 +1,4 @@
-/** From the cells of a table to what each row asks for, checked with the schemas of the API. */
+/** Converts the cells of each table row into a request, validated with the API's schemas. */
 
 import { Type } from 'typebox'
 import { serviceKinds, serviceOnPort } from '../../../common/monitor-types/kinds.ts'
@@ -28,7 +28,7 @@ const checkServer = partChecker<{ host: string; port?: number }>(Target)
 const checkMonitor = partChecker<RowMonitor>(NewMonitor)
 const checkContact = partChecker<NonNullable<RowRequest['contact']>>(NewContact)
 
-/** `columns`: what the table calls a field, if not by its name. */
+/** `columns` maps a field to its column name, where the two differ. */
 function valid<T>({ value, faults }: Checked<T>, columns: Record<string, string> = {}): T {
   if (faults === undefined) return value
   const sentences = faults.map(({ field, message }) => {
@@ -70,7 +70,7 @@ const countryCodes = new Map<string, string>([
   ['usa', 'US'],
 ])
 
-/** The rows of a customer share one object, so that it does not matter which of them gives a setting. */
+/** All rows of a customer share one object, so that a setting can be given in any of them. */
 function readCustomer(cells: Cells, earlier: Map<string, RowRequest['customer']>): RowRequest['customer'] {
   const { customer: name = '', service_level, country, time_zone } = cells
   const given = {
@@ -90,7 +90,9 @@ function readCustomer(cells: Cells, earlier: Map<string, RowRequest['customer']>
   return shared
 }
 
-/** The column `contact` holds a name, or by itself the address or number. */
+/**
+ * The `contact` column holds a name or, if the other contact columns are empty, an address or phone number.
+ */
 function readContact({ contact, contact_email, contact_phone }: Cells): Pick<RowRequest, 'contact'> {
   const isAlone = contact !== undefined && contact_email === undefined && contact_phone === undefined
   const email = isAlone && contact.includes('@') ? contact : contact_email
@@ -125,7 +127,7 @@ function readMonitors(cells: Cells): Pick<RowRequest, 'monitors' | 'discover'> {
   const services = serviceKinds.filter((type) => types.includes(type))
   const subjectIn = (column: 'domain' | 'address') =>
     cells[column] && valid(checkSubject({ subject: cells[column] }), { subject: column }).subject
-  // Beside a domain, a column named Address often holds the street.
+  // If the row has a domain, a column named Address often holds the street address.
   const address = cells.address?.includes('@') || !cells.domain ? subjectIn('address') : undefined
   const subject = subjectIn('domain') ?? address
   const monitors = types.includes('roundtrip') ? [roundTrip(address ?? subject)] : []

@@ -1,11 +1,13 @@
-/** From a CSV file, or from cells copied out of a spreadsheet, to rows with named cells. */
+/** Parses a CSV file, or cells pasted from a spreadsheet, into rows with named cells. */
 import { CsvError, parse } from 'csv-parse/sync'
 import { MailscoutError } from '../../../common/errors.ts'
 import { oneLine } from '../../../common/typed.ts'
 import { type Cells, columnOf, isHeader } from '../../core/imports/columns.ts'
 import { importRowsMax } from '../../core/imports/rows.ts'
 
-/** `number`: as a spreadsheet counts rows. `surplus`: the row has cells to the right of the last heading. */
+/**
+ * `number` is the spreadsheet's row number. `surplus` is set if the row has cells beyond the last heading.
+ */
 export type TableRow = { number: number; cells: Cells; surplus: boolean }
 export type Table = { rows: TableRow[]; ignored_columns: string[] }
 
@@ -26,7 +28,7 @@ export function decodeTable(bytes: Buffer): string {
 }
 
 const delimiters = ['\t', ';', ',', '|']
-/** How far down the header may be, below a title and notes. */
+/** How many lines are searched for the header, which may follow a title and notes. */
 const headerLinesMax = 30
 const columnsMax = 200
 /** Spreadsheets also save rows that are formatted but empty. */
@@ -36,7 +38,7 @@ export function readTable(text: string): Table {
   if (text.includes('\0')) throw refusal('This is not a text file: save the table as CSV')
   const lines = text.replace(/^\ufeff/, '').split(/\r\n|\r|\n/)
   const { line, delimiter } = findHeader(lines)
-  // From the header on, so that a quotation mark in a title cannot swallow it.
+  // Start parsing at the header, so that an unclosed quote in a title cannot swallow it.
   const [headings = [], ...records] = parseRecords(lines.slice(line).join('\n'), delimiter, line)
   const columns = headings.map(columnOf)
   const twice = columns.findIndex((column, index) => column !== undefined && columns.indexOf(column) < index)

@@ -1,4 +1,4 @@
-/** The changes of a domain's records: all of them, and those that came before an incident. */
+/** Lists changes to a domain's DNS records, either all or those that preceded an incident. */
 import { Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { DomainChange, IncidentChange } from '../../contract/domains/domains.ts'

@@ -1,9 +1,9 @@
-/** The deliverability checks for a customer's own Prometheus. */
+/** Exports the deliverability checks for a customer's own Prometheus. */
 import { mergeSummaries } from '../../core/domains/status.ts'
 import type { DomainRow } from '../../store/domains/domains.ts'
 import { gaugesText, written } from '../history/prometheus.ts'
 
-/** One series for each check, with its status as a label: five for each would be 65 for every domain. */
+/** One series per check, with the status as a label. One per status would be 65 series per domain. */
 export function domainMetricsOf(domains: readonly DomainRow[]): string {
   const [statuses, times]: [string[], string[]] = [[], []]
   for (const { id, name, customer_name, summaries, checked_ms } of domains) {

@@ -1,4 +1,3 @@
-/** Domains and their checks as the API shows them. */
 import type { Static } from 'typebox'
 import { checkNames } from '../../../common/deliverability/checks.ts'
 import { problemOf } from '../../../common/deliverability/problems.ts'

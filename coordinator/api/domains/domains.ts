@@ -8,7 +8,7 @@ import type { ApiContext, ApiServer } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'
 import { showDomain, showDomainDetail } from './domain-view.ts'
 
-/** Names are stored in ASCII, and people also paste addresses. */
+/** Converts a search term to the stored ASCII form of a domain. Users also paste whole addresses. */
 function asStored(word: string): string {
   const name = word.slice(word.lastIndexOf('@') + 1)
   return /\P{ASCII}/u.test(name) ? domainToASCII(name) || name : name

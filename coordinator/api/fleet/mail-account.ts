@@ -12,7 +12,7 @@ import type { ApiContext, ApiServer } from '../context.ts'
 import { RateLimited } from '../problem.ts'
 
 const path = '/settings/mail-account'
-/** So that saving right after a test does not send a second message. */
+/** How long a passed test is reused, so that saving right after a test does not send a second message. */
 const passLastsMs = 5 * 60_000
 const fieldOfStep = { mailbox: 'imap', relay: 'smtp', delivery: 'address' }
 
@@ -40,7 +40,7 @@ export function registerMailAccount(app: ApiServer, context: ApiContext): void {
 
   async function test(account: Account): Promise<Tested> {
     const tester = host()
-    // Each test takes a thread, and providers lock an account after a few wrong passwords.
+    // Each test uses a thread, and providers lock an account after a few wrong passwords.
     if (isTesting) throw new RateLimited('Another test of the mail account is still running', 10)
     isTesting = true
     const result = await tester.testAccount(account).finally(() => {

@@ -1,4 +1,4 @@
-/** For whoever runs the coordinator: is it alive, can it work, how much does it do? */
+/** The coordinator's liveness, readiness and metrics endpoints. */
 import type { Registry } from 'prom-client'
 import { Type } from 'typebox'
 import { field, Text } from '../../contract/schemas.ts'

@@ -1,4 +1,4 @@
-/** Whether an outage would reach a phone. */
+/** Reports whether an outage would result in a delivered alert. */
 import { Readiness } from '../../contract/fleet/readiness.ts'
 import { readOwnReadiness } from '../../flow/fleet/readiness.ts'
 import type { ApiServer, RouteContext } from '../context.ts'

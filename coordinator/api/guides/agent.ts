@@ -1,4 +1,4 @@
-/** Mail systems whose mailbox an agent reads, on any computer that can reach them. */
+/** Setup guides for the mailbox agent, which runs on any computer that can reach the mail system. */
 import {
   configFile,
   downloading,
@@ -111,7 +111,7 @@ export const googleGuide = (input: GuideInput): Guide =>
     fillIn: 'replace {} with the contents of the key file',
   })
 
-/** `prepare`: the steps at the mail system. `fillIn`: what `account` leaves empty. */
+/** `prepare` lists the steps to take in the mail system. `fillIn` describes the empty fields of `account`. */
 type System = { prepare: string[]; account: object; fillIn: string }
 
 function agentGuide(input: GuideInput, { prepare, account, fillIn }: System): Guide {
@@ -141,5 +141,5 @@ function agentGuide(input: GuideInput, { prepare, account, fillIn }: System): Gu
   }
 }
 
-/** A text for PowerShell. */
+/** Quotes a string for PowerShell. */
 const inQuotes = (text: string): string => `'${text.replaceAll("'", "''")}'`

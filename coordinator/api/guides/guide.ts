@@ -1,4 +1,4 @@
-/** What the instructions for a mail system are made of. */
+/** Building blocks for the responder's setup guides. */
 
 export type ResponderConfig = { root_keys: string[]; return_domains: string[]; addresses: string[] }
 export type GuideFile = { path: string; mode: string; content: string }
@@ -7,11 +7,11 @@ export type GuideInput = {
   /** The test address of the monitor. */
   address: string
   config: ResponderConfig
-  /** Where the coordinator serves its downloads, without a slash at the end. */
+  /** Base URL of the coordinator's downloads, without a trailing slash. */
   from: string
   /** SHA-256 of the built program, in hex; undefined before a build. */
   sha256: string | undefined
-  /** The same of its form for sh. */
+  /** SHA-256 of the responder's shell version. */
   shSha256?: string | undefined
   /** Where the mailbox agent runs. */
   platform?: 'linux' | 'windows'
@@ -20,9 +20,9 @@ export type GuideInput = {
 }
 
 export type Guide = {
-  /** Shell commands for the mail server; null where no script does it. */
+  /** Shell commands for the mail server, or null if the installation is manual. */
   install: string | null
-  /** The files that are there in the end. */
+  /** The files that exist after the installation. */
   files: GuideFile[]
   steps: string[]
 }
@@ -33,7 +33,7 @@ export const lastStep = 'Press "Test now". The monitor stays "pending" until the
 
 /**
  * For the null sender, SPF is checked against the server's HELO name, and many servers add no DKIM signature.
- * Gmail needs one of the two. `how`: how this kind of installation is given the sender.
+ * Gmail requires one of the two. `how` describes how to set the sender in this kind of installation.
  */
 export function senderSteps(
   { address, repliesToGoogle }: GuideInput,
@@ -48,14 +48,14 @@ export function senderSteps(
   ]
 }
 
-/** `more`: settings that a way of delivery needs beside those that all need. */
+/** `more` holds additional settings for this delivery method. */
 export const configFile = ({ config }: GuideInput, more: object = {}): GuideFile => ({
   path: configPath,
   mode: '0644',
   content: `${JSON.stringify({ ...config, ...more }, null, 2)}\n`,
 })
 
-/** `runAs`: the line that names its user. */
+/** `runAs` is the unit's line that sets the user. */
 export const unitFile = (text: string, runAs: string): GuideFile => ({
   path: '/etc/systemd/system/mailscout-responder.service',
   mode: '0644',
@@ -83,7 +83,7 @@ export const writing = (files: readonly GuideFile[]): string =>
     .map(({ path, mode, content }) => `install -D -m ${mode} /dev/stdin ${path} <<'END'\n${content}END\n`)
     .join('')
 
-/** The program's address, and what to compare it with. */
+/** The program's download URL and checksum. */
 export const programSource = ({ from, sha256 }: GuideInput): string => {
   const remark =
     sha256 === undefined
@@ -92,7 +92,7 @@ export const programSource = ({ from, sha256 }: GuideInput): string => {
   return `${from}/mailscout-responder.cjs (${remark})`
 }
 
-/** Shell commands that download the program and see that it is the right one. */
+/** Shell commands that download the program and verify its checksum. */
 export const downloading = ({ from, sha256 }: GuideInput): string =>
   [
     `curl -fsSL -o ${programPath} ${from}/mailscout-responder.cjs`,
@@ -100,6 +100,6 @@ export const downloading = ({ from, sha256 }: GuideInput): string =>
     `chmod 755 ${programPath}\n`,
   ].join(' &&\n  ')
 
-/** A word for the shell. Root keys, domains and hashes have no character that means something to it. */
+/** Quotes a word for the shell. Root keys, domains and hashes need no quoting. */
 export const quoted = (word: string): string =>
   /^[\w@.+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`

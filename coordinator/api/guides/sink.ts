@@ -1,4 +1,6 @@
-/** The responder as a mail server of its own, for mail systems that run no programs. */
+/**
+ * Setup guide for running the responder as its own SMTP server, for mail systems that cannot run programs.
+ */
 import {
   configFile,
   configPath,
@@ -16,7 +18,7 @@ const port = 2525
 
 export function sinkGuide(input: GuideInput): Guide {
   const files = [
-    // Under this unit no local sendmail can queue mail.
+    // The unit's sandbox prevents a local sendmail from queuing mail.
     configFile(input, { submit: { host: '127.0.0.1', port: 25 } }),
     unitFile(`sink --listen 127.0.0.1:${port}`, 'DynamicUser=yes'),
   ]

@@ -1,4 +1,4 @@
-/** Mail servers that run the responder for each test mail, installed by a script. */
+/** Setup guides for mail servers that pipe each test message to the responder. A script installs it. */
 import { programName, scriptName } from '../monitors/responder-files.ts'
 import {
   configFile,
@@ -30,7 +30,7 @@ const remarks = {
 }
 export type PipeSystem = keyof typeof remarks
 
-/** These stand behind a mail server, which is what the script would find by itself. */
+/** These filters need `--system`, because the script would detect the mail server in front of them. */
 const filters: readonly PipeSystem[] = ['sieve', 'procmail', 'maildrop']
 
 export function pipeGuide(system: PipeSystem, input: GuideInput): Guide {
@@ -71,8 +71,8 @@ function installCommands(
 }
 
 /**
- * Without `|| exit 75` a missing program would bounce mail. Exim starts no shell by itself, and takes any
- * output for a failure.
+ * Without `|| exit 75`, a missing program would cause a bounce. Exim does not start a shell itself, and
+ * treats any output as a failure.
  */
 const forwardLine = (system: PipeSystem): string =>
   system === 'exim' ? `"|/bin/sh -c '${programPath} 2>/dev/null || exit 75'"` : `"|${programPath} || exit 75"`

@@ -1,4 +1,4 @@
-/** The responder on Windows: run by IMail, on the folder of an old Exchange server, or as the agent. */
+/** Setup guides for Windows: IMail, the drop folder of an old Exchange server, and the mailbox agent. */
 import { eventSinkName, eventSinkScriptName, programName } from '../monitors/responder-files.ts'
 import {
   configFile,
@@ -10,7 +10,7 @@ import {
   senderSteps,
 } from './guide.ts'
 
-/** Without blanks, so that no path needs quotes. */
+/** Contains no spaces, so that no path needs quotes. */
 const folder = 'C:\\Mailscout'
 const responder = `${folder}\\node.exe ${folder}\\${programName}`
 const dataFolder = 'C:\\ProgramData\\Mailscout'
@@ -28,19 +28,17 @@ const programSteps = (where: string, input: GuideInput): string[] => [
 ]
 
 /**
- * By default every user may read below ProgramData, and change a folder made in C:\\. Administrators and
- * SYSTEM are named by their SIDs, because their names are translated.
+ * By default, every user can read below ProgramData and modify a folder created in C:\. Administrators and
+ * SYSTEM are given as SIDs, because their names are localized.
  */
 const protecting = (path: string): string =>
   `icacls ${path} /inheritance:r /grant:r "*S-1-5-32-544:(OI)(CI)F" "*S-1-5-18:(OI)(CI)F"`
 
-/**
- * A task that is due every minute starts after a boot, a crash, and the 72 hours that Windows lets it run.
- */
+/** Scheduling the task every minute restarts it after a boot, a crash, or Windows' 72-hour run time limit. */
 const scheduling = (task: string, text: string): string =>
   `schtasks /create /tn ${task} /sc minute /ru SYSTEM /tr "${responder} ${text}"`
 
-/** `content`: of agent.json. `fillIn`: what it leaves empty. */
+/** `content` is the text of agent.json, and `fillIn` describes its empty fields. */
 export function windowsAgentGuide(
   input: GuideInput,
   { prepare, content, fillIn }: { prepare: string[]; content: string; fillIn: string },
@@ -83,7 +81,7 @@ export function imailGuide(input: GuideInput): Guide {
 
 export function eventSinkGuide(input: GuideInput): Guide {
   const { from } = input
-  // To cmd, an ampersand in an address would end the command.
+  // In cmd, an unquoted ampersand in the address would end the command.
   const address = /^[\w@.+-]+$/.test(input.address) ? input.address : `"${input.address}"`
   return {
     install: null,

@@ -20,7 +20,7 @@ const HistoryQuery = query({
 })
 
 const stepsMax = 200
-/** The finest first, with how long what it is made of is surely kept. */
+/** Step sizes, smallest first, each with the guaranteed retention of the data that it is computed from. */
 const steps = [
   ...[1, 5, 15].map((minutes) => ({ ms: minutes * minuteMs, keptMs: 7 * dayMs })),
   ...[1, 6].map((hours) => ({ ms: hours * hourMs, keptMs: keptMs.hour })),

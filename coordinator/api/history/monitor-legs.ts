@@ -1,4 +1,4 @@
-/** The legs of a monitor's mails of the last day. They are worked out only when somebody asks. */
+/** A monitor's delivery and return times for the last 24 hours, computed on demand. */
 import { type LegsReading, legRunOf, readLegs, windowMs } from '../../core/history/legs.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'

@@ -1,4 +1,4 @@
-/** The customer's monitors in Prometheus' text format, for his own monitoring. */
+/** Exports monitors in the Prometheus text format, for a customer's own monitoring. */
 import { Registry } from 'prom-client'
 import { dayMs } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
@@ -13,7 +13,7 @@ import { type ApiServer, type RouteContext, read, whoseList } from '../context.t
 import { domainMetricsOf } from '../domains/domain-metrics.ts'
 import { gaugesText, type Labels, type Metric, written } from './prometheus.ts'
 
-/** Prometheus gives a scrape 10 s. */
+/** Keeps a scrape within Prometheus' timeout of 10 s. */
 const monitorsMax = 10_000
 
 const Metrics = field(
@@ -72,14 +72,14 @@ export function metricsOf(monitors: readonly MeasuredMonitor[], nowMs: number): 
     for (const one of decisions) add(decision, one === monitor.decision ? 1 : 0, { decision: one })
     add(incidents, monitor.has_incident ? 1 : 0)
     add(paused, monitor.is_paused ? 1 : 0)
-    // Two vantages in one region would be one series told twice, which Prometheus refuses.
+    // Two locations in one region would produce a duplicate series, which Prometheus rejects.
     for (const { region, rtt_ms, passed_ms } of lastOf(vantages, ({ region }) => region)) {
       if (rtt_ms !== null) add(duration, rtt_ms / 1000, { region })
       if (passed_ms !== null) add(passed, passed_ms / 1000, { region })
     }
     const port = target.port ?? smtpPort
     const met = certificatesOf(vantages.map((location) => ({ ...location, port })))
-    // Of several behind one name, the one that ends first.
+    // If a host has several certificates, report the one that expires first.
     const lastToEnd = met.toSorted((a, b) => b.valid_until - a.valid_until)
     for (const { host, valid_until } of lastOf(lastToEnd, ({ host }) => host))
       add(certificate, (valid_until - nowMs) / dayMs, { host, port })
@@ -87,7 +87,7 @@ export function metricsOf(monitors: readonly MeasuredMonitor[], nowMs: number): 
   return gaugesText([decision, incidents, paused, duration, passed, certificate])
 }
 
-/** The last with each key. */
+/** Keeps the last item for each key. */
 const lastOf = <T>(items: readonly T[], keyOf: (item: T) => string): T[] => [
   ...new Map(items.map((item) => [keyOf(item), item])).values(),
 ]

@@ -1,4 +1,4 @@
-/** The period that a request asks about, and what is known of a monitor in it. */
+/** Parses the requested period, and loads a monitor's history for it. */
 import { Type } from 'typebox'
 import { dayMs } from '../../../common/durations.ts'
 import { field, query, Time } from '../../contract/schemas.ts'
@@ -19,7 +19,7 @@ export const PeriodQuery = query({
 const daysDefault = 30
 const daysMax = 366
 
-/** The future is not known, so a period ends now at the latest. */
+/** The end of the period is capped at the current time. */
 export function periodOf({ from, to }: { from?: string; to?: string }, nowMs: number): Span {
   const end_ms = Math.min(to === undefined ? nowMs : readTime('to', to), nowMs)
   const start_ms = from === undefined ? end_ms - daysDefault * dayMs : readTime('from', from)

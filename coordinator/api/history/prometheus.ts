@@ -1,9 +1,9 @@
 /**
- * Prometheus' text format, written by hand: the registry of prom-client would take a second for thousands of
- * monitors, and hold up all else meanwhile.
+ * Writes the Prometheus text format directly, because prom-client's registry would block the process for a
+ * second with thousands of monitors.
  */
 export type Labels = Record<string, string | number>
-/** The series of one metric, line by line. */
+/** One metric, with one line per series. */
 export type Metric = { name: string; help: string; lines: string[] }
 
 const escapes: Record<string, string> = { '\\': '\\\\', '"': '\\"', '\n': '\\n' }

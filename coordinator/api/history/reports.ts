@@ -27,9 +27,9 @@ import { pageOf, pagingOf } from '../cursor.ts'
 import { RateLimited } from '../problem.ts'
 import { TokenBuckets } from '../rate-limit.ts'
 
-/** Per customer, as a large report takes seconds. The operator's keys have only their usual limit. */
+/** Per customer, because a large report takes seconds. Operator keys have only the general rate limit. */
 const customerRate = { burst: 30, perSecond: 1 / 10 }
-/** The zone whose days begin first is this far ahead of UTC. */
+/** The largest offset of any time zone ahead of UTC. */
 const aheadMsMax = 14 * hourMs
 const csvRowsAtOnce = 200
 
@@ -84,7 +84,7 @@ export function registerReports(app: ApiServer, context: RouteContext): void {
   })
 }
 
-/** Past the schema of the response, which describes the JSON. */
+/** Bypasses the response schema, which describes only the JSON format. */
 const send = (reply: FastifyReply, headers: Record<string, string>, body: string | Readable): never =>
   reply.headers(headers).send(body) as never
 

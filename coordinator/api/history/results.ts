@@ -42,7 +42,7 @@ export function registerResults(app: ApiServer, context: ApiContext): void {
           before,
           limit,
         })
-        // Where a mail was late can only be told from a day of tests. They are read only if there is one.
+        // Attributing a delay to delivery or return needs a day of tests, so load them only for a late reply.
         if (found.some((row) => row.late_rtt_ms !== null)) legs = (await loadLegs(sql, monitor)).reading.legs
         return found
       })

@@ -1,4 +1,4 @@
-/** Acknowledging the incidents of a group together. */
+/** Acknowledges the incidents of a group in one request. */
 
 import { Type } from 'typebox'
 import { Incident } from '../../contract/incidents/incidents.ts'
@@ -29,7 +29,7 @@ export function registerIncidentGroups(app: ApiServer, context: ApiContext): voi
   app.post('/incidents/acknowledge', { config: { needs: 'write' }, schema }, (request, reply) =>
     change(context, { request, reply }, async (tx) => {
       const { identity } = request
-      // Always locked in the same order.
+      // Sort, so that rows are always locked in the same order.
       const ids = [...new Set(request.body.ids)].sort()
       const read = () => findIncidents(tx.sql, identity.customer_id, ids)
       const known = new Map((await read()).map((incident) => [incident.id, incident]))

@@ -51,7 +51,7 @@ const showTeam = ({ has_team, team_alerted_at, team_acknowledged_at, team_acknow
       }
     : null
 
-/** Without the columns that `outage` and `team` are made of. */
+/** Omits the columns from which `outage` and `team` are derived. */
 function plainMembers({ last_good_at, last_fail_at, first_pass_at, ...row }: ReadIncident) {
   const { has_team, team_alerted_at, team_acknowledged_at, team_acknowledged_by, ...plain } = row
   return plain
@@ -65,7 +65,7 @@ export const showIncident = (row: ReadIncident): Static<typeof Incident> => ({
   opened_at: isoTime(row.opened_at),
   acknowledged_at: isoOrNull(row.acknowledged_at),
   resolved_at: isoOrNull(row.resolved_at),
-  // Incidents from before the first release have no place.
+  // Incidents from before the first release have no failure stage (`place`).
   cause: { ...row.cause, place: row.cause.place ?? null },
   vantages: row.vantages.map(showLocation),
   every_test_failed: row.kind === 'unconfirmed' && everyTestFailed(row.vantages),

@@ -1,4 +1,4 @@
-/** What the event stream sends for a notice: the resource as its own route shows it. */
+/** Loads the resources for the event stream, in the same format as their own routes. */
 
 import type { ReadBacking } from '../../flow/monitors/backing.ts'
 import { findNotifications } from '../../store/alerts/notifications.ts'

@@ -1,10 +1,10 @@
 /**
- * Tells dashboards of changes as they happen.
+ * Pushes changes to dashboards as they happen. An audience is one customer, or all operators.
  *
- *   notification ─► gathered for 100 ms ─► read once per audience, with its rights
- *                                            └► every stream of that audience
+ *   database NOTIFY ─► batched for 100 ms ─► read once per audience, with its permissions
+ *                                              └► every stream of that audience
  *
- * A stream that might miss something is ended instead: its reader connects again and loads everything.
+ * A stream that might miss an event is closed instead, so that its client reconnects and reloads everything.
  */
 import { FairShare } from '../../../common/fair-share.ts'
 import type { Logger } from '../../../common/log.ts'
@@ -16,10 +16,10 @@ import type { Whose } from '../../store/db/listing.ts'
 import { readAs } from '../read-as.ts'
 
 export type { LiveKind }
-/** One thing that has changed. A result also names its monitor. */
+/** A changed resource. For a result, `monitor_id` is also set. */
 export type LiveEvent = { kind: LiveKind; customer_id: string | null; id: string; monitor_id?: string }
 
-/** Reads the named resources as the API shows them, as far as the audience may see them. */
+/** Reads the events' resources in their API format, limited to those that the audience may see. */
 export type LiveReader = (sql: Sql, whose: Whose, events: LiveEvent[]) => Promise<unknown[]>
 
 export type LiveStream = {
@@ -28,18 +28,18 @@ export type LiveStream = {
 }
 
 export type LiveHub = {
-  /** Returns how to leave again; undefined: too many streams are open. */
+  /** Returns a function that unsubscribes, or undefined if too many streams are open. */
   join(whose: Whose, stream: LiveStream): (() => void) | undefined
   close(): Promise<void>
 }
 
-/** Long enough to gather what one batch of results tells of one monitor. */
+/** Long enough to collect the changes that one batch of results causes for a monitor. */
 const gatherMs = 100
-/** Results beyond this are left out: charts load them anyway. */
+/** Results beyond this limit are dropped, because charts load them anyway. */
 const pendingResultsMax = 500
-/** Nothing else may be left out: beyond this the streams are ended. */
+/** Other events must not be dropped, so the streams are closed beyond this limit. */
 const pendingMax = 2_000
-/** For all customers together, and as many again for operators. */
+/** The limit for all customers together. Operators have a separate limit of the same size. */
 const streamsMax = 500
 
 const kinds: readonly LiveKind[] = ['result', 'monitor', 'incident', 'page', 'probe', 'finding']
@@ -48,7 +48,7 @@ type Audience = {
   whose: Whose
   streams: Set<LiveStream>
   pending: Map<string, LiveEvent>
-  /** Set while a flush is planned or running. */
+  /** Set while a flush is scheduled or running. */
   cancelFlush: (() => void) | undefined
 }
 type LiveContext = { database: Database; runtime: Runtime; logger: Logger }
@@ -64,7 +64,7 @@ export async function startLive(
     (payload) => {
       for (const event of readEvents(payload)) {
         audiences.gather(event)
-        // A new result may change its vantage's verdict, which the monitor shows.
+        // A new result may change the monitor's `verdicts`.
         const { kind, monitor_id, customer_id } = event
         if (kind === 'result' && monitor_id !== undefined)
           audiences.gather({ kind: 'monitor', id: monitor_id, customer_id }, 'if there is room')
@@ -89,7 +89,7 @@ class Audiences {
   readonly #context: LiveContext
   readonly #readers: Record<LiveKind, LiveReader>
   readonly #audiences = new Map<Whose, Audience>()
-  /** Each place is held as the function that ends its stream. */
+  /** Each open stream is represented by the function that closes it. */
   readonly #places = { operators: new FairShare<() => void>(), customers: new FairShare<() => void>() }
   #closed = false
 
@@ -189,7 +189,7 @@ function end(audience: Audience): void {
   for (const stream of [...audience.streams]) stream.end()
 }
 
-/** Probes have no customer, so only operators hear of them. */
+/** Probes have no customer, so only operators receive their events. */
 const concerns = (whose: Whose, event: LiveEvent): boolean => whose === null || event.customer_id === whose
 
 type Told = Partial<Omit<LiveEvent, 'kind'>> & {
@@ -197,7 +197,7 @@ type Told = Partial<Omit<LiveEvent, 'kind'>> & {
   results?: { id: string; monitor_id: string }[]
 }
 
-/** A payload names one thing, or many results of one customer. Kinds unknown here are ignored. */
+/** A payload identifies one resource, or many results of one customer. Unknown kinds are ignored. */
 function readEvents(payload: string): LiveEvent[] {
   try {
     const { kind: told, customer_id = null, id, monitor_id, results = [] } = JSON.parse(payload) as Told

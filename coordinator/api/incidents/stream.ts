@@ -4,10 +4,10 @@ import { field, Text } from '../../contract/schemas.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { RateLimited } from '../problem.ts'
 
-/** How often the key is looked at again. Most times the cache answers. */
+/** How often the key is rechecked. Most checks hit the cache. */
 const checkMs = 1000
 const checksPerPing = 15
-/** A stream that leaves more than this unread is cut off. Its reader connects again and loads everything. */
+/** A stream with more unread data is closed. Its client reconnects and reloads everything. */
 const unreadBytesMax = 1024 * 1024
 
 const Events = field(
@@ -72,10 +72,10 @@ function openStream(context: ApiContext, response: ServerResponse, headers: Inco
     if (response.writableLength > unreadBytesMax) end()
   }
   const check = async (count: number) => {
-    // Only a revoked key ends the stream; a database that does not answer does not.
+    // A revoked key ends the stream, but a database failure does not.
     const accepted = await authenticator.identify(headers).then(Boolean, () => true)
     if (response.destroyed) return
-    // After a sign-out, a browser would log a cut connection as an error. A reader that is behind is cut off.
+    // End cleanly, or a browser would log an error after sign-out. A client that lags behind is disconnected.
     if (!accepted) return response.writableLength === 0 ? void response.end() : end()
     if (count % checksPerPing === 0) write(': ping\n\n')
     cancelCheck = runtime.setTimer(checkMs, () => void check(count + 1))

@@ -37,7 +37,7 @@ export function registerDiscoveries(app: ApiServer, context: ApiContext): void {
         response: { 202: Discovery },
       },
     },
-    // On the system's connection, because the limit of a probe counts the discoveries of all customers.
+    // Use the system connection, because a probe's limit counts the discoveries of all customers.
     async (request, reply) => {
       await awaitBuiltInProbe(context)
       return change(context, { request, reply: reply.code(202), whose: null }, async (tx) =>
@@ -68,7 +68,10 @@ export function registerDiscoveries(app: ApiServer, context: ApiContext): void {
 
 const restartMsMax = 10_000
 
-/** The built-in probe restarts when its mail account is saved, and adding a monitor is the next step. */
+/**
+ * Waits for the built-in probe, which restarts when its mail account is saved. Users add a monitor right
+ * after.
+ */
 async function awaitBuiltInProbe({ setup, database, runtime }: ApiContext): Promise<void> {
   const untilMs = runtime.monotonicMs() + restartMsMax
   const isComing = () => ['starting', 'running'].includes(setup.builtIn?.status.state ?? '')

@@ -15,7 +15,7 @@ import { showMonitor } from './monitor-view.ts'
 
 const pageMonitorsMax = 5000
 
-/** How many of the systems fit on one page. The first always does. */
+/** How many of the mail systems fit on one page, at least one. */
 function fitting(idsPerSystem: readonly string[][]): number {
   let total = 0
   const over = idsPerSystem.findIndex((ids) => {
@@ -49,7 +49,7 @@ export function registerMailSystems(app: ApiServer, context: RouteContext): void
         .slice(0, paging.limit)
         .map(({ id }) => members.get(id)?.map((one) => one.id) ?? [])
       paging.limit = fitting(idsPerSystem)
-      // The systems after those get no monitors: they only show that the list goes on.
+      // The remaining mail systems get no monitors, because they only signal that there is a next page.
       const monitors = bySystem(await findMonitors(sql, whose, idsPerSystem.slice(0, paging.limit).flat()))
       return systems.map((system) => ({ ...system, monitors: monitors.get(system.id) ?? [] }))
     },

@@ -1,4 +1,4 @@
-/** Many monitors at once: searched and listed, or counted by how they stand. */
+/** Lists and searches monitors, and counts them by status. */
 
 import { domainToASCII } from 'node:url'
 import { type Static, Type } from 'typebox'
@@ -14,7 +14,7 @@ import { limitOf, readWorstCursor, writeWorstCursor } from '../cursor.ts'
 import { isoOrNull } from '../views.ts'
 import { showMonitor } from './monitor-view.ts'
 
-/** `down,unconfirmed`: any of them. */
+/** A comma-separated list of alternatives, such as `down,unconfirmed`. */
 const anyOf = (text: readonly string[], description: string) =>
   Type.String({
     pattern: `^(${text.join('|')})(, ?(${text.join('|')}))*$`,
@@ -109,7 +109,7 @@ const filterOf = ({ search = '', decision, standing }: MonitorsQuery): MonitorFi
   standings: standing?.split(/, ?/),
 })
 
-/** Domains are stored as in DNS (xn--…), but people type them in their own script. */
+/** Domains are stored in Punycode (xn--…), but users type them in Unicode. */
 function asciiOf(word: string): string {
   const at = word.lastIndexOf('@') + 1
   const domain = domainToASCII(word.slice(at))

@@ -1,4 +1,4 @@
-/** What settings would mean, before anybody saves them. */
+/** Previews the effect of a monitor's settings without saving them. */
 
 import { Type } from 'typebox'
 import { readMailbox } from '../../../common/typed.ts'
@@ -22,7 +22,7 @@ import { type ApiContext, type ApiServer, read } from '../context.ts'
 
 const { name: _, target: __, accept_echo: ___, mail_system_id: ____, ...timing } = monitorSettings
 
-/** Any text will do, because a form asks while somebody is still typing. */
+/** Accepts any text, because the form requests a preview while the user is still typing. */
 const typed = (description: string, example: string, read: (text: string) => string) =>
   Type.String({ maxLength: 320, expects: 'at most 320 characters', description, examples: [example], read })
 const host = (description: string, example: string) =>
@@ -72,7 +72,7 @@ export function registerMonitorPreview(app: ApiServer, context: ApiContext): voi
       const stored =
         monitor_id === undefined ? undefined : await findBareMonitor(sql, customer_id, monitor_id)
       const id = stored?.id ?? null
-      // A preset starts from the times that the monitor has.
+      // A preset starts from the monitor's stored timing settings.
       const kept = preset &&
         stored && { timeout_s: stored.timeout_s, slow_s: stored.slow_s, open_period_s: stored.open_period_s }
       const settings = { kind: 'roundtrip' as const, ...kept, ...query, target }

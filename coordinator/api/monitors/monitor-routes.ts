@@ -1,4 +1,4 @@
-/** The routes to a monitor's target. */
+/** The API format of a route check (the per-MX check of a monitor's target). */
 
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'

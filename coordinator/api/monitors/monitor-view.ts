@@ -50,7 +50,7 @@ export function showMonitor(
     const weighed = test && { ...test, ...verdictOf(test, location, now_ms, { ...known, ...test }) }
     return { ...location, test, ...latestVerdict(weighed, row, now_ms) }
   })
-  // Before the first return nobody is paged.
+  // Nobody is alerted before the first reply has arrived.
   const watched = {
     ...row,
     domain: domainOfTarget(row.target),
@@ -122,8 +122,9 @@ function showVerdict({
 }
 
 /**
- * Slots start by the probe's own clock, so its offset counts, rounded to seconds: the budget covers the rest.
- * A vantage that still awaits its proof of health could not report an outage either.
+ * Tests are scheduled by the probe's clock, so its offset is added, rounded to seconds. `detectionBudgetS`
+ * covers the remainder. A location that is not yet known to be healthy abstains, because it could not report
+ * an outage.
  */
 function timedLocation({
   phase_ms,

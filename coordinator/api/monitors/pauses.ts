@@ -1,4 +1,4 @@
-/** Pausing one monitor, or all of a customer. */
+/** Pauses and resumes one monitor, or all monitors of a customer. */
 import { Type } from 'typebox'
 import { NewPause } from '../../contract/monitors/monitors.ts'
 import { ById, field, Int, query } from '../../contract/schemas.ts'

@@ -1,4 +1,4 @@
-/** What a mail administrator downloads: the responder as one file, and the script that installs it. */
+/** The files that a mail administrator downloads: the single-file responder and its install scripts. */
 import { createHash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -14,7 +14,7 @@ export const eventSinkScriptName = 'install-event-sink.vbs'
 export const downloadPath = (name: string): string => join(import.meta.dirname, '../downloads', name)
 export const scriptPath = downloadPath(scriptName)
 
-/** Read anew each time, because a build may replace it; undefined where there is no such file. */
+/** Reads the file on every call, because a build may replace it. Returns undefined if it does not exist. */
 export async function readDownload(path: string): Promise<Download | undefined> {
   try {
     const content = await readFile(path)

@@ -1,4 +1,4 @@
-/** What a mail administrator must install, for each mail system. */
+/** Selects the responder's setup guide for each kind of mail system. */
 
 import type { ResponderSystem } from '../../contract/monitors/responder.ts'
 import {

@@ -46,7 +46,7 @@ export function registerResponder(app: ApiServer, context: ApiContext): void {
           'No probe has enrolled yet, so the domains for replies are unknown: enroll one, ' +
             'or list the domains in MAILSCOUT_RETURN_DOMAINS',
         )
-      // Without this list, a test mail captured on its way to somebody else would be answered here too.
+      // Without this list, the responder would also reply to an intercepted test message for another address.
       const domain = address.split('@')[1]?.toLowerCase() ?? ''
       const addresses = await read(context, whose, (sql) => targetAddresses(sql, monitor.customer_id, domain))
       const config = { root_keys: [context.keys.rootX], return_domains, addresses }

@@ -1,4 +1,4 @@
-/** What the two buttons do. Pressed a second time, or after somebody else, they do nothing. */
+/** Handles the two buttons of the alert page. Only the first press by anyone has an effect. */
 
 import { uuidv7 } from '../../../common/runtime.ts'
 import { teamId } from '../../core/access/team.ts'
@@ -14,10 +14,15 @@ import type { Sql } from '../../store/db/connection.ts'
 import { readIncident } from '../../store/incidents/incident-log.ts'
 import type { ApiContext } from '../context.ts'
 
-/** `codes`: the incidents that the page showed. Without them, it is about all that the message listed. */
+/**
+ * `have` acknowledges, and `next` alerts the next person. `codes` identifies the incidents that the page
+ * showed. Without it, the answer applies to all incidents that the notification listed.
+ */
 export type Answer = { kind: 'have'; codes?: string[] } | { kind: 'next'; step: number; round: number }
 
-/** `answer=have`, or `answer=next&step=1&round=0` with the step that the person was shown. Null: neither. */
+/**
+ * Parses `answer=have`, or `answer=next&step=1&round=0` with the step that the page showed. Otherwise null.
+ */
 export function readAnswer(form: URLSearchParams): Answer | null {
   if (form.get('answer') === 'have') return { kind: 'have', codes: form.get('codes')?.split(' ') ?? [] }
   const [step, round] = [form.get('step') ?? '', form.get('round') ?? '']
@@ -26,7 +31,7 @@ export function readAnswer(form: URLSearchParams): Answer | null {
   return { kind: 'next', step: Number(step), round: Number(round) }
 }
 
-/** False if it changed nothing. `by`: how the answer came, for the audit log. */
+/** Returns false if nothing changed. `by` is the channel of the answer, for the audit log. */
 export async function carryOut(
   context: ApiContext,
   sql: Sql,
@@ -48,7 +53,7 @@ export async function carryOut(
   return done
 }
 
-/** The link, as if there were one for each incident that the answer is about. */
+/** Returns a copy of the link for each incident that the answer applies to. */
 async function answeredBy(sql: Sql, link: PhoneLink, codes: readonly string[] | undefined) {
   if (codes?.length === 0 || link.is_operator) return [link]
   return (await readListed(sql, link.page_id, codes !== undefined))
@@ -60,7 +65,7 @@ async function answeredBy(sql: Sql, link: PhoneLink, codes: readonly string[] | 
 const auditAnswer = (context: ApiContext, sql: Sql, link: PhoneLink, action: string, by: string) =>
   insertAudit(sql, {
     id: uuidv7(context.runtime),
-    // Customers do not learn the names of the team.
+    // Customers must not see the names of the operator's team members.
     customer_id: link.is_team ? teamId : link.customer_id,
     actor: link.is_operator ? `operator by ${by}` : `contact ${link.who} by ${by}`,
     api_key_id: null,
@@ -83,8 +88,8 @@ async function takeOn(context: ApiContext, sql: Sql, link: PhoneLink): Promise<b
       link.is_team ? 'team' : link.is_operator ? 'operator' : 'customer',
     )
   }
-  // The operator looks for a fault of ours, so the incident is not acknowledged: its customer must still hear
-  // of the outage.
+  // The operator is investigating a fault in the monitoring itself. The incident stays unacknowledged,
+  // because its customer must still be alerted.
   const events = await listShownEvents(sql, link)
   const isOver = incident.resolved_at !== null
   if (isOver || events.some(({ type }) => type === 'fleet_acknowledged')) return false

@@ -1,4 +1,4 @@
-/** The page behind a link, if its reader is alerted to several incidents of one group. */
+/** Adapts the alert page if its recipient was alerted to several incidents of one group. */
 import { fullNameOf } from '../../core/alerts/summary.ts'
 import type { Story } from './story.ts'
 import type { Screen } from './text.ts'

@@ -1,4 +1,4 @@
-/** The page as HTML in one answer: without scripts, and with nothing loaded from elsewhere. */
+/** Renders the alert page as a single HTML response, without scripts or external resources. */
 import { join } from 'node:path'
 import { type Html, html, inlineStyle } from '../../html.ts'
 import type { Screen } from './text.ts'
@@ -70,7 +70,7 @@ ${nobody && html`<p class="note">${nobody}</p>`}
   return page(`${mark} ${name}`, tone, body)
 }
 
-/** The page for links that are not valid, and for requests that are refused. */
+/** The error page for invalid links and rejected requests. */
 export const renderNotice = (title: string, text: string): string =>
   page(title, 'idle', html`<h1>${title}</h1><p>${text}</p>`)
 

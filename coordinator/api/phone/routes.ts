@@ -1,7 +1,7 @@
 /**
- * The page behind the link in an alert. Whoever has the link needs no key. Opening it changes nothing,
- * because link scanners open it too. Its buttons are forms, and each answer redirects back to the page, so
- * that loading it again sends nothing again.
+ * The page behind the link in an alert. The link is the only credential. Opening it changes nothing, because
+ * link scanners open it too. The buttons submit forms and redirect back to the page, so that a reload does
+ * not resubmit.
  */
 
 import type { FastifyReply, FastifyRequest } from 'fastify'
@@ -19,10 +19,13 @@ import { readStory } from './story.ts'
 import { confirmTest, showTest } from './test-link.ts'
 import { screenOf } from './text.ts'
 
-/** It has the codes of a group's incidents. */
+/** Large enough for the codes of all incidents in a group. */
 const formBytesMax = 4096
 const callerRate = { burst: 30, perSecond: 0.5 }
-/** A proxy brings many callers, and whoever comes without a proxy can pretend to be any of them. */
+/**
+ * A second, higher limit per peer address. A proxy serves many callers, but a direct client can forge
+ * X-Forwarded-For.
+ */
 const connectionRate = { burst: 300, perSecond: 20 }
 
 type Addressed = { Params: { token: string } }
@@ -55,7 +58,7 @@ export function registerPhonePages(root: ApiServer, context: ApiContext): void {
         return sendOr404(reply, story && renderScreen(withGroup(screenOf(story), story)))
       })
 
-      // A link that was cut off or became longer on its way.
+      // Catches links that were truncated or had text appended in transit.
       app.get('/*', { schema: { hide: true } }, async (_, reply) => reply.code(404).send(unknownLink))
 
       app.post<Addressed>('/:token', { schema: { hide: true } }, async (request, reply) => {
@@ -68,7 +71,7 @@ export function registerPhonePages(root: ApiServer, context: ApiContext): void {
         const answer = request.body instanceof URLSearchParams ? readAnswer(request.body) : null
         if (answer === null || !isOfThisPage(request)) return reply.code(400).send(strangeAnswer)
         await withRetry(runtime, () => within(context, link, (sql) => carryOut(context, sql, link, answer)))
-        // Relative, because a proxy may serve us below a path of its own.
+        // Relative, because a proxy may add a path prefix.
         return reply.code(303).header('location', request.params.token).send()
       })
     },
@@ -79,7 +82,7 @@ export function registerPhonePages(root: ApiServer, context: ApiContext): void {
 const sendOr404 = (reply: FastifyReply, notification: string | null): FastifyReply =>
   notification === null ? reply.code(404).send(unknownLink) : reply.send(notification)
 
-/** With the rights of whoever has the link: contacts see only the rows of their own customer. */
+/** Runs `work` with the permissions of the link's recipient. Contacts see only their own customer's rows. */
 async function within<T>(
   { database }: ApiContext,
   link: PhoneLink,
@@ -90,7 +93,9 @@ async function within<T>(
     : database.asCustomer(link.customer_id, work)
 }
 
-/** Browsers tell from which site a form was sent. Old ones do not. */
+/**
+ * Checks that the form was submitted from this page. Old browsers do not send the header, and are accepted.
+ */
 const isOfThisPage = ({ headers }: FastifyRequest): boolean =>
   ['same-origin', undefined].includes(headers['sec-fetch-site'] as string)
 

@@ -1,4 +1,4 @@
-/** All that the page behind a link shows, read at one moment. */
+/** A snapshot of all the data that the alert page shows. */
 
 import { fullNameOf } from '../../core/alerts/summary.ts'
 import { findNextCall, type NextCall } from '../../flow/alerts/next-call.ts'
@@ -19,14 +19,14 @@ import { findMonitor } from '../../store/monitors/monitors.ts'
 export type Story = {
   link: PhoneLink
   incident: ReadIncident
-  /** Mail is back, and the all-clear still waits. */
+  /** Set if tests pass again, but the recovery notification is not yet due. */
   recovery: Recovery | null
-  /** Who is called next; null: nobody is left. */
+  /** Who is alerted next, or null if nobody is left. */
   next: NextCall | null
   events: ShownEvent[]
-  /** What its reader was told of with it, and has yet to acknowledge. */
+  /** The unacknowledged incidents that were reported to the recipient together with this one. */
   group: GroupMember[]
-  /** When the operator took on an unconfirmed incident, which delays the SMS to the customer. */
+  /** When the operator acknowledged an unconfirmed incident, which delays the customer's alert. */
   put_off_ms: number | null
   now_ms: number
 }

@@ -6,13 +6,13 @@ import { answerSmsTest, findTestByLink } from '../../store/alerts/tests.ts'
 import type { ApiContext } from '../context.ts'
 import { renderTest } from './html.ts'
 
-/** Null: no test has this link. */
+/** Returns null if no test has this link. */
 export async function showTest({ database }: ApiContext, token: string): Promise<string | null> {
   const test = await findTestByLink(database.system, hashToken(token))
   return test === undefined ? null : renderTest(test.arrived === true)
 }
 
-/** False: no test has this link. */
+/** Returns false if no test has this link. */
 export function confirmTest({ database, runtime }: ApiContext, token: string): Promise<boolean> {
   return database.system.begin(async (sql) => {
     const test = await findTestByLink(sql, hashToken(token))

@@ -1,6 +1,6 @@
 /**
- * What the page behind a link says, in the order in which somebody who was just woken asks: what is wrong,
- * who looks after it, what can I do?
+ * The text of the alert page, ordered by what the recipient needs first: what is wrong, who is handling it,
+ * and what they can do.
  */
 import { formatDuration, hourMs, minuteMs } from '../../../common/durations.ts'
 import { shortTime } from '../../core/alerts/short-time.ts'
@@ -10,20 +10,20 @@ import type { Story } from './story.ts'
 
 export type Screen = {
   tone: 'bad' | 'unsure' | 'good' | 'idle'
-  /** The first words of the SMS that would go out at this moment. */
+  /** The status prefix that an SMS would have at this moment. */
   mark: string
   name: string
-  /** Who looks after it, or that it is over; null: nobody does. */
+  /** Says who has acknowledged the incident, or that it is over. Null if neither applies. */
   settled: string | null
   /** What is or was wrong, and since when. */
   facts: string[]
-  /** What taking it on does; null: it cannot be taken on. */
+  /** Describes the effect of acknowledging. Null if the incident cannot be acknowledged. */
   have: string | null
-  /** The incidents that this applies to, if it is not only the link's own. */
+  /** The incidents to acknowledge, if there are others besides the link's own. */
   codes?: string[]
-  /** Who can be called now; null: nobody can. */
+  /** Who can be alerted next, or null if nobody can. */
   next: { call: NextCall; note: string } | null
-  /** Why nobody can be called now, in place of `next`. */
+  /** Why nobody can be alerted next. Shown instead of `next`. */
   nobody: string | null
   details: [string, string[]][]
 }
@@ -54,10 +54,10 @@ function effectOf({ link, incident }: Story): string {
   return 'Stops the escalation: nobody else is alerted.'
 }
 
-/** With the date only if it may not be today's. */
+/** Includes the date only if the time is 12 hours or more from now. */
 const time = (ms: number, { now_ms }: Story): string =>
   Math.abs(now_ms - ms) < 12 * hourMs ? shortTime(ms).slice(0, 'hh:mm UTC'.length) : shortTime(ms)
-/** To the minute: at night nobody counts seconds. */
+/** Rounds down to whole minutes, unless the duration is under a minute. */
 const howLong = (ms: number): string =>
   formatDuration(ms < minuteMs ? ms : Math.floor(ms / minuteMs) * minuteMs)
 
@@ -87,7 +87,7 @@ function troubleOf(story: Story): string[] {
   return [since, causeOf(story, causeMax), ...back]
 }
 
-/** The buttons must be in sight, so the full words of a server stand below them. */
+/** The cause is truncated to keep the buttons visible. The full server response appears below them. */
 const causeMax = 100
 
 function causeOf({ incident }: Story, most = Number.POSITIVE_INFINITY): string {
@@ -105,7 +105,7 @@ function fleetFacts(story: Story): string[] {
   ]
 }
 
-/** If somebody acknowledged with a key, the API stores the key instead of a name. */
+/** Matches the actor that is stored instead of a name when an unnamed API key acknowledges. */
 const byKey = /^(operator|customer|read) key /
 
 function holderOf(story: Story): string | null {

@@ -1,46 +1,46 @@
 /**
- * The rendered pages. A page is read again only while it has visitors, and at most once in `refreshMs`. A
- * customer's pages are read one after the other, with a rest between them.
+ * A cache of rendered status pages. A page is reloaded only while it has visitors, and at most once per
+ * `refreshMs`. A customer's pages are loaded one at a time, with a pause between them.
  */
 import { type Runtime, sleep } from '../../../common/runtime.ts'
 
 export const refreshMs = 15_000
-/** An older copy says nothing about the present. */
+/** The current status in an older copy is treated as unknown. */
 export const trustedMs = 60_000
 /** How long visitors wait for a page that has no recent copy. A worker process may have to start first. */
 export const patienceMs = 5_000
 const restMsMax = 1_000
 export const copiesBytesMax = 64 * 1024 * 1024
 
-/** `stale`: the same without its claims about the present. */
+/** `stale` holds the same files with the current status shown as unknown. */
 export type Copy<Files> = { files: Files; stale: Files; bytes: number }
 
 type Entry<Files> = {
   copy: (Copy<Files> & { readMs: number }) | null
-  /** When the last read ended, well or not. */
+  /** When the last read ended, successfully or not. */
   triedMs: number
-  /** While a read is under way: settles when it ends, or when visitors have waited long enough. */
+  /** Set during a read. Resolves when the read ends, or after `waitMsMax`. */
   awaited: Promise<void> | null
   /** The page has changed since that read began. */
   isOutdated: boolean
 }
 
 export class Copies<Files> {
-  /** The one that was read longest ago comes first. */
+  /** Ordered by the time of the last read, oldest first. */
   readonly #entries = new Map<string, Entry<Files>>()
   readonly #runtime: Runtime
   readonly #read: (id: string) => Promise<Copy<Files> | null>
-  /** By customer. */
+  /** The queue of reads for each customer. */
   readonly #lines = new Map<string, Promise<void>>()
   #bytes = 0
 
-  /** `read` gives null for a page that must no longer be shown. If it throws, the old copy stays. */
+  /** `read` returns null for a page that must no longer be shown. If it throws, the old copy is kept. */
   constructor(runtime: Runtime, read: (id: string) => Promise<Copy<Files> | null>) {
     this.#runtime = runtime
     this.#read = read
   }
 
-  /** Null: there is no copy, and none could be made in time. */
+  /** Resolves to null if there is no copy and none could be made in time. */
   get(id: string, customerId: string): Files | Promise<Files | null> {
     const entry = this.#entries.get(id) ?? this.#add(id)
     if (entry.awaited === null && this.#ageOf(entry.triedMs) >= refreshMs)
@@ -48,7 +48,9 @@ export class Copies<Files> {
     return this.#trusted(entry) ?? this.#wait(entry)
   }
 
-  /** The copy is not kept even as a fallback: it may hold what its owner has just withdrawn. */
+  /**
+   * The copy is not kept even as a fallback, because it may contain something that its owner has withdrawn.
+   */
   forget(id: string): void {
     const entry = this.#entries.get(id)
     if (entry === undefined) return

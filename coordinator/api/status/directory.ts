@@ -5,7 +5,7 @@ import { type Branding, readBranding } from '../../store/access/branding.ts'
 import type { Channels } from '../../store/db/announce.ts'
 import { type PageAddress, readAddresses } from '../../store/status/pages.ts'
 
-/** In case a notification is lost. */
+/** A fallback in case a database notification is lost. */
 const pollMs = 60_000
 const jobName = 'reading the status pages'
 
@@ -18,17 +18,17 @@ export class Directory {
   branding: Branding = { name: null, logo: null }
   readonly #context: Context
   readonly #onChange: (id: string) => void
-  /** The ids of the pages to read next; null among them stands for all. */
+  /** The ids of the pages to read next. A null entry means all pages. */
   readonly #due = new Set<string | null>()
   #reading = Promise.resolve()
 
-  /** `onChange`: what was rendered for this page is out of date. */
+  /** `onChange` is called when a page's rendered copy becomes outdated. */
   constructor(context: Context, onChange: (id: string) => void) {
     this.#context = context
     this.#onChange = onChange
   }
 
-  /** Throws if the first read fails: without it, a page's own host would serve the dashboard. */
+  /** Throws if the first read fails, because a page's custom host would otherwise serve the dashboard. */
   async follow(): Promise<Stop> {
     const { database } = this.#context
     await this.#read([null])
@@ -44,7 +44,7 @@ export class Directory {
     }
   }
 
-  /** One read at a time, so that an older answer never replaces a newer one. */
+  /** One read at a time, so that an older result never replaces a newer one. */
   #reload(id: string | null): Promise<void> {
     if (this.#due.size === 0)
       this.#reading = this.#reading.then(async () => {

@@ -13,16 +13,16 @@ import { pagePolicy, renderMessage, renderPage } from './page.ts'
 type Headers = Record<string, string>
 type Response = { status: number; headers: Headers; body: Uint8Array }
 export type File = { plain: Response; gzip: Response }
-/** By the name after the page's address. The page itself has the empty name. */
+/** Keyed by the file name that follows the page's URL. The page itself has the empty name. */
 export type Files = Map<string, File>
 
 const htmlType = 'text/html; charset=utf-8'
-/** Without a script, this is how a tab that is left open keeps up. */
+/** The page has no script, so the `refresh` header keeps an open tab up to date. */
 const pageHeaders = { 'content-security-policy': pagePolicy, refresh: '60' }
 /** Other sites may show the badge and fetch the data. */
 const embeddable = { 'cross-origin-resource-policy': 'cross-origin', 'access-control-allow-origin': '*' }
 
-// Over plain http, browsers log an error for this one, and these pages have no script to protect.
+// Over plain http, browsers log an error for this header, and these pages have no script to protect.
 const { 'cross-origin-opener-policy': _, ...secure } = securityHeaders
 
 function prepare(content: string | Buffer, type: string, more: Headers, status = 200): File {
@@ -30,7 +30,7 @@ function prepare(content: string | Buffer, type: string, more: Headers, status =
   const headers = {
     ...secure,
     'content-type': type,
-    // A cache must ask each time, or it could show "operational" during an outage.
+    // Caches must always revalidate, or they could show "operational" during an outage.
     'cache-control': 'no-cache',
     vary: 'accept-encoding',
     ...(status === 200 && { etag: `W/"${hash('sha256', body, 'base64url').slice(0, 22)}"` }),

@@ -18,7 +18,7 @@ const { style, policy } = inlineStyle(
 )
 export const pagePolicy = policy
 
-/** Older ones are folded away. */
+/** Older past incidents are collapsed. */
 const unfoldedMax = 5
 
 const documentOf = (title: string, head: Html | null, body: Html): string =>

@@ -1,4 +1,4 @@
-/** Reads what a status page shows, in the same few statements however many monitors it has. */
+/** Reads the data for a status page with a fixed number of statements, however many monitors it has. */
 import { Value } from 'typebox/value'
 import { isoTime } from '../../../common/durations.ts'
 import { PublicStatus } from '../../contract/status/public-status.ts'
@@ -30,7 +30,10 @@ export async function renderStatus({ database, setup }: TaskContext, { page, bra
 
 export const statusTask = { module: import.meta.url, run: renderStatus }
 
-/** Null if the page is no longer published at this address: a new link must not reach holders of the old. */
+/**
+ * Returns null if the page is no longer published at this URL, so that the old link cannot reveal the new
+ * one.
+ */
 export async function readStatus(
   sql: Sql,
   address: PageAddress,
@@ -71,6 +74,6 @@ export async function readStatus(
     incidents: publicIncidents(known, await updatesOfPage(sql, page), periodOf(days)),
     maintenance: plannedMaintenance(known, nowMs),
   }
-  // Types allow extra members. This removes them.
+  // TypeScript allows extra fields, so remove any that are not in the public schema.
   return Value.Clean(PublicStatus, status) as PublicStatus
 }

@@ -23,7 +23,7 @@ declare module 'fastify' {
   }
 }
 
-/** Call it before any other hook is added. */
+/** Must be called before any other hook is added. */
 export async function serveStatusPages(app: ApiServer, context: ApiContext): Promise<void> {
   const { directory, fileOf } = createSite(context)
   app.addHook('onClose', await directory.follow())
@@ -32,12 +32,12 @@ export async function serveStatusPages(app: ApiServer, context: ApiContext): Pro
     if (directory.byHost.size === 0) return undefined
     const host = hostNameOf(headers.host ?? '')
     const page = directory.byHost.get(host)
-    // The public URL may have moved to this host since.
+    // The public URL may have moved to this host after the page was saved.
     return page && !isReservedHost(host, context.setup.publicUrl) ? page : undefined
   }
   app.decorate('isForStatusHost', (request: IncomingMessage) => pageOfHost(request) !== undefined)
 
-  /** False if the request is for the rest of the server. */
+  /** Returns false if the request is not for a status page. */
   function answer(request: IncomingMessage, response: ServerResponse): boolean {
     const [hosted, url = ''] = [pageOfHost(request), request.url]
     if (hosted === undefined && !url.startsWith(`${statusPath}/`)) return false
@@ -47,7 +47,7 @@ export async function serveStatusPages(app: ApiServer, context: ApiContext): Pro
     const base = hosted ? pathOnHost(hosted) : `${statusPath}/${key}/`
     const isRead = request.method === 'GET' || request.method === 'HEAD'
     if (!page?.published || !isRead || !`${path}/`.startsWith(base)) send(request, response, notFound)
-    // Relative, because a proxy may serve us below a path of its own.
+    // Relative, because a proxy may add a path prefix.
     else if (path.length < base.length) response.writeHead(302, { location: `${keyOf(page)}/` }).end()
     else {
       const file = fileOf(page, path.slice(base.length))
@@ -57,11 +57,11 @@ export async function serveStatusPages(app: ApiServer, context: ApiContext): Pro
     return true
   }
 
-  // Ahead of Fastify: its request id, logger and metrics cost more than sending a prepared page.
+  // Bypass Fastify, whose request id, logger and metrics cost more than sending a prepared page.
   app.server.off('request', app.routing).on('request', (request, response) => {
     if (!answer(request, response)) app.routing(request, response)
   })
-  // For requests that do not come through that server: injected ones, and those to a second address.
+  // Covers requests that bypass that server: injected ones, and those to a second listening address.
   app.addHook('onRequest', (request, reply, next) => {
     if (answer(request.raw, reply.raw)) reply.hijack()
     else next()

@@ -1,4 +1,4 @@
-/** The routes by which status pages and their updates are managed. */
+/** The routes for managing status pages and their updates. */
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { query } from '../../contract/schemas.ts'
@@ -67,7 +67,7 @@ function registerUpdates(app: ApiServer, context: ApiContext): void {
   })
   routes.list({ summary: 'List status updates', querystring: StatusUpdateQuery }, listStatusUpdates)
   routes.show({ summary: 'Show a status update' }, findStatusUpdate)
-  // Not `create`, which would ask an operator for the customer: the page implies it.
+  // Avoids `routes.create`, which would require a customer from an operator. The page implies the customer.
   routes.route<Static<typeof NewStatusUpdate>>(
     'POST',
     '',

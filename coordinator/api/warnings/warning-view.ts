@@ -1,4 +1,4 @@
-/** Findings as the API and the event stream show them. */
+/** Warnings as the API and the event stream show them. */
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import type { Notice } from '../../contract/monitors/monitor-warnings.ts'
@@ -36,7 +36,7 @@ export function showWarning(row: WarningRow): Static<typeof Shown> {
   }
 }
 
-/** The finding as entries of its monitor's `notices`. */
+/** Converts a warning to entries for its monitor's `notices`. */
 export const showNotices = (warning: Warning, situation: Situation): Static<typeof Notice>[] =>
   noticesOf(warning, situation).map(({ probe_id, region, since_ms = warning.since_ms, text }) => ({
     kind: warning.kind,

@@ -14,7 +14,6 @@ import {
   Truth,
 } from '../schemas.ts'
 
-/** What a key may do. */
 const Scope = field(
   oneOf('operator', 'customer', 'read'),
   '`operator`: full access to all customers. `customer`: read and write access to one customer. `read`: ' +
@@ -23,7 +22,8 @@ const Scope = field(
 )
 const name = field(Name, 'Who or what uses the key, as shown in the audit log and incidents', 'Ann Lee')
 export const NewApiKey = query({
-  // Left out it is refused: a forgotten customer must not open all of them.
+  // Access to all customers requires an explicit null, so that omitting the field cannot grant it by
+  // accident.
   customer_id: Type.Optional(
     field(
       Type.Union([CustomerId, Type.Null()]),
@@ -89,5 +89,5 @@ export const Session = Type.Object({
   single_sign_on: field(Truth, 'True if a browser can sign in through an identity provider, at /sso', false),
 })
 
-/** Why single sign-on sent a browser back to `#sso=…`. */
+/** The reason for a failed single sign-on, passed to the dashboard as `#sso=…`. */
 export type SignInError = 'unreachable' | 'expired' | 'failed' | 'no_role' | 'no_customer'

@@ -30,7 +30,8 @@ const settings = {
   country: field(Type.Union([Country, Type.Null()]), countryMeaning),
   time_zone: TimeZone,
   report_recipients: Type.Array(
-    // The operator's mail server must not be made to connect to an IP address.
+    // Reject address literals, which would make the operator's mail server connect to an arbitrary IP
+    // address.
     Type.Refine(mailbox('A recipient', 'it@acme.example'), (address) => !address.endsWith(']')),
     { maxItems: reportLimits.recipients, uniqueItems: true, description: recipientsMeaning },
   ),

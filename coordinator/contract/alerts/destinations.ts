@@ -1,4 +1,4 @@
-/** A contact method or a destination of the operator. Which fields a kind takes is checked by its channel. */
+/** A contact method or an operator destination. Each channel validates which fields its kind accepts. */
 import { Type } from 'typebox'
 import { channelKinds } from '../../core/alerts/channels.ts'
 import { field, MethodId, oneOf, orNull, query, Truth } from '../schemas.ts'

@@ -1,4 +1,4 @@
-/** A configuration file. Its entries are the bodies that create things, with names in the place of ids. */
+/** The configuration file. Its entries are the API's create request bodies, with names instead of ids. */
 import { type Static, type TSchema, Type } from 'typebox'
 import { type List, nouns } from '../../core/config/entries.ts'
 import { references, writtenName } from '../../core/config/references.ts'
@@ -13,7 +13,7 @@ import { NewWindow } from '../monitors/maintenance-windows.ts'
 import { NewMonitor } from '../monitors/monitors.ts'
 import { field, Id, Int, Name, oneOf, orNull, query, Text, Truth } from '../schemas.ts'
 
-/** `noun`: what the strings in this node refer to. */
+/** Replaces id references with names. `noun` is the kind of resource that this node's strings refer to. */
 function withNames(node: Node, noun?: string): Node {
   const { properties, required, items, anyOf } = node
   if (noun !== undefined && node.type === 'string')
@@ -32,7 +32,7 @@ function withNames(node: Node, noun?: string): Node {
 }
 
 function entry({
-  // What a preset stands for depends on the other monitors, so applying a file twice could differ.
+  // Presets are excluded: their values depend on other monitors, so applying a file would not be idempotent.
   properties: { customer_id: _, preset: __, ...members },
 }: {
   properties: Record<string, TSchema>
@@ -42,9 +42,9 @@ function entry({
 
 const { service_level } = NewCustomer.properties
 
-/** That of a customer is without its lists. */
+/** The schema for a customer excludes its nested lists. */
 export const entrySchemas: Record<List, TSchema> = {
-  // Their names are unique, and customers refer to them by name.
+  // Service levels need no id, because their names are unique and customers refer to them by name.
   service_levels: withNames(nodeOf(NewServiceLevel)),
   customers: entry(query({ ...NewCustomer.properties, service_level: Type.Optional(service_level) })),
   contacts: entry(NewContact),

@@ -5,7 +5,7 @@ import { line, mailbox, port, secret } from '../access/setting-fields.ts'
 import { readPastedHost } from '../monitors/pasted-host.ts'
 import { field, oneOf, orNull, query, Text, Truth } from '../schemas.ts'
 
-/** A port that was pasted with the host applies unless one is given. */
+/** A port pasted with the host is used unless `port` is also given. */
 const readServer = (server: { host?: unknown }) =>
   typeof server.host === 'string' ? { ...server, ...readPastedHost(server.host), ...portOf(server) } : server
 const portOf = (server: object) => ('port' in server ? { port: server.port } : {})

@@ -1,4 +1,4 @@
-/** Bringing existing monitors to locations that were added later. */
+/** Rolls out newly added locations to existing monitors. */
 import { Type } from 'typebox'
 import { monitorSettings } from '../monitors/monitor-settings.ts'
 import {
@@ -14,7 +14,7 @@ import {
   Text,
 } from '../schemas.ts'
 
-/** Each is looked up for every probe, and a change holds the locks of them all. */
+/** Limited because each monitor is looked up for every probe, and a change locks all of them. */
 export const rolloutMonitorsMax = 200
 
 export const RolloutQuery = query({ customer_id: OwnerFilter, cursor: pagingQuery.cursor })

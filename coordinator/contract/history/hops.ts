@@ -26,7 +26,7 @@ export const Hop = Type.Object({
 })
 export type Hop = Static<typeof Hop>
 
-/** Oldest first, as they are reported. */
+/** `hops` is ordered oldest first, as the probe reports them. */
 export function showHops(hops: readonly ReportedHop[]): Hop[] {
   return hops.map((hop, index) => {
     const beforeMs = hops.slice(0, index).findLast((earlier) => earlier.at !== null)?.at ?? null

@@ -1,5 +1,3 @@
-/** The result of a test. */
-
 import { Type } from 'typebox'
 import { outcomes } from '../../../common/wire/results.ts'
 import { places } from '../../core/alerts/diagnosis.ts'

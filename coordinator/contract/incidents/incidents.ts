@@ -1,5 +1,3 @@
-/** Incidents and their log. */
-
 import { Type } from 'typebox'
 import { outcomes } from '../../../common/wire/results.ts'
 import { Place } from '../history/results.ts'
@@ -144,7 +142,7 @@ export const IncidentEvent = Type.Object({
   detail: field(Detail, 'Details, depending on `type`', { step: 0, round: 0, to: ['Ann Lee'] }),
 })
 
-/** Everything that an incident's log can say. That somebody is not paged is logged too. */
+/** All event types of an incident's log. Alerts that are suppressed or not sent are logged too. */
 export type IncidentEventType =
   | 'opened'
   | 'confirmed'

@@ -1,4 +1,4 @@
-/** Discoveries: from a domain or a mail address to proposed monitors. */
+/** A discovery proposes monitors for a domain or a mail address. */
 import { type Static, Type } from 'typebox'
 import { mailboxError, readMailbox } from '../../../common/typed.ts'
 import { discoverySources } from '../../../common/wire/discovery.ts'
@@ -12,7 +12,7 @@ const localPart = "[!#-'*+\\-/-9=?A-Z^-~.]{1,64}"
 
 const Subject = Type.String({
   maxLength: 254,
-  // The last label has a letter, so that an IP address is refused.
+  // The last label must contain a letter, which rules out IP addresses.
   pattern: `^(${localPart}@)?(${label}\\.)+(?=[0-9-]*[a-z])${label}$`,
   expects: 'a domain or a mail address',
   description: 'A domain, or a mail address to also get a mailbox check and the user name for logins',
@@ -21,7 +21,7 @@ const Subject = Type.String({
   fault: (subject: string) => (/^[^@]*\P{ASCII}[^@]*@/u.test(subject) ? mailboxError(subject) : undefined),
 })
 
-/** Also takes `@acme.example` and the URL of the domain's web site. */
+/** Also accepts `@acme.example` and the URL of the domain's website. */
 function readSubject(typed: string): string {
   const text = typed.replace(/^@/, '')
   if (!/^\w+:\/\//.test(text) && text.includes('@')) return readMailbox(text)

@@ -1,11 +1,11 @@
-/** The login of a monitor: a password, or OAuth as in the agent's `agent.json`. Answers leave secrets out. */
+/** A monitor's login: a password, or OAuth as in the agent's `agent.json`. Responses omit the secrets. */
 import { type Static, Type } from 'typebox'
 import { passwordCharsMax } from '../../../common/limits.ts'
 
-/** As it may be pasted, with the text that tools print around it. */
+/** Allows for the text that tools print around a PEM block, which users may paste with it. */
 export const pemCharsMax = 16_000
 
-// A line end would begin another command.
+// A line break would inject another protocol command.
 const withoutControls = '^[^\\u0000-\\u001f\\u007f]*$'
 
 const text = (expects: string, description: string, example: string, more = {}) =>

@@ -4,7 +4,7 @@ import { CustomerId, field, Name, NewOwner, partial, query, SystemId } from '../
 import { monitorSettings, Preset } from './monitor-settings.ts'
 import { Monitor } from './monitors.ts'
 
-/** Shorter than that of a monitor, which may be made of it. */
+/** Shorter than a monitor's name, because default monitor names are derived from it. */
 const nameLengthMax = 100
 export const SystemName = Type.String({
   ...Name,

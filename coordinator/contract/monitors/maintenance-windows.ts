@@ -46,7 +46,7 @@ export const Weekly = query({
 const starts_at = field(Time, 'When the window starts', '2026-11-29T02:00:00.000Z')
 const ends_at = field(Time, 'When it ends, at most 31 days after the start', '2026-11-29T03:00:00.000Z')
 
-/** What can be set. `scheduleOf` checks which of them go together. */
+/** `scheduleOf` checks which of these settings may be combined. */
 const windowSettings = {
   name: field(Name, 'The name or purpose of the maintenance', 'New mail server'),
   monitor_ids: Type.Union(
@@ -58,7 +58,7 @@ const windowSettings = {
   weekly: Type.With(Weekly, { description: 'A weekly schedule, instead of `starts_at` and `ends_at`' }),
 }
 
-/** The example of a request. All settings together would not be valid. */
+/** An explicit example, because a request with all settings would be invalid. */
 const windowExample = {
   name: 'New mail server',
   starts_at: '2026-11-29T02:00:00.000Z',

@@ -1,8 +1,8 @@
 /**
  * Every setting of a monitor, declared once. The API's schemas, the dashboard's form, the configuration file
- * and the columns that are read and written all follow from here.
+ * and the database column lists are all derived from this file.
  *
- * A new setting also needs a column, with a default for existing monitors. If probes must know it, add it to
+ * A new setting also needs a column, with a default for existing monitors. If probes need it, add it to
  * `PlanRules` in common/wire/assignment.ts.
  */
 
@@ -17,8 +17,8 @@ const typeSummaries = [...Map.groupBy(kinds, (kind) => monitorTypes[kind].summar
   .join('. ')
 
 /**
- * The bounds hold for every service level. Defaults that depend on the service level or on other settings are
- * in monitor-timing.ts.
+ * These bounds apply to every service level. Defaults that depend on the service level or on other settings
+ * are in monitor-timing.ts.
  */
 const settings = {
   name: { schema: field(Name, 'The name of the monitor. It appears at the start of SMS alerts') },
@@ -105,7 +105,7 @@ const settings = {
   },
 }
 
-/** No setting: it stands for some of them (manage/monitors/presets.ts). */
+/** A preset is shorthand for several settings, not a setting itself (manage/monitors/presets.ts). */
 export const Preset = field(
   oneOf('quick', 'classic'),
   'Fills in `follow_up` and `period_s` of a round trip or mailbox check, unless they are given too. ' +
@@ -124,7 +124,10 @@ export const monitorSettings = Object.fromEntries(
   [K in SettingName]: (typeof settings)[K]['schema']
 }
 
-/** As they are stored: the target names a password in the place of holding it (manage/monitors/login.ts). */
+/**
+ * The stored form, in which the target refers to a password instead of containing it
+ * (manage/monitors/login.ts).
+ */
 export type MonitorSettings = {
   [K in SettingName]: K extends 'target' ? MonitorTarget : Static<(typeof monitorSettings)[K]>
 }
@@ -139,9 +142,9 @@ export const monitorDefaults = Object.fromEntries(
   ),
 ) as Pick<MonitorSettings, WithDefault>
 
-/** The settings alone, of a row that holds more. */
+/** Picks the settings from a row that has other fields too. */
 export const settingsOf = (row: MonitorSettings): MonitorSettings =>
   Object.fromEntries(settingNames.map((name) => [name, row[name]])) as MonitorSettings
 
-/** What a probe is told of the monitor. */
+/** The settings that are sent to probes. */
 export const planSettings = settingNames.filter((name) => planMembers.includes(name))

@@ -1,4 +1,4 @@
-/** A URL that was pasted into a field for a mail server's host. */
+/** Handles a URL that was pasted into a field for a mail server's host. */
 import { readServer } from '../../../common/typed.ts'
 
 /** A password may contain a slash, so any @ in a mail URL counts. A web URL may have one in its path. */
@@ -6,8 +6,8 @@ export const includesLogin = (text: string): boolean =>
   /^https?:\/\//i.test(text) ? /^\w+:\/\/[^/?#]*@/.test(text) : /^\w+:\/\/.*@/.test(text)
 
 /**
- * Like `readServer`, but also drops a URL's path, and the port of a web URL, which is not that of a mail
- * service. A URL with a login is left for the schema to refuse: a test would silently not log in.
+ * Like `readServer`, but also drops a URL's path, and the port of a web URL, which is not a mail port. A URL
+ * with a login is left for the schema to reject, because the test would otherwise silently skip the login.
  */
 export function readPastedHost(text: string): { host: string; port?: number } {
   if (includesLogin(text)) return { host: text }

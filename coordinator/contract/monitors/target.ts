@@ -1,4 +1,6 @@
-/** Where a monitor's test mail goes: the target of the wire, in every form in which people write it. */
+/**
+ * The API schema of a monitor's target: the wire format, plus the alternative notations that users may enter.
+ */
 
 import { type Static, Type } from 'typebox'
 import { domainError, mailboxError, readMailbox } from '../../../common/typed.ts'
@@ -9,7 +11,7 @@ import { Login } from './login.ts'
 import { includesLogin, readPastedHost } from './pasted-host.ts'
 import { tlsOptions } from './tls-options.ts'
 
-/** From `warn` on it is a notice, from `fail` on the test fails. */
+/** Reaching `warn` raises a warning, and reaching `fail` fails the test. */
 function limit(description: string, usual: number, Amount = Type.Integer({ minimum: 1, maximum: 1e12 })) {
   const bound = (meaning: string, example: number) => Type.Optional(field(Amount, meaning, example))
   return Type.Optional(
@@ -24,20 +26,23 @@ function limit(description: string, usual: number, Amount = Type.Integer({ minim
 }
 
 type WithPassword<T> = Omit<T, 'auth'> & { auth?: Static<typeof Login> }
-/** The target of a monitor in requests and answers. login.ts has the way from and to the stored one. */
+/**
+ * A monitor's target in requests and responses. manage/monitors/login.ts converts to and from the stored
+ * form.
+ */
 export type ApiTarget =
   | WithPassword<Exclude<MonitorTarget, TargetOf<'mailbox'>>>
   | (Omit<TargetOf<'mailbox'>, 'mailbox'> & { mailbox: WithPassword<TargetOf<'mailbox'>['mailbox']> })
 
 type TargetRequest = { address?: unknown; host?: unknown; port?: unknown; tls?: unknown }
 
-/** As mail programs call it. */
+/** Accepts "SSL" and "SSL/TLS", the names that mail clients use for implicit TLS. */
 const readTls = (tls: string): string => (/^ssl(\/tls)?$/i.test(tls) ? 'implicit' : tls)
 
 const host = (description: string, example: string) =>
   Type.String({
     ...HostName,
-    // A colon stands in IPv6 addresses only, which have two or more.
+    // Colons are allowed only in IPv6 addresses, which have at least two.
     pattern: '^([A-Za-z0-9._-]+|[0-9A-Fa-f.]*:[0-9A-Fa-f.]*:[0-9A-Fa-f.:]*)$',
     expects: 'the name or IP address of a mail server',
     description,
@@ -109,7 +114,7 @@ const Submission = Type.Unsafe<NonNullable<TargetOf<'mailbox'>['submission']>>({
   read: readTarget,
 })
 
-/** Every member of every kind. Each monitor type lists its own. */
+/** The fields of all monitor types together. Each type lists the ones that it accepts. */
 export const Target = Type.Unsafe<ApiTarget>({
   ...Type.Object(
     {
@@ -175,14 +180,19 @@ export const Target = Type.Unsafe<ApiTarget>({
 
 const schemePorts: Record<string, number> = { imap: 143, imaps: 993, pop3: 110, pop3s: 995 }
 
-/** The port that `imaps://` names. Mail goes to port 25, whatever stands before its server. */
+/**
+ * The port implied by a scheme such as `imaps://`. Delivery to an address ignores `smtps://` and uses port
+ * 25.
+ */
 function schemePort({ address, port, tls }: TargetRequest, host: string): number | undefined {
   const scheme = /^\W*(\w+):\/\//.exec(host)?.[1]?.toLowerCase() ?? ''
   if (port !== undefined || tls !== undefined) return undefined
   return scheme === 'smtps' && address === undefined ? 465 : schemePorts[scheme]
 }
 
-/** Takes the port from `host:port`. If `port` says another, only the caller can know which is meant. */
+/**
+ * Splits `host:port`. If that conflicts with `port`, the target is left unchanged for validation to reject.
+ */
 function readTarget(target: TargetRequest): TargetRequest {
   if (typeof target.host !== 'string') return target
   const { host, port = schemePort(target, target.host) } = readPastedHost(target.host)

@@ -1,4 +1,4 @@
-/** The members of a target for servers that need more than the usual TLS. */
+/** Target fields for servers that need nonstandard TLS settings. */
 import { Type } from 'typebox'
 import { field } from '../schemas.ts'
 import { pemCharsMax } from './login.ts'

@@ -1,6 +1,6 @@
 /**
- * Everything that a visitor of a status page may learn, in any format. It shares no object with the API's
- * schemas, so that a field which is added there cannot appear here.
+ * All the data that a status page may reveal, in any format. It shares no object with the API's schemas, so
+ * that a field added there cannot leak here.
  */
 import { type Static, Type } from 'typebox'
 import { statuses } from '../../core/status/current.ts'

@@ -1,4 +1,4 @@
-/** Status pages and their updates as their owners manage them. What visitors see: public-status.ts. */
+/** The schemas for managing status pages and their updates. For what visitors see, see public-status.ts. */
 import { Type } from 'typebox'
 import { readServer } from '../../../common/typed.ts'
 import { fileNames } from '../../core/status/address.ts'

@@ -1,4 +1,4 @@
-/** The OpenID Connect code flow with PKCE: where to send a browser, and who it is when it returns. */
+/** The OpenID Connect code flow with PKCE: builds the sign-in URL and identifies the returning user. */
 import * as oidc from 'openid-client'
 import type { Proxies } from '../../../../common/http/proxies.ts'
 import { sendRequest } from '../../../../common/http/send.ts'
@@ -6,11 +6,11 @@ import type { Runtime } from '../../../../common/runtime.ts'
 import type { Person } from '../../../manage/access/people.ts'
 import type { SingleSignOn } from '../../../settings/single-sign-on.ts'
 
-/** What ties the provider's answer to the browser that asked. */
+/** Binds the provider's response to the browser that started the sign-in. */
 export type Attempt = { state: string; nonce: string; verifier: string }
 
 const timeoutS = 10
-/** Short, so that a provider that is down gives our message and not the browser's error page. */
+/** Kept short, so that users see our error message instead of the browser's when the provider is down. */
 const discoveryKeptMs = 30_000
 const nameLengthMax = 100
 
@@ -37,7 +37,7 @@ export function createProvider(settings: SingleSignOn, proxies: Proxies, runtime
         code_challenge_method: 'S256',
       })
     },
-    /** Throws if the answer is not from this provider, or not for this attempt. */
+    /** Throws if the response is not from this provider, or not for this attempt. */
     async identify({ state, nonce, verifier }: Attempt, answer: URL): Promise<Person> {
       const config = await configuration()
       const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier }
@@ -52,7 +52,7 @@ export function createProvider(settings: SingleSignOn, proxies: Proxies, runtime
   }
 }
 
-/** Some providers refuse a scope that they do not know. */
+/** Some providers reject unknown scopes. */
 function scopesOf({ rules }: SingleSignOn, { scopes_supported }: oidc.ServerMetadata): string {
   const asksGroups = rules.some(({ by }) => by === 'group') && scopes_supported?.includes('groups')
   return `openid email profile${asksGroups ? ' groups' : ''}`
@@ -66,7 +66,7 @@ function personOf(subject: string, sources: Claims[], groupsClaim: string): Pers
   // Amazon Cognito sends the flag as text.
   const verified = sources.filter(({ email_verified: flag }) => flag === true || flag === 'true')
   const address = text('email', verified) ?? null
-  // People choose their names freely, so the log also gets something that they cannot choose.
+  // Users choose their own display names, so the log also records an identifier that they cannot choose.
   const account = address ?? text('preferred_username') ?? text('sub') ?? ''
   const name = text('name')?.slice(0, Math.max(0, nameLengthMax - account.length - 3))
   return {
@@ -96,7 +96,7 @@ function discover({ issuer, clientId, clientSecret }: SingleSignOn, proxies: Pro
   })
 }
 
-/** Takes the same proxies as the coordinator's other requests. */
+/** Uses the same proxies as the coordinator's other requests. */
 const fetchThrough =
   (proxies: Proxies): oidc.CustomFetch =>
   async (url, { method, headers, body, signal = AbortSignal.timeout(timeoutS * 1000) }) => {

@@ -1,6 +1,6 @@
 /**
- * Signing a browser in through the identity provider. Both addresses are at the top, as /session is, because
- * a cookie holds for the folder of the address that set it.
+ * Browser sign-in through the identity provider. Both routes are at the top level, like /session, because a
+ * cookie applies to the directory of the URL that set it.
  */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { errorMessage } from '../../../../common/errors.ts'
@@ -18,7 +18,7 @@ import { readAttemptCookie, writeAttemptCookie } from '../session-cookie.ts'
 import { createProvider } from './provider.ts'
 
 const attemptS = 600
-/** Behind a proxy, this is for all people together. */
+/** Per IP address, so all users behind a proxy share this limit. */
 const rate = { burst: 200, perSecond: 5 }
 /** The page of the dashboard to return to. */
 const pagePattern = /^#\/[\w/?=&%.+*-]{0,300}$/
